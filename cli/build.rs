@@ -15,7 +15,7 @@ use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-env-changed=HASHSLOT_SITE");
-    let out = PathBuf::from(variable("OUT_DIR"));
+    let out = PathBuf::from(env_var("OUT_DIR"));
     let site = find_site(&out)?;
     // Create the directory, because cargo reruns the script on every build if a watched path is
     // missing.
@@ -34,7 +34,7 @@ fn find_site(out: &Path) -> io::Result<PathBuf> {
     if let Some(named) = env::var_os("HASHSLOT_SITE") {
         return Ok(PathBuf::from(named));
     }
-    let here = PathBuf::from(variable("CARGO_MANIFEST_DIR"));
+    let here = PathBuf::from(env_var("CARGO_MANIFEST_DIR"));
     let packaged = here.join("site");
     if packaged.is_dir() {
         return Ok(packaged);
@@ -52,7 +52,7 @@ fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
     if site.is_dir() {
         return Ok(site);
     }
-    let cargo = variable("CARGO");
+    let cargo = env_var("CARGO");
     let steps = [
         &["rustup", "target", "add", "wasm32-unknown-unknown"][..],
         &[&cargo, "run", "--quiet", "--locked", "--package", "xtask", "--", "site"],
@@ -105,12 +105,12 @@ fn write_file(path: &Path, out: &Path, table: &mut String) -> io::Result<()> {
 
 /// Whether this is a release build. Maximum compression takes half a minute, so debug builds skip
 /// it.
-fn is_for_others() -> bool {
-    variable("PROFILE") == "release"
+fn is_release_build() -> bool {
+    env_var("PROFILE") == "release"
 }
 
 fn brotli(plain: &[u8]) -> io::Result<Vec<u8>> {
-    let quality = if is_for_others() { 11 } else { 2 };
+    let quality = if is_release_build() { 11 } else { 2 };
     let mut packed = Vec::new();
     let settings = brotli::enc::BrotliEncoderParams {
         quality,
@@ -123,7 +123,7 @@ fn brotli(plain: &[u8]) -> io::Result<Vec<u8>> {
 }
 
 fn gzip(plain: &[u8]) -> io::Result<Vec<u8>> {
-    let level = if is_for_others() { 9 } else { 1 };
+    let level = if is_release_build() { 9 } else { 1 };
     let mut packer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::new(level));
     packer.write_all(plain)?;
     packer.finish()
@@ -136,6 +136,6 @@ fn digest(bytes: &[u8]) -> u64 {
     })
 }
 
-fn variable(name: &str) -> String {
+fn env_var(name: &str) -> String {
     env::var(name).unwrap_or_else(|_| panic!("cargo sets {name} for build scripts"))
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use hashslot::failure::Failure;
 use hashslot::file::{RUN_LEAD, holds_other, replace};
 use hashslot::lessons::read_lesson;
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 use hashslot::{errln, parallel};
 use hashslot_core::analysis::{Job, Study};
 use hashslot_core::base::Document;
@@ -16,13 +16,13 @@ use hashslot_core::sim::Session;
 
 /// Runs a study to completion.
 pub fn complete(study: &mut impl Study) -> Result<(), Failure> {
-    pursue(study, |_| Ok(ControlFlow::Continue(())))
+    run_with(study, |_| Ok(ControlFlow::Continue(())))
 }
 
-/// Runs a study, calling `look` after each job. The callback may print results or stop the study.
-pub fn pursue<S: Study>(
+/// Runs a study, calling `after_job` after each job. The callback may print results or stop the study.
+pub fn run_with<S: Study>(
     study: &mut S,
-    mut look: impl FnMut(&mut S) -> Result<ControlFlow<()>, Failure>,
+    mut after_job: impl FnMut(&mut S) -> Result<ControlFlow<()>, Failure>,
 ) -> Result<(), Failure> {
     let ended = loop {
         let jobs = study.round();
@@ -33,8 +33,8 @@ pub fn pursue<S: Study>(
             hashslot::progress::set("");
             let taken = outcome
                 .map(|outcome| study.take(outcome))
-                .map_err(|why| Failure::usage(harmless(&why)));
-            match taken.and_then(|()| look(study)) {
+                .map_err(|why| Failure::usage(sanitize(&why)));
+            match taken.and_then(|()| after_job(study)) {
                 Ok(flow) => flow.map_break(Ok)?,
                 Err(failure) => return ControlFlow::Break(Err(failure)),
             }
@@ -70,14 +70,14 @@ pub fn read_text(path: &Path) -> Result<String, Failure> {
 }
 
 pub fn unreadable(path: &Path, why: &dyn std::fmt::Display) -> Failure {
-    Failure::usage(harmless(&format!("{} cannot be read: {why}", path.display())))
+    Failure::usage(sanitize(&format!("{} cannot be read: {why}", path.display())))
 }
 
 /// Fails if `path` holds anything other than an older CSV table with the same columns.
 pub fn check_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
     let columns = table.lines().next().unwrap_or_default();
     match path.filter(|path| holds_other(path, columns)) {
-        Some(path) => Err(Failure::usage(harmless(&format!(
+        Some(path) => Err(Failure::usage(sanitize(&format!(
             "{} exists and is not such a table: name another file",
             path.display()
         )))),
@@ -89,6 +89,6 @@ pub fn check_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
 pub fn save_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
     let Some(path) = path else { return Ok(()) };
     replace(path, table.as_bytes()).map_err(|error| {
-        Failure::new(harmless(&format!("{} cannot be written: {error}", path.display())))
+        Failure::new(sanitize(&format!("{} cannot be written: {error}", path.display())))
     })
 }

@@ -24,12 +24,13 @@ pub fn zipped(files: &[(String, Vec<u8>)]) -> Vec<u8> {
 /// Writes a ZIP package to `path`. Replaces an older package of the same kind, but refuses to
 /// overwrite any other file.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
-    let is_ours = |old: &[u8]| ends(old).is_some_and(|old| Some(old) == ends(bytes));
+    let is_ours =
+        |old: &[u8]| last_entry_names(old).is_some_and(|old| Some(old) == last_entry_names(bytes));
     file::write(path, bytes, Mode::Replace("such a package", &is_ours))
 }
 
 /// Returns the names of the last two ZIP entries, which identify the kind of package.
-fn ends(bytes: &[u8]) -> Option<Vec<String>> {
+fn last_entry_names(bytes: &[u8]) -> Option<Vec<String>> {
     let archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
     let names = archive.file_names().skip(archive.len().saturating_sub(2));
     names.map(|name| Some(name.ok()?.into_owned())).collect()

@@ -118,9 +118,9 @@ struct Key {
 
 impl Key {
     fn new() -> io::Result<Key> {
-        let secret = SigningKey::<P256>::generate().map_err(unable)?;
+        let secret = SigningKey::<P256>::generate().map_err(key_error)?;
         let mut buffer = [0; 256];
-        let whole = secret.to_spki_der(&mut buffer).map_err(unable)?;
+        let whole = secret.to_spki_der(&mut buffer).map_err(key_error)?;
         let public = whole[whole.len() - POINT_BYTES..].to_vec();
         Ok(Key { secret, public })
     }
@@ -132,7 +132,7 @@ impl Key {
 
     fn pem(&self) -> io::Result<String> {
         let mut buffer = [0; 512];
-        let text = STANDARD.encode(self.secret.to_pkcs8_der(&mut buffer).map_err(unable)?);
+        let text = STANDARD.encode(self.secret.to_pkcs8_der(&mut buffer).map_err(key_error)?);
         let lines: Vec<&str> = (0..text.len())
             .step_by(PEM_COLUMNS)
             .map(|start| &text[start..text.len().min(start + PEM_COLUMNS)])
@@ -142,7 +142,7 @@ impl Key {
     }
 }
 
-fn unable(error: graviola::Error) -> io::Error {
+fn key_error(error: graviola::Error) -> io::Error {
     io::Error::other(format!("no key can be made: {error:?}"))
 }
 

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use hashslot_core::base::Document;
 
 use crate::failure::Failure;
-use crate::terminal::harmless;
+use crate::terminal::sanitize;
 
 /// The first words of a saved run file.
 pub const RUN_LEAD: &str = "hashslot session";
@@ -59,7 +59,7 @@ pub fn write(path: &Path, bytes: &[u8], mode: Mode) -> Result<(), Failure> {
 pub(crate) fn create(path: &Path, bytes: &[u8], is_private: bool) -> io::Result<()> {
     // The empty file reserves the name, and has the permissions that its replacement gets.
     let reserved = open_new(path, is_private)?.metadata()?;
-    replace_whole(path, Some(&reserved), bytes).inspect_err(|_| _ = fs::remove_file(path))
+    replace_atomically(path, Some(&reserved), bytes).inspect_err(|_| _ = fs::remove_file(path))
 }
 
 /// Opens a file that must not exist yet.
@@ -75,7 +75,7 @@ pub(crate) fn open_new(path: &Path, is_private: bool) -> io::Result<File> {
 
 /// Formats a path for a message, with control characters replaced.
 pub fn shown(path: &Path) -> String {
-    harmless(&path.display().to_string())
+    sanitize(&path.display().to_string())
 }
 
 fn unwritable(path: &Path, error: &io::Error) -> Failure {
@@ -95,15 +95,15 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
         }
         Err(_) => None,
     };
-    match replace_whole(path, old.as_ref(), bytes) {
+    match replace_atomically(path, old.as_ref(), bytes) {
         Err(error) if old.is_some() && !is_full(&error) => write_over(path, bytes),
         done => done,
     }
 }
 
 /// Writes a temporary file next to `path` and renames it into place.
-fn replace_whole(path: &Path, old: Option<&Metadata>, bytes: &[u8]) -> io::Result<()> {
-    let part = with_end(path, &format!(".{}.part", std::process::id()));
+fn replace_atomically(path: &Path, old: Option<&Metadata>, bytes: &[u8]) -> io::Result<()> {
+    let part = with_suffix(path, &format!(".{}.part", std::process::id()));
     // Apply the old file's owner and permissions before writing any contents.
     let mut file = open_new(&part, old.is_some())?;
     let written = (|| {
@@ -181,7 +181,7 @@ pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, String> {
     else {
         return Ok(None);
     };
-    let mut names = (1..).map(|number: u32| with_end(path, &format!(".{number}")));
+    let mut names = (1..).map(|number: u32| with_suffix(path, &format!(".{number}")));
     let free = names.find(|name| !name.exists()).expect("a folder does not hold them all");
     fs::rename(path, &free)
         .and_then(|()| File::create_new(path)?.set_permissions(old.permissions()))
@@ -205,7 +205,7 @@ pub fn holds_other(path: &Path, lead: &str) -> bool {
     read.is_ok() && !is_ours
 }
 
-fn with_end(path: &Path, end: &str) -> PathBuf {
+fn with_suffix(path: &Path, end: &str) -> PathBuf {
     let mut name = OsString::from(path);
     name.push(end);
     PathBuf::from(name)

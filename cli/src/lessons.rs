@@ -1,5 +1,8 @@
 //! Locates lessons, either built in or in files.
 
+#[doc(hidden)]
+pub use crate::compat::in_lessons::*;
+
 use std::ffi::OsStr;
 use std::fs;
 use std::io::Read;
@@ -7,16 +10,16 @@ use std::path::{Path, PathBuf};
 
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use hashslot_core::base::{Document, nearest};
-use hashslot_core::lab::{SHELF, Shelf};
+use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson};
 use hashslot_core::lesson::Lesson;
 
 use crate::errln;
 use crate::failure::Failure;
-use crate::terminal::harmless;
+use crate::terminal::sanitize;
 
 /// The unparsed source of a lesson.
 #[derive(Debug)]
-pub struct Found {
+pub struct LessonSource {
     /// The lesson's name in messages.
     pub name: String,
     pub bytes: Vec<u8>,
@@ -25,21 +28,21 @@ pub struct Found {
 }
 
 /// Returns all built-in lessons.
-pub fn shelf() -> Vec<Found> {
-    SHELF.iter().map(from_shelf).collect()
+pub fn built_in() -> Vec<LessonSource> {
+    BUILTIN_LESSONS.iter().map(from_built_in).collect()
 }
 
-fn from_shelf(shelved: &Shelf) -> Found {
-    let bytes = shelved.source.as_bytes().to_vec();
-    Found { name: shelved.file.to_owned(), bytes, path: None }
+fn from_built_in(builtin: &BuiltinLesson) -> LessonSource {
+    let bytes = builtin.source.as_bytes().to_vec();
+    LessonSource { name: builtin.file.to_owned(), bytes, path: None }
 }
 
 /// Finds a lesson by built-in ID, course number or file path.
-pub fn find(name: &OsStr) -> Result<Found, Failure> {
+pub fn find(name: &OsStr) -> Result<LessonSource, Failure> {
     // An edited copy of a built-in lesson has the same file name.
     let is_own = looks_like_path(Path::new(name)) && Path::new(name).is_file();
-    if let Some(shelved) = name.to_str().and_then(Shelf::find).filter(|_| !is_own) {
-        return Ok(from_shelf(shelved));
+    if let Some(builtin) = name.to_str().and_then(BuiltinLesson::find).filter(|_| !is_own) {
+        return Ok(from_built_in(builtin));
     }
     let path = Path::new(name);
     if !path.exists() && !looks_like_path(path) {
@@ -50,7 +53,7 @@ pub fn find(name: &OsStr) -> Result<Found, Failure> {
 
 /// Finds one lesson, or all `*.md` lessons in a directory. Other Markdown files, such as a README,
 /// are skipped with a note on standard error.
-pub fn find_all(name: &OsStr) -> Result<Vec<Found>, Failure> {
+pub fn find_all(name: &OsStr) -> Result<Vec<LessonSource>, Failure> {
     let path = Path::new(name);
     if !path.is_dir() {
         return find(name).map(|found| vec![found]);
@@ -66,11 +69,11 @@ pub fn find_all(name: &OsStr) -> Result<Vec<Found>, Failure> {
         return Err(Failure::usage(format!("there is no lesson (*.md) in {shown}")));
     }
     paths.sort();
-    let all: Vec<Found> = paths.iter().map(|path| read(path)).collect::<Result<_, _>>()?;
+    let all: Vec<LessonSource> = paths.iter().map(|path| read(path)).collect::<Result<_, _>>()?;
     let (lessons, others): (Vec<_>, Vec<_>) =
         all.into_iter().partition(|found| has_header(&found.bytes));
     for other in others {
-        errln!("skipped  {}: it has no header with `format: 1`", harmless(&other.name));
+        errln!("skipped  {}: it has no header with `format: 1`", sanitize(&other.name));
     }
     match lessons.is_empty() {
         true => Err(Failure::usage(format!(
@@ -108,7 +111,7 @@ pub fn has_header(bytes: &[u8]) -> bool {
 /// listing them.
 pub fn read_lesson(name: &OsStr) -> Result<Lesson, Failure> {
     let found = find(name)?;
-    let shown = harmless(&found.name);
+    let shown = sanitize(&found.name);
     let document = Document::read(&found.bytes)
         .map_err(|why| Failure::usage(format!("{shown} cannot be read: {why}")))?;
     Lesson::parse(&found.name, &document.text).map_err(|_| {
@@ -118,13 +121,13 @@ pub fn read_lesson(name: &OsStr) -> Result<Lesson, Failure> {
 
 /// Runs a generated lesson and returns its text with the output of each step filled in.
 pub fn with_output(text: &str) -> Result<String, Failure> {
-    hashslot_core::analysis::export::lesson::played(text).map_err(Failure::new)
+    hashslot_core::analysis::export::lesson::with_output(text).map_err(Failure::new)
 }
 
 /// Prints a note about directives in the lesson's `config` that have no effect.
 pub fn note_config(lesson: &hashslot_core::lesson::Lesson) {
     if let Some(note) = lesson.front.config_note() {
-        errln!("note: {}: {note}", harmless(&lesson.file));
+        errln!("note: {}: {note}", sanitize(&lesson.file));
     }
 }
 
@@ -138,10 +141,10 @@ fn looks_like_path(path: &Path) -> bool {
     path.components().count() > 1 || path.extension().is_some()
 }
 
-fn read(path: &Path) -> Result<Found, Failure> {
+fn read(path: &Path) -> Result<LessonSource, Failure> {
     let bytes = fs::read(path).map_err(|error| unreadable(path, &error))?;
     let name = path.display().to_string();
-    Ok(Found { name, bytes, path: Some(path.to_owned()) })
+    Ok(LessonSource { name, bytes, path: Some(path.to_owned()) })
 }
 
 fn unreadable(path: &Path, error: &std::io::Error) -> Failure {
@@ -150,7 +153,7 @@ fn unreadable(path: &Path, error: &std::io::Error) -> Failure {
 }
 
 fn unknown(name: &str) -> String {
-    let near = nearest(name, SHELF.iter().map(|shelved| shelved.id));
+    let near = nearest(name, BUILTIN_LESSONS.iter().map(|builtin| builtin.id));
     let hint = near.map(|near| format!("; did you mean {near}?")).unwrap_or_default();
     format!("there is no lesson and no file `{name}`{hint}\n\n{}", list())
 }
@@ -158,11 +161,11 @@ fn unknown(name: &str) -> String {
 /// Formats the list of built-in lessons, one per line.
 pub fn list() -> String {
     let mut text = String::from("Lessons:");
-    let width = SHELF.iter().map(|shelved| shelved.id.len()).max().unwrap_or(0);
-    for shelved in SHELF {
-        let number = shelved.number();
-        let title = shelved.describe().title;
-        text.push_str(&format!("\n  {number:>2}  {:<width$}  {title}", shelved.id));
+    let width = BUILTIN_LESSONS.iter().map(|builtin| builtin.id.len()).max().unwrap_or(0);
+    for builtin in BUILTIN_LESSONS {
+        let number = builtin.number();
+        let title = builtin.describe().title;
+        text.push_str(&format!("\n  {number:>2}  {:<width$}  {title}", builtin.id));
     }
     text
 }
@@ -185,8 +188,8 @@ impl TypedValueParser for LessonParser {
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
-        let value = |shelved: &'static Shelf| PossibleValue::new(shelved.id);
-        Some(Box::new(SHELF.iter().map(value)))
+        let value = |builtin: &'static BuiltinLesson| PossibleValue::new(builtin.id);
+        Some(Box::new(BUILTIN_LESSONS.iter().map(value)))
     }
 }
 

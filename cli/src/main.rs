@@ -25,7 +25,7 @@ use args::Args;
 /// A served cluster makes many small allocations, for which the system allocator on Linux is slow.
 #[cfg(target_os = "linux")]
 #[global_allocator]
-static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// The exit code for a usage error or for work that could not be done; clap uses the same.
 const USAGE: u8 = 2;

@@ -6,7 +6,7 @@ use clap::{Args, ValueHint};
 use hashslot_core::node::Config;
 
 use crate::failure::Failure;
-use crate::terminal::harmless;
+use crate::terminal::sanitize;
 use crate::{errln, file};
 
 #[derive(Clone, Debug, Args)]
@@ -26,12 +26,12 @@ impl NodeSettings {
         let mut ignored = Vec::new();
         if let Some(path) = &self.config {
             ignored = config.load(&file::read_text(path)?).map_err(|error| {
-                Failure::usage(harmless(&format!("{}, {error}", path.display())))
+                Failure::usage(sanitize(&format!("{}, {error}", path.display())))
             })?;
         }
         let own = self.settings.iter().map(|(name, value)| (name.as_str(), value));
         for (name, value) in options.iter().map(|(name, value)| (*name, value)).chain(own) {
-            config.set_at_start(name, value).map_err(|why| Failure::usage(harmless(&why)))?;
+            config.set_at_start(name, value).map_err(|why| Failure::usage(sanitize(&why)))?;
             if Config::is_inert(name) && !ignored.iter().any(|known| known == name) {
                 ignored.push(name.to_owned());
             }

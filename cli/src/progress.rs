@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use hashslot_core::sim::bootstrap::progress::Forming;
 
-use crate::terminal::{Terminal, harmless};
+use crate::terminal::{Terminal, sanitize};
 
 /// How long a command must be silent before the progress line appears.
 const DELAY: Duration = Duration::from_secs(1);
@@ -65,7 +65,7 @@ pub fn start() {
         loop {
             thread::sleep(INTERVAL);
             let mut line = line();
-            let text = harmless(&line.text(Instant::now()).unwrap_or_default());
+            let text = sanitize(&line.text(Instant::now()).unwrap_or_default());
             line.draw(&text.chars().take(columns).collect::<String>());
         }
     });

@@ -3,16 +3,16 @@
 //! Text is split into words, each made of uniformly styled pieces (`**FAIL**.` is one word of two
 //! pieces), and the words fill lines. Without colours, inline code keeps its backticks.
 
-use hashslot::terminal::{Ink, Terminal, harmless};
+use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::base::is_cjk;
-use hashslot_core::lab::Shelf;
+use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::lesson::{Colour, Inline, Markdown, Node};
 use unicode_width::UnicodeWidthStr;
 
 /// A run of text that is never split across lines.
 #[derive(Default)]
 struct Word {
-    pieces: Vec<(Ink, String)>,
+    pieces: Vec<(Style, String)>,
     /// Whether a hard line break follows.
     is_last: bool,
     /// Whether it continues Chinese or Japanese text, and so has no space before it.
@@ -29,13 +29,13 @@ impl Word {
     }
 
     fn painted(&self, terminal: &Terminal) -> String {
-        self.pieces.iter().map(|(ink, text)| terminal.paint(*ink, text)).collect()
+        self.pieces.iter().map(|(style, text)| terminal.paint(*style, text)).collect()
     }
 }
 
 /// The prefixes of a paragraph's first and subsequent lines.
 #[derive(Clone, Copy)]
-struct Lead<'a> {
+struct Indent<'a> {
     first: &'a str,
     other: &'a str,
 }
@@ -53,14 +53,16 @@ pub fn sentence(text: &str, terminal: &Terminal, lead: &str) -> Vec<String> {
 /// Wraps plain text, prefixing the first line with `first` and the rest with `other`.
 pub fn hanging(text: &str, terminal: &Terminal, first: &str, other: &str) -> Vec<String> {
     let inlines = [Inline::Text(text.to_owned())];
-    fill(&inlines, Ink::Plain, terminal, Lead { first, other })
+    fill(&inlines, Style::Plain, terminal, Indent { first, other })
 }
 
 /// Renders short Markdown, such as a question or an option, prefixing the first line with `first`
 /// and the rest with `other`.
 pub fn paragraph(md: &Markdown, terminal: &Terminal, first: &str, other: &str) -> Vec<String> {
     match md.nodes.as_slice() {
-        [Node::Paragraph(inlines)] => fill(inlines, Ink::Plain, terminal, Lead { first, other }),
+        [Node::Paragraph(inlines)] => {
+            fill(inlines, Style::Plain, terminal, Indent { first, other })
+        }
         _ => {
             let mut lines = nodes_lines(&md.nodes, terminal, other);
             if let Some(line) = lines.first_mut() {
@@ -83,15 +85,15 @@ fn nodes_lines(nodes: &[Node], terminal: &Terminal, lead: &str) -> Vec<String> {
 }
 
 fn node_lines(node: &Node, terminal: &Terminal, lead: &str) -> Vec<String> {
-    let same = Lead { first: lead, other: lead };
+    let same = Indent { first: lead, other: lead };
     match node {
-        Node::Heading { level: 1, inlines } => fill(inlines, Ink::Title, terminal, same),
-        Node::Heading { inlines, .. } => fill(inlines, Ink::Strong, terminal, same),
-        Node::Paragraph(inlines) => fill(inlines, Ink::Plain, terminal, same),
+        Node::Heading { level: 1, inlines } => fill(inlines, Style::Title, terminal, same),
+        Node::Heading { inlines, .. } => fill(inlines, Style::Strong, terminal, same),
+        Node::Paragraph(inlines) => fill(inlines, Style::Plain, terminal, same),
         Node::Quote(nodes) => nodes_lines(nodes, terminal, &format!("{lead}| ")),
         Node::List { start, items } => list_lines(*start, items, terminal, lead),
         Node::Code { text, .. } => {
-            let painted = |line: &str| terminal.paint(Ink::Code, &harmless(line));
+            let painted = |line: &str| terminal.paint(Style::Code, &sanitize(line));
             text.lines().map(|line| format!("{lead}    {}", painted(line))).collect()
         }
         Node::Table(rows) => table_lines(rows, terminal, lead),
@@ -124,7 +126,7 @@ fn list_lines(
 /// Renders a table in aligned columns. Rows wider than the terminal are not wrapped.
 fn table_lines(rows: &[Vec<Vec<Inline>>], terminal: &Terminal, lead: &str) -> Vec<String> {
     let cell = |inlines: &Vec<Inline>| {
-        let words = words_of(inlines, Ink::Plain, terminal);
+        let words = words_of(inlines, Style::Plain, terminal);
         let (mut text, mut width) = (String::new(), 0);
         for word in words {
             let gap = if text.is_empty() { "" } else { word.gap() };
@@ -151,11 +153,11 @@ fn table_lines(rows: &[Vec<Vec<Inline>>], terminal: &Terminal, lead: &str) -> Ve
 }
 
 /// Wraps inline content to the terminal width.
-fn fill(inlines: &[Inline], ink: Ink, terminal: &Terminal, lead: Lead) -> Vec<String> {
+fn fill(inlines: &[Inline], style: Style, terminal: &Terminal, lead: Indent) -> Vec<String> {
     let mut lines = Vec::new();
     let (mut line, mut width) = (lead.first.to_owned(), lead.first.width());
     let mut is_empty = true;
-    for word in words_of(inlines, ink, terminal) {
+    for word in words_of(inlines, style, terminal) {
         if !is_empty && width + word.gap().len() + word.width() > terminal.width {
             lines.push(std::mem::replace(&mut line, lead.other.to_owned()));
             width = lead.other.width();
@@ -180,38 +182,42 @@ fn fill(inlines: &[Inline], ink: Ink, terminal: &Terminal, lead: Lead) -> Vec<St
     lines
 }
 
-fn words_of(inlines: &[Inline], ink: Ink, terminal: &Terminal) -> Vec<Word> {
+fn words_of(inlines: &[Inline], style: Style, terminal: &Terminal) -> Vec<Word> {
     let mut words = vec![Word::default()];
-    add_inlines(inlines, ink, terminal, &mut words);
+    add_inlines(inlines, style, terminal, &mut words);
     words.retain(|word| !word.pieces.is_empty());
     words
 }
 
-fn add_inlines(inlines: &[Inline], ink: Ink, terminal: &Terminal, words: &mut Vec<Word>) {
+fn add_inlines(inlines: &[Inline], style: Style, terminal: &Terminal, words: &mut Vec<Word>) {
     for inline in inlines {
         match inline {
-            Inline::Text(text) => add_text(text, ink, words),
+            Inline::Text(text) => add_text(text, style, words),
             Inline::Code(text) if terminal.colour == Colour::Plain => {
-                add_text(&format!("`{text}`"), Ink::Code, words);
+                add_text(&format!("`{text}`"), Style::Code, words);
             }
-            Inline::Code(text) => add_text(text, Ink::Code, words),
-            Inline::Emphasis(inner) => add_inlines(inner, Ink::Emphasis, terminal, words),
-            Inline::Strong(inner) => add_inlines(inner, Ink::Strong, terminal, words),
-            Inline::Struck(inner) => add_inlines(inner, Ink::Dim, terminal, words),
+            Inline::Code(text) => add_text(text, Style::Code, words),
+            Inline::Emphasis(inner) => add_inlines(inner, Style::Emphasis, terminal, words),
+            Inline::Strong(inner) => add_inlines(inner, Style::Strong, terminal, words),
+            Inline::Struck(inner) => add_inlines(inner, Style::Dim, terminal, words),
             Inline::Link { to, inlines } => {
-                add_inlines(inlines, ink, terminal, words);
-                match Shelf::linked(to) {
+                add_inlines(inlines, style, terminal, words);
+                match BuiltinLesson::linked(to) {
                     Some(lesson) => {
-                        add_text(&format!(" (hashslot run {})", lesson.number()), Ink::Dim, words);
+                        add_text(
+                            &format!(" (hashslot run {})", lesson.number()),
+                            Style::Dim,
+                            words,
+                        );
                     }
                     None if to.is_empty() => {}
-                    None => add_text(&format!(" <{to}>"), Ink::Dim, words),
+                    None => add_text(&format!(" <{to}>"), Style::Dim, words),
                 }
             }
             Inline::Image { from, about } => {
-                add_text(&format!("[{about}]"), Ink::Dim, words);
+                add_text(&format!("[{about}]"), Style::Dim, words);
                 if !from.is_empty() && !from.starts_with("data:") {
-                    add_text(&format!(" <{from}>"), Ink::Dim, words);
+                    add_text(&format!(" <{from}>"), Style::Dim, words);
                 }
             }
             Inline::Break => {
@@ -225,7 +231,7 @@ fn add_inlines(inlines: &[Inline], ink: Ink, terminal: &Terminal, words: &mut Ve
 }
 
 /// Appends text to the last word, starting a new word after each space and between CJK letters.
-fn add_text(text: &str, ink: Ink, words: &mut Vec<Word>) {
+fn add_text(text: &str, style: Style, words: &mut Vec<Word>) {
     for (index, part) in text.split([' ', '\n', '\t']).enumerate() {
         if index > 0 {
             words.push(Word::default());
@@ -235,19 +241,19 @@ fn add_text(text: &str, ink: Ink, words: &mut Vec<Word>) {
         let mut begin = 0;
         for (at, letter) in part.char_indices() {
             if before.is_some_and(|before| may_break(before, letter)) {
-                add_piece(&part[begin..at], ink, words);
+                add_piece(&part[begin..at], style, words);
                 words.push(Word { is_joined: true, ..Word::default() });
                 begin = at;
             }
             before = Some(letter);
         }
-        add_piece(&part[begin..], ink, words);
+        add_piece(&part[begin..], style, words);
     }
 }
 
-fn add_piece(text: &str, ink: Ink, words: &mut [Word]) {
+fn add_piece(text: &str, style: Style, words: &mut [Word]) {
     if let (false, Some(word)) = (text.is_empty(), words.last_mut()) {
-        word.pieces.push((ink, harmless(text)));
+        word.pieces.push((style, sanitize(text)));
     }
 }
 

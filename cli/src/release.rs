@@ -102,8 +102,8 @@ impl fmt::Display for Release {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_core::analysis::deploy::Plan;
-    use hashslot_core::analysis::deploy::topology::Shape;
+    use hashslot_core::analysis::deploy::DeployPlan;
+    use hashslot_core::analysis::deploy::topology::ClusterShape;
     use hashslot_core::sim::{Setup, World};
 
     use super::*;
@@ -156,9 +156,9 @@ mod tests {
     #[test]
     fn exported_images_are_supported() {
         for version in Version::ALL {
-            let mut shape = Shape::of(&World::formed(Setup::default())).unwrap();
+            let mut shape = ClusterShape::of(&World::formed(Setup::default())).unwrap();
             shape.version = version;
-            let line = Plan::new(shape, 7000, None, None).name_image("image: IMAGE\n");
+            let line = DeployPlan::new(shape, 7000, None, None).name_image("image: IMAGE\n");
             let (name, tag) = line.split('"').nth(1).unwrap().split_once(':').unwrap();
             let release = Release { is_valkey: name != "redis", version: tag.to_owned() };
             assert_eq!(release.end_of_life("2029-01-01"), None);

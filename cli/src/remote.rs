@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, ValueHint};
-use hashslot::real::{Address, Connection, Endpoint, Login, Trouble, log_in, look_up};
+use hashslot::real::{Address, Connection, Endpoint, LiveError, Login, log_in, look_up};
 use hashslot::tls;
 use hashslot_core::store::Reply;
 use tokio_rustls::rustls::ClientConfig;
@@ -46,7 +46,7 @@ pub struct Remote {
 }
 
 /// A connection to one node.
-pub struct Line {
+pub struct NodeConnection {
     /// The node's address as `HOST:PORT`.
     pub address: String,
     pub is_tls: bool,
@@ -54,27 +54,27 @@ pub struct Line {
 }
 
 impl RemoteArgs {
-    pub fn resolve(&self) -> Result<Remote, Trouble> {
+    pub fn resolve(&self) -> Result<Remote, LiveError> {
         let first: Address = self.node.parse()?;
         let login = Login::of(self.password_file.as_deref(), &first)?;
         let is_tls = self.tls || first.is_tls;
         if !is_tls && (self.cacert.is_some() || self.cert.is_some()) {
-            return Err(Trouble::new("certificates are for TLS: add --tls"));
+            return Err(LiveError::new("certificates are for TLS: add --tls"));
         }
         let identity = self.cert.as_deref().map(|cert| (cert, self.key.as_deref().unwrap_or(cert)));
         let tls = is_tls.then(|| tls::client(self.cacert.as_deref(), identity)).transpose();
-        Ok(Remote { first, login, tls: tls.map_err(|error| Trouble::new(error.to_string()))? })
+        Ok(Remote { first, login, tls: tls.map_err(|error| LiveError::new(error.to_string()))? })
     }
 }
 
 impl Remote {
     /// Connects to the node that the user named.
-    pub fn open(&self) -> Result<Line, Trouble> {
+    pub fn open(&self) -> Result<NodeConnection, LiveError> {
         self.connect(&self.first.host, self.first.port, &self.first.host)
     }
 
     /// Connects to a node of CLUSTER NODES: by its announced hostname, or else by its IP address.
-    pub fn open_peer(&self, peer: &Endpoint) -> Result<Line, Trouble> {
+    pub fn open_peer(&self, peer: &Endpoint) -> Result<NodeConnection, LiveError> {
         let (named, first) = (!peer.hostname.is_empty(), &self.first.host);
         let host = if peer.host.is_empty() { first } else { &peer.host };
         // Without an announced hostname, expect the name that the user gave, as in a cluster-wide
@@ -85,34 +85,34 @@ impl Remote {
     }
 
     /// Connects and authenticates. `name` is sent for SNI and verified against the certificate.
-    fn connect(&self, host: &str, port: u16, name: &str) -> Result<Line, Trouble> {
+    fn connect(&self, host: &str, port: u16, name: &str) -> Result<NodeConnection, LiveError> {
         let address = format!("{host}:{port}");
         let place = look_up(host, port).map_err(|error| {
-            Trouble::new(format!("{address} is not known here: {error}; check the name"))
+            LiveError::new(format!("{address} is not known here: {error}; check the name"))
         })?;
         let mut connection = Connection::open(place, TIMEOUT).map_err(|error| {
-            Trouble::new(format!(
+            LiveError::new(format!(
                 "{address} cannot be reached: {error}; check that a node runs there, and that this \
                  machine may connect to it"
             ))
         })?;
         if let Some(config) = &self.tls {
-            connection.start_tls(config.clone(), name).map_err(|it| no_tls(&address, &it))?;
+            connection.start_tls(config.clone(), name).map_err(|it| tls_error(&address, &it))?;
         }
         log_in(&mut connection, &address, self.login.as_ref())?;
-        Ok(Line { address, is_tls: self.tls.is_some(), connection })
+        Ok(NodeConnection { address, is_tls: self.tls.is_some(), connection })
     }
 }
 
-fn no_tls(address: &str, error: &io::Error) -> Trouble {
-    let said = error.to_string();
-    Trouble::new(match error.kind() {
-        _ if said.contains("UnsupportedCertVersion") => format!(
+fn tls_error(address: &str, error: &io::Error) -> LiveError {
+    let message = error.to_string();
+    LiveError::new(match error.kind() {
+        _ if message.contains("UnsupportedCertVersion") => format!(
             "the certificate of {address} has version 1 of X.509, which hashslot cannot read: make \
              one with an extension, such as subjectAltName"
         ),
-        ErrorKind::InvalidData if said.contains("certificate") => format!(
-            "{address} cannot be trusted: {said}; name the authority of its certificate with \
+        ErrorKind::InvalidData if message.contains("certificate") => format!(
+            "{address} cannot be trusted: {message}; name the authority of its certificate with \
              --cacert"
         ),
         _ => {
@@ -121,56 +121,58 @@ fn no_tls(address: &str, error: &io::Error) -> Trouble {
     })
 }
 
-impl Line {
+impl NodeConnection {
     /// Sends a command and returns its reply, which may be an error reply. `Err` means that the
     /// connection failed.
-    pub fn say(&mut self, words: &[&str]) -> Result<Reply, Trouble> {
+    pub fn send(&mut self, args: &[&str]) -> Result<Reply, LiveError> {
         let advice = match self.is_tls {
             true => "if it wants your certificate, add --cert and --key",
             false => "if it wants TLS, add --tls",
         };
-        self.connection.say(words).map_err(|error| {
-            Trouble::new(format!("{} does not answer: {error}; {advice}", self.address))
+        self.connection.send(args).map_err(|error| {
+            LiveError::new(format!("{} does not answer: {error}; {advice}", self.address))
         })
     }
 
     /// Sends a command whose reply is a string. Any other reply is an error.
-    pub fn text(&mut self, words: &[&str]) -> Result<String, Trouble> {
-        match self.say(words)? {
+    pub fn text(&mut self, args: &[&str]) -> Result<String, LiveError> {
+        match self.send(args)? {
             Reply::Bulk(text) | Reply::Verbatim { text, .. } => {
                 Ok(String::from_utf8_lossy(&text).into_owned())
             }
             Reply::Simple(text) => Ok(text.into_owned()),
-            other => Err(self.refused(words, &other)),
+            other => Err(self.refused(args, &other)),
         }
     }
 
     /// Sends a command whose reply is an array of strings. A map is flattened into keys and values.
-    pub fn list(&mut self, words: &[&str]) -> Result<Vec<String>, Trouble> {
+    pub fn list(&mut self, args: &[&str]) -> Result<Vec<String>, LiveError> {
         let text = |reply: Reply| match reply {
             Reply::Bulk(text) => String::from_utf8_lossy(&text).into_owned(),
             _ => String::new(),
         };
-        match self.say(words)? {
+        match self.send(args)? {
             Reply::Array(parts) => Ok(parts.into_iter().map(text).collect()),
             Reply::Map(pairs) => {
                 Ok(pairs.into_iter().flat_map(|(name, value)| [text(name), text(value)]).collect())
             }
-            other => Err(self.refused(words, &other)),
+            other => Err(self.refused(args, &other)),
         }
     }
 
-    fn refused(&self, words: &[&str], reply: &Reply) -> Trouble {
-        let (address, asked) = (&self.address, words.join(" "));
+    fn refused(&self, args: &[&str], reply: &Reply) -> LiveError {
+        let (address, asked) = (&self.address, args.join(" "));
         match reply {
             Reply::Error(error) if error.starts_with("ERR") => {
-                Trouble::new(format!("{address} does not answer {asked}: {error}"))
+                LiveError::new(format!("{address} does not answer {asked}: {error}"))
             }
-            Reply::Error(error) => Trouble::new(format!(
+            Reply::Error(error) => LiveError::new(format!(
                 "{address} does not answer {asked}: {error}; log in as a user who may read the \
                  settings: set HASHSLOT_USER and HASHSLOT_PASSWORD"
             )),
-            _ => Trouble::new(format!("{address} is not a Redis server: name a node of a cluster")),
+            _ => {
+                LiveError::new(format!("{address} is not a Redis server: name a node of a cluster"))
+            }
         }
     }
 }

@@ -3,6 +3,9 @@
 //! Colours are disabled for pipes and files, and if NO_COLOR is non-empty (<https://no-color.org>).
 //! They never carry information that the text lacks.
 
+#[doc(hidden)]
+pub use crate::compat::in_terminal::*;
+
 use std::env;
 use std::io::{self, IsTerminal};
 
@@ -24,7 +27,7 @@ pub struct Terminal {
 
 /// The style of a piece of terminal text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ink {
+pub enum Style {
     Plain,
     Title,
     Strong,
@@ -58,16 +61,16 @@ impl Terminal {
         Terminal { colour, width }
     }
 
-    pub fn paint(&self, ink: Ink, text: &str) -> String {
-        let code = match ink {
-            Ink::Plain => return text.to_owned(),
-            Ink::Title => "1;36",
-            Ink::Strong => "1",
-            Ink::Emphasis => "3",
-            Ink::Code => "36",
-            Ink::Dim => "2",
-            Ink::Good => "32",
-            Ink::Bad => "31",
+    pub fn paint(&self, style: Style, text: &str) -> String {
+        let code = match style {
+            Style::Plain => return text.to_owned(),
+            Style::Title => "1;36",
+            Style::Strong => "1",
+            Style::Emphasis => "3",
+            Style::Code => "36",
+            Style::Dim => "2",
+            Style::Good => "32",
+            Style::Bad => "31",
         };
         match self.colour {
             Colour::Plain => text.to_owned(),
@@ -77,7 +80,7 @@ impl Terminal {
 }
 
 /// Replaces control characters other than tab with U+FFFD, so that the text is safe to print.
-pub fn harmless(text: &str) -> String {
+pub fn sanitize(text: &str) -> String {
     text.chars().map(|c| if c.is_control() && c != '\t' { '\u{fffd}' } else { c }).collect()
 }
 

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use hashslot_tests::report::skip;
-use hashslot_tests::scripts::{Found, each, runs};
+use hashslot_tests::scripts::{ScriptFile, par_map, runs};
 
 #[test]
 fn a_wasm_module_without_imports_plays_the_same_run() {
     let scripts = runs();
     let Some(digests) = digests_in_wasm(&scripts) else { return };
     let native =
-        each(&scripts, |found| format!("{:x}", hashslot_digest::digest(&found.source).unwrap()));
+        par_map(&scripts, |found| format!("{:x}", hashslot_digest::digest(&found.source).unwrap()));
     assert_eq!(digests.len(), native.len());
     let pairs = native.iter().zip(&digests).zip(&scripts);
     let differ = pairs.filter(|((native, wasm), _)| native != wasm);
@@ -34,14 +34,14 @@ fn build_module() -> PathBuf {
         .current_dir(root)
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&build.stderr);
-    assert!(build.status.success(), "for wasm: rustup target add wasm32-unknown-unknown\n{said}");
+    let stderr = String::from_utf8_lossy(&build.stderr);
+    assert!(build.status.success(), "for wasm: rustup target add wasm32-unknown-unknown\n{stderr}");
     target.join("wasm32-unknown-unknown/web/hashslot_digest.wasm")
 }
 
 /// Runs the scripts in the wasm module under Node and returns each digest or panic message. Returns
 /// `None` and reports a skip if Node is not installed.
-fn digests_in_wasm(scripts: &[Found]) -> Option<Vec<String>> {
+fn digests_in_wasm(scripts: &[ScriptFile]) -> Option<Vec<String>> {
     let player = Path::new(env!("CARGO_MANIFEST_DIR")).join("conformance/wasm_module.mjs");
     let mut node = Command::new("node");
     node.arg(player).stdin(Stdio::piped()).stdout(Stdio::piped());

@@ -11,11 +11,11 @@ use std::process::ExitCode;
 use std::sync::{LazyLock, Mutex};
 use std::{env, fs};
 
-use hashslot_core::lab::{Player, SHELF, Shelf};
+use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson, Player};
 use hashslot_core::lesson::{Colour, Lesson, render_all};
 use hashslot_digest::Script;
 use hashslot_tests::root;
-use hashslot_tests::scripts::{Found, scripts};
+use hashslot_tests::scripts::{ScriptFile, scripts};
 use libtest_mimic::{Arguments, Failed, Trial};
 
 const DIGESTS_FILE: &str = "tests/digests.txt";
@@ -28,7 +28,7 @@ static DIGESTS: LazyLock<Mutex<BTreeMap<String, String>>> = LazyLock::new(|| {
 });
 
 fn main() -> ExitCode {
-    let lessons = SHELF
+    let lessons = BUILTIN_LESSONS
         .iter()
         .map(|lesson| trial(format!("lessons/{}", lesson.file), || play_lesson(lesson)));
     let scripts = scripts().into_iter();
@@ -77,16 +77,16 @@ fn check_all_exist(names: &[String]) -> Result<(), Failed> {
     }
 }
 
-fn play_lesson(shelved: &Shelf) -> Result<u64, Failed> {
-    let lesson = Lesson::parse(shelved.file, shelved.source);
+fn play_lesson(builtin: &BuiltinLesson) -> Result<u64, Failed> {
+    let lesson = Lesson::parse(builtin.file, builtin.source);
     let player = Player::test(lesson.map_err(|errors| render_all(&errors, Colour::Plain))?.into());
     match player.findings() {
         [] => Ok(player.session().digest()),
-        _ => Err(format!("it differs from its text: hashslot test {}", shelved.id).into()),
+        _ => Err(format!("it differs from its text: hashslot test {}", builtin.id).into()),
     }
 }
 
-fn play_script(found: &Found) -> Result<u64, Failed> {
+fn play_script(found: &ScriptFile) -> Result<u64, Failed> {
     check_form(found);
     let script = Script::parse(&found.name, &found.source);
     let script = script.map_err(|errors| render_all(&errors, Colour::Plain))?;
@@ -101,7 +101,7 @@ fn play_script(found: &Found) -> Result<u64, Failed> {
     Ok(played.player.session().digest())
 }
 
-fn check_form(Found { name, source }: &Found) {
+fn check_form(ScriptFile { name, source }: &ScriptFile) {
     let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "_/".contains(c);
     let stem = name.strip_suffix(".txt").unwrap();
     assert!(stem.chars().all(is_allowed), "a name has only lower case, digits and _");

@@ -22,7 +22,7 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
-fn here() -> PathBuf {
+fn tests_dir() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }
 
@@ -50,7 +50,7 @@ fn code(output: &Output) -> i32 {
 }
 
 fn assert_golden(name: &str, found: &str) {
-    let path = here().join("cli").join(name);
+    let path = tests_dir().join("cli").join(name);
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
         fs::write(&path, found).unwrap();
     }
@@ -64,16 +64,16 @@ fn json_lines(output: &Output) -> Vec<Value> {
 
 #[test]
 fn a_lesson_plays_to_its_end_without_a_person() {
-    let output = hashslot(&here(), &["run", "8", "--no-input"], "");
+    let output = hashslot(&tests_dir(), &["run", "8", "--no-input"], "");
     assert_eq!(code(&output), 0);
     assert_golden("run-8.txt", &text(&output.stdout));
-    let same = hashslot(&here(), &["run", "a-master-dies"], "");
+    let same = hashslot(&tests_dir(), &["run", "a-master-dies"], "");
     assert_eq!(same.stdout, output.stdout, "a pipe is no person");
 }
 
 #[test]
 fn a_lesson_can_be_read_by_programs() {
-    let output = hashslot(&here(), &["run", "8", "--json"], "");
+    let output = hashslot(&tests_dir(), &["run", "8", "--json"], "");
     let items = json_lines(&output);
     let kinds: Vec<&str> = items.iter().map(|item| item["kind"].as_str().unwrap()).collect();
     let wanted = ["lesson", "prose", "step", "printed", "event", "prediction", "verdict", "quiz"];
@@ -88,18 +88,18 @@ fn a_lesson_can_be_read_by_programs() {
 
 #[test]
 fn shipped_lessons_pass_their_test() {
-    let output = hashslot(&here(), &["test", "--strict"], "");
+    let output = hashslot(&tests_dir(), &["test", "--strict"], "");
     assert_eq!(code(&output), 0);
     assert!(text(&output.stderr).is_empty());
     assert_golden("test-shipped.txt", &text(&output.stdout));
-    let items = json_lines(&hashslot(&here(), &["test", "--json"], ""));
+    let items = json_lines(&hashslot(&tests_dir(), &["test", "--json"], ""));
     let end = items.last().unwrap();
     assert_eq!(end["lessons"], end["passed"]);
 }
 
 #[test]
 fn a_broken_lesson_fails_with_its_mistakes() {
-    let folder = here().join("lessons-bad");
+    let folder = tests_dir().join("lessons-bad");
     let golden = fs::read_to_string(folder.join("verb.txt")).unwrap();
     let tested = hashslot(&folder, &["test", "verb.md"], "");
     assert_eq!(code(&tested), 1);
@@ -112,7 +112,7 @@ fn a_broken_lesson_fails_with_its_mistakes() {
 
 #[test]
 fn a_lesson_that_its_run_refutes_fails() {
-    let folder = here().join("lessons-bad");
+    let folder = tests_dir().join("lessons-bad");
     let output = hashslot(&folder, &["test", "two_options.md"], "");
     assert_eq!(code(&output), 1);
     assert!(text(&output.stderr).contains("this option matches the run, and so does the one"));
@@ -121,7 +121,7 @@ fn a_lesson_that_its_run_refutes_fails() {
 #[test]
 fn an_update_rewrites_output_and_asks_before_it_changes_an_error() {
     let folder = folder("update");
-    let lesson = here().join("../docs/lessons/en/08-a-master-dies.md");
+    let lesson = tests_dir().join("../docs/lessons/en/08-a-master-dies.md");
     let right = fs::read_to_string(lesson).unwrap().replace("\r\n", "\n");
     let stale = right.replace("cluster_slots_ok:10922", "cluster_slots_ok:1");
     let file = folder.join("mine.md");
@@ -149,7 +149,7 @@ fn an_update_rewrites_output_and_asks_before_it_changes_an_error() {
 #[test]
 fn a_saved_run_loads_to_the_same_digest() {
     let folder = folder("shell");
-    let lines = fs::read_to_string(here().join("cli/kill-rewind-save.in")).unwrap();
+    let lines = fs::read_to_string(tests_dir().join("cli/kill-rewind-save.in")).unwrap();
     let output = hashslot(&folder, &["shell"], &lines);
     let shown = text(&output.stdout);
     assert_eq!(code(&output), 0, "{shown}");
@@ -171,23 +171,23 @@ fn a_run_with_real_clients_is_played_to_its_end() {
         let output = hashslot(&folder, &[&["run", "run.session"], more].concat(), "");
         (code(&output), text(&output.stdout) + text(&output.stderr).as_str())
     };
-    let (status, said) = play(&text_of_run, &[]);
-    assert_eq!(status, 0, "{said}");
-    assert!(said.contains("The same digest as in the file."), "{said}");
-    assert!(said.contains(end.strip_prefix("end digest=").unwrap()), "{said}");
-    let (status, said) = play(&text_of_run, &["--json"]);
-    assert!(status == 0 && said.contains(r#""verdict":"same""#), "{said}");
-    let (status, said) = play(&format!("{body}\nend digest=0123456789abcdef\n"), &[]);
-    assert!(status == 1 && said.contains("The file says 0123456789abcdef"), "{said}");
-    let (status, said) = play(&format!("{body}\n"), &[]);
-    assert!(status == 0 && said.contains("The last line of the file is missing"), "{said}");
-    let (status, said) = play(&text_of_run.replacen("open ", "opens ", 1), &[]);
-    assert!(status == 2 && said.contains("run.session: line "), "{said}");
+    let (status, printed) = play(&text_of_run, &[]);
+    assert_eq!(status, 0, "{printed}");
+    assert!(printed.contains("The same digest as in the file."), "{printed}");
+    assert!(printed.contains(end.strip_prefix("end digest=").unwrap()), "{printed}");
+    let (status, printed) = play(&text_of_run, &["--json"]);
+    assert!(status == 0 && printed.contains(r#""verdict":"same""#), "{printed}");
+    let (status, printed) = play(&format!("{body}\nend digest=0123456789abcdef\n"), &[]);
+    assert!(status == 1 && printed.contains("The file says 0123456789abcdef"), "{printed}");
+    let (status, printed) = play(&format!("{body}\n"), &[]);
+    assert!(status == 0 && printed.contains("The last line of the file is missing"), "{printed}");
+    let (status, printed) = play(&text_of_run.replacen("open ", "opens ", 1), &[]);
+    assert!(status == 2 && printed.contains("run.session: line "), "{printed}");
 }
 
 #[test]
-fn the_shell_says_what_would_have_been_right() {
-    let lines = fs::read_to_string(here().join("cli/wrong-lines.in")).unwrap();
+fn the_shell_suggests_corrections() {
+    let lines = fs::read_to_string(tests_dir().join("cli/wrong-lines.in")).unwrap();
     let output = hashslot(&folder("wrong"), &["shell"], &lines);
     assert_eq!(code(&output), 1, "a script with a wrong line fails");
     let shown = text(&output.stdout);
@@ -202,7 +202,7 @@ fn the_shell_says_what_would_have_been_right() {
 #[test]
 fn the_shell_knows_nodes_by_their_ports_where_a_command_wants_an_id() {
     let lines = "7000> CLUSTER COUNT-FAILURE-REPORTS <id 7001>\n7000> CLUSTER REPLICAS <id 9>\n";
-    let output = hashslot(&here(), &["shell"], lines);
+    let output = hashslot(&tests_dir(), &["shell"], lines);
     let shown = text(&output.stdout);
     assert!(shown.contains("(integer) 0\n"), "{shown}");
     assert!(shown.contains("(refused) there is no node 9: the nodes are 7000"), "{shown}");
@@ -211,22 +211,24 @@ fn the_shell_knows_nodes_by_their_ports_where_a_command_wants_an_id() {
 #[test]
 fn a_folder_of_lessons_may_hold_other_texts() {
     let folder = folder("course");
-    let lesson = here().join("../docs/lessons/en/03-redirects.md");
+    let lesson = tests_dir().join("../docs/lessons/en/03-redirects.md");
     fs::copy(lesson, folder.join("one.md")).unwrap();
     fs::write(folder.join("README.md"), "# A course\n\nBegin with [one](one.md).\n").unwrap();
     let output = hashslot(&folder, &["test", "."], "");
-    let said = text(&output.stdout) + text(&output.stderr).as_str();
-    assert_eq!(code(&output), 0, "{said}");
-    assert!(said.contains("passed") && said.contains("README.md"), "{said}");
-    assert!(said.contains("note: the lesson one needs `hash-slots`"), "{said}");
+    let printed = text(&output.stdout) + text(&output.stderr).as_str();
+    assert_eq!(code(&output), 0, "{printed}");
+    assert!(printed.contains("passed") && printed.contains("README.md"), "{printed}");
+    assert!(printed.contains("note: the lesson one needs `hash-slots`"), "{printed}");
 }
 
 #[test]
-fn a_lesson_that_is_right_by_chance_is_found_with_other_seeds() {
+fn a_seed_dependent_lesson_fails_with_other_seeds() {
     let folder = folder("seeds");
-    let lesson = fs::read_to_string(here().join("../docs/lessons/en/03-redirects.md")).unwrap();
+    let lesson =
+        fs::read_to_string(tests_dir().join("../docs/lessons/en/03-redirects.md")).unwrap();
     fs::write(folder.join("right.md"), &lesson).unwrap();
-    let id = text(&hashslot(&here(), &["shell", "--seed", "7"], "7000> CLUSTER MYID\n").stdout);
+    let id =
+        text(&hashslot(&tests_dir(), &["shell", "--seed", "7"], "7000> CLUSTER MYID\n").stdout);
     let id = id.lines().find(|line| line.starts_with('"')).unwrap();
     let by_chance = format!("{lesson}\n```lab\n7000> CLUSTER MYID\n{id}\n```\n");
     fs::write(folder.join("chance.md"), by_chance).unwrap();
@@ -246,22 +248,25 @@ fn a_lesson_that_is_right_by_chance_is_found_with_other_seeds() {
 fn the_same_seed_is_the_same_run_and_another_is_another() {
     let run = |seed: &str| {
         let lines = "kill 7001\nrun 20s\ndigest\n";
-        hashslot(&here(), &["shell", "--replicas", "2", "--seed", seed], lines).stdout
+        hashslot(&tests_dir(), &["shell", "--replicas", "2", "--seed", seed], lines).stdout
     };
     assert_eq!(run("1"), run("1"));
     assert_ne!(run("1"), run("2"));
 }
 
 #[test]
-fn what_is_not_there_is_said_with_what_is() {
-    let output = hashslot(&here(), &["run", "a-master-die"], "");
+fn an_unknown_name_is_reported_with_alternatives() {
+    let output = hashslot(&tests_dir(), &["run", "a-master-die"], "");
     assert_eq!(code(&output), 2);
-    let said = text(&output.stderr);
-    assert!(said.contains("did you mean a-master-dies?") && said.contains("redirects"), "{said}");
-    assert_eq!(code(&hashslot(&here(), &["test", "nowhere.md"], "")), 2);
-    assert_eq!(code(&hashslot(&here(), &["test", "8", "--update"], "")), 2);
-    assert_eq!(code(&hashslot(&here(), &["test", "x.md", "--accept"], "")), 2);
-    assert_eq!(code(&hashslot(&here(), &["shell", "--masters", "0"], "")), 2);
+    let printed = text(&output.stderr);
+    assert!(
+        printed.contains("did you mean a-master-dies?") && printed.contains("redirects"),
+        "{printed}"
+    );
+    assert_eq!(code(&hashslot(&tests_dir(), &["test", "nowhere.md"], "")), 2);
+    assert_eq!(code(&hashslot(&tests_dir(), &["test", "8", "--update"], "")), 2);
+    assert_eq!(code(&hashslot(&tests_dir(), &["test", "x.md", "--accept"], "")), 2);
+    assert_eq!(code(&hashslot(&tests_dir(), &["shell", "--masters", "0"], "")), 2);
 }
 
 #[test]
@@ -270,14 +275,14 @@ fn a_lab_that_was_saved_on_the_page_is_known() {
     fs::write(folder.join("mine.md"), "lab=2.anything\n").unwrap();
     let output = hashslot(&folder, &["run", "mine.md"], "");
     assert_eq!(code(&output), 2);
-    let said = text(&output.stderr);
-    assert!(said.contains("mine.md is a lab") && said.contains("drop it there"), "{said}");
+    let printed = text(&output.stderr);
+    assert!(printed.contains("mine.md is a lab") && printed.contains("drop it there"), "{printed}");
 }
 
 #[test]
 fn one_leaves_the_shell_as_one_leaves_any_other() {
     for word in ["exit", "quit"] {
-        let output = hashslot(&here(), &["shell"], &format!("{word}\nkill 7001\n"));
+        let output = hashslot(&tests_dir(), &["shell"], &format!("{word}\nkill 7001\n"));
         assert_eq!(code(&output), 0, "{word}");
         let shown = text(&output.stdout);
         assert!(!shown.contains("The process of 7001 is killed"), "{word}: {shown}");
@@ -302,9 +307,9 @@ fn refused(folder: &Path, line: &str) -> String {
     // The process has normally exited already.
     let _ = process.kill();
     let output = process.wait_with_output().unwrap();
-    let said = text(&output.stderr);
-    assert_eq!(output.status.code(), Some(2), "`{line}` is not refused: {said}");
-    said
+    let printed = text(&output.stderr);
+    assert_eq!(output.status.code(), Some(2), "`{line}` is not refused: {printed}");
+    printed
 }
 
 /// Covers every pair of options that conflict, or of which one would have no effect; the error must
@@ -313,7 +318,7 @@ fn refused(folder: &Path, line: &str) -> String {
 fn options_that_do_not_go_together_are_refused_by_their_names() {
     let folder = folder("options");
     fs::write(folder.join("secret"), "hunter2\n").unwrap();
-    let lesson = here().join("../docs/lessons/en/08-a-master-dies.md");
+    let lesson = tests_dir().join("../docs/lessons/en/08-a-master-dies.md");
     fs::copy(lesson, folder.join("mine.md")).unwrap();
     let rows = [
         ("--no-open run 8", ["--no-open", "run"]),
@@ -356,8 +361,11 @@ fn options_that_do_not_go_together_are_refused_by_their_names() {
         ("shell --load run.txt --node-timeout 2s", ["--load", "--node-timeout"]),
     ];
     for (line, names) in rows {
-        let said = refused(&folder, line);
-        assert!(names.iter().all(|name| said.contains(name)), "`{line}` is answered with: {said}");
+        let printed = refused(&folder, line);
+        assert!(
+            names.iter().all(|name| printed.contains(name)),
+            "`{line}` is answered with: {printed}"
+        );
     }
     assert_eq!(fs::read_to_string(folder.join("secret")).unwrap(), "hunter2\n");
 }
@@ -367,7 +375,7 @@ fn options_that_do_not_go_together_are_refused_by_their_names() {
 fn options_of_replay_that_do_not_go_together_are_refused_by_their_names() {
     let folder = folder("replay-options");
     fs::write(folder.join("secret"), "hunter2\n").unwrap();
-    let lesson = here().join("../docs/lessons/en/08-a-master-dies.md");
+    let lesson = tests_dir().join("../docs/lessons/en/08-a-master-dies.md");
     fs::copy(lesson, folder.join("mine.md")).unwrap();
     let rows = [
         ("--on processes --image redis:7.0.15", ["--image", "--on processes"]),
@@ -383,8 +391,8 @@ fn options_of_replay_that_do_not_go_together_are_refused_by_their_names() {
         ),
     ];
     for (options, names) in rows {
-        let said = refused(&folder, &format!("replay mine.md {options}"));
-        assert!(names.iter().all(|name| said.contains(name)), "`{options}`: {said}");
+        let printed = refused(&folder, &format!("replay mine.md {options}"));
+        assert!(names.iter().all(|name| printed.contains(name)), "`{options}`: {printed}");
     }
     assert!(fs::read_to_string(folder.join("mine.md")).unwrap().starts_with("---\n"));
 }
@@ -395,8 +403,8 @@ fn a_lesson_that_is_no_text_is_a_mistake_with_a_place() {
     fs::write(folder.join("bytes.md"), b"---\nformat: \xff\n---\n").unwrap();
     let output = hashslot(&folder, &["run", "bytes.md"], "");
     assert_eq!(code(&output), 1);
-    let said = text(&output.stderr);
-    assert!(said.contains("bytes.md:2:9") && said.contains("save it as UTF-8"), "{said}");
+    let printed = text(&output.stderr);
+    assert!(printed.contains("bytes.md:2:9") && printed.contains("save it as UTF-8"), "{printed}");
 }
 
 #[test]
@@ -421,7 +429,7 @@ fn every_command_has_help_with_examples_and_exit_codes() {
         "completion",
     ];
     for command in commands {
-        let help = text(&hashslot(&here(), &[command, "--help"], "").stdout);
+        let help = text(&hashslot(&tests_dir(), &[command, "--help"], "").stdout);
         let is_whole = help.contains("Examples:") && help.contains("Exit codes:");
         assert!(is_whole, "{command}: {help}");
     }
@@ -447,14 +455,14 @@ fn a_new_lesson_is_right_at_once_and_overwrites_nothing() {
 #[test]
 fn completion_knows_the_lessons() {
     for shell in ["bash", "zsh", "fish"] {
-        let script = text(&hashslot(&here(), &["completion", shell], "").stdout);
+        let script = text(&hashslot(&tests_dir(), &["completion", shell], "").stdout);
         assert!(script.contains("a-master-dies"), "{shell}");
     }
 }
 
 #[test]
 fn slots_are_shown() {
-    let output = hashslot(&here(), &["slot", "foo", "{user1000}.following"], "");
+    let output = hashslot(&tests_dir(), &["slot", "foo", "{user1000}.following"], "");
     let expected = "12182  foo\n3443  {user1000}.following  (hash tag: user1000)\n";
     assert_eq!(text(&output.stdout), expected);
 }

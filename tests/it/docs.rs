@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use hashslot_core::lab::{SHELF, Shelf};
+use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson};
 use hashslot_core::lesson::FrontMatter;
 
 fn root() -> PathBuf {
@@ -52,7 +52,7 @@ fn checks(text: &str) -> impl Iterator<Item = &str> {
 
 /// Whether a name in the evidence table exists: a folder of golden scripts, a recorded transcript,
 /// a test file, or a source file with unit tests.
-fn is_there(name: &str) -> bool {
+fn exists(name: &str) -> bool {
     if let Some(transcript) = name.strip_prefix("transcripts/") {
         return root().join(format!("tests/transcripts/{transcript}.txt")).is_file();
     }
@@ -73,10 +73,10 @@ fn evidence_names_tests_and_transcripts_that_exist() {
     let compared = named.iter().filter(|name| !name.starts_with("scripts/")).count();
     assert!(compared > 100, "the table names {compared} tests and transcripts");
     for name in named {
-        assert!(is_there(name), "tests/EVIDENCE.md names {name}, which is not there");
+        assert!(exists(name), "tests/EVIDENCE.md names {name}, which is not there");
     }
-    assert!(!is_there("scripts/nothing") && !is_there("transcripts/99-nothing"));
-    assert!(!is_there("tests/it/nothing.rs"));
+    assert!(!exists("scripts/nothing") && !exists("transcripts/99-nothing"));
+    assert!(!exists("tests/it/nothing.rs"));
 }
 
 /// The rule names on a page: the first cells of the tables whose header starts with `rule`.
@@ -127,15 +127,16 @@ fn the_list_of_lessons_says_what_the_lessons_say() {
         .filter(|line| line.contains("](lessons/en/"))
         .map(|row| row.split('|').map(str::trim).collect())
         .collect();
-    assert_eq!(rows.len(), SHELF.len());
-    for (row, shelved) in rows.iter().zip(SHELF) {
-        let front = FrontMatter::parse(shelved.source).unwrap();
-        let number = |name: &String| Shelf::find(name).unwrap().file[..2].parse::<u32>().unwrap();
+    assert_eq!(rows.len(), BUILTIN_LESSONS.len());
+    for (row, builtin) in rows.iter().zip(BUILTIN_LESSONS) {
+        let front = FrontMatter::parse(builtin.source).unwrap();
+        let number =
+            |name: &String| BuiltinLesson::find(name).unwrap().file[..2].parse::<u32>().unwrap();
         let needs: Vec<String> = front.needs.iter().map(|it| number(it).to_string()).collect();
         let needs = if needs.is_empty() { "nothing".to_owned() } else { needs.join(", ") };
-        let link = format!("[{}](lessons/en/{})", front.title, shelved.file);
+        let link = format!("[{}](lessons/en/{})", front.title, builtin.file);
         assert_eq!((row[2], row[3]), (link.as_str(), front.minutes.to_string().as_str()));
-        assert_eq!(row[5], needs, "{}", shelved.file);
+        assert_eq!(row[5], needs, "{}", builtin.file);
     }
 }
 

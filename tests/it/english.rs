@@ -10,12 +10,12 @@ use hashslot_core::node::{
     ElectionImpossible, Fact, FullSyncReason, HandoverRefused, Health, ReplicaReason, StateReason,
     UpdateIgnored, VoteIgnored, VoteRefused,
 };
-use hashslot_core::sim::checker::hazard::{Hazard, LostHow};
-use hashslot_core::sim::client::{ClientNote, Failure, Redirect, Then, Timing};
+use hashslot_core::sim::checker::hazard::{Hazard, WriteLossCause};
+use hashslot_core::sim::client::{ClientNote, Failure, Recovery, Redirect, Timing};
 use hashslot_core::sim::event::{Event, EventKind};
 use hashslot_core::view::{Names, Sentence, english, sentence_of};
 use hashslot_digest::Script;
-use hashslot_tests::scripts::{Found, each, scripts};
+use hashslot_tests::scripts::{ScriptFile, par_map, scripts};
 
 /// The `{field}` names in a template.
 fn fields_of(template: &str) -> BTreeSet<&str> {
@@ -24,7 +24,7 @@ fn fields_of(template: &str) -> BTreeSet<&str> {
 }
 
 /// Describes a missing template or a mismatch of fields; `None` if the sentence is valid.
-fn mistake(sentence: &Sentence) -> Option<String> {
+fn template_error(sentence: &Sentence) -> Option<String> {
     let Some(template) = english::template(&sentence.key) else {
         return Some(format!("there is no template {}", sentence.key));
     };
@@ -35,14 +35,14 @@ fn mistake(sentence: &Sentence) -> Option<String> {
 }
 
 /// The sentences of a script's trace: one per template, plus all invalid ones.
-fn said_in(found: &Found) -> Vec<Sentence> {
+fn sentences_in(found: &ScriptFile) -> Vec<Sentence> {
     let played = Script::parse(&found.name, &found.source).unwrap().play();
     let session = played.player.session();
     let names = Names::of(session.world());
     let mut keys = BTreeSet::new();
     let trace = session.trace();
     let all = trace.from(trace.start()).map(|event| sentence_of(event, &names));
-    all.filter(|sentence| mistake(sentence).is_some() || keys.insert(sentence.key.clone()))
+    all.filter(|sentence| template_error(sentence).is_some() || keys.insert(sentence.key.clone()))
         .collect()
 }
 
@@ -84,7 +84,7 @@ fn rare_facts() -> Vec<Fact> {
 
 fn rare_notes() -> Vec<ClientNote> {
     let node = SocketAddrV4::new(Ipv4Addr::LOCALHOST, 7001);
-    let (slot, then, timing) = (Slot::new(866).unwrap(), Then::GivesUp, Timing::InTime);
+    let (slot, then, timing) = (Slot::new(866).unwrap(), Recovery::GivesUp, Timing::InTime);
     vec![
         ClientNote::Redirected { kind: Redirect::Ask, slot, to: node, host: None, timing },
         ClientNote::Failed { node, how: Failure::Closed, then, timing },
@@ -104,16 +104,16 @@ fn rare_hazards() -> Vec<Hazard> {
         how,
     };
     vec![
-        lost(LostHow::FullSync),
-        lost(LostHow::Given),
-        lost(LostHow::OutdatedMaster),
+        lost(WriteLossCause::FullSync),
+        lost(WriteLossCause::Given),
+        lost(WriteLossCause::OutdatedMaster),
         Hazard::StaleRead { by, key: 1, value: None, acknowledged: 2 },
         Hazard::StaleReplica { by, key: "price".into() },
         Hazard::LockHeldTwice { key: "lock".into(), first: "one".into(), second: "two".into() },
     ]
 }
 
-fn said_of_rare_events() -> Vec<Sentence> {
+fn sentences_of_rare_events() -> Vec<Sentence> {
     let facts = rare_facts().into_iter().map(|fact| EventKind::Fact(fact.into()));
     let notes = rare_notes().into_iter().map(|note| EventKind::Client(note.into()));
     let hazards = rare_hazards().into_iter().map(|hazard| EventKind::Hazard(hazard.into()));
@@ -135,11 +135,11 @@ fn templates_are_sorted_and_their_braces_are_closed() {
 
 #[test]
 fn every_template_is_used_with_its_fields() {
-    let in_scripts = each(&scripts(), said_in).into_iter().flatten();
-    let said: Vec<Sentence> = in_scripts.chain(said_of_rare_events()).collect();
-    let mistakes: BTreeSet<String> = said.iter().filter_map(mistake).collect();
-    assert!(mistakes.is_empty(), "{mistakes:#?}");
-    let used: BTreeSet<&str> = said.iter().map(|sentence| sentence.key.as_str()).collect();
+    let in_scripts = par_map(&scripts(), sentences_in).into_iter().flatten();
+    let sentences: Vec<Sentence> = in_scripts.chain(sentences_of_rare_events()).collect();
+    let errors: BTreeSet<String> = sentences.iter().filter_map(template_error).collect();
+    assert!(errors.is_empty(), "{errors:#?}");
+    let used: BTreeSet<&str> = sentences.iter().map(|sentence| sentence.key.as_str()).collect();
     let keys = english::tables().flatten().map(|(key, _)| *key);
     let unused: Vec<&str> = keys.filter(|key| !used.contains(key)).collect();
     assert!(unused.is_empty(), "{unused:#?}");

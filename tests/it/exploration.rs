@@ -5,7 +5,7 @@
 //! `make test` runs 250 seeds, `make conformance` 1,000, and `make soak` 10,000. The unit tests of
 //! `explore` show, with deliberately broken rules, that each invariant can fail.
 
-use hashslot_core::analysis::random_faults::{Run, Summary, explore, setup};
+use hashslot_core::analysis::random_faults::{SeedReport, Summary, explore, setup};
 use hashslot_tests::seeds;
 
 /// At most one in this many runs may lose slots (see `explore::play`).
@@ -36,6 +36,6 @@ fn no_seed_of_random_faults_breaks_an_invariant() {
 }
 
 /// Whether a run reached the hazard variant at index `place`.
-fn reaches(run: &Run, place: usize) -> bool {
+fn reaches(run: &SeedReport, place: usize) -> bool {
     run.hazards.get(place).is_some_and(|&(_, count)| count > 0)
 }

@@ -70,8 +70,8 @@ fn hashslot(folder: &Path, args: &[&str], input: &[u8]) -> (i32, String) {
     // A command that reads no input may exit before the write.
     let _ = process.stdin.take().unwrap().write_all(input);
     let output = process.wait_with_output().unwrap();
-    let said = [output.stdout, output.stderr].concat();
-    (output.status.code().unwrap(), String::from_utf8(said).unwrap())
+    let printed = [output.stdout, output.stderr].concat();
+    (output.status.code().unwrap(), String::from_utf8(printed).unwrap())
 }
 
 fn utf16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
@@ -79,7 +79,7 @@ fn utf16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
 }
 
 /// The text in each supported encoding and line-ending style.
-fn forms(text: &str) -> Vec<(&'static str, Vec<u8>)> {
+fn encodings(text: &str) -> Vec<(&'static str, Vec<u8>)> {
     let marked = format!("\u{feff}{text}");
     let mut windows = Vec::new();
     for character in text.chars() {
@@ -103,7 +103,7 @@ fn forms(text: &str) -> Vec<(&'static str, Vec<u8>)> {
 
 /// The results of `forms`, plus variants with invisible or typographic changes.
 fn variants(text: &str) -> Vec<(&'static str, Vec<u8>)> {
-    let mut variants = forms(text);
+    let mut variants = encodings(text);
     let word = |text: &str| {
         let quoted = text.replace("\"alice cooper\"", "\u{201c}alice cooper\u{201d}");
         quoted.replace("7000 -> 7001", "7000\u{a0}\u{2192} 7001").into_bytes()
@@ -125,11 +125,11 @@ fn a_lesson_is_the_same_however_it_was_saved() {
     let folder = folder("lesson");
     for (name, bytes) in variants(LESSON) {
         fs::write(folder.join("mine.md"), bytes).unwrap();
-        let (code, said) = hashslot(&folder, &["test", "mine.md"], b"");
-        assert!(code == 0 && said.starts_with("passed"), "{name}: {said}");
+        let (code, printed) = hashslot(&folder, &["test", "mine.md"], b"");
+        assert!(code == 0 && printed.starts_with("passed"), "{name}: {printed}");
     }
-    let (_, said) = hashslot(&folder, &["run", "mine.md"], b"");
-    assert!(said.contains("Lesson: Lesson #2 \u{2013} a key"), "{said}");
+    let (_, printed) = hashslot(&folder, &["run", "mine.md"], b"");
+    assert!(printed.contains("Lesson: Lesson #2 \u{2013} a key"), "{printed}");
 }
 
 #[test]
@@ -146,8 +146,11 @@ fn a_lesson_is_played_the_same_however_it_was_saved() {
     assert_eq!(run(format!("\n \n{LESSON}\n \n\n").as_bytes()), clean, "blank lines around it");
     // GBK, Shift JIS and Windows-1251 cannot be told apart.
     for title in [&b"\xd6\xd0\xce\xc4"[..], b"\x93\xfa\x96\x7b", b"\xcf\xf0\xe8"] {
-        let (code, said) = run(&[b"---\ntitle: ", title, b"\n---\n"].concat());
-        assert!(code == 1 && said.contains("mine.md:2:") && said.contains("UTF-8"), "{said}");
+        let (code, printed) = run(&[b"---\ntitle: ", title, b"\n---\n"].concat());
+        assert!(
+            code == 1 && printed.contains("mine.md:2:") && printed.contains("UTF-8"),
+            "{printed}"
+        );
     }
 }
 
@@ -159,21 +162,24 @@ fn steps_and_saved_runs_are_the_same_however_they_were_saved() {
     assert_eq!(code, 0, "{clean}");
     let digest = clean.lines().last().unwrap().rsplit_once('=').unwrap().1.to_owned();
     for (name, bytes) in variants(&script) {
-        let (code, said) = hashslot(&folder, &["shell"], &bytes);
-        assert!(code == 0 && said.trim_end().ends_with(&digest), "{name}: {said}");
+        let (code, printed) = hashslot(&folder, &["shell"], &bytes);
+        assert!(code == 0 && printed.trim_end().ends_with(&digest), "{name}: {printed}");
     }
     let run = fs::read_to_string(folder.join("run.session")).unwrap();
     for (name, bytes) in variants(&run) {
         fs::write(folder.join("other.session"), bytes).unwrap();
-        let (code, said) = hashslot(&folder, &["run", "other.session"], b"");
-        assert!(code == 0 && said.contains("The same digest as in the file."), "{name}: {said}");
-        let (code, said) = hashslot(&folder, &["shell", "--load", "other.session"], b"digest\n");
-        assert!(code == 0 && said.contains(&digest), "{name}: {said}");
+        let (code, printed) = hashslot(&folder, &["run", "other.session"], b"");
+        assert!(
+            code == 0 && printed.contains("The same digest as in the file."),
+            "{name}: {printed}"
+        );
+        let (code, printed) = hashslot(&folder, &["shell", "--load", "other.session"], b"digest\n");
+        assert!(code == 0 && printed.contains(&digest), "{name}: {printed}");
     }
 }
 
 #[test]
-fn a_file_that_cannot_be_read_is_told_with_the_cause() {
+fn an_unreadable_file_is_reported_with_the_cause() {
     let folder = folder("causes");
     let run = "hashslot session 1\ncluster masters=3 replicas=0\n";
     for (bytes, cause) in [
@@ -183,21 +189,24 @@ fn a_file_that_cannot_be_read_is_told_with_the_cause() {
         ([run.as_bytes(), b"> SET a ti\xeb\n"].concat(), "the byte EB is not UTF-8 text"),
     ] {
         fs::write(folder.join("other.session"), bytes).unwrap();
-        let (code, said) = hashslot(&folder, &["run", "other.session"], b"");
-        assert!(code != 0 && said.contains(cause) && said.contains("other.session"), "{said}");
+        let (code, printed) = hashslot(&folder, &["run", "other.session"], b"");
+        assert!(
+            code != 0 && printed.contains(cause) && printed.contains("other.session"),
+            "{printed}"
+        );
     }
-    let (code, said) = hashslot(&folder, &["shell"], b"\x1b[32mrun 1s\x1b[0m\n");
-    assert!(code == 1 && said.contains("colours of a terminal"), "{said}");
+    let (code, printed) = hashslot(&folder, &["shell"], b"\x1b[32mrun 1s\x1b[0m\n");
+    assert!(code == 1 && printed.contains("colours of a terminal"), "{printed}");
 }
 
 #[test]
 fn an_update_keeps_the_form_of_the_file() {
     let folder = folder("update");
     let stale = LESSON.replace("\nOK\n", "\nKO\n");
-    for ((name, old), (_, right)) in forms(&stale).into_iter().zip(forms(LESSON)) {
+    for ((name, old), (_, right)) in encodings(&stale).into_iter().zip(encodings(LESSON)) {
         fs::write(folder.join("mine.md"), old).unwrap();
-        let (code, said) = hashslot(&folder, &["test", "mine.md", "--update"], b"");
-        assert!(code == 0 && said.starts_with("updated"), "{name}: {said}");
+        let (code, printed) = hashslot(&folder, &["test", "mine.md", "--update"], b"");
+        assert!(code == 0 && printed.starts_with("updated"), "{name}: {printed}");
         assert_eq!(fs::read(folder.join("mine.md")).unwrap(), right, "{name}");
     }
     assert_eq!(fs::read_dir(&folder).unwrap().count(), 1, "nothing else is left there");
@@ -210,8 +219,8 @@ fn an_update_takes_no_text_for_output() {
     let plain = open.replace("```quiz", "```") + "\nThe end.\n";
     for (text, line) in [(open, "mine.md:13:1"), (plain, "mine.md:29:1")] {
         fs::write(folder.join("mine.md"), &text).unwrap();
-        let (code, said) = hashslot(&folder, &["test", "mine.md", "--update"], b"");
-        assert!(code == 1 && said.contains(line) && said.contains("closed"), "{said}");
+        let (code, printed) = hashslot(&folder, &["test", "mine.md", "--update"], b"");
+        assert!(code == 1 && printed.contains(line) && printed.contains("closed"), "{printed}");
         assert_eq!(fs::read_to_string(folder.join("mine.md")).unwrap(), text);
     }
 }
@@ -225,8 +234,8 @@ fn an_update_understands_what_was_pasted_from_redis_cli() {
         let session = "127.0.0.1:7001>_SET user:1 bob\nKO\n127.0.0.1:7001>_GET user:1\n\"bob\"\n";
         let pasted = session.replace('_', blank);
         fs::write(folder.join("mine.md"), format!("{front}```lab\n{pasted}```\n")).unwrap();
-        let (code, said) = hashslot(&folder, &["test", "mine.md", "--update"], b"");
-        assert!(code == 0 && said.starts_with("updated"), "{said}");
+        let (code, printed) = hashslot(&folder, &["test", "mine.md", "--update"], b"");
+        assert!(code == 0 && printed.starts_with("updated"), "{printed}");
         let updated = fs::read_to_string(folder.join("mine.md")).unwrap();
         assert_eq!(updated, format!("{front}```lab\n{}```\n", pasted.replace("KO", "OK")));
     }
@@ -235,17 +244,17 @@ fn an_update_understands_what_was_pasted_from_redis_cli() {
         -> Redirected to slot [10778] located at 127.0.0.1:7001\nOK\n\
         127.0.0.1:7001> GET user:1\n\"bob\"\n";
     fs::write(folder.join("mine.md"), format!("{front}```lab\n{pasted}```\n")).unwrap();
-    let (code, said) = hashslot(&folder, &["test", "mine.md"], b"");
-    assert!(code == 0 && said.starts_with("passed"), "{said}");
+    let (code, printed) = hashslot(&folder, &["test", "mine.md"], b"");
+    assert!(code == 0 && printed.starts_with("passed"), "{printed}");
 }
 
 #[test]
 fn a_file_that_is_no_run_is_not_replaced_by_one() {
     let folder = folder("save");
     fs::write(folder.join("mine.md"), LESSON).unwrap();
-    let (code, said) = hashslot(&folder, &["shell"], b"save mine.md\nsave new\nsave new\n");
-    assert!(code == 1 && said.contains("mine.md exists and is not a saved run"), "{said}");
-    assert_eq!(said.matches("saved to its end").count(), 2, "{said}");
+    let (code, printed) = hashslot(&folder, &["shell"], b"save mine.md\nsave new\nsave new\n");
+    assert!(code == 1 && printed.contains("mine.md exists and is not a saved run"), "{printed}");
+    assert_eq!(printed.matches("saved to its end").count(), 2, "{printed}");
     assert_eq!(fs::read_to_string(folder.join("mine.md")).unwrap(), LESSON);
 }
 

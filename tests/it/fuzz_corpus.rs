@@ -8,7 +8,7 @@ use hashslot_tests::seeds;
 const CASES: u64 = 3_000;
 
 #[test]
-fn kept_inputs_do_no_harm() {
+fn corpus_inputs_do_not_panic() {
     for (target, feed) in TARGETS {
         let inputs = corpus(target);
         assert!(!inputs.is_empty(), "tests/corpus/{target} is empty");
@@ -21,7 +21,7 @@ fn kept_inputs_do_no_harm() {
 
 /// Each input is derived from a seed, which a failure reports.
 #[test]
-fn inputs_like_the_kept_ones_do_no_harm() {
+fn mutated_corpus_inputs_do_not_panic() {
     for (target, feed) in TARGETS {
         let inputs: Vec<Vec<u8>> = corpus(target).into_iter().map(|(_, bytes)| bytes).collect();
         for seed in 0..seeds::count(CASES) {

@@ -1,6 +1,6 @@
 //! Property tests for nodes.conf: any valid file round-trips, and no input makes the parser panic.
 
-use hashslot_core::node::Durable;
+use hashslot_core::node::NodesConf;
 use proptest::prelude::*;
 
 /// The fields of a node's line after its ID: flags, whether it has a master, ping and pong times
@@ -9,22 +9,22 @@ type Line = (usize, bool, (u64, u64, u64), bool, Vec<bool>);
 
 const FLAGS: [&str; 6] =
     ["master", "slave", "master,fail?", "slave,fail", "master,noaddr", "slave,nofailover"];
-const PIECES: usize = 8;
-const PIECE_SLOTS: usize = 16_384 / PIECES;
+const CHUNKS: usize = 8;
+const CHUNK_SLOTS: usize = 16_384 / CHUNKS;
 
 fn any_line() -> impl Strategy<Value = Line> {
     let times = (any::<u64>(), any::<u64>(), any::<u64>());
-    let pieces = prop::collection::vec(any::<bool>(), PIECES);
-    (0..FLAGS.len(), any::<bool>(), times, any::<bool>(), pieces)
+    let chunks = prop::collection::vec(any::<bool>(), CHUNKS);
+    (0..FLAGS.len(), any::<bool>(), times, any::<bool>(), chunks)
 }
 
 /// Formats the owned chunks as non-adjacent slot ranges, so that they are not merged.
-fn ranges(pieces: &[bool]) -> String {
-    let own = pieces.iter().enumerate().filter(|(_, own)| **own);
-    own.map(|(piece, _)| {
-        let first = piece * PIECE_SLOTS;
-        match piece % 2 {
-            0 => format!(" {first}-{}", first + PIECE_SLOTS / 2),
+fn ranges(chunks: &[bool]) -> String {
+    let own = chunks.iter().enumerate().filter(|(_, own)| **own);
+    own.map(|(chunk, _)| {
+        let first = chunk * CHUNK_SLOTS;
+        match chunk % 2 {
+            0 => format!(" {first}-{}", first + CHUNK_SLOTS / 2),
             _ => format!(" {first}"),
         }
     })
@@ -32,24 +32,24 @@ fn ranges(pieces: &[bool]) -> String {
 }
 
 fn file(lines: &[Line], (current, vote): (u64, u64), open: bool) -> String {
-    let id = |place: usize| format!("{place:040x}");
+    let id = |index: usize| format!("{index:040x}");
     let mut text = String::new();
-    for (place, (flags, follows, (ping, pong, epoch), linked, pieces)) in lines.iter().enumerate() {
-        let flags = match place {
+    for (index, (flags, follows, (ping, pong, epoch), linked, chunks)) in lines.iter().enumerate() {
+        let flags = match index {
             0 => format!("myself,{}", FLAGS[*flags]),
             _ => FLAGS[*flags].to_owned(),
         };
-        let master = if *follows { id((place + 1) % lines.len()) } else { "-".to_owned() };
+        let master = if *follows { id((index + 1) % lines.len()) } else { "-".to_owned() };
         let linked = if *linked { "connected" } else { "disconnected" };
-        let port = 7000 + place;
-        let address = if place == 0 { String::new() } else { format!("127.0.0.{place}") };
+        let port = 7000 + index;
+        let address = if index == 0 { String::new() } else { format!("127.0.0.{index}") };
         text.push_str(&format!(
             "{} {address}:{port}@{} {flags} {master} {ping} {pong} {epoch} {linked}{}",
-            id(place),
+            id(index),
             port + 10_000,
-            ranges(pieces),
+            ranges(chunks),
         ));
-        if place == 0 && open {
+        if index == 0 && open {
             let other = id(lines.len() - 1);
             text.push_str(&format!(" [93->-{other}] [94-<-{other}]"));
         }
@@ -68,7 +68,7 @@ proptest! {
         open in any::<bool>(),
     ) {
         let text = file(&lines, epochs, open);
-        let durable = Durable::parse(&text).unwrap();
+        let durable = NodesConf::parse(&text).unwrap();
         prop_assert_eq!(durable.text(), text);
     }
 
@@ -80,7 +80,7 @@ proptest! {
     ) {
         let text = file(&lines, (1, 2), true);
         let at = cut.index(text.len());
-        let _ = Durable::parse(&format!("{}{junk}{}", &text[..at], &text[at..]));
-        let _ = Durable::parse(&text[..at]);
+        let _ = NodesConf::parse(&format!("{}{junk}{}", &text[..at], &text[at..]));
+        let _ = NodesConf::parse(&text[..at]);
     }
 }

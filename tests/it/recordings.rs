@@ -44,7 +44,7 @@ fn what_is_not_compared_is_listed() {
                 Mark::Waits(command) => format!("waits for {command}"),
                 Mark::Differs(why) | Mark::MayDiffer(why) => why.clone(),
             };
-            let step = item.what.to_string().replace('|', "\\|");
+            let step = item.action.to_string().replace('|', "\\|");
             let row = format!("| `{}:{}` | `{step}` | {what} |", transcript.name, item.line);
             if !text.contains(&row) {
                 missing.push(row);

@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, Lab, Request, Shown};
-use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
+use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
 use hashslot_tests::binary;
 use serde_json::Value;
 
@@ -25,13 +25,13 @@ struct Credit {
 struct Student(Lab);
 
 impl Student {
-    fn ask(&mut self, ask: Ask) -> Answer {
+    fn request(&mut self, ask: RequestKind) -> ResponseKind {
         self.0.handle(Request { id: 1, ask }).remove(0).answer
     }
 
-    fn shown(&mut self, ask: Ask) -> Box<Shown> {
-        match self.ask(ask) {
-            Answer::Shown(shown) | Answer::Did { shown, .. } => shown,
+    fn shown(&mut self, ask: RequestKind) -> Box<ViewState> {
+        match self.request(ask) {
+            ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } => shown,
             other => panic!("{other:?}"),
         }
     }
@@ -40,52 +40,54 @@ impl Student {
     /// saved link and the expected score.
     fn play(number: usize, questions_max: usize) -> (String, Credit) {
         let mut student = Student(Lab::new());
-        let opened = student.ask(Ask::Open { lesson: LESSON.to_owned() });
-        let Answer::Opened { lesson, mut shown, .. } = opened else { panic!("{opened:?}") };
+        let opened = student.request(RequestKind::Open { lesson: LESSON.to_owned() });
+        let ResponseKind::Opened { lesson, mut shown, .. } = opened else { panic!("{opened:?}") };
         let mut credit = Credit::default();
-        while credit.answered < questions_max && shown.lesson.ask != RunnerAsk::Done {
-            shown = student.go_on(&lesson, &shown.lesson.ask, number, &mut credit);
+        while credit.answered < questions_max && shown.lesson.ask != RunnerRequest::Done {
+            shown = student.advance(&lesson, &shown.lesson.ask, number, &mut credit);
         }
-        match student.ask(Ask::Link) {
-            Answer::Link { text } => (text, credit),
+        match student.request(RequestKind::Link) {
+            ResponseKind::Link { text } => (text, credit),
             other => panic!("{other:?}"),
         }
     }
 
-    fn go_on(
+    fn advance(
         &mut self,
         lesson: &Lesson,
-        ask: &RunnerAsk,
+        ask: &RunnerRequest,
         number: usize,
         credit: &mut Credit,
-    ) -> Box<Shown> {
+    ) -> Box<ViewState> {
         let shown = match ask {
-            RunnerAsk::Predict { block } => {
+            RunnerRequest::Predict { block } => {
                 let Block::Predict(predict) = &lesson.blocks[*block] else { panic!() };
-                self.shown(Ask::Choose { option: (number + block) % predict.options.len() })
+                self.shown(RequestKind::Choose { option: (number + block) % predict.options.len() })
             }
-            RunnerAsk::Quiz { block } => {
+            RunnerRequest::Quiz { block } => {
                 let Block::Quiz(quiz) = &lesson.blocks[*block] else { panic!() };
-                self.shown(Ask::ChooseAll { options: vec![(number + block) % quiz.options.len()] })
+                self.shown(RequestKind::ChooseAll {
+                    options: vec![(number + block) % quiz.options.len()],
+                })
             }
             // Every second student reaches the goal.
-            RunnerAsk::Goal { block } if number.is_multiple_of(2) => {
+            RunnerRequest::Goal { block } if number.is_multiple_of(2) => {
                 let Block::Goal(goal) = &lesson.blocks[*block] else { panic!() };
                 credit.reached += 1;
                 for counter in &goal.solution {
-                    self.shown(Ask::Do { line: counter.step.to_string() });
-                    self.shown(Ask::Seek { elapsed: Span::MAX });
+                    self.shown(RequestKind::Do { line: counter.step.to_string() });
+                    self.shown(RequestKind::Seek { elapsed: SimDuration::MAX });
                 }
-                self.shown(Ask::Show)
+                self.shown(RequestKind::Show)
             }
-            _ => return self.shown(Ask::Continue),
+            _ => return self.shown(RequestKind::Continue),
         };
         match &shown.lesson.ask {
-            RunnerAsk::Verdict { chosen, right, .. } => {
+            RunnerRequest::Verdict { chosen, right, .. } => {
                 credit.answered += 1;
                 credit.right += usize::from(Some(*chosen) == *right);
             }
-            RunnerAsk::QuizVerdict { is_right, .. } => {
+            RunnerRequest::QuizVerdict { is_right, .. } => {
                 credit.answered += 1;
                 credit.right += usize::from(*is_right);
             }
@@ -204,8 +206,10 @@ fn neighbours_get_variants_of_one_lesson() {
     let links = run(&folder, &[&args[..], &["--link", "https://example.org/lab/"]].concat());
     let links = text(&links.stdout);
     let (_, link) = links.lines().nth(8).and_then(|row| row.split_once('#')).unwrap();
-    let open = Ask::OpenText { file: "link".to_owned(), source: link.to_owned() };
-    let Answer::Opened { lesson, .. } = Student(Lab::new()).ask(open) else { panic!("{link}") };
+    let open = RequestKind::OpenText { file: "link".to_owned(), source: link.to_owned() };
+    let ResponseKind::Opened { lesson, .. } = Student(Lab::new()).request(open) else {
+        panic!("{link}")
+    };
     assert_eq!(lesson.source, texts[7]);
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_core::base::Dice;
+use hashslot_core::base::SimRng;
 use hashslot_core::node::Signal;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::Line;
@@ -12,11 +12,11 @@ use hashslot_tests::seeds;
 const FAULTS: usize = 14;
 
 fn steps(seed: u64, nodes: u64) -> Vec<String> {
-    let mut dice = Dice::new(seed, "faults", 0);
+    let mut rng = SimRng::new(seed, "faults", 0);
     let mut steps = Vec::new();
     for _ in 0..FAULTS {
-        let (server, node) = (7000 + dice.below(3), 7000 + dice.below(nodes));
-        let other = 7000 + (node - 7000 + 1 + dice.below(nodes - 1)) % nodes;
+        let (server, node) = (7000 + rng.range(3), 7000 + rng.range(nodes));
+        let other = 7000 + (node - 7000 + 1 + rng.range(nodes - 1)) % nodes;
         let choices = [
             format!("$ pause {server}"),
             format!("$ pause {node}"),
@@ -28,8 +28,8 @@ fn steps(seed: u64, nodes: u64) -> Vec<String> {
             format!("$ slow {other} <-> {node} 300ms"),
             "$ heal".to_owned(),
         ];
-        steps.push(choices[dice.place(choices.len())].clone());
-        steps.push(format!("$ run {}ms", 1 + dice.below(6_000)));
+        steps.push(choices[rng.index(choices.len())].clone());
+        steps.push(format!("$ run {}ms", 1 + rng.range(6_000)));
     }
     for node in 7000..7000 + nodes {
         steps.extend([format!("$ resume {node}"), format!("$ restart {node}")]);

@@ -6,7 +6,7 @@
 //! measurement can fall anywhere in a cron period, within one period. Cases that do not depend on
 //! the cron must match to a few ms.
 
-use hashslot_core::base::{Dice, Span, Time};
+use hashslot_core::base::{SimDuration, SimRng, Time};
 use hashslot_core::node::{Fact, Health, ReplicaReason};
 use hashslot_core::sim::event::EventKind;
 use hashslot_core::sim::step::{Port, Step};
@@ -14,10 +14,10 @@ use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_tests::seeds;
 
 const SEEDS: u64 = 50;
-const TICK_MS: u64 = 100;
+const CRON_MS: u64 = 100;
 
 /// One timed operation: how to measure it, and its duration on real Redis.
-struct Row {
+struct Case {
     name: &'static str,
     real_ms: u64,
     /// The absolute tolerance in ms, used if it exceeds 15 %.
@@ -25,32 +25,32 @@ struct Row {
     measure: fn(&mut Run) -> Option<u64>,
 }
 
-const ROWS: &[Row] = &[
-    Row {
+const CASES: &[Case] = &[
+    Case {
         name: "CLUSTER FAILOVER: replica is master",
         real_ms: 2,
         slack_ms: 5,
         measure: |run| run.promotion("CLUSTER FAILOVER"),
     },
-    Row {
+    Case {
         name: "CLUSTER FAILOVER: old master is replica",
         real_ms: 31,
         slack_ms: 20,
         measure: |run| run.demotion("CLUSTER FAILOVER"),
     },
-    Row {
+    Case {
         name: "FORCE: replica is master",
         real_ms: 18,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: |run| run.promotion("CLUSTER FAILOVER FORCE"),
     },
-    Row {
+    Case {
         name: "FORCE: old master is replica",
         real_ms: 67,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: |run| run.demotion("CLUSTER FAILOVER FORCE"),
     },
-    Row {
+    Case {
         name: "FORCE: from the one to the other",
         real_ms: 67 - 18,
         slack_ms: 15,
@@ -59,55 +59,55 @@ const ROWS: &[Row] = &[
             Some(demoted - run.first(7004, |fact| matches!(fact, Fact::BecameMaster { .. }))?)
         },
     },
-    Row {
+    Case {
         name: "TAKEOVER: replica is master",
         real_ms: 2,
         slack_ms: 5,
         measure: |run| run.promotion("CLUSTER FAILOVER TAKEOVER"),
     },
-    Row {
+    Case {
         name: "TAKEOVER: old master is replica",
         real_ms: 3,
         slack_ms: 5,
         measure: |run| run.demotion("CLUSTER FAILOVER TAKEOVER"),
     },
-    Row {
+    Case {
         name: "replica migration, from the death of the only replica",
         real_ms: 7_500,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: replica_migration,
     },
-    Row {
+    Case {
         name: "FORGET: until gossip brings the node back",
         real_ms: 61_100,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: forgotten_node_returns,
     },
-    Row {
+    Case {
         name: "restart of a master: until it serves",
         real_ms: 2_025,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: |run| {
             run.step("$ kill 7000");
             run.begin("$ restart 7000");
-            run.pass(3_000);
+            run.run_ms(3_000);
             run.first(7000, |fact| matches!(fact, Fact::StateChanged { to: Health::Ok, .. }))
         },
     },
-    Row {
+    Case {
         name: "isolated master: until it stops serving",
         real_ms: 2_864,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: isolated_master_stops,
     },
-    Row {
+    Case {
         name: "isolated master: back among the others, until it serves",
         real_ms: 1_925,
-        slack_ms: TICK_MS,
+        slack_ms: CRON_MS,
         measure: |run| {
             isolated_master_stops(run)?;
             run.begin_all(&OTHERS.map(|port| format!("$ resume {port}")));
-            run.pass(5_000);
+            run.run_ms(5_000);
             run.first(7000, |fact| matches!(fact, Fact::StateChanged { to: Health::Ok, .. }))
         },
     },
@@ -120,11 +120,11 @@ const OTHERS: [u16; 5] = [7001, 7002, 7003, 7004, 7005];
 fn replica_migration(run: &mut Run) -> Option<u64> {
     run.step("$ add node 7006");
     run.step("7006> CLUSTER MEET 127.0.0.1 7000");
-    run.pass(4_000);
+    run.run_ms(4_000);
     run.step(&format!("7006> CLUSTER REPLICATE {}", run.id(7000)));
-    run.pass(8_000);
+    run.run_ms(8_000);
     run.begin("$ kill 7004");
-    run.pass(12_000);
+    run.run_ms(12_000);
     let is_migration =
         |fact: &Fact| matches!(fact, Fact::BecameReplica { why: ReplicaReason::Migration, .. });
     run.first(7003, is_migration).or_else(|| run.first(7006, is_migration))
@@ -132,7 +132,7 @@ fn replica_migration(run: &mut Run) -> Option<u64> {
 
 fn forgotten_node_returns(run: &mut Run) -> Option<u64> {
     run.begin(&format!("7000> CLUSTER FORGET {}", run.id(7005)));
-    run.pass(70_000);
+    run.run_ms(70_000);
     run.first(7000, |fact| matches!(fact, Fact::PeerLearned { .. }))
 }
 
@@ -140,7 +140,7 @@ fn forgotten_node_returns(run: &mut Run) -> Option<u64> {
 /// its state is `fail`.
 fn isolated_master_stops(run: &mut Run) -> Option<u64> {
     run.begin_all(&OTHERS.map(|port| format!("$ pause {port}")));
-    run.pass(5_900);
+    run.run_ms(5_900);
     run.first(7000, |fact| matches!(fact, Fact::StateChanged { to: Health::Fail, .. }))
 }
 
@@ -159,8 +159,8 @@ impl Run {
         let world = World::formed(setup);
         let begun = (world.now(), 0);
         let mut run = Run { world, trace: Trace::new(Level::Facts), begun };
-        let mut dice = Dice::new(seed, "the moment of the step", 0);
-        run.pass(3_000 + dice.below(2_000));
+        let mut rng = SimRng::new(seed, "the moment of the step", 0);
+        run.run_ms(3_000 + rng.range(2_000));
         run
     }
 
@@ -169,8 +169,8 @@ impl Run {
         self.world.node(port).expect("it runs").id().to_string()
     }
 
-    fn pass(&mut self, ms: u64) {
-        self.world.run_for(Span::from_millis(ms), &mut self.trace);
+    fn run_ms(&mut self, ms: u64) {
+        self.world.run_for(SimDuration::from_millis(ms), &mut self.trace);
     }
 
     fn step(&mut self, line: &str) {
@@ -202,7 +202,7 @@ impl Run {
 
     fn promotion(&mut self, command: &str) -> Option<u64> {
         self.begin(&format!("7004> {command}"));
-        self.pass(1_000);
+        self.run_ms(1_000);
         self.first(7004, |fact| matches!(fact, Fact::BecameMaster { .. }))
     }
 
@@ -213,22 +213,22 @@ impl Run {
 }
 
 /// Measures a case and describes its deviation; `None` if it is within tolerance.
-fn judge(row: &Row) -> Option<String> {
+fn deviation(case: &Case) -> Option<String> {
     let mut times = seeds::play(SEEDS, |seed| {
-        let measured = (row.measure)(&mut Run::new(seed));
-        measured.unwrap_or_else(|| panic!("{}, seed {seed}: it did not happen", row.name))
+        let measured = (case.measure)(&mut Run::new(seed));
+        measured.unwrap_or_else(|| panic!("{}, seed {seed}: it did not happen", case.name))
     });
     times.sort_unstable();
     let median = times[times.len() / 2];
-    let real = row.real_ms;
-    println!("{:<58} {median:>6} ms, real {real:>6} ms", row.name);
-    let near = (real * 15 / 100).max(row.slack_ms);
+    let real = case.real_ms;
+    println!("{:<58} {median:>6} ms, real {real:>6} ms", case.name);
+    let near = (real * 15 / 100).max(case.slack_ms);
     (median.abs_diff(real) > near)
-        .then(|| format!("{}: {median} ms is not within {near} ms of {real} ms", row.name))
+        .then(|| format!("{}: {median} ms is not within {near} ms of {real} ms", case.name))
 }
 
 #[test]
 fn what_is_done_takes_as_long_as_on_the_real_server() {
-    let wrong: Vec<String> = ROWS.iter().filter_map(judge).collect();
+    let wrong: Vec<String> = CASES.iter().filter_map(deviation).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

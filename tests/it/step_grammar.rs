@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_core::base::{Slot, Span, quote_arg, split_args};
+use hashslot_core::base::{SimDuration, Slot, quote_arg, split_args};
 use hashslot_core::sim::condition::{Condition, Opinion};
 use hashslot_core::sim::step::{
-    Ask, ClientKind, ClientName, Data, Draw, Line, MessageKind, Name, Offset, Party, Port, Setting,
-    Step, Way,
+    ClientKind, ClientName, ClockOffset, DiskState, ForcedSample, Line, MessageKind, Name, Party,
+    PathDirection, Port, Query, Setting, Step,
 };
 use proptest::prelude::*;
 
@@ -16,13 +16,13 @@ fn any_port() -> impl Strategy<Value = Port> {
     (1..=Port::MAX).prop_map(|number| Port::new(number).unwrap())
 }
 
-fn any_span() -> impl Strategy<Value = Span> {
-    (0..3_000_000_000_000u64).prop_map(Span::from_micros)
+fn any_duration() -> impl Strategy<Value = SimDuration> {
+    (0..3_000_000_000_000u64).prop_map(SimDuration::from_micros)
 }
 
 /// A duration up to the maximum that one step may run.
-fn any_run() -> impl Strategy<Value = Span> {
-    (0..=Step::RUN_MAX.micros()).prop_map(Span::from_micros)
+fn any_run() -> impl Strategy<Value = SimDuration> {
+    (0..=Step::RUN_MAX.micros()).prop_map(SimDuration::from_micros)
 }
 
 fn any_name() -> impl Strategy<Value = Name> {
@@ -45,18 +45,18 @@ fn any_client() -> impl Strategy<Value = ClientName> {
     ]
 }
 
-fn any_way() -> impl Strategy<Value = Way> {
-    prop_oneof![Just(Way::OneWay), Just(Way::BothWays)]
+fn any_way() -> impl Strategy<Value = PathDirection> {
+    prop_oneof![Just(PathDirection::OneWay), Just(PathDirection::BothWays)]
 }
 
 /// Two different nodes and a direction.
-fn any_link() -> impl Strategy<Value = (Port, Port, Way)> {
+fn any_link() -> impl Strategy<Value = (Port, Port, PathDirection)> {
     let two = (any_port(), any_port()).prop_filter("two nodes", |(from, to)| from != to);
     (two, any_way()).prop_map(|((from, to), way)| (from, to, way))
 }
 
 /// A network path between two nodes, or between a node and the external clients.
-fn any_path() -> impl Strategy<Value = (Party, Party, Way)> {
+fn any_path() -> impl Strategy<Value = (Party, Party, PathDirection)> {
     let paths = any_link().prop_map(|(from, to, way)| (from.into(), to.into(), way));
     let outside = (any_port(), any_way()).prop_map(|(to, way)| (Party::Outside, to.into(), way));
     let from = (any_port(), any_way()).prop_map(|(from, way)| (from.into(), Party::Outside, way));
@@ -126,9 +126,9 @@ fn any_network_step() -> impl Strategy<Value = Step> {
         Just(Step::Heal(None)),
         any_path().prop_map(|(one, other, _)| Step::Heal(Some((one, other)))),
         any_groups().prop_map(Step::Partition),
-        (any_path(), any_span(), any_span()).prop_map(|((from, to, way), latency, jitter)| {
-            Step::Slow { from, to, way, latency, jitter }
-        }),
+        (any_path(), any_duration(), any_duration()).prop_map(
+            |((from, to, way), latency, jitter)| { Step::Slow { from, to, way, latency, jitter } }
+        ),
         (any_kind_of_message(), any_link()).prop_map(|(kind, (from, to, way))| Step::Drop {
             kind,
             from,
@@ -140,9 +140,13 @@ fn any_network_step() -> impl Strategy<Value = Step> {
 }
 
 fn any_node_step() -> impl Strategy<Value = Step> {
-    let data =
-        prop::sample::select(vec![Data::Keep, Data::Empty, Data::LostConfig, Data::TornConfig]);
-    let offset = (-3_000_000_000_000i64..3_000_000_000_000).prop_map(Offset::from_micros);
+    let data = prop::sample::select(vec![
+        DiskState::Keep,
+        DiskState::Empty,
+        DiskState::LostConfig,
+        DiskState::TornConfig,
+    ]);
+    let offset = (-3_000_000_000_000i64..3_000_000_000_000).prop_map(ClockOffset::from_micros);
     let setting = "[a-z][a-z0-9-]{0,40}".prop_filter_map("a setting", |t| Setting::parse(&t));
     prop_oneof![
         any_port().prop_map(Step::Kill),
@@ -151,9 +155,9 @@ fn any_node_step() -> impl Strategy<Value = Step> {
         any_port().prop_map(Step::Pause),
         any_port().prop_map(Step::Resume),
         any_port().prop_map(Step::AddNode),
-        (any_port(), any_span()).prop_map(|(node, value)| Step::Roll {
+        (any_port(), any_duration()).prop_map(|(node, value)| Step::Roll {
             node,
-            what: Draw::ElectionDelay,
+            what: ForcedSample::ElectionDelay,
             value
         }),
         (any_port(), offset).prop_map(|(node, offset)| Step::Clock { node, offset }),
@@ -206,18 +210,18 @@ fn any_step() -> impl Strategy<Value = Step> {
     ]
 }
 
-fn any_ask() -> impl Strategy<Value = Ask> {
+fn any_query() -> impl Strategy<Value = Query> {
     prop_oneof![
         (prop::option::of(any_port()), 1..u32::MAX)
-            .prop_map(|(node, last)| Ask::Events { node, last }),
-        any_port().prop_map(Ask::Why),
-        prop::option::of(any_port()).prop_map(Ask::Beliefs),
-        Just(Ask::Writes),
-        Just(Ask::Invariants),
-        Just(Ask::Digest),
-        any_port().prop_map(Ask::NodesConf),
-        any_port().prop_map(Ask::Facts),
-        any_port().prop_map(Ask::Log),
+            .prop_map(|(node, last)| Query::Events { node, last }),
+        any_port().prop_map(Query::Why),
+        prop::option::of(any_port()).prop_map(Query::Beliefs),
+        Just(Query::Writes),
+        Just(Query::Invariants),
+        Just(Query::Digest),
+        any_port().prop_map(Query::NodesConf),
+        any_port().prop_map(Query::Facts),
+        any_port().prop_map(Query::Log),
     ]
 }
 
@@ -234,7 +238,7 @@ proptest! {
     }
 
     #[test]
-    fn what_an_ask_prints_is_read_back(ask in any_ask()) {
+    fn what_an_ask_prints_is_read_back(ask in any_query()) {
         let text = ask.to_string();
         prop_assert_eq!(Line::parse(&text), Ok(Line::Ask(ask)), "{}", text);
     }
@@ -249,8 +253,8 @@ proptest! {
     fn no_text_makes_the_parser_panic(text in any::<String>(), verb in "[a-z]{0,8}") {
         let with_prompts = [format!("$ {text}"), format!("$ {verb} {text}"), format!("> {text}")];
         for line in [&text].into_iter().chain(&with_prompts) {
-            check_place(line, Line::parse(line));
-            check_place(line, Line::parse_bare(line));
+            check_parse(line, Line::parse(line));
+            check_parse(line, Line::parse_bare(line));
         }
     }
 
@@ -264,13 +268,13 @@ proptest! {
             "config",
         ]), 0..8)) {
         let line = format!("$ {}", words.join(" "));
-        check_place(&line, Line::parse(&line));
+        check_parse(&line, Line::parse(&line));
     }
 }
 
 /// Asserts that a parsed line round-trips, or that the error's span lies within the line or just
 /// after it.
-fn check_place(line: &str, result: Result<Line, hashslot_core::base::TextError>) {
+fn check_parse(line: &str, result: Result<Line, hashslot_core::base::TextError>) {
     match result {
         Ok(read) => assert_eq!(Line::parse(&read.to_string()), Ok(read)),
         Err(error) => {

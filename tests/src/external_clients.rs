@@ -2,13 +2,13 @@
 //! split) and close, while nodes are killed, partitioned and slowed.
 
 use bytes::Bytes;
-use hashslot_core::base::{ConnId, Dice, Span};
-use hashslot_core::sim::session::Scribe;
+use hashslot_core::base::{ConnId, SimDuration, SimRng};
+use hashslot_core::sim::session::RunRecorder;
 use hashslot_core::sim::step::{Port, Step};
-use hashslot_core::sim::{Outside, Session, Setup};
+use hashslot_core::sim::{ExternalInput, Session, Setup};
 
 /// The number of client actions in a run.
-const DEEDS: u64 = 400;
+const ACTIONS: u64 = 400;
 /// The steps applied to the cluster, one every `FAULT_EVERY` client actions.
 const FAULTS: &[&str] = &[
     "$ slow outside 7002 3ms jitter 2ms",
@@ -23,7 +23,7 @@ const FAULTS: &[&str] = &[
 ];
 const FAULT_EVERY: u64 = 37;
 
-const CALLS: &[&str] = &[
+const COMMANDS: &[&str] = &[
     "SET foo bar\r\n",
     "GET foo\r\n",
     "*2\r\n$4\r\nINCR\r\n$3\r\n{a}\r\n",
@@ -44,37 +44,37 @@ pub fn recorded(seed: u64) -> String {
     setup.config.node_timeout_ms = 1_000;
     let mut session = Session::new(setup);
     let mut text = String::new();
-    let mut scribe = Scribe::new(&session, &mut text);
-    let mut dice = Dice::new(seed, "programs outside", 0);
+    let mut recorder = RunRecorder::new(&session, &mut text);
+    let mut rng = SimRng::new(seed, "programs outside", 0);
     let mut conns = Vec::new();
-    for deed in 0..DEEDS {
-        let at = session.now() + Span::from_micros(dice.below(20_000));
-        session.outside(at, do_something(deed, &mut conns, &mut dice));
-        if deed % FAULT_EVERY == FAULT_EVERY - 1
-            && let Some(line) = FAULTS.get((deed / FAULT_EVERY) as usize)
+    for index in 0..ACTIONS {
+        let at = session.now() + SimDuration::from_micros(rng.range(20_000));
+        session.apply_external(at, random_input(index, &mut conns, &mut rng));
+        if index % FAULT_EVERY == FAULT_EVERY - 1
+            && let Some(line) = FAULTS.get((index / FAULT_EVERY) as usize)
         {
-            session.pass_to(at + Span::from_millis(dice.below(300)));
+            session.pass_to(at + SimDuration::from_millis(rng.range(300)));
             session.apply(&line.parse::<Step>().expect("a fault is a step"));
         }
-        scribe.catch_up(&session, &mut text).expect("nothing was forgotten");
+        recorder.catch_up(&session, &mut text).expect("nothing was forgotten");
     }
-    session.pass_to(session.now() + Span::from_secs(2));
-    scribe.finish(&session, &mut text).expect("nothing was forgotten");
+    session.pass_to(session.now() + SimDuration::from_secs(2));
+    recorder.finish(&session, &mut text).expect("nothing was forgotten");
     text
 }
 
-fn do_something(deed: u64, conns: &mut Vec<ConnId>, dice: &mut Dice) -> Outside {
-    let pick = |dice: &mut Dice, count: usize| dice.below(count as u64) as usize;
-    if conns.len() < 3 || dice.below(12) == 0 {
-        let conn = ConnId(deed as u32);
+fn random_input(index: u64, conns: &mut Vec<ConnId>, rng: &mut SimRng) -> ExternalInput {
+    let pick = |rng: &mut SimRng, count: usize| rng.range(count as u64) as usize;
+    if conns.len() < 3 || rng.range(12) == 0 {
+        let conn = ConnId(index as u32);
         conns.push(conn);
-        let to = Port::new(7_000 + dice.below(7) as u16).expect("a port");
-        return Outside::Open { conn, to, host: None };
+        let to = Port::new(7_000 + rng.range(7) as u16).expect("a port");
+        return ExternalInput::Open { conn, to, host: None };
     }
-    let at = pick(dice, conns.len());
-    if dice.below(25) == 0 {
-        return Outside::Close { conn: conns.swap_remove(at) };
+    let at = pick(rng, conns.len());
+    if rng.range(25) == 0 {
+        return ExternalInput::Close { conn: conns.swap_remove(at) };
     }
-    let call = CALLS[pick(dice, CALLS.len())].repeat(1 + pick(dice, 3));
-    Outside::Send { conn: conns[at], bytes: Bytes::from(call) }
+    let call = COMMANDS[pick(rng, COMMANDS.len())].repeat(1 + pick(rng, 3));
+    ExternalInput::Send { conn: conns[at], bytes: Bytes::from(call) }
 }

@@ -4,14 +4,14 @@ use std::fs;
 use std::path::Path;
 
 /// The name and source of a golden script or a recorded run.
-pub struct Found {
+pub struct ScriptFile {
     /// The relative path, `<concern>/<claim>.txt`.
     pub name: String,
     pub source: String,
 }
 
 /// All golden scripts, sorted by name.
-pub fn scripts() -> Vec<Found> {
+pub fn scripts() -> Vec<ScriptFile> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
     let mut found = Vec::new();
     for concern in fs::read_dir(&folder).expect("the folder is there") {
@@ -21,7 +21,7 @@ pub fn scripts() -> Vec<Found> {
             let name: Vec<&str> =
                 parts.map(|part| part.to_str().expect("names are ASCII")).collect();
             let source = fs::read_to_string(&path).expect("it is a text");
-            found.push(Found { name: name.join("/"), source });
+            found.push(ScriptFile { name: name.join("/"), source });
         }
     }
     found.sort_by(|one, other| one.name.cmp(&other.name));
@@ -29,8 +29,8 @@ pub fn scripts() -> Vec<Found> {
 }
 
 /// All golden scripts, plus three recorded runs with external clients.
-pub fn runs() -> Vec<Found> {
-    let outside = |seed: u64| Found {
+pub fn runs() -> Vec<ScriptFile> {
+    let outside = |seed: u64| ScriptFile {
         name: format!("outside, seed {seed}"),
         source: crate::external_clients::recorded(seed),
     };
@@ -38,7 +38,7 @@ pub fn runs() -> Vec<Found> {
 }
 
 /// Maps `work` over the items with one thread per CPU, keeping their order.
-pub fn each<Item: Sync, Given: Send>(
+pub fn par_map<Item: Sync, Given: Send>(
     items: &[Item],
     work: impl Fn(&Item) -> Given + Sync,
 ) -> Vec<Given> {

@@ -1,7 +1,7 @@
 //! Failover trials: one master of a six-node cluster is killed at a random time, and its replica
 //! takes over.
 
-use hashslot_core::base::{Dice, Span, Time};
+use hashslot_core::base::{SimDuration, SimRng, Time};
 use hashslot_core::node::{Fact, Version};
 use hashslot_core::sim::event::EventKind;
 use hashslot_core::sim::step::Step;
@@ -35,14 +35,14 @@ pub fn setup(version: Version, seed: u64, node_timeout_ms: u64) -> Setup {
 pub fn simulated(version: Version, seed: u64, node_timeout_ms: u64) -> Phases {
     let mut world = World::formed(setup(version, seed, node_timeout_ms));
     let mut trace = Trace::new(Level::Facts);
-    let mut dice = Dice::new(seed, "the moment of the kill", 0);
-    let quiet = QUIET_MS[0] + dice.below(QUIET_MS[1]);
-    world.run_for(Span::from_millis(quiet), &mut trace);
+    let mut rng = SimRng::new(seed, "the moment of the kill", 0);
+    let quiet = QUIET_MS[0] + rng.range(QUIET_MS[1]);
+    world.run_for(SimDuration::from_millis(quiet), &mut trace);
     let kill: Step = format!("$ kill {}", 7000 + seed % 3).parse().expect("it is a step");
     let killed_at = world.now();
     let from = trace.len();
     world.apply(&kill, &mut trace);
-    world.run_for(Span::from_secs(15), &mut trace);
+    world.run_for(SimDuration::from_secs(15), &mut trace);
     phases_since(&trace, from, killed_at)
         .unwrap_or_else(|| panic!("seed {seed}: no failover within 15 s"))
 }

@@ -1,6 +1,6 @@
 //! The root component, which lays out the web app.
 //!
-//! Components send requests to the lab through the [`Asker`] in the context and render the plain
+//! Components send requests to the lab through the [`LabClient`] in the context and render the plain
 //! data that comes back, so each can be read on its own. There is one lab for each of the two
 //! [`Worlds`]; components get only the lab of the shown world.
 
@@ -14,29 +14,29 @@ use crate::components::dock::Dock;
 use crate::components::header::Header;
 use crate::components::keys::Keys;
 use crate::components::lesson::LessonColumn;
-use crate::components::mention::{Palette, use_palette, use_pointing};
+use crate::components::mention::{Palette, use_hover_highlight, use_palette};
 use crate::components::notice::Notice;
 use crate::components::served::ServedColumn;
 use crate::components::share::Share;
 use crate::components::stage::StagePanel;
-use crate::components::status_line::Says;
+use crate::components::status_line::StatusLine;
 use crate::components::terminal::Terminal;
 use crate::components::timeline::Timeline;
 use crate::course::{Entry, use_course};
 use crate::files::use_dropped_files;
-use crate::hooks::{use_keys, use_motion, use_patience, use_title};
-use crate::lab::{Ask, Pause};
-use crate::lab_client::Asker;
-use crate::live_reload::use_written_lesson;
-use crate::model::{Action, Model, Sheet, Trouble};
+use crate::hooks::{use_busy_indicator, use_keys, use_playback, use_title};
+use crate::lab::{Pause, RequestKind};
+use crate::lab_client::LabClient;
+use crate::live_reload::use_live_reload;
+use crate::model::{Action, Model, Sheet, UiError};
 use crate::navigation::{use_address, use_progress};
-use crate::polling::use_watching;
+use crate::polling::use_polling;
 use crate::reveal::is_setup;
-use crate::worlds::{Offer, World, Worlds, use_world};
+use crate::worlds::{ServerMode, World, Worlds, use_world};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub offer: Offer,
+    pub offer: ServerMode,
     /// A notice about the web app itself, shown at startup.
     pub notice: Option<&'static str>,
     /// The first paragraphs of the lesson, which `intro.js` showed while the module loaded.
@@ -50,39 +50,39 @@ pub fn App(props: &Props) -> Html {
     let (there, server) = use_lab(World::Served);
     let offer = props.offer;
     let worlds = Worlds { shown: use_world(offer), offer, page: page.clone() };
-    use_first_questions(&page, props.notice);
+    use_initial_requests(&page, props.notice);
     use_address(&page, offer);
-    use_written_lesson(&page, offer);
+    use_live_reload(&page, offer);
     use_progress(&here, &page);
     use_title(&here);
     use_dropped_files(&worlds);
-    use_patience(&page);
-    use_reading(&here, &page);
-    use_watching(&there, &server, &worlds);
-    let (model, asker) = match worlds.shown {
+    use_busy_indicator(&page);
+    use_auto_advance(&here, &page);
+    use_polling(&there, &server, &worlds);
+    let (model, client) = match worlds.shown {
         World::Page => (&here, &page),
         World::Served => (&there, &server),
     };
-    use_motion(model, asker);
-    use_keys(model, asker);
-    use_pointing();
+    use_playback(model, client);
+    use_keys(model, client);
+    use_hover_highlight();
     let course = use_course(&here.lessons);
     let palette = use_palette(model.lesson.as_ref(), model.shown.as_deref());
 
     let class = classes!(
         "lab",
-        model.desk.tab.map(|_| "with-dock"),
-        model.desk.is_presenting.then_some("presenting"),
+        model.panels.tab.map(|_| "with-dock"),
+        model.panels.is_presenting.then_some("presenting"),
         (worlds.shown == World::Served).then_some("served"),
     );
     // Both terminals stay mounted, open or closed, so that they keep their contents.
-    let terminal = |world: World, model: &Model, asker: &Asker| {
-        let is_open = model.desk.is_terminal_open && worlds.shown == world;
+    let terminal = |world: World, model: &Model, client: &LabClient| {
+        let is_open = model.panels.is_terminal_open && worlds.shown == world;
         html! {
-            <ContextProvider<Asker> context={asker.clone()}>
+            <ContextProvider<LabClient> context={client.clone()}>
                 <Terminal {is_open} shown={model.shown.clone()} lesson={model.key.clone()}
                     motion={model.motion} />
-            </ContextProvider<Asker>>
+            </ContextProvider<LabClient>>
         }
     };
     let notice = here.notice.clone().map(|text| {
@@ -92,11 +92,11 @@ pub fn App(props: &Props) -> Html {
         <>
         { notice }
         <div {class}>
-            <ContextProvider<Asker> context={asker.clone()} key={worlds.shown.name()}>
+            <ContextProvider<LabClient> context={client.clone()} key={worlds.shown.name()}>
                 <ContextProvider<Palette> context={palette}>
-                    { parts(model, &here, &worlds, course, props.intro.clone()) }
+                    { panels(model, &here, &worlds, course, props.intro.clone()) }
                 </ContextProvider<Palette>>
-            </ContextProvider<Asker>>
+            </ContextProvider<LabClient>>
             { terminal(World::Page, &here, &page) }
             { terminal(World::Served, &there, &server) }
         </div>
@@ -105,7 +105,7 @@ pub fn App(props: &Props) -> Html {
 }
 
 /// Renders the components of the shown world, except for the terminals.
-fn parts(
+fn panels(
     model: &Model,
     here: &Model,
     worlds: &Worlds,
@@ -118,12 +118,12 @@ fn parts(
         World::Page => html! {
             <LessonColumn lesson={model.lesson.clone()} place={model.key.clone()}
                 course={course.clone()} revealed={revealed.clone()} picked={model.picked}
-                trouble={model.trouble.clone()} arrival={model.arrival.clone()}
-                is_presenting={model.desk.is_presenting} {intro} />
+                trouble={model.error.clone()} arrival={model.arrival.clone()}
+                is_presenting={model.panels.is_presenting} {intro} />
         },
         World::Served => html! {
             <ServedColumn shown={model.shown.clone()} redirects={model.redirects.clone()}
-                far_end={model.far_end} />
+                far_end={model.connection} />
         },
     };
     html! {
@@ -135,20 +135,20 @@ fn parts(
                 worlds={worlds.clone()} />
             { column }
             <StagePanel shown={model.shown.clone()} lesson={model.lesson.clone()}
-                motion={model.motion} pace={model.pace} ringed={model.desk.ringed.clone()}
+                motion={model.motion} pace={model.pace} ringed={model.panels.ringed.clone()}
                 layers={model.layers} question={model.question()}
                 redirects={model.redirects.clone()} />
-            <Dock tab={model.desk.tab} shown={model.shown.clone()} why={model.why.clone()}
+            <Dock tab={model.panels.tab} shown={model.shown.clone()} why={model.why.clone()}
                 masters={model.lesson.as_ref().map_or(1, |it| it.front.cluster.masters)}
-                ringed={model.desk.ringed.clone()} />
-            <Says shown={model.shown.clone()}
-                note={model.note.clone()} trouble={said_trouble(model)}
+                ringed={model.panels.ringed.clone()} />
+            <StatusLine shown={model.shown.clone()}
+                note={model.note.clone()} trouble={status_error(model)}
                 is_busy={model.is_busy} forming={model.forming.clone()} />
             <Timeline shown={model.shown.clone()} motion={model.motion}
-                far_end={model.far_end} />
-            if model.desk.sheet == Some(Sheet::Share) { <Share /> }
-            if model.desk.sheet == Some(Sheet::Course) { <Course lessons={here.lessons.clone()} /> }
-            if model.desk.sheet == Some(Sheet::Keys) {
+                far_end={model.connection} />
+            if model.panels.sheet == Some(Sheet::Share) { <Share /> }
+            if model.panels.sheet == Some(Sheet::Course) { <Course lessons={here.lessons.clone()} /> }
+            if model.panels.sheet == Some(Sheet::Keys) {
                 <Keys shown={model.shown.clone()} pace={model.pace} />
             }
         </>
@@ -157,42 +157,46 @@ fn parts(
 
 /// Hook: the UI state and the request client of one world.
 #[hook]
-fn use_lab(world: World) -> (UseReducerHandle<Model>, Asker) {
+fn use_lab(world: World) -> (UseReducerHandle<Model>, LabClient) {
     let model = use_reducer(Model::default);
-    let asker = use_memo((), |_| Asker::new(world, model.dispatcher()));
-    (model, (*asker).clone())
+    let client = use_memo((), |_| LabClient::new(world, model.dispatcher()));
+    (model, (*client).clone())
 }
 
 /// Hook: on mount, shows the startup notice and requests the engine version and the lesson list.
 #[hook]
-fn use_first_questions(asker: &Asker, notice: Option<&'static str>) {
-    let asker = asker.clone();
+fn use_initial_requests(client: &LabClient, notice: Option<&'static str>) {
+    let client = client.clone();
     use_effect_with((), move |()| {
-        asker.tell(Action::Notice(notice.map(AttrValue::from)));
-        asker.play(Ask::Version);
-        asker.play(Ask::Lessons);
+        client.dispatch(Action::Notice(notice.map(AttrValue::from)));
+        client.play(RequestKind::Version);
+        client.play(RequestKind::Lessons);
     });
 }
 
 /// Hook: advances past prose, `look` blocks and setup blocks automatically, once playback has
 /// caught up.
 #[hook]
-fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
+fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
     let open = model.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| model.hold.is_none());
     let ask = open.and_then(|(lesson, shown)| {
         let (state, block) = (&shown.lesson, shown.lesson.block);
         let is_setup =
             state.pause == Pause::Waiting && lesson.blocks.get(block).is_some_and(is_setup);
-        let ask = state.can_read_on().then_some(Ask::Continue);
-        Some((lesson.file.clone(), block, ask.or(is_setup.then_some(Ask::RunBlock { block }))?))
+        let ask = state.can_read_on().then_some(RequestKind::Continue);
+        Some((
+            lesson.file.clone(),
+            block,
+            ask.or(is_setup.then_some(RequestKind::RunBlock { block }))?,
+        ))
     });
-    let asker = asker.clone();
+    let client = client.clone();
     use_effect_with(ask, move |ask| {
         match ask {
             // Advancing past prose must not move the stage, even if a link opened it at an earlier
             // time.
-            Some((.., Ask::Continue)) => asker.play(Ask::Continue),
-            Some((.., ask)) => asker.act(ask.clone()),
+            Some((.., RequestKind::Continue)) => client.play(RequestKind::Continue),
+            Some((.., ask)) => client.act(ask.clone()),
             None => {}
         }
     });
@@ -200,21 +204,21 @@ fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
 
 /// The error to show in the status line, if any. A lesson that failed to open is reported in the
 /// lesson column instead.
-fn said_trouble(model: &Model) -> Option<AttrValue> {
-    match &model.trouble {
-        Some(Trouble::Lost) => Some("The simulation has stopped.".into()),
+fn status_error(model: &Model) -> Option<AttrValue> {
+    match &model.error {
+        Some(UiError::Crashed) => Some("The simulation has stopped.".into()),
         // Requests fail while the server is disconnected, so report the cause instead.
-        _ if model.far_end.is_away() => Some(AWAY.into()),
-        Some(Trouble::Refused(hint)) if model.lesson.is_some() => Some(hint.clone()),
+        _ if model.connection.is_disconnected() => Some(CONNECTION_LOST.into()),
+        Some(UiError::Rejected(hint)) if model.lesson.is_some() => Some(hint.clone()),
         _ => None,
     }
 }
 
 /// The notice shown when the server is unreachable and the app was loaded from the browser's cache.
-pub const KEPT: &str = concat!(
+pub const OFFLINE_NOTICE: &str = concat!(
     "The server does not answer. This is the copy that your browser kept, version ",
     env!("CARGO_PKG_VERSION"),
     "; the server may have a newer one. Reload the page to try again."
 );
-const AWAY: &str = "The connection to the server is lost. You see the last state that it sent. The \
+const CONNECTION_LOST: &str = "The connection to the server is lost. You see the last state that it sent. The \
                     page tries again by itself.";

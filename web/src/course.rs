@@ -7,7 +7,7 @@ use serde::Deserialize;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::lab::Shelved;
+use crate::lab::LessonInfo;
 use crate::texts;
 
 /// A lesson of the course.
@@ -40,14 +40,14 @@ pub async fn load() -> Vec<Entry> {
 /// The lessons in the order of the course: those that `worlds.json` lists, or else the built-in
 /// ones.
 #[hook]
-pub fn use_course(built_in: &Rc<Vec<Shelved>>) -> Rc<Vec<Entry>> {
+pub fn use_course(built_in: &Rc<Vec<LessonInfo>>) -> Rc<Vec<Entry>> {
     let own = use_state_eq(Rc::<Vec<Entry>>::default);
     let setter = own.setter();
     use_effect_with((), move |()| {
         spawn_local(async move { setter.set(Rc::new(load().await)) });
     });
     let built_in = use_memo(built_in.clone(), |lessons| {
-        let entry = |lesson: &Shelved| Entry {
+        let entry = |lesson: &LessonInfo| Entry {
             key: lesson.id.clone(),
             former_key: None,
             address: format!("lesson={}", lesson.id),

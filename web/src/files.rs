@@ -9,7 +9,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, FileList, HtmlAnchorElement, Url};
 use yew::prelude::*;
 
-use crate::lab_client::Asker;
+use crate::lab_client::LabClient;
 use crate::model::Action;
 use crate::navigation::open_file;
 use crate::worlds::{World, Worlds};
@@ -38,18 +38,18 @@ pub fn use_dropped_files(worlds: &Worlds) {
 
 /// Opens the first file of a list in the in-browser world.
 pub fn open_first(files: Option<FileList>, worlds: &Worlds) {
-    let asker = &worlds.page;
+    let client = &worlds.page;
     if worlds.shown != World::Page {
         worlds.go(World::Page);
     }
     let Some(file) = files.and_then(|files| files.get(0)) else {
         let hint = "That is not a file. Drop a lesson (.md), or a file that was saved here.";
-        return asker.tell(Action::Say(hint.into()));
+        return client.dispatch(Action::Status(hint.into()));
     };
-    open(file, asker.clone());
+    open(file, client.clone());
 }
 
-fn open(file: File, asker: Asker) {
+fn open(file: File, client: LabClient) {
     let name = file.name();
     if file.size() > FILE_MAX {
         let size = file.size() / 1_000_000.0;
@@ -57,15 +57,17 @@ fn open(file: File, asker: Asker) {
             "{name} has {size:.0} MB. The page plays files of up to 8 MB; `hashslot run` plays \
              larger ones."
         );
-        return asker.tell(Action::Say(hint.into()));
+        return client.dispatch(Action::Status(hint.into()));
     }
     spawn_local(async move {
         let Ok(buffer) = JsFuture::from(file.array_buffer()).await else {
-            return asker.tell(Action::Say(format!("{name} could not be read.").into()));
+            return client.dispatch(Action::Status(format!("{name} could not be read.").into()));
         };
         match Document::read(&Uint8Array::new(&buffer).to_vec()) {
-            Ok(document) => open_file(name, document.text.into_owned(), &asker),
-            Err(why) => asker.tell(Action::Say(format!("{name} cannot be read: {why}.").into())),
+            Ok(document) => open_file(name, document.text.into_owned(), &client),
+            Err(why) => {
+                client.dispatch(Action::Status(format!("{name} cannot be read: {why}.").into()))
+            }
         }
     });
 }

@@ -3,7 +3,7 @@
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::{Interval, Timeout};
 use gloo::utils::{document, window};
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::view::scene::MessageKind;
 use hashslot_core::view::{Direction, Filter};
 use wasm_bindgen::JsCast;
@@ -11,10 +11,10 @@ use web_sys::{Element, HtmlElement, KeyboardEvent, MediaQueryList};
 use yew::prelude::*;
 
 use crate::components::header::close_menu;
-use crate::lab::{Ask, Shown};
-use crate::lab_client::Asker;
-use crate::model::{Action, Model, Motion, Pace, Sheet, Tab};
-use crate::playback::Move;
+use crate::lab::{RequestKind, ViewState};
+use crate::lab_client::LabClient;
+use crate::model::{Action, Model, Pace, Playback, Sheet, Tab};
+use crate::playback::Control;
 
 /// For how long an event is shown, in ms: a command on its way, any other event, and a decision.
 const COMMAND_MS: u32 = 600;
@@ -35,18 +35,18 @@ pub fn use_title(model: &Model) {
 }
 
 /// The time in ms after which a pending request is reported as busy, with a button to stop it.
-const PATIENCE_MS: f64 = 2_000.0;
+const BUSY_AFTER_MS: f64 = 2_000.0;
 
 /// Hook: polls the age of the oldest pending request and updates the model's busy flag.
 #[hook]
-pub fn use_patience(asker: &Asker) {
-    let asker = asker.clone();
+pub fn use_busy_indicator(client: &LabClient) {
+    let client = client.clone();
     use_effect_with((), move |()| {
         let mut was_busy = false;
         let interval = Interval::new(500, move || {
-            let is_busy = asker.busy_ms() > PATIENCE_MS;
+            let is_busy = client.busy_ms() > BUSY_AFTER_MS;
             if is_busy != was_busy {
-                asker.tell(Action::Busy(is_busy));
+                client.dispatch(Action::Busy(is_busy));
             }
             was_busy = is_busy;
         });
@@ -56,14 +56,14 @@ pub fn use_patience(asker: &Asker) {
 
 /// Hook: drives playback by requesting the next event or time interval after a delay.
 #[hook]
-pub fn use_motion(model: &UseReducerHandle<Model>, asker: &Asker) {
+pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
     let pace = model.pace;
-    asker.set_playing(model.motion != Motion::Still);
-    let deps = (model.motion, pace, model.shown.clone(), asker.clone(), model.is_following);
-    use_effect_with(deps, move |(motion, pace, shown, asker, is_following)| {
-        let asker = asker.clone();
-        let step = Ask::Step { direction: Direction::Forward, filter: Filter::Story };
-        let next = if *is_following { Ask::Advance } else { step };
+    client.set_playing(model.motion != Playback::Paused);
+    let deps = (model.motion, pace, model.shown.clone(), client.clone(), model.is_following);
+    use_effect_with(deps, move |(motion, pace, shown, client, is_following)| {
+        let client = client.clone();
+        let step = RequestKind::Step { direction: Direction::Forward, filter: Filter::Story };
+        let next = if *is_following { RequestKind::Advance } else { step };
         let has_horizon =
             *is_following && shown.as_ref().is_some_and(|it| it.lesson.horizon.is_some());
         let (pause_ms, ask) = match pace {
@@ -72,21 +72,21 @@ pub fn use_motion(model: &UseReducerHandle<Model>, asker: &Asker) {
             Pace::Steady(_) if has_horizon => (COMMAND_MS, next),
             Pace::Steady(rate) => {
                 let micros = rate * f64::from(TICK_MS) * 1000.0;
-                (TICK_MS, Ask::Pass { span: Span::from_micros(micros as u64) })
+                (TICK_MS, RequestKind::Pass { span: SimDuration::from_micros(micros as u64) })
             }
         };
         let pause_ms = match motion {
-            Motion::Still => None,
-            Motion::Starting => Some(0),
-            Motion::Playing => Some(pause_ms),
+            Playback::Paused => None,
+            Playback::Starting => Some(0),
+            Playback::Playing => Some(pause_ms),
         };
-        let timeout = pause_ms.map(|pause| Timeout::new(pause, move || asker.play(ask)));
+        let timeout = pause_ms.map(|pause| Timeout::new(pause, move || client.play(ask)));
         move || drop(timeout)
     });
 }
 
-fn dwell_ms(shown: &Shown) -> u32 {
-    let position = shown.now.as_ref().map(|told| told.position);
+fn dwell_ms(shown: &ViewState) -> u32 {
+    let position = shown.now.as_ref().map(|entry| entry.position);
     match shown.scene.messages.last().map(|message| message.kind) {
         Some(MessageKind::Vote | MessageKind::Redirect | MessageKind::Error) => DECISION_MS,
         _ if shown.marks.iter().any(|mark| Some(mark.position) == position) => DECISION_MS,
@@ -98,13 +98,13 @@ fn dwell_ms(shown: &Shown) -> u32 {
 /// Hook: the global keyboard shortcuts: space, `.` and `,`, `>` and `<`, Home, the terminal, the
 /// dialogs, and Escape, which closes the topmost panel.
 #[hook]
-pub fn use_keys(model: &UseReducerHandle<Model>, asker: &Asker) {
-    let is_still = model.motion == Motion::Still;
-    let is_presenting = model.desk.is_presenting;
-    let deps = (is_still, is_presenting, model.shown.clone(), asker.clone());
-    use_effect_with(deps, move |(is_still, is_presenting, shown, asker)| {
+pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
+    let is_still = model.motion == Playback::Paused;
+    let is_presenting = model.panels.is_presenting;
+    let deps = (is_still, is_presenting, model.shown.clone(), client.clone());
+    use_effect_with(deps, move |(is_still, is_presenting, shown, client)| {
         let (is_still, is_presenting) = (*is_still, *is_presenting);
-        let (shown, asker) = (shown.clone(), asker.clone());
+        let (shown, client) = (shown.clone(), client.clone());
         // The listener must be able to prevent the default, or space would also scroll.
         let active = EventListenerOptions::enable_prevent_default();
         let listener =
@@ -115,7 +115,7 @@ pub fn use_keys(model: &UseReducerHandle<Model>, asker: &Asker) {
                 }
                 if event.key() == "Escape" {
                     if !close_menu() {
-                        asker.tell(Action::Escape);
+                        client.dispatch(Action::Escape);
                     }
                     return;
                 }
@@ -127,29 +127,30 @@ pub fn use_keys(model: &UseReducerHandle<Model>, asker: &Asker) {
                     press_primary();
                 } else if is_presenting && event.key() == "PageUp" {
                     event.prevent_default();
-                    Move::Step(Direction::Back, Filter::Moments).make(&asker, shown.as_deref());
+                    Control::Step(Direction::Back, Filter::Moments)
+                        .execute(&client, shown.as_deref());
                 } else if let Some(wanted) = move_of(event, is_still) {
                     event.prevent_default();
-                    wanted.make(&asker, shown.as_deref());
+                    wanted.execute(&client, shown.as_deref());
                 } else if let Some(action) = action_of(event) {
                     event.prevent_default();
-                    asker.tell(action);
+                    client.dispatch(action);
                 }
             });
         move || drop(listener)
     });
 }
 
-fn move_of(event: &KeyboardEvent, is_still: bool) -> Option<Move> {
-    let step = |direction, filter| Some(Move::Step(direction, filter));
+fn move_of(event: &KeyboardEvent, is_still: bool) -> Option<Control> {
+    let step = |direction, filter| Some(Control::Step(direction, filter));
     match event.key().as_str() {
         " " if is_for_control(event) => None,
-        " " => Some(if is_still { Move::Play } else { Move::Pause }),
+        " " => Some(if is_still { Control::Play } else { Control::Pause }),
         "." => step(Direction::Forward, Filter::News),
         "," => step(Direction::Back, Filter::News),
         ">" => step(Direction::Forward, Filter::Moments),
         "<" => step(Direction::Back, Filter::Moments),
-        "Home" => Some(Move::Back),
+        "Home" => Some(Control::Back),
         _ => None,
     }
 }

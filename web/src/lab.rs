@@ -4,8 +4,9 @@
 //! its responses.
 
 pub use hashslot_core::lab::{
-    Answer, Arrow, Ask, Clock, Exchanged, LINK_LEAD, Lab, Lane, LessonState, Live, Mark, Pause,
-    Reason, Request, Response, Served, Shelved, Shown, Watched, mended_address,
+    Arrow, Clock, LINK_LEAD, Lab, Lane, LessonInfo, LessonState, Live, Mark, Pause, Reason,
+    Request, RequestKind, Response, ResponseKind, ServedStatus, StepRecord, ViewState, WatchMode,
+    mended_address,
 };
-pub use hashslot_core::lesson::{Lesson, RunnerAsk};
+pub use hashslot_core::lesson::{Lesson, RunnerRequest};
 pub use hashslot_core::view::Redirected;

@@ -6,33 +6,33 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use yew::prelude::*;
 
-use crate::lab::{Answer, Ask};
+use crate::lab::{RequestKind, ResponseKind};
 use crate::model::{Action, Model};
-use crate::transport::{Carrier, Fate};
+use crate::transport::{ConnectionState, Transport};
 use crate::worlds::World;
 
 /// Sends requests to one lab and dispatches the responses to the model. Clones share the
 /// connection.
 #[derive(Clone)]
-pub struct Asker {
-    carrier: Carrier,
+pub struct LabClient {
+    transport: Transport,
     model: UseReducerDispatcher<Model>,
-    kept: Rc<RefCell<Kept>>,
+    state: Rc<RefCell<ClientState>>,
 }
 
-impl PartialEq for Asker {
-    fn eq(&self, other: &Asker) -> bool {
-        self.carrier == other.carrier
+impl PartialEq for LabClient {
+    fn eq(&self, other: &LabClient) -> bool {
+        self.transport == other.transport
     }
 }
 
-/// State shared by all clones of an [`Asker`].
+/// State shared by all clones of an [`LabClient`].
 #[derive(Default)]
-struct Kept {
-    /// The lab serialized as a link after the last action; restored by [`Asker::stop`].
+struct ClientState {
+    /// The lab serialized as a link after the last action; restored by [`LabClient::stop`].
     link: Option<String>,
     /// The URL fragment that was opened last.
     address: Option<String>,
@@ -44,150 +44,158 @@ struct Kept {
 
 /// Whether a URL fragment differs from the one that was opened last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Came {
-    Anew,
+pub enum Navigation {
+    New,
     /// The lab already has this fragment open.
-    Again,
+    Repeated,
 }
 
-impl Asker {
+impl LabClient {
     /// Creates the client for the lab of `world`.
-    pub fn new(world: World, model: UseReducerDispatcher<Model>) -> Asker {
-        let told = model.clone();
-        let on_fate = move |fate: Fate| told.dispatch(Action::Met(fate));
-        let carrier = match world {
-            World::Page => Carrier::to_worker(on_fate),
-            World::Served => Carrier::to_server(on_fate),
+    pub fn new(world: World, model: UseReducerDispatcher<Model>) -> LabClient {
+        let dispatcher = model.clone();
+        let on_state =
+            move |state: ConnectionState| dispatcher.dispatch(Action::ConnectionChanged(state));
+        let transport = match world {
+            World::Page => Transport::to_worker(on_state),
+            World::Served => Transport::to_server(on_state),
         };
-        Asker { carrier, model, kept: Rc::default() }
+        LabClient { transport, model, state: Rc::default() }
     }
 
     /// Connects to the server. Later calls do nothing.
     pub fn connect(&self) {
-        self.carrier.connect();
+        self.transport.connect();
     }
 
     /// Whether any request is pending.
     pub fn is_waiting(&self) -> bool {
-        self.carrier.is_waiting()
+        self.transport.is_waiting()
     }
 
     /// Sends a request and pauses playback at the state that it returns.
-    pub fn look(&self, ask: Ask) {
+    pub fn look(&self, ask: RequestKind) {
         let model = self.model.clone();
         model.dispatch(Action::Look);
-        self.carrier.send(ask, move |answer| model.dispatch(Action::Answered(answer)));
+        self.transport.send(ask, move |answer| model.dispatch(Action::Answered(answer)));
     }
 
     /// Sends a request without changing the playback mode; the response goes to the model.
-    pub fn play(&self, ask: Ask) {
+    pub fn play(&self, ask: RequestKind) {
         let model = self.model.clone();
-        self.carrier.send(ask, move |answer| model.dispatch(Action::Answered(answer)));
+        self.transport.send(ask, move |answer| model.dispatch(Action::Answered(answer)));
     }
 
     /// Polls the current state of a served cluster, without clearing the status message.
-    pub fn watch(&self) {
+    pub fn poll(&self) {
         let model = self.model.clone();
-        self.carrier.send(Ask::Show, move |answer| model.dispatch(Action::Watched(answer)));
+        self.transport
+            .send(RequestKind::Show, move |answer| model.dispatch(Action::Polled(answer)));
     }
 
     /// Sends an action on the world or the lesson; the stage then plays its outcome automatically.
-    pub fn act(&self, ask: Ask) {
+    pub fn act(&self, ask: RequestKind) {
         self.act_then(ask, |_| ());
     }
 
     /// Continues the lesson from where it stands, even if the learner has rewound the stage.
-    pub fn act_in_lesson(&self, ask: Ask) {
-        self.fetch(Ask::CatchUp, drop);
+    pub fn act_in_lesson(&self, ask: RequestKind) {
+        self.fetch(RequestKind::CatchUp, drop);
         self.act(ask);
     }
 
     pub fn set_playing(&self, is_playing: bool) {
-        self.kept.borrow_mut().is_playing = is_playing;
+        self.state.borrow_mut().is_playing = is_playing;
     }
 
-    /// Sends an action like [`Asker::act`], and also passes the response to `on_answer`. A script
+    /// Sends an action like [`LabClient::act`], and also passes the response to `on_answer`. A script
     /// line runs at the shown time, or, during playback, at the end of the run.
-    pub fn act_then(&self, ask: Ask, on_answer: impl FnOnce(&Answer) + 'static) {
-        if self.kept.borrow().is_playing && matches!(ask, Ask::Do { .. }) {
-            self.fetch(Ask::Seek { elapsed: Span::MAX }, drop);
+    pub fn act_then(&self, ask: RequestKind, on_answer: impl FnOnce(&ResponseKind) + 'static) {
+        if self.state.borrow().is_playing && matches!(ask, RequestKind::Do { .. }) {
+            self.fetch(RequestKind::Seek { elapsed: SimDuration::MAX }, drop);
         }
         let model = self.model.clone();
-        self.carrier.send(ask, move |answer| {
+        self.transport.send(ask, move |answer| {
             on_answer(&answer);
-            model.dispatch(Action::Moved(answer));
+            model.dispatch(Action::Acted(answer));
         });
     }
 
     /// Sends a request whose response goes only to `on_answer`, not to the model.
-    pub fn fetch(&self, ask: Ask, on_answer: impl FnOnce(Answer) + 'static) {
-        self.carrier.send(ask, on_answer);
+    pub fn fetch(&self, ask: RequestKind, on_answer: impl FnOnce(ResponseKind) + 'static) {
+        self.transport.send(ask, on_answer);
     }
 
-    /// Stores a checkpoint of the lab, which [`Asker::stop`] restores if the next action takes too
+    /// Stores a checkpoint of the lab, which [`LabClient::stop`] restores if the next action takes too
     /// long.
-    pub fn keep(&self, link: String) {
-        self.kept.borrow_mut().link = Some(link);
+    pub fn set_checkpoint(&self, link: String) {
+        self.state.borrow_mut().link = Some(link);
     }
 
     /// The URL fragment that was opened last; empty if there is none.
     pub fn address(&self) -> String {
-        self.kept.borrow().address.clone().unwrap_or_default()
+        self.state.borrow().address.clone().unwrap_or_default()
     }
 
     /// Records the URL fragment being opened, and returns whether it equals the previous one.
-    pub fn come_to(&self, address: &str) -> Came {
-        let before = self.kept.borrow_mut().address.replace(address.to_owned());
-        if before.as_deref() == Some(address) { Came::Again } else { Came::Anew }
+    pub fn record_address(&self, address: &str) -> Navigation {
+        let before = self.state.borrow_mut().address.replace(address.to_owned());
+        if before.as_deref() == Some(address) { Navigation::Repeated } else { Navigation::New }
     }
 
     /// Shows a notice on the first call; later calls do nothing.
     pub fn warn_once(&self, text: &'static str) {
-        if !std::mem::replace(&mut self.kept.borrow_mut().is_warned, true) {
-            self.tell(Action::Notice(Some(text.into())));
+        if !std::mem::replace(&mut self.state.borrow_mut().is_warned, true) {
+            self.dispatch(Action::Notice(Some(text.into())));
         }
     }
 
     /// The age of the oldest pending request, in ms.
     pub fn busy_ms(&self) -> f64 {
-        self.carrier.silence()
+        self.transport.pending_ms()
     }
 
     /// Aborts the running computation by restarting the worker, and restores the last checkpoint.
     pub fn stop(&self) {
-        self.carrier.restart();
+        self.transport.restart();
         let model = self.model.clone();
         model.dispatch(Action::Busy(false));
-        let kept = self.kept.borrow().link.clone();
+        let kept = self.state.borrow().link.clone();
         let Some(source) = kept else {
             // Allow the same URL fragment to be opened again.
-            self.kept.borrow_mut().address = None;
-            return model.dispatch(Action::Say("Stopped. Choose a lesson to continue.".into()));
+            self.state.borrow_mut().address = None;
+            return model.dispatch(Action::Status("Stopped. Choose a lesson to continue.".into()));
         };
-        self.carrier.send(Ask::OpenText { file: "kept".to_owned(), source }, move |answer| {
-            model.dispatch(Action::Answered(answer));
-            model.dispatch(Action::Say("Stopped. Everything is as it was before.".into()));
-        });
+        self.transport.send(
+            RequestKind::OpenText { file: "kept".to_owned(), source },
+            move |answer| {
+                model.dispatch(Action::Answered(answer));
+                model.dispatch(Action::Status("Stopped. Everything is as it was before.".into()));
+            },
+        );
     }
 
     /// Dispatches an action to the model.
-    pub fn tell(&self, action: Action) {
+    pub fn dispatch(&self, action: Action) {
         self.model.dispatch(action);
     }
 }
 
-/// Hook: the [`Asker`] from the context.
+/// Hook: the [`LabClient`] from the context.
 #[hook]
-pub fn use_asker() -> Asker {
-    use_context::<Asker>().expect("the whole page lies in the context")
+pub fn use_lab_client() -> LabClient {
+    use_context::<LabClient>().expect("the whole page lies in the context")
 }
 
 /// Hook: the response to `ask`, requested again whenever `ask` or `moment` changes. `moment`
 /// identifies the shown state. Returns the previous response while a request is pending.
 #[hook]
-pub fn use_answer<T: PartialEq + 'static>(ask: Option<Ask>, moment: T) -> Option<Rc<Answer>> {
-    let asker = use_asker();
-    let answer = use_state(|| None::<Rc<Answer>>);
+pub fn use_response<T: PartialEq + 'static>(
+    ask: Option<RequestKind>,
+    moment: T,
+) -> Option<Rc<ResponseKind>> {
+    let client = use_lab_client();
+    let answer = use_state(|| None::<Rc<ResponseKind>>);
     let newest = use_mut_ref(|| 0_u64);
     let setter = answer.setter();
     use_effect_with((ask, moment), move |(ask, _)| {
@@ -196,7 +204,7 @@ pub fn use_answer<T: PartialEq + 'static>(ask: Option<Ask>, moment: T) -> Option
         if let Some(ask) = ask {
             // Ignore the response if a newer request has superseded it.
             let newest = newest.clone();
-            asker.fetch(ask.clone(), move |answer| {
+            client.fetch(ask.clone(), move |answer| {
                 if *newest.borrow() == number {
                     setter.set(Some(Rc::new(answer)));
                 }

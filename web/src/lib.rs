@@ -46,15 +46,15 @@ use wasm_bindgen::prelude::wasm_bindgen;
 #[wasm_bindgen]
 pub fn start_page(offered: &str) {
     crash::install_panic_hook();
-    storage::show_theme();
+    storage::apply_theme();
     let root =
         gloo::utils::document().get_element_by_id("app").expect("index.html has an element #app");
     let offer = match offered {
-        "cluster" => worlds::Offer::Cluster,
-        "lesson" => worlds::Offer::Lesson,
-        _ => worlds::Offer::PageOnly,
+        "cluster" => worlds::ServerMode::Cluster,
+        "lesson" => worlds::ServerMode::Lesson,
+        _ => worlds::ServerMode::PageOnly,
     };
-    let notice = (offered == "kept").then_some(app::KEPT);
+    let notice = (offered == "kept").then_some(app::OFFLINE_NOTICE);
     let intro = root.query_selector(".intro").ok().flatten();
     let props = app::Props { offer, notice, intro };
     yew::Renderer::<app::App>::with_root_and_props(root, props).render();

@@ -9,19 +9,19 @@ use serde::Deserialize;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::lab::Ask;
-use crate::lab_client::Asker;
-use crate::navigation::{beside, refuse};
-use crate::storage::OWN_LEAD;
+use crate::lab::RequestKind;
+use crate::lab_client::LabClient;
+use crate::navigation::{file_of_fragment, show_open_error};
+use crate::storage::OWN_PREFIX;
 use crate::texts;
-use crate::worlds::{self, Offer};
+use crate::worlds::{self, ServerMode};
 
-const LOOK_AGAIN_MS: u32 = 1_000;
+const POLL_INTERVAL_MS: u32 = 1_000;
 
 /// The server's response: the current file, or the reason why it is unavailable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
-struct Written {
+struct LessonFile {
     file: String,
     source: String,
     problem: Option<String>,
@@ -30,17 +30,17 @@ struct Written {
 /// Hook: polls the lesson being edited, if the server has one. A URL that names another lesson is
 /// honoured until the file changes.
 #[hook]
-pub fn use_written_lesson(asker: &Asker, offer: Offer) {
-    let asker = asker.clone();
-    let last = use_mut_ref(|| None::<Written>);
+pub fn use_live_reload(client: &LabClient, offer: ServerMode) {
+    let client = client.clone();
+    let last = use_mut_ref(|| None::<LessonFile>);
     let wanted = use_mut_ref(String::new);
     use_effect_with((), move |()| {
-        let asked = worlds::wish(offer).unwrap_or_default();
-        let is_own = asked.contains(OWN_LEAD) || beside(&asked).is_some();
-        let is_elsewhere = !asked.is_empty() && !is_own;
-        let look = move || {
-            let (asker, last) = (asker.clone(), last.clone());
-            if let Some(file) = beside(&worlds::address()) {
+        let fragment = worlds::page_fragment(offer).unwrap_or_default();
+        let is_own = fragment.contains(OWN_PREFIX) || file_of_fragment(&fragment).is_some();
+        let is_elsewhere = !fragment.is_empty() && !is_own;
+        let poll = move || {
+            let (client, last) = (client.clone(), last.clone());
+            if let Some(file) = file_of_fragment(&worlds::fragment()) {
                 *wanted.borrow_mut() = file.to_owned();
             }
             let path = format!("written.json?file={}", wanted.borrow());
@@ -48,28 +48,28 @@ pub fn use_written_lesson(asker: &Asker, offer: Offer) {
                 // If the server is down or busy, the next poll retries. Error responses are JSON
                 // too.
                 let (Ok(text) | Err(text)) = texts::load(&path).await;
-                let Ok(now) = serde_json::from_str::<Written>(&text) else { return };
+                let Ok(now) = serde_json::from_str::<LessonFile>(&text) else { return };
                 let before = last.replace(Some(now.clone()));
                 if before.as_ref() != Some(&now) && !(before.is_none() && is_elsewhere) {
-                    show(now, &asker);
+                    show(now, &client);
                 }
             });
         };
-        let watch = (offer == Offer::Lesson).then(|| {
-            look();
-            let on_address = look.clone();
+        let watch = (offer == ServerMode::Lesson).then(|| {
+            poll();
+            let on_address = poll.clone();
             let listener = EventListener::new(&window(), "hashchange", move |_| on_address());
-            (listener, Interval::new(LOOK_AGAIN_MS, look))
+            (listener, Interval::new(POLL_INTERVAL_MS, poll))
         });
         move || drop(watch)
     });
 }
 
-fn show(written: Written, asker: &Asker) {
-    let Written { file, source, problem } = written;
+fn show(written: LessonFile, client: &LabClient) {
+    let LessonFile { file, source, problem } = written;
     if let Some(problem) = problem {
-        return refuse(problem, asker);
+        return show_open_error(problem, client);
     }
     // Errors are shown above the last version that parsed.
-    asker.play(Ask::OpenRewritten { file, source });
+    client.play(RequestKind::OpenRewritten { file, source });
 }

@@ -7,27 +7,29 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_core::base::Layers;
-use hashslot_core::lesson::Sight;
+use hashslot_core::lesson::LookTarget;
 use yew::prelude::*;
 
-use crate::lab::{Answer, Lesson, Pause, Reason, Redirected, RunnerAsk, Shelved, Shown};
-use crate::polling::present;
+use crate::lab::{
+    Lesson, LessonInfo, Pause, Reason, Redirected, ResponseKind, RunnerRequest, ViewState,
+};
+use crate::polling::live_status;
 use crate::reveal::{Hold, Revealed, hide_setup};
-use crate::transport::Fate;
+use crate::transport::ConnectionState;
 
 /// The UI state of one world.
 #[derive(Clone, Default, PartialEq)]
 pub struct Model {
     pub engine: Option<AttrValue>,
-    pub lessons: Rc<Vec<Shelved>>,
+    pub lessons: Rc<Vec<LessonInfo>>,
     pub lesson: Option<Arc<Lesson>>,
     /// The storage key of the open lesson's progress.
     pub key: Option<AttrValue>,
-    pub shown: Option<Rc<Shown>>,
+    pub shown: Option<Rc<ViewState>>,
     pub why: Option<Rc<Vec<Reason>>>,
     /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
-    pub motion: Motion,
+    pub motion: Playback,
     /// Whether playback is showing the result of the learner's last action. It then does not stop
     /// at decisions.
     pub is_following: bool,
@@ -37,7 +39,7 @@ pub struct Model {
     /// The option of the open prediction that was chosen by a click on a node.
     pub picked: Option<usize>,
     pub pace: Pace,
-    pub trouble: Option<Trouble>,
+    pub error: Option<UiError>,
     /// A one-off status message, such as how an opened link differs from what was shared.
     pub note: Option<AttrValue>,
     /// Whether a request has been pending for a noticeable time.
@@ -47,8 +49,8 @@ pub struct Model {
     pub notice: Option<AttrValue>,
     /// The progress message while a cluster is forming.
     pub forming: Option<AttrValue>,
-    pub far_end: FarEnd,
-    pub desk: Desk,
+    pub connection: ConnectionStatus,
+    pub panels: Panels,
 }
 
 /// How the open lesson was entered.
@@ -66,33 +68,33 @@ pub enum Arrival {
 
 /// The state of the connection to the worker or server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum FarEnd {
+pub enum ConnectionStatus {
     /// Not connected yet.
     #[default]
-    Coming,
-    Here,
+    Connecting,
+    Connected,
     /// Disconnected; the next attempt is in `retry_s` seconds.
-    Away {
+    Disconnected {
         retry_s: u32,
     },
 }
 
-impl FarEnd {
-    pub fn is_away(self) -> bool {
-        matches!(self, FarEnd::Away { .. })
+impl ConnectionStatus {
+    pub fn is_disconnected(self) -> bool {
+        matches!(self, ConnectionStatus::Disconnected { .. })
     }
 }
 
 /// The open panels and the highlighted targets.
 #[derive(Clone, Default, PartialEq)]
-pub struct Desk {
+pub struct Panels {
     pub tab: Option<Tab>,
     pub is_terminal_open: bool,
     pub is_presenting: bool,
     /// The open modal dialog.
     pub sheet: Option<Sheet>,
     /// The targets highlighted on the stage, by a `look` block or the Why tab.
-    pub ringed: Rc<Vec<Sight>>,
+    pub ringed: Rc<Vec<LookTarget>>,
 }
 
 /// The tabs of the dock.
@@ -117,9 +119,9 @@ pub enum Sheet {
 
 /// The playback state.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub enum Motion {
+pub enum Playback {
     #[default]
-    Still,
+    Paused,
     /// Playback has just started: the next state is shown without delay.
     Starting,
     Playing,
@@ -145,44 +147,44 @@ const REDIRECTS_MAX: usize = 8;
 
 /// An error to show to the user.
 #[derive(Clone, PartialEq)]
-pub enum Trouble {
+pub enum UiError {
     /// The worker crashed; no further requests are possible.
-    Lost,
+    Crashed,
     /// A request was rejected; the lab is still usable.
-    Refused(AttrValue),
+    Rejected(AttrValue),
     /// The lesson has errors; holds the formatted diagnostics.
-    Broken(Vec<AttrValue>),
+    InvalidLesson(Vec<AttrValue>),
 }
 
 /// An action of the model's reducer.
 #[derive(Clone)]
 pub enum Action {
     /// The state of the connection changed.
-    Met(Fate),
+    ConnectionChanged(ConnectionState),
     /// Closes the current lesson, because another one is being opened.
-    Leave,
-    Answered(Answer),
+    CloseLesson,
+    Answered(ResponseKind),
     /// The response to an action of the learner; the stage plays its outcome automatically.
-    Moved(Answer),
+    Acted(ResponseKind),
     /// The response to a periodic poll of a served cluster.
-    Watched(Answer),
+    Polled(ResponseKind),
     Play,
     Pause,
     /// Pauses playback before a seek, so that it stays at the state that is returned.
     Look,
     SetPace(Pace),
     /// Shows a one-off status message.
-    Say(AttrValue),
+    Status(AttrValue),
     OpenTab(Option<Tab>),
     OpenSheet(Option<Sheet>),
     ToggleTerminal,
     TogglePresent,
     Busy(bool),
     /// A lesson was opened: how it was entered, and the lab's response.
-    Arrived(Arrival, Answer),
+    Arrived(Arrival, ResponseKind),
     /// Shows an important notice; `None` dismisses it.
     Notice(Option<AttrValue>),
-    Ring(Vec<Sight>),
+    Highlight(Vec<LookTarget>),
     ShowLayers(Layers),
     /// A click on a node chose this option of the open prediction.
     Pick(usize),
@@ -196,54 +198,55 @@ impl Reducible for Model {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut model = (*self).clone();
         match action {
-            Action::Met(fate) => model.meet(fate),
-            Action::Leave => {
-                let Model { engine, lessons, pace, desk, far_end, notice, .. } = model;
-                model = Model { engine, lessons, pace, desk, far_end, notice, ..Model::default() };
+            Action::ConnectionChanged(state) => model.set_connection(state),
+            Action::CloseLesson => {
+                let Model { engine, lessons, pace, panels, connection, notice, .. } = model;
+                model =
+                    Model { engine, lessons, pace, panels, connection, notice, ..Model::default() };
             }
-            Action::Answered(answer) => model.hear(answer),
-            Action::Moved(answer) => {
+            Action::Answered(answer) => model.apply_response(answer),
+            Action::Acted(answer) => {
                 model.why = None;
                 model.picked = None;
                 model.hold = model.hold.or_else(|| model.hold_for(&answer));
-                model.hear(answer);
+                model.apply_response(answer);
                 model.follow();
             }
-            Action::Watched(answer) => model.see(answer),
+            Action::Polled(answer) => model.apply_poll(answer),
             Action::Play if model.hold.is_some() => model.follow(),
-            Action::Play => model.set_going(),
-            Action::Pause => model.motion = Motion::Still,
+            Action::Play => model.start_playback(),
+            Action::Pause => model.motion = Playback::Paused,
             Action::Look => {
-                model.motion = Motion::Still;
+                model.motion = Playback::Paused;
                 model.is_following = false;
             }
             Action::SetPace(pace) => model.pace = pace,
-            Action::Say(text) => model.note = Some(text),
-            Action::OpenTab(tab) => model.desk.tab = tab,
-            Action::OpenSheet(sheet) => model.desk.sheet = sheet,
+            Action::Status(text) => model.note = Some(text),
+            Action::OpenTab(tab) => model.panels.tab = tab,
+            Action::OpenSheet(sheet) => model.panels.sheet = sheet,
             Action::ToggleTerminal => {
-                model.desk.is_terminal_open = !model.desk.is_terminal_open;
+                model.panels.is_terminal_open = !model.panels.is_terminal_open;
             }
-            Action::TogglePresent => model.desk.is_presenting = !model.desk.is_presenting,
+            Action::TogglePresent => model.panels.is_presenting = !model.panels.is_presenting,
             Action::Busy(is_busy) => {
                 model.is_busy = is_busy;
                 model.forming = model.forming.filter(|_| is_busy);
             }
             Action::Arrived(arrival, answer) => {
-                model.hear(answer);
+                model.apply_response(answer);
                 model.arrival = arrival;
             }
             Action::Notice(text) => model.notice = text,
-            Action::Ring(sights) => model.desk.ringed = Rc::new(sights),
+            Action::Highlight(sights) => model.panels.ringed = Rc::new(sights),
             Action::ShowLayers(layers) => model.layers = Some(layers),
             Action::Pick(option) => model.picked = Some(option),
-            Action::Escape => model.desk.close_one(),
+            Action::Escape => model.panels.close_one(),
         }
         Rc::new(model)
     }
 }
 
-impl Desk {
+impl Panels {
     fn close_one(&mut self) {
         if self.sheet.take().is_some() {
             return;
@@ -257,71 +260,73 @@ impl Desk {
 }
 
 impl Model {
-    fn meet(&mut self, fate: Fate) {
-        match fate {
-            Fate::Up => self.far_end = FarEnd::Here,
-            Fate::Forming(how_far) => self.forming = Some(how_far.into()),
-            Fate::Away { retry_s } => self.far_end = FarEnd::Away { retry_s },
-            Fate::Broken => self.trouble = Some(Trouble::Lost),
+    fn set_connection(&mut self, state: ConnectionState) {
+        match state {
+            ConnectionState::Connected => self.connection = ConnectionStatus::Connected,
+            ConnectionState::Forming(progress) => self.forming = Some(progress.into()),
+            ConnectionState::Disconnected { retry_s } => {
+                self.connection = ConnectionStatus::Disconnected { retry_s }
+            }
+            ConnectionState::Crashed => self.error = Some(UiError::Crashed),
         }
     }
 
     /// Applies a poll response, keeping the current error and status message.
-    fn see(&mut self, answer: Answer) {
-        let said = (self.trouble.clone(), self.note.clone());
+    fn apply_poll(&mut self, answer: ResponseKind) {
+        let messages = (self.error.clone(), self.note.clone());
         match answer {
-            Answer::Shown(shown) => self.show(*shown),
+            ResponseKind::Shown(shown) => self.show(*shown),
             // Ignore a failed poll: the user did not cause it, and it will be repeated.
             _ => return,
         }
-        (self.trouble, self.note) = said;
+        (self.error, self.note) = messages;
     }
 
-    fn hear(&mut self, answer: Answer) {
+    fn apply_response(&mut self, answer: ResponseKind) {
         self.forming = None;
         // A file's diagnostics stay until a version of it opens.
-        let stays =
-            matches!(self.trouble, Some(Trouble::Broken(_))) && matches!(answer, Answer::Shown(_));
-        if !stays && !matches!(self.trouble, Some(Trouble::Lost)) {
-            self.trouble = None;
+        let stays = matches!(self.error, Some(UiError::InvalidLesson(_)))
+            && matches!(answer, ResponseKind::Shown(_));
+        if !stays && !matches!(self.error, Some(UiError::Crashed)) {
+            self.error = None;
         }
         match answer {
-            Answer::Version { version } => self.engine = Some(version.into()),
-            Answer::Lessons(lessons) => self.lessons = Rc::new(lessons),
-            Answer::Opened { lesson, key, shown, note, .. } => {
+            ResponseKind::Version { version } => self.engine = Some(version.into()),
+            ResponseKind::Lessons(lessons) => self.lessons = Rc::new(lessons),
+            ResponseKind::Opened { lesson, key, shown, note, .. } => {
                 self.lesson = Some(lesson);
                 self.key = Some(key.into());
                 self.why = None;
                 self.hold = None;
-                self.motion = Motion::Still;
+                self.motion = Playback::Paused;
                 self.arrival = Arrival::Anew;
                 self.redirects = Rc::default();
                 self.show(*shown);
                 self.note = note.map(AttrValue::from);
             }
             // Ignore late responses for a lesson that has been closed.
-            Answer::Shown(_) | Answer::Did { .. } if self.lesson.is_none() => {}
-            Answer::Shown(shown) | Answer::Did { shown, .. } => self.show(*shown),
-            Answer::Why(reasons) => {
+            ResponseKind::Shown(_) | ResponseKind::Did { .. } if self.lesson.is_none() => {}
+            ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } => self.show(*shown),
+            ResponseKind::Why(reasons) => {
                 self.why = Some(Rc::new(reasons));
-                self.desk.tab = Some(Tab::Why);
+                self.panels.tab = Some(Tab::Why);
             }
-            Answer::Refused { hint } => self.trouble = Some(Trouble::Refused(hint.into())),
-            Answer::Broken { diagnostics } => {
+            ResponseKind::Refused { hint } => self.error = Some(UiError::Rejected(hint.into())),
+            ResponseKind::Broken { diagnostics } => {
                 let texts = diagnostics.into_iter().map(AttrValue::from);
-                self.trouble = Some(Trouble::Broken(texts.collect()));
+                self.error = Some(UiError::InvalidLesson(texts.collect()));
             }
             // These responses go only to the component that requested them.
-            Answer::Beliefs(_)
-            | Answer::Events(_)
-            | Answer::Slots(_)
-            | Answer::Writes(_)
-            | Answer::Link { .. }
-            | Answer::Saved { .. } => {}
+            ResponseKind::Beliefs(_)
+            | ResponseKind::Events(_)
+            | ResponseKind::Slots(_)
+            | ResponseKind::Writes(_)
+            | ResponseKind::Link { .. }
+            | ResponseKind::Saved { .. } => {}
         }
     }
 
-    fn show(&mut self, mut shown: Shown) {
+    fn show(&mut self, mut shown: ViewState) {
         // Reuse the `Arc` of an unchanged lesson state, so that the long lesson column is not
         // rendered again.
         let before = self.shown.as_ref().map(|before| &before.lesson);
@@ -338,19 +343,19 @@ impl Model {
         };
         self.is_following &= !shown.is_caught_up;
         self.motion = match (shown.is_present || stops, self.motion) {
-            (true, _) | (_, Motion::Still) => Motion::Still,
-            (false, _) => Motion::Playing,
+            (true, _) | (_, Playback::Paused) => Playback::Paused,
+            (false, _) => Playback::Playing,
         };
         self.note = shown.is_idle.then_some(NOTHING_HAPPENS.into());
         let redirects = std::mem::take(&mut shown.redirects);
-        if present(&shown).is_some() {
-            self.remember(redirects);
+        if live_status(&shown).is_some() {
+            self.add_redirects(redirects);
         }
         self.shown = Some(Rc::new(shown));
     }
 
     /// Appends the new redirects, keeping the latest `REDIRECTS_MAX`.
-    fn remember(&mut self, redirects: Vec<Redirected>) {
+    fn add_redirects(&mut self, redirects: Vec<Redirected>) {
         let last = self.redirects.last().map(|redirect| redirect.position);
         let is_new = |it: &Redirected| last.is_none_or(|last| it.position > last);
         let new: Vec<Redirected> = redirects.into_iter().filter(is_new).collect();
@@ -363,8 +368,8 @@ impl Model {
 
     /// Whether the newly shown event is a decision, at which playback stops: once per kind per
     /// fault.
-    fn is_decision(&self, shown: &Shown) -> bool {
-        let position = |shown: &Shown| shown.now.as_ref().map(|told| told.position);
+    fn is_decision(&self, shown: &ViewState) -> bool {
+        let position = |shown: &ViewState| shown.now.as_ref().map(|entry| entry.position);
         let here = position(shown);
         let is_new = self.shown.as_ref().is_none_or(|before| position(before) != here);
         let mut marks = shown.marks.iter();
@@ -380,13 +385,13 @@ impl Model {
     pub fn question(&self) -> Option<usize> {
         let state = &self.shown.as_ref().filter(|_| self.hold.is_none())?.lesson;
         match state.ask {
-            RunnerAsk::Predict { block } if state.pause == Pause::Waiting => Some(block),
+            RunnerRequest::Predict { block } if state.pause == Pause::Waiting => Some(block),
             _ => None,
         }
     }
 
-    fn hold_for(&self, answer: &Answer) -> Option<Hold> {
-        let Answer::Shown(after) = answer else { return None };
+    fn hold_for(&self, answer: &ResponseKind) -> Option<Hold> {
+        let ResponseKind::Shown(after) = answer else { return None };
         Hold::begin(&self.shown.as_ref()?.lesson, &after.lesson)
     }
 
@@ -394,14 +399,14 @@ impl Model {
     fn follow(&mut self) {
         if self.shown.as_ref().is_some_and(|shown| !shown.is_caught_up) {
             self.is_following = true;
-            self.set_going();
+            self.start_playback();
         }
     }
 
-    fn set_going(&mut self) {
+    fn start_playback(&mut self) {
         let is_behind = self.shown.as_ref().is_some_and(|shown| !shown.is_present);
-        if is_behind && self.motion == Motion::Still {
-            self.motion = Motion::Starting;
+        if is_behind && self.motion == Playback::Paused {
+            self.motion = Playback::Starting;
         }
     }
 }
@@ -409,29 +414,30 @@ impl Model {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{Ask, Lab, Request};
+    use crate::lab::{Lab, Request, RequestKind};
 
     fn can_read_on(model: &Model) -> bool {
         model.shown.as_ref().is_some_and(|shown| shown.lesson.can_read_on())
     }
 
-    fn after(model: Rc<Model>, lab: &mut Lab, ask: Ask) -> Rc<Model> {
+    fn after(model: Rc<Model>, lab: &mut Lab, ask: RequestKind) -> Rc<Model> {
         let answer = lab.handle(Request { id: 1, ask }).remove(0).answer;
-        model.reduce(Action::Moved(answer))
+        model.reduce(Action::Acted(answer))
     }
 
     #[test]
     fn the_stage_follows_what_the_lesson_does() {
         let (mut lab, model) = (Lab::default(), Rc::new(Model::default()));
-        let model = after(model, &mut lab, Ask::Open { lesson: "a-master-dies".to_owned() });
-        assert!(can_read_on(&model) && model.motion == Motion::Still);
-        let model = after(model, &mut lab, Ask::Continue);
+        let model =
+            after(model, &mut lab, RequestKind::Open { lesson: "a-master-dies".to_owned() });
+        assert!(can_read_on(&model) && model.motion == Playback::Paused);
+        let model = after(model, &mut lab, RequestKind::Continue);
         assert!(!can_read_on(&model));
-        let model = after(model, &mut lab, Ask::Continue);
-        assert!(model.motion == Motion::Starting, "a command was run, and is yet to be shown");
+        let model = after(model, &mut lab, RequestKind::Continue);
+        assert!(model.motion == Playback::Starting, "a command was run, and is yet to be shown");
         let present = model.shown.as_ref().unwrap().present;
-        let model = after(model, &mut lab, Ask::Seek { elapsed: present });
-        assert!(model.motion == Motion::Still, "all is shown");
+        let model = after(model, &mut lab, RequestKind::Seek { elapsed: present });
+        assert!(model.motion == Playback::Paused, "all is shown");
     }
 
     #[test]
@@ -441,8 +447,9 @@ mod tests {
             misconception: M\ncluster: { masters: 3, node-timeout: 2s }\n---\n\n```lab\n\
             7002> SET foo 1\nOK\n$ kill 7001\n$ run 9s\n```\n\nText.\n\n```predict\n\
             ask: Which state?\n7000> CLUSTER INFO\n( ) a\n    never: No.\n( ) b\n```\n";
-        let open = Ask::OpenText { file: "t.md".to_owned(), source: source.to_owned() };
-        let mut model = after(after(model, &mut lab, open), &mut lab, Ask::RunBlock { block: 0 });
+        let open = RequestKind::OpenText { file: "t.md".to_owned(), source: source.to_owned() };
+        let mut model =
+            after(after(model, &mut lab, open), &mut lab, RequestKind::RunBlock { block: 0 });
         let mut seen = Vec::new();
         while model.hold.is_some() {
             let state = model.revealed().unwrap().state;
@@ -451,7 +458,7 @@ mod tests {
                 state.done.len(),
                 model.shown.as_ref().unwrap().scene.messages.len(),
             ));
-            model = after(model, &mut lab, Ask::Advance);
+            model = after(model, &mut lab, RequestKind::Advance);
         }
         // First nothing, then the command, then its reply; the stage stops before the wait.
         assert_eq!(seen[..3], [(0, 0, 0), (0, 0, 1), (0, 1, 2)]);
@@ -465,11 +472,11 @@ mod tests {
     #[test]
     fn a_refusal_is_said_and_the_page_goes_on() {
         let (mut lab, model) = (Lab::default(), Rc::new(Model::default()));
-        let model = after(model, &mut lab, Ask::Open { lesson: "nothing".to_owned() });
+        let model = after(model, &mut lab, RequestKind::Open { lesson: "nothing".to_owned() });
         assert!(
-            matches!(&model.trouble, Some(Trouble::Refused(hint)) if hint.contains("redirects"))
+            matches!(&model.error, Some(UiError::Rejected(hint)) if hint.contains("redirects"))
         );
-        let model = after(model, &mut lab, Ask::Open { lesson: "redirects".to_owned() });
-        assert!(model.trouble.is_none() && model.lesson.is_some());
+        let model = after(model, &mut lab, RequestKind::Open { lesson: "redirects".to_owned() });
+        assert!(model.error.is_none() && model.lesson.is_some());
     }
 }

@@ -13,12 +13,14 @@ use hashslot_core::lesson::Block;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::lab::{Answer, Ask, LINK_LEAD, Lesson, LessonState, RunnerAsk, Shown};
-use crate::lab_client::{Asker, Came};
+use crate::lab::{
+    LINK_LEAD, Lesson, LessonState, RequestKind, ResponseKind, RunnerRequest, ViewState,
+};
+use crate::lab_client::{LabClient, Navigation};
 use crate::model::{Action, Arrival, Model};
 use crate::reveal::is_setup;
-use crate::storage::{self, OWN_LEAD, Progress};
-use crate::worlds::{self, Offer};
+use crate::storage::{self, OWN_PREFIX, Progress};
+use crate::worlds::{self, ServerMode};
 use crate::{course, texts};
 
 const CHANGED: &str = "This lesson, or the simulator, has changed since you were here. What you \
@@ -32,123 +34,131 @@ const NOT_KEPT: &str = "Your browser cannot keep your place in this lesson: its 
 /// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`) or a whole lab (`#lab=...`). A
 /// fragment for the served cluster leaves the open lesson unchanged.
 #[hook]
-pub fn use_address(asker: &Asker, offer: Offer) {
-    let asker = asker.clone();
+pub fn use_address(client: &LabClient, offer: ServerMode) {
+    let client = client.clone();
     use_effect_with((), move |()| {
-        match (worlds::wish(offer), storage::place_here()) {
-            (Some(asked), Some((link, arrival))) => {
-                asker.come_to(&asked);
-                resume(link, arrival, plain(&asked), &asker);
+        match (worlds::page_fragment(offer), storage::load_from_history()) {
+            (Some(fragment), Some((link, arrival))) => {
+                client.record_address(&fragment);
+                resume(link, arrival, open_request(&fragment), &client);
             }
-            _ => open_address(&asker, offer),
+            _ => open_address(&client, offer),
         }
         if window().location().search().is_ok_and(|search| search.contains("present")) {
-            asker.tell(Action::TogglePresent);
+            client.dispatch(Action::TogglePresent);
         }
         let listener =
-            EventListener::new(&window(), "hashchange", move |_| open_address(&asker, offer));
+            EventListener::new(&window(), "hashchange", move |_| open_address(&client, offer));
         move || drop(listener)
     });
 }
 
 /// The lesson name in a `file=NAME` fragment; `None` for any other fragment.
-pub fn beside(asked: &str) -> Option<&str> {
-    asked.strip_prefix("file=")
+pub fn file_of_fragment(fragment: &str) -> Option<&str> {
+    fragment.strip_prefix("file=")
 }
 
 /// The request that opens a fragment, ignoring stored progress.
-fn plain(asked: &str) -> Ask {
-    if asked.starts_with(LINK_LEAD) {
-        return Ask::OpenText { file: "link".to_owned(), source: asked.to_owned() };
+fn open_request(fragment: &str) -> RequestKind {
+    if fragment.starts_with(LINK_LEAD) {
+        return RequestKind::OpenText { file: "link".to_owned(), source: fragment.to_owned() };
     }
-    Ask::Open { lesson: asked.strip_prefix("lesson=").unwrap_or(FIRST_LESSON).to_owned() }
+    RequestKind::Open {
+        lesson: fragment.strip_prefix("lesson=").unwrap_or(FIRST_LESSON).to_owned(),
+    }
 }
 
-fn open_address(asker: &Asker, offer: Offer) {
-    let Some(asked) = worlds::wish(offer) else { return };
-    let is_written = offer == Offer::Lesson && (asked.is_empty() || beside(&asked).is_some());
+fn open_address(client: &LabClient, offer: ServerMode) {
+    let Some(fragment) = worlds::page_fragment(offer) else { return };
+    let is_written = offer == ServerMode::Lesson
+        && (fragment.is_empty() || file_of_fragment(&fragment).is_some());
     // Returning from the served cluster keeps the open lesson. A lesson being edited is opened by
     // its own hook.
-    if asker.come_to(&asked) == Came::Anew && !is_written {
-        open_place(&asked, asker);
+    if client.record_address(&fragment) == Navigation::New && !is_written {
+        open_fragment(&fragment, client);
     }
 }
 
 /// Navigates to a fragment of the in-browser world, as if a link were clicked.
-pub fn go(asked: &str, asker: &Asker) {
-    worlds::rename(asked);
-    asker.come_to(asked);
-    open_place(asked, asker);
+pub fn navigate(fragment: &str, client: &LabClient) {
+    worlds::push_fragment(fragment);
+    client.record_address(fragment);
+    open_fragment(fragment, client);
 }
 
-fn open_place(asked: &str, asker: &Asker) {
-    if asked.starts_with(LINK_LEAD) {
-        return open_text("link".to_owned(), asked.to_owned(), None, asker, |_| ());
+fn open_fragment(fragment: &str, client: &LabClient) {
+    if fragment.starts_with(LINK_LEAD) {
+        return open_text("link".to_owned(), fragment.to_owned(), None, client, |_| ());
     }
-    if let Some(file) = beside(asked) {
-        return open_beside(file.to_owned(), asker.clone());
+    if let Some(file) = file_of_fragment(fragment) {
+        return open_course_file(file.to_owned(), client.clone());
     }
-    match asked.strip_prefix("lesson=") {
-        Some(id) if !id.is_empty() => open_lesson(id, asker),
-        _ if asked.is_empty() => {
+    match fragment.strip_prefix("lesson=") {
+        Some(id) if !id.is_empty() => open_lesson(id, client),
+        _ if fragment.is_empty() => {
             let last = storage::last_lesson().unwrap_or_else(|| FIRST_LESSON.to_owned());
-            open_lesson(&last, asker);
+            open_lesson(&last, client);
         }
         _ => {
             let hint = format!(
-                "This link does not say what to open: after the # it has \"{asked}\". Copy the \
+                "This link does not say what to open: after the # it has \"{fragment}\". Copy the \
                  whole link again, or choose a lesson:"
             );
-            refuse(hint, asker);
+            show_open_error(hint, client);
         }
     }
 }
 
-fn open_beside(file: String, asker: Asker) {
+fn open_course_file(file: String, client: LabClient) {
     spawn_local(async move {
-        let entry = course::load().await.into_iter().find(|it| beside(&it.address) == Some(&file));
+        let entry = course::load()
+            .await
+            .into_iter()
+            .find(|it| file_of_fragment(&it.address) == Some(&file));
         let former_key = entry.and_then(|entry| entry.former_key);
         let file = format!("{file}.md");
         match texts::load(&format!("course/{file}")).await {
-            Ok(source) => open_text(file, source, former_key, &asker, |_| ()),
+            Ok(source) => open_text(file, source, former_key, &client, |_| ()),
             Err(_) => {
                 let hint = format!("There is no lesson \"{file}\" here. Choose another one:");
-                refuse(hint, &asker);
+                show_open_error(hint, &client);
             }
         }
     });
 }
 
 /// Opens a lesson at its stored progress, or from the beginning.
-fn open_lesson(key: &str, asker: &Asker) {
-    let from_start = Ask::Open { lesson: key.to_owned() };
+fn open_lesson(key: &str, client: &LabClient) {
+    let from_start = RequestKind::Open { lesson: key.to_owned() };
     match Progress::of(key) {
-        Some(own) => resume(own.link, Arrival::Resumed, from_start, asker),
-        None if key.starts_with(OWN_LEAD) => refuse(GONE.to_owned(), asker),
+        Some(own) => resume(own.link, Arrival::Resumed, from_start, client),
+        None if key.starts_with(OWN_PREFIX) => show_open_error(GONE.to_owned(), client),
         None => {
-            asker.tell(Action::Leave);
-            asker.play(from_start);
+            client.dispatch(Action::CloseLesson);
+            client.play(from_start);
         }
     }
 }
 
 /// Closes the lesson and shows an error, after all earlier requests have been answered.
-pub fn refuse(hint: String, asker: &Asker) {
-    asker.tell(Action::Leave);
-    let again = asker.clone();
-    asker.fetch(Ask::Version, move |_| again.tell(Action::Answered(Answer::Refused { hint })));
+pub fn show_open_error(hint: String, client: &LabClient) {
+    client.dispatch(Action::CloseLesson);
+    let again = client.clone();
+    client.fetch(RequestKind::Version, move |_| {
+        again.dispatch(Action::Answered(ResponseKind::Refused { hint }))
+    });
 }
 
 /// Restores a lab from a link; if that fails, sends `instead`.
-pub fn resume(link: String, arrival: Arrival, instead: Ask, asker: &Asker) {
-    asker.tell(Action::Leave);
-    let again = asker.clone();
-    let ask = Ask::OpenText { file: "kept".to_owned(), source: link };
-    asker.fetch(ask, move |mut answer| match &mut answer {
-        Answer::Opened { note, shown, lesson, .. } => {
+pub fn resume(link: String, arrival: Arrival, instead: RequestKind, client: &LabClient) {
+    client.dispatch(Action::CloseLesson);
+    let again = client.clone();
+    let ask = RequestKind::OpenText { file: "kept".to_owned(), source: link };
+    client.fetch(ask, move |mut answer| match &mut answer {
+        ResponseKind::Opened { note, shown, lesson, .. } => {
             *note = note.take().map(|_| CHANGED.to_owned());
             let arrival = if is_begun(Some(lesson), shown) { arrival } else { Arrival::Anew };
-            again.tell(Action::Arrived(arrival, answer));
+            again.dispatch(Action::Arrived(arrival, answer));
         }
         _ => again.play(instead),
     });
@@ -156,12 +166,12 @@ pub fn resume(link: String, arrival: Arrival, instead: Ask, asker: &Asker) {
 
 /// Opens a file and sets the URL fragment to its lesson, so that navigating to any other fragment
 /// counts as a change.
-pub fn open_file(file: String, source: String, asker: &Asker) {
-    let namer = asker.clone();
-    open_text(file, source, None, asker, move |own| {
+pub fn open_file(file: String, source: String, client: &LabClient) {
+    let handle = client.clone();
+    open_text(file, source, None, client, move |own| {
         let address = own.map(|key| format!("lesson={key}")).unwrap_or_default();
-        worlds::rename(&address);
-        namer.come_to(&address);
+        worlds::push_fragment(&address);
+        handle.record_address(&address);
     });
 }
 
@@ -173,75 +183,79 @@ fn open_text(
     file: String,
     source: String,
     former_key: Option<String>,
-    asker: &Asker,
+    client: &LabClient,
     on_own: impl FnOnce(Option<&str>) + 'static,
 ) {
-    asker.tell(Action::Leave);
-    let again = asker.clone();
-    asker.fetch(Ask::OpenText { file, source }, move |answer| {
-        let Answer::Opened { key, shown, lesson, .. } = &answer else {
+    client.dispatch(Action::CloseLesson);
+    let again = client.clone();
+    client.fetch(RequestKind::OpenText { file, source }, move |answer| {
+        let ResponseKind::Opened { key, shown, lesson, .. } = &answer else {
             on_own(None);
-            return again.tell(Action::Answered(answer));
+            return again.dispatch(Action::Answered(answer));
         };
         let own = Progress::of(key).or_else(|| Progress::of(&former_key?));
         let is_begun = is_begun(Some(lesson), shown);
         let is_visit = own.is_some() && is_begun;
         on_own((!is_visit).then_some(key));
         match own {
-            Some(own) if !is_begun => resume(own.link, Arrival::Resumed, Ask::Again, &again),
-            _ if is_visit => again.tell(Action::Arrived(Arrival::Visit, answer)),
-            _ => again.tell(Action::Answered(answer)),
+            Some(own) if !is_begun => {
+                resume(own.link, Arrival::Resumed, RequestKind::Again, &again)
+            }
+            _ if is_visit => again.dispatch(Action::Arrived(Arrival::Visit, answer)),
+            _ => again.dispatch(Action::Answered(answer)),
         }
     });
 }
 
 /// Restarts the open lesson. This can be undone until the learner makes progress again.
-pub fn start_again(arrival: &Arrival, asker: &Asker) {
-    let (asker, again) = (asker.clone(), asker.clone());
+pub fn start_again(arrival: &Arrival, client: &LabClient) {
+    let (client, again) = (client.clone(), client.clone());
     let is_visit = *arrival == Arrival::Visit;
-    asker.fetch(Ask::Link, move |answer| {
+    client.fetch(RequestKind::Link, move |answer| {
         let arrival = match answer {
             _ if is_visit => Arrival::Visit,
-            Answer::Link { text } => Arrival::Again(text.into()),
+            ResponseKind::Link { text } => Arrival::Again(text.into()),
             _ => Arrival::Anew,
         };
-        again.tell(Action::Leave);
-        let teller = again.clone();
-        again.fetch(Ask::Again, move |answer| teller.tell(Action::Arrived(arrival, answer)));
+        again.dispatch(Action::CloseLesson);
+        let inner = again.clone();
+        again.fetch(RequestKind::Again, move |answer| {
+            inner.dispatch(Action::Arrived(arrival, answer))
+        });
     });
 }
 
 /// Hook: saves the lesson's progress after every action. A visit to a shared link does not
 /// overwrite the user's own progress.
 #[hook]
-pub fn use_progress(model: &UseReducerHandle<Model>, asker: &Asker) {
-    let asker = asker.clone();
+pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
+    let client = client.clone();
     let arrival = model.arrival.clone();
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone()).unwrap_or_default();
-    let deeds = model.shown.as_ref().map(|shown| {
+    let version = model.shown.as_ref().map(|shown| {
         let lesson = &shown.lesson;
-        let stand = (lesson.block, lesson.ask.clone(), lesson.done.len());
+        let position = (lesson.block, lesson.ask.clone(), lesson.done.len());
         let setup = model.lesson.as_deref();
-        (stand, shown.lanes.len(), shown.present, model.hold.is_some(), is_begun(setup, shown))
+        (position, shown.lanes.len(), shown.present, model.hold.is_some(), is_begun(setup, shown))
     });
-    use_effect_with((model.key.clone(), arrival, deeds), move |(key, arrival, deeds)| {
-        let (Some(key), Some((stand, .., is_begun))) = (key.clone(), deeds) else { return };
-        let (arrival, is_done) = (arrival.clone(), stand.1 == RunnerAsk::Done);
+    use_effect_with((model.key.clone(), arrival, version), move |(key, arrival, version)| {
+        let (Some(key), Some((position, .., is_begun))) = (key.clone(), version) else { return };
+        let (arrival, is_done) = (arrival.clone(), position.1 == RunnerRequest::Done);
         let is_own = *is_begun && arrival != Arrival::Visit;
-        let keeper = asker.clone();
-        asker.fetch(Ask::Link, move |answer| {
-            let Answer::Link { text: link } = answer else { return };
-            storage::keep_here(&link, &arrival);
+        let handle = client.clone();
+        client.fetch(RequestKind::Link, move |answer| {
+            let ResponseKind::Link { text: link } = answer else { return };
+            storage::save_to_history(&link, &arrival);
             let progress = Progress { is_done, link: link.clone() };
-            if is_own && !progress.keep(&key, &title) {
-                keeper.warn_once(NOT_KEPT);
+            if is_own && !progress.save(&key, &title) {
+                handle.warn_once(NOT_KEPT);
             }
-            keeper.keep(link);
+            handle.set_checkpoint(link);
         });
     });
 }
 
-fn is_begun(lesson: Option<&Lesson>, shown: &Shown) -> bool {
+fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
     lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson)) || shown.lanes.len() > 1
 }
 

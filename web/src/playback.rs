@@ -1,20 +1,20 @@
 //! Playback commands, shared by the buttons, the keyboard and the seek bar.
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::view::{Direction, Filter};
 
-use crate::lab::{Ask, Clock, Pause, RunnerAsk, Served, Shown};
-use crate::lab_client::Asker;
+use crate::lab::{Clock, Pause, RequestKind, RunnerRequest, ServedStatus, ViewState};
+use crate::lab_client::LabClient;
 use crate::model::Action;
-use crate::polling::present;
+use crate::polling::live_status;
 
 /// A playback command.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Move {
+pub enum Control {
     Play,
     Pause,
     Step(Direction, Filter),
-    Seek(Span),
+    Seek(SimDuration),
     /// Seeks to the latest time that the lesson may show.
     CatchUp,
     ShowEvent(usize),
@@ -24,52 +24,55 @@ pub enum Move {
     Drop(usize),
 }
 
-impl Move {
+impl Control {
     /// Executes the command, given the shown state.
-    pub fn make(self, asker: &Asker, shown: Option<&Shown>) {
+    pub fn execute(self, client: &LabClient, shown: Option<&ViewState>) {
         match self {
-            Move::Play => play(asker, shown),
-            Move::Pause => asker.tell(Action::Pause),
-            Move::Step(direction, filter) => asker.look(Ask::Step { direction, filter }),
-            Move::Seek(elapsed) => asker.look(Ask::Seek { elapsed }),
-            Move::CatchUp => asker.look(Ask::CatchUp),
-            Move::ShowEvent(position) => asker.look(Ask::ShowEvent { position }),
-            Move::Back => asker.look(match shown.is_some_and(|shown| shown.live.is_some()) {
-                true => Ask::Live,
-                false => Ask::BackToLesson,
+            Control::Play => play(client, shown),
+            Control::Pause => client.dispatch(Action::Pause),
+            Control::Step(direction, filter) => {
+                client.look(RequestKind::Step { direction, filter })
+            }
+            Control::Seek(elapsed) => client.look(RequestKind::Seek { elapsed }),
+            Control::CatchUp => client.look(RequestKind::CatchUp),
+            Control::ShowEvent(position) => client.look(RequestKind::ShowEvent { position }),
+            Control::Back => client.look(match shown.is_some_and(|shown| shown.live.is_some()) {
+                true => RequestKind::Live,
+                false => RequestKind::BackToLesson,
             }),
-            Move::Switch(branch) => asker.look(Ask::Switch { branch }),
-            Move::Drop(branch) => asker.look(Ask::Drop { branch }),
+            Control::Switch(branch) => client.look(RequestKind::Switch { branch }),
+            Control::Drop(branch) => client.look(RequestKind::Drop { branch }),
         }
     }
 }
 
 /// Pauses or resumes a served cluster's clock, for all its users.
-fn turn_clock(asker: &Asker, served: &Served) {
+fn toggle_clock(client: &LabClient, served: &ServedStatus) {
     let paused = Some(served.clock == Clock::Running);
-    asker.play(Ask::Clock { speed_percent: None, paused });
+    client.play(RequestKind::Clock { speed_percent: None, paused });
 }
 
 /// Plays the recorded events. Once caught up, runs the lesson's next block or, on the learner's own
 /// branch or at a goal, lets simulated time pass.
-fn play(asker: &Asker, shown: Option<&Shown>) {
+fn play(client: &LabClient, shown: Option<&ViewState>) {
     let Some(shown) = shown else { return };
-    if let Some(served) = present(shown) {
-        return turn_clock(asker, served);
+    if let Some(served) = live_status(shown) {
+        return toggle_clock(client, served);
     }
     if !shown.is_caught_up {
-        return asker.tell(Action::Play);
+        return client.dispatch(Action::Play);
     }
     match (&shown.lesson.pause, &shown.lesson.ask) {
-        (Pause::Waiting, RunnerAsk::Perform { .. }) => {
-            asker.act(Ask::RunBlock { block: shown.lesson.block });
+        (Pause::Waiting, RunnerRequest::Perform { .. }) => {
+            client.act(RequestKind::RunBlock { block: shown.lesson.block });
         }
-        (Pause::Waiting, RunnerAsk::Goal { .. } | RunnerAsk::GoalVerdict { .. }) => {
-            asker.act(Ask::PlayOn);
+        (Pause::Waiting, RunnerRequest::Goal { .. } | RunnerRequest::GoalVerdict { .. }) => {
+            client.act(RequestKind::PlayOn);
         }
         (Pause::Waiting, _) => {
-            asker.tell(Action::Say("The lesson waits for you: answer, or continue.".into()));
+            client
+                .dispatch(Action::Status("The lesson waits for you: answer, or continue.".into()));
         }
-        (Pause::Away | Pause::Over, _) => asker.act(Ask::PlayOn),
+        (Pause::Away | Pause::Over, _) => client.act(RequestKind::PlayOn),
     }
 }

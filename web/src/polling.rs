@@ -5,80 +5,80 @@
 
 use gloo::timers::callback::Interval;
 use gloo::utils::document;
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::view::Traffic;
 use yew::prelude::*;
 
-use crate::lab::{Ask, Served, Shown, Watched};
-use crate::lab_client::Asker;
-use crate::model::{FarEnd, Model};
+use crate::lab::{RequestKind, ServedStatus, ViewState, WatchMode};
+use crate::lab_client::LabClient;
+use crate::model::{ConnectionStatus, Model};
 use crate::worlds::{World, Worlds};
 
 /// The polling interval, in ms.
-const LOOK_EVERY_MS: u32 = 100;
+const POLL_INTERVAL_MS: u32 = 100;
 
 /// The status of the served cluster if its live state is shown; otherwise `None`.
-pub fn present(shown: &Shown) -> Option<&Served> {
-    let live = shown.live.as_ref().filter(|live| live.view == Watched::Live);
+pub fn live_status(shown: &ViewState) -> Option<&ServedStatus> {
+    let live = shown.live.as_ref().filter(|live| live.view == WatchMode::Live);
     live.map(|live| &live.served)
 }
 
 /// The view settings to restore after a reconnection.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Post {
+struct SavedView {
     seen_by: Option<u16>,
     traffic: Traffic,
     /// The past time that was shown; `None` if the view was live.
-    past: Option<Span>,
+    past: Option<SimDuration>,
 }
 
-impl Post {
-    fn of(shown: &Shown) -> Post {
-        Post {
+impl SavedView {
+    fn of(shown: &ViewState) -> SavedView {
+        SavedView {
             seen_by: shown.stage.seen_by,
             traffic: shown.traffic,
-            past: present(shown).is_none().then_some(shown.elapsed),
+            past: live_status(shown).is_none().then_some(shown.elapsed),
         }
     }
 
     /// The requests that restore this view, starting from the live state.
-    fn asks(&self) -> Vec<Ask> {
-        let see = self.seen_by.map(|by| Ask::See { by: Some(by) });
+    fn requests(&self) -> Vec<RequestKind> {
+        let see = self.seen_by.map(|by| RequestKind::See { by: Some(by) });
         let traffic = (self.traffic != Traffic::default())
-            .then_some(Ask::ShowTraffic { traffic: self.traffic });
-        let past = self.past.map(|elapsed| Ask::Seek { elapsed });
+            .then_some(RequestKind::ShowTraffic { traffic: self.traffic });
+        let past = self.past.map(|elapsed| RequestKind::Seek { elapsed });
         [see, traffic, past].into_iter().flatten().collect()
     }
 }
 
 /// Hook: attaches to the served cluster on every (re)connection, and then polls it.
 #[hook]
-pub fn use_watching(model: &UseReducerHandle<Model>, asker: &Asker, worlds: &Worlds) {
+pub fn use_polling(model: &UseReducerHandle<Model>, client: &LabClient, worlds: &Worlds) {
     let is_shown = worlds.shown == World::Served;
-    use_effect_with((is_shown, asker.clone()), move |(is_shown, asker)| {
+    use_effect_with((is_shown, client.clone()), move |(is_shown, client)| {
         if *is_shown {
-            asker.connect();
+            client.connect();
         }
     });
-    let is_here = model.far_end == FarEnd::Here;
-    let post = model.shown.as_ref().map(|shown| Post::of(shown)).unwrap_or_default();
-    use_effect_with((is_here, asker.clone()), move |(is_here, asker)| {
-        if *is_here {
-            asker.play(Ask::Version);
-            asker.play(Ask::Watch);
-            post.asks().into_iter().for_each(|ask| asker.play(ask));
+    let is_connected = model.connection == ConnectionStatus::Connected;
+    let view = model.shown.as_ref().map(|shown| SavedView::of(shown)).unwrap_or_default();
+    use_effect_with((is_connected, client.clone()), move |(is_connected, client)| {
+        if *is_connected {
+            client.play(RequestKind::Version);
+            client.play(RequestKind::Watch);
+            view.requests().into_iter().for_each(|ask| client.play(ask));
         }
     });
-    let goes_on = model.shown.as_ref().is_some_and(|shown| present(shown).is_some());
-    let is_looking = is_shown && is_here && goes_on;
-    use_effect_with((is_looking, asker.clone()), move |(is_looking, asker)| {
-        let asker = asker.clone();
-        let look = move || {
-            if !document().hidden() && !asker.is_waiting() {
-                asker.watch();
+    let is_live = model.shown.as_ref().is_some_and(|shown| live_status(shown).is_some());
+    let is_polling = is_shown && is_connected && is_live;
+    use_effect_with((is_polling, client.clone()), move |(is_polling, client)| {
+        let client = client.clone();
+        let poll = move || {
+            if !document().hidden() && !client.is_waiting() {
+                client.poll();
             }
         };
-        let interval = is_looking.then(|| Interval::new(LOOK_EVERY_MS, look));
+        let interval = is_polling.then(|| Interval::new(POLL_INTERVAL_MS, poll));
         move || drop(interval)
     });
 }
@@ -88,12 +88,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_was_away_finds_the_same_eyes_and_the_same_past_again() {
-        assert_eq!(Post::default().asks(), []);
-        let past = Some(Span::from_secs(3));
-        let post = Post { seen_by: Some(7000), traffic: Traffic::All, past };
-        let asks = post.asks();
-        assert_eq!(asks[0], Ask::See { by: Some(7000) });
-        assert_eq!(asks[2], Ask::Seek { elapsed: Span::from_secs(3) });
+    fn a_reconnect_restores_the_point_of_view_and_the_time() {
+        assert_eq!(SavedView::default().requests(), []);
+        let past = Some(SimDuration::from_secs(3));
+        let view = SavedView { seen_by: Some(7000), traffic: Traffic::All, past };
+        let asks = view.requests();
+        assert_eq!(asks[0], RequestKind::See { by: Some(7000) });
+        assert_eq!(asks[2], RequestKind::Seek { elapsed: SimDuration::from_secs(3) });
     }
 }

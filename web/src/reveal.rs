@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use hashslot_core::lesson::Block;
 
-use crate::lab::{Exchanged, Lesson, LessonState, Pause, Shown};
+use crate::lab::{Lesson, LessonState, Pause, StepRecord, ViewState};
 use crate::navigation::has_progress;
 
 /// Holds the lesson column at a block until playback has caught up.
@@ -35,9 +35,9 @@ impl Hold {
     }
 
     /// The hold after the stage has moved; `None` once it has caught up, or left the lesson's run.
-    pub fn follow(self, shown: &Shown) -> Option<Hold> {
+    pub fn follow(self, shown: &ViewState) -> Option<Hold> {
         let done = &shown.lesson.done;
-        let is_shown = |it: &&Exchanged| {
+        let is_shown = |it: &&StepRecord| {
             shown.elapsed >= it.elapsed && shown.until >= it.printed_until.max(it.position + 1)
         };
         let steps = self.steps + done.iter().skip(self.steps).take_while(is_shown).count();
@@ -48,7 +48,7 @@ impl Hold {
 
 /// The number of trailing steps that lie beyond the horizon of an open prediction.
 fn hidden_steps(state: &LessonState) -> usize {
-    let is_hidden = |it: &&Exchanged| state.horizon.is_some_and(|horizon| it.position >= horizon);
+    let is_hidden = |it: &&StepRecord| state.horizon.is_some_and(|horizon| it.position >= horizon);
     state.done.iter().rev().take_while(is_hidden).count()
 }
 
@@ -70,14 +70,14 @@ impl Revealed {
 
 /// Hides the messages and marks of a setup block that has just run, since they are not part of the
 /// lesson's narrative.
-pub fn hide_setup(lesson: &Lesson, shown: &mut Shown) {
+pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
     if !is_after_setup(lesson, shown) {
         return;
     }
     shown.scene.messages.clear();
     shown.scene.focus.clear();
     if has_progress(lesson, &shown.lesson) {
-        shown.now.iter_mut().for_each(|told| told.text = "Everything is set up.".to_owned());
+        shown.now.iter_mut().for_each(|entry| entry.text = "Everything is set up.".to_owned());
     } else {
         (shown.now, shown.since_fault) = (None, None);
         shown.marks.clear();
@@ -85,7 +85,7 @@ pub fn hide_setup(lesson: &Lesson, shown: &mut Shown) {
     }
 }
 
-fn is_after_setup(lesson: &Lesson, shown: &Shown) -> bool {
+fn is_after_setup(lesson: &Lesson, shown: &ViewState) -> bool {
     let last = shown
         .lesson
         .done

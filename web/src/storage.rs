@@ -23,14 +23,14 @@ const FINISHED: &str = "finished";
 const OWN: &str = "own";
 const OWN_MAX: usize = 40;
 /// The key prefix of lessons that are not built in.
-pub const OWN_LEAD: &str = "own-";
+pub const OWN_PREFIX: &str = "own-";
 /// The maximum length of stored progress: more than any lesson needs, and well below the browser's
 /// quota of a few million characters.
 const LINK_MAX: usize = 256 << 10;
 /// The prefix of a history state that comes from another user's shared link.
 const VISIT: &str = "visit ";
 
-fn storage() -> Option<Storage> {
+fn local_storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
@@ -45,17 +45,17 @@ fn owner() -> String {
 }
 
 fn get(key: &str) -> Option<String> {
-    storage()?.get_item(&prefixed(key)).ok().flatten()
+    local_storage()?.get_item(&prefixed(key)).ok().flatten()
 }
 
 /// Stores a value. Returns `false` if the storage is full or unavailable.
 fn set(key: &str, value: &str) -> bool {
-    storage().is_some_and(|storage| storage.set_item(&prefixed(key), value).is_ok())
+    local_storage().is_some_and(|storage| storage.set_item(&prefixed(key), value).is_ok())
 }
 
 fn remove(key: &str) {
     // If the storage is unavailable, there is nothing to remove.
-    storage().and_then(|storage| storage.remove_item(&prefixed(key)).ok());
+    local_storage().and_then(|storage| storage.remove_item(&prefixed(key)).ok());
 }
 
 fn key_of(lesson: &str) -> String {
@@ -83,13 +83,13 @@ impl Progress {
 
     /// Stores the progress and returns whether that succeeded. A lesson that was once finished
     /// stays done.
-    pub fn keep(mut self, lesson: &str, title: &str) -> bool {
+    pub fn save(mut self, lesson: &str, title: &str) -> bool {
         self.is_done |= Progress::of(lesson).is_some_and(|before| before.is_done);
         let is_kept = self.link.len() <= LINK_MAX && set(&key_of(lesson), &self.write());
         if is_kept {
             set(LAST, lesson);
-            if lesson.starts_with(OWN_LEAD) {
-                name_own(lesson, title);
+            if lesson.starts_with(OWN_PREFIX) {
+                touch_own_lesson(lesson, title);
             }
         }
         is_kept
@@ -101,7 +101,7 @@ impl Progress {
 }
 
 /// Moves a lesson to the front of the user's own lessons, and evicts the oldest beyond `OWN_MAX`.
-fn name_own(lesson: &str, title: &str) {
+fn touch_own_lesson(lesson: &str, title: &str) {
     let mut all = own_lessons();
     all.retain(|(key, _)| key != lesson);
     all.insert(0, (lesson.to_owned(), title.to_owned()));
@@ -127,23 +127,23 @@ pub fn last_lesson() -> Option<String> {
     get(LAST)
 }
 
-/// Deletes the progress of these lessons, and returns the deleted entries for [`remember`].
-pub fn forget<'a>(lessons: impl Iterator<Item = &'a str>) -> Vec<(String, String)> {
+/// Deletes the progress of these lessons, and returns the deleted entries for [`restore`].
+pub fn clear_progress<'a>(lessons: impl Iterator<Item = &'a str>) -> Vec<(String, String)> {
     let keys = lessons.map(key_of).chain([LAST.to_owned()]);
     let known: Vec<_> = keys.filter_map(|key| get(&key).map(|value| (key, value))).collect();
     known.iter().for_each(|(key, _)| remove(key));
     known
 }
 
-/// Restores entries that [`forget`] deleted.
-pub fn remember<'a>(known: impl Iterator<Item = &'a (String, String)>) {
+/// Restores entries that [`clear_progress`] deleted.
+pub fn restore<'a>(known: impl Iterator<Item = &'a (String, String)>) {
     known.for_each(|(key, value)| {
         set(key, value);
     });
 }
 
 /// Stores the lab in the current history entry, so that it survives a reload even without storage.
-pub fn keep_here(link: &str, arrival: &Arrival) {
+pub fn save_to_history(link: &str, arrival: &Arrival) {
     let lead = if *arrival == Arrival::Visit { VISIT } else { "" };
     let place = format!("{}{lead}{link}", owner());
     // Some browsers allow only 100 calls in 30 seconds; a later call will catch up.
@@ -151,7 +151,7 @@ pub fn keep_here(link: &str, arrival: &Arrival) {
 }
 
 /// The lab stored in the current history entry, and how it was opened.
-pub fn place_here() -> Option<(String, Arrival)> {
+pub fn load_from_history() -> Option<(String, Arrival)> {
     let place = history().state().ok()?.as_string()?.strip_prefix(&owner())?.to_owned();
     Some(match place.strip_prefix(VISIT) {
         Some(link) => (link.to_owned(), Arrival::Visit),
@@ -167,11 +167,11 @@ pub fn theme() -> Option<String> {
 /// Stores and applies a theme.
 pub fn set_theme(theme: &str) {
     set(THEME, theme);
-    show_theme();
+    apply_theme();
 }
 
 /// Applies the stored theme to the document.
-pub fn show_theme() {
+pub fn apply_theme() {
     let Some(root) = gloo::utils::document().document_element() else { return };
     // Fails only for an invalid attribute name.
     let _ = match theme() {

@@ -8,15 +8,15 @@ use web_sys::{Response, XmlHttpRequest};
 /// Fetches a text asynchronously. The error is the body of an error response, or empty if the
 /// request failed.
 pub async fn load(path: &str) -> Result<String, String> {
-    let answer = async {
-        let answer = JsFuture::from(window().fetch_with_str(path)).await?;
-        let answer: Response = answer.unchecked_into();
-        let text = JsFuture::from(answer.text()?).await?;
-        Ok::<_, JsValue>((answer.ok(), text.as_string().unwrap_or_default()))
+    let response = async {
+        let response = JsFuture::from(window().fetch_with_str(path)).await?;
+        let response: Response = response.unchecked_into();
+        let text = JsFuture::from(response.text()?).await?;
+        Ok::<_, JsValue>((response.ok(), text.as_string().unwrap_or_default()))
     };
-    match answer.await {
+    match response.await {
         Ok((true, text)) => Ok(text),
-        Ok((false, said)) => Err(said),
+        Ok((false, body)) => Err(body),
         Err(_) => Err(String::new()),
     }
 }

@@ -1,7 +1,7 @@
 //! Direct access to a session, for `make bench` and for the test that compares the digests of this
 //! module with the native ones. Nothing on the page calls it.
 
-use hashslot_core::base::{Span, Time};
+use hashslot_core::base::{SimDuration, Time};
 use hashslot_core::sim::Level;
 use hashslot_core::sim::bootstrap::Setup;
 use hashslot_core::sim::session::{Budget, Session};
@@ -47,13 +47,13 @@ impl Trial {
 
     /// Advances simulated time by `millis` milliseconds.
     pub fn run(&mut self, millis: u32) {
-        self.session.apply(&Step::Run(Span::from_millis(u64::from(millis))));
+        self.session.apply(&Step::Run(SimDuration::from_millis(u64::from(millis))));
     }
 
     /// Seeks to `millis` milliseconds after the start.
     pub fn seek(&mut self, millis: u32) {
         let origin = self.session.world().origin();
-        let at: Time = origin + Span::from_millis(u64::from(millis));
+        let at: Time = origin + SimDuration::from_millis(u64::from(millis));
         self.session.seek(at);
     }
 

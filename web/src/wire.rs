@@ -34,18 +34,18 @@ pub fn encode<T: Serialize>(value: &T) -> JsValue {
 /// Decodes a message from a worker or to one. Both ends run the same wasm file, so a decoding error
 /// is a bug and panics.
 pub fn decode<T: DeserializeOwned>(data: &JsValue) -> T {
-    read(data).expect("both ends speak the same version")
+    try_decode(data).expect("both ends speak the same version")
 }
 
 /// Decodes a message from another program, such as the server, returning any decoding error.
-pub fn read<T: DeserializeOwned>(data: &JsValue) -> postcard::Result<T> {
+pub fn try_decode<T: DeserializeOwned>(data: &JsValue) -> postcard::Result<T> {
     postcard::from_bytes(&Uint8Array::new(data).to_vec())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{Answer, Lab, Request};
+    use crate::lab::{Lab, Request, ResponseKind};
 
     #[test]
     fn what_is_sent_can_be_read() {
@@ -57,6 +57,6 @@ mod tests {
             panic!("answers stay answers");
         };
         assert_eq!(answers[0].id, 7);
-        assert!(matches!(&answers[0].answer, Answer::Opened { .. }));
+        assert!(matches!(&answers[0].answer, ResponseKind::Opened { .. }));
     }
 }

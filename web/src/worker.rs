@@ -20,7 +20,7 @@ use crate::texts;
 use crate::wire::{self, FromWorker};
 
 /// The delay before the first progress message, and the interval between them, in ms.
-const TELL_AFTER_MS: f64 = 250.0;
+const PROGRESS_INTERVAL_MS: f64 = 250.0;
 
 thread_local! {
     /// The time of the last request or progress message, in ms.
@@ -30,7 +30,7 @@ thread_local! {
 /// Installs the panic hook and the message handler, then reports that the worker is ready.
 pub fn start() {
     std::panic::set_hook(Box::new(report_crash));
-    progress::listen(tell_how_far);
+    progress::listen(report_progress);
     let lab = RefCell::new(Lab::with_texts_from(texts::fetch));
     EventListener::new(&scope(), "message", move |event| {
         let event: &MessageEvent = event.unchecked_ref();
@@ -41,9 +41,9 @@ pub fn start() {
     post(&FromWorker::Ready);
 }
 
-fn tell_how_far(forming: Forming) {
+fn report_progress(forming: Forming) {
     let now = js_sys::Date::now();
-    if forming != Forming::Over && now - HEARD_AT.get() >= TELL_AFTER_MS {
+    if forming != Forming::Over && now - HEARD_AT.get() >= PROGRESS_INTERVAL_MS {
         HEARD_AT.set(now);
         post(&FromWorker::Forming(forming.to_string()));
     }

@@ -11,7 +11,7 @@ use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use crate::lab::mended_address;
-use crate::lab_client::Asker;
+use crate::lab_client::LabClient;
 
 /// The URL fragments of the served cluster, and of the in-browser world when no lesson is named.
 const SERVED: &str = "served";
@@ -27,7 +27,7 @@ pub enum World {
 
 /// What the server provides besides the web app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Offer {
+pub enum ServerMode {
     /// Static files only.
     PageOnly,
     /// A served cluster.
@@ -40,16 +40,16 @@ pub enum Offer {
 #[derive(Clone, PartialEq)]
 pub struct Worlds {
     pub shown: World,
-    pub offer: Offer,
-    pub page: Asker,
+    pub offer: ServerMode,
+    pub page: LabClient,
 }
 
 impl World {
     /// The world that a URL fragment selects.
-    fn asked(hash: &str, offer: Offer) -> World {
+    fn from_fragment(hash: &str, offer: ServerMode) -> World {
         match (offer, hash) {
-            (Offer::Cluster, "" | SERVED) => World::Served,
-            (Offer::Cluster | Offer::PageOnly | Offer::Lesson, _) => World::Page,
+            (ServerMode::Cluster, "" | SERVED) => World::Served,
+            (ServerMode::Cluster | ServerMode::PageOnly | ServerMode::Lesson, _) => World::Page,
         }
     }
 
@@ -65,7 +65,7 @@ impl Worlds {
     /// Switches to a world. The in-browser world returns to its last fragment.
     pub fn go(&self, world: World) {
         let left = self.page.address();
-        show(match (world, left.as_str()) {
+        set_fragment(match (world, left.as_str()) {
             (World::Served, _) => SERVED,
             (World::Page, "" | SERVED) => PAGE,
             (World::Page, left) => left,
@@ -74,39 +74,39 @@ impl Worlds {
 }
 
 /// The current URL fragment, without the `#`.
-pub fn address() -> String {
+pub fn fragment() -> String {
     let hash = window().location().hash().unwrap_or_default();
     mended_address(hash.strip_prefix('#').unwrap_or_default())
 }
 
 /// Sets the URL fragment with `pushState`, without navigating.
-pub fn rename(asked: &str) {
+pub fn push_fragment(asked: &str) {
     let hash = format!("#{}", if asked.is_empty() { PAGE } else { asked });
     // If the browser rejects the URL, nothing changes.
     history().push_state_with_url(&JsValue::NULL, "", Some(&hash)).ok();
 }
 
-fn show(hash: &str) {
+fn set_fragment(hash: &str) {
     // If the browser rejects the URL, nothing changes.
     window().location().set_hash(hash).ok();
 }
 
 /// The fragment that the in-browser lab should open; `None` if the URL selects the served cluster.
-pub fn wish(offer: Offer) -> Option<String> {
-    let hash = address();
-    let is_of_page = World::asked(&hash, offer) == World::Page;
+pub fn page_fragment(offer: ServerMode) -> Option<String> {
+    let hash = fragment();
+    let is_of_page = World::from_fragment(&hash, offer) == World::Page;
     let says_nothing = matches!(hash.as_str(), PAGE | SERVED);
     is_of_page.then(|| if says_nothing { String::new() } else { hash })
 }
 
 /// Hook: the world that the URL fragment selects, updated on `hashchange`.
 #[hook]
-pub fn use_world(offer: Offer) -> World {
-    let world = use_state_eq(|| World::asked(&address(), offer));
+pub fn use_world(offer: ServerMode) -> World {
+    let world = use_state_eq(|| World::from_fragment(&fragment(), offer));
     let setter = world.setter();
     use_effect_with((), move |()| {
         let listener = EventListener::new(&window(), "hashchange", move |_| {
-            setter.set(World::asked(&address(), offer));
+            setter.set(World::from_fragment(&fragment(), offer));
         });
         move || drop(listener)
     });
@@ -118,17 +118,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_comes_without_a_wish_sees_the_served_cluster_if_there_is_one() {
-        assert_eq!(World::asked("", Offer::Cluster), World::Served);
-        assert_eq!(World::asked("", Offer::PageOnly), World::Page);
+    fn an_empty_fragment_selects_the_served_cluster_if_there_is_one() {
+        assert_eq!(World::from_fragment("", ServerMode::Cluster), World::Served);
+        assert_eq!(World::from_fragment("", ServerMode::PageOnly), World::Page);
     }
 
     #[test]
     fn a_lesson_and_a_link_are_of_the_page() {
         for hash in ["lesson=redirects", "lab=2.abc", "page"] {
-            assert_eq!(World::asked(hash, Offer::Cluster), World::Page);
+            assert_eq!(World::from_fragment(hash, ServerMode::Cluster), World::Page);
         }
-        assert_eq!(World::asked("served", Offer::Cluster), World::Served);
-        assert_eq!(World::asked("served", Offer::PageOnly), World::Page, "there is none here");
+        assert_eq!(World::from_fragment("served", ServerMode::Cluster), World::Served);
+        assert_eq!(
+            World::from_fragment("served", ServerMode::PageOnly),
+            World::Page,
+            "there is none here"
+        );
     }
 }

@@ -26,12 +26,12 @@ pub struct CleanArgs {}
 
 #[cfg(unix)]
 pub fn run(_: &CleanArgs) -> Result<(), Failure> {
-    let told = hashslot::real::clean();
+    let messages = hashslot::real::clean();
     let mut out = output::stdout();
-    for line in &told {
+    for line in &messages {
         writeln!(out, "{line}")?;
     }
-    if told.is_empty() {
+    if messages.is_empty() {
         writeln!(out, "there is nothing to remove")?;
     }
     Ok(())

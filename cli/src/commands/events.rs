@@ -8,7 +8,7 @@ use hashslot::failure::Failure;
 use hashslot::lessons::LessonParser;
 use hashslot::output;
 use hashslot_core::analysis::export::{Detail, Events};
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 
 use crate::analysis_runner::played;
 
@@ -51,10 +51,10 @@ pub struct EventsArgs {
     form: Form,
     /// Begin at this time of the run
     #[arg(long, value_name = "SPAN", default_value = "0s")]
-    from: Span,
+    from: SimDuration,
     /// End there
     #[arg(long, value_name = "SPAN")]
-    to: Option<Span>,
+    to: Option<SimDuration>,
     /// Pings, pongs and the bytes of clients, too
     #[arg(long)]
     all: bool,
@@ -63,7 +63,7 @@ pub struct EventsArgs {
 pub fn run(args: &EventsArgs) -> Result<(), Failure> {
     let session = played(&args.lesson)?;
     let detail = if args.all { Detail::All } else { Detail::News };
-    let events = Events::of(&session, args.from..=args.to.unwrap_or(Span::MAX), detail)
+    let events = Events::of(&session, args.from..=args.to.unwrap_or(SimDuration::MAX), detail)
         .map_err(|error| Failure::usage(format!("{error}: add --from {}", error.kept_from)))?;
     let text = match args.form {
         Form::Text => events.text(),

@@ -9,7 +9,7 @@ use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::lessons::LessonParser;
 use hashslot::output;
-use hashslot_core::analysis::{Odds, OddsReport, Run};
+use hashslot_core::analysis::{Odds, OddsReport, SavedRun};
 
 use crate::analysis_runner::{check_csv, complete, played, save_csv};
 
@@ -49,7 +49,7 @@ pub struct OddsArgs {
 
 pub fn run(args: &OddsArgs) -> Result<(), Failure> {
     let saved = played(&args.lesson)?.save().map_err(|error| Failure::usage(error.to_string()))?;
-    let mut odds = Odds::new(Run::new(&saved), args.tries);
+    let mut odds = Odds::new(SavedRun::new(&saved), args.tries);
     check_csv(args.csv.as_deref(), &odds.report().csv())?;
     complete(&mut odds)?;
     let report = odds.report();

@@ -2,6 +2,7 @@
 
 #![allow(deprecated)]
 
+mod methods;
 mod paths;
 
 pub use paths::*;

@@ -18,7 +18,7 @@ mod texts;
 use std::collections::BTreeSet;
 
 use hashslot_core::base::nearest;
-use hashslot_core::lab::{FIRST_LESSON, Shelf, course_order, own_key};
+use hashslot_core::lab::{BuiltinLesson, FIRST_LESSON, course_order, own_key};
 use hashslot_core::lesson::{FrontMatter, Lesson};
 use serde_json::{Value, json};
 
@@ -63,20 +63,26 @@ struct Entry {
 
 impl Course {
     /// Returns the built-in course.
-    pub fn of_shelf() -> Course {
+    pub fn built_in() -> Course {
         let entries = course_order().map(|id| {
-            let shelved = Shelf::find(id).expect("a test finds every lesson of the chapters");
+            let shelved =
+                BuiltinLesson::find(id).expect("a test finds every lesson of the chapters");
             let number = (id != FIRST_LESSON).then_some(usize::from(shelved.number()));
             read(shelved.file, shelved.source, format!("lesson={id}"), id.to_owned(), number)
         });
-        let entries = arrange(entries.collect()).expect("a test reads the course of the program");
+        let entries = resolve_prerequisites(entries.collect())
+            .expect("a test reads the course of the program");
         Course { title: "Learn Redis Cluster".to_owned(), entries, is_built_in: true }
     }
 
     /// Builds a course from the lessons of a directory. A lesson that does not parse is listed
     /// under its file name. Fails if a prerequisite is missing or cyclic.
     pub fn of_folder(title: String, texts: &[Text]) -> Result<Course, String> {
-        Ok(Course { title, entries: arrange(read_folder(texts))?, is_built_in: false })
+        Ok(Course {
+            title,
+            entries: resolve_prerequisites(read_folder(texts))?,
+            is_built_in: false,
+        })
     }
 }
 
@@ -155,7 +161,7 @@ fn name_of(file: &str) -> &str {
 
 /// Resolves prerequisite names to indices and computes each lesson's depth. Fails on an unknown
 /// name or a cycle.
-fn arrange(read: Vec<(Entry, Vec<String>)>) -> Result<Vec<Entry>, String> {
+fn resolve_prerequisites(read: Vec<(Entry, Vec<String>)>) -> Result<Vec<Entry>, String> {
     let names: Vec<String> = read.iter().map(|(entry, _)| entry.name.clone()).collect();
     let mut entries = Vec::new();
     for (mut entry, needs) in read {
@@ -243,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn needs_that_cannot_be_met_are_told() {
+    fn unmet_prerequisites_are_reported() {
         let wrong = |texts: &[Text]| Course::of_folder("Mine".to_owned(), texts).unwrap_err();
         assert!(wrong(&[text("alpha.md", "alhpa")]).contains("did you mean `alpha`?"));
         assert!(wrong(&[text("a.md", "b"), text("b.md", "a")]).contains("needs itself"));

@@ -130,7 +130,7 @@ fn structure(text: &str) -> impl Iterator<Item = TagEnd> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_core::lab::SHELF;
+    use hashslot_core::lab::BUILTIN_LESSONS;
     use hashslot_core::lesson::{Block, Lesson};
 
     use super::*;
@@ -170,7 +170,7 @@ mod tests {
             blocks.retain(|block| !matches!(block, Block::Prose(_)));
             blocks
         };
-        for lesson in SHELF {
+        for lesson in BUILTIN_LESSONS {
             let stripped = without_notes(lesson.source);
             assert!(!stripped.contains("For the teacher"), "{}", lesson.file);
             assert!(live(&stripped) == live(lesson.source), "{}", lesson.file);

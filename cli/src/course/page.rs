@@ -176,7 +176,7 @@ mod tests {
     use std::path::Path;
     use std::{env, fs};
 
-    use hashslot_core::lab::{FIRST_LESSON, SHELF};
+    use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON};
 
     use super::*;
     use crate::course::Text;
@@ -187,7 +187,7 @@ mod tests {
     #[test]
     fn the_list_beside_the_lab_is_that_of_the_program() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/lessons.html");
-        let page = Course::of_shelf().page(BUILD);
+        let page = Course::built_in().page(BUILD);
         if env::var_os("UPDATE_GOLDEN").is_some() {
             fs::write(&file, &page).unwrap();
         }
@@ -197,9 +197,9 @@ mod tests {
 
     #[test]
     fn the_built_in_course_starts_with_the_first_lesson() {
-        let page = Course::of_shelf().page(BUILD);
+        let page = Course::built_in().page(BUILD);
         assert!(page.contains(&format!("id=\"start\" href=\"index.html#lesson={FIRST_LESSON}\"")));
-        assert_eq!(page.matches("class=\"course-number\"").count(), SHELF.len());
+        assert_eq!(page.matches("class=\"course-number\"").count(), BUILTIN_LESSONS.len());
         let intro = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/intro.js");
         let constant = format!("FIRST_LESSON = \"{FIRST_LESSON}\"");
         assert!(fs::read_to_string(intro).unwrap().contains(&constant));

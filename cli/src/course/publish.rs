@@ -60,7 +60,7 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
             let files = bundle::with_course(&course, &texts, &originals);
             (course, files)
         }
-        None => (Course::of_shelf(), bundle::page()),
+        None => (Course::built_in(), bundle::page()),
     };
     let lessons = counted(course.entries.len() as u64, "lesson");
     let mut out = output::stdout();

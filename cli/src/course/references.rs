@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use hashslot_core::base::{TextError, nearest};
-use hashslot_core::lab::Shelf;
+use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::lesson::{Diagnostic, Lesson};
 use pulldown_cmark::{Event, Tag};
 
@@ -65,7 +65,7 @@ fn picture_problem(folder: &Folder, address: &str, written: &str) -> Option<(Str
 fn link_problem(folder: &Folder, address: &str) -> Option<(String, String)> {
     let file = linked_file(address)?;
     let is_markdown = file.to_ascii_lowercase().ends_with(".md");
-    if !is_markdown || folder.has_file(&file) || Shelf::linked(address).is_some() {
+    if !is_markdown || folder.has_file(&file) || BuiltinLesson::linked(address).is_some() {
         return None;
     }
     let files = folder.files();

@@ -99,7 +99,7 @@ mod tests {
     use crate::course::Text;
 
     /// Builds a course of `count` lessons that share one name and one title.
-    fn namesakes(count: usize) -> Course {
+    fn duplicate_lessons(count: usize) -> Course {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 5\n\
             misconception: M\ncluster: { masters: 3 }\n---\n";
         let text = |at| Text { file: format!("{at}-part.md"), source: format!("{source}{at}") };
@@ -113,19 +113,19 @@ mod tests {
 
     #[test]
     fn lessons_share_no_id_and_no_title() {
-        let course = namesakes(LESSONS_MAX);
+        let course = duplicate_lessons(LESSONS_MAX);
         let lessons = Vec::from_iter(course.entries.iter().map(|it| describe(it, &course)));
         assert!(lessons.iter().all(|it| it["titles"] == json!([]) && it["ids"][1].is_null()));
         let ids: BTreeSet<&str> = lessons.iter().filter_map(|it| it["ids"][0].as_str()).collect();
         assert_eq!(ids.len(), LESSONS_MAX);
         assert!("1:".len() + ids.iter().map(|id| id.len()).sum::<usize>() <= 4096);
-        assert!(package(&namesakes(LESSONS_MAX + 1), Vec::new()).is_err());
+        assert!(package(&duplicate_lessons(LESSONS_MAX + 1), Vec::new()).is_err());
     }
 
     #[test]
     fn the_package_names_every_file_that_it_has() {
         let files = vec![("a&b.md".to_owned(), b"text".to_vec())];
-        let bytes = package(&Course::of_shelf(), files).unwrap();
+        let bytes = package(&Course::built_in(), files).unwrap();
         let mut package = zip::ZipArchive::new(Cursor::new(bytes)).unwrap();
         let manifest =
             std::io::read_to_string(package.by_name("imsmanifest.xml").unwrap()).unwrap();

@@ -54,7 +54,7 @@ mod tests {
 
     #[test]
     fn terms_of_redis_lead_to_their_lessons() {
-        let entries = Course::of_shelf().entries;
+        let entries = Course::built_in().entries;
         let index: Value = serde_json::from_str(&index(&entries)).unwrap();
         for (word, lesson) in [
             ("crossslot", "hash-slots"),

@@ -5,8 +5,8 @@ use std::str::FromStr;
 
 use percent_encoding::percent_decode_str;
 
-use super::Trouble;
-use crate::terminal::{harmless, without_credentials};
+use super::LiveError;
+use crate::terminal::{sanitize, without_credentials};
 
 const DEFAULT_PORT: u16 = 6379;
 
@@ -23,13 +23,13 @@ pub struct Address {
 }
 
 impl FromStr for Address {
-    type Err = Trouble;
+    type Err = LiveError;
 
-    fn from_str(text: &str) -> Result<Address, Trouble> {
+    fn from_str(text: &str) -> Result<Address, LiveError> {
         let wrong = |why: &str| {
-            Trouble::new(format!(
+            LiveError::new(format!(
                 "{} is not the address of a node: {why}; write HOST:PORT or redis://HOST:PORT",
-                harmless(&without_credentials(text))
+                sanitize(&without_credentials(text))
             ))
         };
         let (scheme, rest) = text.trim().split_once("://").unwrap_or(("", text.trim()));
@@ -108,10 +108,10 @@ mod tests {
     fn no_error_repeats_a_password() {
         for text in ["http://a:secret@h:1", "redis://:secret@h:x", "secret@h:1", "redis://:secret@"]
         {
-            let said = text.parse::<Address>().unwrap_err().to_string();
-            assert!(!said.contains("secret"), "{said}");
+            let message = text.parse::<Address>().unwrap_err().to_string();
+            assert!(!message.contains("secret"), "{message}");
         }
-        let said = "redis://ann:secret".parse::<Address>().unwrap_err().to_string();
-        assert!(!said.contains("secret"), "{said}");
+        let message = "redis://ann:secret".parse::<Address>().unwrap_err().to_string();
+        assert!(!message.contains("secret"), "{message}");
     }
 }

@@ -11,33 +11,33 @@ use hashslot_core::store::Reply;
 use super::connection::Connection;
 
 /// How long a node may take to reply before it is considered dead.
-const PATIENCE: Duration = Duration::from_millis(1_000);
+const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
 /// The reply timeout for a node that is probably busy.
-const GLANCE: Duration = Duration::from_millis(60);
+const BUSY_TIMEOUT: Duration = Duration::from_millis(60);
 
 /// A cache of administrative connections, one per node.
 pub struct Admin {
     open: BTreeMap<Port, Connection>,
-    patience: Duration,
+    timeout: Duration,
 }
 
 impl Default for Admin {
     fn default() -> Admin {
-        Admin { open: BTreeMap::new(), patience: PATIENCE }
+        Admin { open: BTreeMap::new(), timeout: REPLY_TIMEOUT }
     }
 }
 
 impl Admin {
     /// Creates a cache with a short timeout, for nodes that are probably busy.
-    pub fn glancing() -> Admin {
-        Admin { patience: GLANCE, ..Admin::default() }
+    pub fn with_short_timeout() -> Admin {
+        Admin { timeout: BUSY_TIMEOUT, ..Admin::default() }
     }
 
-    /// Sends a command to the node at `place`, reconnecting if needed. Returns `None` if it does
+    /// Sends a command to the node at `addr`, reconnecting if needed. Returns `None` if it does
     /// not reply.
-    pub fn ask(&mut self, port: Port, place: SocketAddrV4, words: &[&str]) -> Option<Reply> {
+    pub fn query(&mut self, port: Port, addr: SocketAddrV4, args: &[&str]) -> Option<Reply> {
         if let Some(connection) = self.open.get_mut(&port) {
-            match connection.say(words) {
+            match connection.send(args) {
                 Ok(reply) => return Some(reply),
                 Err(error) => {
                     self.open.remove(&port);
@@ -47,15 +47,15 @@ impl Admin {
                 }
             }
         }
-        let mut connection = Connection::open(place, self.patience).ok()?;
-        let reply = connection.say(words).ok()?;
+        let mut connection = Connection::open(addr, self.timeout).ok()?;
+        let reply = connection.send(args).ok()?;
         self.open.insert(port, connection);
         Some(reply)
     }
 
     /// Sends a command and returns its string reply; `None` for no reply or another reply type.
-    pub fn text(&mut self, port: Port, place: SocketAddrV4, words: &[&str]) -> Option<String> {
-        match self.ask(port, place, words)? {
+    pub fn text(&mut self, port: Port, addr: SocketAddrV4, args: &[&str]) -> Option<String> {
+        match self.query(port, addr, args)? {
             Reply::Bulk(text) | Reply::Verbatim { text, .. } => {
                 Some(String::from_utf8_lossy(&text).into_owned())
             }

@@ -13,45 +13,45 @@ use super::docker::{self, Docker};
 use super::faults::firewall;
 use super::owner::Owner;
 use super::process::loopback;
-use super::process::run_dir::Folder;
+use super::process::run_dir::RunDir;
 
 /// Removes leftover processes, directories, firewall tables and containers. Returns one message for
 /// each item removed or skipped.
 pub fn clean() -> Vec<String> {
-    let mut told = Vec::new();
-    for (folder, owner) in Folder::all() {
+    let mut messages = Vec::new();
+    for (folder, owner) in RunDir::all() {
         match owner {
-            Owner::Gone => remove_folder(&folder, &mut told),
+            Owner::Gone => remove_folder(&folder, &mut messages),
             Owner::Alive | Owner::Elsewhere => {
-                told.push(format!("left {}: its run is still active", folder.display()));
+                messages.push(format!("left {}: its run is still active", folder.display()));
             }
         }
     }
     for (table, network) in firewall::tables() {
         if !loopback::is_taken(network) {
-            told.push(match firewall::remove(&table) {
+            messages.push(match firewall::remove(&table) {
                 Ok(()) => format!("removed firewall table {table}"),
-                Err(trouble) => format!("left firewall table {table}: {trouble}"),
+                Err(err) => format!("left firewall table {table}: {err}"),
             });
         }
     }
     let swept = Docker::connect(docker::DEFAULT_IMAGE).and_then(|engine| docker::sweep(&engine));
     match swept {
-        Ok(lines) => told.extend(lines),
-        Err(trouble) => told.push(format!("did not check containers: {trouble}")),
+        Ok(lines) => messages.extend(lines),
+        Err(err) => messages.push(format!("did not check containers: {err}")),
     }
-    told
+    messages
 }
 
 /// Kills the processes running in a directory, and removes it.
-fn remove_folder(folder: &Path, told: &mut Vec<String>) {
-    for (pid, name) in workers(folder) {
+fn remove_folder(folder: &Path, messages: &mut Vec<String>) {
+    for (pid, name) in processes_in(folder) {
         // The process may have exited in the meantime.
         let _ = kill_process(pid, Signal::KILL);
-        told.push(format!("ended {name}, process {}", pid.as_raw_nonzero()));
+        messages.push(format!("ended {name}, process {}", pid.as_raw_nonzero()));
     }
     let shown = folder.display();
-    told.push(match fs::remove_dir_all(folder) {
+    messages.push(match fs::remove_dir_all(folder) {
         Ok(()) => format!("removed {shown}"),
         Err(error) => format!("left {shown}: {error}; remove it by hand"),
     });
@@ -59,7 +59,7 @@ fn remove_folder(folder: &Path, told: &mut Vec<String>) {
 
 /// Returns the PID and name of each process whose working directory is in or below `folder`. Empty
 /// without `/proc`.
-fn workers(folder: &Path) -> Vec<(Pid, String)> {
+fn processes_in(folder: &Path) -> Vec<(Pid, String)> {
     let folder = fs::canonicalize(folder).unwrap_or_else(|_| folder.to_owned());
     let processes = fs::read_dir("/proc").into_iter().flatten().flatten();
     let worker = |path: PathBuf| {

@@ -12,13 +12,15 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::base::{ConnId, Span, Time};
+use hashslot_core::base::{ConnId, SimDuration, Time};
 use hashslot_core::sim::Client;
 use hashslot_core::sim::client::{Args, ClientEffect, ClientInput, ClientNote, Endpoint};
 use hashslot_core::sim::step::{ClientKind, ClientName};
-use hashslot_core::store::{Protocol, Reply, decode_call, decode_reply, encode_call, encode_reply};
+use hashslot_core::store::{
+    Protocol, Reply, decode_command, decode_reply, encode_command, encode_reply,
+};
 
-use super::address_translator::Tongue;
+use super::address_translator::AddressTranslator;
 use super::external::Login;
 use super::stop;
 
@@ -26,16 +28,16 @@ use super::stop;
 const CONNECT_MAX: Duration = Duration::from_secs(127);
 
 /// If a reply arrives within this time, it is printed before what other clients received meanwhile.
-const AT_ONCE: Duration = Duration::from_millis(400);
+const IMMEDIATE_REPLY: Duration = Duration::from_millis(400);
 
 /// Extra wait after a client's timeout, so that it can report that it is still waiting.
-const MOMENT: Duration = Duration::from_millis(1);
+const TIMEOUT_GRACE: Duration = Duration::from_millis(1);
 /// The interval at which a wait checks for an interrupt.
-const PAUSE: Duration = Duration::from_millis(100);
+const STOP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// An event observed by a client.
 #[derive(Clone, Debug)]
-pub struct Noted {
+pub struct ObservedNote {
     pub client: ClientName,
     pub kind: ClientKind,
     pub note: ClientNote,
@@ -47,12 +49,12 @@ pub struct Clients {
     users: Vec<User>,
     inbox: Receiver<Arrival>,
     outbox: Sender<Arrival>,
-    noted: Vec<Noted>,
+    noted: Vec<ObservedNote>,
     /// Events of other clients, deferred because one client got an immediate reply.
-    later: Vec<Noted>,
+    deferred: Vec<ObservedNote>,
     /// The credentials that every new connection sends first.
     login: Option<Login>,
-    patience: Span,
+    timeout: SimDuration,
 }
 
 struct User {
@@ -72,10 +74,10 @@ struct Link {
 struct Arrival {
     user: usize,
     conn: ConnId,
-    what: What,
+    event: SocketEvent,
 }
 
-enum What {
+enum SocketEvent {
     Up(TcpStream),
     Refused,
     Bytes(Bytes),
@@ -83,9 +85,9 @@ enum What {
 }
 
 impl Clients {
-    /// Creates an empty set of clients. `patience` is how long a step waits for a reply before the
+    /// Creates an empty set of clients. `timeout` is how long a step waits for a reply before the
     /// script continues. `login`, if given, is sent on every connection.
-    pub fn new(patience: Span, login: Option<Login>) -> Clients {
+    pub fn new(timeout: SimDuration, login: Option<Login>) -> Clients {
         let (outbox, inbox) = channel();
         Clients {
             begun: Instant::now(),
@@ -93,9 +95,9 @@ impl Clients {
             inbox,
             outbox,
             noted: Vec::new(),
-            later: Vec::new(),
+            deferred: Vec::new(),
             login,
-            patience,
+            timeout,
         }
     }
 
@@ -105,7 +107,7 @@ impl Clients {
 
     /// Adds a client whose first node is `via`, an address in the script's terms.
     pub fn add(&mut self, name: ClientName, kind: ClientKind, via: Endpoint) {
-        let client = Client::new(kind, via).with_patience(self.patience);
+        let client = Client::new(kind, via).with_waiting_after(self.timeout);
         self.users.push(User { name, client, links: BTreeMap::new() });
     }
 
@@ -120,9 +122,9 @@ impl Clients {
         clients.any(|client| client.unanswered() > 0 && client.at() == node)
     }
 
-    pub fn ask(&mut self, name: &ClientName, args: &[Bytes], names: &impl Tongue) {
+    pub fn send(&mut self, name: &ClientName, args: &[Bytes], names: &impl AddressTranslator) {
         if let Some(index) = self.users.iter().position(|user| user.name == *name) {
-            self.hand(index, ClientInput::Ask(Args::from(args)), names);
+            self.dispatch(index, ClientInput::Ask(Args::from(args)), names);
         }
     }
 
@@ -132,41 +134,47 @@ impl Clients {
     /// A node sends the reply to PUBLISH before another node can notify its subscribers, but each
     /// connection has its own reader thread, so the observed order is a race. Events that other
     /// clients receive at that time are therefore deferred to the next step.
-    pub fn ask_and_wait(&mut self, name: &ClientName, args: &[Bytes], names: &impl Tongue) {
+    pub fn send_and_wait(
+        &mut self,
+        name: &ClientName,
+        args: &[Bytes],
+        names: &impl AddressTranslator,
+    ) {
         let asked = Instant::now();
-        let limit = asked + Duration::from_micros(self.patience.micros()) + MOMENT;
-        self.noted.append(&mut self.later);
+        let limit = asked + Duration::from_micros(self.timeout.micros()) + TIMEOUT_GRACE;
+        self.noted.append(&mut self.deferred);
         let before = self.noted.len();
-        self.ask(name, args, names);
+        self.send(name, args, names);
         while self.is_waiting(name) && Instant::now() < limit {
-            self.live_a_little(limit, names);
+            self.poll(limit, names);
         }
-        if asked.elapsed() < AT_ONCE {
+        if asked.elapsed() < IMMEDIATE_REPLY {
             let heard = self.noted.split_off(before);
-            let is_own = |noted: &Noted| noted.client == *name;
-            let (own, later): (Vec<Noted>, Vec<Noted>) = heard.into_iter().partition(is_own);
+            let is_own = |noted: &ObservedNote| noted.client == *name;
+            let (own, later): (Vec<ObservedNote>, Vec<ObservedNote>) =
+                heard.into_iter().partition(is_own);
             self.noted.extend(own);
-            self.later = later;
+            self.deferred = later;
         }
     }
 
     /// Processes client I/O for the given duration, or until interrupted.
-    pub fn live_for(&mut self, span: Duration, names: &impl Tongue) {
+    pub fn run_for(&mut self, span: Duration, names: &impl AddressTranslator) {
         let limit = Instant::now() + span;
-        while Instant::now() < limit && !stop::is_wanted() {
-            self.live_a_little(limit.min(Instant::now() + PAUSE), names);
+        while Instant::now() < limit && !stop::is_requested() {
+            self.poll(limit.min(Instant::now() + STOP_POLL_INTERVAL), names);
         }
     }
 
     /// Drains the client events collected so far.
-    pub fn take_notes(&mut self) -> Vec<Noted> {
+    pub fn take_notes(&mut self) -> Vec<ObservedNote> {
         std::mem::take(&mut self.noted)
     }
 
     /// Processes client I/O and timers, blocking until some input arrives, a timer fires, or
     /// `until`.
-    pub fn live_a_little(&mut self, until: Instant, names: &impl Tongue) {
-        self.noted.append(&mut self.later);
+    pub fn poll(&mut self, until: Instant, names: &impl AddressTranslator) {
+        self.noted.append(&mut self.deferred);
         self.wake(names);
         let now = Instant::now();
         let wakes_at = self.users.iter().filter_map(|user| user.client.wakes_at()).min();
@@ -186,46 +194,46 @@ impl Clients {
         Time::from_micros(self.begun.elapsed().as_micros() as u64)
     }
 
-    fn wake(&mut self, names: &impl Tongue) {
+    fn wake(&mut self, names: &impl AddressTranslator) {
         let now = self.now();
         for index in 0..self.users.len() {
             if self.users[index].client.wakes_at().is_some_and(|at| at <= now) {
-                self.hand(index, ClientInput::Wake, names);
+                self.dispatch(index, ClientInput::Wake, names);
             }
         }
     }
 
-    fn on_arrival(&mut self, arrival: Arrival, names: &impl Tongue) {
-        let Arrival { user, conn, what } = arrival;
+    fn on_arrival(&mut self, arrival: Arrival, names: &impl AddressTranslator) {
+        let Arrival { user, conn, event } = arrival;
         let Some(link) = self.users[user].links.get_mut(&conn) else {
-            if let What::Up(stream) = what {
+            if let SocketEvent::Up(stream) = event {
                 close(&stream);
             }
             return;
         };
-        match what {
-            What::Up(stream) => {
+        match event {
+            SocketEvent::Up(stream) => {
                 link.stream = Some(stream);
-                self.hand(user, ClientInput::LinkUp { conn }, names);
+                self.dispatch(user, ClientInput::LinkUp { conn }, names);
             }
-            What::Refused => {
+            SocketEvent::Refused => {
                 self.users[user].links.remove(&conn);
-                self.hand(user, ClientInput::LinkRefused { conn }, names);
+                self.dispatch(user, ClientInput::LinkRefused { conn }, names);
             }
-            What::Closed => {
+            SocketEvent::Closed => {
                 self.users[user].links.remove(&conn);
-                self.hand(user, ClientInput::LinkClosed { conn }, names);
+                self.dispatch(user, ClientInput::LinkClosed { conn }, names);
             }
-            What::Bytes(bytes) => {
+            SocketEvent::Bytes(bytes) => {
                 link.rest.extend_from_slice(&bytes);
                 let bytes = translated(&mut link.rest, names);
-                self.hand(user, ClientInput::Received { conn, bytes }, names);
+                self.dispatch(user, ClientInput::Received { conn, bytes }, names);
             }
         }
     }
 
     /// Passes an input to a client's state machine and performs its effects.
-    fn hand(&mut self, index: usize, input: ClientInput, names: &impl Tongue) {
+    fn dispatch(&mut self, index: usize, input: ClientInput, names: &impl AddressTranslator) {
         let now = self.now();
         let mut effects = Vec::new();
         self.users[index].client.handle(now, input, &mut effects);
@@ -234,15 +242,15 @@ impl Clients {
             match effect {
                 ClientEffect::Connect { conn, to } => {
                     user.links.insert(conn, Link::default());
-                    let (place, outbox) = (names.real_place(to), self.outbox.clone());
+                    let (addr, outbox) = (names.real_place(to), self.outbox.clone());
                     let login = self.login.clone();
-                    thread::spawn(move || carry(place, (index, conn), login, &outbox));
+                    thread::spawn(move || run_connection(addr, (index, conn), login, &outbox));
                 }
                 ClientEffect::Send { conn, bytes } => {
                     let stream = user.links.get(&conn).and_then(|link| link.stream.as_ref());
                     if let Some(mut stream) = stream {
                         // The reader thread reports a closed connection.
-                        let _ = stream.write_all(&call_to_real(bytes, names));
+                        let _ = stream.write_all(&command_to_real(bytes, names));
                     }
                 }
                 ClientEffect::Close { conn } => {
@@ -252,7 +260,7 @@ impl Clients {
                 }
                 ClientEffect::Note(note) => {
                     let (client, kind) = (user.name.clone(), user.client.kind());
-                    self.noted.push(Noted { client, kind, note });
+                    self.noted.push(ObservedNote { client, kind, note });
                 }
             }
         }
@@ -277,52 +285,52 @@ fn close(stream: &TcpStream) {
 
 /// The body of a connection's thread: connects, authenticates, then forwards received bytes until
 /// the connection closes.
-fn carry(
-    place: Option<SocketAddr>,
+fn run_connection(
+    addr: Option<SocketAddr>,
     (user, conn): (usize, ConnId),
     login: Option<Login>,
     outbox: &Sender<Arrival>,
 ) {
-    let tell = |what| outbox.send(Arrival { user, conn, what }).is_ok();
+    let tell = |event| outbox.send(Arrival { user, conn, event }).is_ok();
     let open = || -> std::io::Result<(TcpStream, TcpStream)> {
-        let place = place.ok_or(std::io::ErrorKind::ConnectionRefused)?;
-        let mut stream = TcpStream::connect_timeout(&place, CONNECT_MAX)?;
+        let addr = addr.ok_or(std::io::ErrorKind::ConnectionRefused)?;
+        let mut stream = TcpStream::connect_timeout(&addr, CONNECT_MAX)?;
         stream.set_nodelay(true)?;
         if let Some(login) = &login {
-            login.enter(&mut stream)?;
+            login.authenticate(&mut stream)?;
         }
         Ok((stream.try_clone()?, stream))
     };
     let Ok((ours, mut stream)) = open() else {
-        tell(What::Refused);
+        tell(SocketEvent::Refused);
         return;
     };
-    if !tell(What::Up(ours)) {
+    if !tell(SocketEvent::Up(ours)) {
         return;
     }
     let mut chunk = [0; 16 * 1024];
     loop {
         match stream.read(&mut chunk) {
             Ok(0) | Err(_) => {
-                tell(What::Closed);
+                tell(SocketEvent::Closed);
                 return;
             }
-            Ok(read) if tell(What::Bytes(Bytes::copy_from_slice(&chunk[..read]))) => {}
+            Ok(read) if tell(SocketEvent::Bytes(Bytes::copy_from_slice(&chunk[..read]))) => {}
             Ok(_) => return,
         }
     }
 }
 
 /// Rewrites an encoded command from the script's addresses and IDs to the real ones.
-fn call_to_real(bytes: Bytes, names: &impl Tongue) -> Bytes {
-    match decode_call(&mut BytesMut::from(&bytes[..])) {
-        Ok(Some(args)) => encode_call(&names.call_to_real(&args)),
+fn command_to_real(bytes: Bytes, names: &impl AddressTranslator) -> Bytes {
+    match decode_command(&mut BytesMut::from(&bytes[..])) {
+        Ok(Some(args)) => encode_command(&names.call_to_real(&args)),
         Ok(None) | Err(_) => bytes,
     }
 }
 
 /// Consumes the complete replies in `rest` and re-encodes them with the script's addresses and IDs.
-fn translated(rest: &mut BytesMut, names: &impl Tongue) -> Bytes {
+fn translated(rest: &mut BytesMut, names: &impl AddressTranslator) -> Bytes {
     let mut out = BytesMut::new();
     while let Ok(Some(reply)) = decode_reply(rest) {
         let reply = names.reply_to_script(reply);

@@ -10,50 +10,51 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::time::Duration;
 
 use bytes::Bytes;
-use hashslot_core::base::{NodeId, Span};
+use hashslot_core::base::{NodeId, SimDuration};
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::{
-    Ask, ClientKind, ClientName, Data, Line, MessageKind, Party, Port, Step, Way,
+    ClientKind, ClientName, DiskState, Line, MessageKind, Party, PathDirection, Port, Query, Step,
 };
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 
 use super::admin::Admin;
-use super::clients::{Clients, Noted};
+use super::clients::{Clients, ObservedNote};
 use super::faults::links::packet_type;
 use super::guard::{self, Scope};
-use super::nodes::{NODES_CONF, Nodes, Options, Persistence, Verdict};
+use super::nodes::{LiveResult, NODES_CONF, Nodes, Options, Persistence};
 use super::{
-    Names, Program, Standing, Target, Topology, Trouble, condition, create_cluster, settings,
+    LiveError, NameMap, ProcessState, ServerBinary, Target, Topology, condition, create_cluster,
+    settings,
 };
 
 /// Real nodes, the script's clients, and the mapping between real and script addresses and IDs.
 pub struct Cluster {
     clients: Clients,
     admin: Admin,
-    eyes: Admin,
+    quick_admin: Admin,
     nodes: Box<dyn Nodes>,
-    names: Names,
+    names: NameMap,
     ids: BTreeMap<Port, NodeId>,
     /// A simulated world with the same setup, used only for its node IDs.
-    namesakes: World,
+    reference: World,
 }
 
 impl Cluster {
     /// Starts the nodes of a setup as processes, and forms its cluster.
-    pub fn start(program: &Program, setup: &Setup) -> Result<Cluster, Trouble> {
+    pub fn start(program: &ServerBinary, setup: &Setup) -> Result<Cluster, LiveError> {
         Cluster::with_settings(program, setup, Persistence::Keep, &[])
     }
 
     /// Starts the nodes of a setup as processes with extra redis.conf settings, and forms its
     /// cluster.
     pub fn with_settings(
-        program: &Program,
+        program: &ServerBinary,
         setup: &Setup,
         persistence: Persistence,
         settings: &[(&str, &str)],
-    ) -> Result<Cluster, Trouble> {
+    ) -> Result<Cluster, LiveError> {
         let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
         let settings = settings.iter().map(own).collect();
         let options = Options { persistence, settings, ..Options::default() };
@@ -61,23 +62,23 @@ impl Cluster {
     }
 
     /// Starts the nodes of a setup on a target, and forms its cluster.
-    pub fn on(target: &Target, setup: &Setup, mut options: Options) -> Result<Cluster, Trouble> {
+    pub fn on(target: &Target, setup: &Setup, mut options: Options) -> Result<Cluster, LiveError> {
         options.settings.splice(0..0, settings::of_a_setup(setup));
         options.sentinels = setup.sentinel_ports();
         let is_confined = options.is_confined;
         let mut cluster = Cluster {
             clients: Clients::new(setup.patience, None),
             admin: Admin::default(),
-            eyes: Admin::glancing(),
+            quick_admin: Admin::with_short_timeout(),
             nodes: target.start(setup.first_port, setup.nodes(), options)?,
-            names: Names::default(),
+            names: NameMap::default(),
             ids: BTreeMap::new(),
-            namesakes: World::new(setup.clone()),
+            reference: World::new(setup.clone()),
         };
         for port in cluster.nodes.ports() {
-            cluster.get_to_know(port)?;
+            cluster.register_node(port)?;
         }
-        create_cluster::found(&mut cluster, setup)?;
+        create_cluster::create_cluster(&mut cluster, setup)?;
         cluster.names.is_confined = is_confined;
         Ok(cluster)
     }
@@ -92,10 +93,10 @@ impl Cluster {
     }
 
     pub fn setup(&self) -> &Setup {
-        self.namesakes.setup()
+        self.reference.setup()
     }
 
-    pub fn names(&self) -> &Names {
+    pub fn names(&self) -> &NameMap {
         &self.names
     }
 
@@ -107,28 +108,28 @@ impl Cluster {
     /// Sends an out-of-band command and returns the untranslated reply; `None` if the node is not
     /// running or does not reply.
     pub fn ask_node(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
-        let place = self.open_door(port)?;
-        self.admin.ask(port, place, words)
+        let addr = self.admin_addr(port)?;
+        self.admin.query(port, addr, words)
     }
 
     /// Like [`Cluster::ask_node`], but with a short timeout if a client is waiting on the node: the
     /// node may be blocked, and waiting would use up lesson time. Other nodes get the full timeout,
     /// since slowness there means a loaded machine.
-    pub fn glance(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
-        let place = self.open_door(port)?;
+    pub fn probe(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
+        let addr = self.admin_addr(port)?;
         let is_busy = self.clients.has_one_waiting_at(endpoint(port));
-        let by = if is_busy { &mut self.eyes } else { &mut self.admin };
-        by.ask(port, place, words)
+        let by = if is_busy { &mut self.quick_admin } else { &mut self.admin };
+        by.query(port, addr, words)
     }
 
     pub fn ask_text(&mut self, port: Port, words: &[&str]) -> Option<String> {
-        let place = self.open_door(port)?;
-        self.admin.text(port, place, words)
+        let addr = self.admin_addr(port)?;
+        self.admin.text(port, addr, words)
     }
 
     /// Returns the address for out-of-band commands, or `None` if the node is not running.
-    fn open_door(&self, port: Port) -> Option<SocketAddrV4> {
-        let is_running = self.nodes.standing(port) == Some(Standing::Running);
+    fn admin_addr(&self, port: Port) -> Option<SocketAddrV4> {
+        let is_running = self.nodes.standing(port) == Some(ProcessState::Running);
         self.nodes.door(port).filter(|_| is_running)
     }
 
@@ -143,22 +144,22 @@ impl Cluster {
         let verdict = match line {
             Line::Step(step) => {
                 let (noted, verdict) = self.apply(step);
-                for Noted { client, kind, note } in noted {
+                for ObservedNote { client, kind, note } in noted {
                     printed.extend(note.lines(&prompt_name(&client), kind));
                 }
                 verdict
             }
-            Line::Ask(Ask::Log(port)) => {
+            Line::Ask(Query::Log(port)) => {
                 printed.extend(self.lines_of(&self.nodes.log_text(*port)));
                 Ok(())
             }
-            Line::Ask(Ask::NodesConf(port)) => {
+            Line::Ask(Query::NodesConf(port)) => {
                 printed.extend(self.lines_of(&self.nodes.file(*port, NODES_CONF)));
                 Ok(())
             }
-            Line::Ask(_) => Err(Trouble::new("only the simulator can show this")),
+            Line::Ask(_) => Err(LiveError::new("only the simulator can show this")),
         };
-        printed.extend(verdict.err().map(|trouble| format!("(refused) {trouble}")));
+        printed.extend(verdict.err().map(|err| format!("(refused) {err}")));
         printed
     }
 
@@ -170,15 +171,15 @@ impl Cluster {
 
     /// Executes a step, blocking until it is complete. Returns the client events and whether the
     /// step succeeded.
-    pub fn apply(&mut self, step: &Step) -> (Vec<Noted>, Verdict) {
-        let verdict = match self.namesakes.with_ids(step).map(Cow::into_owned) {
-            Ok(step) => self.follow(&step),
+    pub fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, LiveResult) {
+        let verdict = match self.reference.with_ids(step).map(Cow::into_owned) {
+            Ok(step) => self.execute(&step),
             Err(hint) => refused(&hint),
         };
         (self.clients.take_notes(), verdict)
     }
 
-    fn confine(&mut self, step: &Step) -> Verdict {
+    fn check_confined(&mut self, step: &Step) -> LiveResult {
         // A lesson may show the reply to a misspelled command.
         if let Step::Command { args, .. } = step
             && spec_of(args).is_none()
@@ -188,11 +189,11 @@ impl Cluster {
         }
         let scope = Scope {
             is_node: &|port| self.nodes.standing(port).is_some(),
-            ip_of: &|port| self.nodes.place(port).map(|place| *place.ip()),
+            ip_of: &|port| self.nodes.place(port).map(|addr| *addr.ip()),
             has_sentinels: self.setup().sentinels > 0,
         };
         guard::check(step, &scope).map_err(|why| {
-            Trouble::new(format!("{why}; if you trust this lesson, add --allow-outside"))
+            LiveError::new(format!("{why}; if you trust this lesson, add --allow-outside"))
         })
     }
 
@@ -206,9 +207,9 @@ impl Cluster {
         })
     }
 
-    fn follow(&mut self, step: &Step) -> Verdict {
+    fn execute(&mut self, step: &Step) -> LiveResult {
         if self.names.is_confined {
-            self.confine(step)?;
+            self.check_confined(step)?;
         }
         match step {
             Step::Command { client, args, .. } => self.command(client, args),
@@ -225,7 +226,9 @@ impl Cluster {
             }
             Step::Heal(None) => self.nodes.heal_all(),
             Step::Heal(Some((one, other))) => {
-                self.between(*one, *other, Way::BothWays, |nodes, from, to| nodes.heal(from, to))
+                self.between(*one, *other, PathDirection::BothWays, |nodes, from, to| {
+                    nodes.heal(from, to)
+                })
             }
             Step::Partition(groups) => self.partition(groups),
             Step::Drop { kind, from, to, way } => self.drop_messages(*kind, *from, *to, *way),
@@ -233,7 +236,7 @@ impl Cluster {
             Step::AddNode(port) => self.add_node(*port),
             Step::Config { node, name, value } => self.configure(*node, name.as_str(), value),
             Step::Run(span) => {
-                self.let_pass(*span);
+                self.run_for(*span);
                 Ok(())
             }
             Step::RunUntil { condition, within } => self.run_until(condition, *within),
@@ -250,21 +253,22 @@ impl Cluster {
         }
     }
 
-    fn command(&mut self, name: &ClientName, args: &[Bytes]) -> Verdict {
+    fn command(&mut self, name: &ClientName, args: &[Bytes]) -> LiveResult {
         self.make_client(name)?;
-        self.clients.ask_and_wait(name, args, &self.names);
+        self.clients.send_and_wait(name, args, &self.names);
         Ok(())
     }
 
     /// Creates the implicit client of a prompt on first use. Fails for an undeclared named client.
-    fn make_client(&mut self, name: &ClientName) -> Verdict {
+    fn make_client(&mut self, name: &ClientName) -> LiveResult {
         if self.clients.has(name) {
             return Ok(());
         }
         match name {
             ClientName::Cli => {
                 let lowest = self.nodes.ports().into_iter().min();
-                let via = lowest.ok_or_else(|| Trouble::new("there is no node: add one first"))?;
+                let via =
+                    lowest.ok_or_else(|| LiveError::new("there is no node: add one first"))?;
                 self.add_client(ClientName::Cli, ClientKind::Follow, via)
             }
             ClientName::Node(port) => self.add_client(name.clone(), ClientKind::Plain, *port),
@@ -272,44 +276,44 @@ impl Cluster {
                 let client = client.as_str();
                 let hint =
                     format!("there is no client {client}: `$ client {client} plain via 7000`");
-                Err(Trouble::new(hint))
+                Err(LiveError::new(hint))
             }
         }
     }
 
-    fn add_client(&mut self, name: ClientName, kind: ClientKind, via: Port) -> Verdict {
+    fn add_client(&mut self, name: ClientName, kind: ClientKind, via: Port) -> LiveResult {
         if self.nodes.standing(via).is_none() {
-            return Err(Trouble::new(format!("there is no node {via}")));
+            return Err(LiveError::new(format!("there is no node {via}")));
         }
         if self.clients.has(&name) {
             let name = prompt_name(&name);
             let hint = format!("there is a client {name} already: give this one another name");
-            return Err(Trouble::new(hint));
+            return Err(LiveError::new(hint));
         }
         self.clients.add(name, kind, endpoint(via));
         Ok(())
     }
 
-    fn restart(&mut self, port: Port, data: Data) -> Verdict {
+    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
         self.nodes.restart(port, data)?;
         let mut trace = Trace::new(Level::Off);
-        self.namesakes.begin(&Step::Kill(port), &mut trace);
-        self.namesakes.begin(&Step::Restart { node: port, data }, &mut trace);
-        self.get_to_know(port)
+        self.reference.begin(&Step::Kill(port), &mut trace);
+        self.reference.begin(&Step::Restart { node: port, data }, &mut trace);
+        self.register_node(port)
     }
 
-    fn add_node(&mut self, port: Port) -> Verdict {
+    fn add_node(&mut self, port: Port) -> LiveResult {
         self.nodes.add(port)?;
-        self.namesakes.begin(&Step::AddNode(port), &mut Trace::new(Level::Off));
-        self.get_to_know(port)
+        self.reference.begin(&Step::AddNode(port), &mut Trace::new(Level::Off));
+        self.register_node(port)
     }
 
     /// Queries a node's address and ID, and registers their script equivalents.
-    fn get_to_know(&mut self, port: Port) -> Verdict {
-        let silent = || Trouble::new(format!("{port} does not report its id"));
-        let place = self.nodes.place(port).ok_or_else(silent)?;
+    fn register_node(&mut self, port: Port) -> LiveResult {
+        let silent = || LiveError::new(format!("{port} does not report its id"));
+        let addr = self.nodes.place(port).ok_or_else(silent)?;
         let door = self.nodes.door(port).ok_or_else(silent)?;
-        self.names.add_node(port, *place.ip(), door);
+        self.names.add_node(port, *addr.ip(), door);
         let family = match self.setup().sentinel_ports().contains(&port.number()) {
             true => "SENTINEL",
             false if self.setup().config.cluster_enabled.is_on() => "CLUSTER",
@@ -318,7 +322,7 @@ impl Cluster {
         let id = self.ask_text(port, &[family, "MYID"]).ok_or_else(silent)?;
         let id = NodeId::parse(id.as_bytes()).ok_or_else(silent)?;
         self.ids.insert(port, id);
-        if let Some(namesake) = self.namesakes.node(port) {
+        if let Some(namesake) = self.reference.node(port) {
             self.names.add_id(id, namesake.id());
         }
         Ok(())
@@ -329,9 +333,9 @@ impl Cluster {
         &mut self,
         from: Party,
         to: Party,
-        way: Way,
-        act: impl Fn(&mut dyn Nodes, Port, Port) -> Verdict,
-    ) -> Verdict {
+        way: PathDirection,
+        act: impl Fn(&mut dyn Nodes, Port, Port) -> LiveResult,
+    ) -> LiveResult {
         match (from, to) {
             (Party::Node(from), Party::Node(to)) => self.each_way(from, to, way, act),
             (Party::Outside, _) | (_, Party::Outside) => {
@@ -344,20 +348,20 @@ impl Cluster {
         &mut self,
         from: Port,
         to: Port,
-        way: Way,
-        act: impl Fn(&mut dyn Nodes, Port, Port) -> Verdict,
-    ) -> Verdict {
+        way: PathDirection,
+        act: impl Fn(&mut dyn Nodes, Port, Port) -> LiveResult,
+    ) -> LiveResult {
         if from == to {
             return refused("a node has no path to itself: name two nodes");
         }
         act(&mut *self.nodes, from, to)?;
         match way {
-            Way::OneWay => Ok(()),
-            Way::BothWays => act(&mut *self.nodes, to, from),
+            PathDirection::OneWay => Ok(()),
+            PathDirection::BothWays => act(&mut *self.nodes, to, from),
         }
     }
 
-    fn partition(&mut self, groups: &[Vec<Port>]) -> Verdict {
+    fn partition(&mut self, groups: &[Vec<Port>]) -> LiveResult {
         let group_of = |port: Port| groups.iter().position(|group| group.contains(&port));
         let ports = self.nodes.ports();
         for &from in &ports {
@@ -372,59 +376,65 @@ impl Cluster {
 
     /// Drops bus messages of one type. If the target cannot filter by sender, falls back to the
     /// receiver's packet filter when the sender is its only peer.
-    fn drop_messages(&mut self, kind: MessageKind, from: Port, to: Port, way: Way) -> Verdict {
+    fn drop_messages(
+        &mut self,
+        kind: MessageKind,
+        from: Port,
+        to: Port,
+        way: PathDirection,
+    ) -> LiveResult {
         let dropped =
             self.each_way(from, to, way, |nodes, from, to| nodes.drop_kind(kind, from, to));
-        let Err(trouble) = dropped else { return Ok(()) };
+        let Err(err) = dropped else { return Ok(()) };
         let is_alone = !self.nodes.ports().iter().any(|&port| port != to && port != from);
         let Some(number) = packet_type(kind).filter(|_| is_alone && from != to) else {
-            return Err(trouble);
+            return Err(err);
         };
         self.filter(to, i32::from(number))?;
         match way {
-            Way::OneWay => Ok(()),
-            Way::BothWays => self.filter(from, i32::from(number)),
+            PathDirection::OneWay => Ok(()),
+            PathDirection::BothWays => self.filter(from, i32::from(number)),
         }
     }
 
-    fn drop_none(&mut self) -> Verdict {
+    fn drop_none(&mut self) -> LiveResult {
         self.nodes.drop_none()?;
         self.nodes.ports().into_iter().try_for_each(|port| self.filter(port, -1))
     }
 
     /// Makes a node drop incoming bus messages of type `number`
     /// (`DEBUG DROP-CLUSTER-PACKET-FILTER`); -1 clears the filter.
-    pub fn filter(&mut self, node: Port, number: i32) -> Verdict {
+    pub fn filter(&mut self, node: Port, number: i32) -> LiveResult {
         let number = number.to_string();
-        self.order(node, &["DEBUG", "DROP-CLUSTER-PACKET-FILTER", &number])
+        self.admin_command(node, &["DEBUG", "DROP-CLUSTER-PACKET-FILTER", &number])
     }
 
-    fn configure(&mut self, node: Port, name: &str, value: &[u8]) -> Verdict {
-        self.order(node, &["CONFIG", "SET", name, &String::from_utf8_lossy(value)])
+    fn configure(&mut self, node: Port, name: &str, value: &[u8]) -> LiveResult {
+        self.admin_command(node, &["CONFIG", "SET", name, &String::from_utf8_lossy(value)])
     }
 
-    fn order(&mut self, node: Port, words: &[&str]) -> Verdict {
+    fn admin_command(&mut self, node: Port, words: &[&str]) -> LiveResult {
         match self.ask_node(node, words) {
-            Some(Reply::Error(error)) => Err(Trouble::new(error)),
+            Some(Reply::Error(error)) => Err(LiveError::new(error)),
             Some(_) => Ok(()),
-            None => Err(Trouble::new(format!("{node} does not answer"))),
+            None => Err(LiveError::new(format!("{node} does not answer"))),
         }
     }
 
     /// Waits for the given duration while processing client I/O.
-    pub fn let_pass(&mut self, span: Span) {
-        self.clients.live_for(Duration::from_micros(span.micros()), &self.names);
+    pub fn run_for(&mut self, span: SimDuration) {
+        self.clients.run_for(Duration::from_micros(span.micros()), &self.names);
     }
 
-    fn run_until(&mut self, condition: &Condition, within: Span) -> Verdict {
+    fn run_until(&mut self, condition: &Condition, within: SimDuration) -> LiveResult {
         condition::wait_for(self, condition, within, |cluster, until| {
-            cluster.clients.live_a_little(until, &cluster.names);
+            cluster.clients.poll(until, &cluster.names);
         })
     }
 }
 
-fn refused(why: &str) -> Verdict {
-    Err(Trouble::new(why))
+fn refused(why: &str) -> LiveResult {
+    Err(LiveError::new(why))
 }
 
 /// Returns a node's address in the script's terms: `127.0.0.1:port`.

@@ -6,19 +6,21 @@
 
 use std::time::{Duration, Instant};
 
-use hashslot_core::base::{NodeId, Span};
+use hashslot_core::base::{NodeId, SimDuration};
 use hashslot_core::sim::bootstrap::sentinels::are_settled;
 use hashslot_core::sim::condition::{Condition, Opinion};
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
-use super::{Cluster, Row, Standing, Topology, Trouble, Verdict, sentinel_view, stop};
+use super::{
+    Cluster, LiveError, LiveResult, NodeEntry, ProcessState, Topology, sentinel_view, stop,
+};
 
 /// The interval at which a condition is polled.
 const POLL: Duration = Duration::from_millis(5);
 
 /// A cluster whose nodes can be queried to evaluate conditions.
-pub trait Witness {
+pub trait ClusterProbe {
     /// Returns the ports of the running nodes.
     fn running(&self) -> Vec<Port>;
     /// Returns the ID that identifies `node` in the replies of this cluster.
@@ -42,10 +44,10 @@ impl Cluster {
     }
 }
 
-impl Witness for Cluster {
+impl ClusterProbe for Cluster {
     fn running(&self) -> Vec<Port> {
         let ports = self.nodes().ports().into_iter();
-        ports.filter(|&port| self.nodes().standing(port) == Some(Standing::Running)).collect()
+        ports.filter(|&port| self.nodes().standing(port) == Some(ProcessState::Running)).collect()
     }
 
     fn id_of(&self, node: Port) -> Option<NodeId> {
@@ -61,21 +63,21 @@ impl Witness for Cluster {
     }
 }
 
-/// Polls until the condition holds; fails after `within` or on interrupt. `live` is called between
+/// Polls until the condition holds; fails after `within` or on interrupt. `wait` is called between
 /// polls to wait until the given instant.
-pub fn wait_for<W: Witness>(
+pub fn wait_for<W: ClusterProbe>(
     by: &mut W,
     condition: &Condition,
-    within: Span,
-    mut live: impl FnMut(&mut W, Instant),
-) -> Verdict {
+    within: SimDuration,
+    mut wait: impl FnMut(&mut W, Instant),
+) -> LiveResult {
     let limit = Instant::now() + Duration::from_micros(within.micros());
     let next = successor(condition).filter(|next| !holds(by, next));
     while !holds(by, condition) && !next.is_some_and(|next| holds(by, &next)) {
-        if Instant::now() >= limit || stop::is_wanted() {
-            return Err(Trouble::new(format!("{condition} did not come true in time")));
+        if Instant::now() >= limit || stop::is_requested() {
+            return Err(LiveError::new(format!("{condition} did not come true in time")));
         }
-        live(by, Instant::now() + POLL);
+        wait(by, Instant::now() + POLL);
     }
     Ok(())
 }
@@ -91,48 +93,48 @@ fn successor(condition: &Condition) -> Option<Condition> {
 }
 
 /// Whether the condition holds now. False if it names a node that does not exist.
-pub fn holds(by: &mut impl Witness, condition: &Condition) -> bool {
-    judge(by, condition).unwrap_or(false)
+pub fn holds(by: &mut impl ClusterProbe, condition: &Condition) -> bool {
+    evaluate(by, condition).unwrap_or(false)
 }
 
-fn judge(witness: &mut impl Witness, condition: &Condition) -> Option<bool> {
+fn evaluate(probe: &mut impl ClusterProbe, condition: &Condition) -> Option<bool> {
     Some(match *condition {
-        Condition::IsMaster(node) => role(witness, node)?.master.is_none(),
-        Condition::IsReplica { node, of: None } => role(witness, node)?.master.is_some(),
-        Condition::IsReplica { node, of: Some(of) } => role(witness, node)?.master == Some(of),
-        Condition::Knows { by, of } if witness.is_sentinel(by) => {
-            sentinel_view::flags(witness, by, of).is_some()
+        Condition::IsMaster(node) => role(probe, node)?.master.is_none(),
+        Condition::IsReplica { node, of: None } => role(probe, node)?.master.is_some(),
+        Condition::IsReplica { node, of: Some(of) } => role(probe, node)?.master == Some(of),
+        Condition::Knows { by, of } if probe.is_sentinel(by) => {
+            sentinel_view::flags(probe, by, of).is_some()
         }
-        Condition::Sees { by, of, what } if witness.is_sentinel(by) => {
-            sentinel_view::sees(&sentinel_view::flags(witness, by, of)?, what)
+        Condition::Sees { by, of, what } if probe.is_sentinel(by) => {
+            sentinel_view::sees(&sentinel_view::flags(probe, by, of)?, what)
         }
-        Condition::Knows { by, of } => !belief(witness, by, of)?.has("handshake"),
-        Condition::Sees { by, of, what } => sees(&belief(witness, by, of)?, what),
-        Condition::SeesOwner { by, owner, slot } => belief(witness, by, owner)?.owns(slot),
+        Condition::Knows { by, of } => !peer_entry(probe, by, of)?.has("handshake"),
+        Condition::Sees { by, of, what } => sees(&peer_entry(probe, by, of)?, what),
+        Condition::SeesOwner { by, owner, slot } => peer_entry(probe, by, owner)?.owns(slot),
         Condition::NoOtherOwner { owner, slot } => {
-            let others = witness.running().into_iter().filter(|&port| port != owner);
-            let owns = |port| Some(belief(witness, port, port)?.owns(slot));
+            let others = probe.running().into_iter().filter(|&port| port != owner);
+            let owns = |port| Some(peer_entry(probe, port, port)?.owns(slot));
             !others.map(owns).collect::<Option<Vec<bool>>>()?.contains(&true)
         }
-        Condition::ClusterOk(node) => state(witness, node)? == "ok",
-        Condition::ClusterFail(node) => state(witness, node)? == "fail",
+        Condition::ClusterOk(node) => state(probe, node)? == "ok",
+        Condition::ClusterFail(node) => state(probe, node)? == "fail",
         Condition::Linked { replica, master } => {
-            let role = role(witness, replica)?;
+            let role = role(probe, replica)?;
             role.master == Some(master) && role.is_connected
         }
-        Condition::Settled => is_settled(witness),
+        Condition::Settled => is_settled(probe),
     })
 }
 
-fn role(witness: &mut impl Witness, node: Port) -> Option<Role> {
-    match witness.reply(node, &["ROLE"])? {
+fn role(probe: &mut impl ClusterProbe, node: Port) -> Option<Role> {
+    match probe.reply(node, &["ROLE"])? {
         Reply::Array(parts) => Role::read(&parts),
         _ => None,
     }
 }
 
-fn text(witness: &mut impl Witness, node: Port, words: &[&str]) -> Option<String> {
-    match witness.reply(node, words)? {
+fn text(probe: &mut impl ClusterProbe, node: Port, words: &[&str]) -> Option<String> {
+    match probe.reply(node, words)? {
         Reply::Bulk(text) | Reply::Verbatim { text, .. } => {
             Some(String::from_utf8_lossy(&text).into_owned())
         }
@@ -140,30 +142,30 @@ fn text(witness: &mut impl Witness, node: Port, words: &[&str]) -> Option<String
     }
 }
 
-fn topology(witness: &mut impl Witness, node: Port) -> Option<Topology> {
-    Topology::parse(&text(witness, node, &["CLUSTER", "NODES"])?)
+fn topology(probe: &mut impl ClusterProbe, node: Port) -> Option<Topology> {
+    Topology::parse(&text(probe, node, &["CLUSTER", "NODES"])?)
 }
 
-fn belief(witness: &mut impl Witness, by: Port, of: Port) -> Option<Row> {
-    let id = witness.id_of(of)?;
-    topology(witness, by)?.row(id).cloned()
+fn peer_entry(probe: &mut impl ClusterProbe, by: Port, of: Port) -> Option<NodeEntry> {
+    let id = probe.id_of(of)?;
+    topology(probe, by)?.row(id).cloned()
 }
 
-fn state(witness: &mut impl Witness, node: Port) -> Option<String> {
-    let info = text(witness, node, &["CLUSTER", "INFO"])?;
+fn state(probe: &mut impl ClusterProbe, node: Port) -> Option<String> {
+    let info = text(probe, node, &["CLUSTER", "INFO"])?;
     let state = info.lines().find_map(|line| line.strip_prefix("cluster_state:"))?;
     Some(state.trim().to_owned())
 }
 
-fn is_settled(witness: &mut impl Witness) -> bool {
-    let running = witness.running();
+fn is_settled(probe: &mut impl ClusterProbe) -> bool {
+    let running = probe.running();
     let (sentinels, servers): (Vec<Port>, Vec<Port>) =
-        running.iter().partition(|&&port| witness.is_sentinel(port));
+        running.iter().partition(|&&port| probe.is_sentinel(port));
     if !sentinels.is_empty() {
-        return are_settled(&sentinels, &servers, |condition| holds(witness, &condition));
+        return are_settled(&sentinels, &servers, |condition| holds(probe, &condition));
     }
     let views: Option<Vec<Topology>> =
-        running.into_iter().map(|port| topology(witness, port)).collect();
+        running.into_iter().map(|port| topology(probe, port)).collect();
     match views.as_deref() {
         Some([first, others @ ..]) => others.iter().all(|other| first.agrees_with(other)),
         Some([]) | None => false,
@@ -189,7 +191,7 @@ impl Role {
     }
 }
 
-fn sees(row: &Row, what: Opinion) -> bool {
+fn sees(row: &NodeEntry, what: Opinion) -> bool {
     match what {
         Opinion::Ok => !row.has("fail?") && !row.has("fail") && !row.has("handshake"),
         Opinion::Pfail => row.has("fail?"),
@@ -207,9 +209,9 @@ mod tests {
     const ID: &str = "0123456789012345678901234567890123456789";
 
     /// A mock node that reports a sequence of flags for a peer; the last entry persists.
-    struct Fickle(Vec<&'static str>);
+    struct FlagSequence(Vec<&'static str>);
 
-    impl Witness for Fickle {
+    impl ClusterProbe for FlagSequence {
         fn running(&self) -> Vec<Port> {
             Vec::new()
         }
@@ -224,23 +226,23 @@ mod tests {
         }
     }
 
-    fn waits_for(what: &str, within: Span, flags: &[&'static str]) -> bool {
+    fn waits_for(what: &str, within: SimDuration, flags: &[&'static str]) -> bool {
         let condition = Condition::parse(&format!("7000 sees 7001 {what}")).unwrap();
-        let live = |node: &mut Fickle, _| {
+        let wait = |node: &mut FlagSequence, _| {
             if node.0.len() > 1 {
                 node.0.remove(0);
             }
         };
-        wait_for(&mut Fickle(flags.to_vec()), &condition, within, live).is_ok()
+        wait_for(&mut FlagSequence(flags.to_vec()), &condition, within, wait).is_ok()
     }
 
     #[test]
-    fn a_pfail_that_was_over_before_anybody_looked_has_been() {
-        let long = Span::from_secs(60);
+    fn a_pfail_missed_between_polls_counts() {
+        let long = SimDuration::from_secs(60);
         assert!(waits_for("pfail", long, &["master", "master,fail?"]));
         assert!(waits_for("pfail", long, &["master", "master,fail"]));
         // A node that was FAIL from the start has not passed through PFAIL.
-        assert!(!waits_for("pfail", Span::ZERO, &["master,fail"]));
-        assert!(!waits_for("fail", Span::ZERO, &["master,fail?"]));
+        assert!(!waits_for("pfail", SimDuration::ZERO, &["master,fail"]));
+        assert!(!waits_for("fail", SimDuration::ZERO, &["master,fail?"]));
     }
 }

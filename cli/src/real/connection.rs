@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::store::{Reply, decode_reply, encode_call};
+use hashslot_core::store::{Reply, decode_reply, encode_command};
 use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::{ClientConfig, ClientConnection, Stream};
 
@@ -21,18 +21,18 @@ pub struct Connection {
 
 /// A decoded reply and its raw bytes.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Answer {
+pub struct RawReply {
     pub reply: Reply,
     pub bytes: Bytes,
 }
 
 impl Connection {
-    /// Connects to a server. `patience` limits the connect and each later read and write.
-    pub fn open(to: impl Into<SocketAddr>, patience: Duration) -> io::Result<Connection> {
-        let stream = TcpStream::connect_timeout(&to.into(), patience)?;
+    /// Connects to a server. `timeout` limits the connect and each later read and write.
+    pub fn open(to: impl Into<SocketAddr>, timeout: Duration) -> io::Result<Connection> {
+        let stream = TcpStream::connect_timeout(&to.into(), timeout)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(patience))?;
-        stream.set_write_timeout(Some(patience))?;
+        stream.set_read_timeout(Some(timeout))?;
+        stream.set_write_timeout(Some(timeout))?;
         Ok(Connection { stream, tls: None, buffer: BytesMut::new(), raw: BytesMut::new() })
     }
 
@@ -50,27 +50,29 @@ impl Connection {
     }
 
     /// Sends a command and waits for its reply.
-    pub fn call(&mut self, args: &[Bytes]) -> io::Result<Answer> {
+    pub fn call(&mut self, args: &[Bytes]) -> io::Result<RawReply> {
         match &mut self.tls {
-            Some(tls) => Stream::new(&mut **tls, &mut self.stream).write_all(&encode_call(args))?,
-            None => self.stream.write_all(&encode_call(args))?,
+            Some(tls) => {
+                Stream::new(&mut **tls, &mut self.stream).write_all(&encode_command(args))?
+            }
+            None => self.stream.write_all(&encode_command(args))?,
         }
         self.read()
     }
 
     /// Sends a command given as strings and returns its decoded reply.
-    pub fn say(&mut self, words: &[&str]) -> io::Result<Reply> {
+    pub fn send(&mut self, words: &[&str]) -> io::Result<Reply> {
         let args: Vec<Bytes> =
             words.iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect();
         Ok(self.call(&args)?.reply)
     }
 
     /// Waits for the next reply or push message.
-    pub fn read(&mut self) -> io::Result<Answer> {
+    pub fn read(&mut self) -> io::Result<RawReply> {
         loop {
             if let Some(reply) = decode_reply(&mut self.buffer).map_err(io::Error::other)? {
                 let used = self.raw.len() - self.buffer.len();
-                return Ok(Answer { reply, bytes: self.raw.split_to(used).freeze() });
+                return Ok(RawReply { reply, bytes: self.raw.split_to(used).freeze() });
             }
             let mut chunk = [0; 16 * 1024];
             let read = match &mut self.tls {

@@ -15,96 +15,104 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
 use super::settings::PING_PERIOD;
-use super::{Cluster, Trouble, stop};
+use super::{Cluster, LiveError, stop};
 
 /// How long a cluster may take to form.
 const FORMATION_MAX: Duration = Duration::from_secs(90);
 const POLL: Duration = Duration::from_millis(50);
 /// How long empty nodes run before the lesson starts, as in the simulator.
-const UP_SINCE: Duration = Duration::from_secs(4);
+const EMPTY_NODE_UPTIME: Duration = Duration::from_secs(4);
 /// The settings that delay replication: the wait before a full sync, and the ping period.
-const PAUSES: [&str; 2] = ["repl-diskless-sync-delay", PING_PERIOD];
+const REPL_DELAYS: [&str; 2] = ["repl-diskless-sync-delay", PING_PERIOD];
 
 /// Forms the cluster or Sentinel deployment of `setup` from fresh nodes, and waits until it is
 /// ready.
-pub fn found(cluster: &mut Cluster, setup: &Setup) -> Result<(), Trouble> {
+pub fn create_cluster(cluster: &mut Cluster, setup: &Setup) -> Result<(), LiveError> {
     if setup.empty > 0 {
-        thread::sleep(UP_SINCE);
+        thread::sleep(EMPTY_NODE_UPTIME);
         return Ok(());
     }
     let ports = cluster.nodes().ports();
     if setup.sentinels > 0 {
-        return found_with_sentinels(cluster, setup, ports[0]);
+        return create_with_sentinels(cluster, setup, ports[0]);
     }
-    set_pauses(cluster, &ports, ["0", "1"])?;
+    set_repl_delays(cluster, &ports, ["0", "1"])?;
     join(cluster, setup, &ports)?;
     let all_joined =
         |cluster: &mut Cluster| ports.iter().all(|&port| has_joined(cluster, port, &ports));
     wait_until(cluster, "all nodes know each other", all_joined)?;
     attach_replicas(cluster, setup, &ports)?;
-    let all_in_step = |cluster: &mut Cluster| is_in_step(cluster, setup, &ports);
+    let all_in_step = |cluster: &mut Cluster| replicas_synced(cluster, setup, &ports);
     wait_until(cluster, "all replicas are up to date", all_in_step)?;
-    set_pauses(cluster, &ports, ["5", &setup.config.repl_ping_period_s.to_string()])
+    set_repl_delays(cluster, &ports, ["5", &setup.config.repl_ping_period_s.to_string()])
 }
 
-fn found_with_sentinels(cluster: &mut Cluster, setup: &Setup, first: Port) -> Result<(), Trouble> {
+fn create_with_sentinels(
+    cluster: &mut Cluster,
+    setup: &Setup,
+    first: Port,
+) -> Result<(), LiveError> {
     let master = cluster.nodes().place(first);
-    let master = master.ok_or_else(|| Trouble::new("a stage needs a node"))?;
-    set_pauses(cluster, &[first], ["0", "1"])?;
-    for round in sentinels::founding(setup, &master.ip().to_string()) {
+    let master = master.ok_or_else(|| LiveError::new("a stage needs a node"))?;
+    set_repl_delays(cluster, &[first], ["0", "1"])?;
+    for round in sentinels::formation_phases(setup, &master.ip().to_string()) {
         for (port, words) in &round.orders {
-            order(cluster, *port, &words.iter().map(String::as_str).collect::<Vec<_>>())?;
+            expect_ok(cluster, *port, &words.iter().map(String::as_str).collect::<Vec<_>>())?;
         }
         for condition in &round.until {
             wait_until(cluster, &condition.to_string(), |cluster| cluster.holds(condition))?;
         }
     }
-    cluster.let_pass(sentinels::LINKED_WITHIN);
-    set_pauses(cluster, &[first], ["5", &setup.config.repl_ping_period_s.to_string()])
+    cluster.run_for(sentinels::LINKED_WITHIN);
+    set_repl_delays(cluster, &[first], ["5", &setup.config.repl_ping_period_s.to_string()])
 }
 
-fn set_pauses(cluster: &mut Cluster, ports: &[Port], values: [&str; 2]) -> Result<(), Trouble> {
+fn set_repl_delays(
+    cluster: &mut Cluster,
+    ports: &[Port],
+    values: [&str; 2],
+) -> Result<(), LiveError> {
     for &port in ports {
-        for (name, value) in PAUSES.into_iter().zip(values) {
-            order(cluster, port, &["CONFIG", "SET", name, value])?;
+        for (name, value) in REPL_DELAYS.into_iter().zip(values) {
+            expect_ok(cluster, port, &["CONFIG", "SET", name, value])?;
         }
     }
     Ok(())
 }
 
-fn join(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), Trouble> {
+fn join(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), LiveError> {
     for (index, &port) in ports.iter().enumerate() {
         if let Some((from, to)) = slots_of(index as u16, setup.masters) {
             let (from, to) = (from.to_string(), to.to_string());
-            order(cluster, port, &["CLUSTER", "ADDSLOTSRANGE", &from, &to])?;
+            expect_ok(cluster, port, &["CLUSTER", "ADDSLOTSRANGE", &from, &to])?;
         }
         let epoch = (index + 1).to_string();
-        order(cluster, port, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch])?;
+        expect_ok(cluster, port, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch])?;
     }
     let first = cluster.nodes().place(ports[0]);
-    let first = first.ok_or_else(|| Trouble::new("a stage needs a node"))?;
+    let first = first.ok_or_else(|| LiveError::new("a stage needs a node"))?;
     let (ip, port) = (first.ip().to_string(), first.port().to_string());
     for &other in &ports[1..] {
-        order(cluster, other, &["CLUSTER", "MEET", &ip, &port])?;
+        expect_ok(cluster, other, &["CLUSTER", "MEET", &ip, &port])?;
     }
     Ok(())
 }
 
-fn attach_replicas(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), Trouble> {
+fn attach_replicas(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), LiveError> {
     let masters = usize::from(setup.masters);
     for (index, &port) in ports.iter().enumerate().skip(masters) {
         let master = ports[(index - masters) % masters];
         let id = cluster.ask_text(master, &["CLUSTER", "MYID"]);
-        let id = id.ok_or_else(|| Trouble::new(format!("{master} does not report its id")))?;
-        order(cluster, port, &["CLUSTER", "REPLICATE", &id])?;
+        let id = id.ok_or_else(|| LiveError::new(format!("{master} does not report its id")))?;
+        expect_ok(cluster, port, &["CLUSTER", "REPLICATE", &id])?;
     }
     Ok(())
 }
 
-fn order(cluster: &mut Cluster, port: Port, words: &[&str]) -> Result<(), Trouble> {
+fn expect_ok(cluster: &mut Cluster, port: Port, words: &[&str]) -> Result<(), LiveError> {
     match cluster.ask_node(port, words) {
         Some(reply) if reply == Reply::ok() => Ok(()),
-        reply => Err(Trouble::new(format!("{port} answers {} with {reply:?}", words.join(" ")))),
+        reply => Err(LiveError::new(format!("{port} answers {} with {reply:?}", words.join(" ")))),
     }
 }
 
@@ -132,7 +140,7 @@ fn state_is_ok(cluster: &mut Cluster, port: Port) -> bool {
 }
 
 /// Whether all replicas are connected, and every node knows all replicas and their offsets.
-fn is_in_step(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> bool {
+fn replicas_synced(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> bool {
     let masters = usize::from(setup.masters);
     ports.iter().enumerate().all(|(index, &port)| {
         let replicas = ports.len() - masters;
@@ -160,16 +168,16 @@ fn knows_offsets(cluster: &mut Cluster, port: Port, nodes: usize) -> bool {
 fn wait_until(
     cluster: &mut Cluster,
     what: &str,
-    mut is_so: impl FnMut(&mut Cluster) -> bool,
-) -> Result<(), Trouble> {
+    mut predicate: impl FnMut(&mut Cluster) -> bool,
+) -> Result<(), LiveError> {
     let begun = Instant::now();
-    while !is_so(cluster) {
-        if stop::is_wanted() {
-            return Err(Trouble::new("it was interrupted while the cluster formed"));
+    while !predicate(cluster) {
+        if stop::is_requested() {
+            return Err(LiveError::new("it was interrupted while the cluster formed"));
         }
         if begun.elapsed() > FORMATION_MAX {
             let hint = format!("the cluster does not form: it takes too long until {what}");
-            return Err(Trouble::new(hint));
+            return Err(LiveError::new(hint));
         }
         thread::sleep(POLL);
     }

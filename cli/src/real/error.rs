@@ -4,18 +4,18 @@ use std::fmt;
 
 /// An error from a real cluster: a message that states the problem and its remedy.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trouble(String);
+pub struct LiveError(String);
 
-impl Trouble {
-    pub fn new(sentence: impl Into<String>) -> Trouble {
-        Trouble(sentence.into())
+impl LiveError {
+    pub fn new(sentence: impl Into<String>) -> LiveError {
+        LiveError(sentence.into())
     }
 }
 
-impl fmt::Display for Trouble {
+impl fmt::Display for LiveError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
 
-impl std::error::Error for Trouble {}
+impl std::error::Error for LiveError {}

@@ -194,7 +194,7 @@ fn is_plain_use(rest: &str, scope: &Scope) -> bool {
             "migrate" => false,
             "ping" | "echo" | "time" | "spublish" => true,
             "publish" => !scope.has_sentinels,
-            name => store::row(name.as_bytes()).is_some(),
+            name => store::find_data_command(name.as_bytes()).is_some(),
         };
         is_known && after.trim_start().starts_with([',', ')'])
     })
@@ -202,7 +202,7 @@ fn is_plain_use(rest: &str, scope: &Scope) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_core::lab::SHELF;
+    use hashslot_core::lab::BUILTIN_LESSONS;
     use hashslot_core::lesson::Lesson;
     use hashslot_core::sim::step::Line;
 
@@ -265,7 +265,7 @@ mod tests {
 
     #[test]
     fn the_built_in_lessons_are_allowed() {
-        for shelved in SHELF {
+        for shelved in BUILTIN_LESSONS {
             let lesson = Lesson::parse(shelved.file, shelved.source).unwrap();
             let pace = Pace::as_written(lesson.front.cluster.node_timeout);
             for (number, line) in lines_of(&lesson.into(), pace) {

@@ -8,11 +8,11 @@
 //!
 //! - [`Cluster`] executes a script line and returns its output. It is formed with the commands of
 //!   `redis-cli --cluster create`, evaluates conditions by polling, and translates addresses and
-//!   IDs with [`Names`]. [`play`] runs a lesson on it.
+//!   IDs with [`NameMap`]. [`play`] runs a lesson on it.
 //! - [`Nodes`] is the interface to the real nodes of a cluster, [`Target`] the backend they run on,
-//!   and [`Roll`] tracks the state of each node's process.
+//!   and [`NodeRegistry`] tracks the state of each node's process.
 //! - [`Processes`] runs the nodes as child processes, each on its own loopback address. Partitions
-//!   use nftables, and a [`Program`] is the server binary. A watchdog shell cleans up if hashslot
+//!   use nftables, and a [`ServerBinary`] is the server binary. A watchdog shell cleans up if hashslot
 //!   is killed.
 //! - [`docker`] runs the nodes as containers. On both backends, a proxy adds latency and loss to
 //!   links, or drops bus messages by type.
@@ -30,15 +30,15 @@ mod address_translator;
 mod admin;
 mod clean;
 mod clients;
-mod cluster;
+pub(crate) mod cluster;
 mod condition;
-mod connection;
+pub(crate) mod connection;
 mod create_cluster;
 pub mod diff;
 pub mod docker;
 mod endpoint;
 mod error;
-mod external;
+pub(crate) mod external;
 mod faults;
 mod guard;
 mod lesson;
@@ -47,7 +47,7 @@ mod name_map;
 mod nodes;
 mod owner;
 mod process;
-mod registry;
+pub(crate) mod registry;
 mod sentinel_view;
 mod server_binary;
 mod settings;
@@ -57,20 +57,20 @@ mod topology;
 
 pub use address::Address;
 pub use clean::clean;
-pub use clients::Noted;
+pub use clients::ObservedNote;
 pub use cluster::Cluster;
-pub use connection::{Answer, Connection};
+pub use connection::{Connection, RawReply};
 pub use endpoint::{Endpoint, look_up};
-pub use error::Trouble;
-pub use external::{Captured, Existing, Fault, Login, Member, connect, log_in};
+pub use error::LiveError;
+pub use external::{CapturedCluster, CapturedNode, ExistingCluster, Fault, Login, connect, log_in};
 pub use lesson::play;
 pub use log::{LogLine, Stamp};
-pub use name_map::Names;
-pub use nodes::{Afterwards, NODES_CONF, Nodes, Options, Persistence, Verdict};
+pub use name_map::NameMap;
+pub use nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options, Persistence};
 pub use process::Processes;
 #[doc(hidden)]
 pub use process::redis_server::{LOG, Process};
-pub use registry::{Roll, Standing};
-pub use server_binary::Program;
+pub use registry::{NodeRegistry, ProcessState};
+pub use server_binary::ServerBinary;
 pub use target::{Target, TargetKind};
-pub use topology::{Row, Topology};
+pub use topology::{NodeEntry, Topology};

@@ -14,10 +14,10 @@ use hashslot_core::store::Reply;
 
 /// The mapping between a script's addresses and node IDs and those of the real nodes.
 #[derive(Clone, Debug, Default)]
-pub struct Names {
+pub struct NameMap {
     addresses: BTreeMap<Port, Ipv4Addr>,
     /// The address at which this machine reaches each node.
-    doors: BTreeMap<Port, SocketAddrV4>,
+    client_addrs: BTreeMap<Port, SocketAddrV4>,
     /// Maps real node IDs to script IDs.
     to_script: BTreeMap<NodeId, NodeId>,
     to_real: BTreeMap<NodeId, NodeId>,
@@ -29,12 +29,12 @@ pub struct Names {
 const SCRIPT_IP: &str = "127.0.0.1";
 const ID_LENGTH: usize = 40;
 
-impl Names {
-    /// Registers a node: `ip` is its address among its peers, `door` the address at which this
+impl NameMap {
+    /// Registers a node: `ip` is its address among its peers, `addr` the address at which this
     /// machine reaches it.
-    pub fn add_node(&mut self, port: Port, ip: Ipv4Addr, door: SocketAddrV4) {
+    pub fn add_node(&mut self, port: Port, ip: Ipv4Addr, addr: SocketAddrV4) {
         self.addresses.insert(port, ip);
-        self.doors.insert(port, door);
+        self.client_addrs.insert(port, addr);
     }
 
     pub fn add_id(&mut self, real: NodeId, in_script: NodeId) {
@@ -45,12 +45,12 @@ impl Names {
     /// Maps a script address to the real one. An address that belongs to no node is returned
     /// unchanged.
     pub fn real_place(&self, of: SocketAddrV4) -> SocketAddrV4 {
-        self.door_at(of).unwrap_or(of)
+        self.client_addr(of).unwrap_or(of)
     }
 
-    pub(super) fn door_at(&self, of: SocketAddrV4) -> Option<SocketAddrV4> {
-        let door = Port::new(of.port()).and_then(|port| self.doors.get(&port));
-        door.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied()
+    pub(super) fn client_addr(&self, of: SocketAddrV4) -> Option<SocketAddrV4> {
+        let addr = Port::new(of.port()).and_then(|port| self.client_addrs.get(&port));
+        addr.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied()
     }
 
     /// Rewrites the addresses and node IDs in a command to the real ones.
@@ -169,8 +169,8 @@ fn with_script_ip(text: &[u8], like: Ipv4Addr) -> Bytes {
 mod tests {
     use super::*;
 
-    fn names() -> Names {
-        let mut names = Names::default();
+    fn names() -> NameMap {
+        let mut names = NameMap::default();
         for index in 0..12 {
             let port = Port::new(7000 + index).unwrap();
             let ip = Ipv4Addr::new(127, 0, 5, index as u8 + 1);

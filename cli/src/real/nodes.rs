@@ -7,10 +7,10 @@
 use std::net::SocketAddrV4;
 use std::path::PathBuf;
 
-use hashslot_core::base::Span;
-use hashslot_core::sim::step::{Data, MessageKind, Port};
+use hashslot_core::base::SimDuration;
+use hashslot_core::sim::step::{DiskState, MessageKind, Port};
 
-use super::{LogLine, Roll, Standing, Trouble};
+use super::{LiveError, LogLine, NodeRegistry, ProcessState};
 
 /// The name of a node's cluster configuration file.
 pub const NODES_CONF: &str = "nodes.conf";
@@ -26,7 +26,7 @@ pub enum Persistence {
 
 /// What happens to the nodes when the cluster is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Afterwards {
+pub enum CleanupPolicy {
     /// Stop the nodes and remove their files.
     Remove,
     /// Keep the nodes running for inspection, until `hashslot clean` removes them.
@@ -39,7 +39,7 @@ pub struct Options {
     pub persistence: Persistence,
     /// Extra redis.conf settings, as name and value.
     pub settings: Vec<(String, String)>,
-    pub afterwards: Afterwards,
+    pub afterwards: CleanupPolicy,
     /// The ports of the nodes that start as Sentinels.
     pub sentinels: std::ops::Range<u16>,
     /// Whether to refuse steps that could make a node or a client reach outside the run.
@@ -53,19 +53,19 @@ impl Default for Options {
             is_confined: false,
             persistence: Persistence::Keep,
             settings: Vec::new(),
-            afterwards: Afterwards::Remove,
+            afterwards: CleanupPolicy::Remove,
             sentinels: 0..0,
         }
     }
 }
 
 /// The result of an operation on real nodes.
-pub type Verdict = Result<(), Trouble>;
+pub type LiveResult = Result<(), LiveError>;
 
 /// The real nodes of one cluster, on any backend.
 pub trait Nodes: Send {
     /// Returns the registry of nodes and their process states.
-    fn roll(&self) -> &Roll;
+    fn roll(&self) -> &NodeRegistry;
 
     /// Describes the server version and backend, as in `redis-server 7.0.15 as processes`.
     fn describe(&self) -> String;
@@ -75,8 +75,8 @@ pub trait Nodes: Send {
         self.roll().ports().collect()
     }
 
-    fn standing(&self, port: Port) -> Option<Standing> {
-        self.roll().standing(port)
+    fn standing(&self, port: Port) -> Option<ProcessState> {
+        self.roll().state(port)
     }
 
     /// Returns a node's client address as its peers see it.
@@ -109,44 +109,50 @@ pub trait Nodes: Send {
     }
 
     /// Starts an additional empty node.
-    fn add(&mut self, port: Port) -> Verdict;
+    fn add(&mut self, port: Port) -> LiveResult;
 
     /// Kills the node's process with SIGKILL. Connections to it are refused.
-    fn kill(&mut self, port: Port) -> Verdict;
+    fn kill(&mut self, port: Port) -> LiveResult;
 
     /// Crashes the node's machine: the process is killed and all its packets are dropped.
-    fn crash(&mut self, port: Port) -> Verdict;
+    fn crash(&mut self, port: Port) -> LiveResult;
 
     /// Restarts a killed or crashed node. `data` selects which of its files survive.
-    fn restart(&mut self, port: Port, data: Data) -> Verdict;
+    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult;
 
     /// Suspends the node's process. Its connections stay open.
-    fn pause(&mut self, port: Port) -> Verdict;
+    fn pause(&mut self, port: Port) -> LiveResult;
 
-    fn resume(&mut self, port: Port) -> Verdict;
+    fn resume(&mut self, port: Port) -> LiveResult;
 
     /// Drops all packets from `from` to `to`: a one-way partition.
-    fn cut(&mut self, from: Port, to: Port) -> Verdict;
+    fn cut(&mut self, from: Port, to: Port) -> LiveResult;
 
     /// Ends the partition, latency and loss on the link from `from` to `to`.
-    fn heal(&mut self, from: Port, to: Port) -> Verdict;
+    fn heal(&mut self, from: Port, to: Port) -> LiveResult;
 
     /// Ends the partitions, latency and loss on all links.
-    fn heal_all(&mut self) -> Verdict;
+    fn heal_all(&mut self) -> LiveResult;
 
     /// Delays traffic from `from` to `to` by `latency`, plus a random time of up to `jitter`.
-    fn slow(&mut self, from: Port, to: Port, latency: Span, jitter: Span) -> Verdict;
+    fn slow(
+        &mut self,
+        from: Port,
+        to: Port,
+        latency: SimDuration,
+        jitter: SimDuration,
+    ) -> LiveResult;
 
     /// Loses `percent` percent of the chunks sent from `from` to `to`. They are retransmitted, so
     /// the receiver sees only delay.
-    fn lose(&mut self, from: Port, to: Port, percent: u8) -> Verdict;
+    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult;
 
     /// Drops the bus messages of one type from `from` to `to`.
-    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> Verdict;
+    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult;
 
     /// Stops dropping bus messages on all links.
-    fn drop_none(&mut self) -> Verdict;
+    fn drop_none(&mut self) -> LiveResult;
 
     /// Resets all current connections between two nodes.
-    fn sever(&mut self, one: Port, other: Port) -> Verdict;
+    fn sever(&mut self, one: Port, other: Port) -> LiveResult;
 }

@@ -25,7 +25,9 @@ pub fn new_run() -> String {
 
 /// Returns the labels for a resource that this process creates for `run`.
 pub fn labels(run: &str) -> HashMap<String, String> {
-    [(RUN, run.to_owned()), (OWNER, myself())].map(|(name, value)| (name.to_owned(), value)).into()
+    [(RUN, run.to_owned()), (OWNER, own_label())]
+        .map(|(name, value)| (name.to_owned(), value))
+        .into()
 }
 
 /// The state of the process that owns a resource.
@@ -38,7 +40,7 @@ pub enum Owner {
 }
 
 impl Owner {
-    /// Parses a label written by [`myself`] and checks whether that process is still alive.
+    /// Parses a label written by [`own_label`] and checks whether that process is still alive.
     pub fn read(label: &str) -> Owner {
         let mut parts = label.trim().split('/');
         let (machine, pid, began) = (parts.next(), parts.next(), parts.next());
@@ -50,7 +52,7 @@ impl Owner {
         }
         let is_there = test_kill_process(pid) != Err(rustix::io::Errno::SRCH);
         let number = pid.as_raw_nonzero().get().unsigned_abs();
-        match is_there && began == Some(&beginning(number)) {
+        match is_there && began == Some(&start_time(number)) {
             true => Owner::Alive,
             false => Owner::Gone,
         }
@@ -58,9 +60,9 @@ impl Owner {
 }
 
 /// Returns the owner label of this process: `host/pid/start-time`.
-pub fn myself() -> String {
+pub fn own_label() -> String {
     let pid = std::process::id();
-    format!("{}/{pid}/{}", machine_name(), beginning(pid))
+    format!("{}/{pid}/{}", machine_name(), start_time(pid))
 }
 
 fn machine_name() -> String {
@@ -68,7 +70,7 @@ fn machine_name() -> String {
 }
 
 /// Returns a process's start time in clock ticks since boot; empty if `/proc` does not have it.
-fn beginning(pid: u32) -> String {
+fn start_time(pid: u32) -> String {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     // Field 2 is the program name in parentheses and may contain spaces; the start time is
     // field 22.

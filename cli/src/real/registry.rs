@@ -2,13 +2,13 @@
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use hashslot_core::sim::step::{Data, Port};
+use hashslot_core::sim::step::{DiskState, Port};
 
-use super::Trouble;
+use super::LiveError;
 
 /// The state of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum ProcessState {
     Running,
     Paused,
     Ended,
@@ -18,21 +18,21 @@ pub enum Standing {
 
 /// The nodes of a cluster with their addresses and process states, in order of creation.
 #[derive(Clone, Debug, Default)]
-pub struct Roll {
-    members: Vec<Member>,
+pub struct NodeRegistry {
+    members: Vec<Entry>,
 }
 
 #[derive(Clone, Debug)]
-struct Member {
+struct Entry {
     port: Port,
     ip: Ipv4Addr,
-    standing: Standing,
+    state: ProcessState,
 }
 
-impl Roll {
+impl NodeRegistry {
     /// Registers a new, running node.
-    pub fn admit(&mut self, port: Port, ip: Ipv4Addr) {
-        self.members.push(Member { port, ip, standing: Standing::Running });
+    pub fn register(&mut self, port: Port, ip: Ipv4Addr) {
+        self.members.push(Entry { port, ip, state: ProcessState::Running });
     }
 
     pub fn len(&self) -> usize {
@@ -47,8 +47,8 @@ impl Roll {
         self.members.iter().map(|member| member.port)
     }
 
-    pub fn standing(&self, port: Port) -> Option<Standing> {
-        self.find(port).map(|member| member.standing)
+    pub fn state(&self, port: Port) -> Option<ProcessState> {
+        self.find(port).map(|member| member.state)
     }
 
     /// Returns a node's client address as its peers see it.
@@ -56,85 +56,87 @@ impl Roll {
         self.find(port).map(|member| SocketAddrV4::new(member.ip, port.number()))
     }
 
-    pub fn ip(&self, port: Port) -> Result<Ipv4Addr, Trouble> {
+    pub fn ip(&self, port: Port) -> Result<Ipv4Addr, LiveError> {
         self.member(port).map(|member| member.ip)
     }
 
     /// Sets a node's process state. Does nothing for an unknown port.
-    pub fn note(&mut self, port: Port, standing: Standing) {
+    pub fn set_state(&mut self, port: Port, state: ProcessState) {
         if let Some(member) = self.members.iter_mut().find(|member| member.port == port) {
-            member.standing = standing;
+            member.state = state;
         }
     }
 
-    pub fn may_add(&self, port: Port) -> Result<(), Trouble> {
+    pub fn may_add(&self, port: Port) -> Result<(), LiveError> {
         match self.find(port) {
-            Some(_) => Err(Trouble::new(format!("{port} exists already: choose another port"))),
+            Some(_) => Err(LiveError::new(format!("{port} exists already: choose another port"))),
             None => Ok(()),
         }
     }
 
-    pub fn may_kill(&self, port: Port) -> Result<(), Trouble> {
-        match self.member(port)?.standing {
-            Standing::Running | Standing::Paused => Ok(()),
-            Standing::Ended | Standing::Crashed => Err(not_running(port)),
+    pub fn may_kill(&self, port: Port) -> Result<(), LiveError> {
+        match self.member(port)?.state {
+            ProcessState::Running | ProcessState::Paused => Ok(()),
+            ProcessState::Ended | ProcessState::Crashed => Err(not_running(port)),
         }
     }
 
-    pub fn may_crash(&self, port: Port) -> Result<(), Trouble> {
-        match self.member(port)?.standing {
-            Standing::Crashed => {
-                Err(Trouble::new(format!("{port} has crashed already: restart it first")))
+    pub fn may_crash(&self, port: Port) -> Result<(), LiveError> {
+        match self.member(port)?.state {
+            ProcessState::Crashed => {
+                Err(LiveError::new(format!("{port} has crashed already: restart it first")))
             }
-            Standing::Running | Standing::Paused | Standing::Ended => Ok(()),
+            ProcessState::Running | ProcessState::Paused | ProcessState::Ended => Ok(()),
         }
     }
 
-    pub fn may_pause(&self, port: Port) -> Result<(), Trouble> {
-        match self.member(port)?.standing {
-            Standing::Running => Ok(()),
-            Standing::Paused => {
-                Err(Trouble::new(format!("{port} is paused already: resume it first")))
+    pub fn may_pause(&self, port: Port) -> Result<(), LiveError> {
+        match self.member(port)?.state {
+            ProcessState::Running => Ok(()),
+            ProcessState::Paused => {
+                Err(LiveError::new(format!("{port} is paused already: resume it first")))
             }
-            Standing::Ended | Standing::Crashed => Err(not_running(port)),
+            ProcessState::Ended | ProcessState::Crashed => Err(not_running(port)),
         }
     }
 
-    pub fn may_resume(&self, port: Port) -> Result<(), Trouble> {
-        match self.member(port)?.standing {
-            Standing::Paused => Ok(()),
-            Standing::Running => {
+    pub fn may_resume(&self, port: Port) -> Result<(), LiveError> {
+        match self.member(port)?.state {
+            ProcessState::Paused => Ok(()),
+            ProcessState::Running => {
                 let hint = format!("{port} is not paused: there is nothing to resume");
-                Err(Trouble::new(hint))
+                Err(LiveError::new(hint))
             }
-            Standing::Ended | Standing::Crashed => Err(not_running(port)),
+            ProcessState::Ended | ProcessState::Crashed => Err(not_running(port)),
         }
     }
 
-    pub fn may_restart(&self, port: Port, data: Data) -> Result<(), Trouble> {
-        match self.member(port)?.standing {
-            Standing::Running | Standing::Paused => {
-                Err(Trouble::new(format!("{port} has not ended: kill or crash it first")))
+    pub fn may_restart(&self, port: Port, data: DiskState) -> Result<(), LiveError> {
+        match self.member(port)?.state {
+            ProcessState::Running | ProcessState::Paused => {
+                Err(LiveError::new(format!("{port} has not ended: kill or crash it first")))
             }
-            Standing::Ended | Standing::Crashed if data == Data::TornConfig => Err(Trouble::new(
-                "a torn nodes.conf works only in the simulator: a real process would end at once",
-            )),
-            Standing::Ended | Standing::Crashed => Ok(()),
+            ProcessState::Ended | ProcessState::Crashed if data == DiskState::TornConfig => {
+                Err(LiveError::new(
+                    "a torn nodes.conf works only in the simulator: a real process would end at once",
+                ))
+            }
+            ProcessState::Ended | ProcessState::Crashed => Ok(()),
         }
     }
 
-    fn find(&self, port: Port) -> Option<&Member> {
+    fn find(&self, port: Port) -> Option<&Entry> {
         self.members.iter().find(|member| member.port == port)
     }
 
-    fn member(&self, port: Port) -> Result<&Member, Trouble> {
+    fn member(&self, port: Port) -> Result<&Entry, LiveError> {
         self.find(port).ok_or_else(|| {
             let known: Vec<String> = self.ports().map(|port| port.to_string()).collect();
-            Trouble::new(format!("there is no node {port}: the nodes are {}", known.join(", ")))
+            LiveError::new(format!("there is no node {port}: the nodes are {}", known.join(", ")))
         })
     }
 }
 
-fn not_running(port: Port) -> Trouble {
-    Trouble::new(format!("{port} is not running: restart it first"))
+fn not_running(port: Port) -> LiveError {
+    LiveError::new(format!("{port} is not running: restart it first"))
 }

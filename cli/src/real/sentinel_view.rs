@@ -4,12 +4,12 @@ use hashslot_core::sim::condition::Opinion;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
-use super::condition::Witness;
+use super::condition::ClusterProbe;
 
 /// Returns the flags that Sentinel `by` reports for node `of`, or `None` if it does not know that
 /// node.
-pub fn flags(witness: &mut impl Witness, by: Port, of: Port) -> Option<String> {
-    let mut list = |words: &[&str]| match witness.reply(by, words)? {
+pub fn flags(probe: &mut impl ClusterProbe, by: Port, of: Port) -> Option<String> {
+    let mut list = |words: &[&str]| match probe.reply(by, words)? {
         Reply::Array(instances) => Some(instances),
         _ => None,
     };

@@ -6,42 +6,42 @@ use std::process::Command;
 
 use hashslot_core::node::Version;
 
-use super::Trouble;
+use super::LiveError;
 
 /// The environment variable that overrides the redis-server on the PATH.
-const VARIABLE: &str = "HASHSLOT_REDIS_SERVER";
+const SERVER_VAR: &str = "HASHSLOT_REDIS_SERVER";
 const NAME: &str = "redis-server";
 
 /// The first major version that has all that a stage needs: `enable-debug-command` and
 /// `bind-source-addr`, CLUSTER ADDSLOTSRANGE, LINKS and SHARDS.
-const LEAST_MAJOR: u32 = 7;
+const MIN_MAJOR: u32 = 7;
 
 /// A redis-server executable and its version.
 #[derive(Clone, Debug)]
-pub struct Program {
+pub struct ServerBinary {
     path: PathBuf,
     version: String,
 }
 
-impl Program {
+impl ServerBinary {
     /// Finds this machine's redis-server. Fails unless its version matches `simulated`.
-    pub fn find(simulated: Version) -> Result<Program, Trouble> {
-        Program::at(&path_of_this_machine(), simulated)
+    pub fn find(simulated: Version) -> Result<ServerBinary, LiveError> {
+        ServerBinary::at(&default_path(), simulated)
     }
 
     /// Finds this machine's redis-server, of any version: `HASHSLOT_REDIS_SERVER`, or else the one
     /// on the PATH.
-    pub fn find_any() -> Result<Program, Trouble> {
-        Program::of_any_version(&path_of_this_machine())
+    pub fn find_any() -> Result<ServerBinary, LiveError> {
+        ServerBinary::of_any_version(&default_path())
     }
 
     /// Checks the server at `path`. Fails unless its version matches `simulated`.
-    pub fn at(path: &Path, simulated: Version) -> Result<Program, Trouble> {
-        let program = Program::of_any_version(path)?;
+    pub fn at(path: &Path, simulated: Version) -> Result<ServerBinary, LiveError> {
+        let program = ServerBinary::of_any_version(path)?;
         match simulated.includes(&program.version) {
             true => Ok(program),
-            false => Err(Trouble::new(format!(
-                "{} has version {}, but the simulated nodes follow {}: set {VARIABLE} to the path \
+            false => Err(LiveError::new(format!(
+                "{} has version {}, but the simulated nodes follow {}: set {SERVER_VAR} to the path \
                  of such a server",
                 path.display(),
                 program.version,
@@ -51,18 +51,18 @@ impl Program {
     }
 
     /// Reads the version of the server at `path`. Fails if it cannot be run or prints no version.
-    pub fn of_any_version(path: &Path) -> Result<Program, Trouble> {
+    pub fn of_any_version(path: &Path) -> Result<ServerBinary, LiveError> {
         let shown = path.display();
         let output = Command::new(path).arg("--version").output().map_err(|error| {
-            Trouble::new(format!(
+            LiveError::new(format!(
                 "{shown} cannot be run: {error}. Install Redis 7.0 (on Debian: sudo apt-get \
-                 install redis-server), or set {VARIABLE} to the path of its redis-server"
+                 install redis-server), or set {SERVER_VAR} to the path of its redis-server"
             ))
         })?;
         match version_in(&String::from_utf8_lossy(&output.stdout)) {
-            Some(version) => Ok(Program { path: path.to_owned(), version }),
-            None => Err(Trouble::new(format!(
-                "{shown} does not say which version it is: set {VARIABLE} to the path of a \
+            Some(version) => Ok(ServerBinary { path: path.to_owned(), version }),
+            None => Err(LiveError::new(format!(
+                "{shown} does not say which version it is: set {SERVER_VAR} to the path of a \
                  redis-server 7.0"
             ))),
         }
@@ -75,10 +75,10 @@ impl Program {
     }
 
     /// Fails if the server is older than Redis 7.0, the minimum for running lessons.
-    pub fn must_form_a_stage(&self) -> Result<(), Trouble> {
-        must_form_a_stage(&self.version).map_err(|trouble| {
+    pub fn must_form_a_stage(&self) -> Result<(), LiveError> {
+        must_form_a_stage(&self.version).map_err(|err| {
             let shown = self.path.display();
-            Trouble::new(format!("{shown}: {trouble}, and set {VARIABLE} to its path"))
+            LiveError::new(format!("{shown}: {err}, and set {SERVER_VAR} to its path"))
         })
     }
 
@@ -92,21 +92,21 @@ impl Program {
     }
 }
 
-fn path_of_this_machine() -> PathBuf {
-    env::var_os(VARIABLE).map_or_else(|| PathBuf::from(NAME), PathBuf::from)
+fn default_path() -> PathBuf {
+    env::var_os(SERVER_VAR).map_or_else(|| PathBuf::from(NAME), PathBuf::from)
 }
 
 /// Extracts the version from the output of `redis-server --version`.
-pub fn version_in(said: &str) -> Option<String> {
-    said.split_whitespace().find_map(|word| word.strip_prefix("v=")).map(str::to_owned)
+pub fn version_in(output: &str) -> Option<String> {
+    output.split_whitespace().find_map(|word| word.strip_prefix("v=")).map(str::to_owned)
 }
 
 /// Fails if `version` is older than 7.0, the minimum for running lessons. An unparsable version is
 /// accepted.
-pub fn must_form_a_stage(version: &str) -> Result<(), Trouble> {
+pub fn must_form_a_stage(version: &str) -> Result<(), LiveError> {
     let major = version.split('.').next().and_then(|major| major.parse::<u32>().ok());
-    match major.is_some_and(|major| major < LEAST_MAJOR) {
-        true => Err(Trouble::new(format!(
+    match major.is_some_and(|major| major < MIN_MAJOR) {
+        true => Err(LiveError::new(format!(
             "redis-server {version} is too old: a lesson needs 7.0 or newer. Use 7.0, which \
              hashslot simulates"
         ))),
@@ -119,12 +119,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_server_that_is_too_old_for_a_stage_is_told() {
-        let said = "Redis server v=6.2.14 sha=00000000:0 malloc=jemalloc-5.1.0 bits=64 build=1";
-        let old = version_in(said).unwrap();
+    fn a_server_that_is_too_old_is_rejected() {
+        let output = "Redis server v=6.2.14 sha=00000000:0 malloc=jemalloc-5.1.0 bits=64 build=1";
+        let old = version_in(output).unwrap();
         assert_eq!(old, "6.2.14");
-        let trouble = must_form_a_stage(&old).unwrap_err().to_string();
-        assert!(trouble.contains("6.2.14") && trouble.contains("7.0 or newer"), "{trouble}");
+        let err = must_form_a_stage(&old).unwrap_err().to_string();
+        assert!(err.contains("6.2.14") && err.contains("7.0 or newer"), "{err}");
         for fine in ["7.0.0", "7.2.4", "8.0.2", "255.255.255", "unstable"] {
             assert!(must_form_a_stage(fine).is_ok(), "{fine}");
         }

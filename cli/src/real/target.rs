@@ -4,13 +4,13 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::docker::{Containers, Docker};
-use super::{Nodes, Options, Processes, Program, Trouble};
+use super::{LiveError, Nodes, Options, Processes, ServerBinary};
 
 /// The backend on which real nodes run.
 #[derive(Clone, Debug)]
 pub enum Target {
     /// Child processes that run the given server binary.
-    Processes(Program),
+    Processes(ServerBinary),
     /// Containers of a Docker engine.
     Docker(Docker),
 }
@@ -40,12 +40,12 @@ impl fmt::Display for TargetKind {
 }
 
 impl FromStr for TargetKind {
-    type Err = Trouble;
+    type Err = LiveError;
 
-    fn from_str(text: &str) -> Result<TargetKind, Trouble> {
+    fn from_str(text: &str) -> Result<TargetKind, LiveError> {
         TargetKind::ALL.into_iter().find(|kind| kind.name() == text).ok_or_else(|| {
             let names = TargetKind::ALL.map(TargetKind::name).join(" or ");
-            Trouble::new(format!("there is no target `{text}`: write {names}"))
+            LiveError::new(format!("there is no target `{text}`: write {names}"))
         })
     }
 }
@@ -57,7 +57,7 @@ impl Target {
         first_port: u16,
         count: u16,
         options: Options,
-    ) -> Result<Box<dyn Nodes>, Trouble> {
+    ) -> Result<Box<dyn Nodes>, LiveError> {
         Ok(match self {
             Target::Processes(program) => {
                 Box::new(Processes::start(program, first_port, count, options)?)

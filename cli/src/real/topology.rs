@@ -7,12 +7,12 @@ use hashslot_core::base::{NodeId, Slot, SlotRange};
 /// A parsed CLUSTER NODES reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topology {
-    pub rows: Vec<Row>,
+    pub rows: Vec<NodeEntry>,
 }
 
 /// One line of CLUSTER NODES.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
+pub struct NodeEntry {
     pub id: NodeId,
     /// The address as printed, such as `127.0.5.1:7000@17000`, with the hostname if there is one.
     pub address: String,
@@ -32,17 +32,17 @@ pub struct Row {
 impl Topology {
     /// Parses a CLUSTER NODES reply; `None` if any line is malformed.
     pub fn parse(text: &str) -> Option<Topology> {
-        let rows: Option<Vec<Row>> =
-            text.lines().filter(|line| !line.is_empty()).map(Row::parse).collect();
+        let rows: Option<Vec<NodeEntry>> =
+            text.lines().filter(|line| !line.is_empty()).map(NodeEntry::parse).collect();
         Some(Topology { rows: rows? })
     }
 
-    pub fn row(&self, id: NodeId) -> Option<&Row> {
+    pub fn row(&self, id: NodeId) -> Option<&NodeEntry> {
         self.rows.iter().find(|row| row.id == id)
     }
 
     /// Returns the entry of the reporting node, flagged `myself`.
-    pub fn myself(&self) -> Option<&Row> {
+    pub fn myself(&self) -> Option<&NodeEntry> {
         self.rows.iter().find(|row| row.has("myself"))
     }
 
@@ -67,8 +67,8 @@ impl Topology {
     }
 }
 
-impl Row {
-    fn parse(line: &str) -> Option<Row> {
+impl NodeEntry {
+    fn parse(line: &str) -> Option<NodeEntry> {
         let mut words = line.split_whitespace();
         let id = NodeId::parse(words.next()?.as_bytes())?;
         let address = words.next()?.to_owned();
@@ -82,7 +82,7 @@ impl Row {
             words.partition(|word| word.starts_with('['));
         let slots: Option<Vec<SlotRange>> = served.into_iter().map(range).collect();
         let moving = moving.into_iter().map(str::to_owned).collect();
-        Some(Row {
+        Some(NodeEntry {
             id,
             address,
             flags,

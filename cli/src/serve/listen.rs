@@ -32,7 +32,7 @@ pub fn open(
 
 /// Returns the address at which other machines reach a server bound to all interfaces; `None` for a
 /// specific address.
-pub fn for_others(address: SocketAddr) -> Option<SocketAddr> {
+pub fn lan_address(address: SocketAddr) -> Option<SocketAddr> {
     if !address.ip().is_unspecified() {
         return None;
     }
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_wish_a_second_lab_gets_another_port() {
+    fn by_default_a_second_lab_gets_another_port() {
         let first = open(LOOPBACK, None, None).unwrap();
         let second = open(LOOPBACK, None, None).unwrap();
         assert_ne!(first.local_addr().unwrap(), second.local_addr().unwrap());

@@ -116,7 +116,7 @@ fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
     let listener = listen::open(args.bind, args.port, nodes)?;
     let address = listener.local_addr()?;
     let url = format!("http://{}/", reachable(address));
-    let for_others = listen::for_others(address)
+    let for_others = listen::lan_address(address)
         .map(|address| format!("Other machines of this network open http://{address}/"));
     match args.redis.redis {
         false => {
@@ -126,12 +126,12 @@ fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
                 format!("It shows {what}{}, and reloads what you save", lesson.display())
             }));
             lines.extend(for_others);
-            say(&lines)?;
+            print_addresses(&lines)?;
             open_browser(args, &url);
             let router = lesson.map_or_else(static_files::router, |lesson| {
                 preview::router(lesson, Guard::new(args.allow_host.clone(), None))
             });
-            shutdown::stopped(serve_http(listener, router))
+            shutdown::run_until_signal(serve_http(listener, router))
         }
         true => serve_cluster(args, listener, &url, for_others),
     }
@@ -166,10 +166,10 @@ fn serve_cluster(
     };
     let guard = Guard::new(args.allow_host.clone(), secret);
     let router = http::router(control.clone(), guard, page);
-    let ended = shutdown::stopped(async {
+    let ended = shutdown::run_until_signal(async {
         // Print the addresses only after the signal handlers are installed: a script may stop the
         // server as soon as it reads them.
-        say(&lines).map_err(|failure| io::Error::other(failure.to_string()))?;
+        print_addresses(&lines).map_err(|failure| io::Error::other(failure.to_string()))?;
         if page == Page::Served && !is_for_tests {
             open_browser(args, url);
         }
@@ -242,7 +242,7 @@ fn greeting(
 }
 
 /// Prints the addresses. From here on the server only waits for clients.
-fn say(lines: &[String]) -> Result<(), Failure> {
+fn print_addresses(lines: &[String]) -> Result<(), Failure> {
     crate::progress::stop();
     let mut out = output::stdout();
     writeln!(out, "{}", lines.join("\n"))?;

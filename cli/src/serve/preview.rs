@@ -23,7 +23,7 @@ use crate::failure::Failure;
 use crate::web_assets;
 
 /// The lesson or directory being previewed.
-struct Desk {
+struct Preview {
     folder: Folder,
     /// The file name of the previewed lesson; `None` for a directory, which starts with its first
     /// lesson.
@@ -33,26 +33,27 @@ struct Desk {
 
 /// The query of `written.json`: the URL name of the requested lesson, or empty for the default one.
 #[derive(Deserialize)]
-struct Wish {
+struct LessonQuery {
     #[serde(default)]
     file: String,
 }
 
 /// Builds the router for the web app and the previewed lessons, which `guard` protects.
 pub fn router(path: &Path, guard: Guard) -> Router {
-    let desk = match path.is_dir() {
-        true => Desk { folder: Folder::new(path), lesson: None, guard },
+    let preview = match path.is_dir() {
+        true => Preview { folder: Folder::new(path), lesson: None, guard },
         false => {
             let file = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy();
-            Desk { folder: Folder::of(path), lesson: Some(file.into_owned()), guard }
+            Preview { folder: Folder::of(path), lesson: Some(file.into_owned()), guard }
         }
     };
-    let mut router =
-        Router::new().route("/worlds.json", get(offer)).route("/written.json", get(written));
-    if desk.lesson.is_none() {
+    let mut router = Router::new()
+        .route("/worlds.json", get(worlds_json))
+        .route("/written.json", get(written_json));
+    if preview.lesson.is_none() {
         router = router.route("/lessons.html", get(list));
     }
-    router.with_state(Arc::new(desk)).fallback_service(static_files::router())
+    router.with_state(Arc::new(preview)).fallback_service(static_files::router())
 }
 
 /// Fails if `path` is unreadable or is a directory without lessons, before the browser is opened.
@@ -73,57 +74,57 @@ pub fn check(path: &Path) -> Result<(), Failure> {
 }
 
 /// The header that disables caching.
-const FRESH: [(header::HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
+const NO_STORE: [(header::HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
 
 /// Serves `worlds.json`. For a directory, it includes the course outline if the request passes the
 /// guard.
-async fn offer(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
+async fn worlds_json(State(preview): State<Arc<Preview>>, headers: HeaderMap) -> Response {
     let mut offer = json!({ "served": false, "written": true });
-    if desk.lesson.is_none() && desk.guard.allow(&headers).is_ok() {
-        offer["course"] = outline(&desk.texts());
+    if preview.lesson.is_none() && preview.guard.allow(&headers).is_ok() {
+        offer["course"] = outline(&preview.texts());
     }
-    (FRESH, Json(offer)).into_response()
+    (NO_STORE, Json(offer)).into_response()
 }
 
-async fn written(
-    State(desk): State<Arc<Desk>>,
-    Query(wish): Query<Wish>,
+async fn written_json(
+    State(preview): State<Arc<Preview>>,
+    Query(requested): Query<LessonQuery>,
     headers: HeaderMap,
 ) -> Response {
-    if let Err(refused) = desk.guard.allow(&headers) {
+    if let Err(refused) = preview.guard.allow(&headers) {
         let body = json!({ "problem": refused.to_string() });
         return (refused.status, Json(body)).into_response();
     }
-    let file = desk.file(&wish.file);
-    let found = match desk.folder.read(&file) {
+    let file = preview.file(&requested.file);
+    let found = match preview.folder.read(&file) {
         Ok(Text { file, source }) => json!({ "file": file, "source": source }),
         Err(problem) => {
             json!({ "file": file, "problem": format!("{file} cannot be read: {problem}") })
         }
     };
-    (FRESH, Json(found)).into_response()
+    (NO_STORE, Json(found)).into_response()
 }
 
-async fn list(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
-    if let Err(refused) = desk.guard.allow(&headers) {
+async fn list(State(preview): State<Arc<Preview>>, headers: HeaderMap) -> Response {
+    if let Err(refused) = preview.guard.allow(&headers) {
         return (refused.status, refused.to_string()).into_response();
     }
-    match Course::of_folder(desk.folder.title(), &desk.texts()) {
-        Ok(course) => (FRESH, Html(course.page(web_assets::build()))).into_response(),
-        Err(mistake) => (FRESH, mistake).into_response(),
+    match Course::of_folder(preview.folder.title(), &preview.texts()) {
+        Ok(course) => (NO_STORE, Html(course.page(web_assets::build()))).into_response(),
+        Err(mistake) => (NO_STORE, mistake).into_response(),
     }
 }
 
-impl Desk {
+impl Preview {
     /// The readable lessons of the folder, in order.
     fn texts(&self) -> Vec<Text> {
         self.folder.files().iter().filter_map(|file| self.folder.read(file).ok()).collect()
     }
 
-    /// Returns the file whose URL name is `wish`, or else the default lesson.
-    fn file(&self, wish: &str) -> String {
+    /// Returns the file whose URL name is `requested`, or else the default lesson.
+    fn file(&self, requested: &str) -> String {
         let files = self.folder.files();
-        let wished = files.iter().find(|file| address(file) == wish);
+        let wished = files.iter().find(|file| address(file) == requested);
         let first = || self.lesson.as_ref().or(files.first());
         wished.or_else(first).cloned().unwrap_or_default()
     }

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::certificates::AUTHORITY;
 
 pub fn line(url: &str, host: IpAddr, setup: &Setup, tls: Option<&Path>) -> String {
-    let nodes: Vec<Value> = (0..setup.nodes()).map(|place| node(place, setup)).collect();
+    let nodes: Vec<Value> = (0..setup.nodes()).map(|index| node(index, setup)).collect();
     let mut line = json!({ "url": url, "host": host, "nodes": nodes, "seed": setup.seed });
     if let Some(folder) = tls {
         // Tests need it to trust the nodes.
@@ -18,16 +18,16 @@ pub fn line(url: &str, host: IpAddr, setup: &Setup, tls: Option<&Path>) -> Strin
     line.to_string()
 }
 
-/// Describes the node at index `place`. Masters come first, then their replicas round-robin, then
+/// Describes the node at index `index`. Masters come first, then their replicas round-robin, then
 /// Sentinels.
-fn node(place: u16, setup: &Setup) -> Value {
-    let port = setup.first_port + place;
+fn node(index: u16, setup: &Setup) -> Value {
+    let port = setup.first_port + index;
     match setup.masters {
         _ if setup.sentinel_ports().contains(&port) => json!({ "port": port, "role": "sentinel" }),
         0 => json!({ "port": port }),
-        masters if place < masters => json!({ "port": port, "role": "master" }),
+        masters if index < masters => json!({ "port": port, "role": "master" }),
         masters => {
-            let master = setup.first_port + place % masters;
+            let master = setup.first_port + index % masters;
             json!({ "port": port, "role": "replica", "master": master })
         }
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::failure::Failure;
 
 /// Runs `work` until it completes or a shutdown signal arrives.
-pub fn stopped(work: impl Future<Output = io::Result<()>>) -> Result<(), Failure> {
+pub fn run_until_signal(work: impl Future<Output = io::Result<()>>) -> Result<(), Failure> {
     block_on(async {
         // Poll the signal branch first, so that the handlers are installed before the work begins.
         tokio::select! {
@@ -30,11 +30,11 @@ pub fn block_on<T>(work: impl Future<Output = T>) -> Result<T, Failure> {
 /// Returns a future that completes when the current parent process has exited.
 #[cfg(unix)]
 pub fn orphaned() -> impl Future<Output = ()> {
-    const LOOKED_EVERY: Duration = Duration::from_millis(200);
+    const POLL_INTERVAL: Duration = Duration::from_millis(200);
     let parent = rustix::process::getppid();
     async move {
         while rustix::process::getppid() == parent {
-            tokio::time::sleep(LOOKED_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }

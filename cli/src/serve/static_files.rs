@@ -22,10 +22,10 @@ pub const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eva
 
 /// Returns the router that serves the static files for GET and HEAD on every path.
 pub fn router() -> Router {
-    Router::new().fallback_service(get(answer))
+    Router::new().fallback_service(get(serve_file))
 }
 
-async fn answer(uri: Uri, asked: HeaderMap) -> Response<Body> {
+async fn serve_file(uri: Uri, headers: HeaderMap) -> Response<Body> {
     // Some programs encode the `#` of a link as `%23`; redirect to the intended fragment.
     if let Some(hash) = uri.path().strip_prefix("/%23") {
         let moved = Response::builder().status(StatusCode::FOUND);
@@ -34,7 +34,7 @@ async fn answer(uri: Uri, asked: HeaderMap) -> Response<Body> {
     let Some(file) = web_assets::find(uri.path()) else {
         return plain(StatusCode::NOT_FOUND, "There is no such page: the lab is at /\n");
     };
-    let value = |name| asked.get(name).and_then(|it| it.to_str().ok()).unwrap_or("");
+    let value = |name| headers.get(name).and_then(|it| it.to_str().ok()).unwrap_or("");
     let coding = negotiate::choose(value(header::ACCEPT_ENCODING));
     let tag = format!("\"{:016x}-{}\"", file.digest, coding.name().unwrap_or("plain"));
     let is_known = value(header::IF_NONE_MATCH)
@@ -57,28 +57,28 @@ fn bytes(file: &File, coding: Coding) -> &'static [u8] {
 }
 
 fn send(status: StatusCode, file: &File, coding: Coding, tag: &str, body: Body) -> Response<Body> {
-    let mut answer = Response::builder()
+    let mut response = Response::builder()
         .status(status)
         .header(header::CONTENT_TYPE, file.media_type())
         .header(header::CACHE_CONTROL, "no-cache")
         .header(header::ETAG, tag)
         .header(header::VARY, "Accept-Encoding");
     if let Some(name) = coding.name() {
-        answer = answer.header(header::CONTENT_ENCODING, name);
+        response = response.header(header::CONTENT_ENCODING, name);
     }
-    finish(answer, body)
+    finish(response, body)
 }
 
 fn plain(status: StatusCode, text: &'static str) -> Response<Body> {
-    let answer = Response::builder()
+    let response = Response::builder()
         .status(status)
         .header(header::CONTENT_TYPE, "text/plain; charset=utf-8");
-    finish(answer, Body::from(text))
+    finish(response, Body::from(text))
 }
 
 /// Adds the security headers common to all responses, and the body.
-fn finish(answer: axum::http::response::Builder, body: Body) -> Response<Body> {
-    answer
+fn finish(response: axum::http::response::Builder, body: Body) -> Response<Body> {
+    response
         .header(header::CONTENT_SECURITY_POLICY, POLICY)
         .header(header::X_CONTENT_TYPE_OPTIONS, "nosniff")
         .header(header::REFERRER_POLICY, "no-referrer")

@@ -2,52 +2,53 @@
 
 use std::ops::RangeInclusive;
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_node::{BrokenRule, Version};
 use hashslot_sim::Setup;
 use serde::{Deserialize, Serialize};
 
-use crate::Ground;
+use crate::SeededCluster;
 
 /// The parameters of a cluster, except for its seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Terrain {
+pub struct ClusterSpec {
     /// The number of masters.
     pub masters: u16,
     /// The number of replicas per master.
     pub replicas: u16,
     /// The `cluster-node-timeout`.
-    pub node_timeout: Span,
+    pub node_timeout: SimDuration,
     /// The server version to simulate.
     pub version: Version,
     /// A protocol rule to break on purpose, if any.
     pub broken_rule: Option<BrokenRule>,
 }
 
-impl Default for Terrain {
-    fn default() -> Terrain {
-        Terrain {
+impl Default for ClusterSpec {
+    fn default() -> ClusterSpec {
+        ClusterSpec {
             masters: 3,
             replicas: 1,
-            node_timeout: Span::from_secs(2),
+            node_timeout: SimDuration::from_secs(2),
             version: Version::default(),
             broken_rule: None,
         }
     }
 }
 
-impl Terrain {
+impl ClusterSpec {
     const MASTERS: RangeInclusive<u16> = 1..=20;
     const REPLICAS_MAX: u16 = 5;
-    const TIMEOUTS: RangeInclusive<Span> = Span::from_millis(100)..=Span::from_secs(600);
+    const TIMEOUTS: RangeInclusive<SimDuration> =
+        SimDuration::from_millis(100)..=SimDuration::from_secs(600);
 
     /// Returns the setup for a seed, or an error naming the limit that is exceeded.
     pub(super) fn setup(&self, seed: u64) -> Result<Setup, String> {
-        let Terrain { masters, replicas, node_timeout, version, broken_rule } = *self;
-        if !Terrain::MASTERS.contains(&masters) || replicas > Terrain::REPLICAS_MAX {
+        let ClusterSpec { masters, replicas, node_timeout, version, broken_rule } = *self;
+        if !ClusterSpec::MASTERS.contains(&masters) || replicas > ClusterSpec::REPLICAS_MAX {
             return Err("choose 1 to 20 masters, with at most 5 replicas each".to_owned());
         }
-        if !Terrain::TIMEOUTS.contains(&node_timeout) {
+        if !ClusterSpec::TIMEOUTS.contains(&node_timeout) {
             return Err("choose a node timeout between 100ms and 10m".to_owned());
         }
         let mut setup = Setup { masters, replicas, seed, ..Setup::default() }.with_version(version);
@@ -56,8 +57,8 @@ impl Terrain {
         Ok(setup)
     }
 
-    pub(super) fn ground(&self, seed: u64) -> Result<Ground, String> {
-        Ground::new(&self.setup(seed)?)
+    pub(super) fn form_cluster(&self, seed: u64) -> Result<SeededCluster, String> {
+        SeededCluster::new(&self.setup(seed)?)
             .ok_or_else(|| "this cluster does not form: choose a longer node timeout".to_owned())
     }
 }

@@ -3,18 +3,18 @@
 //! Both runs use the same seed, so every difference follows from the setting. They continue for a
 //! while after the last step, because one of them may take longer.
 
-use hashslot_base::{Span, Time};
-use hashslot_lab::view::{Moments, Names, Told, tell};
+use hashslot_base::{SimDuration, Time};
+use hashslot_lab::view::{EventDescription, Milestones, Names, describe_event};
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::{Setting, Step};
 use hashslot_sim::{EventKind, Level, Session};
 use serde::{Deserialize, Serialize};
 
-use crate::{Run, link_to};
+use crate::{SavedRun, link_to};
 
-const AFTERMATH: Span = Span::from_secs(30);
+const EXTRA_RUN_TIME: SimDuration = SimDuration::from_secs(30);
 /// The maximum number of events reported for each side.
-const TOLD_MAX: usize = 300;
+const EVENTS_MAX: usize = 300;
 
 /// A setting applied to all running nodes at one time of a run, and to other nodes when they start.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -24,7 +24,7 @@ pub struct Change {
     /// The new value.
     pub value: String,
     /// The time of the change, counted from cluster formation.
-    pub at: Span,
+    pub at: SimDuration,
 }
 
 /// A run replayed without and with a changed setting.
@@ -40,7 +40,7 @@ pub struct Comparison {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Side {
     /// Its timeline events, commands and replies, up to a limit.
-    pub story: Vec<Told>,
+    pub story: Vec<EventDescription>,
     /// The number of further events omitted from `story`.
     pub untold: usize,
     /// The URL fragment that opens this run in the web app.
@@ -48,8 +48,8 @@ pub struct Side {
 }
 
 impl Comparison {
-    pub(super) fn of(run: &Run, change: &Change) -> Result<Comparison, String> {
-        let session = run.of_steps()?;
+    pub(super) fn of(run: &SavedRun, change: &Change) -> Result<Comparison, String> {
+        let session = run.with_all_steps()?;
         let (end, name) = (session.world().elapsed(), change.setting.to_ascii_lowercase());
         if change.at > end {
             return Err(format!("this run ends at {end}: choose an earlier time"));
@@ -68,11 +68,11 @@ impl Comparison {
 impl Side {
     fn of(known: &Session, fork: Time, setting: Option<(&Setting, &str)>) -> Result<Side, String> {
         let mut session = Session::with(known.setup().clone(), Level::Facts, Budget::default());
-        let deeds = known.trace().from(0).filter_map(|event| match &event.kind {
+        let steps = known.trace().from(0).filter_map(|event| match &event.kind {
             EventKind::Step(step) if !step.only_waits() => Some((event.at, &**step)),
             _ => None,
         });
-        let (before, after): (Vec<_>, Vec<_>) = deeds.partition(|(at, _)| *at < fork);
+        let (before, after): (Vec<_>, Vec<_>) = steps.partition(|(at, _)| *at < fork);
         let pass = |session: &mut Session, to: Time| session.run_for(to.since(session.now()));
         let configure = |session: &mut Session, node| {
             if let Some((name, value)) = setting {
@@ -100,20 +100,20 @@ impl Side {
                 configure(&mut session, *node);
             }
         }
-        pass(&mut session, known.ends_at() + AFTERMATH);
-        Side::told(&session, forked)
+        pass(&mut session, known.ends_at() + EXTRA_RUN_TIME);
+        Side::summarize(&session, forked)
     }
 
     /// Summarises a run from the trace position `from` on.
-    fn told(session: &Session, from: usize) -> Result<Side, String> {
+    fn summarize(session: &Session, from: usize) -> Result<Side, String> {
         let (world, trace) = (session.world(), session.trace());
-        let (names, mut moments) = (Names::of(world), Moments::default());
+        let (names, mut moments) = (Names::of(world), Milestones::default());
         moments.read(trace);
         let is_dialogue = |position| {
             trace.get(position).is_some_and(|event| match &event.kind {
                 EventKind::Step(step) => matches!(**step, Step::Command { .. }),
                 EventKind::Client(note) => {
-                    note.is_last_word() && world.clients().iter().any(|it| it.1 == event.id.owner)
+                    note.is_final() && world.clients().iter().any(|it| it.1 == event.id.owner)
                 }
                 _ => false,
             })
@@ -121,8 +121,8 @@ impl Side {
         let mut wanted = (from..trace.len()).filter(|&at| moments.is_moment(at) || is_dialogue(at));
         let story = wanted
             .by_ref()
-            .take(TOLD_MAX)
-            .filter_map(|at| tell(trace, at, world.origin(), &names))
+            .take(EVENTS_MAX)
+            .filter_map(|at| describe_event(trace, at, world.origin(), &names))
             .collect();
         let saved = session.save().map_err(|error| error.to_string())?;
         Ok(Side { story, untold: wanted.count(), fragment: link_to("compared.session", &saved)? })

@@ -5,13 +5,14 @@
 //! parallel and returns their outcomes in the same order. The result is therefore independent of
 //! the number of processors, and a study can be stopped at any time.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use crate::diagram::Diagram;
 use crate::export::Format;
 use crate::{
-    Change, Comparison, Cost, Experiment, Found, Point, Quarry, Run, Tactic, Terrain, odds, search,
+    Change, ClusterSpec, Comparison, Cost, Experiment, OddsPoint, Property, SavedRun,
+    SearchFinding, SearchStrategy, odds, search,
 };
 
 /// An analysis that is computed in rounds of independent jobs.
@@ -31,36 +32,36 @@ pub trait Study {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Job {
     /// Plays the runs of one seed, searching for the `wanted` properties.
-    Scout { terrain: Terrain, seed: u64, tactic: Tactic, wanted: Vec<Quarry> },
+    Scout { terrain: ClusterSpec, seed: u64, tactic: SearchStrategy, wanted: Vec<Property> },
     /// Minimises the run of one seed that exhibits a property, and writes it as a lesson.
-    Shorten { terrain: Terrain, seed: u64, tactic: Tactic, quarry: Quarry },
+    Shorten { terrain: ClusterSpec, seed: u64, tactic: SearchStrategy, quarry: Property },
     /// Measures one run of a sweep, for one value and seed.
     Measure { experiment: Experiment, value: String, seed: u64 },
     /// Finds the failure in a run and its time.
-    Outline(Run),
+    Outline(SavedRun),
     /// Replays a run `tries` times with different seeds, from the time `at` after its first step.
-    Weigh { run: Run, at: Span, tries: u64 },
+    Weigh { run: SavedRun, at: SimDuration, tries: u64 },
     /// Replays a run without and with a changed setting.
-    Compare(Run, Change),
+    Compare(SavedRun, Change),
     /// Builds the space-time diagram of a run.
-    Draw(Run),
+    Draw(SavedRun),
     /// Exports a run in a format.
-    Export(Run, Format),
+    Export(SavedRun, Format),
 }
 
 /// The result of a [`Job`], with one variant per job variant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Outcome {
     /// The properties found for a seed, and the number of runs played.
-    Scouted { seed: u64, seen: Vec<Quarry>, runs: u64 },
+    Scouted { seed: u64, seen: Vec<Property>, runs: u64 },
     /// The minimised run; `None` if the property did not reproduce.
-    Shortened(Option<Found>),
+    Shortened(Option<SearchFinding>),
     /// The measurements of one run.
     Measured(Cost),
     /// The failure's category, and its time after the first step.
-    Outlined { what: String, after: Span },
+    Outlined { what: String, after: SimDuration },
     /// The failure's estimated probability from one time on.
-    Weighed(Point),
+    Weighed(OddsPoint),
     /// The original and the changed run.
     Compared(Comparison),
     /// The space-time diagram.
@@ -74,25 +75,25 @@ impl Job {
     pub fn work(&self) -> Result<Outcome, String> {
         Ok(match self {
             Job::Scout { terrain, seed, tactic, wanted } => {
-                let scouted = terrain.ground(*seed)?.scout(*tactic, wanted);
-                let seen = scouted.leads.iter().map(|(quarry, _)| *quarry).collect();
-                Outcome::Scouted { seed: *seed, seen, runs: scouted.runs }
+                let candidates = terrain.form_cluster(*seed)?.search(*tactic, wanted);
+                let seen = candidates.leads.iter().map(|(property, _)| *property).collect();
+                Outcome::Scouted { seed: *seed, seen, runs: candidates.runs }
             }
-            Job::Shorten { terrain, seed, tactic, quarry } => {
-                Outcome::Shortened(search::shorten(terrain, *seed, *tactic, *quarry)?)
+            Job::Shorten { terrain, seed, tactic, quarry: property } => {
+                Outcome::Shortened(search::shorten(terrain, *seed, *tactic, *property)?)
             }
             Job::Measure { experiment, value, seed } => {
                 Outcome::Measured(experiment.measure(value, *seed)?)
             }
             Job::Outline(run) => {
-                let course = odds::course(run)?;
+                let failed_run = odds::failed_run(run)?;
                 Outcome::Outlined {
-                    what: course.way.to_owned(),
-                    after: course.at.since(course.begins()),
+                    what: failed_run.way.to_owned(),
+                    after: failed_run.at.since(failed_run.begins()),
                 }
             }
             Job::Weigh { run, at, tries } => {
-                Outcome::Weighed(Point::of(&odds::course(run)?, *at, *tries))
+                Outcome::Weighed(OddsPoint::of(&odds::failed_run(run)?, *at, *tries))
             }
             Job::Compare(run, change) => Outcome::Compared(Comparison::of(run, change)?),
             Job::Draw(run) => Outcome::Drawn(Diagram::of(&run.with_messages()?).into()),
@@ -102,15 +103,15 @@ impl Job {
 }
 
 /// A study that consists of a single job.
-pub struct Once {
+pub struct SingleJob {
     job: Option<Job>,
     outcome: Option<Outcome>,
 }
 
-impl Once {
+impl SingleJob {
     /// Creates a study that runs `job`.
-    pub fn new(job: Job) -> Once {
-        Once { job: Some(job), outcome: None }
+    pub fn new(job: Job) -> SingleJob {
+        SingleJob { job: Some(job), outcome: None }
     }
 
     /// The job's outcome; `None` until it is done.
@@ -119,7 +120,7 @@ impl Once {
     }
 }
 
-impl Study for Once {
+impl Study for SingleJob {
     fn round(&mut self) -> Vec<Job> {
         self.job.take().into_iter().collect()
     }

@@ -5,6 +5,7 @@
 
 mod cluster_spec;
 mod compare;
+mod compat;
 pub mod deploy;
 pub mod diagram;
 pub mod export;
@@ -16,18 +17,18 @@ mod search;
 mod shrink;
 mod sweep;
 
-pub use cluster_spec::Terrain;
+pub use cluster_spec::ClusterSpec;
 pub use compare::{Change, Comparison, Side};
-pub use job::{Job, Once, Outcome, Study};
-pub use odds::fork::{Course, Fork, Then};
-pub use odds::{Odds, OddsReport, Point};
-pub use saved_run::{Run, link_to};
-pub use search::property::Quarry;
-pub use search::searcher::{Act, Find, Ground, Scouted, Tactic};
-pub use search::{Found, Search, Seeds, Story};
+pub use job::{Job, Outcome, SingleJob, Study};
+pub use odds::fork::{Continuation, FailedRun, Fork};
+pub use odds::{Odds, OddsPoint, OddsReport};
+pub use saved_run::{SavedRun, link_to};
+pub use search::property::Property;
+pub use search::searcher::{Candidates, DelayedStep, MinimalRun, SearchStrategy, SeededCluster};
+pub use search::{LessonText, Search, SearchFinding, Seeds};
 pub use shrink::{ddmin, shrink};
 pub use sweep::measure::{Cost, measure};
-pub use sweep::{Experiment, Figures, QUANTITIES, Quantity, Series, Spread, Sweep, histogram};
+pub use sweep::{Experiment, METRICS, Metric, Series, SeriesStats, Spread, Sweep, histogram};
 
 #[cfg(test)]
 mod tests;

@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
-use hashslot_lab::{Answer, Ask, Lab, Request};
+use hashslot_lab::{Lab, Request, RequestKind, ResponseKind};
 use hashslot_sim::session::{Budget, Entry, Loader, Progress};
 use hashslot_sim::{Level, Session};
 use serde::{Deserialize, Serialize};
 
 /// The text of a saved run; clones share it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Run(Arc<str>);
+pub struct SavedRun(Arc<str>);
 
-impl Run {
+impl SavedRun {
     /// Wraps the output of [`Session::save`].
-    pub fn new(text: &str) -> Run {
-        Run(text.into())
+    pub fn new(text: &str) -> SavedRun {
+        SavedRun(text.into())
     }
 
     /// Replays the run with a full trace. For a long run, only the end of the trace is retained.
@@ -29,7 +29,7 @@ impl Run {
 
     /// Replays the run for a study that repeats its steps. Fails if external clients took part or
     /// events were discarded.
-    pub(super) fn of_steps(&self) -> Result<Session, String> {
+    pub(super) fn with_all_steps(&self) -> Result<Session, String> {
         let session = self.with_facts()?;
         if session.branch().script().iter().any(|entry| matches!(entry, Entry::Outside(..))) {
             return Err("real clients took part in this run, and hashslot cannot act for them: \
@@ -54,11 +54,11 @@ impl Run {
 pub fn link_to(file: &str, source: &str) -> Result<String, String> {
     let mut lab = Lab::new();
     let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);
-    let opened = answer(Ask::OpenText { file: file.to_owned(), source: source.to_owned() });
-    match (opened, answer(Ask::Link)) {
-        (_, Some(Answer::Link { text })) => Ok(text),
-        (Some(Answer::Refused { hint }), _)
-        | (Some(Answer::Opened { .. }), Some(Answer::Refused { hint })) => Err(hint),
+    let opened = answer(RequestKind::OpenText { file: file.to_owned(), source: source.to_owned() });
+    match (opened, answer(RequestKind::Link)) {
+        (_, Some(ResponseKind::Link { text })) => Ok(text),
+        (Some(ResponseKind::Refused { hint }), _)
+        | (Some(ResponseKind::Opened { .. }), Some(ResponseKind::Refused { hint })) => Err(hint),
         _ => Err("this lesson does not open: look at it with `hashslot serve`".to_owned()),
     }
 }

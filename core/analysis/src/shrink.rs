@@ -8,12 +8,12 @@ use std::ops::Range;
 use hashslot_sim::Setup;
 
 use crate::random_faults::play;
-use crate::random_faults::schedule::{FAULTS_FOR, Timed};
+use crate::random_faults::schedule::{FAULT_PHASE, TimedStep};
 
 /// Removes the steps that are not needed to violate the invariant `name`. The final repair steps
 /// are kept, since the agreement check would fail without them.
-pub fn shrink(setup: &Setup, steps: &[Timed], name: &str) -> Vec<Timed> {
-    let breaks = |steps: &[Timed]| play(setup, steps).broken.iter().any(|one| one.name == name);
+pub fn shrink(setup: &Setup, steps: &[TimedStep], name: &str) -> Vec<TimedStep> {
+    let breaks = |steps: &[TimedStep]| play(setup, steps).broken.iter().any(|one| one.name == name);
     ddmin(steps, |steps, range| {
         Some(without(steps, range)).filter(|less| less.len() < steps.len() && breaks(less))
     })
@@ -42,8 +42,8 @@ pub fn ddmin<T: Clone>(
 }
 
 /// Removes a range of steps from a schedule, except the final repair steps.
-fn without(steps: &[Timed], range: Range<usize>) -> Vec<Timed> {
-    let left_out = |place: usize| range.contains(&place) && steps[place].at < FAULTS_FOR;
+fn without(steps: &[TimedStep], range: Range<usize>) -> Vec<TimedStep> {
+    let left_out = |place: usize| range.contains(&place) && steps[place].at < FAULT_PHASE;
     let kept = steps.iter().enumerate().filter(|&(place, _)| !left_out(place));
     kept.map(|(_, timed)| timed.clone()).collect()
 }

@@ -10,7 +10,7 @@ use crate::ConnId;
 
 /// A map keyed by `ConnId`. Iterates in id order: outbound connections, then accepted ones.
 #[derive(Clone, Debug)]
-pub struct ByConn<T> {
+pub struct ConnMap<T> {
     opened: Side<T>,
     accepted: Side<T>,
 }
@@ -22,39 +22,39 @@ struct Side<T> {
     last: usize,
 }
 
-impl<T> Default for ByConn<T> {
-    fn default() -> ByConn<T> {
+impl<T> Default for ConnMap<T> {
+    fn default() -> ConnMap<T> {
         let empty = || Side { list: Vec::new(), last: 0 };
-        ByConn { opened: empty(), accepted: empty() }
+        ConnMap { opened: empty(), accepted: empty() }
     }
 }
 
-impl<T> ByConn<T> {
+impl<T> ConnMap<T> {
     /// Returns the value for a connection.
     pub fn get(&self, id: ConnId) -> Option<&T> {
         let side = self.side(id);
-        let at = side.place(id).ok()?;
+        let at = side.search(id).ok()?;
         Some(&side.list[at].1)
     }
 
     /// Returns the value for a connection, mutably.
     pub fn get_mut(&mut self, id: ConnId) -> Option<&mut T> {
         let side = self.side_mut(id);
-        side.last = side.place(id).ok()?;
+        side.last = side.search(id).ok()?;
         Some(&mut side.list[side.last].1)
     }
 
     /// Adds a connection. Panics if it is already present.
     pub fn insert(&mut self, id: ConnId, value: T) {
         let side = self.side_mut(id);
-        let at = side.place(id).expect_err("a connection is added once");
+        let at = side.search(id).expect_err("a connection is added once");
         side.list.insert(at, (id, value));
     }
 
     /// Removes a connection and returns its value.
     pub fn remove(&mut self, id: ConnId) -> Option<T> {
         let side = self.side_mut(id);
-        let at = side.place(id).ok()?;
+        let at = side.search(id).ok()?;
         Some(side.list.remove(at).1)
     }
 
@@ -84,7 +84,7 @@ impl<T> ByConn<T> {
 
 impl<T> Side<T> {
     /// Returns `Ok(index)` of `id`, or `Err(insertion point)`, like `binary_search`.
-    fn place(&self, id: ConnId) -> Result<usize, usize> {
+    fn search(&self, id: ConnId) -> Result<usize, usize> {
         let list = &self.list;
         if list.get(self.last).is_some_and(|&(known, _)| known == id) {
             return Ok(self.last);
@@ -115,19 +115,19 @@ impl<T> Side<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Dice;
+    use crate::SimRng;
 
     #[test]
     fn what_is_kept_is_found_whatever_has_ended() {
-        let mut dice = Dice::new(3, "connections", 0);
-        let mut kept: ByConn<u32> = ByConn::default();
+        let mut rng = SimRng::new(3, "connections", 0);
+        let mut kept: ConnMap<u32> = ConnMap::default();
         let mut known: Vec<ConnId> = Vec::new();
         for count in 0..3_000 {
-            let id = ConnId(count + if dice.below(2) == 0 { ConnId::ACCEPTED } else { 0 });
+            let id = ConnId(count + if rng.range(2) == 0 { ConnId::ACCEPTED } else { 0 });
             kept.insert(id, count);
             known.push(id);
-            while dice.below(5) < 3 && known.len() > 40 {
-                let at = dice.below(known.len() as u64) as usize;
+            while rng.range(5) < 3 && known.len() > 40 {
+                let at = rng.range(known.len() as u64) as usize;
                 let id = known.swap_remove(at);
                 assert_eq!(kept.remove(id), Some(id.0 & !ConnId::ACCEPTED));
                 assert_eq!(kept.remove(id), None);

@@ -27,14 +27,14 @@ pub struct Document<'a> {
     /// The text, without the byte order mark. Borrowed for UTF-8 with `\n` or `\r\n` line endings.
     pub text: Cow<'a, str>,
     /// The file's original format, for writing it back.
-    pub form: Form,
+    pub form: TextFormat,
 }
 
 /// The encoding, byte order mark and line endings of a text file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Form {
+pub struct TextFormat {
     encoding: Encoding,
-    mark: Mark,
+    mark: Bom,
     ends: LineEnds,
 }
 
@@ -53,7 +53,7 @@ enum ByteOrder {
 
 /// Whether a file starts with a byte order mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Mark {
+enum Bom {
     Absent,
     Present,
 }
@@ -68,7 +68,7 @@ enum LineEnds {
 
 /// An error decoding a text file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unreadable {
+pub struct DecodeError {
     /// The line number, starting at 1.
     pub line: usize,
     /// The column, cause and suggested fix.
@@ -77,20 +77,20 @@ pub struct Unreadable {
     pub text: String,
 }
 
-impl std::error::Error for Unreadable {}
+impl std::error::Error for DecodeError {}
 
-impl fmt::Display for Unreadable {
+impl fmt::Display for DecodeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "line {}, {}", self.line, self.error)
     }
 }
 
-const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
+const UTF8_BOM: &[u8] = b"\xef\xbb\xbf";
 const SAVE_AS_UTF8: &str = "in your editor, choose the encoding UTF-8 and save it as UTF-8 text";
 
 /// Magic numbers of formats that editors can save but that cannot be read here, with their error
 /// messages.
-const FORMATS: &[(&[u8], &str)] = &[
+const UNSUPPORTED_FORMATS: &[(&[u8], &str)] = &[
     (b"PK\x03\x04", "this is a ZIP archive or a document of a word processor, not a text file"),
     (b"{\\rtf", "this is a document in Rich Text Format, not a text file"),
     (b"%PDF-", "this is a PDF document, not a text file"),
@@ -101,34 +101,36 @@ const FORMATS: &[(&[u8], &str)] = &[
 
 impl<'a> Document<'a> {
     /// Detects the encoding of a whole file and decodes it.
-    pub fn read(bytes: &'a [u8]) -> Result<Document<'a>, Unreadable> {
-        if let Some((_, message)) = FORMATS.iter().find(|(lead, _)| bytes.starts_with(lead)) {
-            return Err(unreadable("", 0, *message, "save it as plain text, in UTF-8"));
+    pub fn read(bytes: &'a [u8]) -> Result<Document<'a>, DecodeError> {
+        if let Some((_, message)) =
+            UNSUPPORTED_FORMATS.iter().find(|(lead, _)| bytes.starts_with(lead))
+        {
+            return Err(decode_error("", 0, *message, "save it as plain text, in UTF-8"));
         }
-        let (encoding, mark, body) = told_by_its_beginning(bytes);
+        let (encoding, mark, body) = sniff_encoding(bytes);
         let (encoding, text) = match encoding {
             Encoding::Utf16(order) => (encoding, Cow::Owned(from_utf16(body, order)?)),
             Encoding::Utf8 | Encoding::Windows => match std::str::from_utf8(body) {
                 Ok(text) => (Encoding::Utf8, Cow::Borrowed(text)),
-                Err(_) if mark == Mark::Absent && is_windows(body) => {
+                Err(_) if mark == Bom::Absent && is_windows(body) => {
                     (Encoding::Windows, Cow::Owned(from_windows(body)))
                 }
-                Err(error) => return Err(no_utf8(body, error.valid_up_to())),
+                Err(error) => return Err(invalid_utf8(body, error.valid_up_to())),
             },
         };
-        let (text, ends) = with_line_feeds(text);
-        Ok(Document { text, form: Form { encoding, mark, ends } })
+        let (text, ends) = normalize_line_ends(text);
+        Ok(Document { text, form: TextFormat { encoding, mark, ends } })
     }
 }
 
-impl Form {
+impl TextFormat {
     /// Encodes `text` in this format; `None` if the encoding cannot represent a character.
     pub fn write(self, text: &str) -> Option<Vec<u8>> {
         let text = match self.ends {
             LineEnds::Kept => Cow::Borrowed(text),
             LineEnds::Return => Cow::Owned(text.replace('\n', "\r")),
         };
-        let mark = if self.mark == Mark::Present { "\u{feff}" } else { "" };
+        let mark = if self.mark == Bom::Present { "\u{feff}" } else { "" };
         let units = || mark.encode_utf16().chain(text.encode_utf16());
         match self.encoding {
             Encoding::Utf8 => Some([mark.as_bytes(), text.as_bytes()].concat()),
@@ -142,27 +144,27 @@ impl Form {
 }
 
 /// Detects the encoding from the first bytes, and returns the bytes after the byte order mark.
-fn told_by_its_beginning(bytes: &[u8]) -> (Encoding, Mark, &[u8]) {
+fn sniff_encoding(bytes: &[u8]) -> (Encoding, Bom, &[u8]) {
     let (little, big) = (Encoding::Utf16(ByteOrder::Little), Encoding::Utf16(ByteOrder::Big));
     match bytes {
-        [0xff, 0xfe, body @ ..] => (little, Mark::Present, body),
-        [0xfe, 0xff, body @ ..] => (big, Mark::Present, body),
-        [1..=0x7f, 0, ..] => (little, Mark::Absent, bytes),
-        [0, 1..=0x7f, ..] => (big, Mark::Absent, bytes),
-        _ => match bytes.strip_prefix(UTF8_MARK) {
+        [0xff, 0xfe, body @ ..] => (little, Bom::Present, body),
+        [0xfe, 0xff, body @ ..] => (big, Bom::Present, body),
+        [1..=0x7f, 0, ..] => (little, Bom::Absent, bytes),
+        [0, 1..=0x7f, ..] => (big, Bom::Absent, bytes),
+        _ => match bytes.strip_prefix(UTF8_BOM) {
             // Concatenated files may start with several byte order marks.
             Some(mut body) => {
-                while let Some(rest) = body.strip_prefix(UTF8_MARK) {
+                while let Some(rest) = body.strip_prefix(UTF8_BOM) {
                     body = rest;
                 }
-                (Encoding::Utf8, Mark::Present, body)
+                (Encoding::Utf8, Bom::Present, body)
             }
-            None => (Encoding::Utf8, Mark::Absent, bytes),
+            None => (Encoding::Utf8, Bom::Absent, bytes),
         },
     }
 }
 
-fn from_utf16(bytes: &[u8], order: ByteOrder) -> Result<String, Unreadable> {
+fn from_utf16(bytes: &[u8], order: ByteOrder) -> Result<String, DecodeError> {
     let (pairs, rest) = bytes.as_chunks();
     let units = pairs.iter().map(|&pair| match order {
         ByteOrder::Little => u16::from_le_bytes(pair),
@@ -173,11 +175,11 @@ fn from_utf16(bytes: &[u8], order: ByteOrder) -> Result<String, Unreadable> {
         return Ok(text);
     }
     let message = "this UTF-16 text is damaged: half of a character is missing here";
-    Err(unreadable(&text, 0, message, SAVE_AS_UTF8))
+    Err(decode_error(&text, 0, message, SAVE_AS_UTF8))
 }
 
 /// The error for invalid UTF-8 at byte `at`, when no other encoding was detected.
-fn no_utf8(bytes: &[u8], at: usize) -> Unreadable {
+fn invalid_utf8(bytes: &[u8], at: usize) -> DecodeError {
     let before = String::from_utf8_lossy(&bytes[..at]);
     let byte = bytes[at];
     let may_be = match char::from(byte) {
@@ -185,14 +187,19 @@ fn no_utf8(bytes: &[u8], at: usize) -> Unreadable {
         _ => String::new(),
     };
     let message = format!("the byte {byte:02X} is not UTF-8 text{may_be}");
-    unreadable(&before, 1, message, SAVE_AS_UTF8)
+    decode_error(&before, 1, message, SAVE_AS_UTF8)
 }
 
 /// Builds an error located just after the text `before`.
-fn unreadable(before: &str, length: usize, message: impl Into<String>, help: &str) -> Unreadable {
-    let (before, _) = with_line_feeds(Cow::Borrowed(before));
+fn decode_error(
+    before: &str,
+    length: usize,
+    message: impl Into<String>,
+    help: &str,
+) -> DecodeError {
+    let (before, _) = normalize_line_ends(Cow::Borrowed(before));
     let last = before.rsplit('\n').next().unwrap_or("");
-    Unreadable {
+    DecodeError {
         line: before.matches('\n').count() + 1,
         error: TextError::new(last.chars().count() + 1, length, message, help),
         text: last.to_owned(),
@@ -201,7 +208,7 @@ fn unreadable(before: &str, length: usize, message: impl Into<String>, help: &st
 
 /// The bytes in 0x80..=0x9F that mean the same in all Latin Windows code pages.
 #[rustfmt::skip]
-const MARKS: &[(u8, char)] = &[
+const PUNCTUATION: &[(u8, char)] = &[
     (0x80, '€'), (0x82, '‚'), (0x84, '„'), (0x85, '…'), (0x86, '†'), (0x87, '‡'), (0x89, '‰'),
     (0x8b, '‹'), (0x91, '‘'), (0x92, '’'), (0x93, '“'), (0x94, '”'), (0x95, '•'), (0x96, '–'),
     (0x97, '—'), (0x99, '™'), (0x9b, '›'),
@@ -213,13 +220,13 @@ const SHARED: &str = "\u{a0}¤¦§©«¬\u{ad}®°±´µ¶·»ÄÉÓÖ×Üßäé
 fn windows_character(byte: u8) -> Option<char> {
     match byte {
         0..=0x7f => Some(char::from(byte)),
-        0x80..=0x9f => MARKS.iter().find(|(known, _)| *known == byte).map(|(_, mark)| *mark),
+        0x80..=0x9f => PUNCTUATION.iter().find(|(known, _)| *known == byte).map(|(_, mark)| *mark),
         _ => Some(char::from(byte)).filter(|character| SHARED.contains(*character)),
     }
 }
 
 fn windows_byte(character: char) -> Option<u8> {
-    match MARKS.iter().find(|(_, mark)| *mark == character) {
+    match PUNCTUATION.iter().find(|(_, mark)| *mark == character) {
         Some((byte, _)) => Some(*byte),
         None => u8::try_from(character).ok().filter(|&b| windows_character(b) == Some(character)),
     }
@@ -238,8 +245,8 @@ fn from_windows(bytes: &[u8]) -> String {
 }
 
 /// Converts lone `\r` to `\n`, so that every line ends with `\n` or `\r\n`.
-fn with_line_feeds(text: Cow<'_, str>) -> (Cow<'_, str>, LineEnds) {
-    if !has_odd_returns(text.as_bytes()) {
+fn normalize_line_ends(text: Cow<'_, str>) -> (Cow<'_, str>, LineEnds) {
+    if !has_lone_cr(text.as_bytes()) {
         return (text, LineEnds::Kept);
     }
     if !text.contains('\n') {
@@ -260,7 +267,7 @@ fn with_line_feeds(text: Cow<'_, str>) -> (Cow<'_, str>, LineEnds) {
 }
 
 /// Whether a `\r` is followed by anything but `\n`.
-fn has_odd_returns(bytes: &[u8]) -> bool {
+fn has_lone_cr(bytes: &[u8]) -> bool {
     let mut rest = bytes;
     // Fast path: much faster than the loop on long texts.
     if !bytes.contains(&b'\r') {

@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::Dice;
+use crate::SimRng;
 
 /// A cluster node id: 160 random bits, printed as 40 lower-case hex digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -13,10 +13,10 @@ pub struct NodeId([u8; 20]);
 
 impl NodeId {
     /// Generates a random id (Redis: `getRandomHexChars`).
-    pub fn random(dice: &mut Dice) -> NodeId {
+    pub fn random(rng: &mut SimRng) -> NodeId {
         let mut id = [0; 20];
         for chunk in id.chunks_mut(8) {
-            let bits = dice.bits().to_le_bytes();
+            let bits = rng.next_u64().to_le_bytes();
             chunk.copy_from_slice(&bits[..chunk.len()]);
         }
         NodeId(id)

@@ -17,18 +17,18 @@ mod text;
 mod time;
 
 pub use cjk::{is_cjk, narrow, narrowed};
-pub use conn_map::ByConn;
+pub use conn_map::ConnMap;
 pub use digest::Digest;
-pub use document::{Document, Form, Unreadable};
+pub use document::{DecodeError, Document, TextFormat};
 pub use id::{ActorId, Addr, ConnId, EventId, NodeId};
 pub use layer::{Layer, Layers};
-pub use name_map::ByName;
-pub use normalize_input::Typed;
+pub use name_map::NameMap;
+pub use normalize_input::LineKind;
 pub use quote::{
     QuoteError, QuoteProblem, Word, escape_arg, push_quoted, quote_arg, split_args, split_bytes,
     split_words,
 };
-pub use rng::Dice;
+pub use rng::SimRng;
 pub use slot::{SLOT_COUNT, Slot, SlotRange, SlotSet, hash_tag, slot_of_key};
 pub use text::{TextError, nearest};
-pub use time::{ParseSpanError, Span, Time};
+pub use time::{ParseDurationError, SimDuration, Time};

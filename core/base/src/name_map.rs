@@ -4,19 +4,19 @@
 const NAME_BYTES_MAX: usize = 31;
 
 /// A map keyed by short names (at most 31 bytes), ignoring ASCII case.
-pub struct ByName<T> {
+pub struct NameMap<T> {
     /// Open addressing with linear probing; at most a quarter of the buckets are used.
-    places: Vec<Option<(Caseless, T)>>,
+    buckets: Vec<Option<(PackedName, T)>>,
 }
 
-impl<T: Copy> ByName<T> {
+impl<T: Copy> NameMap<T> {
     /// Builds the map. If a name occurs twice, the last entry wins.
-    pub fn of(things: Vec<(&str, T)>) -> ByName<T> {
-        let mut all = ByName { places: vec![None; (things.len() * 4).next_power_of_two()] };
-        for (name, thing) in things {
-            if let Some(name) = Caseless::of(name.as_bytes()) {
-                let place = all.place(name);
-                all.places[place] = Some((name, thing));
+    pub fn of(entries: Vec<(&str, T)>) -> NameMap<T> {
+        let mut all = NameMap { buckets: vec![None; (entries.len() * 4).next_power_of_two()] };
+        for (name, value) in entries {
+            if let Some(name) = PackedName::of(name.as_bytes()) {
+                let place = all.probe(name);
+                all.buckets[place] = Some((name, value));
             }
         }
         all
@@ -24,15 +24,15 @@ impl<T: Copy> ByName<T> {
 
     /// Looks up a name, ignoring ASCII case.
     pub fn get(&self, name: &[u8]) -> Option<T> {
-        self.places[self.place(Caseless::of(name)?)].map(|(_, thing)| thing)
+        self.buckets[self.probe(PackedName::of(name)?)].map(|(_, value)| value)
     }
 
     /// Returns the bucket that holds `name`, or the empty bucket where it would go.
-    fn place(&self, name: Caseless) -> usize {
-        let mask = self.places.len() - 1;
+    fn probe(&self, name: PackedName) -> usize {
+        let mask = self.buckets.len() - 1;
         let [first, second, ..] = name.0;
         let mut at = ((first ^ second).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 48) as usize & mask;
-        while self.places[at].is_some_and(|(known, _)| known != name) {
+        while self.buckets[at].is_some_and(|(known, _)| known != name) {
             at = (at + 1) & mask;
         }
         at
@@ -41,11 +41,11 @@ impl<T: Copy> ByName<T> {
 
 /// A lower-cased name and its length, packed into four words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Caseless([u64; 4]);
+struct PackedName([u64; 4]);
 
-impl Caseless {
+impl PackedName {
     /// Packs a name; `None` if it is longer than `NAME_BYTES_MAX`.
-    fn of(name: &[u8]) -> Option<Caseless> {
+    fn of(name: &[u8]) -> Option<PackedName> {
         if name.len() > NAME_BYTES_MAX {
             return None;
         }
@@ -55,7 +55,7 @@ impl Caseless {
             let lower = letters.iter().map(|letter| u64::from(letter.to_ascii_lowercase()));
             *word |= lower.rev().fold(0, |word, letter| word << 8 | letter);
         }
-        Some(Caseless(words))
+        Some(PackedName(words))
     }
 }
 
@@ -66,7 +66,7 @@ mod tests {
     #[test]
     fn names_are_equal_in_any_case_and_only_then() {
         let names = ["get", "getrange", "sixteen_letters_a", "sixteen_letters_b"];
-        let all = ByName::of(names.into_iter().zip(0..).collect());
+        let all = NameMap::of(names.into_iter().zip(0..).collect());
         assert_eq!((all.get(b"GET"), all.get(b"GetRange")), (Some(0), Some(1)));
         assert_eq!(all.get(b"SIXTEEN_letters_b"), Some(3));
         for other in [&b""[..], b"get\0", b"sixteen_letters_c", &[b'x'; 32]] {

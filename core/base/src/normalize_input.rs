@@ -15,7 +15,7 @@ use std::borrow::Cow;
 
 /// The kind of an input line, which determines the typographic characters that are replaced in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Typed {
+pub enum LineKind {
     /// A step that follows the `$` prompt.
     Verb,
     /// A Redis command.
@@ -24,27 +24,27 @@ pub enum Typed {
     Output,
 }
 
-impl Typed {
+impl LineKind {
     /// Strips leading zero-width characters, so that the prompt can be recognized.
-    pub fn visible(line: &str) -> &str {
-        line.trim_start_matches(|character| anywhere(character) == Some(""))
+    pub fn trim_invisible_start(line: &str) -> &str {
+        line.trim_start_matches(|character| ascii_replacement(character) == Some(""))
     }
 
     /// Returns the line with typographic characters replaced by their ASCII originals.
-    pub fn line(self, line: &str) -> Cow<'_, str> {
+    pub fn normalize(self, line: &str) -> Cow<'_, str> {
         if line.is_ascii() {
             return Cow::Borrowed(line);
         }
         let mut typed = String::with_capacity(line.len());
-        self.each(line, |part| typed.push_str(part));
+        self.for_each_normalized(line, |part| typed.push_str(part));
         Cow::Owned(typed)
     }
 
     /// Maps a column of the normalized line to the column in the original `line`. Both count
     /// characters from 1.
-    pub fn column(self, line: &str, column: usize) -> usize {
+    pub fn original_column(self, line: &str, column: usize) -> usize {
         let (mut read, mut written) = (0, 0);
-        self.each(line, |part| {
+        self.for_each_normalized(line, |part| {
             if written + 1 < column {
                 read += 1;
                 written += part.chars().count();
@@ -54,15 +54,15 @@ impl Typed {
     }
 
     /// Calls `put` with the normalized form of each character of the line, in order.
-    fn each(self, line: &str, mut put: impl FnMut(&str)) {
+    fn for_each_normalized(self, line: &str, mut put: impl FnMut(&str)) {
         let mut quote = None;
         let mut is_word_begun = false;
         let mut is_escaped = false;
         for (at, character) in line.char_indices() {
             let rest = &line[at + character.len_utf8()..];
             let same = &line[at..line.len() - rest.len()];
-            if let Some(open) = quote.filter(|_| self != Typed::Output) {
-                put(match straight(character) {
+            if let Some(open) = quote.filter(|_| self != LineKind::Output) {
+                put(match straight_quote(character) {
                     Some(straight) if is_curly(open) => straight,
                     _ => same,
                 });
@@ -73,9 +73,9 @@ impl Typed {
                 continue;
             }
             let typed = match self {
-                Typed::Call => in_call(character, is_word_begun, rest),
-                Typed::Verb if is_word_begun && straight(character).is_some() => None,
-                Typed::Verb | Typed::Output => anywhere(character),
+                LineKind::Call => replacement_in_command(character, is_word_begun, rest),
+                LineKind::Verb if is_word_begun && straight_quote(character).is_some() => None,
+                LineKind::Verb | LineKind::Output => ascii_replacement(character),
             };
             let typed = typed.unwrap_or(same);
             if matches!(typed, "\"" | "'") {
@@ -91,8 +91,12 @@ impl Typed {
 }
 
 /// The ASCII replacement for a character of a Redis command; `None` if the character may be data.
-fn in_call(character: char, is_word_begun: bool, rest: &str) -> Option<&'static str> {
-    let typed = anywhere(character)?;
+fn replacement_in_command(
+    character: char,
+    is_word_begun: bool,
+    rest: &str,
+) -> Option<&'static str> {
+    let typed = ascii_replacement(character)?;
     let is_undone = match typed {
         "" | " " => true,
         "\"" => !is_word_begun,
@@ -105,7 +109,7 @@ fn in_call(character: char, is_word_begun: bool, rest: &str) -> Option<&'static 
 }
 
 /// The ASCII replacement for a typographic character; empty for a zero-width one.
-fn anywhere(character: char) -> Option<&'static str> {
+fn ascii_replacement(character: char) -> Option<&'static str> {
     match character {
         _ if character.is_ascii() => None,
         '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2060}' | '\u{feff}' => Some(""),
@@ -114,12 +118,12 @@ fn anywhere(character: char) -> Option<&'static str> {
         '\u{2192}' => Some("->"),
         '\u{2194}' => Some("<->"),
         blank if blank.is_whitespace() => Some(" "),
-        _ => straight(character),
+        _ => straight_quote(character),
     }
 }
 
 /// The straight quote for a curly one.
-fn straight(character: char) -> Option<&'static str> {
+fn straight_quote(character: char) -> Option<&'static str> {
     match character {
         '\u{201c}'..='\u{201f}' => Some("\""),
         '\u{2018}'..='\u{201b}' => Some("'"),
@@ -128,13 +132,13 @@ fn straight(character: char) -> Option<&'static str> {
 }
 
 fn is_curly(character: char) -> bool {
-    straight(character).is_some()
+    straight_quote(character).is_some()
 }
 
 /// Whether `character` closes the quote `open`.
 fn is_closing(open: char, character: char) -> bool {
-    match straight(open) {
-        Some(typed) => straight(character) == Some(typed) || typed.starts_with(character),
+    match straight_quote(open) {
+        Some(typed) => straight_quote(character) == Some(typed) || typed.starts_with(character),
         None => open == character,
     }
 }
@@ -153,7 +157,7 @@ mod tests {
             ("LRANGE l 0 \u{2013}1", "LRANGE l 0 -1"),
         ];
         for (line, typed) in cases {
-            assert_eq!(Typed::Call.line(line), typed);
+            assert_eq!(LineKind::Call.normalize(line), typed);
         }
         let content = [
             "SET k \"caf\u{e9}\u{a0}\u{2013}1 \\\" \u{201c}x\u{201d}\"",
@@ -162,27 +166,33 @@ mod tests {
             "SET a\u{2192}b \u{1f469}\u{200d}\u{1f527}",
         ];
         for line in content {
-            assert_eq!(Typed::Call.line(line), line);
+            assert_eq!(LineKind::Call.normalize(line), line);
         }
     }
 
     #[test]
-    fn what_a_person_does_and_what_is_printed_is_ascii() {
+    fn steps_and_output_are_normalized_to_ascii() {
         let line = "cut 7000 \u{2194} 7001\u{a0}\u{2013}\u{2014}";
-        assert_eq!(Typed::Verb.line(line), "cut 7000 <-> 7001 --");
-        assert_eq!(Typed::Verb.line("cut 7000 \u{2013}> 7001"), "cut 7000 -> 7001");
+        assert_eq!(LineKind::Verb.normalize(line), "cut 7000 <-> 7001 --");
+        assert_eq!(LineKind::Verb.normalize("cut 7000 \u{2013}> 7001"), "cut 7000 -> 7001");
         let quoted = "config 7000 announce\u{2011}hostname \"a\u{2013}b\"";
-        assert_eq!(Typed::Verb.line(quoted), "config 7000 announce-hostname \"a\u{2013}b\"");
-        assert_eq!(Typed::Output.line("1) \u{201c}it\u{2019}s\u{201d}\u{2026}"), "1) \"it's\"...");
+        assert_eq!(
+            LineKind::Verb.normalize(quoted),
+            "config 7000 announce-hostname \"a\u{2013}b\""
+        );
+        assert_eq!(
+            LineKind::Output.normalize("1) \u{201c}it\u{2019}s\u{201d}\u{2026}"),
+            "1) \"it's\"..."
+        );
     }
 
     #[test]
     fn a_place_is_that_of_the_line_as_it_stands() {
         let line = "cut\u{200b} 7000 \u{2194} 70001";
-        let typed = Typed::Verb.line(line);
+        let typed = LineKind::Verb.normalize(line);
         assert_eq!(typed.find("70001"), Some(13));
-        assert_eq!(Typed::Verb.column(line, 14), 13);
-        assert_eq!(Typed::Verb.column(line, 1), 1);
-        assert_eq!(Typed::Verb.column("kill", 3), 3);
+        assert_eq!(LineKind::Verb.original_column(line, 14), 13);
+        assert_eq!(LineKind::Verb.original_column(line, 1), 1);
+        assert_eq!(LineKind::Verb.original_column("kill", 3), 3);
     }
 }

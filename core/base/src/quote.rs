@@ -12,7 +12,7 @@ use std::fmt::Write;
 
 use bytes::Bytes;
 
-use crate::{TextError, Typed};
+use crate::{LineKind, TextError};
 
 /// One argument and its position in the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,17 +58,17 @@ impl From<QuoteError> for TextError {
 
 /// Splits a line into arguments as `redis-cli` does.
 pub fn split_args(line: &str) -> Result<Vec<Bytes>, QuoteError> {
-    split_bytes(line.as_bytes()).map_err(|fault| fault.in_text(line))
+    split_bytes(line.as_bytes()).map_err(|fault| fault.with_char_column(line))
 }
 
 /// Splits a line of bytes as the server splits an inline command. The error's column counts bytes.
 pub fn split_bytes(line: &[u8]) -> Result<Vec<Bytes>, QuoteError> {
-    Ok(read_words(line)?.into_iter().map(|(bytes, _, _)| bytes.into()).collect())
+    Ok(scan_args(line)?.into_iter().map(|(bytes, _, _)| bytes.into()).collect())
 }
 
 /// Splits a line into arguments, with the position of each.
 pub fn split_words(line: &str) -> Result<Vec<Word>, QuoteError> {
-    let words = read_words(line.as_bytes()).map_err(|fault| fault.in_text(line))?;
+    let words = scan_args(line.as_bytes()).map_err(|fault| fault.with_char_column(line))?;
     let (mut counted, mut column) = (0, 1);
     let word = |(bytes, start, end): (Vec<u8>, usize, usize)| {
         column += line[counted..start].chars().count();
@@ -80,14 +80,14 @@ pub fn split_words(line: &str) -> Result<Vec<Word>, QuoteError> {
 
 impl QuoteError {
     /// Converts the error's column from bytes to characters.
-    fn in_text(self, line: &str) -> QuoteError {
+    fn with_char_column(self, line: &str) -> QuoteError {
         let before = line.char_indices().take_while(|&(at, _)| at + 1 < self.column).count();
         QuoteError { column: before + 1, ..self }
     }
 }
 
 /// Returns each argument with its start and end byte offsets.
-fn read_words(line: &[u8]) -> Result<Vec<(Vec<u8>, usize, usize)>, QuoteError> {
+fn scan_args(line: &[u8]) -> Result<Vec<(Vec<u8>, usize, usize)>, QuoteError> {
     let mut words = Vec::new();
     let mut at = 0;
     loop {
@@ -97,19 +97,19 @@ fn read_words(line: &[u8]) -> Result<Vec<(Vec<u8>, usize, usize)>, QuoteError> {
         }
         let start = at;
         let mut word = Vec::new();
-        at = read_word(line, at, &mut word)?;
+        at = scan_arg(line, at, &mut word)?;
         words.push((word, start, at));
     }
 }
 
 /// Appends the argument that starts at `at` to `word`, and returns its end offset.
-fn read_word(line: &[u8], mut at: usize, word: &mut Vec<u8>) -> Result<usize, QuoteError> {
+fn scan_arg(line: &[u8], mut at: usize, word: &mut Vec<u8>) -> Result<usize, QuoteError> {
     while let Some(&byte) = line.get(at) {
         match byte {
             b' ' | b'\n' | b'\r' | b'\t' => break,
             b'"' | b'\'' => {
                 let unclosed = QuoteError { column: at + 1, problem: QuoteProblem::Unclosed };
-                at = read_quoted(line, at, word).ok_or(unclosed)?;
+                at = scan_quoted(line, at, word).ok_or(unclosed)?;
                 return match line.get(at) {
                     Some(next) if !is_space(next) => {
                         Err(QuoteError { column: at, problem: QuoteProblem::Glued })
@@ -126,7 +126,7 @@ fn read_word(line: &[u8], mut at: usize, word: &mut Vec<u8>) -> Result<usize, Qu
 
 /// Appends the quoted string that opens at `open` to `word`. Returns the offset after the closing
 /// quote; `None` if there is none.
-fn read_quoted(line: &[u8], open: usize, word: &mut Vec<u8>) -> Option<usize> {
+fn scan_quoted(line: &[u8], open: usize, word: &mut Vec<u8>) -> Option<usize> {
     let quote = line[open];
     let mut at = open + 1;
     loop {
@@ -176,7 +176,7 @@ pub fn quote_arg(bytes: &[u8]) -> String {
         return escape_arg(bytes);
     };
     let is_bare = |c: char| is_visible(c) && c != '"' && c != '\'';
-    if cut.is_empty() && text.chars().all(is_bare) && Typed::Output.line(text) == text {
+    if cut.is_empty() && text.chars().all(is_bare) && LineKind::Output.normalize(text) == text {
         return text.to_owned();
     }
     let mut quoted = String::from('"');
@@ -289,7 +289,7 @@ mod tests {
             (b"\xc3\xa9\xc3", r#""é\xc3""#),
         ] {
             assert_eq!(quote_arg(arg), shown);
-            assert_eq!(split_args(&Typed::Call.line(shown)).unwrap(), [arg]);
+            assert_eq!(split_args(&LineKind::Call.normalize(shown)).unwrap(), [arg]);
         }
     }
 

@@ -142,7 +142,7 @@ impl SlotSet {
         let bits = Arc::make_mut(bits);
         bits.words[slot.index() / 64] &= !(1 << (slot.index() % 64));
         bits.count -= 1;
-        bits.fingerprint ^= mark(slot);
+        bits.fingerprint ^= slot_hash(slot);
         true
     }
 
@@ -173,14 +173,14 @@ impl SlotSet {
     }
 
     /// Whether the sets are equal, ignoring the slots in `some`.
-    pub fn same_but_for(&self, other: &SlotSet, some: &SlotSet) -> bool {
+    pub fn same_except(&self, other: &SlotSet, some: &SlotSet) -> bool {
         let words = self.words().iter().zip(other.words()).zip(some.words());
         self.same(other) || words.into_iter().all(|((one, other), some)| (one ^ other) & !some == 0)
     }
 
     /// Whether the sets are equal. If so, `self` takes over `other`'s bitmap, so that the next
     /// comparison is O(1).
-    pub fn is_or_becomes(&mut self, other: &SlotSet) -> bool {
+    pub fn share_if_equal(&mut self, other: &SlotSet) -> bool {
         if self.shares_with(other) {
             return true;
         }
@@ -235,13 +235,13 @@ impl Bits {
         if *word & bit == 0 {
             *word |= bit;
             self.count += 1;
-            self.fingerprint ^= mark(slot);
+            self.fingerprint ^= slot_hash(slot);
         }
     }
 }
 
 /// Hashes one slot for the fingerprint (the SplitMix64 mix).
-fn mark(slot: Slot) -> u64 {
+fn slot_hash(slot: Slot) -> u64 {
     let mut word = (u64::from(slot.0) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -55,7 +55,7 @@ impl fmt::Display for TextError {
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let mut best: Option<(usize, &str)> = None;
     for candidate in candidates {
-        let edits = edits_between(word, candidate);
+        let edits = edit_distance(word, candidate);
         let is_near = edits <= 2 && edits * 2 <= candidate.chars().count();
         if is_near && best.is_none_or(|(least, _)| edits < least) {
             best = Some((edits, candidate));
@@ -65,7 +65,7 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
 }
 
 /// The Levenshtein distance between the first 64 characters of two strings.
-fn edits_between(one: &str, other: &str) -> usize {
+fn edit_distance(one: &str, other: &str) -> usize {
     let one: Vec<char> = one.chars().take(64).collect();
     let mut row: Vec<usize> = (0..=one.len()).collect();
     for (line, letter) in other.chars().take(64).enumerate() {
@@ -90,6 +90,6 @@ mod tests {
         assert_eq!(nearest("kil", verbs), Some("kill"));
         assert_eq!(nearest("crahs", verbs), Some("crash"));
         assert_eq!(nearest("explode", verbs), None);
-        assert_eq!(edits_between("kitten", "sitting"), 3);
+        assert_eq!(edit_distance("kitten", "sitting"), 3);
     }
 }

@@ -5,15 +5,15 @@
 //! state-changing request plus the displayed time at which it was made; replaying the actions on a
 //! new lab reproduces the lab.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::request::Ask;
+use crate::request::RequestKind;
 
 /// A recorded state-changing request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Deed {
+pub enum Action {
     /// This many consecutive `Continue` requests.
     #[serde(rename = "n")]
     Continue(u32),
@@ -26,14 +26,14 @@ pub enum Deed {
     /// An executed line, with the displayed time if that was in the past. Here `<id 7000>` is two
     /// literal arguments, as in links from the first release.
     #[serde(rename = "d")]
-    Do(Option<Span>, String),
+    Do(Option<SimDuration>, String),
     /// An executed line in which `<id 7000>` stands for a node's id. It is stored unresolved, so
     /// that it stays correct if the lesson changes.
     #[serde(rename = "i")]
-    DoWithIds(Option<Span>, String),
+    DoWithIds(Option<SimDuration>, String),
     /// The simulation ran beyond the present until the next milestone.
     #[serde(rename = "p")]
-    PlayOn(Option<Span>),
+    PlayOn(Option<SimDuration>),
     #[serde(rename = "b")]
     BackToLesson,
     #[serde(rename = "s")]
@@ -45,43 +45,43 @@ pub enum Deed {
 /// A log of actions, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Deeds(Vec<Deed>);
+pub struct ActionLog(Vec<Action>);
 
 /// The maximum number of actions in a link. It is more than a user performs, and bounds the replay
 /// time.
-const DEEDS_MAX: usize = 5_000;
+const ACTIONS_MAX: usize = 5_000;
 
-impl Deeds {
-    /// Records `ask` if it changes state. `past` is the displayed time, or `None` at the present.
-    pub fn note(&mut self, ask: &Ask, past: Option<Span>) {
-        let deed = match ask {
-            Ask::Continue => Deed::Continue(1),
-            Ask::Choose { option } => Deed::Choose(*option),
-            Ask::ChooseAll { options } => Deed::ChooseAll(options.clone()),
-            Ask::WhatIf { option } => Deed::WhatIf(*option),
-            Ask::Do { line } if matches!(Line::parse(line), Ok(Line::Ask(_))) => return,
-            Ask::Do { line } if has_ids(line) => Deed::DoWithIds(past, line.clone()),
-            Ask::Do { line } => Deed::Do(past, line.clone()),
-            Ask::PlayOn => Deed::PlayOn(past),
-            Ask::BackToLesson => Deed::BackToLesson,
-            Ask::Switch { branch } => Deed::Switch(*branch),
-            Ask::Drop { branch } => Deed::Drop(*branch),
+impl ActionLog {
+    /// Records `request` if it changes state. `past` is the displayed time, or `None` at the present.
+    pub fn record(&mut self, request: &RequestKind, past: Option<SimDuration>) {
+        let action = match request {
+            RequestKind::Continue => Action::Continue(1),
+            RequestKind::Choose { option } => Action::Choose(*option),
+            RequestKind::ChooseAll { options } => Action::ChooseAll(options.clone()),
+            RequestKind::WhatIf { option } => Action::WhatIf(*option),
+            RequestKind::Do { line } if matches!(Line::parse(line), Ok(Line::Ask(_))) => return,
+            RequestKind::Do { line } if has_ids(line) => Action::DoWithIds(past, line.clone()),
+            RequestKind::Do { line } => Action::Do(past, line.clone()),
+            RequestKind::PlayOn => Action::PlayOn(past),
+            RequestKind::BackToLesson => Action::BackToLesson,
+            RequestKind::Switch { branch } => Action::Switch(*branch),
+            RequestKind::Drop { branch } => Action::Drop(*branch),
             _ => return,
         };
-        match (self.0.last_mut(), deed) {
-            (Some(Deed::Continue(times)), Deed::Continue(_)) => *times += 1,
-            (_, deed) => self.0.push(deed),
+        match (self.0.last_mut(), action) {
+            (Some(Action::Continue(times)), Action::Continue(_)) => *times += 1,
+            (_, action) => self.0.push(action),
         }
     }
 
     /// Returns the requests that replay the log; `None` if there are too many.
-    pub fn asks(&self) -> Option<Vec<Ask>> {
-        let times = |deed: &Deed| match deed {
-            Deed::Continue(times) => *times as usize,
+    pub fn requests(&self) -> Option<Vec<RequestKind>> {
+        let times = |action: &Action| match action {
+            Action::Continue(times) => *times as usize,
             _ => 2,
         };
         let total = self.0.iter().map(times).try_fold(0_usize, usize::checked_add)?;
-        (total <= 2 * DEEDS_MAX).then(|| self.0.iter().flat_map(asks_of).collect())
+        (total <= 2 * ACTIONS_MAX).then(|| self.0.iter().flat_map(requests_of).collect())
     }
 }
 
@@ -90,27 +90,28 @@ fn has_ids(line: &str) -> bool {
 }
 
 /// Converts a line recorded by the first release to the current syntax.
-fn as_now(line: &str) -> String {
+fn upgrade_line(line: &str) -> String {
     match Line::parse_recorded(line) {
         Ok(read) if line.contains("<id") => read.to_string(),
         Ok(_) | Err(_) => line.to_owned(),
     }
 }
 
-fn asks_of(deed: &Deed) -> Vec<Ask> {
-    let at =
-        |past: &Option<Span>, ask: Ask| vec![Ask::Seek { elapsed: past.unwrap_or(Span::MAX) }, ask];
-    match deed {
-        Deed::Continue(times) => vec![Ask::Continue; *times as usize],
-        Deed::Choose(option) => vec![Ask::Choose { option: *option }],
-        Deed::ChooseAll(options) => vec![Ask::ChooseAll { options: options.clone() }],
-        Deed::WhatIf(option) => vec![Ask::WhatIf { option: *option }],
-        Deed::Do(past, line) => at(past, Ask::Do { line: as_now(line) }),
-        Deed::DoWithIds(past, line) => at(past, Ask::Do { line: line.clone() }),
-        Deed::PlayOn(past) => at(past, Ask::PlayOn),
-        Deed::BackToLesson => vec![Ask::BackToLesson],
-        Deed::Switch(branch) => vec![Ask::Switch { branch: *branch }],
-        Deed::Drop(branch) => vec![Ask::Drop { branch: *branch }],
+fn requests_of(action: &Action) -> Vec<RequestKind> {
+    let at = |past: &Option<SimDuration>, request: RequestKind| {
+        vec![RequestKind::Seek { elapsed: past.unwrap_or(SimDuration::MAX) }, request]
+    };
+    match action {
+        Action::Continue(times) => vec![RequestKind::Continue; *times as usize],
+        Action::Choose(option) => vec![RequestKind::Choose { option: *option }],
+        Action::ChooseAll(options) => vec![RequestKind::ChooseAll { options: options.clone() }],
+        Action::WhatIf(option) => vec![RequestKind::WhatIf { option: *option }],
+        Action::Do(past, line) => at(past, RequestKind::Do { line: upgrade_line(line) }),
+        Action::DoWithIds(past, line) => at(past, RequestKind::Do { line: line.clone() }),
+        Action::PlayOn(past) => at(past, RequestKind::PlayOn),
+        Action::BackToLesson => vec![RequestKind::BackToLesson],
+        Action::Switch(branch) => vec![RequestKind::Switch { branch: *branch }],
+        Action::Drop(branch) => vec![RequestKind::Drop { branch: *branch }],
     }
 }
 
@@ -119,38 +120,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_asked_can_be_asked_again() {
-        let mut deeds = Deeds::default();
-        deeds.note(&Ask::Continue, None);
-        deeds.note(&Ask::Show, None);
-        deeds.note(&Ask::Do { line: "$ digest".to_owned() }, None);
-        deeds.note(&Ask::Continue, None);
-        let kill = Ask::Do { line: "$ kill 7001".to_owned() };
-        deeds.note(&kill, Some(Span::from_secs(3)));
-        assert_eq!(deeds.0.len(), 2);
-        let seek = Ask::Seek { elapsed: Span::from_secs(3) };
-        assert_eq!(deeds.asks(), Some(vec![Ask::Continue, Ask::Continue, seek, kill]));
-        let text = serde_json::to_string(&deeds).unwrap();
-        assert_eq!(serde_json::from_str::<Deeds>(&text).unwrap(), deeds);
+    fn recorded_requests_can_be_replayed() {
+        let mut actions = ActionLog::default();
+        actions.record(&RequestKind::Continue, None);
+        actions.record(&RequestKind::Show, None);
+        actions.record(&RequestKind::Do { line: "$ digest".to_owned() }, None);
+        actions.record(&RequestKind::Continue, None);
+        let kill = RequestKind::Do { line: "$ kill 7001".to_owned() };
+        actions.record(&kill, Some(SimDuration::from_secs(3)));
+        assert_eq!(actions.0.len(), 2);
+        let seek = RequestKind::Seek { elapsed: SimDuration::from_secs(3) };
+        assert_eq!(
+            actions.requests(),
+            Some(vec![RequestKind::Continue, RequestKind::Continue, seek, kill])
+        );
+        let text = serde_json::to_string(&actions).unwrap();
+        assert_eq!(serde_json::from_str::<ActionLog>(&text).unwrap(), actions);
     }
 
     #[test]
     fn the_id_of_a_node_is_one_only_in_links_that_know_it() {
         let line = "7000> CLUSTER FORGET <id 7001>".to_owned();
-        let asked = |deeds: &Deeds| deeds.asks().unwrap().pop().unwrap();
-        let mut deeds = Deeds::default();
-        deeds.note(&Ask::Do { line: line.clone() }, None);
-        assert_eq!(asked(&deeds), Ask::Do { line: line.clone() });
-        let old: Deeds = serde_json::from_str(&format!(r#"[{{"d":[null,"{line}"]}}]"#)).unwrap();
+        let asked = |actions: &ActionLog| actions.requests().unwrap().pop().unwrap();
+        let mut actions = ActionLog::default();
+        actions.record(&RequestKind::Do { line: line.clone() }, None);
+        assert_eq!(asked(&actions), RequestKind::Do { line: line.clone() });
+        let old: ActionLog =
+            serde_json::from_str(&format!(r#"[{{"d":[null,"{line}"]}}]"#)).unwrap();
         let two_words = "7000> CLUSTER FORGET \"<id\" 7001>".to_owned();
-        assert_eq!(asked(&old), Ask::Do { line: two_words.clone() });
-        deeds.note(&Ask::Do { line: two_words.clone() }, None);
-        assert_eq!(asked(&deeds), Ask::Do { line: two_words });
+        assert_eq!(asked(&old), RequestKind::Do { line: two_words.clone() });
+        actions.record(&RequestKind::Do { line: two_words.clone() }, None);
+        assert_eq!(asked(&actions), RequestKind::Do { line: two_words });
     }
 
     #[test]
-    fn more_than_a_person_does_is_refused() {
-        let deeds: Deeds = serde_json::from_str(r#"[{"n":4000000000}]"#).unwrap();
-        assert_eq!(deeds.asks(), None);
+    fn an_oversized_log_is_rejected() {
+        let actions: ActionLog = serde_json::from_str(r#"[{"n":4000000000}]"#).unwrap();
+        assert_eq!(actions.requests(), None);
     }
 }

@@ -9,7 +9,7 @@
 
 use std::ops::ControlFlow;
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::condition::Condition;
@@ -18,11 +18,11 @@ use hashslot_sim::session::{Branch, Session};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::{Goal, Wanted, What};
+use crate::lesson::{ConditionKind, Goal, GoalCondition};
 use crate::transcript::lines_of;
 
 /// The interval at which conditions are polled.
-const GLANCE: Span = Span::from_millis(100);
+const POLL_INTERVAL: SimDuration = SimDuration::from_millis(100);
 
 /// The status of a goal condition at the displayed time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,25 +30,25 @@ pub enum Check {
     /// Not met.
     Open,
     /// The state has held for this long, which is not yet long enough.
-    Holding(Span),
+    Holding(SimDuration),
     /// Met.
     Met,
     /// The state ended after this long, before the required duration.
-    Broken(Span),
+    Broken(SimDuration),
 }
 
 /// An executed step of an attempt, with its output.
-struct Done<'a> {
+struct ExecutedStep<'a> {
     step: &'a Step,
     printed: Vec<String>,
     /// The node that gave the final reply.
     answered_by: Option<Port>,
 }
 
-impl Done<'_> {
+impl ExecutedStep<'_> {
     /// Whether this step satisfies a reply condition. A condition that names a node's prompt also
     /// accepts that node's reply to `redis-cli -c`.
-    fn answers(&self, wanted: &Wanted) -> bool {
+    fn answers(&self, wanted: &GoalCondition) -> bool {
         let as_plain = match (self.step, self.answered_by) {
             (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
                 let (args, ids) = (args.clone(), ids.clone());
@@ -96,13 +96,13 @@ impl<'a> Attempt<'a> {
     }
 
     /// Returns the steps up to the displayed time, each with its output.
-    fn steps(&self) -> Vec<Done<'a>> {
+    fn steps(&self) -> Vec<ExecutedStep<'a>> {
         let (session, begins) = (self.session, self.begins());
         let count = session.position().saturating_sub(begins);
-        let mut steps: Vec<Done> = Vec::new();
+        let mut steps: Vec<ExecutedStep> = Vec::new();
         for event in session.trace().from(begins).take(count) {
             if let EventKind::Step(step) = &event.kind {
-                steps.push(Done { step, printed: Vec::new(), answered_by: None });
+                steps.push(ExecutedStep { step, printed: Vec::new(), answered_by: None });
             } else if let Some(done) = steps.last_mut() {
                 done.printed.extend(lines_of(session.world(), event));
                 if let EventKind::Client(note) = &event.kind
@@ -127,33 +127,33 @@ impl<'a> Attempt<'a> {
 
     /// Returns the conditions that are unmet at the end of the run; empty if all of them held
     /// together at some instant from `since` on.
-    pub fn missing(&self, since: Time) -> Vec<&'a Wanted> {
+    pub fn missing(&self, since: Time) -> Vec<&'a GoalCondition> {
         let steps = self.steps();
-        let is_missing = |it: &&Wanted| {
-            let is_answer = matches!(it.what, What::Answer { .. });
+        let is_missing = |it: &&GoalCondition| {
+            let is_answer = matches!(it.what, ConditionKind::Answer { .. });
             is_answer && !steps.iter().any(|done| done.answers(it))
         };
         let answers = self.goal.wanted.iter().filter(is_missing);
-        answers.chain(self.untrue(since)).collect()
+        answers.chain(self.unmet_states(since)).collect()
     }
 
     /// Returns the status of each condition at the displayed time.
     pub fn checks(&self) -> Vec<Check> {
         let steps = self.steps();
         let met = |is_met: bool| if is_met { Check::Met } else { Check::Open };
-        let check = |wanted: &Wanted| match &wanted.what {
-            What::Answer { .. } => met(steps.iter().any(|done| done.answers(wanted))),
-            What::State { condition, held: Span::ZERO } => {
+        let check = |wanted: &GoalCondition| match &wanted.what {
+            ConditionKind::Answer { .. } => met(steps.iter().any(|done| done.answers(wanted))),
+            ConditionKind::State { condition, held: SimDuration::ZERO } => {
                 met(self.session.world().holds(condition))
             }
-            What::State { condition, held } => self.lasting(condition, *held),
+            ConditionKind::State { condition, held } => self.check_held(condition, *held),
         };
         self.goal.wanted.iter().map(check).collect()
     }
 
     /// Returns the status of a condition that must hold for `held`. Looks back at most four times
     /// that long.
-    fn lasting(&self, condition: &Condition, held: Span) -> Check {
+    fn check_held(&self, condition: &Condition, held: SimDuration) -> Check {
         let (start, now) = (self.before.ends_at(), self.session.now());
         let skipped = now.since(start).micros().saturating_sub(4 * held.micros());
         let (mut since, mut check) = (None, Check::Open);
@@ -161,57 +161,66 @@ impl<'a> Attempt<'a> {
             let lasted = |since: Time| world.now().since(since);
             check = match (world.holds(condition), since) {
                 (true, _) if lasted(*since.get_or_insert(world.now())) >= held => Check::Met,
-                (true, _) => Check::Holding(since.map_or(Span::ZERO, lasted)),
+                (true, _) => Check::Holding(since.map_or(SimDuration::ZERO, lasted)),
                 (false, Some(began)) if check != Check::Met => Check::Broken(lasted(began)),
                 (false, _) => check,
             };
             since = since.filter(|_| world.holds(condition));
         };
-        self.session.watch(start + Span::from_micros(skipped), GLANCE, |world| {
-            if world.now() >= now {
-                return ControlFlow::Break(());
-            }
-            look(world);
-            ControlFlow::Continue(())
-        });
+        self.session.sample_history(
+            start + SimDuration::from_micros(skipped),
+            POLL_INTERVAL,
+            |world| {
+                if world.now() >= now {
+                    return ControlFlow::Break(());
+                }
+                look(world);
+                ControlFlow::Continue(())
+            },
+        );
         look(self.session.world());
         check
     }
 
     /// Returns the state conditions that are unmet, in the sense of [`Attempt::missing`].
-    fn untrue(&self, since: Time) -> Vec<&'a Wanted> {
-        let mut states: Vec<State> = self.goal.wanted.iter().filter_map(State::of).collect();
+    fn unmet_states(&self, since: Time) -> Vec<&'a GoalCondition> {
+        let mut states: Vec<StateTracker> =
+            self.goal.wanted.iter().filter_map(StateTracker::of).collect();
         let Some(longest) = states.iter().map(|state| state.held).max() else { return Vec::new() };
         let start = self.before.ends_at();
         let passed = since.since(start).micros().saturating_sub(longest.micros());
         let mut untrue = Vec::new();
-        self.session.watch(start + Span::from_micros(passed), GLANCE, |world| {
-            let states = states.iter_mut();
-            untrue = states.filter_map(|it| (!it.holds(world)).then_some(it.wanted)).collect();
-            match untrue.is_empty() && world.now() >= since {
-                true => ControlFlow::Break(()),
-                false => ControlFlow::Continue(()),
-            }
-        });
+        self.session.sample_history(
+            start + SimDuration::from_micros(passed),
+            POLL_INTERVAL,
+            |world| {
+                let states = states.iter_mut();
+                untrue = states.filter_map(|it| (!it.holds(world)).then_some(it.wanted)).collect();
+                match untrue.is_empty() && world.now() >= since {
+                    true => ControlFlow::Break(()),
+                    false => ControlFlow::Continue(()),
+                }
+            },
+        );
         untrue
     }
 }
 
 /// Tracks one state condition while the world is polled.
-struct State<'a> {
-    wanted: &'a Wanted,
+struct StateTracker<'a> {
+    wanted: &'a GoalCondition,
     condition: &'a Condition,
-    held: Span,
+    held: SimDuration,
     true_since: Option<Time>,
 }
 
-impl State<'_> {
-    fn of(wanted: &Wanted) -> Option<State<'_>> {
+impl StateTracker<'_> {
+    fn of(wanted: &GoalCondition) -> Option<StateTracker<'_>> {
         match &wanted.what {
-            What::State { condition, held } => {
-                Some(State { wanted, condition, held: *held, true_since: None })
+            ConditionKind::State { condition, held } => {
+                Some(StateTracker { wanted, condition, held: *held, true_since: None })
             }
-            What::Answer { .. } => None,
+            ConditionKind::Answer { .. } => None,
         }
     }
 

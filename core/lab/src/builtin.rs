@@ -13,10 +13,10 @@ use hashslot_base::Digest;
 use hashslot_lessons::{CURRENT, RELEASED, Text};
 
 use crate::lesson::FrontMatter;
-use crate::response::Shelved;
+use crate::response::LessonInfo;
 
 /// One version of a built-in lesson.
-pub struct Shelf {
+pub struct BuiltinLesson {
     /// The lesson's id, as used in commands and links.
     pub id: &'static str,
     /// The lesson's file name, which starts with its number.
@@ -35,56 +35,57 @@ pub struct Shelf {
 pub type Fetch = fn(&str) -> Option<String>;
 
 /// The current built-in lessons, sorted by number.
-pub const SHELF: &[Shelf] = &index::<{ CURRENT.len() }>(CURRENT);
+pub const BUILTIN_LESSONS: &[BuiltinLesson] = &index::<{ CURRENT.len() }>(CURRENT);
 
 /// Previously released versions that differ from the current ones.
-const EARLIER: &[Shelf] = &index::<{ RELEASED.len() }>(RELEASED);
+const EARLIER: &[BuiltinLesson] = &index::<{ RELEASED.len() }>(RELEASED);
 
 /// Converts the `N` texts of `hashslot-lessons` at compile time.
-const fn index<const N: usize>(texts: &[Text]) -> [Shelf; N] {
-    const EMPTY: Shelf = Shelf { id: "", file: "", source: "", front: "", sum: "", path: "" };
+const fn index<const N: usize>(texts: &[Text]) -> [BuiltinLesson; N] {
+    const EMPTY: BuiltinLesson =
+        BuiltinLesson { id: "", file: "", source: "", front: "", sum: "", path: "" };
     let mut lessons = [EMPTY; N];
     let mut at = 0;
     while at < N {
         let Text { id, file, source, front, sum, path, .. } = texts[at];
-        lessons[at] = Shelf { id, file, source, front, sum, path };
+        lessons[at] = BuiltinLesson { id, file, source, front, sum, path };
         at += 1;
     }
     lessons
 }
 
 /// Finds the version of lesson `id` with checksum `sum`, or else the current version.
-pub(super) fn shelved_as(id: &str, sum: &str) -> Option<&'static Shelf> {
-    let mut all = SHELF.iter().chain(EARLIER).filter(|shelved| shelved.id == id);
-    let same = all.find(|shelved| shelved.sum == sum);
-    same.or_else(|| SHELF.iter().find(|shelved| shelved.id == id))
+pub(super) fn find_version(id: &str, sum: &str) -> Option<&'static BuiltinLesson> {
+    let mut all = BUILTIN_LESSONS.iter().chain(EARLIER).filter(|builtin| builtin.id == id);
+    let same = all.find(|builtin| builtin.sum == sum);
+    same.or_else(|| BUILTIN_LESSONS.iter().find(|builtin| builtin.id == id))
 }
 
 /// Returns the checksum that identifies a text in links.
-fn sum_of(text: &str) -> String {
+fn checksum(text: &str) -> String {
     let mut digest = Digest::new();
     digest.bytes(text.as_bytes());
     format!("{:08x}", digest.value() as u32)
 }
 
-impl Shelf {
+impl BuiltinLesson {
     /// Finds a lesson by id, file name or number (`8`, `08`).
-    pub fn find(name: &str) -> Option<&'static Shelf> {
-        SHELF.iter().find(|shelved| {
+    pub fn find(name: &str) -> Option<&'static BuiltinLesson> {
+        BUILTIN_LESSONS.iter().find(|builtin| {
             let number = name.parse::<u16>().ok();
-            shelved.id == name || shelved.file == name || number == Some(shelved.number())
+            builtin.id == name || builtin.file == name || number == Some(builtin.number())
         })
     }
 
     /// Finds the lesson that a relative link points to, such as `08-a-master-dies.md`, optionally
     /// with a directory or a `#` fragment.
-    pub fn linked(target: &str) -> Option<&'static Shelf> {
+    pub fn linked(target: &str) -> Option<&'static BuiltinLesson> {
         let path = target.split(['#', '?']).next().unwrap_or(target);
         let is_elsewhere = path.contains(':') || path.starts_with("//");
         let file = path.rsplit('/').next().filter(|_| !is_elsewhere)?;
-        SHELF
+        BUILTIN_LESSONS
             .iter()
-            .find(|shelved| shelved.file == file || file.strip_suffix(".md") == Some(shelved.id))
+            .find(|builtin| builtin.file == file || file.strip_suffix(".md") == Some(builtin.id))
     }
 
     /// The lesson's number, from its file name.
@@ -104,13 +105,13 @@ impl Shelf {
         if !self.source.is_empty() {
             return Some(self.source.into());
         }
-        fetch?(self.path).filter(|text| sum_of(text) == self.sum).map(Cow::Owned)
+        fetch?(self.path).filter(|text| checksum(text) == self.sum).map(Cow::Owned)
     }
 
     /// Returns the lesson's index entry.
-    pub fn describe(&self) -> Shelved {
+    pub fn describe(&self) -> LessonInfo {
         let front = FrontMatter::parse(self.front).expect("a test plays every lesson on the shelf");
-        Shelved {
+        LessonInfo {
             id: self.id.to_owned(),
             title: front.title,
             about: front.about,
@@ -125,47 +126,47 @@ mod tests {
 
     #[test]
     fn lessons_stand_in_the_order_of_the_course_and_are_found_by_number() {
-        assert!(SHELF.is_sorted_by_key(Shelf::number));
-        for shelved in SHELF {
-            let number = shelved.number();
-            let found = |name: &str| Shelf::find(name).map(|found| found.id);
-            assert_eq!(found(&number.to_string()), Some(shelved.id));
-            assert_eq!(found(&format!("{number:02}")), Some(shelved.id));
-            assert_eq!(found(shelved.file), Some(shelved.id));
+        assert!(BUILTIN_LESSONS.is_sorted_by_key(BuiltinLesson::number));
+        for builtin in BUILTIN_LESSONS {
+            let number = builtin.number();
+            let found = |name: &str| BuiltinLesson::find(name).map(|found| found.id);
+            assert_eq!(found(&number.to_string()), Some(builtin.id));
+            assert_eq!(found(&format!("{number:02}")), Some(builtin.id));
+            assert_eq!(found(builtin.file), Some(builtin.id));
         }
-        assert!(Shelf::find("").is_none());
+        assert!(BuiltinLesson::find("").is_none());
     }
 
     #[test]
     fn a_lesson_is_found_by_its_checksum_and_else_as_it_is_today() {
         assert!(!EARLIER.is_empty());
         for released in EARLIER {
-            let found = shelved_as(released.id, released.sum).expect("it was released");
+            let found = find_version(released.id, released.sum).expect("it was released");
             assert_eq!(found.source, released.source);
-            let today = shelved_as(released.id, "00000000").expect("it is shipped still");
-            assert!(SHELF.iter().any(|shelved| shelved.source == today.source));
+            let today = find_version(released.id, "00000000").expect("it is shipped still");
+            assert!(BUILTIN_LESSONS.iter().any(|builtin| builtin.source == today.source));
         }
-        assert!(shelved_as("no-such", "00000000").is_none());
+        assert!(find_version("no-such", "00000000").is_none());
     }
 
     #[test]
-    fn a_text_that_lies_elsewhere_is_fetched_and_must_be_the_right_one() {
-        for shelved in SHELF.iter().chain(EARLIER) {
-            assert_eq!(shelved.sum, sum_of(shelved.source), "{}", shelved.path);
-            assert!(shelved.source.starts_with(shelved.front));
+    fn a_fetched_text_must_match_its_checksum() {
+        for builtin in BUILTIN_LESSONS.iter().chain(EARLIER) {
+            assert_eq!(builtin.sum, checksum(builtin.source), "{}", builtin.path);
+            assert!(builtin.source.starts_with(builtin.front));
         }
-        let bare = || Shelf { source: "", ..SHELF[0] };
+        let bare = || BuiltinLesson { source: "", ..BUILTIN_LESSONS[0] };
         assert_eq!(
-            bare().text(Some(|_| Some(SHELF[0].source.to_owned()))).unwrap(),
-            SHELF[0].source
+            bare().text(Some(|_| Some(BUILTIN_LESSONS[0].source.to_owned()))).unwrap(),
+            BUILTIN_LESSONS[0].source
         );
-        assert!(bare().text(Some(|_| Some(SHELF[1].source.to_owned()))).is_none());
+        assert!(bare().text(Some(|_| Some(BUILTIN_LESSONS[1].source.to_owned()))).is_none());
         assert!(bare().text(Some(|_| None)).is_none() && bare().text(None).is_none());
     }
 
     #[test]
     fn links_between_files_of_lessons_lead_to_lessons() {
-        let linked = |target: &str| Shelf::linked(target).map(|shelved| shelved.id);
+        let linked = |target: &str| BuiltinLesson::linked(target).map(|builtin| builtin.id);
         for target in [
             "08-a-master-dies.md",
             "./08-a-master-dies.md",

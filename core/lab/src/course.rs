@@ -88,12 +88,12 @@ pub fn course_order() -> impl Iterator<Item = &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{SHELF, Shelf};
+    use crate::{BUILTIN_LESSONS, BuiltinLesson};
 
     #[test]
     fn every_lesson_is_in_exactly_one_chapter() {
         let mut listed: Vec<&str> = course_order().collect();
-        let mut shipped: Vec<&str> = SHELF.iter().map(|lesson| lesson.id).collect();
+        let mut shipped: Vec<&str> = BUILTIN_LESSONS.iter().map(|lesson| lesson.id).collect();
         listed.sort();
         shipped.sort();
         assert_eq!(listed, shipped);
@@ -101,7 +101,7 @@ mod tests {
 
     #[test]
     fn the_short_path_takes_about_an_hour() {
-        let minutes = |id: &&str| Shelf::find(id).unwrap().describe().minutes;
+        let minutes = |id: &&str| BuiltinLesson::find(id).unwrap().describe().minutes;
         assert!((55..=65).contains(&ONE_HOUR.iter().map(minutes).sum::<u32>()));
     }
 }

@@ -9,21 +9,22 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Port, Step, VERBS};
 
 use crate::attempt::Attempt;
 use crate::lesson::{
-    Block, Finding, Flaw, Goal, Lesson, Mode, Observation, RunnerAsk, Use, What, error_of,
+    Block, ConditionKind, Finding, Flaw, Goal, Lesson, Mode, Observation, RunnerRequest, StepUse,
+    error_of,
 };
 use crate::player::{LESSON, Player};
 use crate::transcript;
 
 /// How long to wait for a goal's state to come about.
-const PATIENCE: Span = Span::from_secs(60);
+const GOAL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
 /// The optional wait between two steps of a search.
-const PAUSE: Span = Span::from_secs(10);
+const PAUSE: SimDuration = SimDuration::from_secs(10);
 
 /// Validates a goal that starts at the end of `session`, without searching for cheaper solutions.
 pub(super) fn flaws(session: &Session, goal: &Goal) -> Vec<Finding> {
@@ -31,7 +32,7 @@ pub(super) fn flaws(session: &Session, goal: &Goal) -> Vec<Finding> {
     let start = session.now();
     let mut idle = session.clone();
     idle.fork("waiting");
-    if comes_true(&mut idle, goal, start) {
+    if reaches_goal(&mut idle, goal, start) {
         found.push(Finding::Goal { line: goal.line, flaw: Flaw::Idle });
     }
     found.extend(flaw_of_solution(session.clone(), goal));
@@ -39,21 +40,21 @@ pub(super) fn flaws(session: &Session, goal: &Goal) -> Vec<Finding> {
 }
 
 /// Whether this run reaches the goal, either now or after waiting.
-fn comes_true(session: &mut Session, goal: &Goal, since: Time) -> bool {
+fn reaches_goal(session: &mut Session, goal: &Goal, since: Time) -> bool {
     if is_reached(session, goal, since) {
         return true;
     }
     let Some(held) = longest(goal) else { return false };
     let now = session.now();
-    session.run_for(held + PATIENCE);
+    session.run_for(held + GOAL_TIMEOUT);
     is_reached(session, goal, now)
 }
 
 /// The longest duration for which a state must hold; `None` if the goal has no state conditions.
-fn longest(goal: &Goal) -> Option<Span> {
+fn longest(goal: &Goal) -> Option<SimDuration> {
     let held = goal.wanted.iter().filter_map(|it| match it.what {
-        What::State { held, .. } => Some(held),
-        What::Answer { .. } => None,
+        ConditionKind::State { held, .. } => Some(held),
+        ConditionKind::Answer { .. } => None,
     });
     held.max()
 }
@@ -84,7 +85,7 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
             error =
                 error_of(&counter.step, &printed).map(|help| (counter.line, Flaw::Refused(help)));
         }
-        let is_tool = goal.use_of(&counter.step) == Use::Tool;
+        let is_tool = goal.use_of(&counter.step) == StepUse::Tool;
         if is_tool && goal.cost(&counter.step, &printed) > 1 {
             return wrong(counter.line, Flaw::Redirected);
         }
@@ -104,15 +105,15 @@ impl Player {
         loop {
             let ask = player.next();
             match &ask {
-                RunnerAsk::Done => return found,
-                RunnerAsk::Goal { block } => {
+                RunnerRequest::Done => return found,
+                RunnerRequest::Goal { block } => {
                     if let Some(Block::Goal(goal)) = lesson.blocks.get(*block) {
-                        let lines = lines_for(&lesson, goal, player.session());
+                        let lines = candidate_steps(&lesson, goal, player.session());
                         let search = Search { goal, lines, tries: 0, tries_max };
-                        let flaw = search.look(player.session());
+                        let flaw = search.run(player.session());
                         found.extend(flaw.map(|flaw| Finding::Goal { line: goal.line, flaw }));
                     }
-                    player.tell(Observation::Seen).expect("the lesson stands at a goal");
+                    player.observe(Observation::Seen).expect("the lesson stands at a goal");
                 }
                 _ => player.test_on(&ask),
             }
@@ -129,7 +130,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// Tries all step sequences from the end of `session`, shortest first.
-    fn look(mut self, session: &Session) -> Option<Flaw> {
+    fn run(mut self, session: &Session) -> Option<Flaw> {
         let most = self.goal.par().saturating_sub(1);
         let cheaper = (1..=most).find_map(|count| self.extend(session, count, &mut Vec::new()));
         let is_cut_short = self.tries >= self.tries_max;
@@ -180,15 +181,15 @@ impl Search<'_> {
 
     fn try_out(&mut self, mut run: Session, since: Time, done: &[String]) -> Option<Vec<String>> {
         self.tries += 1;
-        comes_true(&mut run, self.goal, since).then(|| done.to_vec())
+        reaches_goal(&mut run, self.goal, since).then(|| done.to_vec())
     }
 }
 
 /// Returns the candidate steps for a search.
-fn lines_for(lesson: &Lesson, goal: &Goal, session: &Session) -> Vec<Step> {
+fn candidate_steps(lesson: &Lesson, goal: &Goal, session: &Session) -> Vec<Step> {
     let examples = VERBS.iter().filter_map(|verb| Step::parse(verb.example).ok());
     let written = examples.chain(lesson.blocks.iter().flat_map(steps_of));
-    let tools = written.filter(|step| goal.use_of(step) == Use::Tool);
+    let tools = written.filter(|step| goal.use_of(step) == StepUse::Tool);
     let ports: Vec<Port> = session.world().servers().map(|(_, port, _)| port).collect();
     let texts: BTreeSet<String> =
         tools.flat_map(|step| with_other_nodes(&step.to_string(), &ports)).collect();

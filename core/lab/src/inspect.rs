@@ -1,28 +1,28 @@
 //! Read-only queries: `$ events`, `$ why`, `$ beliefs`, `$ writes`, `$ invariants`, `$ digest`,
 //! `$ nodes.conf`, `$ facts`, `$ log`.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_node::Opinion;
 use hashslot_sim::World;
 use hashslot_sim::checker::Auditor;
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::session::Session;
-use hashslot_sim::step::{Ask, Port};
+use hashslot_sim::step::{Port, Query};
 
-use crate::view::{self, BeliefOf, Names, RoleOnStage, Truth};
+use crate::view::{self, BeliefOf, Names, ProcessStatus, RoleOnStage};
 
 /// Runs a query and returns its output lines. A failure is a single `(refused)` line.
-pub fn inspect(session: &Session, ask: &Ask) -> Vec<String> {
+pub fn inspect(session: &Session, ask: &Query) -> Vec<String> {
     let lines = match ask {
-        Ask::Events { node, last } => events(session, *node, *last as usize),
-        Ask::Why(node) => why(session, *node),
-        Ask::Beliefs(node) => Ok(beliefs(session, *node)),
-        Ask::Writes => Ok(writes(session)),
-        Ask::Invariants => Ok(invariants(session)),
-        Ask::Digest => Ok(vec![format!("{:016x}", session.world().digest())]),
-        Ask::NodesConf(node) => nodes_conf(session, *node),
-        Ask::Facts(node) => facts(session, *node),
-        Ask::Log(node) => log(session, *node),
+        Query::Events { node, last } => events(session, *node, *last as usize),
+        Query::Why(node) => why(session, *node),
+        Query::Beliefs(node) => Ok(beliefs(session, *node)),
+        Query::Writes => Ok(writes(session)),
+        Query::Invariants => Ok(invariants(session)),
+        Query::Digest => Ok(vec![format!("{:016x}", session.world().digest())]),
+        Query::NodesConf(node) => nodes_conf(session, *node),
+        Query::Facts(node) => facts(session, *node),
+        Query::Log(node) => log(session, *node),
     };
     lines.unwrap_or_else(|hint| vec![format!("(refused) {hint}")])
 }
@@ -33,13 +33,13 @@ type Lines = Result<Vec<String>, &'static str>;
 const NO_NODE: &str = "there is no such node";
 
 /// Formats a timestamped line: `+6.310 s 7000 marks 7001 as PFAIL ...`
-fn line_of(elapsed: Span, text: &str) -> String {
+fn line_of(elapsed: SimDuration, text: &str) -> String {
     let elapsed = elapsed.micros();
     format!("+{}.{:03} s {text}", elapsed / 1_000_000, elapsed / 1_000 % 1_000)
 }
 
 /// Formats events as timestamped lines.
-fn told<'a>(world: &World, events: impl Iterator<Item = &'a Event>) -> Vec<String> {
+fn event_lines<'a>(world: &World, events: impl Iterator<Item = &'a Event>) -> Vec<String> {
     let names = Names::of(world);
     let line = |event: &Event| {
         line_of(event.at.since(world.origin()), &view::sentence_of(event, &names).english())
@@ -49,12 +49,13 @@ fn told<'a>(world: &World, events: impl Iterator<Item = &'a Event>) -> Vec<Strin
 
 fn events(session: &Session, node: Option<Port>, last: usize) -> Lines {
     let (world, trace) = (session.world(), session.trace());
-    let until = trace.at(world.now() + Span::from_micros(1));
+    let until = trace.at(world.now() + SimDuration::from_micros(1));
     let owner = node.map(|port| world.find(port).ok_or(NO_NODE)).transpose()?;
-    let shown =
-        |event: &&Event| view::is_news(event) && owner.is_none_or(|owner| event.id.owner == owner);
+    let shown = |event: &&Event| {
+        view::is_notable(event) && owner.is_none_or(|owner| event.id.owner == owner)
+    };
     let past = (trace.start()..until).rev().filter_map(|position| trace.get(position));
-    let mut found = told(world, past.filter(shown).take(last));
+    let mut found = event_lines(world, past.filter(shown).take(last));
     found.reverse();
     Ok(found)
 }
@@ -67,7 +68,7 @@ fn why(session: &Session, node: Port) -> Lines {
         return Ok(vec![format!("nothing has happened to {} yet", node.number())]);
     };
     let names = Names::of(world);
-    let tell = |position| view::tell(trace, position, world.origin(), &names);
+    let tell = |position| view::describe_event(trace, position, world.origin(), &names);
     let mut lines = Vec::new();
     for because in view::why(trace, &names, change) {
         let Some(told) = tell(because.position) else { continue };
@@ -87,7 +88,7 @@ fn beliefs(session: &Session, node: Option<Port>) -> Vec<String> {
 }
 
 fn belief_line(row: &view::Beliefs) -> String {
-    if row.truth == Truth::Gone {
+    if row.truth == ProcessStatus::Gone {
         return format!("{} is gone, and believes nothing", row.by);
     }
     let thoughts: Vec<String> = row
@@ -126,7 +127,7 @@ fn writes(session: &Session) -> Vec<String> {
 
 fn invariants(session: &Session) -> Vec<String> {
     let world = session.world();
-    let broken = Auditor::default().broken(world, session.trace());
+    let broken = Auditor::default().violations(world, session.trace());
     if broken.is_empty() {
         return vec!["no invariant is broken".to_owned()];
     }
@@ -138,10 +139,10 @@ fn invariants(session: &Session) -> Vec<String> {
 
 fn nodes_conf(session: &Session, node: Port) -> Lines {
     let node = session.world().node(node).ok_or(NO_NODE)?;
-    if node.is_alone() {
+    if node.is_standalone() {
         return Err("a server without a cluster has no nodes.conf");
     }
-    Ok(node.durable().text().lines().map(str::to_owned).collect())
+    Ok(node.nodes_conf().text().lines().map(str::to_owned).collect())
 }
 
 /// Returns a node's log, as a real server would have written it.
@@ -159,5 +160,5 @@ fn facts(session: &Session, node: Port) -> Lines {
     };
     let trace = session.trace();
     let own = trace.from(trace.start()).filter(|event| event.id.owner == owner);
-    Ok(told(session.world(), own.filter(is_noticed)))
+    Ok(event_lines(session.world(), own.filter(is_noticed)))
 }

@@ -36,36 +36,37 @@ mod view_state;
 mod viewpoint;
 
 pub use attempt::Check;
-pub use builtin::{Fetch, SHELF, Shelf};
+pub use builtin::{BUILTIN_LESSONS, BuiltinLesson, Fetch};
 pub use course::{CHAPTERS, Chapter, FIRST_LESSON, ONE_HOUR, course_order};
 pub use inspect::inspect;
 pub use opening::own_key;
 pub use player::{Pause, Player};
-pub use request::{Ask, Request};
+pub use request::{Request, RequestKind};
 pub use response::{
-    Answer, Arrow, Exchanged, Lane, LessonState, Mark, Reason, Response, Shelved, Shown,
+    Arrow, Lane, LessonInfo, LessonState, Mark, Reason, Response, ResponseKind, StepRecord,
+    ViewState,
 };
-pub use served::{Clock, Live, Served, Watched};
-pub use share_link::{LEAD as LINK_LEAD, mended as mended_address};
+pub use served::{Clock, Live, ServedStatus, WatchMode};
+pub use share_link::{PREFIX as LINK_LEAD, repair_fragment as mended_address};
 pub use transcript::{lines_of, perform, printed, setup_of};
 
 use hashslot_base::{ActorId, Time};
 use hashslot_sim::step::{Line, Port};
 
-use actions::Deeds;
+use actions::ActionLog;
 use lesson::Observation;
-use response::Answered;
-use served::{Snapshot, Watching};
-use share_link::Opened;
-use view::{Moments, Names};
-use view_state::Place;
-use viewpoint::Eyes;
+use response::LabResult;
+use served::{Snapshot, WatchState};
+use share_link::LabSource;
+use view::{Milestones, Names};
+use view_state::ViewCursor;
+use viewpoint::Viewpoint;
 
 /// The request handler for one user: plays a lesson and tracks the displayed time.
 #[derive(Default)]
 pub struct Lab {
-    desk: Option<Desk>,
-    eyes: Eyes,
+    workspace: Option<Workspace>,
+    viewpoint: Viewpoint,
     /// The latest snapshot of the served cluster, if this lab watches one.
     served: Option<Snapshot>,
     /// The loader for lesson texts that are not embedded in the binary.
@@ -73,19 +74,19 @@ pub struct Lab {
 }
 
 /// The state of the open lesson or run.
-struct Desk {
-    opened: Opened,
+struct Workspace {
+    opened: LabSource,
     player: Player,
-    place: Place,
+    cursor: ViewCursor,
     /// The previous cursor, if the current one continues from it.
-    before: Option<Place>,
+    previous: Option<ViewCursor>,
     /// The milestone index of each branch.
-    moments: Vec<Moments>,
-    deeds: Deeds,
+    milestones: Vec<Milestones>,
+    actions: ActionLog,
     /// The end of the last simulated minute that had no milestone.
     idle_until: Option<Time>,
     /// The watch state, if this is a served cluster.
-    watch: Option<Watching>,
+    watch: Option<WatchState>,
 }
 
 impl Lab {
@@ -101,150 +102,158 @@ impl Lab {
 
     /// Handles one request and returns its responses.
     pub fn handle(&mut self, request: Request) -> Vec<Response> {
-        vec![Response::new(request.id, self.answer(request.ask))]
+        vec![Response::new(request.id, self.dispatch(request.ask))]
     }
 
-    fn answer(&mut self, ask: Ask) -> Answered {
+    fn dispatch(&mut self, ask: RequestKind) -> LabResult {
         self.allow(&ask)?;
         match ask {
-            Ask::Version => Ok(Answer::Version { version: env!("CARGO_PKG_VERSION").to_owned() }),
-            Ask::Lessons => Ok(Answer::Lessons(SHELF.iter().map(Shelf::describe).collect())),
-            Ask::Watch => self.watch(),
-            Ask::Live => self.go_live(),
-            Ask::Open { lesson } => self.open_shelved(&lesson),
-            Ask::OpenText { file, source } => self.open_text(&file, &source),
-            Ask::Again => self.open_again(),
-            Ask::OpenRewritten { file, source } => self.open_rewritten(&file, &source),
-            other => self.desk.as_mut().ok_or(NOTHING_OPEN)?.answer(other, &mut self.eyes),
+            RequestKind::Version => {
+                Ok(ResponseKind::Version { version: env!("CARGO_PKG_VERSION").to_owned() })
+            }
+            RequestKind::Lessons => Ok(ResponseKind::Lessons(
+                BUILTIN_LESSONS.iter().map(BuiltinLesson::describe).collect(),
+            )),
+            RequestKind::Watch => self.watch(),
+            RequestKind::Live => self.go_live(),
+            RequestKind::Open { lesson } => self.open_builtin(&lesson),
+            RequestKind::OpenText { file, source } => self.open_text(&file, &source),
+            RequestKind::Again => self.open_again(),
+            RequestKind::OpenRewritten { file, source } => self.open_rewritten(&file, &source),
+            other => {
+                self.workspace.as_mut().ok_or(NOTHING_OPEN)?.handle(other, &mut self.viewpoint)
+            }
         }
     }
 }
 
-impl Desk {
+impl Workspace {
     /// Creates the state with the cursor at `at` and an empty action log.
-    fn new(opened: Opened, player: Player, at: Time, watch: Option<Watching>) -> Desk {
-        Desk {
+    fn new(opened: LabSource, player: Player, at: Time, watch: Option<WatchState>) -> Workspace {
+        Workspace {
             opened,
             player,
-            place: Place { position: None, at },
-            before: None,
-            moments: Vec::new(),
-            deeds: Deeds::default(),
+            cursor: ViewCursor { position: None, at },
+            previous: None,
+            milestones: Vec::new(),
+            actions: ActionLog::default(),
             idle_until: None,
             watch,
         }
     }
 
-    fn answer(&mut self, ask: Ask, eyes: &mut Eyes) -> Answered {
+    fn handle(&mut self, ask: RequestKind, viewpoint: &mut Viewpoint) -> LabResult {
         self.prepare_to_watch(&ask)?;
         let past = self.past();
-        let answer = self.do_it(&ask, eyes)?;
+        let answer = self.execute(&ask, viewpoint)?;
         if self.watch.is_none() {
-            self.deeds.note(&ask, past);
+            self.actions.record(&ask, past);
         }
         Ok(answer)
     }
 
-    fn do_it(&mut self, ask: &Ask, eyes: &mut Eyes) -> Answered {
+    fn execute(&mut self, ask: &RequestKind, viewpoint: &mut Viewpoint) -> LabResult {
         // A live view advances by itself, so `Show` continues from the previous cursor.
-        if !(*ask == Ask::Show && self.is_live()) {
-            self.before = None;
+        if !(*ask == RequestKind::Show && self.is_live()) {
+            self.previous = None;
         }
         match ask {
-            Ask::Continue => self.tell_runner(Observation::Seen)?,
-            Ask::Choose { option } => self.tell_runner(Observation::Chosen(*option))?,
-            Ask::ChooseAll { options } => {
-                self.tell_runner(Observation::ChosenAll(options.clone()))?
+            RequestKind::Continue => self.feed_runner(Observation::Seen)?,
+            RequestKind::Choose { option } => self.feed_runner(Observation::Chosen(*option))?,
+            RequestKind::ChooseAll { options } => {
+                self.feed_runner(Observation::ChosenAll(options.clone()))?
             }
-            Ask::WhatIf { option } => self.tell_runner(Observation::WhatIf(*option))?,
-            Ask::Do { line } => return self.do_line(line, eyes),
-            Ask::BackToLesson => {
+            RequestKind::WhatIf { option } => self.feed_runner(Observation::WhatIf(*option))?,
+            RequestKind::Do { line } => return self.do_line(line, viewpoint),
+            RequestKind::BackToLesson => {
                 self.player.back_to_lesson();
                 self.show_present();
             }
-            Ask::Switch { branch } => {
+            RequestKind::Switch { branch } => {
                 self.player.switch(*branch)?;
                 self.show_present();
             }
-            Ask::Drop { branch } => {
+            RequestKind::Drop { branch } => {
                 self.player.drop_branch(*branch)?;
-                self.moments.remove(*branch);
+                self.milestones.remove(*branch);
                 self.show_present();
             }
-            Ask::Step { direction, filter } => self.step(*direction, *filter),
-            Ask::Seek { elapsed } => self.seek(*elapsed),
-            Ask::ShowEvent { position } => self.show_event(*position),
-            Ask::Pass { span } => self.pass(*span),
+            RequestKind::Step { direction, filter } => self.step(*direction, *filter),
+            RequestKind::Seek { elapsed } => self.seek(*elapsed),
+            RequestKind::ShowEvent { position } => self.show_event(*position),
+            RequestKind::Pass { span } => self.pass(*span),
             // A live cluster advances by itself.
-            Ask::PlayOn if self.is_live() => {}
-            Ask::PlayOn => self.play_on(),
-            Ask::See { by } => {
+            RequestKind::PlayOn if self.is_live() => {}
+            RequestKind::PlayOn => self.play_on(),
+            RequestKind::See { by } => {
                 let port = by.and_then(Port::new);
                 port.map(|port| self.actor(port.number())).transpose()?;
-                eyes.by = port;
+                viewpoint.by = port;
             }
-            Ask::ShowTraffic { traffic } => eyes.traffic = *traffic,
-            Ask::RunBlock { block } => self.run_block(*block)?,
-            Ask::Advance => self.advance(),
-            Ask::CatchUp => self.catch_up(),
-            Ask::Show => {}
-            question => return self.look_up(question, eyes),
+            RequestKind::ShowTraffic { traffic } => viewpoint.traffic = *traffic,
+            RequestKind::RunBlock { block } => self.run_block(*block)?,
+            RequestKind::Advance => self.advance(),
+            RequestKind::CatchUp => self.catch_up(),
+            RequestKind::Show => {}
+            question => return self.look_up(question, viewpoint),
         }
-        Ok(Answer::Shown(Box::new(self.shown(eyes))))
+        Ok(ResponseKind::Shown(Box::new(self.view_state(viewpoint))))
     }
 
     /// Handles the read-only requests.
-    fn look_up(&self, ask: &Ask, eyes: &Eyes) -> Answered {
+    fn look_up(&self, ask: &RequestKind, viewpoint: &Viewpoint) -> LabResult {
         let session = self.player.session();
         let (world, trace) = (session.world(), session.trace());
         let names = Names::of(world);
         Ok(match ask {
-            Ask::Why { position } => self.why(&names, Some(*position)),
-            Ask::WhyNode { node } => {
+            RequestKind::Why { position } => self.why(&names, Some(*position)),
+            RequestKind::WhyNode { node } => {
                 let owner = self.actor(*node)?;
                 self.why(&names, view::why_node(trace, owner, self.until()))
             }
-            Ask::WhyBelief { by, of } => {
+            RequestKind::WhyBelief { by, of } => {
                 let pair = (self.actor(*by)?, self.actor(*of)?);
                 self.why(&names, view::why_belief(trace, &names, pair, self.until()))
             }
-            Ask::Beliefs => Answer::Beliefs(view::beliefs(world)),
-            Ask::Events { kinds, of, text } => {
+            RequestKind::Beliefs => ResponseKind::Beliefs(view::beliefs(world)),
+            RequestKind::Events { kinds, of, text } => {
                 let filter = (*kinds, of.as_deref(), text.as_str());
                 let here = self.until().saturating_sub(1);
-                Answer::Events(view::event_list(trace, &names, world.origin(), here, filter))
+                ResponseKind::Events(view::event_list(trace, &names, world.origin(), here, filter))
             }
-            Ask::Slots => Answer::Slots(view::slot_map(world, &view_state::stage(world, eyes))),
-            Ask::Writes => {
+            RequestKind::Slots => {
+                ResponseKind::Slots(view::slot_map(world, &view_state::stage(world, viewpoint)))
+            }
+            RequestKind::Writes => {
                 let here = self.until().saturating_sub(1);
-                Answer::Writes(view::writes(world, trace, &view::stage(world), here))
+                ResponseKind::Writes(view::writes(world, trace, &view::stage(world), here))
             }
-            Ask::Link if self.opened.carried_bytes() > share_link::OPENED_MAX => {
+            RequestKind::Link if self.opened.embedded_bytes() > share_link::EMBEDDED_MAX => {
                 let hint = "this run is too long for a link: share the file that it came from";
                 return Err(hint.to_owned());
             }
-            Ask::Link => Answer::Link { text: share_link::write(&self.saved()) },
-            Ask::SaveRun => {
+            RequestKind::Link => ResponseKind::Link { text: share_link::write(&self.saved()) },
+            RequestKind::SaveRun => {
                 let file = format!("{}.session", session.branch().name().replace(' ', "-"));
                 let text = session.save().map_err(|error| error.to_string())?;
-                Answer::Saved { file, text }
+                ResponseKind::Saved { file, text }
             }
             _ => return Err("this cannot be asked of an open lesson".to_owned()),
         })
     }
 
     /// Returns the causal chain of the event at `position`; empty for `None`.
-    fn why(&self, names: &Names, position: Option<usize>) -> Answer {
+    fn why(&self, names: &Names, position: Option<usize>) -> ResponseKind {
         let trace = self.player.session().trace();
         let origin = self.player.session().world().origin();
-        let tell = |position| view::tell(trace, position, origin, names);
+        let tell = |position| view::describe_event(trace, position, origin, names);
         let chain = position.map(|position| view::why(trace, names, position));
         let reason = |because: &view::Because| {
             let also = because.also.iter().filter_map(|&also| tell(also)).collect();
             let rule = trace.get(because.position).and_then(view::rule_of).map(str::to_owned);
             Some(Reason { told: tell(because.position)?, rule, also })
         };
-        Answer::Why(chain.iter().flatten().filter_map(reason).collect())
+        ResponseKind::Why(chain.iter().flatten().filter_map(reason).collect())
     }
 
     fn actor(&self, node: u16) -> Result<ActorId, String> {
@@ -254,21 +263,21 @@ impl Desk {
 
     /// Passes the learner's input to the runner and plays to the next pause. The cursor stays put:
     /// the front end catches up at its own pace.
-    fn tell_runner(&mut self, observation: Observation) -> Result<(), String> {
+    fn feed_runner(&mut self, observation: Observation) -> Result<(), String> {
         if self.player.is_at_goal() {
             self.player.back_to_lesson();
             self.show_present();
         }
         self.player.seek_present();
-        let told = self.player.tell(observation);
-        if told.is_ok() {
+        let result = self.player.observe(observation);
+        if result.is_ok() {
             self.player.play_to_pause();
         }
-        self.player.seek(self.place.at);
-        told
+        self.player.seek(self.cursor.at);
+        result
     }
 
-    fn do_line(&mut self, line: &str, eyes: &Eyes) -> Answered {
+    fn do_line(&mut self, line: &str, viewpoint: &Viewpoint) -> LabResult {
         // An attempt starts at the end of the lesson's main run, wherever the cursor is.
         if self.player.is_before_attempt() && matches!(Line::parse(line), Ok(Line::Step(_))) {
             self.show_present();
@@ -276,15 +285,20 @@ impl Desk {
         let done = self.player.do_line(line);
         let printed = done.map_err(|error| format!("{}; {}", error.message, error.help))?;
         let cli_at = self.cli_at();
-        self.player.seek(self.place.at);
-        Ok(Answer::Did { printed, cli_at, shown: Box::new(self.shown(eyes)) })
+        self.player.seek(self.cursor.at);
+        Ok(ResponseKind::Did { printed, cli_at, shown: Box::new(self.view_state(viewpoint)) })
     }
 
     /// Builds the view state at the cursor.
-    fn shown(&mut self, eyes: &Eyes) -> Shown {
-        self.read_moments();
-        let mut shown =
-            view_state::shown(&self.player, &self.moments, eyes, self.place, self.before);
+    fn view_state(&mut self, viewpoint: &Viewpoint) -> ViewState {
+        self.index_milestones();
+        let mut shown = view_state::build(
+            &self.player,
+            &self.milestones,
+            viewpoint,
+            self.cursor,
+            self.previous,
+        );
         let end = self.player.session().ends_at();
         shown.live = self.live();
         shown.cli_at = self.cli_at();
@@ -298,10 +312,10 @@ impl Desk {
         shown
     }
 
-    fn read_moments(&mut self) {
+    fn index_milestones(&mut self) {
         let branches = self.player.session().branches();
-        self.moments.resize_with(branches.len(), Moments::default);
-        for (branch, moments) in branches.iter().zip(&mut self.moments) {
+        self.milestones.resize_with(branches.len(), Milestones::default);
+        for (branch, moments) in branches.iter().zip(&mut self.milestones) {
             moments.read(branch.trace());
         }
     }
@@ -309,7 +323,7 @@ impl Desk {
     /// The number of events up to and including the displayed one.
     fn until(&self) -> usize {
         let trace = self.player.session().trace();
-        self.place.position.map_or_else(|| trace.at(self.place.at), |position| position + 1)
+        self.cursor.position.map_or_else(|| trace.at(self.cursor.at), |position| position + 1)
     }
 
     fn origin(&self) -> Time {

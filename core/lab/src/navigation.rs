@@ -1,35 +1,35 @@
 //! Navigation in time: moving the cursor through the simulated history, and simulating beyond the
 //! present.
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 
-use crate::Desk;
+use crate::Workspace;
 use crate::view::{self, Direction, Filter};
-use crate::view_state::Place;
+use crate::view_state::ViewCursor;
 
 /// How many simulated seconds to wait for a milestone before reporting that the cluster is idle.
-const PATIENCE_S: u32 = 60;
+const IDLE_TIMEOUT_S: u32 = 60;
 
-impl Desk {
+impl Workspace {
     /// The displayed time if it is in the past; `None` at the present.
-    pub(super) fn past(&self) -> Option<Span> {
-        let is_past = self.place.at < self.player.session().ends_at();
-        is_past.then(|| self.place.at.since(self.origin()))
+    pub(super) fn past(&self) -> Option<SimDuration> {
+        let is_past = self.cursor.at < self.player.session().ends_at();
+        is_past.then(|| self.cursor.at.since(self.origin()))
     }
 
     /// Shows the next or previous event that passes `filter`. If there is none, shows the present
     /// (forward) or the start (back).
     pub(super) fn step(&mut self, direction: Direction, filter: Filter) {
-        self.read_moments();
+        self.index_milestones();
         let session = self.player.session();
         let trace = session.trace();
-        let moments = &self.moments[session.current()];
+        let moments = &self.milestones[session.current()];
         let is_shown = |position: usize, event: &hashslot_sim::event::Event| match filter {
-            Filter::News => view::is_news(event),
+            Filter::News => view::is_notable(event),
             Filter::Story => moments.is_story(position),
             Filter::Moments => moments.is_moment(position),
         };
-        let found = match (direction, self.place.position) {
+        let found = match (direction, self.cursor.position) {
             // Between two events, `here` is the earlier one.
             (_, Some(here)) => view::next_shown(trace, here, direction, is_shown),
             (Direction::Forward, None) => {
@@ -43,7 +43,7 @@ impl Desk {
             None if direction == Direction::Forward => self.show_present(),
             None => {
                 let at = self.origin();
-                self.go(Place { position: None, at });
+                self.move_cursor(ViewCursor { position: None, at });
             }
         }
     }
@@ -51,40 +51,40 @@ impl Desk {
     pub(super) fn show_event(&mut self, position: usize) {
         if let Some(event) = self.player.session().trace().get(position) {
             let at = event.at;
-            self.go(Place { position: Some(position), at });
+            self.move_cursor(ViewCursor { position: Some(position), at });
         }
     }
 
     /// Moves the cursor to `elapsed`, showing the last notable event up to then.
-    pub(super) fn seek(&mut self, elapsed: Span) {
+    pub(super) fn seek(&mut self, elapsed: SimDuration) {
         let at = self.origin() + elapsed;
         let at = at.min(self.player.session().ends_at());
-        let position = self.news_before(at);
-        self.go(Place { position, at });
+        let position = self.notable_before(at);
+        self.move_cursor(ViewCursor { position, at });
     }
 
     /// Restores a saved cursor. `position` is dropped unless that event exists by `elapsed`.
-    pub(super) fn show_place(&mut self, elapsed: Span, position: Option<usize>) {
+    pub(super) fn restore_cursor(&mut self, elapsed: SimDuration, position: Option<usize>) {
         let session = self.player.session();
         let at = (self.origin() + elapsed).min(session.ends_at());
         let is_past =
             |&found: &usize| session.trace().get(found).is_some_and(|event| event.at <= at);
         let position = position.filter(is_past);
-        self.go(Place { position, at });
-        self.before = None;
+        self.move_cursor(ViewCursor { position, at });
+        self.previous = None;
     }
 
     pub(super) fn show_present(&mut self) {
-        self.seek(Span::MAX);
+        self.seek(SimDuration::MAX);
     }
 
     /// Advances the cursor by `span` within the simulated history, stopping at the next milestone.
-    pub(super) fn pass(&mut self, span: Span) {
-        self.read_moments();
+    pub(super) fn pass(&mut self, span: SimDuration) {
+        self.index_milestones();
         let session = self.player.session();
-        let until = (self.place.at + span).min(session.ends_at());
+        let until = (self.cursor.at + span).min(session.ends_at());
         let first = self.until();
-        let next = self.moments[session.current()].all().iter().find(|&&(at, _)| at >= first);
+        let next = self.milestones[session.current()].all().iter().find(|&&(at, _)| at >= first);
         let next = next.map(|&(position, _)| position);
         let is_due = |&position: &usize| {
             session.trace().get(position).is_some_and(|event| event.at <= until)
@@ -92,8 +92,8 @@ impl Desk {
         match next.filter(is_due) {
             Some(position) => self.show_event(position),
             None => {
-                let position = self.news_before(until);
-                self.go(Place { position, at: until });
+                let position = self.notable_before(until);
+                self.move_cursor(ViewCursor { position, at: until });
             }
         }
     }
@@ -101,46 +101,46 @@ impl Desk {
     /// Simulates beyond the present until a milestone occurs, for at most a minute. The cursor
     /// stays put: the front end catches up at its own pace.
     pub(super) fn play_on(&mut self) {
-        self.read_moments();
+        self.index_milestones();
         self.player.leave_lesson("time passes");
         let since = self.player.session().now();
-        self.read_moments();
-        let known = self.moments[self.player.session().current()].count();
-        for _ in 0..PATIENCE_S {
-            self.player.run(Span::from_secs(1));
-            self.read_moments();
-            if self.moments[self.player.session().current()].count() > known {
-                self.player.judge(since);
-                self.player.seek(self.place.at);
+        self.index_milestones();
+        let known = self.milestones[self.player.session().current()].count();
+        for _ in 0..IDLE_TIMEOUT_S {
+            self.player.run(SimDuration::from_secs(1));
+            self.index_milestones();
+            if self.milestones[self.player.session().current()].count() > known {
+                self.player.check_goal(since);
+                self.player.seek(self.cursor.at);
                 return;
             }
         }
-        self.player.judge(since);
+        self.player.check_goal(since);
         self.idle_until = Some(self.player.session().ends_at());
-        self.player.seek(self.place.at);
+        self.player.seek(self.cursor.at);
     }
 
     /// Returns the position of the last notable event at or before `at`.
-    fn news_before(&self, at: Time) -> Option<usize> {
+    fn notable_before(&self, at: Time) -> Option<usize> {
         let trace = self.player.session().trace();
-        let before = trace.at(at + Span::from_micros(1));
-        let is_news = |&position: &usize| trace.get(position).is_some_and(view::is_news);
+        let before = trace.at(at + SimDuration::from_micros(1));
+        let is_news = |&position: &usize| trace.get(position).is_some_and(view::is_notable);
         (trace.start()..before).rev().find(is_news)
     }
 
     /// Returns the position of the last notable event at or after `position`.
-    pub(super) fn news_since(&self, position: usize) -> Option<usize> {
+    pub(super) fn notable_since(&self, position: usize) -> Option<usize> {
         let trace = self.player.session().trace();
-        let is_news = |&position: &usize| trace.get(position).is_some_and(view::is_news);
+        let is_news = |&position: &usize| trace.get(position).is_some_and(view::is_notable);
         (position.max(trace.start())..trace.len()).rev().find(is_news)
     }
 
     /// Moves the cursor to `place`, clamped to the earliest retained time.
-    pub(super) fn go(&mut self, place: Place) {
+    pub(super) fn move_cursor(&mut self, place: ViewCursor) {
         let at = place.at.max(self.player.session().begins_at());
-        let place = Place { at, ..place };
-        self.before = (self.place.at < place.at).then_some(self.place);
-        self.place = place;
+        let place = ViewCursor { at, ..place };
+        self.previous = (self.cursor.at < place.at).then_some(self.cursor);
+        self.cursor = place;
         self.player.seek(place.at);
     }
 }

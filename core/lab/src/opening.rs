@@ -3,10 +3,13 @@
 use hashslot_base::Digest;
 use hashslot_sim::session::Session;
 
-use crate::builtin::shelved_as;
+use crate::builtin::find_version;
 use crate::lesson::{Colour, Lesson};
-use crate::share_link::{self, LinkError, Opened, Saved};
-use crate::{Answer, Answered, Ask, Desk, Eyes, Lab, NOTHING_OPEN, Player, SHELF};
+use crate::share_link::{self, LabSource, LinkError, Saved};
+use crate::{
+    BUILTIN_LESSONS, Lab, LabResult, NOTHING_OPEN, Player, RequestKind, ResponseKind, Viewpoint,
+    Workspace,
+};
 
 /// The maximum size of a text that can be opened, in bytes.
 const TEXT_MAX: usize = 8 << 20;
@@ -15,28 +18,28 @@ const TEXT_MAX: usize = 8 << 20;
 const NO_TEXT: &str =
     "this lesson cannot be loaded: reload the page, and check that its server runs";
 /// The prefix of a saved run.
-const SESSION_LEAD: &str = "hashslot session";
+const SESSION_PREFIX: &str = "hashslot session";
 
 impl Lab {
     /// Opens the current version of a built-in lesson.
-    pub(super) fn open_shelved(&mut self, id: &str) -> Answered {
-        self.open_shelved_as(id, "")
+    pub(super) fn open_builtin(&mut self, id: &str) -> LabResult {
+        self.open_builtin_version(id, "")
     }
 
     /// Opens the released version of a built-in lesson with checksum `sum`, or else the current
     /// one.
-    fn open_shelved_as(&mut self, id: &str, sum: &str) -> Answered {
-        let shelved = shelved_as(id, sum).ok_or_else(|| {
-            let known: Vec<&str> = SHELF.iter().map(|shelved| shelved.id).collect();
+    fn open_builtin_version(&mut self, id: &str, sum: &str) -> LabResult {
+        let builtin = find_version(id, sum).ok_or_else(|| {
+            let known: Vec<&str> = BUILTIN_LESSONS.iter().map(|builtin| builtin.id).collect();
             format!("there is no lesson {id}; the lessons are {}", known.join(", "))
         })?;
-        let text = shelved.text(self.fetch).ok_or(NO_TEXT)?;
-        let opened = Opened::Shelved { id: id.to_owned(), sum: shelved.sum() };
-        Ok(self.open(opened, shelved.file, &text))
+        let text = builtin.text(self.fetch).ok_or(NO_TEXT)?;
+        let opened = LabSource::Shelved { id: id.to_owned(), sum: builtin.sum() };
+        Ok(self.open(opened, builtin.file, &text))
     }
 
     /// Opens a lesson, saved run or link, detected from the content.
-    pub(super) fn open_text(&mut self, file: &str, source: &str) -> Answered {
+    pub(super) fn open_text(&mut self, file: &str, source: &str) -> LabResult {
         if source.len() > TEXT_MAX {
             return Err(format!(
                 "{file} has {} KB: a lesson has at most 1,024 KB, a saved run {} KB; \
@@ -48,102 +51,111 @@ impl Lab {
         if is_link(source) {
             return self.open_link(source);
         }
-        let opened = Opened::Text { file: file.to_owned(), source: source.to_owned() };
+        let opened = LabSource::Text { file: file.to_owned(), source: source.to_owned() };
         Ok(self.open(opened, file, source))
     }
 
     /// Reopens the current lesson or run from the start.
-    pub(super) fn open_again(&mut self) -> Answered {
-        match self.desk.as_ref().ok_or(NOTHING_OPEN)?.opened.clone() {
-            Opened::Shelved { id, .. } => self.open_shelved(&id),
-            Opened::Text { file, source } => self.open_text(&file, &source),
+    pub(super) fn open_again(&mut self) -> LabResult {
+        match self.workspace.as_ref().ok_or(NOTHING_OPEN)?.opened.clone() {
+            LabSource::Shelved { id, .. } => self.open_builtin(&id),
+            LabSource::Text { file, source } => self.open_text(&file, &source),
         }
     }
 
     /// Opens an edited text and replays the learner's actions, as far as they still apply. A file
     /// that was not open starts from the beginning.
-    pub(super) fn open_rewritten(&mut self, file: &str, source: &str) -> Answered {
-        let is_it = |desk: &&Desk| match &desk.opened {
-            Opened::Text { file: open, .. } => open == file,
-            Opened::Shelved { .. } => false,
+    pub(super) fn open_rewritten(&mut self, file: &str, source: &str) -> LabResult {
+        let is_it = |workspace: &&Workspace| match &workspace.opened {
+            LabSource::Text { file: open, .. } => open == file,
+            LabSource::Shelved { .. } => false,
         };
-        let asks = self.desk.as_ref().filter(is_it).and_then(|desk| desk.deeds.asks());
+        let asks = self
+            .workspace
+            .as_ref()
+            .filter(is_it)
+            .and_then(|workspace| workspace.actions.requests());
         let answer = self.open_text(file, source)?;
-        let (Answer::Opened { .. }, Some(asks), Some(desk)) = (&answer, asks, &mut self.desk)
+        let (ResponseKind::Opened { .. }, Some(asks), Some(workspace)) =
+            (&answer, asks, &mut self.workspace)
         else {
             return Ok(answer);
         };
-        if desk.do_again(&asks, &mut self.eyes).is_none() {
+        if workspace.replay(&asks, &mut self.viewpoint).is_none() {
             return self.open_text(file, source);
         }
-        desk.show_present();
-        Ok(desk.opened(&self.eyes, None))
+        workspace.show_present();
+        Ok(workspace.opened(&self.viewpoint, None))
     }
 
-    fn open(&mut self, opened: Opened, file: &str, source: &str) -> Answer {
+    fn open(&mut self, opened: LabSource, file: &str, source: &str) -> ResponseKind {
         let (player, note) = match player_of(file, source) {
             Ok(found) => found,
-            Err(diagnostics) => return Answer::Broken { diagnostics },
+            Err(diagnostics) => return ResponseKind::Broken { diagnostics },
         };
         let ignored = player.lesson().front.config_note();
         let note = note.or(ignored.map(|it| format!("Some settings have {it}.")));
         let at = player.session().world().now();
-        let mut desk = Desk::new(opened, player, at, None);
-        desk.player.play_to_pause();
-        desk.player.seek(at);
-        self.lay_out(desk, note)
+        let mut workspace = Workspace::new(opened, player, at, None);
+        workspace.player.play_to_pause();
+        workspace.player.seek(at);
+        self.set_workspace(workspace, note)
     }
 
-    /// Replaces the open lesson or run, resets the viewpoint, and returns the `Opened` response.
-    pub(super) fn lay_out(&mut self, mut desk: Desk, note: Option<String>) -> Answer {
-        self.eyes.by = None;
-        let answer = desk.opened(&self.eyes, note);
-        self.desk = Some(desk);
+    /// Replaces the open lesson or run, resets the viewpoint, and returns the `LabSource` response.
+    pub(super) fn set_workspace(
+        &mut self,
+        mut workspace: Workspace,
+        note: Option<String>,
+    ) -> ResponseKind {
+        self.viewpoint.by = None;
+        let answer = workspace.opened(&self.viewpoint, note);
+        self.workspace = Some(workspace);
         answer
     }
 
     /// Opens a shared lab by replaying its actions.
-    fn open_link(&mut self, text: &str) -> Answered {
+    fn open_link(&mut self, text: &str) -> LabResult {
         let saved = share_link::read(text)?;
-        let asks = saved.deeds.asks().ok_or(LinkError::Damaged)?;
+        let asks = saved.deeds.requests().ok_or(LinkError::Damaged)?;
         // Keep the current lab until the replay has succeeded.
         let mut fresh = Lab { fetch: self.fetch, ..Lab::default() };
-        fresh.eyes.traffic = self.eyes.traffic;
+        fresh.viewpoint.traffic = self.viewpoint.traffic;
         let opened = match &saved.opened {
-            Opened::Shelved { id, sum } => fresh.open_shelved_as(id, sum)?,
-            Opened::Text { source, .. } if is_link(source) => {
+            LabSource::Shelved { id, sum } => fresh.open_builtin_version(id, sum)?,
+            LabSource::Text { source, .. } if is_link(source) => {
                 return Err(LinkError::Damaged.into());
             }
-            Opened::Text { file, source } => fresh.open_text(file, source)?,
+            LabSource::Text { file, source } => fresh.open_text(file, source)?,
         };
-        let Some(desk) = &mut fresh.desk else { return Ok(opened) };
-        let refused = desk.do_again(&asks, &mut fresh.eyes).ok_or(LinkError::Endless)?;
-        desk.show_place(saved.elapsed, saved.position);
-        let note = desk.difference(&saved, refused);
-        let answer = desk.opened(&fresh.eyes, note);
+        let Some(workspace) = &mut fresh.workspace else { return Ok(opened) };
+        let refused = workspace.replay(&asks, &mut fresh.viewpoint).ok_or(LinkError::Endless)?;
+        workspace.restore_cursor(saved.elapsed, saved.position);
+        let note = workspace.difference(&saved, refused);
+        let answer = workspace.opened(&fresh.viewpoint, note);
         *self = fresh;
         Ok(answer)
     }
 }
 
-impl Desk {
-    pub(super) fn opened(&mut self, eyes: &Eyes, note: Option<String>) -> Answer {
+impl Workspace {
+    pub(super) fn opened(&mut self, viewpoint: &Viewpoint, note: Option<String>) -> ResponseKind {
         let (id, key) = match &self.opened {
-            Opened::Shelved { id, .. } => (Some(id.clone()), id.clone()),
-            Opened::Text { source, .. } => (None, own_key(source)),
+            LabSource::Shelved { id, .. } => (Some(id.clone()), id.clone()),
+            LabSource::Text { source, .. } => (None, own_key(source)),
         };
         let lesson = self.player.lesson().clone();
-        Answer::Opened { lesson, id, key, shown: Box::new(self.shown(eyes)), note }
+        ResponseKind::Opened { lesson, id, key, shown: Box::new(self.view_state(viewpoint)), note }
     }
 
     /// Replays `asks` and returns how many were rejected; `None` if the simulated time limit is
     /// exceeded.
-    fn do_again(&mut self, asks: &[Ask], eyes: &mut Eyes) -> Option<usize> {
+    fn replay(&mut self, asks: &[RequestKind], viewpoint: &mut Viewpoint) -> Option<usize> {
         let nodes = u64::from(self.player.session().setup().nodes());
         let time_max = Session::node_time_max(nodes);
         let mut refused = 0;
         for ask in asks {
-            refused += usize::from(self.answer(ask.clone(), eyes).is_err());
+            refused += usize::from(self.handle(ask.clone(), viewpoint).is_err());
             if self.player.session().time_played() > time_max {
                 return None;
             }
@@ -155,9 +167,9 @@ impl Desk {
         Saved {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             opened: self.opened.clone(),
-            deeds: self.deeds.clone(),
-            elapsed: self.place.at.since(self.origin()),
-            position: self.place.position,
+            deeds: self.actions.clone(),
+            elapsed: self.cursor.at.since(self.origin()),
+            position: self.cursor.position,
             digest: self.digest(),
         }
     }
@@ -174,7 +186,9 @@ impl Desk {
         }
         let (then, now) = (&saved.version, env!("CARGO_PKG_VERSION"));
         let why = match (&saved.opened, &self.opened) {
-            (Opened::Shelved { sum: old, .. }, Opened::Shelved { sum: new, .. }) if old != new => {
+            (LabSource::Shelved { sum: old, .. }, LabSource::Shelved { sum: new, .. })
+                if old != new =>
+            {
                 "the lesson was changed since"
             }
             _ if then != now => "the simulator was changed since",
@@ -189,13 +203,13 @@ impl Desk {
 }
 
 fn is_link(source: &str) -> bool {
-    source.trim_start().starts_with(share_link::LEAD)
+    source.trim_start().starts_with(share_link::PREFIX)
 }
 
 /// Creates a player for a lesson or a saved or recorded run, with an optional notice. On failure,
 /// returns the rendered diagnostics.
 fn player_of(file: &str, source: &str) -> Result<(Player, Option<String>), Vec<String>> {
-    if source.starts_with(SESSION_LEAD) {
+    if source.starts_with(SESSION_PREFIX) {
         let (session, ending) =
             Session::open(source).map_err(|error| vec![format!("{file}: {error}")])?;
         return Ok((Player::of_run(session), ending.remark()));

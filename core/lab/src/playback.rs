@@ -7,10 +7,10 @@ use hashslot_base::Time;
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::Step;
 
-use crate::lesson::{Block, Observation, RunnerAsk};
-use crate::request::Ask;
-use crate::view_state::Place;
-use crate::{Desk, view};
+use crate::lesson::{Block, Observation, RunnerRequest};
+use crate::request::RequestKind;
+use crate::view_state::ViewCursor;
+use crate::{Workspace, view};
 
 /// The end of what the stage may show before a prediction is answered.
 #[derive(Clone, Copy, Debug)]
@@ -20,42 +20,43 @@ pub(super) struct Horizon {
     pub at: Time,
 }
 
-impl Desk {
-    /// Runs the remaining steps of a `lab` block. Each is recorded as [`Ask::Continue`], so links
+impl Workspace {
+    /// Runs the remaining steps of a `lab` block. Each is recorded as [`RequestKind::Continue`], so links
     /// keep their format. Does nothing unless `block` is the current block.
     pub(super) fn run_block(&mut self, block: usize) -> Result<(), String> {
         let is_setup = match self.player.lesson().blocks.get(block) {
             Some(Block::Lab(lab)) => lab.is_setup(),
             _ => return Ok(()),
         };
-        let is_due = |desk: &Desk| {
-            desk.player.block() == block && matches!(desk.player.next(), RunnerAsk::Perform { .. })
+        let is_due = |workspace: &Workspace| {
+            workspace.player.block() == block
+                && matches!(workspace.player.next(), RunnerRequest::Perform { .. })
         };
         if !is_due(self) {
             return Ok(());
         }
         self.player.seek_present();
-        let mut told = Ok(());
-        while told.is_ok() && is_due(self) {
-            told = self.player.tell(Observation::Seen);
-            if told.is_ok() {
+        let mut result = Ok(());
+        while result.is_ok() && is_due(self) {
+            result = self.player.observe(Observation::Seen);
+            if result.is_ok() {
                 self.player.play_to_pause();
-                self.deeds.note(&Ask::Continue, None);
+                self.actions.record(&RequestKind::Continue, None);
             }
         }
-        self.player.seek(self.place.at);
-        if is_setup && told.is_ok() {
+        self.player.seek(self.cursor.at);
+        if is_setup && result.is_ok() {
             self.catch_up();
-            self.before = None;
+            self.previous = None;
         }
-        told
+        result
     }
 
     /// Shows the next story event before the horizon, or catches up if there is none.
     pub(super) fn advance(&mut self) {
-        self.read_moments();
+        self.index_milestones();
         let session = self.player.session();
-        let (trace, moments) = (session.trace(), &self.moments[session.current()]);
+        let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
         let end = self.player.horizon().map_or(trace.len(), |horizon| horizon.position);
         let is_beat = |&at: &usize| {
             let is_echo = || trace.get(at).is_some_and(is_echo);
@@ -74,20 +75,20 @@ impl Desk {
             Some(_) if self.is_at_horizon() => {}
             Some(Horizon { position, at }) => {
                 let position = self.last_news(position);
-                self.go(Place { position, at });
+                self.move_cursor(ViewCursor { position, at });
             }
         }
     }
 
     pub(super) fn is_at_horizon(&self) -> bool {
         self.player.horizon().is_some_and(|horizon| {
-            self.place.at >= horizon.at && self.place.position >= self.last_news(horizon.position)
+            self.cursor.at >= horizon.at && self.cursor.position >= self.last_news(horizon.position)
         })
     }
 
     fn last_news(&self, before: usize) -> Option<usize> {
         let trace = self.player.session().trace();
-        (trace.start()..before).rev().find(|&at| trace.get(at).is_some_and(view::is_news))
+        (trace.start()..before).rev().find(|&at| trace.get(at).is_some_and(view::is_notable))
     }
 }
 

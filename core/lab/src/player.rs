@@ -10,17 +10,17 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hashslot_base::{Span, TextError, Time};
+use hashslot_base::{SimDuration, TextError, Time};
 use hashslot_sim::session::{Bookmark, Session};
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::attempt::Attempt;
 use crate::lesson::{
-    Block, Exchange, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerAsk, Stage, Target,
+    Block, Exchange, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerRequest, Stage, Target,
 };
 use crate::playback::Horizon;
-use crate::response::{Exchanged, LessonState};
+use crate::response::{LessonState, StepRecord};
 use crate::{goal_validation, transcript, view};
 
 /// The index of the branch that holds the lesson's main run.
@@ -44,10 +44,10 @@ pub struct Player {
     session: Session,
     runner: Runner,
     mode: Mode,
-    done: Vec<Exchanged>,
+    done: Vec<StepRecord>,
     /// The last verdict on each question, by block index. The runner does not keep finished
     /// questions.
-    verdicts: BTreeMap<usize, RunnerAsk>,
+    verdicts: BTreeMap<usize, RunnerRequest>,
     /// The bookmark set by the last prediction, from which counter-runs fork.
     mark: Option<Bookmark>,
 }
@@ -85,7 +85,7 @@ impl Player {
     /// Creates a player for a saved run, which has no lesson.
     pub fn of_run(session: Session) -> Player {
         let count = session.branch().script().len();
-        let text = told(count, session.branch().digest());
+        let text = saved_run_text(count, session.branch().digest());
         Player::of_session(session, "A saved run", &text)
     }
 
@@ -98,7 +98,7 @@ impl Player {
             empty: setup.empty,
             sentinels: setup.sentinels,
             is_standalone: !setup.config.cluster_enabled.is_on(),
-            node_timeout: Span::from_millis(setup.config.node_timeout_ms),
+            node_timeout: SimDuration::from_millis(setup.config.node_timeout_ms),
             seed: setup.seed,
             latency: None,
         };
@@ -127,12 +127,12 @@ impl Player {
     }
 
     /// The runner's pending request.
-    pub fn next(&self) -> RunnerAsk {
+    pub fn next(&self) -> RunnerRequest {
         self.runner.next()
     }
 
     /// The lesson steps executed so far, with their output.
-    pub fn done(&self) -> &[Exchanged] {
+    pub fn done(&self) -> &[StepRecord] {
         &self.done
     }
 
@@ -141,7 +141,7 @@ impl Player {
         let mut player = Player::in_mode(lesson, Mode::Test);
         loop {
             let ask = player.next();
-            if ask == RunnerAsk::Done {
+            if ask == RunnerRequest::Done {
                 return player;
             }
             player.test_on(&ask);
@@ -149,13 +149,13 @@ impl Player {
     }
 
     /// Handles one runner request in test mode.
-    pub(super) fn test_on(&mut self, ask: &RunnerAsk) {
+    pub(super) fn test_on(&mut self, ask: &RunnerRequest) {
         if self.play_one(ask) {
             return;
         }
         let flaws = self.goal().map(|goal| goal_validation::flaws(&self.session, goal));
         let observation = flaws.map_or(Observation::Seen, Observation::Tried);
-        self.tell(observation).expect("a test waits for nobody");
+        self.observe(observation).expect("a test waits for nobody");
     }
 
     /// Plays a whole lesson in test mode, with `seed` instead of its own.
@@ -169,7 +169,7 @@ impl Player {
     pub fn play_to_pause(&mut self) {
         loop {
             let ask = self.next();
-            let waits = matches!(ask, RunnerAsk::Perform { .. }) && self.mode == Mode::Learn;
+            let waits = matches!(ask, RunnerRequest::Perform { .. }) && self.mode == Mode::Learn;
             if waits && !self.in_question() || !self.play_one(&ask) {
                 return;
             }
@@ -183,15 +183,15 @@ impl Player {
     }
 
     /// Handles a runner request that needs no input; returns `false` if it does need input.
-    fn play_one(&mut self, ask: &RunnerAsk) -> bool {
+    fn play_one(&mut self, ask: &RunnerRequest) -> bool {
         let observation = match ask {
-            RunnerAsk::Perform { line, action } => self.perform(*line, action),
-            RunnerAsk::Mark => {
+            RunnerRequest::Perform { line, action } => self.perform(*line, action),
+            RunnerRequest::Mark => {
                 self.mark = Some(self.session.bookmark());
                 Observation::Seen
             }
-            RunnerAsk::Fork { option } => self.fork_at_mark(*option),
-            RunnerAsk::Back => {
+            RunnerRequest::Fork { option } => self.fork_at_mark(*option),
+            RunnerRequest::Back => {
                 // No test returns to a counter-run, and each goal would copy all of them.
                 if self.mode == Mode::Test {
                     self.session.drop_branch(self.session.current());
@@ -199,16 +199,16 @@ impl Player {
                 self.session.switch(LESSON);
                 Observation::Seen
             }
-            RunnerAsk::Finding(_) => Observation::Seen,
-            RunnerAsk::Goal { .. }
-            | RunnerAsk::GoalVerdict { .. }
-            | RunnerAsk::Show { .. }
-            | RunnerAsk::Look { .. }
-            | RunnerAsk::Predict { .. }
-            | RunnerAsk::Verdict { .. }
-            | RunnerAsk::Quiz { .. }
-            | RunnerAsk::QuizVerdict { .. }
-            | RunnerAsk::Done => return false,
+            RunnerRequest::Finding(_) => Observation::Seen,
+            RunnerRequest::Goal { .. }
+            | RunnerRequest::GoalVerdict { .. }
+            | RunnerRequest::Show { .. }
+            | RunnerRequest::Look { .. }
+            | RunnerRequest::Predict { .. }
+            | RunnerRequest::Verdict { .. }
+            | RunnerRequest::Quiz { .. }
+            | RunnerRequest::QuizVerdict { .. }
+            | RunnerRequest::Done => return false,
         };
         self.runner.answer(observation).expect("it is what was asked");
         true
@@ -226,7 +226,7 @@ impl Player {
             };
             let printed_until = (position..trace.len()).rfind(prints).map_or(0, |at| at + 1);
             let printed = printed.clone();
-            self.done.push(Exchanged { line, step, printed, elapsed, position, printed_until });
+            self.done.push(StepRecord { line, step, printed, elapsed, position, printed_until });
         }
         Observation::Printed(printed)
     }
@@ -240,17 +240,20 @@ impl Player {
 
     /// Passes the learner's input to the runner, or runs its next step. Fails if the learner has
     /// left the lesson or the input does not fit.
-    pub fn tell(&mut self, observation: Observation) -> Result<(), String> {
+    pub fn observe(&mut self, observation: Observation) -> Result<(), String> {
         if self.is_away() {
             return Err("you have left the lesson's run: go back to the lesson first".to_owned());
         }
         self.back_to_lesson();
         let ask = self.next();
-        if matches!((&ask, &observation), (RunnerAsk::GoalVerdict { .. }, Observation::WhatIf(_))) {
+        if matches!(
+            (&ask, &observation),
+            (RunnerRequest::GoalVerdict { .. }, Observation::WhatIf(_))
+        ) {
             self.show_solution();
             return Ok(());
         }
-        if observation == Observation::Seen && matches!(ask, RunnerAsk::Perform { .. }) {
+        if observation == Observation::Seen && matches!(ask, RunnerRequest::Perform { .. }) {
             self.play_one(&ask);
             return Ok(());
         }
@@ -308,7 +311,7 @@ impl Player {
 
     /// Checks whether the attempt has reached the goal within budget since `since`, and if so
     /// notifies the runner.
-    pub fn judge(&mut self, since: Time) {
+    pub fn check_goal(&mut self, since: Time) {
         let Some(attempt) = self.attempt().filter(|_| self.is_at_attempt()) else { return };
         let spent = attempt.spent();
         let is_within = self.goal().is_some_and(|goal| spent <= goal.budget.most);
@@ -334,7 +337,7 @@ impl Player {
             self.session.fork(name);
         }
         let printed = transcript::perform(&mut self.session, &line);
-        self.judge(since);
+        self.check_goal(since);
         Ok(printed)
     }
 
@@ -348,7 +351,7 @@ impl Player {
     }
 
     /// Simulates `span` beyond the present.
-    pub fn run(&mut self, span: Span) {
+    pub fn run(&mut self, span: SimDuration) {
         self.seek_present();
         self.session.run_for(span);
     }
@@ -414,7 +417,7 @@ impl Player {
         let ask = self.next();
         let pause = match (&ask, self.is_away()) {
             (_, true) => Pause::Away,
-            (RunnerAsk::Done, false) => Pause::Over,
+            (RunnerRequest::Done, false) => Pause::Over,
             (_, false) => Pause::Waiting,
         };
         let mut verdicts = self.verdicts.clone();
@@ -438,7 +441,7 @@ impl Player {
         let (blocks, is_live) = (&self.lesson().blocks, |block: &Block| !block.is_text());
         let next = self.block() + blocks.get(self.block()..)?.iter().position(is_live)?;
         let Block::Predict(predict) = &blocks[next] else { return None };
-        let is_open = next > self.block() || matches!(self.next(), RunnerAsk::Predict { .. });
+        let is_open = next > self.block() || matches!(self.next(), RunnerRequest::Predict { .. });
         if !is_open || !predict.asks_for_state() || self.session.current() != LESSON {
             return None;
         }
@@ -450,23 +453,24 @@ impl Player {
             matches!(&lab.exchanges.last()?.action, Line::Step(step) if view::is_fault(step));
         let hidden = Some(waits.max(usize::from(is_fault))).filter(|&count| count > 0)?;
         let first = self.done.len().checked_sub(hidden)?;
-        let before = first.checked_sub(1).map_or(Span::ZERO, |index| self.done[index].elapsed);
+        let before =
+            first.checked_sub(1).map_or(SimDuration::ZERO, |index| self.done[index].elapsed);
         let at = self.session.world().origin() + before;
         Some(Horizon { position: self.done[first].position, at })
     }
 }
 
 /// Records `ask` if it is a verdict.
-fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerAsk>, ask: &RunnerAsk) {
-    if let RunnerAsk::Verdict { block, .. }
-    | RunnerAsk::QuizVerdict { block, .. }
-    | RunnerAsk::GoalVerdict { block, .. } = ask
+fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerRequest>, ask: &RunnerRequest) {
+    if let RunnerRequest::Verdict { block, .. }
+    | RunnerRequest::QuizVerdict { block, .. }
+    | RunnerRequest::GoalVerdict { block, .. } = ask
     {
         verdicts.insert(*block, ask.clone());
     }
 }
 
-fn told(steps: usize, digest: u64) -> String {
+fn saved_run_text(steps: usize, digest: u64) -> String {
     let steps = crate::view::counted(steps as u64, "entry").replace("entrys", "entries");
     format!(
         "The script of this run has {steps}, and it ends exactly as before: digest \

@@ -1,6 +1,6 @@
 //! Lab protocol requests: plain serializable data.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use crate::view::{Direction, EventKinds, Filter, Traffic};
@@ -11,13 +11,13 @@ pub struct Request {
     /// An id chosen by the caller and echoed in the response.
     pub id: u64,
     /// The payload.
-    pub ask: Ask,
+    pub ask: RequestKind,
 }
 
 /// The payload of a lab request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ask {
+pub enum RequestKind {
     /// Returns the hashslot version.
     Version,
     /// Lists the built-in lessons.
@@ -25,7 +25,7 @@ pub enum Ask {
     /// Opens a built-in lesson by id.
     Open { lesson: String },
     /// Opens a user-supplied text: a Markdown lesson, a run saved by `hashslot`, or a saved or
-    /// shared lab ([`Ask::Link`]). The kind is detected from the content.
+    /// shared lab ([`RequestKind::Link`]). The kind is detected from the content.
     OpenText { file: String, source: String },
     /// Reopens the current lesson or run from the start.
     Again,
@@ -51,12 +51,12 @@ pub enum Ask {
     /// Shows the next or previous event that passes `filter`.
     Step { direction: Direction, filter: Filter },
     /// Shows the time `elapsed` since the cluster was formed, or the present if that is earlier.
-    Seek { elapsed: Span },
+    Seek { elapsed: SimDuration },
     /// Shows the event at this position of the trace.
     ShowEvent { position: usize },
     /// Advances the displayed time by `span` within the simulated history, stopping at the next
     /// milestone.
-    Pass { span: Span },
+    Pass { span: SimDuration },
     /// Simulates beyond the present until a milestone occurs, for at most a minute.
     PlayOn,
     /// Sets the viewpoint: the view of the node at port `by`, or the actual state if `None`.
@@ -103,6 +103,6 @@ pub enum Ask {
     RunBlock { block: usize },
     /// Shows the next story event, but none that gives away an open prediction.
     Advance,
-    /// Skips to the end of what [`Ask::Advance`] shows.
+    /// Skips to the end of what [`RequestKind::Advance`] shows.
     CatchUp,
 }

@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use crate::attempt::Check;
-use crate::lesson::{Lesson, RunnerAsk};
+use crate::lesson::{Lesson, RunnerRequest};
 use crate::player::Pause;
 use crate::served::Live;
 use crate::view::scene::Scene;
 use crate::view::{
-    Beliefs, EventList, Flight, Moment, Redirected, SlotMap, Stage, Told, Traffic, Writes,
+    Beliefs, EventDescription, EventList, Flight, Milestone, Redirected, SlotMap, Stage, Traffic,
+    Writes,
 };
 
 /// A response to a lab request.
@@ -21,26 +22,26 @@ pub struct Response {
     /// The id of the request.
     pub id: u64,
     /// The payload.
-    pub answer: Answer,
+    pub answer: ResponseKind,
 }
 
 /// A response payload, or a hint that explains why the request was rejected.
-pub(super) type Answered = Result<Answer, String>;
+pub(super) type LabResult = Result<ResponseKind, String>;
 
 impl Response {
-    pub(super) fn new(id: u64, answered: Answered) -> Response {
-        Response { id, answer: answered.unwrap_or_else(|hint| Answer::Refused { hint }) }
+    pub(super) fn new(id: u64, answered: LabResult) -> Response {
+        Response { id, answer: answered.unwrap_or_else(|hint| ResponseKind::Refused { hint }) }
     }
 }
 
 /// The payload of a lab response.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Answer {
+pub enum ResponseKind {
     /// The hashslot version.
     Version { version: String },
     /// The built-in lessons.
-    Lessons(Vec<Shelved>),
+    Lessons(Vec<LessonInfo>),
     /// A lesson or run was opened.
     Opened {
         lesson: Arc<Lesson>,
@@ -49,18 +50,18 @@ pub enum Answer {
         /// The storage key for the learner's progress: the id, or `own-` and a checksum for a
         /// custom text.
         key: String,
-        shown: Box<Shown>,
+        shown: Box<ViewState>,
         /// A notice for the user, such as how the run differs from the one that was shared by link.
         note: Option<String>,
     },
     /// The updated view state.
-    Shown(Box<Shown>),
+    Shown(Box<ViewState>),
     /// A line was executed: its output, and the updated view state.
     Did {
         printed: Vec<String>,
         /// The port of the node that the `redis-cli -c` client is now connected to.
         cli_at: u16,
-        shown: Box<Shown>,
+        shown: Box<ViewState>,
     },
     /// A causal chain, effect first.
     Why(Vec<Reason>),
@@ -84,7 +85,7 @@ pub enum Answer {
 
 /// The index entry of a built-in lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Shelved {
+pub struct LessonInfo {
     /// The lesson's id, as used in commands and links.
     pub id: String,
     /// The lesson's title.
@@ -99,20 +100,20 @@ pub struct Shelved {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Reason {
     /// The event.
-    pub told: Told,
+    pub told: EventDescription,
     /// The Redis function that decided the event, as named in FIDELITY.md.
     pub rule: Option<String>,
     /// Contributing events, such as a second vote or another failure report.
-    pub also: Vec<Told>,
+    pub also: Vec<EventDescription>,
 }
 
 /// Everything that a front end renders for one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Shown {
+pub struct ViewState {
     /// The displayed time, since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The present: the time up to which the run has been simulated.
-    pub present: Span,
+    pub present: SimDuration,
     /// Whether the present is displayed, with no later event left to show.
     pub is_present: bool,
     /// The nodes, slot owners and network faults.
@@ -120,15 +121,15 @@ pub struct Shown {
     /// Which messages are displayed.
     pub traffic: Traffic,
     /// The displayed event, if any.
-    pub now: Option<Told>,
+    pub now: Option<EventDescription>,
     /// The message behind the displayed event.
     pub arrow: Option<Arrow>,
     /// The time since the previously displayed instant, if this one continues from it.
-    pub passed: Option<Span>,
+    pub passed: Option<SimDuration>,
     /// The messages in transit during `passed`, filtered by `traffic`.
     pub flights: Vec<Flight>,
     /// The last fault step before the displayed time, and how long ago it was.
-    pub since_fault: Option<(String, Span)>,
+    pub since_fault: Option<(String, SimDuration)>,
     /// The milestones on the timeline.
     pub marks: Vec<Mark>,
     /// The lesson's progress.
@@ -144,7 +145,7 @@ pub struct Shown {
     /// The last redirects of external clients, oldest first.
     pub redirects: Vec<Redirected>,
     /// The earliest time that can be displayed; above zero if older history was trimmed.
-    pub begins: Span,
+    pub begins: SimDuration,
     /// The status of the served cluster, if one is being watched.
     pub live: Option<Live>,
     /// The contents of the stage's layers.
@@ -159,7 +160,7 @@ pub struct Shown {
     pub cli_at: u16,
 }
 
-impl Shown {
+impl ViewState {
     /// The current branch, unless it is the lesson's main run.
     pub fn branch(&self) -> Option<&Lane> {
         self.lanes.iter().skip(1).find(|lane| lane.is_current)
@@ -181,11 +182,11 @@ pub struct Arrow {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     /// The event's time, since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The event's position in the trace.
     pub position: usize,
     /// The kind of milestone.
-    pub moment: Moment,
+    pub moment: Milestone,
     /// The event's full description.
     pub text: String,
     /// A label of one to three words.
@@ -200,13 +201,13 @@ pub struct Lane {
     /// The branch's name, which says what was done differently in it.
     pub name: String,
     /// The time at which the branch forked; zero for the lesson's main run.
-    pub from: Span,
+    pub from: SimDuration,
     /// The time at which the branch ends.
-    pub until: Span,
+    pub until: SimDuration,
     /// Whether this is the displayed branch.
     pub is_current: bool,
     /// The milestones after the fork, with their times.
-    pub moments: Vec<(Span, Moment)>,
+    pub moments: Vec<(SimDuration, Milestone)>,
 }
 
 /// The progress of a lesson, for display.
@@ -215,13 +216,13 @@ pub struct LessonState {
     /// The index of the current block; one past the last when the lesson is over.
     pub block: usize,
     /// The runner's pending request.
-    pub ask: RunnerAsk,
+    pub ask: RunnerRequest,
     /// Whether the lesson is waiting, left for a branch, or over.
     pub pause: Pause,
     /// The lesson steps executed so far, with their output.
-    pub done: Vec<Exchanged>,
+    pub done: Vec<StepRecord>,
     /// The verdicts on the learner's answers, by block index.
-    pub verdicts: BTreeMap<usize, RunnerAsk>,
+    pub verdicts: BTreeMap<usize, RunnerRequest>,
     /// The cost of the learner's steps up to the displayed time, if the current block is a goal.
     pub spent: u32,
     /// The status of each of the current goal's conditions at the displayed time.
@@ -234,14 +235,14 @@ impl LessonState {
     /// Whether the lesson only waits for a prose or `look` block to be acknowledged. Both stay
     /// visible, so a front end can continue straight to the next interactive block.
     pub fn can_read_on(&self) -> bool {
-        let is_text = matches!(self.ask, RunnerAsk::Show { .. } | RunnerAsk::Look { .. });
+        let is_text = matches!(self.ask, RunnerRequest::Show { .. } | RunnerRequest::Look { .. });
         is_text && self.pause == Pause::Waiting
     }
 }
 
 /// An executed lesson step and its output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Exchanged {
+pub struct StepRecord {
     /// The step's 1-based line number in the lesson file.
     pub line: usize,
     /// The step, as text.
@@ -249,7 +250,7 @@ pub struct Exchanged {
     /// The step's output lines.
     pub printed: Vec<String>,
     /// The time at which the step finished, since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The trace position of the step's first event.
     pub position: usize,
     /// The trace position just after the step's last event that printed output; 0 if there was

@@ -14,23 +14,23 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
-use hashslot_base::{Digest, Span};
+use hashslot_base::{Digest, SimDuration};
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::stream::{InflateState, inflate};
 use miniz_oxide::{DataFormat, MZFlush, MZStatus};
 use serde::{Deserialize, Serialize};
 
-use crate::actions::Deeds;
+use crate::actions::ActionLog;
 
 /// The prefix of an encoded lab.
-pub const LEAD: &str = "lab=";
+pub const PREFIX: &str = "lab=";
 const FORMAT: &str = "2";
 /// The maximum decompressed size, in bytes; no real session is larger.
 const UNPACKED_MAX: usize = 4 << 20;
 const LEVEL: u8 = 9;
 /// The maximum size in bytes of a text embedded in a link, since it is recompressed after every
 /// action.
-pub const OPENED_MAX: usize = 1 << 20;
+pub const EMBEDDED_MAX: usize = 1 << 20;
 
 /// The serialized state of a lab.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -39,12 +39,12 @@ pub struct Saved {
     #[serde(rename = "v")]
     pub version: String,
     #[serde(rename = "o")]
-    pub opened: Opened,
+    pub opened: LabSource,
     #[serde(rename = "d")]
-    pub deeds: Deeds,
+    pub deeds: ActionLog,
     /// The displayed time, since the cluster was formed.
     #[serde(rename = "t")]
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     #[serde(rename = "p")]
     pub position: Option<usize>,
     /// The digest at the end of the run, in hexadecimal.
@@ -54,7 +54,7 @@ pub struct Saved {
 
 /// The source that a lab was opened from.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Opened {
+pub enum LabSource {
     /// A built-in lesson, with the checksum of its text.
     #[serde(rename = "l")]
     Shelved { id: String, sum: String },
@@ -63,12 +63,12 @@ pub enum Opened {
     Text { file: String, source: String },
 }
 
-impl Opened {
+impl LabSource {
     /// The size in bytes of the source that a link must embed; 0 for a built-in lesson.
-    pub fn carried_bytes(&self) -> usize {
+    pub fn embedded_bytes(&self) -> usize {
         match self {
-            Opened::Shelved { .. } => 0,
-            Opened::Text { source, .. } => source.len(),
+            LabSource::Shelved { .. } => 0,
+            LabSource::Text { source, .. } => source.len(),
         }
     }
 }
@@ -98,30 +98,30 @@ pub fn write(saved: &Saved) -> String {
     let packed = compress_to_vec(&json, LEVEL);
     let mut bytes = checksum(&packed).to_vec();
     bytes.extend(packed);
-    format!("{LEAD}{FORMAT}.{}", BASE64.encode(bytes))
+    format!("{PREFIX}{FORMAT}.{}", BASE64.encode(bytes))
 }
 
 /// Repairs a URL fragment that mail or chat programs have mangled.
-pub fn mended(address: &str) -> String {
+pub fn repair_fragment(address: &str) -> String {
     let mut text = address.to_owned();
     // Each forwarding may percent-encode the link again.
     for _ in 0..3 {
-        text = decoded(&text);
+        text = percent_decode(&text);
     }
     // Remove whitespace and invisible characters, such as soft hyphens and zero-width spaces.
     text.retain(|c| !c.is_whitespace() && !c.is_control() && !"\u{ad}\u{200b}\u{feff}".contains(c));
     let Some((name, value)) = text.split_once('=') else {
-        return text.trim_end_matches(|c| !is_letter(c)).to_owned();
+        return text.trim_end_matches(|c| !is_base64_char(c)).to_owned();
     };
     let value = value.strip_prefix("3D").unwrap_or(value);
     match name {
-        "lab" => format!("{LEAD}{value}"),
-        _ => format!("{name}={}", value.split(|c| !is_letter(c)).next().unwrap_or_default()),
+        "lab" => format!("{PREFIX}{value}"),
+        _ => format!("{name}={}", value.split(|c| !is_base64_char(c)).next().unwrap_or_default()),
     }
 }
 
 /// Percent-decodes ASCII escapes such as `%3D`.
-fn decoded(text: &str) -> String {
+fn percent_decode(text: &str) -> String {
     let mut parts = text.split('%');
     let mut whole = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -141,20 +141,20 @@ fn decoded(text: &str) -> String {
 }
 
 /// Whether `c` can occur in a lesson id or in URL-safe base64.
-fn is_letter(c: char) -> bool {
+fn is_base64_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || "-_".contains(c)
 }
 
 /// Decodes link text produced by [`write`].
 pub fn read(text: &str) -> Result<Saved, LinkError> {
-    let text = mended(text);
-    let text = text.strip_prefix(LEAD).ok_or(LinkError::Damaged)?;
+    let text = repair_fragment(text);
+    let text = text.strip_prefix(PREFIX).ok_or(LinkError::Damaged)?;
     let (format, packed) = text.split_once('.').ok_or(LinkError::Damaged)?;
     if format != FORMAT {
         let is_number = !format.is_empty() && format.bytes().all(|byte| byte.is_ascii_digit());
         return Err(if is_number { LinkError::Version } else { LinkError::Damaged });
     }
-    let packed = packed_in(packed).ok_or(LinkError::Damaged)?;
+    let packed = decode_payload(packed).ok_or(LinkError::Damaged)?;
     let json = unpack(&packed)?;
     let json = str::from_utf8(&json).map_err(|_| LinkError::Version)?;
     serde_json::from_str(json).map_err(|_| LinkError::Version)
@@ -162,9 +162,9 @@ pub fn read(text: &str) -> Result<Saved, LinkError> {
 
 /// Decodes the base64 payload and verifies its checksum. Other characters are either noise to skip
 /// or mark the end of the link; both readings are tried.
-fn packed_in(text: &str) -> Option<Vec<u8>> {
-    let whole: String = text.chars().filter(|&c| is_letter(c)).collect();
-    let head = text.split(|c| !is_letter(c)).next().unwrap_or_default();
+fn decode_payload(text: &str) -> Option<Vec<u8>> {
+    let whole: String = text.chars().filter(|&c| is_base64_char(c)).collect();
+    let head = text.split(|c| !is_base64_char(c)).next().unwrap_or_default();
     // Chat programs wrap italic text in underscores.
     [whole.as_str(), head, head.trim_end_matches('_')].into_iter().find_map(|letters| {
         let bytes = BASE64.decode(letters).ok()?;
@@ -201,9 +201,9 @@ mod tests {
     fn saved() -> Saved {
         Saved {
             version: "0.1.0".to_owned(),
-            opened: Opened::Shelved { id: "redirects".to_owned(), sum: "0123".to_owned() },
-            deeds: Deeds::default(),
-            elapsed: Span::from_millis(6_310),
+            opened: LabSource::Shelved { id: "redirects".to_owned(), sum: "0123".to_owned() },
+            deeds: ActionLog::default(),
+            elapsed: SimDuration::from_millis(6_310),
             position: Some(77),
             digest: "0123456789abcdef".to_owned(),
         }
@@ -217,7 +217,7 @@ mod tests {
     #[test]
     fn any_changed_letter_is_noticed() {
         let text = write(&saved());
-        for at in LEAD.len()..text.len() {
+        for at in PREFIX.len()..text.len() {
             for other in ["A", "z", "7", "-", "!"] {
                 let mut changed = text.clone();
                 changed.replace_range(at..=at, other);
@@ -256,7 +256,7 @@ mod tests {
         let behind = behind.map(|sign| format!("{text}{sign}"));
         for changed in changed.iter().chain(&behind) {
             assert_eq!(read(changed), Ok(saved()), "{changed}");
-            assert!(mended(changed).starts_with(LEAD), "{changed}");
+            assert!(repair_fragment(changed).starts_with(PREFIX), "{changed}");
         }
     }
 
@@ -269,12 +269,12 @@ mod tests {
             "lesson=redirects).",
             "lesson=redir\nects&amp;x=1",
         ] {
-            assert_eq!(mended(address), "lesson=redirects");
+            assert_eq!(repair_fragment(address), "lesson=redirects");
         }
-        assert_eq!(mended("served."), "served");
-        assert_eq!(mended("100%"), "100");
-        assert_eq!(mended("%é%3"), "%é%3");
-        assert_eq!(mended(""), "");
+        assert_eq!(repair_fragment("served."), "served");
+        assert_eq!(repair_fragment("100%"), "100");
+        assert_eq!(repair_fragment("%é%3"), "%é%3");
+        assert_eq!(repair_fragment(""), "");
     }
 
     #[test]

@@ -38,7 +38,7 @@ pub fn perform(session: &mut Session, line: &Line) -> Vec<String> {
 fn unknown_node(world: &World, line: &Line) -> Option<String> {
     let is_about_nodes = matches!(line, Line::Ask(_) | Line::Step(Step::RunUntil { .. }));
     let ports = if is_about_nodes { line.ports() } else { Vec::new() };
-    ports.into_iter().find_map(|port| world.there(port).err())
+    ports.into_iter().find_map(|port| world.require_node(port).err())
 }
 
 /// Returns the client output and rejections from trace position `from` on.

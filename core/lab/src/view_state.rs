@@ -1,21 +1,21 @@
 //! Builds the view state for one instant of a session.
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
-use hashslot_sim::event::{EventKind, What};
+use hashslot_sim::event::{EventKind, PacketSummary};
 use hashslot_sim::session::{Branch, Session};
 use hashslot_sim::step::Step;
 use hashslot_sim::trace::Trace;
 
 use crate::player::Player;
-use crate::response::{Arrow, Lane, Mark, Shown};
-use crate::view::{self, Moment, Moments, Names, Told};
-use crate::viewpoint::Eyes;
+use crate::response::{Arrow, Lane, Mark, ViewState};
+use crate::view::{self, EventDescription, Milestone, Milestones, Names};
+use crate::viewpoint::Viewpoint;
 
 /// The displayed point of a run: at an event, or between two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct ViewCursor {
     /// The trace position of the displayed event; `None` before the first.
     pub position: Option<usize>,
     pub at: Time,
@@ -23,31 +23,32 @@ pub struct Place {
 
 /// Builds the view state at `place`. `before` is the previous cursor; if it is earlier, the
 /// messages in between are included.
-pub fn shown(
+pub fn build(
     player: &Player,
-    moments: &[Moments],
-    eyes: &Eyes,
-    place: Place,
-    before: Option<Place>,
-) -> Shown {
+    moments: &[Milestones],
+    viewpoint: &Viewpoint,
+    place: ViewCursor,
+    before: Option<ViewCursor>,
+) -> ViewState {
     let session = player.session();
     let (world, trace) = (session.world(), session.trace());
     let names = Names::of(world);
     let origin = world.origin();
-    let now = place.position.and_then(|position| view::tell(trace, position, origin, &names));
+    let now =
+        place.position.and_then(|position| view::describe_event(trace, position, origin, &names));
     let own = &moments[session.current()];
     let marks: Vec<Mark> =
         own.all().iter().filter_map(|&found| mark(trace, found, origin, &names)).collect();
     let elapsed = place.at.since(origin);
     let from = before.map(|before| before.at).filter(|&from| from < place.at);
     let until = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
-    let stage = stage(world, eyes);
+    let stage = stage(world, viewpoint);
     let follow = &player.lesson().front.staging.follow;
     let scene = view::scene::scene((world, trace), own, &stage, until, follow);
     let mut commands = commands(trace, own, until, origin);
-    let lost = |&position: &usize| mark(trace, (position, Moment::Lost), origin, &names);
+    let lost = |&position: &usize| mark(trace, (position, Milestone::Lost), origin, &names);
     commands.extend(scene.lost_writes.iter().filter_map(lost));
-    Shown {
+    ViewState {
         scene,
         commands,
         until,
@@ -57,12 +58,18 @@ pub fn shown(
         present: session.ends_at().since(origin),
         is_present: is_present(session, place),
         stage,
-        traffic: eyes.traffic,
-        arrow: now.as_ref().and_then(|told| arrow(trace, told)),
+        traffic: viewpoint.traffic,
+        arrow: now.as_ref().and_then(|description| arrow(trace, description)),
         now,
         passed: from.map(|from| place.at.since(from)),
         flights: from.map_or_else(Vec::new, |from| {
-            view::flights(trace, &names, (origin, world.outside()), (from, place.at), eyes.traffic)
+            view::flights(
+                trace,
+                &names,
+                (origin, world.external_actor()),
+                (from, place.at),
+                viewpoint.traffic,
+            )
         }),
         since_fault: since_fault(trace, &marks, elapsed),
         marks,
@@ -80,40 +87,40 @@ pub fn shown(
 /// Returns the last redirects of external clients up to `at`.
 fn redirects(session: &Session, names: &Names, at: Time) -> Vec<view::Redirected> {
     let (world, trace) = (session.world(), session.trace());
-    let until = trace.at(at + Span::from_micros(1));
+    let until = trace.at(at + SimDuration::from_micros(1));
     let of = |outside| view::redirects(trace, names, (outside, world.origin()), until);
-    world.outside().map_or_else(Vec::new, of)
+    world.external_actor().map_or_else(Vec::new, of)
 }
 
 /// Builds the stage for the selected viewpoint.
-pub fn stage(world: &World, eyes: &Eyes) -> view::Stage {
-    let seen = eyes.by.and_then(|port| view::stage_seen_by(world, port));
+pub fn stage(world: &World, viewpoint: &Viewpoint) -> view::Stage {
+    let seen = viewpoint.by.and_then(|port| view::stage_seen_by(world, port));
     seen.unwrap_or_else(|| view::stage(world))
 }
 
 fn mark(
     trace: &Trace,
-    (position, moment): (usize, Moment),
+    (position, moment): (usize, Milestone),
     origin: Time,
     names: &Names,
 ) -> Option<Mark> {
-    let told = view::tell(trace, position, origin, names)?;
+    let description = view::describe_event(trace, position, origin, names)?;
     let label = match &trace.get(position)?.kind {
         EventKind::Step(step) => label_of(step),
         _ => moment.label().to_owned(),
     };
-    Some(Mark { elapsed: told.elapsed, position, moment, text: told.text, label })
+    Some(Mark { elapsed: description.elapsed, position, moment, text: description.text, label })
 }
 
 /// The number of commands that the timeline marks on each side of the displayed event.
 const COMMANDS_AROUND: usize = 3;
 
 /// Returns marks for the commands around the displayed event that are not milestones themselves.
-fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec<Mark> {
+fn commands(trace: &Trace, moments: &Milestones, until: usize, origin: Time) -> Vec<Mark> {
     let mark = |&position: &usize| {
         let event = trace.get(position).filter(|_| !moments.is_moment(position))?;
         let EventKind::Step(step) = &event.kind else { return None };
-        let (elapsed, moment) = (event.at.since(origin), Moment::Step);
+        let (elapsed, moment) = (event.at.since(origin), Milestone::Step);
         Some(Mark { elapsed, position, moment, text: step.to_string(), label: label_of(step) })
     };
     let all = moments.commands();
@@ -148,14 +155,14 @@ fn ports(world: &World) -> Vec<u16> {
 
 fn clients(world: &World) -> Vec<String> {
     let used = world.clients().iter().map(|&(_, actor)| actor);
-    used.chain(world.outside()).map(|actor| world.name(actor).to_owned()).collect()
+    used.chain(world.external_actor()).map(|actor| world.name(actor).to_owned()).collect()
 }
 
-fn lanes(session: &Session, moments: &[Moments]) -> Vec<Lane> {
+fn lanes(session: &Session, moments: &[Milestones]) -> Vec<Lane> {
     let origin = session.world().origin();
-    let lane = |(number, (branch, moments)): (usize, (&Branch, &Moments))| {
+    let lane = |(number, (branch, moments)): (usize, (&Branch, &Milestones))| {
         let from = branch.from().map_or(origin, |(_, at)| at);
-        let after_fork = |&(position, moment): &(usize, Moment)| {
+        let after_fork = |&(position, moment): &(usize, Milestone)| {
             let event = branch.trace().get(position)?;
             (number == 0 || event.at > from).then(|| (event.at.since(origin), moment))
         };
@@ -172,39 +179,43 @@ fn lanes(session: &Session, moments: &[Moments]) -> Vec<Lane> {
 }
 
 /// Whether `place` is at the end of the run, with no later event to display.
-fn is_present(session: &Session, place: Place) -> bool {
+fn is_present(session: &Session, place: ViewCursor) -> bool {
     let trace = session.trace();
     let first_after = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
-    let is_news = |position| trace.get(position).is_some_and(view::is_news);
+    let is_news = |position| trace.get(position).is_some_and(view::is_notable);
     place.at == session.ends_at() && !(first_after..trace.len()).any(is_news)
 }
 
 /// Returns the text of the last fault step up to `elapsed`, and how long ago it was.
-fn since_fault(trace: &Trace, marks: &[Mark], elapsed: Span) -> Option<(String, Span)> {
-    let is_past_fault = |mark: &&Mark| mark.moment == Moment::Step && mark.elapsed <= elapsed;
+fn since_fault(
+    trace: &Trace,
+    marks: &[Mark],
+    elapsed: SimDuration,
+) -> Option<(String, SimDuration)> {
+    let is_past_fault = |mark: &&Mark| mark.moment == Milestone::Step && mark.elapsed <= elapsed;
     let fault = marks.iter().rev().find(is_past_fault)?;
     let EventKind::Step(step) = &trace.get(fault.position)?.kind else { return None };
-    let ago = Span::from_micros(elapsed.micros() - fault.elapsed.micros());
+    let ago = SimDuration::from_micros(elapsed.micros() - fault.elapsed.micros());
     let step = step.to_string();
     Some((step.strip_prefix("$ ").unwrap_or(&step).to_owned(), ago))
 }
 
 /// Returns the message behind an event: the one that caused it, or the command that a client sends.
-fn arrow(trace: &Trace, told: &Told) -> Option<Arrow> {
-    let event = trace.get(told.position)?;
+fn arrow(trace: &Trace, description: &EventDescription) -> Option<Arrow> {
+    let event = trace.get(description.position)?;
     if let EventKind::Client(note) = &event.kind
         && let ClientNote::Asked { node, .. } = &**note
     {
-        let (from, to) = (told.node.clone(), node.port().to_string());
+        let (from, to) = (description.node.clone(), node.port().to_string());
         return Some(Arrow { from, to, what: "command".to_owned() });
     }
     let what = match &trace.find(event.cause?)?.kind {
-        EventKind::Received { what: What::Client { .. }, .. } => match &event.kind {
+        EventKind::Received { what: PacketSummary::Client { .. }, .. } => match &event.kind {
             EventKind::Client(_) => "reply".to_owned(),
             _ => "command".to_owned(),
         },
         EventKind::Received { what, .. } => view::named(what),
         _ => return None,
     };
-    Some(Arrow { from: told.from.clone()?, to: told.node.clone(), what })
+    Some(Arrow { from: description.from.clone()?, to: description.node.clone(), what })
 }

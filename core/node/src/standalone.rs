@@ -11,15 +11,15 @@ use crate::cluster;
 use crate::server::{Additions, Mode, NO_CLUSTER, Server};
 
 /// The `Mode` of a standalone server, used in place of `Member`.
-pub struct Alone(Additions);
+pub struct Standalone(Additions);
 
-impl Alone {
-    pub fn of(server: &Server) -> Alone {
-        Alone(server.profile().additions)
+impl Standalone {
+    pub fn of(server: &Server) -> Standalone {
+        Standalone(server.profile().additions)
     }
 }
 
-impl Mode for Alone {
+impl Mode for Standalone {
     fn additions(&self) -> Additions {
         self.0
     }

@@ -7,9 +7,12 @@ use std::sync::Arc;
 use hashslot_base::{ConnId, NodeId, Slot, SlotSet};
 use hashslot_store::Keyspace;
 
-use crate::cluster::Member;
+use crate::cluster::Cluster;
 use crate::server::Replication;
-use crate::{Belief, Config, Durable, End, Found, Gauges, Health, Node, Open, Role, sentinel_view};
+use crate::{
+    Config, FailureScope, Gauges, Health, LoadedDataset, Node, NodesConf, Open, PeerView, Role,
+    sentinel_view,
+};
 
 impl Node {
     /// The node's cluster id or Sentinel id; for a standalone server, its run id.
@@ -17,13 +20,13 @@ impl Node {
         if let Some(sentinel) = self.sentinel.as_deref() {
             return sentinel.id();
         }
-        self.member.as_ref().map_or_else(|| self.server.run_id(), Member::id)
+        self.cluster.as_ref().map_or_else(|| self.server.run_id(), Cluster::id)
     }
 
     /// The id by which other nodes' views and [`Node::master`] refer to this node. Outside cluster
     /// mode it is derived from the address.
     pub fn known_as(&self) -> NodeId {
-        if self.is_alone() { NodeId::at(self.server.listens_at()) } else { self.id() }
+        if self.is_standalone() { NodeId::at(self.server.listen_addr()) } else { self.id() }
     }
 
     /// Whether the node runs in Sentinel mode.
@@ -43,89 +46,92 @@ impl Node {
 
     /// Whether the node is a master in its own view.
     pub fn is_master(&self) -> bool {
-        match &self.member {
-            Some(member) => member.is_master(),
+        match &self.cluster {
+            Some(cluster) => cluster.is_master(),
             None => !self.is_sentinel() && self.config().replica_of.is_none(),
         }
     }
 
     /// The master that this node replicates.
     pub fn master(&self) -> Option<NodeId> {
-        match &self.member {
-            Some(member) => member.master(),
+        match &self.cluster {
+            Some(cluster) => cluster.master(),
             None => self.config().replica_of.map(NodeId::at),
         }
     }
 
     /// The cluster state in this node's view; always ok outside cluster mode.
     pub fn health(&self) -> Health {
-        self.member.as_ref().map_or(Health::Ok, Member::health)
+        self.cluster.as_ref().map_or(Health::Ok, Cluster::health)
     }
 
     /// The node's `currentEpoch`; 0 outside cluster mode.
     pub fn current_epoch(&self) -> u64 {
-        self.member.as_ref().map_or(0, Member::current_epoch)
+        self.cluster.as_ref().map_or(0, Cluster::current_epoch)
     }
 
     /// The current epoch as saved in nodes.conf.
     pub fn saved_epoch(&self) -> u64 {
-        self.member.as_ref().map_or(0, Member::saved_epoch)
+        self.cluster.as_ref().map_or(0, Cluster::saved_epoch)
     }
 
     /// This node's config epoch, or its master's if it is a replica.
     pub fn config_epoch(&self) -> u64 {
-        self.member.as_ref().map_or(0, Member::config_epoch)
+        self.cluster.as_ref().map_or(0, Cluster::config_epoch)
     }
 
     /// The slots that this node itself serves.
     pub fn own_slots(&self) -> &SlotSet {
         static NONE: SlotSet = SlotSet::EMPTY;
-        self.member.as_ref().map_or(&NONE, Member::own_slots)
+        self.cluster.as_ref().map_or(&NONE, Cluster::own_slots)
     }
 
     /// The owner of a slot in this node's view.
     pub fn owner_of(&self, slot: Slot) -> Option<NodeId> {
-        self.member.as_ref()?.owner_of(slot)
+        self.cluster.as_ref()?.owner_of(slot)
     }
 
     /// This node's migrating and importing slots, each with its target or source node.
     pub fn open_slots(&self) -> impl Iterator<Item = (Slot, Open<NodeId>)> + '_ {
-        self.member.iter().flat_map(Member::open_slots)
+        self.cluster.iter().flat_map(Cluster::open_slots)
     }
 
     /// This node's view of every known node, itself first. Empty for a standalone server.
-    pub fn beliefs(&self) -> impl Iterator<Item = Belief<'_>> {
+    pub fn peer_views(&self) -> impl Iterator<Item = PeerView<'_>> {
         let offset = self.replication().offset();
-        self.member.iter().flat_map(move |member| member.beliefs(offset)).chain(self.sighted())
+        self.cluster
+            .iter()
+            .flat_map(move |cluster| cluster.peer_views(offset))
+            .chain(self.sentinel_views())
     }
 
     /// A Sentinel's view of itself and its instances; empty for other nodes.
     #[inline(always)]
-    fn sighted(&self) -> Vec<Belief<'_>> {
+    fn sentinel_views(&self) -> Vec<PeerView<'_>> {
         let Some(sentinel) = self.sentinel.as_deref() else { return Vec::new() };
-        sentinel_view::beliefs(sentinel, self.server.listens_at())
+        sentinel_view::peer_views(sentinel, self.server.listen_addr())
     }
 
     /// This node's view of the node `id`; `None` if it is unknown.
-    pub fn belief_about(&self, id: NodeId) -> Option<Belief<'_>> {
+    pub fn peer_view(&self, id: NodeId) -> Option<PeerView<'_>> {
         if self.is_sentinel() {
-            return self.sighted().into_iter().find(|belief| belief.id == id);
+            return self.sentinel_views().into_iter().find(|view| view.id == id);
         }
-        self.member.as_ref()?.belief_about(id, self.replication().offset())
+        self.cluster.as_ref()?.peer_view(id, self.replication().offset())
     }
 
     /// Whether cluster mode is disabled, as on a standalone server or a Sentinel.
-    pub fn is_alone(&self) -> bool {
-        self.member.is_none()
+    pub fn is_standalone(&self) -> bool {
+        self.cluster.is_none()
     }
 
     /// The last saved nodes.conf, which a restart will load. Empty outside cluster mode.
-    pub fn durable(&self) -> Arc<Durable> {
-        self.member.as_ref().map_or_else(Arc::default, Member::durable)
+    pub fn nodes_conf(&self) -> Arc<NodesConf> {
+        self.cluster.as_ref().map_or_else(Arc::default, Cluster::nodes_conf)
     }
 
     /// The dataset that a restart would load if the process ended now in the way `end`.
-    pub fn on_disk(&self, end: End) -> Found {
+    pub fn on_disk(&self, end: FailureScope) -> LoadedDataset {
         self.server.on_disk(end)
     }
 
@@ -168,6 +174,6 @@ impl Node {
 
     /// The number of bytes in a client's query buffer that do not yet form a complete command.
     pub fn unused_input(&self, conn: ConnId) -> usize {
-        self.server.unused_input(conn)
+        self.server.query_buffer_len(conn)
     }
 }

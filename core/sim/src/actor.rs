@@ -6,15 +6,15 @@
 
 use std::collections::VecDeque;
 
-use hashslot_base::{ActorId, ConnId, Dice, EventId, Span, Time};
-use hashslot_node::{Caused, Input, Node, Packet};
+use hashslot_base::{ActorId, ConnId, EventId, SimDuration, SimRng, Time};
+use hashslot_node::{CausedEffect, Input, Node, Packet};
 
 use crate::client::workload::Workload;
 use crate::client::{Client, ClientEffect, ClientInput};
 
 /// The period of `serverCron` (hz 10).
-pub const TICK: Span = Span::from_millis(100);
-const TICK_LATE_MAX: u64 = 1_000;
+pub const TICK: SimDuration = SimDuration::from_millis(100);
+const TICK_JITTER_MAX_US: u64 = 1_000;
 
 /// A participant in the simulation: a server or a client.
 #[derive(Clone, Debug)]
@@ -38,7 +38,7 @@ pub struct Server {
     pub left_by: Option<EventId>,
     /// The offset of the node's clock from simulated time, in microseconds.
     clock_offset: i64,
-    timer: Dice,
+    timer: SimRng,
 }
 
 /// The state of a server process.
@@ -47,7 +47,7 @@ pub enum Process {
     /// Handling inputs normally.
     Running,
     /// Stopped, as by SIGSTOP; inputs and a due cron tick are deferred.
-    Paused { missed: Missed },
+    Paused { missed: MissedInputs },
     /// Executing a blocking command; inputs are deferred.
     Busy(Box<Busy>),
     /// Terminated, or its machine crashed; `node` holds the last state.
@@ -58,9 +58,9 @@ pub enum Process {
 #[derive(Clone, Debug)]
 pub struct Busy {
     /// The effects to perform when the command completes.
-    pub left: Unfinished,
+    pub left: PendingEffects,
     /// The inputs deferred while the process is busy.
-    pub missed: Missed,
+    pub missed: MissedInputs,
     /// The time at which the command completes or times out.
     pub until: Time,
     /// The connection whose input the command is waiting for, if any.
@@ -69,9 +69,9 @@ pub struct Busy {
 
 /// The effects of an input that were deferred because the process became busy.
 #[derive(Clone, Debug)]
-pub struct Unfinished {
+pub struct PendingEffects {
     /// The effects not yet performed, in order.
-    pub rest: Vec<Caused>,
+    pub rest: Vec<CausedEffect>,
     /// The event of the input that produced the effects.
     pub input: Option<EventId>,
     /// For each effect already performed, its event if it recorded a fact.
@@ -80,16 +80,16 @@ pub struct Unfinished {
 
 /// The inputs deferred while a process is paused or busy.
 #[derive(Clone, Debug, Default)]
-pub struct Missed {
+pub struct MissedInputs {
     /// The network inputs, in order of arrival.
-    pub inbox: VecDeque<Waiting>,
+    pub inbox: VecDeque<PendingInput>,
     /// Whether the cron timer fired at least once.
     pub tick: bool,
 }
 
 /// An input awaiting delivery to an actor, with its sender and cause.
 #[derive(Clone, Debug)]
-pub struct Waiting {
+pub struct PendingInput {
     /// The input to deliver.
     pub input: Input,
     /// The actor at the other end of the connection, if any.
@@ -102,14 +102,14 @@ pub struct Waiting {
 #[derive(Clone, Debug)]
 pub struct User {
     /// The state machine behind this actor.
-    pub who: Who,
+    pub who: UserKind,
     /// The earliest wake-up already scheduled for this actor.
     pub wakes_at: Option<Time>,
 }
 
 /// The kind of a client-side actor, with its state.
 #[derive(Clone, Debug)]
-pub enum Who {
+pub enum UserKind {
     /// A single simulated client.
     Client(Client),
     /// The generator of background reads and writes.
@@ -122,7 +122,7 @@ impl Server {
     /// Creates a server with a running process. `name` is its port, and selects the timer's RNG
     /// stream.
     pub fn new(node: Node, seed: u64, name: &str, incarnation: u32, clock_offset: i64) -> Server {
-        let timer = Dice::new(seed, &format!("timer {name}"), incarnation);
+        let timer = SimRng::new(seed, &format!("timer {name}"), incarnation);
         let (process, left_by) = (Process::Running, None);
         Server { node, process, incarnation, left_by, clock_offset, timer }
     }
@@ -138,7 +138,7 @@ impl Server {
     }
 
     /// Shifts the node's clock by `micros`; a negative value sets it back.
-    pub fn jump(&mut self, micros: i64) {
+    pub fn shift_clock(&mut self, micros: i64) {
         self.clock_offset = self.clock_offset.saturating_add(micros);
     }
 
@@ -148,34 +148,34 @@ impl Server {
     }
 
     /// Samples the delay before the first cron tick, less than `within`.
-    pub fn first_tick(&mut self, within: Span) -> Span {
-        Span::from_micros(self.timer.below(within.micros()))
+    pub fn first_tick(&mut self, within: SimDuration) -> SimDuration {
+        SimDuration::from_micros(self.timer.range(within.micros()))
     }
 
-    /// Reseeds the cron timer's RNG with `fate`.
-    pub fn turn_timer(&mut self, fate: u64) {
-        self.timer.turn(fate);
+    /// Reseeds the cron timer's RNG with `seed`.
+    pub fn reseed_timer(&mut self, seed: u64) {
+        self.timer.reseed(seed);
     }
 
     /// Samples the delay before the next cron tick: the period plus up to 1 ms of jitter.
-    pub fn next_tick(&mut self) -> Span {
-        self.node.draw_period(&mut self.timer).unwrap_or(TICK)
-            + Span::from_micros(self.timer.below(TICK_LATE_MAX + 1))
+    pub fn next_tick(&mut self) -> SimDuration {
+        self.node.sample_timer_period(&mut self.timer).unwrap_or(TICK)
+            + SimDuration::from_micros(self.timer.range(TICK_JITTER_MAX_US + 1))
     }
 }
 
 impl User {
     /// Creates an actor with no wake-up scheduled.
-    pub fn new(who: Who) -> User {
+    pub fn new(who: UserKind) -> User {
         User { who, wakes_at: None }
     }
 
     /// Passes an input to the client or workload and appends its effects to `out`.
     pub fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
         match &mut self.who {
-            Who::Client(client) => client.handle(now, input, out),
-            Who::Workload(workload) => workload.handle(now, input, out),
-            Who::Outside => {}
+            UserKind::Client(client) => client.handle(now, input, out),
+            UserKind::Workload(workload) => workload.handle(now, input, out),
+            UserKind::Outside => {}
         }
     }
 
@@ -183,9 +183,9 @@ impl User {
     /// scheduled by then.
     pub fn new_wake(&mut self) -> Option<Time> {
         let wanted = match &self.who {
-            Who::Client(client) => client.wakes_at(),
-            Who::Workload(workload) => workload.wakes_at(),
-            Who::Outside => None,
+            UserKind::Client(client) => client.wakes_at(),
+            UserKind::Workload(workload) => workload.wakes_at(),
+            UserKind::Outside => None,
         }?;
         if self.wakes_at.is_some_and(|known| known <= wanted) {
             return None;

@@ -103,17 +103,17 @@ const OPINIONS: &[(&str, Opinion)] = &[
 ];
 
 /// The constructor of a condition on a single node.
-type OfNode = fn(Port) -> Condition;
+type NodeCondition = fn(Port) -> Condition;
 
-const CLUSTER_STATES: &[(&str, OfNode)] =
+const CLUSTER_STATES: &[(&str, NodeCondition)] =
     &[("ok", Condition::ClusterOk), ("fail", Condition::ClusterFail)];
 
 /// The parser for the rest of a condition, after the node's port and the keyword.
-type Read = fn(Port, &mut Scan) -> Result<Condition, TextError>;
+type PredicateParser = fn(Port, &mut Scan) -> Result<Condition, TextError>;
 
-const PREDICATES: &[(&str, Read)] = &[
+const PREDICATES: &[(&str, PredicateParser)] = &[
     ("is", read_role),
-    ("sees", read_sight),
+    ("sees", read_sees),
     ("knows", |by, scan| {
         let of = scan.port()?;
         Ok(Condition::Knows { by, of })
@@ -176,7 +176,7 @@ fn read_role(node: Port, scan: &mut Scan) -> Result<Condition, TextError> {
     Ok(Condition::IsReplica { node, of: scan.after("of", Scan::port)? })
 }
 
-fn read_sight(by: Port, scan: &mut Scan) -> Result<Condition, TextError> {
+fn read_sees(by: Port, scan: &mut Scan) -> Result<Condition, TextError> {
     let of = scan.port()?;
     if scan.eat("own") {
         let slot = read_slot(scan)?;
@@ -192,7 +192,7 @@ fn read_slot(scan: &mut Scan) -> Result<Slot, TextError> {
     let slot = number.and_then(|number| Slot::new(u64::from(number)));
     slot.ok_or_else(|| {
         let message = format!("`{found}` is not a slot");
-        scan.at_last(message, "slots are numbered from 0 to 16383")
+        scan.error_at_last(message, "slots are numbered from 0 to 16383")
     })
 }
 

@@ -5,7 +5,7 @@
 //! are numerous and therefore small: large or rare payloads are boxed, and messages are summarised.
 
 use hashslot_base::{ActorId, ConnId, EventId, NodeId, Time};
-use hashslot_node::{Body, Fact, Kind, Message, Packet, Part, Service};
+use hashslot_node::{Body, Fact, Kind, Message, Packet, ReplMessage, Service};
 use serde::{Deserialize, Serialize};
 
 use crate::checker::hazard::Hazard;
@@ -36,7 +36,7 @@ pub enum EventKind {
     /// A step was rejected; the text is a hint for the user.
     Refused(Box<str>),
     /// A process or its machine changed state.
-    Life(Life),
+    Life(Lifecycle),
     /// The owner began to open a connection.
     Connecting { conn: ConnId, to: Option<ActorId>, service: Service },
     /// The owner accepted a connection.
@@ -50,13 +50,13 @@ pub enum EventKind {
     /// The owner closed the connection.
     Closed { conn: ConnId, to: Option<ActorId> },
     /// The owner sent a packet.
-    Sent { conn: ConnId, to: Option<ActorId>, what: What },
+    Sent { conn: ConnId, to: Option<ActorId>, what: PacketSummary },
     /// The owner received a packet.
-    Received { conn: ConnId, from: Option<ActorId>, what: What },
+    Received { conn: ConnId, from: Option<ActorId>, what: PacketSummary },
     /// The network lost a segment in transit.
-    Lost { from: ActorId, to: ActorId, what: What, why: Loss },
+    Lost { from: ActorId, to: ActorId, what: PacketSummary, why: LossReason },
     /// The network is holding a segment back at its sender.
-    Held { from: ActorId, to: ActorId, what: What, why: Hold },
+    Held { from: ActorId, to: ActorId, what: PacketSummary, why: HoldReason },
     /// A node recorded a fact.
     Fact(Box<Fact>),
     /// A client recorded a note.
@@ -67,7 +67,7 @@ pub enum EventKind {
 
 /// A state change of a process or its machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Life {
+pub enum Lifecycle {
     /// The process started.
     Started,
     /// The process failed to start because its nodes.conf could not be parsed.
@@ -86,11 +86,11 @@ pub enum Life {
 
 /// A summary of a packet, as stored in the trace.
 #[derive(Clone, Debug, PartialEq)]
-pub enum What {
+pub enum PacketSummary {
     /// A bus message without a subject node; `epoch` is the sender's current epoch.
     Bus { kind: Kind, epoch: u32 },
     /// A FAIL or UPDATE message, which has a subject node.
-    News(Box<News>),
+    News(Box<SubjectMessage>),
     /// A replication message: its type and the offset it carries (0 if none).
     Replication { part: ReplicationPart, offset: u64 },
     /// RESP traffic between a client and a server, with its size.
@@ -101,7 +101,7 @@ pub enum What {
 
 /// A summary of a FAIL or UPDATE bus message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct News {
+pub struct SubjectMessage {
     /// The message type.
     pub kind: Kind,
     /// The node that the message is about.
@@ -110,7 +110,7 @@ pub struct News {
     pub epoch: u64,
 }
 
-/// The type of a replication message ([`Part`]).
+/// The type of a replication message ([`ReplMessage`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReplicationPart {
     /// The replica's PING during the handshake.
@@ -147,7 +147,7 @@ pub enum ReplicationPart {
 
 /// The reason a segment was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Loss {
+pub enum LossReason {
     /// The path is cut; the segment will be retransmitted.
     Cut,
     /// A machine is down; the segment will be retransmitted.
@@ -158,7 +158,7 @@ pub enum Loss {
 
 /// The reason a segment is held back at its sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Hold {
+pub enum HoldReason {
     /// Nagle's algorithm: an earlier small segment is still unacknowledged.
     Nagle,
     /// An earlier segment is being retransmitted.
@@ -189,8 +189,11 @@ impl EventKind {
             | EventKind::Received { what, .. }
             | EventKind::Lost { what, .. }
             | EventKind::Held { what, .. } => match what {
-                What::News(_) => size_of::<News>(),
-                What::Bus { .. } | What::Replication { .. } | What::Client { .. } | What::End => 0,
+                PacketSummary::News(_) => size_of::<SubjectMessage>(),
+                PacketSummary::Bus { .. }
+                | PacketSummary::Replication { .. }
+                | PacketSummary::Client { .. }
+                | PacketSummary::End => 0,
             },
             EventKind::Life(_)
             | EventKind::Connecting { .. }
@@ -203,19 +206,22 @@ impl EventKind {
     }
 }
 
-impl What {
+impl PacketSummary {
     /// Summarises a packet.
-    pub fn of(packet: &Packet) -> What {
+    pub fn of(packet: &Packet) -> PacketSummary {
         match packet {
-            Packet::Bus(message) => What::of_bus(message),
-            Packet::Replication(part) => What::of_part(part),
-            Packet::Client(bytes) => What::Client { bytes: small(bytes.len() as u64) },
+            Packet::Bus(message) => PacketSummary::of_bus(message),
+            Packet::Replication(part) => PacketSummary::of_replication(part),
+            Packet::Client(bytes) => {
+                PacketSummary::Client { bytes: saturating_u32(bytes.len() as u64) }
+            }
         }
     }
 
-    fn of_bus(message: &Message) -> What {
+    fn of_bus(message: &Message) -> PacketSummary {
         let kind = message.kind();
-        let news = |about, epoch| What::News(Box::new(News { kind, about, epoch }));
+        let news =
+            |about, epoch| PacketSummary::News(Box::new(SubjectMessage { kind, about, epoch }));
         match &message.body {
             Body::Fail(about) => news(*about, message.header.current_epoch),
             Body::Update(update) => news(update.id, update.config_epoch),
@@ -227,37 +233,39 @@ impl What {
             | Body::MfStart
             | Body::Publish(_)
             | Body::PublishShard(_) => {
-                What::Bus { kind, epoch: small(message.header.current_epoch) }
+                PacketSummary::Bus { kind, epoch: saturating_u32(message.header.current_epoch) }
             }
         }
     }
 
-    fn of_part(part: &Part) -> What {
+    fn of_replication(part: &ReplMessage) -> PacketSummary {
         let (part, offset) = match part {
-            Part::Ping => (ReplicationPart::Ping, 0),
-            Part::Pong => (ReplicationPart::Pong, 0),
-            Part::Auth(_) => (ReplicationPart::Auth, 0),
-            Part::Denied => (ReplicationPart::Denied, 0),
-            Part::NoStream => (ReplicationPart::NoStream, 0),
-            Part::Port { .. } => (ReplicationPart::Port, 0),
-            Part::Capa => (ReplicationPart::Capa, 0),
-            Part::Ok => (ReplicationPart::Ok, 0),
-            Part::Newline => (ReplicationPart::Newline, 0),
-            Part::Psync { want } => (ReplicationPart::Psync, want.map_or(0, |(_, offset)| offset)),
-            Part::Swap { offset, .. } => (ReplicationPart::Psync, *offset),
-            Part::FullResync { offset, .. } => (ReplicationPart::FullResync, *offset),
-            Part::Snapshot { offset, .. } => (ReplicationPart::Snapshot, *offset),
-            Part::Continue { .. } => (ReplicationPart::Continue, 0),
-            Part::Commands(entries) => {
+            ReplMessage::Ping => (ReplicationPart::Ping, 0),
+            ReplMessage::Pong => (ReplicationPart::Pong, 0),
+            ReplMessage::Auth(_) => (ReplicationPart::Auth, 0),
+            ReplMessage::Denied => (ReplicationPart::Denied, 0),
+            ReplMessage::NoStream => (ReplicationPart::NoStream, 0),
+            ReplMessage::Port { .. } => (ReplicationPart::Port, 0),
+            ReplMessage::Capa => (ReplicationPart::Capa, 0),
+            ReplMessage::Ok => (ReplicationPart::Ok, 0),
+            ReplMessage::Newline => (ReplicationPart::Newline, 0),
+            ReplMessage::Psync { want } => {
+                (ReplicationPart::Psync, want.map_or(0, |(_, offset)| offset))
+            }
+            ReplMessage::Swap { offset, .. } => (ReplicationPart::Psync, *offset),
+            ReplMessage::FullResync { offset, .. } => (ReplicationPart::FullResync, *offset),
+            ReplMessage::Snapshot { offset, .. } => (ReplicationPart::Snapshot, *offset),
+            ReplMessage::Continue { .. } => (ReplicationPart::Continue, 0),
+            ReplMessage::Commands(entries) => {
                 (ReplicationPart::Command, entries.last().map_or(0, |entry| entry.end))
             }
-            Part::Ack { offset } => (ReplicationPart::Ack, *offset),
+            ReplMessage::Ack { offset } => (ReplicationPart::Ack, *offset),
         };
-        What::Replication { part, offset }
+        PacketSummary::Replication { part, offset }
     }
 }
 
-fn small(number: u64) -> u32 {
+fn saturating_u32(number: u64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 

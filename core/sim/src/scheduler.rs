@@ -11,7 +11,7 @@ use std::collections::{BinaryHeap, VecDeque};
 
 use hashslot_base::{ActorId, Time};
 
-use crate::network::connection::{Key, Place};
+use crate::network::connection::{ConnKey, SocketId};
 
 /// A scheduled entry of the event queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,21 +32,21 @@ pub enum Due {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NetDue {
     /// The SYN reaches the target host.
-    SynArrives(Key),
+    SynArrives(ConnKey),
     /// The retransmission timer of an unanswered SYN.
-    SynRetry(Key),
+    SynRetry(ConnKey),
     /// The SYN-ACK reaches the opener.
-    Established(Key),
+    Established(ConnKey),
     /// The refusal of the SYN reaches the opener.
-    Refused(Key),
+    Refused(ConnKey),
     /// The oldest in-flight segment from this end reaches the peer.
-    Arrives(Place),
+    Arrives(SocketId),
     /// The ACK arrives that this end's held segments are waiting for (Nagle).
-    Flush(Place),
+    Flush(SocketId),
     /// The retransmission timer of this end.
-    Retry(Place),
+    Retry(SocketId),
     /// An RST reaches this end.
-    Reset(Place),
+    Reset(SocketId),
 }
 
 /// The event queue and the simulated clock.
@@ -54,7 +54,7 @@ pub enum NetDue {
 pub struct Queue {
     heap: BinaryHeap<Reverse<Entry>>,
     /// Entries that were already due when pushed, in FIFO order.
-    at_once: VecDeque<Entry>,
+    immediate: VecDeque<Entry>,
     sequence: u64,
     now: Time,
 }
@@ -77,7 +77,7 @@ impl Queue {
         let entry = Entry { at: at.max(self.now), sequence: self.sequence, due };
         self.sequence += 1;
         if entry.at == self.now {
-            self.at_once.push_back(entry);
+            self.immediate.push_back(entry);
         } else {
             self.heap.push(Reverse(entry));
         }
@@ -85,7 +85,7 @@ impl Queue {
 
     /// Reserves a sequence number for an entry that is stored elsewhere until it fires or is put
     /// back. Entries due at the same time fire in sequence order.
-    pub fn take_number(&mut self) -> u64 {
+    pub fn reserve_sequence(&mut self) -> u64 {
         self.sequence += 1;
         self.sequence - 1
     }
@@ -97,19 +97,20 @@ impl Queue {
 
     /// Returns the time and sequence number of the next entry.
     pub fn next_rank(&self) -> Option<(Time, u64)> {
-        let first = self.at_once.front().into_iter().chain(self.heap.peek().map(|entry| &entry.0));
+        let first =
+            self.immediate.front().into_iter().chain(self.heap.peek().map(|entry| &entry.0));
         first.min().map(|entry| (entry.at, entry.sequence))
     }
 
     /// Returns the earliest time of an entry that satisfies `counts`. Scans the whole queue.
     pub fn next_of(&self, counts: impl Fn(Due) -> bool) -> Option<Time> {
-        let entries = self.at_once.iter().chain(self.heap.iter().map(|entry| &entry.0));
+        let entries = self.immediate.iter().chain(self.heap.iter().map(|entry| &entry.0));
         entries.filter(|entry| counts(entry.due)).map(|entry| entry.at).min()
     }
 
     /// Returns the time of the next entry.
     pub fn next_at(&self) -> Option<Time> {
-        match self.at_once.front() {
+        match self.immediate.front() {
             Some(_) => Some(self.now),
             None => self.heap.peek().map(|entry| entry.0.at),
         }
@@ -117,9 +118,9 @@ impl Queue {
 
     /// Removes the next entry and advances the clock to its time.
     pub fn pop(&mut self) -> Option<Due> {
-        let entry = match (self.at_once.front(), self.heap.peek()) {
+        let entry = match (self.immediate.front(), self.heap.peek()) {
             (Some(first), Some(Reverse(other))) if other < first => self.heap.pop()?.0,
-            (Some(_), _) => self.at_once.pop_front()?,
+            (Some(_), _) => self.immediate.pop_front()?,
             (None, _) => self.heap.pop()?.0,
         };
         self.now = entry.at;
@@ -137,7 +138,7 @@ impl Queue {
 
     /// The number of scheduled entries.
     pub fn len(&self) -> usize {
-        self.heap.len() + self.at_once.len()
+        self.heap.len() + self.immediate.len()
     }
 
     /// Returns whether nothing is scheduled.

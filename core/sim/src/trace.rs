@@ -30,7 +30,7 @@ pub struct Trace {
     level: Level,
     chunks: Vec<Arc<Chunk>>,
     /// The number of events in discarded chunks.
-    forgotten: usize,
+    discarded: usize,
     bytes: usize,
     /// The buffer of a discarded chunk, reused for the next one.
     spare: Vec<Event>,
@@ -47,7 +47,7 @@ struct Chunk {
 impl Trace {
     /// Creates an empty trace that records at `level`.
     pub fn new(level: Level) -> Trace {
-        Trace { level, chunks: Vec::new(), forgotten: 0, bytes: 0, spare: Vec::new() }
+        Trace { level, chunks: Vec::new(), discarded: 0, bytes: 0, spare: Vec::new() }
     }
 
     /// The level at which events are recorded.
@@ -77,7 +77,7 @@ impl Trace {
     /// The number of events including discarded ones, which is the position of the next event.
     pub fn len(&self) -> usize {
         let full = self.chunks.len().saturating_sub(1) * CHUNK;
-        self.forgotten + full + self.chunks.last().map_or(0, |chunk| chunk.events.len())
+        self.discarded + full + self.chunks.last().map_or(0, |chunk| chunk.events.len())
     }
 
     /// Returns whether no event was ever recorded.
@@ -87,7 +87,7 @@ impl Trace {
 
     /// The position of the oldest event that has not been discarded.
     pub fn start(&self) -> usize {
-        self.forgotten
+        self.discarded
     }
 
     /// The estimated memory use of the retained events, in bytes.
@@ -97,13 +97,13 @@ impl Trace {
 
     /// Returns the event at a position; `None` if it is out of range or discarded.
     pub fn get(&self, position: usize) -> Option<&Event> {
-        let at = position.checked_sub(self.forgotten)?;
+        let at = position.checked_sub(self.discarded)?;
         self.chunks.get(at / CHUNK)?.events.get(at % CHUNK)
     }
 
     /// Iterates over the retained events from `position` on.
     pub fn from(&self, position: usize) -> impl DoubleEndedIterator<Item = &Event> + '_ {
-        let at = position.saturating_sub(self.forgotten);
+        let at = position.saturating_sub(self.discarded);
         (at / CHUNK..self.chunks.len()).flat_map(move |index| {
             let events = &self.chunks[index].events;
             let skipped = if index == at / CHUNK { at % CHUNK } else { 0 };
@@ -119,7 +119,7 @@ impl Trace {
             Some(chunk) => chunk.events.partition_point(|event| event.at < time),
             None => return self.len(),
         };
-        self.forgotten + index * CHUNK + within
+        self.discarded + index * CHUNK + within
     }
 
     /// Returns the position of the event with this ID, if it is retained.
@@ -128,7 +128,7 @@ impl Trace {
         let begun = |chunk: &Arc<Chunk>| chunk.first_of(id.owner).is_some_and(|n| n <= id.count);
         let index = self.chunks.iter().rposition(begun)?;
         let within = self.chunks[index].events.iter().position(|event| event.id == id)?;
-        Some(self.forgotten + index * CHUNK + within)
+        Some(self.discarded + index * CHUNK + within)
     }
 
     /// Returns the event with this ID, if it is retained.
@@ -138,7 +138,7 @@ impl Trace {
 
     /// Removes all events from the position `len` on.
     pub fn truncate(&mut self, len: usize) {
-        let keep = len.saturating_sub(self.forgotten);
+        let keep = len.saturating_sub(self.discarded);
         self.chunks.truncate(keep.div_ceil(CHUNK));
         if let Some(last) = self.chunks.last_mut()
             && !keep.is_multiple_of(CHUNK)
@@ -154,7 +154,7 @@ impl Trace {
         let mut drop = 0;
         while self.bytes > bytes_max && drop + 1 < self.chunks.len() {
             self.bytes -= self.chunks[drop].bytes;
-            self.forgotten += self.chunks[drop].events.len();
+            self.discarded += self.chunks[drop].events.len();
             drop += 1;
         }
         for chunk in self.chunks.drain(..drop) {
@@ -199,12 +199,12 @@ impl Chunk {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::event::{EventKind, Life};
+    use crate::event::{EventKind, Lifecycle};
 
     fn event(owner: u16, count: u64) -> Event {
         let id = EventId { owner: ActorId(owner), count };
         let at = Time::from_millis(count);
-        Event { id, at, cause: None, changed: false, kind: EventKind::Life(Life::Started) }
+        Event { id, at, cause: None, changed: false, kind: EventKind::Life(Lifecycle::Started) }
     }
 
     fn filled(count: u64) -> Trace {

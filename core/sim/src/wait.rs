@@ -13,16 +13,16 @@ use crate::{Trace, World};
 
 /// A step that has been applied but may still be waiting.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Begun {
+pub struct PendingStep {
     /// The event of the step.
     pub event: EventId,
     /// The condition that completes the step.
-    pub waits: Waits,
+    pub waits: StepWait,
 }
 
 /// The condition that completes an applied step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Waits {
+pub enum StepWait {
     /// The step is already complete.
     ForNothing,
     /// Waits until the client has no pending commands, at most until `limit`.
@@ -35,7 +35,7 @@ pub enum Waits {
 
 /// The reason a wait returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Waited {
+pub enum WaitOutcome {
     /// The step completed or reached its limit.
     ToTheEnd,
     /// The step is still waiting; the clock is at the requested stop time.
@@ -44,45 +44,45 @@ pub enum Waited {
 
 impl World {
     /// Runs the simulation until the step completes, but not beyond `stop`.
-    pub fn wait(&mut self, begun: &Begun, stop: Time, trace: &mut Trace) -> Waited {
+    pub fn wait(&mut self, begun: &PendingStep, stop: Time, trace: &mut Trace) -> WaitOutcome {
         let limit = match begun.waits {
-            Waits::ForNothing => return Waited::ToTheEnd,
-            Waits::ForReply { limit, .. }
-            | Waits::ForTime { limit }
-            | Waits::ForCondition { limit, .. } => limit,
+            StepWait::ForNothing => return WaitOutcome::ToTheEnd,
+            StepWait::ForReply { limit, .. }
+            | StepWait::ForTime { limit }
+            | StepWait::ForCondition { limit, .. } => limit,
         };
         let until = limit.min(stop);
-        let waits_for_time = matches!(begun.waits, Waits::ForTime { .. });
-        while !self.is_there(&begun.waits) {
+        let waits_for_time = matches!(begun.waits, StepWait::ForTime { .. });
+        while !self.is_wait_over(&begun.waits) {
             if waits_for_time || self.next_at().is_none_or(|next| next > until) {
                 self.run_until(until, trace);
                 if until < limit {
-                    return Waited::ToTheStop;
+                    return WaitOutcome::ToTheStop;
                 }
-                self.end_in_vain(begun, trace);
+                self.on_wait_timeout(begun, trace);
                 break;
             }
             self.step_once(trace);
         }
-        Waited::ToTheEnd
+        WaitOutcome::ToTheEnd
     }
 
-    fn is_there(&self, waits: &Waits) -> bool {
+    fn is_wait_over(&self, waits: &StepWait) -> bool {
         match waits {
-            Waits::ForNothing => true,
-            Waits::ForReply { client, .. } => !self.is_waiting(*client),
-            Waits::ForTime { .. } => false,
-            Waits::ForCondition { condition, .. } => self.holds(condition),
+            StepWait::ForNothing => true,
+            StepWait::ForReply { client, .. } => !self.is_waiting(*client),
+            StepWait::ForTime { .. } => false,
+            StepWait::ForCondition { condition, .. } => self.holds(condition),
         }
     }
 
     /// Handles a step reaching its limit. Only an unmet condition is reported, since a reply may
     /// still arrive.
-    fn end_in_vain(&mut self, begun: &Begun, trace: &mut Trace) {
-        if let Waits::ForCondition { condition, .. } = &begun.waits {
+    fn on_wait_timeout(&mut self, begun: &PendingStep, trace: &mut Trace) {
+        if let StepWait::ForCondition { condition, .. } = &begun.waits {
             let hint = format!("{condition} did not come true in time");
             let kind = EventKind::Refused(hint.into_boxed_str());
-            self.happen((ActorId::WORLD, Some(begun.event)), kind, trace);
+            self.emit((ActorId::WORLD, Some(begun.event)), kind, trace);
         }
     }
 }

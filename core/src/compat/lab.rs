@@ -1,3 +1,17 @@
 //! The former names in [`crate::lab`].
 
 pub use hashslot_lab::compat::Outgrown;
+pub use hashslot_lab::{
+    BUILTIN_LESSONS as SHELF, RequestKind as Ask, ResponseKind as Answer, WatchMode as Watched,
+};
+
+#[deprecated(note = "renamed to `StepRecord`")]
+pub type Exchanged = hashslot_lab::StepRecord;
+#[deprecated(note = "renamed to `ServedStatus`")]
+pub type Served = hashslot_lab::ServedStatus;
+#[deprecated(note = "renamed to `BuiltinLesson`")]
+pub type Shelf = hashslot_lab::BuiltinLesson;
+#[deprecated(note = "renamed to `LessonInfo`")]
+pub type Shelved = hashslot_lab::LessonInfo;
+#[deprecated(note = "renamed to `ViewState`")]
+pub type Shown = hashslot_lab::ViewState;

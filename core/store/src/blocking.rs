@@ -7,12 +7,12 @@
 
 use bytes::Bytes;
 
-use crate::double::{parse_double, read_double};
+use crate::double::{parse_double, strtod};
 use crate::execute::Call;
 use crate::number::parse_integer;
-use crate::types::string::long_double::Extended;
-use crate::value::Held;
-use crate::{Context, Group, Outcome, Reply, Waits};
+use crate::types::string::long_double::LongDouble;
+use crate::value::Collection;
+use crate::{BlockRequest, Context, Group, Outcome, Reply};
 
 /// The unit of a timeout argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(super) enum Unit {
 }
 
 /// Parses a timeout argument into a deadline in Unix milliseconds; `None` means block forever.
-pub(super) fn until_ms(
+pub(super) fn parse_deadline_ms(
     timeout: &[u8],
     unit: Unit,
     context: &Context,
@@ -45,14 +45,14 @@ pub(super) fn until_ms(
 
 fn seconds(text: &[u8]) -> Option<f64> {
     // Redis parses it as a `long double`, which has a wider range than a double.
-    let is_number = parse_double(text).is_some() || Extended::parse(text).is_some();
-    is_number.then(|| read_double(text).value)
+    let is_number = parse_double(text).is_some() || LongDouble::parse(text).is_some();
+    is_number.then(|| strtod(text).value)
 }
 
 impl Call<'_> {
     /// Returns the keys a blocking command should try: all of `keys` on the first attempt; after a
     /// wake-up only the ready key, if it holds a `T`.
-    pub fn ready_keys<T: Held>(&self, keys: &[Bytes]) -> Vec<Bytes> {
+    pub fn ready_keys<T: Collection>(&self, keys: &[Bytes]) -> Vec<Bytes> {
         let Some(ready) = &self.context.woken_by else {
             return keys.to_vec();
         };
@@ -67,8 +67,8 @@ impl Call<'_> {
 
     /// Returns an outcome that blocks the client on `keys` until `until_ms`. `missed` is the reply
     /// if the client cannot block.
-    pub fn wait(&self, keys: &[Bytes], until_ms: Option<i64>, missed: Reply) -> Outcome {
-        let waits = Waits { keys: keys.to_vec(), until_ms, again: self.args.clone() };
+    pub fn block_on(&self, keys: &[Bytes], until_ms: Option<i64>, missed: Reply) -> Outcome {
+        let waits = BlockRequest { keys: keys.to_vec(), until_ms, again: self.args.clone() };
         Outcome { waits: Some(Box::new(waits)), ..missed.into() }
     }
 }
@@ -97,7 +97,11 @@ mod tests {
             ("7", Unit::Millis, Ok(Some(1_007))),
             ("1.5", Unit::Millis, wrong("not an integer or out of range")),
         ] {
-            assert_eq!(until_ms(timeout.as_bytes(), unit, &context), expected, "{timeout}");
+            assert_eq!(
+                parse_deadline_ms(timeout.as_bytes(), unit, &context),
+                expected,
+                "{timeout}"
+            );
         }
     }
 }

@@ -1,11 +1,11 @@
 //! The execution context of a data command: its inputs besides the keyspace, and its side effects.
 
 use bytes::Bytes;
-use hashslot_base::{Dice, Time};
+use hashslot_base::{SimRng, Time};
 
 use crate::keyspace::Expiry;
-use crate::keyspace::access::Uses;
-use crate::{Args, Classes, Dialect, Group, KeyEvent, Sizes};
+use crate::keyspace::access::AccessTracking;
+use crate::{Args, Dialect, EncodingLimits, EventClasses, Group, KeyEvent};
 
 /// The replication role in which a command runs, which decides how expired keys are treated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub enum Role {
 
 /// The keys that a command may read under its user's ACL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sight {
+pub enum KeyAccess {
     /// Any key.
     AllKeys,
     /// Only the keys among its arguments, because the user lacks read access to all keys.
@@ -41,18 +41,18 @@ pub struct Context {
     /// The configured number of databases; only database 0 ever holds keys.
     pub databases: i64,
     /// The keys that the command may read.
-    pub sight: Sight,
+    pub sight: KeyAccess,
     dialect: &'static Dialect,
     /// The encoding thresholds and size limits.
-    pub sizes: Sizes,
+    pub sizes: EncodingLimits,
     /// The kind of access tracking: LRU or LFU.
-    pub uses: Uses,
+    pub uses: AccessTracking,
     /// Whether small integers are shared objects.
-    pub integers: Integers,
+    pub integers: IntegerSharing,
     /// The RNG for commands that choose at random.
-    pub dice: Dice,
+    pub dice: SimRng,
     /// The keyspace event classes to record in `events`.
-    pub listened: Classes,
+    pub listened: EventClasses,
     /// The keyspace events emitted so far, limited to the classes in `listened`.
     pub events: Vec<KeyEvent>,
     /// The ready key that unblocked the client, when a blocked command is retried; see [`Waits`].
@@ -67,12 +67,12 @@ pub struct Context {
     /// Keys deleted with their last element whose `del` event is still pending.
     pub(super) emptied: Vec<Bytes>,
     /// The key lookup counters of this command.
-    pub seen: Seen,
+    pub seen: LookupStats,
 }
 
 /// Whether keys that hold the same small integer share one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Integers {
+pub enum IntegerSharing {
     /// Small integers are shared objects.
     Shared,
     /// Each key has its own object, which tracks its own accesses.
@@ -81,7 +81,7 @@ pub enum Integers {
 
 /// Key lookup counters: hits, misses and lazily expired keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Seen {
+pub struct LookupStats {
     /// Lookups that found the key.
     pub hits: u64,
     /// Lookups that did not find the key.
@@ -97,20 +97,20 @@ impl Context {
             now,
             role,
             databases: DATABASES,
-            sight: Sight::AllKeys,
+            sight: KeyAccess::AllKeys,
             dialect: &Dialect::REDIS_7_0,
-            sizes: Sizes::USUAL,
-            uses: Uses::Last,
-            integers: Integers::Shared,
-            dice: Dice::of(0),
-            listened: Classes::NONE,
+            sizes: EncodingLimits::DEFAULT,
+            uses: AccessTracking::Last,
+            integers: IntegerSharing::Shared,
+            dice: SimRng::from_seed(0),
+            listened: EventClasses::NONE,
             events: Vec::new(),
             woken_by: None,
             ready: Vec::new(),
             expired: Vec::new(),
             expired_fields: Vec::new(),
             emptied: Vec::new(),
-            seen: Seen::default(),
+            seen: LookupStats::default(),
         }
     }
 
@@ -124,7 +124,7 @@ impl Context {
         self.dialect
     }
 
-    pub(super) fn tell(&mut self, class: Classes, name: &'static str, key: &Bytes) {
+    pub(super) fn emit(&mut self, class: EventClasses, name: &'static str, key: &Bytes) {
         if self.listened.any(class) {
             self.events.push(KeyEvent { class, name, key: key.clone() });
         }
@@ -136,7 +136,7 @@ impl Context {
     }
 
     /// Whether setting this expiry deletes the key immediately (`expire.c: checkAlreadyExpired`).
-    pub(super) fn is_due(&self, expiry: Expiry) -> bool {
+    pub(super) fn is_already_expired(&self, expiry: Expiry) -> bool {
         match self.role {
             Role::Master => expiry.millis() <= self.now_ms(),
             Role::Replica | Role::Applying => false,

@@ -9,7 +9,7 @@ use std::fmt;
 
 use hashslot_base::Time;
 
-use crate::Integers;
+use crate::IntegerSharing;
 use crate::keyspace::{Expiry, Keyspace};
 use crate::object::{ENTRY_BYTES, OBJECT_BYTES, memory_of_name};
 use crate::reply::Reply;
@@ -18,28 +18,28 @@ use crate::value::Value;
 
 /// A SHA-1 accumulator for DEBUG DIGEST.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Mixed([u8; DIGEST_BYTES]);
+pub(super) struct DebugDigest([u8; DIGEST_BYTES]);
 
-impl Mixed {
+impl DebugDigest {
     /// Adds `bytes` in an order-dependent way (`mixDigest`).
     pub fn mix(&mut self, bytes: &[u8]) {
-        self.add(bytes);
+        self.xor(bytes);
         self.0 = sha1(&self.0);
     }
 
     /// Adds `bytes` in an order-independent way (`xorDigest`).
-    pub fn add(&mut self, bytes: &[u8]) {
+    pub fn xor(&mut self, bytes: &[u8]) {
         let other = sha1(bytes);
         self.0 = std::array::from_fn(|place| self.0[place] ^ other[place]);
     }
 
     /// Adds another digest in an order-independent way.
-    pub fn add_digest(&mut self, other: Mixed) {
-        self.add(&other.0);
+    pub fn xor_digest(&mut self, other: DebugDigest) {
+        self.xor(&other.0);
     }
 }
 
-impl fmt::Display for Mixed {
+impl fmt::Display for DebugDigest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
@@ -47,47 +47,47 @@ impl fmt::Display for Mixed {
 
 /// Returns the DEBUG DIGEST of the keyspace, in hex.
 pub fn dataset_digest(keyspace: &Keyspace) -> String {
-    let mut all = Mixed::default();
+    let mut all = DebugDigest::default();
     if !keyspace.is_empty() {
         // The index of the only database.
         all.mix(&0_u32.to_be_bytes());
     }
     for (key, value, expiry) in keyspace.iter() {
-        let mut digest = Mixed::default();
+        let mut digest = DebugDigest::default();
         digest.mix(key);
-        take_in(&mut digest, value, expiry);
-        all.add_digest(digest);
+        digest_value(&mut digest, value, expiry);
+        all.xor_digest(digest);
     }
     all.to_string()
 }
 
 /// Returns the DEBUG DIGEST-VALUE of `key`, in hex; zeros if the key is missing.
 pub fn value_digest(keyspace: &Keyspace, key: &[u8]) -> String {
-    let mut digest = Mixed::default();
+    let mut digest = DebugDigest::default();
     if let Some(value) = keyspace.get_stored(key) {
-        take_in(&mut digest, value, keyspace.expiry(key));
+        digest_value(&mut digest, value, keyspace.expiry(key));
     }
     digest.to_string()
 }
 
-fn take_in(digest: &mut Mixed, value: &Value, expiry: Option<Expiry>) {
+fn digest_value(digest: &mut DebugDigest, value: &Value, expiry: Option<Expiry>) {
     value.mix(digest);
     if expiry.is_some() {
-        digest.add(b"!!expire!!");
+        digest.xor(b"!!expire!!");
     }
 }
 
 /// Returns the DEBUG OBJECT reply for `key`; `None` if the key is missing.
-pub fn object_line(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<String> {
+pub fn debug_object(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<String> {
     let value = keyspace.get_stored(key)?;
     let (used, _) = keyspace.peek(key)?;
     let mut stored = Vec::new();
     value.save(&mut stored);
-    let nodes = if let Value::List(list) = value { list.nodes_line() } else { String::new() };
+    let nodes = if let Value::List(list) = value { list.debug_fields() } else { String::new() };
     Some(format!(
         "Value at:0x7f0000000000 refcount:{} encoding:{} serializedlength:{} lru:{} \
          lru_seconds_idle:{}{nodes}",
-        value.refcount(Integers::Shared),
+        value.refcount(IntegerSharing::Shared),
         value.encoding(),
         stored.len(),
         used.bits(),
@@ -97,7 +97,7 @@ pub fn object_line(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<String>
 
 /// Returns the DEBUG SDSLEN reply for `key`: the lengths and allocation sizes of the key and its
 /// string value.
-pub fn lengths_line(keyspace: &Keyspace, key: &[u8]) -> Result<String, Reply> {
+pub fn debug_sdslen(keyspace: &Keyspace, key: &[u8]) -> Result<String, Reply> {
     let value = keyspace.get_stored(key).ok_or_else(|| Reply::error("ERR no such key"))?;
     let text = value.text().filter(|_| value.encoding() != "int");
     let text = text.ok_or_else(|| Reply::error("ERR Not an sds encoded string."))?;
@@ -147,9 +147,9 @@ mod tests {
             ("x".repeat(60), "refcount:1 encoding:raw serializedlength:12 "),
         ] {
             keyspace.insert(Bytes::from("k"), Value::String(Bytes::from(text)));
-            let line = object_line(&keyspace, b"k", Time::from_millis(1_000)).unwrap_or_default();
+            let line = debug_object(&keyspace, b"k", Time::from_millis(1_000)).unwrap_or_default();
             assert!(line.contains(form), "{line}");
         }
-        assert_eq!(object_line(&keyspace, b"nope", Time::from_millis(0)), None);
+        assert_eq!(debug_object(&keyspace, b"nope", Time::from_millis(0)), None);
     }
 }

@@ -13,7 +13,7 @@ use crate::Reply;
 
 /// The result of `strtod`: the value, the unparsed rest and the range status.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Read<'a> {
+pub(super) struct Parsed<'a> {
     pub value: f64,
     pub rest: &'a [u8],
     pub range: Range,
@@ -27,23 +27,23 @@ pub(super) enum Range {
 }
 
 /// Parses the number at the start of `text`, like `strtod`.
-pub(super) fn read_double(text: &[u8]) -> Read<'_> {
+pub(super) fn strtod(text: &[u8]) -> Parsed<'_> {
     let spaces = text.iter().take_while(|byte| is_space(byte)).count();
     let (sign, unsigned) = match &text[spaces..] {
         [b'-', rest @ ..] => (-1.0, rest),
         [b'+', rest @ ..] => (1.0, rest),
         rest => (1.0, rest),
     };
-    let read = word(unsigned).or_else(|| hexadecimal(unsigned)).or_else(|| decimal(unsigned));
+    let read = inf_or_nan(unsigned).or_else(|| hexadecimal(unsigned)).or_else(|| decimal(unsigned));
     match read {
-        Some(read) => Read { value: sign * read.value, ..read },
-        None => Read { value: 0.0, rest: text, range: Range::Within },
+        Some(read) => Parsed { value: sign * read.value, ..read },
+        None => Parsed { value: 0.0, rest: text, range: Range::Within },
     }
 }
 
 /// Parses all of `text` as a double, like Redis's `string2d`.
 pub(super) fn parse_double(text: &[u8]) -> Option<f64> {
-    let Read { value, rest, range } = read_double(text);
+    let Parsed { value, rest, range } = strtod(text);
     let is_whole = !text.is_empty() && !is_space(&text[0]) && rest.is_empty();
     let is_lost = range == Range::Beyond && (value == 0.0 || value.is_infinite());
     (is_whole && !is_lost && !value.is_nan()).then_some(value)
@@ -58,23 +58,23 @@ fn is_space(byte: &u8) -> bool {
     matches!(byte, b' ' | b'\t'..=b'\r')
 }
 
-fn word(text: &[u8]) -> Option<Read<'_>> {
+fn inf_or_nan(text: &[u8]) -> Option<Parsed<'_>> {
     const WORDS: [(&[u8], f64); 3] =
         [(b"infinity", f64::INFINITY), (b"inf", f64::INFINITY), (b"nan", f64::NAN)];
     WORDS.into_iter().find_map(|(word, value)| {
         let (front, rest) = text.split_at_checked(word.len())?;
-        front.eq_ignore_ascii_case(word).then_some(Read { value, rest, range: Range::Within })
+        front.eq_ignore_ascii_case(word).then_some(Parsed { value, rest, range: Range::Within })
     })
 }
 
-fn decimal(text: &[u8]) -> Option<Read<'_>> {
+fn decimal(text: &[u8]) -> Option<Parsed<'_>> {
     let digits = digits_len(text, u8::is_ascii_digit)?;
     let len = digits + exponent_len(&text[digits..], b'e');
     let value = std::str::from_utf8(&text[..len]).ok()?.parse().ok()?;
     Some(ranged(value, &text[..digits], &text[len..]))
 }
 
-fn hexadecimal(text: &[u8]) -> Option<Read<'_>> {
+fn hexadecimal(text: &[u8]) -> Option<Parsed<'_>> {
     let text = text.strip_prefix(b"0x").or_else(|| text.strip_prefix(b"0X"))?;
     let digits = digits_len(text, u8::is_ascii_hexdigit)?;
     let len = digits + exponent_len(&text[digits..], b'p');
@@ -97,14 +97,14 @@ fn hexadecimal(text: &[u8]) -> Option<Read<'_>> {
             _ => 0,
         };
     }
-    Some(ranged(scaled(mantissa as f64, exponent), &text[..digits], &text[len..]))
+    Some(ranged(ldexp(mantissa as f64, exponent), &text[..digits], &text[len..]))
 }
 
 /// A bound above the exponent of any double.
 const EXPONENT_MAX: i32 = 100_000;
 
 /// Returns `value * 2^exponent`, like `ldexp`.
-fn scaled(mut value: f64, mut exponent: i32) -> f64 {
+fn ldexp(mut value: f64, mut exponent: i32) -> f64 {
     const STEP_MAX: i32 = 1_000;
     const BIAS: i32 = 1_023;
     while exponent != 0 && value != 0.0 && value.is_finite() {
@@ -115,10 +115,10 @@ fn scaled(mut value: f64, mut exponent: i32) -> f64 {
     value
 }
 
-fn ranged<'a>(value: f64, digits: &[u8], rest: &'a [u8]) -> Read<'a> {
-    let says_nothing = digits.iter().all(|digit| matches!(digit, b'0' | b'.'));
-    let range = if value.is_normal() || says_nothing { Range::Within } else { Range::Beyond };
-    Read { value, rest, range }
+fn ranged<'a>(value: f64, digits: &[u8], rest: &'a [u8]) -> Parsed<'a> {
+    let is_zero = digits.iter().all(|digit| matches!(digit, b'0' | b'.'));
+    let range = if value.is_normal() || is_zero { Range::Within } else { Range::Beyond };
+    Parsed { value, rest, range }
 }
 
 /// Returns the length of the leading digits, including a point; `None` if there is no digit.
@@ -176,10 +176,10 @@ mod tests {
             ("0x1p-1022", f64::MIN_POSITIVE, ""),
             ("0x0p99999999999", 0.0, ""),
         ] {
-            let expected = Read { value, rest: rest.as_bytes(), range: Range::Within };
-            assert_eq!(read_double(text.as_bytes()), expected, "{text}");
+            let expected = Parsed { value, rest: rest.as_bytes(), range: Range::Within };
+            assert_eq!(strtod(text.as_bytes()), expected, "{text}");
         }
-        assert!(read_double(b"nan").value.is_nan());
+        assert!(strtod(b"nan").value.is_nan());
     }
 
     #[test]
@@ -192,10 +192,10 @@ mod tests {
             ("0x1p99999999999", f64::INFINITY),
             ("0x1p-99999999999", 0.0),
         ] {
-            let expected = Read { value, rest: b"", range: Range::Beyond };
-            assert_eq!(read_double(text.as_bytes()), expected, "{text}");
+            let expected = Parsed { value, rest: b"", range: Range::Beyond };
+            assert_eq!(strtod(text.as_bytes()), expected, "{text}");
         }
-        assert_eq!(read_double(b"0e400").range, Range::Within);
+        assert_eq!(strtod(b"0e400").range, Range::Within);
     }
 
     /// The expected values come from a real server's replies to `ZADD k INCR x m`.

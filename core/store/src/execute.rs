@@ -6,13 +6,13 @@
 
 use bytes::{Bytes, BytesMut};
 
-use crate::command::row_of;
+use crate::command::find_subcommand;
 use crate::keyspace::Keyspace;
-use crate::keyspace::access::{Used, Uses};
-use crate::value::{Held, Value};
+use crate::keyspace::access::{AccessInfo, AccessTracking};
+use crate::value::{Collection, Value};
 use crate::{
-    Args, Classes, Context, Flags, KeySpec, Outcome, Reply, Row, Seen, Spec, row, rows,
-    unknown_command, unknown_subcommand,
+    Args, Context, DataCommand, EventClasses, Flags, KeySpec, LookupStats, Outcome, Reply, Spec,
+    data_commands, find_data_command, unknown_command, unknown_subcommand,
 };
 
 /// A command being executed: its arguments and the state it runs on.
@@ -27,37 +27,37 @@ pub(super) struct Call<'a> {
 
 /// The result of a command handler. `Err` is an error reply, and means that the command had no
 /// effect.
-pub(super) type Done = Result<Outcome, Reply>;
+pub(super) type CommandResult = Result<Outcome, Reply>;
 
 impl Call<'_> {
     /// Whether `key` exists, after lazy expiry. Counts a hit or a miss and updates the key's
     /// LRU/LFU data.
     pub fn exists(&mut self, key: &[u8]) -> bool {
         if let Some(used) = self.find(key) {
-            self.use_key(key, used);
+            self.touch(key, used);
             self.context.seen.hits += 1;
             return true;
         }
         self.context.seen.misses += 1;
-        if self.context.listened.any(Classes::MISSED) && self.is_missed() {
-            self.context.tell(Classes::MISSED, "keymiss", &Bytes::copy_from_slice(key));
+        if self.context.listened.any(EventClasses::MISSED) && self.is_read_lookup() {
+            self.context.emit(EventClasses::MISSED, "keymiss", &Bytes::copy_from_slice(key));
         }
         false
     }
 
     /// Updates the key's LRU/LFU data, unless the command does not touch keys.
-    fn use_key(&mut self, key: &[u8], used: Used) {
-        let Context { uses, now, dice, .. } = &mut *self.context;
-        let is_known = *uses == Uses::Last && used == self.keyspace.used_now();
-        if !is_known && Uses::are_made_by(self.spec.name) {
-            self.keyspace.set_used(key, used.again(*uses, *now, dice));
+    fn touch(&mut self, key: &[u8], used: AccessInfo) {
+        let Context { uses, now, dice: rng, .. } = &mut *self.context;
+        let is_known = *uses == AccessTracking::Last && used == self.keyspace.initial_access();
+        if !is_known && AccessTracking::is_touched_by(self.spec.name) {
+            self.keyspace.set_access(key, used.touched(*uses, *now, rng));
         }
     }
 
     /// Whether the latest lookup was a read, so that its miss emits `keymiss`.
-    fn is_missed(&self) -> bool {
-        let Seen { hits, misses, .. } = self.context.seen;
-        !self.spec.flags.contains(Flags::LOOKS_ASIDE)
+    fn is_read_lookup(&self) -> bool {
+        let LookupStats { hits, misses, .. } = self.context.seen;
+        !self.spec.flags.contains(Flags::NO_KEYMISS)
             && match Reads::of(self.spec, self.args) {
                 Reads::All => true,
                 Reads::First => hits + misses == 1,
@@ -71,32 +71,32 @@ impl Call<'_> {
     }
 
     /// Returns the string value of `key`, after lazy expiry; WRONGTYPE if it holds another type.
-    pub fn text(&mut self, key: &[u8]) -> Result<Option<&Bytes>, Reply> {
+    pub fn get_string(&mut self, key: &[u8]) -> Result<Option<&Bytes>, Reply> {
         self.lookup(key).map(|value| value.text().ok_or_else(wrong_type)).transpose()
     }
 
     /// Returns the value of `key` as a `T`, after lazy expiry; WRONGTYPE if it holds another type.
-    pub fn get<T: Held>(&mut self, key: &[u8]) -> Result<Option<&T>, Reply> {
+    pub fn get<T: Collection>(&mut self, key: &[u8]) -> Result<Option<&T>, Reply> {
         self.lookup(key).map(|value| T::of(value).ok_or_else(wrong_type)).transpose()
     }
 
     /// Modifies the value of `key` in place; `None` if the key is missing. Deletes the key if the
     /// value becomes empty.
-    pub fn change<T: Held, R>(
+    pub fn modify<T: Collection, R>(
         &mut self,
         key: &Bytes,
         change: impl FnOnce(&mut T) -> Result<R, Reply>,
     ) -> Result<Option<R>, Reply> {
-        if self.exists(key) { self.change_stored(key, change).map(Some) } else { Ok(None) }
+        if self.exists(key) { self.modify_stored(key, change).map(Some) } else { Ok(None) }
     }
 
     /// Modifies the value of a key known to exist, and deletes the key if the value becomes empty.
-    fn change_stored<T: Held, R>(
+    fn modify_stored<T: Collection, R>(
         &mut self,
         key: &Bytes,
         change: impl FnOnce(&mut T) -> Result<R, Reply>,
     ) -> Result<R, Reply> {
-        let changed = self.keyspace.change(key, |value| {
+        let changed = self.keyspace.modify(key, |value| {
             let changed = change(T::of_mut(value).ok_or_else(wrong_type)?)?;
             Ok((changed, value.is_empty()))
         });
@@ -110,13 +110,13 @@ impl Call<'_> {
 
     /// Modifies the value of `key` in place, starting from an empty `T` if it is missing. An error
     /// creates no key.
-    pub fn change_or_make<T: Held, R>(
+    pub fn modify_or_create<T: Collection, R>(
         &mut self,
         key: &Bytes,
         change: impl FnOnce(&mut T) -> Result<R, Reply>,
     ) -> Result<R, Reply> {
         if self.exists(key) {
-            return self.change_stored(key, change);
+            return self.modify_stored(key, change);
         }
         let mut made = T::default();
         let changed = change(&mut made)?;
@@ -128,17 +128,17 @@ impl Call<'_> {
 
     /// Sets `key` to `value`, replacing any old value and clearing its TTL.
     pub fn store(&mut self, key: &Bytes, value: Value) {
-        let Seen { hits, misses, .. } = self.context.seen;
+        let LookupStats { hits, misses, .. } = self.context.seen;
         match self.find(key) {
             Some(used) => {
-                self.give_way(key);
+                self.before_overwrite(key);
                 if hits + misses == 0 {
-                    self.use_key(key, used);
+                    self.touch(key, used);
                 }
             }
             None => {
-                self.notify(Classes::NEW, "new", key);
-                if let Some(group) = value.awaited_by() {
+                self.notify(EventClasses::NEW, "new", key);
+                if let Some(group) = value.blocking_group() {
                     self.context.ready.push((group, key.clone()));
                 }
             }
@@ -149,7 +149,7 @@ impl Call<'_> {
     /// Sets `key` to `value`, keeping its TTL.
     pub fn update(&mut self, key: &Bytes, value: Value) {
         if self.find(key).is_some() {
-            self.give_way(key);
+            self.before_overwrite(key);
             self.keyspace.update(key, value);
         } else {
             self.store(key, value);
@@ -157,7 +157,7 @@ impl Call<'_> {
     }
 
     /// Wakes blocked readers if the value about to be overwritten is a stream with consumer groups.
-    fn give_way(&mut self, key: &[u8]) {
+    fn before_overwrite(&mut self, key: &[u8]) {
         if self.keyspace.get_stored(key).is_some_and(Value::has_groups) {
             self.wake_readers(key);
         }
@@ -174,14 +174,14 @@ impl Call<'_> {
 
     /// Modifies the string at `key` in place, starting from an empty one if it is missing. Keeps
     /// the TTL.
-    pub fn change_text<R>(
+    pub fn modify_string<R>(
         &mut self,
         key: &Bytes,
         change: impl FnOnce(&mut BytesMut) -> R,
     ) -> Result<R, Reply> {
-        let is_there = self.text(key)?.is_some();
+        let is_there = self.get_string(key)?.is_some();
         let take = |value: &mut Value| value.text_mut().map(std::mem::take);
-        let stored = self.keyspace.change(key, take).flatten().filter(|_| is_there);
+        let stored = self.keyspace.modify(key, take).flatten().filter(|_| is_there);
         let stored = stored.unwrap_or_default();
         // Copy on write: snapshots keep the old bytes.
         let own = stored.try_into_mut();
@@ -193,11 +193,11 @@ impl Call<'_> {
 
     /// Emits a keyspace event for `key`, followed by `del` if the command emptied and deleted the
     /// key.
-    pub fn notify(&mut self, class: Classes, name: &'static str, key: &Bytes) {
-        self.context.tell(class, name, key);
+    pub fn notify(&mut self, class: EventClasses, name: &'static str, key: &Bytes) {
+        self.context.emit(class, name, key);
         if let Some(at) = self.context.emptied.iter().position(|emptied| emptied == key) {
             self.context.emptied.remove(at);
-            self.context.tell(Classes::GENERIC, "del", key);
+            self.context.emit(EventClasses::GENERIC, "del", key);
         }
     }
 
@@ -237,35 +237,36 @@ impl Reads {
 
 /// Reduces a command's lookup counters to those that count as `keyspace_hits` and
 /// `keyspace_misses`.
-pub fn counted(spec: &Spec, args: &[Bytes], seen: Seen) -> Seen {
+pub fn keyspace_lookups(spec: &Spec, args: &[Bytes], seen: LookupStats) -> LookupStats {
     match Reads::of(spec, args) {
         Reads::All => seen,
         Reads::First => {
             let hits = seen.hits.min(1);
-            Seen { hits, misses: if hits == 0 { seen.misses.min(1) } else { 0 }, ..seen }
+            LookupStats { hits, misses: if hits == 0 { seen.misses.min(1) } else { 0 }, ..seen }
         }
-        Reads::Nothing => Seen { hits: 0, misses: 0, ..seen },
+        Reads::Nothing => LookupStats { hits: 0, misses: 0, ..seen },
     }
 }
 
 /// Looks up the command named by `args[0]`, checks its arity and runs it.
 pub fn execute(keyspace: &mut Keyspace, context: &mut Context, args: &[Bytes]) -> Outcome {
     let name = args.first().expect("a call has a name");
-    let found = row(name).or_else(|| args.get(1).and_then(|below| row_of(name, below)));
-    let Some(row) = found else {
+    let found = find_data_command(name)
+        .or_else(|| args.get(1).and_then(|below| find_subcommand(name, below)));
+    let Some(entry) = found else {
         return unknown(args).into();
     };
-    match row.check_arity(args) {
+    match entry.check_arity(args) {
         Some(error) => error.into(),
-        None => row.execute(keyspace, context, &Args::from(args)),
+        None => entry.execute(keyspace, context, &Args::from(args)),
     }
 }
 
 /// Returns the error for an unknown command or subcommand, or for a missing subcommand.
 fn unknown(args: &[Bytes]) -> Reply {
-    let parent = |row: &'static Row| row.name.split_once('|').map(|(parent, _)| parent);
+    let parent = |entry: &'static DataCommand| entry.name.split_once('|').map(|(parent, _)| parent);
     let named = |name: &&str| args[0].eq_ignore_ascii_case(name.as_bytes());
-    let Some(name) = rows().filter_map(parent).find(named) else {
+    let Some(name) = data_commands().filter_map(parent).find(named) else {
         return unknown_command(args);
     };
     if args.len() > 1 {
@@ -316,7 +317,7 @@ mod tests {
     fn a_replica_reads_expired_keys_as_missing_and_keeps_them() {
         let mut server = Server::new(Role::Applying);
         server.replies(&[("SET e v PXAT 1", "OK"), ("GET e", "\"v\"")]);
-        server.become_role(Role::Replica);
+        server.set_role(Role::Replica);
         server.replies(&[
             ("GET e", "(nil)"),
             ("EXISTS e", "(integer) 0"),
@@ -326,7 +327,7 @@ mod tests {
         ]);
         server.propagates(&[("get e", "")]);
         assert_eq!(server.active_expire(10), "");
-        server.become_role(Role::Master);
+        server.set_role(Role::Master);
         assert_eq!(server.active_expire(10), "DEL e");
     }
 
@@ -345,8 +346,8 @@ mod tests {
     }
 
     #[test]
-    fn a_miss_is_told_to_who_reads() {
-        Server::alone().tells_misses(&[
+    fn only_reads_emit_keymiss() {
+        Server::standalone().emits_with_misses(&[
             ("GET x", "keymiss x"),
             ("MGET x y x", "keymiss x | keymiss y | keymiss x"),
             ("STRLEN x", "keymiss x"),
@@ -394,14 +395,14 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_nobody_asked_for_is_told_when_it_expires() {
+    fn active_expiry_emits_expired() {
         let mut keyspace = Keyspace::new();
         let mut context = Context::new(Time::from_millis(10), Role::Master);
-        context.listened = Classes::EXPIRED;
+        context.listened = EventClasses::EXPIRED;
         keyspace.insert(Bytes::from("k"), Value::String(Bytes::new()));
         keyspace.set_expiry(b"k", Some(Expiry::from_millis(1)));
         active_expire(&mut keyspace, &mut context, 10);
-        let (class, key) = (Classes::EXPIRED, Bytes::from("k"));
+        let (class, key) = (EventClasses::EXPIRED, Bytes::from("k"));
         assert_eq!(context.events, [KeyEvent { class, name: "expired", key }]);
     }
 }

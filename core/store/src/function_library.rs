@@ -10,41 +10,41 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::Flags;
-use crate::rdb::{Reader, encode_string, is_sealed, seal};
+use crate::rdb::{Reader, append_footer, encode_string, has_valid_footer};
 
 /// The flags that a script or function declares, such as `no-writes`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Abilities(u8);
+pub struct ScriptFlags(u8);
 
-impl Abilities {
+impl ScriptFlags {
     /// `no-writes`: the script only reads.
-    pub const NO_WRITES: Abilities = Abilities(1 << 0);
+    pub const NO_WRITES: ScriptFlags = ScriptFlags(1 << 0);
     /// `allow-oom`: may run when the server is out of memory.
-    pub const ALLOW_OOM: Abilities = Abilities(1 << 1);
+    pub const ALLOW_OOM: ScriptFlags = ScriptFlags(1 << 1);
     /// `allow-stale`: may run on a replica with stale data.
-    pub const ALLOW_STALE: Abilities = Abilities(1 << 2);
+    pub const ALLOW_STALE: ScriptFlags = ScriptFlags(1 << 2);
     /// `no-cluster`: must not run in cluster mode.
-    pub const NO_CLUSTER: Abilities = Abilities(1 << 3);
+    pub const NO_CLUSTER: ScriptFlags = ScriptFlags(1 << 3);
     /// `allow-cross-slot-keys`: may access keys in several slots.
-    pub const ALLOW_CROSS_SLOT: Abilities = Abilities(1 << 4);
+    pub const ALLOW_CROSS_SLOT: ScriptFlags = ScriptFlags(1 << 4);
 
     /// Every flag with its name.
-    pub const NAMES: [(Abilities, &'static str); 5] = [
-        (Abilities::NO_WRITES, "no-writes"),
-        (Abilities::ALLOW_OOM, "allow-oom"),
-        (Abilities::ALLOW_STALE, "allow-stale"),
-        (Abilities::NO_CLUSTER, "no-cluster"),
-        (Abilities::ALLOW_CROSS_SLOT, "allow-cross-slot-keys"),
+    pub const NAMES: [(ScriptFlags, &'static str); 5] = [
+        (ScriptFlags::NO_WRITES, "no-writes"),
+        (ScriptFlags::ALLOW_OOM, "allow-oom"),
+        (ScriptFlags::ALLOW_STALE, "allow-stale"),
+        (ScriptFlags::NO_CLUSTER, "no-cluster"),
+        (ScriptFlags::ALLOW_CROSS_SLOT, "allow-cross-slot-keys"),
     ];
 
     /// Whether all flags in `other` are set.
-    pub fn has(self, other: Abilities) -> bool {
+    pub fn has(self, other: ScriptFlags) -> bool {
         self.0 & other.0 == other.0
     }
 
     /// Returns the union of `self` and `other`.
-    pub fn with(self, other: Abilities) -> Abilities {
-        Abilities(self.0 | other.0)
+    pub fn with(self, other: ScriptFlags) -> ScriptFlags {
+        ScriptFlags(self.0 | other.0)
     }
 
     /// The raw bits.
@@ -53,34 +53,37 @@ impl Abilities {
     }
 
     /// Creates flags from raw bits.
-    pub const fn from_bits(bits: u8) -> Abilities {
-        Abilities(bits)
+    pub const fn from_bits(bits: u8) -> ScriptFlags {
+        ScriptFlags(bits)
     }
 
     /// Looks up a flag by its exact name.
-    pub fn named(name: &[u8]) -> Option<Abilities> {
-        let found = Abilities::NAMES.iter().find(|(_, known)| known.as_bytes() == name);
-        found.map(|(ability, _)| *ability)
+    pub fn named(name: &[u8]) -> Option<ScriptFlags> {
+        let found = ScriptFlags::NAMES.iter().find(|(_, known)| known.as_bytes() == name);
+        found.map(|(script_flag, _)| *script_flag)
     }
 
     /// The names of the set flags.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
-        let all = Abilities::NAMES.into_iter();
-        all.filter_map(move |(ability, name)| self.has(ability).then_some(name))
+        let all = ScriptFlags::NAMES.into_iter();
+        all.filter_map(move |(script_flag, name)| self.has(script_flag).then_some(name))
     }
 
     /// Returns the effective flags of a command that runs a script with these flags
     /// (`scriptFlagsToCmdFlags`).
-    pub fn of_command(self, command: Flags) -> Flags {
+    pub fn command_flags(self, command: Flags) -> Flags {
         let own = [
-            (!self.has(Abilities::ALLOW_OOM) && !self.has(Abilities::NO_WRITES), Flags::DENYOOM),
-            (!self.has(Abilities::NO_WRITES), Flags::WRITE),
-            (self.has(Abilities::ALLOW_STALE), Flags::STALE),
+            (
+                !self.has(ScriptFlags::ALLOW_OOM) && !self.has(ScriptFlags::NO_WRITES),
+                Flags::DENYOOM,
+            ),
+            (!self.has(ScriptFlags::NO_WRITES), Flags::WRITE),
+            (self.has(ScriptFlags::ALLOW_STALE), Flags::STALE),
         ];
         let replaced = Flags::DENYOOM.with(Flags::WRITE).with(Flags::STALE);
         let kept = command.without(replaced.with(Flags::MAY_REPLICATE));
-        let said = own.iter().filter(|(is_said, _)| *is_said);
-        said.fold(kept, |all, (_, flag)| all.with(*flag))
+        let applied = own.iter().filter(|(applies, _)| *applies);
+        applied.fold(kept, |all, (_, flag)| all.with(*flag))
     }
 }
 
@@ -92,7 +95,7 @@ pub struct Function {
     /// The description given at registration.
     pub description: Option<Bytes>,
     /// The flags given at registration.
-    pub abilities: Abilities,
+    pub abilities: ScriptFlags,
 }
 
 /// A library: the functions loaded by one FUNCTION LOAD.
@@ -167,7 +170,7 @@ impl Libraries {
     pub fn payload(&self) -> Bytes {
         let mut bytes = Vec::new();
         self.save(&mut bytes);
-        seal(bytes)
+        append_footer(bytes)
     }
 
     /// Appends the libraries in RDB format.
@@ -185,8 +188,8 @@ const FOOTER_BYTES: usize = 10;
 
 /// Extracts the source code of each library from a FUNCTION DUMP payload; the error is Redis's
 /// message.
-pub fn codes_of(payload: &[u8]) -> Result<Vec<Bytes>, &'static str> {
-    if !is_sealed(payload) {
+pub fn parse_function_dump(payload: &[u8]) -> Result<Vec<Bytes>, &'static str> {
+    if !has_valid_footer(payload) {
         return Err("DUMP payload version or checksum are wrong");
     }
     let (mut rest, mut codes) = (&payload[..payload.len() - FOOTER_BYTES], Vec::new());

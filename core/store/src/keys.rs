@@ -8,15 +8,16 @@
 //! How we differ: Redis walks its hash table, in an order that varies between processes; we go from
 //! the newest key to the oldest, and every page has exactly COUNT candidates.
 
-use crate::execute::{Call, Done};
-use crate::scan::{ScanOptions, Scanned, matches_all, page_reply, read_cursor};
+use crate::execute::{Call, CommandResult};
+use crate::scan::{ScanOptions, ScanTarget, matches_all, page_reply, read_cursor};
 use crate::types::string::{READ_FAST, STRING, WRITE_FAST};
 use crate::{
-    Categories, Classes, Flags, Group, KeySpec, KeyUse, Reply, Role, Row, Spec, Value, glob_matches,
+    Categories, DataCommand, EventClasses, Flags, Group, KeySpec, KeyUse, Reply, Role, Spec, Value,
+    glob_matches,
 };
 
 /// The defaults for the specs of commands whose arguments are all keys.
-const NAMED: Spec = Spec {
+const MULTI_KEY: Spec = Spec {
     arity: -2,
     keys: KeySpec::ALL,
     usage: "key [key ...]",
@@ -32,18 +33,18 @@ const SEARCH: Spec = Spec {
     ..Spec::BLANK
 };
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
+pub(super) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "del",
             flags: Flags::WRITE,
             summary: "Delete a key",
             uses: &[KeyUse::DELETES],
-            ..NAMED
+            ..MULTI_KEY
         },
         run: del,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "unlink",
             flags: WRITE_FAST,
@@ -51,33 +52,33 @@ pub(super) const ROWS: &[Row] = &[
                       Otherwise it is just as DEL, but non blocking.",
             since: "4.0.0",
             uses: &[KeyUse::DELETES],
-            ..NAMED
+            ..MULTI_KEY
         },
         run: del,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "exists",
             flags: READ_FAST,
             summary: "Determine if a key exists",
-            uses: &[KeyUse::LOOKS_AT],
-            ..NAMED
+            uses: &[KeyUse::READS_METADATA],
+            ..MULTI_KEY
         },
         run: exists,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "touch",
             flags: READ_FAST,
             summary: "Alters the last access time of a key(s). \
                       Returns the number of existing keys specified.",
             since: "3.2.1",
-            uses: &[KeyUse::LOOKS_AT],
-            ..NAMED
+            uses: &[KeyUse::READS_METADATA],
+            ..MULTI_KEY
         },
         run: exists,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "type",
             arity: 2,
@@ -85,12 +86,12 @@ pub(super) const ROWS: &[Row] = &[
             usage: "key",
             summary: "Determine the type stored at key",
             group: Group::Generic,
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..STRING
         },
         run: type_of,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "keys",
             arity: 2,
@@ -102,7 +103,7 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: keys,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "scan",
             arity: -2,
@@ -116,12 +117,12 @@ pub(super) const ROWS: &[Row] = &[
     },
 ];
 
-fn del(call: &mut Call) -> Done {
+fn del(call: &mut Call) -> CommandResult {
     let mut touched = Vec::new();
     for key in &call.args[1..] {
         call.exists(key);
         if call.remove(key).is_some() {
-            call.notify(Classes::GENERIC, "del", key);
+            call.notify(EventClasses::GENERIC, "del", key);
             touched.push(key.clone());
         }
     }
@@ -129,17 +130,17 @@ fn del(call: &mut Call) -> Done {
     Ok(if touched.is_empty() { reply.into() } else { call.changed(reply, touched) })
 }
 
-fn exists(call: &mut Call) -> Done {
+fn exists(call: &mut Call) -> CommandResult {
     let present = call.args[1..].iter().filter(|key| call.exists(key));
     Ok(Reply::Integer(present.count() as i64).into())
 }
 
-fn type_of(call: &mut Call) -> Done {
+fn type_of(call: &mut Call) -> CommandResult {
     let name = call.lookup(&call.args[1]).map_or("none", Value::type_name);
     Ok(Reply::simple(name).into())
 }
 
-fn keys(call: &mut Call) -> Done {
+fn keys(call: &mut Call) -> CommandResult {
     let pattern = &call.args[1];
     let found = call
         .keyspace
@@ -154,9 +155,9 @@ fn keys(call: &mut Call) -> Done {
 /// The type names that SCAN's TYPE option can match.
 const TYPES: [&str; 6] = ["string", "list", "set", "zset", "hash", "stream"];
 
-fn scan(call: &mut Call) -> Done {
+fn scan(call: &mut Call) -> CommandResult {
     let cursor = read_cursor(&call.args[1], call.context.dialect())?;
-    let options = ScanOptions::read(&call.args[2..], Scanned::Keys)?;
+    let options = ScanOptions::parse(&call.args[2..], ScanTarget::Keys)?;
     let is_known = |name: &[u8]| TYPES.iter().any(|one| name.eq_ignore_ascii_case(one.as_bytes()));
     let mut named = call.args[2..].chunks(2).filter(|pair| pair[0].eq_ignore_ascii_case(b"TYPE"));
     if call.context.dialect().types_are_known
@@ -260,8 +261,8 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_goes_is_told_once() {
-        Server::master().tells(&[
+    fn a_deleted_key_emits_one_event() {
+        Server::master().emits(&[
             ("MSET a 1 b 2 c 3", "new a | set a | new b | set b | new c | set c"),
             ("DEL a x a", "del a"),
             ("UNLINK b", "del b"),

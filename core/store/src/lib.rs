@@ -41,33 +41,35 @@ mod value;
 
 pub use self::sha1::sha1_hex;
 pub use command::{
-    Begin, Categories, Find, Flags, Group, KeyRule, KeySpec, KeyUse, NEWER, Row, Spec, c_text, row,
-    rows, subcommands, unknown_command, unknown_subcommand,
+    BeginSearch, Categories, DataCommand, FindKeys, Flags, Group, KeyRule, KeySpec, KeyUse,
+    NEWER_COMMANDS, Spec, c_text, data_commands, find_data_command, subcommands, unknown_command,
+    unknown_subcommand,
 };
-pub use context::{Context, DATABASES, Integers, Role, Seen, Sight};
-pub use debug::{dataset_digest, lengths_line, object_line, value_digest};
+pub use context::{Context, DATABASES, IntegerSharing, KeyAccess, LookupStats, Role};
+pub use debug::{dataset_digest, debug_object, debug_sdslen, value_digest};
 pub use dialect::Dialect;
-pub use execute::{counted, execute};
+pub use execute::{execute, keyspace_lookups};
 pub use expire::active_expire;
-pub use function_library::{Abilities, Function, Libraries, Library, codes_of};
+pub use function_library::{Function, Libraries, Library, ScriptFlags, parse_function_dump};
 pub use glob::glob_matches;
-pub use keyspace::access::Uses;
-pub use keyspace::memory::{Weighs, Weight};
+pub use keyspace::access::AccessTracking;
+pub use keyspace::memory::{MemoryAccounting, MemoryUsage};
 pub use keyspace::{Expiry, Keyspace};
-pub use notify::{Classes, KeyEvent};
+pub use notify::{EventClasses, KeyEvent};
 pub use number::{
     format_digits, format_double, int_argument, integer_argument, parse_integer, shortest_double,
 };
-pub use object::{TIE_TO_SLOT, random_key};
-pub use outcome::{Args, Outcome, Waits, in_transaction};
+pub use object::{SLOT_LINK_BYTES, random_key};
+pub use outcome::{Args, BlockRequest, Outcome, in_transaction};
 pub use print::{PrintForm, print_reply};
 pub use rdb::file::{Aux, rdb_file};
-pub use rdb::{is_sealed, seal};
+pub use rdb::{append_footer, has_valid_footer};
 pub use reply::Reply;
 pub use resp::command::{
-    CallReader, Limits, Peer, call_len, decode_call, each_piece, encode_call, push_call,
+    CommandReader, Limits, Peer, command_len, decode_command, encode_command, for_each_chunk,
+    push_command,
 };
 pub use resp::{Protocol, ProtocolError, decode_reply, encode_array_head, encode_reply};
-pub use sizes::Sizes;
-pub use types::hash::ttl::dated_fields;
+pub use sizes::EncodingLimits;
+pub use types::hash::ttl::field_expiries;
 pub use value::Value;

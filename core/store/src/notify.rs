@@ -9,72 +9,74 @@ use bytes::Bytes;
 
 /// A set of `notify-keyspace-events` flags: event classes and the channels to publish on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Classes(u16);
+pub struct EventClasses(u16);
 
-impl Classes {
+impl EventClasses {
     /// The empty set.
-    pub const NONE: Classes = Classes(0);
+    pub const NONE: EventClasses = EventClasses(0);
     /// `g`: generic commands such as DEL, EXPIRE and RENAME.
-    pub const GENERIC: Classes = Classes(1 << 0);
+    pub const GENERIC: EventClasses = EventClasses(1 << 0);
     /// `$`: string commands.
-    pub const STRING: Classes = Classes(1 << 1);
+    pub const STRING: EventClasses = EventClasses(1 << 1);
     /// `l`: list commands.
-    pub const LIST: Classes = Classes(1 << 2);
+    pub const LIST: EventClasses = EventClasses(1 << 2);
     /// `s`: set commands.
-    pub const SET: Classes = Classes(1 << 3);
+    pub const SET: EventClasses = EventClasses(1 << 3);
     /// `h`: hash commands.
-    pub const HASH: Classes = Classes(1 << 4);
+    pub const HASH: EventClasses = EventClasses(1 << 4);
     /// `z`: sorted set commands.
-    pub const ZSET: Classes = Classes(1 << 5);
+    pub const ZSET: EventClasses = EventClasses(1 << 5);
     /// `x`: a key expired.
-    pub const EXPIRED: Classes = Classes(1 << 6);
+    pub const EXPIRED: EventClasses = EventClasses(1 << 6);
     /// `e`: a key was evicted.
-    pub const EVICTED: Classes = Classes(1 << 7);
+    pub const EVICTED: EventClasses = EventClasses(1 << 7);
     /// `t`: stream commands.
-    pub const STREAM: Classes = Classes(1 << 8);
-    const MODULE: Classes = Classes(1 << 9);
+    pub const STREAM: EventClasses = EventClasses(1 << 8);
+    const MODULE: EventClasses = EventClasses(1 << 9);
     /// `n`: a key was created.
-    pub const NEW: Classes = Classes(1 << 10);
+    pub const NEW: EventClasses = EventClasses(1 << 10);
     /// `K`: publish on the keyspace channel, named after the key.
-    pub const BY_KEY: Classes = Classes(1 << 11);
+    pub const BY_KEY: EventClasses = EventClasses(1 << 11);
     /// `E`: publish on the keyevent channel, named after the event.
-    pub const BY_EVENT: Classes = Classes(1 << 12);
+    pub const BY_EVENT: EventClasses = EventClasses(1 << 12);
     /// `m`: a read found no key.
-    pub const MISSED: Classes = Classes(1 << 13);
+    pub const MISSED: EventClasses = EventClasses(1 << 13);
 
     /// The flag letters in display order; a letter's index is its bit number.
     const LETTERS: &[u8] = b"g$lshzxetdnKEm";
     /// The classes that the letter `A` enables.
-    const ALL: Classes = Classes(Classes::MODULE.0 * 2 - 1);
+    const ALL: EventClasses = EventClasses(EventClasses::MODULE.0 * 2 - 1);
 
     /// Returns the union of `self` and `other`.
-    pub const fn with(self, other: Classes) -> Classes {
-        Classes(self.0 | other.0)
+    pub const fn with(self, other: EventClasses) -> EventClasses {
+        EventClasses(self.0 | other.0)
     }
 
     /// Whether `self` and `other` have a flag in common.
-    pub const fn any(self, other: Classes) -> bool {
+    pub const fn any(self, other: EventClasses) -> bool {
         self.0 & other.0 != 0
     }
 
     /// Parses a `notify-keyspace-events` value; `None` if it has an unknown letter.
-    pub fn parse(letters: &str) -> Option<Classes> {
-        letters.bytes().try_fold(Classes::NONE, |all, letter| match letter {
-            b'A' => Some(all.with(Classes::ALL)),
+    pub fn parse(letters: &str) -> Option<EventClasses> {
+        letters.bytes().try_fold(EventClasses::NONE, |all, letter| match letter {
+            b'A' => Some(all.with(EventClasses::ALL)),
             _ => {
-                let place = Classes::LETTERS.iter().position(|&known| known == letter)?;
-                Some(all.with(Classes(1 << place)))
+                let place = EventClasses::LETTERS.iter().position(|&known| known == letter)?;
+                Some(all.with(EventClasses(1 << place)))
             }
         })
     }
 }
 
-impl fmt::Display for Classes {
+impl fmt::Display for EventClasses {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let has_all = self.0 & Classes::ALL.0 == Classes::ALL.0;
-        let left = if has_all { self.0 & !(Classes::ALL.0 | Classes::NEW.0) } else { self.0 };
+        let has_all = self.0 & EventClasses::ALL.0 == EventClasses::ALL.0;
+        let left =
+            if has_all { self.0 & !(EventClasses::ALL.0 | EventClasses::NEW.0) } else { self.0 };
         f.write_str(if has_all { "A" } else { "" })?;
-        let set = Classes::LETTERS.iter().enumerate().filter(|(place, _)| left >> place & 1 == 1);
+        let set =
+            EventClasses::LETTERS.iter().enumerate().filter(|(place, _)| left >> place & 1 == 1);
         set.map(|(_, &letter)| char::from(letter)).try_for_each(|letter| f.write_char(letter))
     }
 }
@@ -83,7 +85,7 @@ impl fmt::Display for Classes {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyEvent {
     /// The event's class.
-    pub class: Classes,
+    pub class: EventClasses,
     /// The event name, such as `set` or `expired`.
     pub name: &'static str,
     /// The affected key.
@@ -104,8 +106,8 @@ mod tests {
             ("nKE", "nKE"),
             ("AKn", "AK"),
         ] {
-            assert_eq!(Classes::parse(typed).unwrap().to_string(), shown, "{typed}");
+            assert_eq!(EventClasses::parse(typed).unwrap().to_string(), shown, "{typed}");
         }
-        assert_eq!(Classes::parse("Kb"), None);
+        assert_eq!(EventClasses::parse("Kb"), None);
     }
 }

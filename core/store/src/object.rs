@@ -11,28 +11,28 @@
 //! How we differ: a string that grew has no spare capacity, and a copy of a small integer is shared
 //! like any other.
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::{integer_argument, parse_integer};
 use crate::types::string::STRING;
 use crate::{
-    Args, Context, Dialect, Flags, Group, Integers, KeySpec, KeyUse, Keyspace, Outcome, Reply, Row,
-    Spec, Uses, Value,
+    AccessTracking, Args, Context, DataCommand, Dialect, Flags, Group, IntegerSharing, KeySpec,
+    KeyUse, Keyspace, Outcome, Reply, Spec, Value,
 };
 
 const OBJECT: Spec = Spec {
     arity: 3,
-    flags: Flags::READONLY.with(Flags::LOOKS_ASIDE),
+    flags: Flags::READONLY.with(Flags::NO_KEYMISS),
     keys: KeySpec::new(2, 2, 1),
     usage: "key",
     since: "2.2.3",
     group: Group::Generic,
-    uses: &[KeyUse::LOOKS_AT],
+    uses: &[KeyUse::READS_METADATA],
     tips: &["nondeterministic_output"],
     ..STRING
 };
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
+pub(super) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "object|encoding",
             summary: "In which form the value of a key is kept",
@@ -40,10 +40,10 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: |call| {
             let dialect = call.context.dialect();
-            about(call, |value| Reply::bulk(encoding_in(value, dialect)))
+            reply_for_value(call, |value| Reply::bulk(encoding_in(value, dialect)))
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "object|refcount",
             summary: "How many keys share the value of a key",
@@ -51,23 +51,23 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: |call| {
             let integers = call.context.integers;
-            about(call, |value| Reply::Integer(value.refcount(integers)))
+            reply_for_value(call, |value| Reply::Integer(value.refcount(integers)))
         },
     },
-    Row {
+    DataCommand {
         spec: Spec { name: "object|idletime", summary: "For how long nobody used a key", ..OBJECT },
-        run: |call| about_uses(call, Asked::Idle),
+        run: |call| access_stat(call, AccessStat::Idle),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "object|freq",
             summary: "How often a key is used",
             since: "4.0.0",
             ..OBJECT
         },
-        run: |call| about_uses(call, Asked::Often),
+        run: |call| access_stat(call, AccessStat::Freq),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "memory|usage",
             arity: -3,
@@ -85,9 +85,9 @@ pub(super) const ROWS: &[Row] = &[
 
 /// The access statistic requested: OBJECT IDLETIME or OBJECT FREQ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Asked {
+enum AccessStat {
     Idle,
-    Often,
+    Freq,
 }
 
 /// The object encoding of a string.
@@ -122,15 +122,15 @@ impl Encoding {
     pub fn memory(self, text: &[u8]) -> usize {
         match self {
             Encoding::Int => OBJECT_BYTES,
-            Encoding::Embedded => size_class(OBJECT_BYTES + head_len(0) + text.len() + 1),
-            Encoding::Raw => OBJECT_BYTES + size_class(head_len(text.len()) + text.len() + 1),
+            Encoding::Embedded => size_class(OBJECT_BYTES + sds_header_len(0) + text.len() + 1),
+            Encoding::Raw => OBJECT_BYTES + size_class(sds_header_len(text.len()) + text.len() + 1),
         }
     }
 }
 
 /// Replies with a function of the value of the key in `args[2]`; null if it is missing.
-fn about(call: &mut Call, tell: impl FnOnce(&Value) -> Reply) -> Done {
-    Ok(call.lookup(&call.args[2]).map_or(Reply::Null, tell).into())
+fn reply_for_value(call: &mut Call, to_reply: impl FnOnce(&Value) -> Reply) -> CommandResult {
+    Ok(call.lookup(&call.args[2]).map_or(Reply::Null, to_reply).into())
 }
 
 /// Returns the OBJECT ENCODING of `value`. Since Redis 7.2 small lists and sets are listpacks; here
@@ -156,7 +156,7 @@ fn encoding_in(value: &Value, dialect: &Dialect) -> &'static str {
 }
 
 /// OBJECT IDLETIME and OBJECT FREQ; an error if the eviction policy does not track the statistic.
-fn about_uses(call: &mut Call, asked: Asked) -> Done {
+fn access_stat(call: &mut Call, stat: AccessStat) -> CommandResult {
     let key = &call.args[2];
     let not_tracked = |what: &str| {
         Reply::error(format!(
@@ -169,24 +169,26 @@ fn about_uses(call: &mut Call, asked: Asked) -> Done {
     }
     let (used, _) = call.keyspace.peek(key).expect("it was there a moment ago");
     let Context { uses, now, .. } = *call.context;
-    let told = match (asked, uses) {
-        (Asked::Idle, Uses::Last) => used.idle_s(now),
-        (Asked::Often, Uses::Often { .. }) => used.count(uses, now),
-        (Asked::Idle, Uses::Often { .. }) => return Err(not_tracked("selected, idle time not")),
-        (Asked::Often, Uses::Last) => {
+    let result = match (stat, uses) {
+        (AccessStat::Idle, AccessTracking::Last) => used.idle_s(now),
+        (AccessStat::Freq, AccessTracking::Often { .. }) => used.count(uses, now),
+        (AccessStat::Idle, AccessTracking::Often { .. }) => {
+            return Err(not_tracked("selected, idle time not"));
+        }
+        (AccessStat::Freq, AccessTracking::Last) => {
             return Err(not_tracked("not selected, access frequency not"));
         }
     };
-    Ok(Reply::Integer(told as i64).into())
+    Ok(Reply::Integer(result as i64).into())
 }
 
 impl Value {
     /// The OBJECT REFCOUNT of the value: `i32::MAX` for a shared integer, otherwise 1.
-    pub(super) fn refcount(&self, integers: Integers) -> i64 {
+    pub(super) fn refcount(&self, integers: IntegerSharing) -> i64 {
         const SHARED: i64 = i32::MAX as i64;
         match self {
             Value::String(text)
-                if integers == Integers::Shared
+                if integers == IntegerSharing::Shared
                     && parse_integer(text).is_some_and(|n| (0..10_000).contains(&n)) =>
             {
                 SHARED
@@ -196,7 +198,7 @@ impl Value {
     }
 }
 
-fn memory_usage(call: &mut Call) -> Done {
+fn memory_usage(call: &mut Call) -> CommandResult {
     for option in call.args[3..].chunks(2) {
         let [word, count] = option else { return Err(Reply::syntax_error()) };
         if !word.eq_ignore_ascii_case(b"samples") || integer_argument(count)? < 0 {
@@ -206,35 +208,35 @@ fn memory_usage(call: &mut Call) -> Done {
     // An expired key uses memory until it is deleted.
     let name = &call.args[2];
     let is_alone = call.context.databases == 1;
-    let untied = if is_alone { TIE_TO_SLOT as usize } else { 0 };
+    let untied = if is_alone { SLOT_LINK_BYTES as usize } else { 0 };
     let memory = |value: &Value| memory_of_name(name) + value.memory() - untied;
-    let told = call.keyspace.get_stored(name).map(|value| Reply::Integer(memory(value) as i64));
-    Ok(told.unwrap_or(Reply::Null).into())
+    let result = call.keyspace.get_stored(name).map(|value| Reply::Integer(memory(value) as i64));
+    Ok(result.unwrap_or(Reply::Null).into())
 }
 
 /// The size of a `robj`, without the data it points to.
 pub(super) const OBJECT_BYTES: usize = 16;
 
 /// The per-key bytes that link the keys of a slot; a standalone server has none.
-pub const TIE_TO_SLOT: u64 = 16;
+pub const SLOT_LINK_BYTES: u64 = 16;
 
 /// The size of a keyspace `dictEntry` in cluster mode.
-pub(super) const ENTRY_BYTES: usize = 24 + TIE_TO_SLOT as usize;
+pub(super) const ENTRY_BYTES: usize = 24 + SLOT_LINK_BYTES as usize;
 
 /// Returns the bytes that a key uses in cluster mode, without its value.
 pub(super) fn memory_of_name(name: &[u8]) -> usize {
-    ENTRY_BYTES + memory_of_text(name)
+    ENTRY_BYTES + sds_size(name)
 }
 
 /// Returns the allocation size of `text` as an SDS string; short ones have a one-byte header.
-pub(super) fn memory_of_text(text: &[u8]) -> usize {
+pub(super) fn sds_size(text: &[u8]) -> usize {
     let tiny = (1..32).contains(&text.len());
-    let head = if tiny { 1 } else { head_len(text.len()) };
+    let head = if tiny { 1 } else { sds_header_len(text.len()) };
     size_class(head + text.len() + 1)
 }
 
 /// Returns the SDS header size for a string of `len` bytes.
-fn head_len(len: usize) -> usize {
+fn sds_header_len(len: usize) -> usize {
     match len as u64 {
         0..0x100 => 3,
         0x100..0x1_0000 => 5,
@@ -256,16 +258,16 @@ pub(super) fn size_class(bytes: usize) -> usize {
 
 /// Returns the size of a hash table's bucket array for `entries` entries.
 pub(super) fn table_bytes(entries: u64) -> u64 {
-    const PLACE: u64 = 8;
-    const LEAST_PLACES: u64 = 4;
-    if entries == 0 { 0 } else { entries.next_power_of_two().max(LEAST_PLACES) * PLACE }
+    const BUCKET_BYTES: u64 = 8;
+    const BUCKETS_MIN: u64 = 4;
+    if entries == 0 { 0 } else { entries.next_power_of_two().max(BUCKETS_MIN) * BUCKET_BYTES }
 }
 
 /// The number of elements sampled to estimate a collection's memory usage.
 pub(super) const SAMPLES: usize = 64;
 
 /// Estimates the sum of `sizes` by extrapolating from the first `samples`.
-pub(super) fn sum_by(samples: usize, sizes: impl ExactSizeIterator<Item = usize>) -> usize {
+pub(super) fn estimate_sum(samples: usize, sizes: impl ExactSizeIterator<Item = usize>) -> usize {
     let len = sizes.len();
     let sampled: usize = sizes.take(samples).sum();
     if len > samples { sampled * len / samples } else { sampled }
@@ -292,13 +294,13 @@ pub fn random_key(
         }
     }
     let reply = found.map_or(Reply::Null, Reply::Bulk);
-    context.precede_with_expired(reply.into())
+    context.prepend_expired(reply.into())
 }
 
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
-    use hashslot_base::{Dice, Time};
+    use hashslot_base::{SimRng, Time};
 
     use super::*;
     use crate::test_server::Server;
@@ -376,10 +378,10 @@ mod tests {
         }
         assert_eq!((last.len(), keyspace.len()), (5_000, 10));
         let mut context = context();
-        let mut dice = Dice::new(1, "random key", 0);
+        let mut rng = SimRng::new(1, "random key", 0);
         let mut drawn = std::collections::BTreeMap::new();
         for _ in 0..10_000 {
-            let outcome = random_key(&mut keyspace, &mut context, |below| dice.below(below));
+            let outcome = random_key(&mut keyspace, &mut context, |below| rng.range(below));
             let Reply::Bulk(key) = outcome.reply else { panic!("there are keys") };
             *drawn.entry(key).or_insert(0) += 1;
         }

@@ -20,14 +20,14 @@ pub struct Outcome {
     /// The modified keys, for WATCH and client tracking.
     pub touched: Vec<Bytes>,
     /// Set if the command wants to block; `reply` then applies only if the client cannot block.
-    pub waits: Option<Box<Waits>>,
+    pub waits: Option<Box<BlockRequest>>,
 }
 
 /// A request to block a client on keys (Redis 7.0, `blocked.c: blockForKeys, signalKeyAsReady`).
 /// The command is retried when one of the keys is created or gets a stream entry, or when a stream
-/// or its group is deleted. On timeout the client gets [`Waits::OVER`].
+/// or its group is deleted. On timeout the client gets [`BlockRequest::TIMEOUT_REPLY`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waits {
+pub struct BlockRequest {
     /// The keys to block on; any one of them can unblock the client.
     pub keys: Vec<Bytes>,
     /// The deadline in Unix milliseconds; `None` blocks forever.
@@ -37,10 +37,10 @@ pub struct Waits {
     pub again: Args,
 }
 
-impl Waits {
+impl BlockRequest {
     /// The reply to any blocking command that times out
     /// (`blocked.c: replyToBlockedClientTimedOut`).
-    pub const OVER: Reply = Reply::NullArray;
+    pub const TIMEOUT_REPLY: Reply = Reply::NullArray;
 }
 
 impl From<Reply> for Outcome {
@@ -57,7 +57,7 @@ impl Outcome {
 }
 
 /// Builds a DEL command for `key`.
-pub(super) fn delete(key: &Bytes) -> Args {
+pub(super) fn del_command(key: &Bytes) -> Args {
     [Bytes::from_static(b"DEL"), key.clone()].into()
 }
 

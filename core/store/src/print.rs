@@ -27,7 +27,7 @@ pub enum PrintForm {
 
 /// The commands whose reply is printed raw: the leading arguments, and the minimum and maximum
 /// argument count including the name.
-const RAW_CALLS: [(&[&str], usize, usize); 13] = [
+const RAW_COMMANDS: [(&[&str], usize, usize); 13] = [
     (&["info"], 1, usize::MAX),
     (&["lolwut"], 1, usize::MAX),
     (&["debug", "htstats"], 2, usize::MAX),
@@ -50,7 +50,7 @@ impl PrintForm {
             let pairs = words.iter().zip(args);
             pairs.into_iter().all(|(word, arg)| arg.eq_ignore_ascii_case(word.as_bytes()))
         };
-        let raw = RAW_CALLS.iter().any(|&(words, least, most)| {
+        let raw = RAW_COMMANDS.iter().any(|&(words, least, most)| {
             (least..=most).contains(&args.len()) && begins_with(words)
         });
         if raw { PrintForm::Raw } else { PrintForm::Quoted }
@@ -62,8 +62,8 @@ impl PrintForm {
 pub fn print_reply(reply: &Reply, form: PrintForm) -> String {
     let mut out = String::new();
     match form {
-        PrintForm::Quoted => match changed_keys(reply) {
-            Some(keys) => push_changed(&mut out, keys),
+        PrintForm::Quoted => match invalidated_keys(reply) {
+            Some(keys) => push_invalidation(&mut out, keys),
             None => push_reply(&mut out, reply, ""),
         },
         PrintForm::Raw => push_raw(&mut out, reply),
@@ -73,7 +73,7 @@ pub fn print_reply(reply: &Reply, form: PrintForm) -> String {
 
 /// Returns the keys of a client-side caching invalidation message; `None` for a flush or any other
 /// reply (`redis-cli.c: isInvalidateReply`).
-fn changed_keys(reply: &Reply) -> Option<&[Reply]> {
+fn invalidated_keys(reply: &Reply) -> Option<&[Reply]> {
     let Reply::Push(parts) = reply else { return None };
     match parts.as_slice() {
         [Reply::Bulk(word), Reply::Array(keys)] if word[..] == b"invalidate"[..] => Some(keys),
@@ -81,7 +81,7 @@ fn changed_keys(reply: &Reply) -> Option<&[Reply]> {
     }
 }
 
-fn push_changed(out: &mut String, keys: &[Reply]) {
+fn push_invalidation(out: &mut String, keys: &[Reply]) {
     out.push_str("-> invalidate: ");
     for (index, key) in keys.iter().enumerate() {
         let Reply::Bulk(name) = key else { continue };
@@ -94,9 +94,9 @@ fn push_changed(out: &mut String, keys: &[Reply]) {
 /// Appends a reply; its first line continues `out`, and further lines start with `indent`.
 fn push_reply(out: &mut String, reply: &Reply, indent: &str) {
     let (items, mark, empty) = match reply {
-        Reply::Array(items) => (alone(items), ')', "(empty array)"),
-        Reply::Set(items) => (alone(items), '~', "(empty set)"),
-        Reply::Push(items) => (alone(items), ')', "(empty push)"),
+        Reply::Array(items) => (list_items(items), ')', "(empty array)"),
+        Reply::Set(items) => (list_items(items), '~', "(empty set)"),
+        Reply::Push(items) => (list_items(items), ')', "(empty push)"),
         Reply::Map(pairs) | Reply::Table(pairs) => {
             let items = pairs.iter().map(|(key, value)| (key, Some(value))).collect();
             (items, '#', "(empty hash)")
@@ -116,7 +116,7 @@ fn push_reply(out: &mut String, reply: &Reply, indent: &str) {
 /// An item of an aggregate reply; in a map, a key with its value.
 type Item<'a> = (&'a Reply, Option<&'a Reply>);
 
-fn alone(items: &[Reply]) -> Vec<Item<'_>> {
+fn list_items(items: &[Reply]) -> Vec<Item<'_>> {
     items.iter().map(|item| (item, None)).collect()
 }
 
@@ -165,7 +165,7 @@ fn push_list(out: &mut String, items: &[Item], mark: char, indent: &str) {
         if let Some(value) = value {
             out.pop();
             out.push_str(" => ");
-            if has_lines(value) {
+            if is_multiline(value) {
                 out.extend(["\n", &inner]);
             }
             push_reply(out, value, &inner);
@@ -174,7 +174,7 @@ fn push_list(out: &mut String, items: &[Item], mark: char, indent: &str) {
 }
 
 /// Whether an aggregate reply prints on more than one line.
-fn has_lines(reply: &Reply) -> bool {
+fn is_multiline(reply: &Reply) -> bool {
     let (len, last) = match reply {
         Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => (items.len(), items.last()),
         Reply::Map(pairs) | Reply::Table(pairs) => {
@@ -183,7 +183,7 @@ fn has_lines(reply: &Reply) -> bool {
         Reply::Pairs(pairs) => return !pairs.is_empty(),
         _ => return false,
     };
-    len > 1 || last.is_some_and(has_lines)
+    len > 1 || last.is_some_and(is_multiline)
 }
 
 fn push_raw(out: &mut String, reply: &Reply) {

@@ -7,10 +7,12 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::int_argument;
 use crate::types::string::{STRING, WRITE_FAST, WRITE_GROW};
-use crate::{Classes, Context, Expiry, Flags, Group, KeySpec, KeyUse, Reply, Row, Spec, Value};
+use crate::{
+    Context, DataCommand, EventClasses, Expiry, Flags, Group, KeySpec, KeyUse, Reply, Spec, Value,
+};
 
 /// The defaults for the specs of commands with a source and a destination key.
 const TWO_KEYS: Spec = Spec {
@@ -22,17 +24,17 @@ const TWO_KEYS: Spec = Spec {
     ..STRING
 };
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
+pub(super) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "rename",
             summary: "Rename a key",
             uses: &[KeyUse::TAKES, KeyUse::REPLACES],
             ..TWO_KEYS
         },
-        run: |call| rename(call, Place::Taken),
+        run: |call| rename(call, Overwrite::Allowed),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "renamenx",
             flags: WRITE_FAST,
@@ -40,9 +42,9 @@ pub(super) const ROWS: &[Row] = &[
             uses: &[KeyUse::TAKES, KeyUse::CREATES],
             ..TWO_KEYS
         },
-        run: |call| rename(call, Place::Free),
+        run: |call| rename(call, Overwrite::Forbidden),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "copy",
             arity: -3,
@@ -59,32 +61,32 @@ pub(super) const ROWS: &[Row] = &[
 
 /// Whether an existing destination may be overwritten.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Place {
-    Taken,
-    Free,
+enum Overwrite {
+    Allowed,
+    Forbidden,
 }
 
-fn rename(call: &mut Call, place: Place) -> Done {
-    let (done, idle) = match place {
-        Place::Taken => (Reply::ok(), Reply::ok()),
-        Place::Free => (Reply::Integer(1), Reply::Integer(0)),
+fn rename(call: &mut Call, overwrite: Overwrite) -> CommandResult {
+    let (done, idle) = match overwrite {
+        Overwrite::Allowed => (Reply::ok(), Reply::ok()),
+        Overwrite::Forbidden => (Reply::Integer(1), Reply::Integer(0)),
     };
     let (from, to) = (&call.args[1], &call.args[2]);
     let Some((value, expiry)) = take_copy(call, from) else {
         return Err(Reply::error("ERR no such key"));
     };
-    if from == to || (call.exists(to) && place == Place::Free) {
+    if from == to || (call.exists(to) && overwrite == Overwrite::Forbidden) {
         return Ok(idle.into());
     }
     put(call, to, value, expiry);
     call.remove(from);
-    call.notify(Classes::GENERIC, "rename_from", from);
-    call.notify(Classes::GENERIC, "rename_to", to);
+    call.notify(EventClasses::GENERIC, "rename_from", from);
+    call.notify(EventClasses::GENERIC, "rename_to", to);
     Ok(call.changed(done, vec![from.clone(), to.clone()]))
 }
 
-fn copy(call: &mut Call) -> Done {
-    let place = read_copy_options(call.context, &call.args[3..])?;
+fn copy(call: &mut Call) -> CommandResult {
+    let overwrite = parse_copy_options(call.context, &call.args[3..])?;
     let (from, to) = (&call.args[1], &call.args[2]);
     if from == to {
         return Err(Reply::error("ERR source and destination objects are the same"));
@@ -92,20 +94,20 @@ fn copy(call: &mut Call) -> Done {
     let Some((value, expiry)) = take_copy(call, from) else {
         return Ok(Reply::Integer(0).into());
     };
-    if call.exists(to) && place == Place::Free {
+    if call.exists(to) && overwrite == Overwrite::Forbidden {
         return Ok(Reply::Integer(0).into());
     }
     put(call, to, value, expiry);
-    call.notify(Classes::GENERIC, "copy_to", to);
+    call.notify(EventClasses::GENERIC, "copy_to", to);
     Ok(call.changed(Reply::Integer(1), vec![to.clone()]))
 }
 
-fn read_copy_options(context: &Context, mut words: &[Bytes]) -> Result<Place, Reply> {
-    let (mut place, mut database) = (Place::Free, 0);
+fn parse_copy_options(context: &Context, mut words: &[Bytes]) -> Result<Overwrite, Reply> {
+    let (mut overwrite, mut database) = (Overwrite::Forbidden, 0);
     while let [word, rest @ ..] = words {
         words = match rest {
             _ if word.eq_ignore_ascii_case(b"REPLACE") => {
-                place = Place::Taken;
+                overwrite = Overwrite::Allowed;
                 rest
             }
             [number, rest @ ..] if word.eq_ignore_ascii_case(b"DB") => {
@@ -122,7 +124,7 @@ fn read_copy_options(context: &Context, mut words: &[Bytes]) -> Result<Place, Re
         let error = "ERR Copying to another database is not allowed in cluster mode";
         return Err(Reply::error(error));
     }
-    Ok(place)
+    Ok(overwrite)
 }
 
 fn take_copy(call: &mut Call, key: &[u8]) -> Option<(Value, Option<Expiry>)> {
@@ -173,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_changes_something_is_told_to_replicas() {
+    fn only_changes_are_propagated() {
         let mut server = Server::master();
         server.propagates(&[
             ("set a 1", "set a 1"),
@@ -185,8 +187,8 @@ mod tests {
     }
 
     #[test]
-    fn both_names_are_told() {
-        Server::master().tells(&[
+    fn both_keys_get_an_event() {
+        Server::master().emits(&[
             ("SET a 1 EX 100", "new a | set a | expire a"),
             ("RENAME a b", "new b | rename_from a | rename_to b"),
             ("RENAME b b", ""),

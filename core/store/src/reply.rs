@@ -56,19 +56,20 @@ pub enum Reply {
 
 impl Reply {
     /// Returns the reply with its doubles formatted as `dialect` does.
-    pub fn spelled_in(self, dialect: &Dialect) -> Reply {
+    pub fn format_doubles(self, dialect: &Dialect) -> Reply {
         let pairs = |pairs: Vec<(Reply, Reply)>| {
-            let spelled =
-                |(one, other): (Reply, Reply)| (one.spelled_in(dialect), other.spelled_in(dialect));
+            let spelled = |(one, other): (Reply, Reply)| {
+                (one.format_doubles(dialect), other.format_doubles(dialect))
+            };
             pairs.into_iter().map(spelled).collect()
         };
         match self {
             Reply::Double(value) if dialect.shortest_doubles => {
                 Reply::Decimal(shortest_double(value))
             }
-            Reply::Array(replies) => {
-                Reply::Array(replies.into_iter().map(|reply| reply.spelled_in(dialect)).collect())
-            }
+            Reply::Array(replies) => Reply::Array(
+                replies.into_iter().map(|reply| reply.format_doubles(dialect)).collect(),
+            ),
             Reply::Pairs(found) => Reply::Pairs(pairs(found)),
             Reply::Table(found) => Reply::Table(pairs(found)),
             other => other,

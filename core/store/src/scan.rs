@@ -18,12 +18,12 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::{integer_argument, parse_integer};
 use crate::types::sequence::Sequence;
 use crate::types::sequence::named::Named;
 use crate::types::string::STRING;
-use crate::value::Held;
+use crate::value::Collection;
 use crate::{Dialect, Flags, KeyUse, Reply, Spec, c_text, glob_matches};
 
 /// The defaults for the specs of SSCAN, HSCAN and ZSCAN.
@@ -41,25 +41,25 @@ pub(super) const SCAN_MEMBERS: Spec = Spec {
 pub(super) type Entry = (Bytes, Option<Bytes>);
 
 /// Runs SSCAN, HSCAN or ZSCAN. `page` maps a cursor and a count to the entries and the next cursor.
-pub(super) fn scan_members<T: Held>(
+pub(super) fn scan_members<T: Collection>(
     call: &mut Call,
     page: impl FnOnce(&T, u64, usize) -> (Vec<Entry>, u64),
-) -> Done {
-    scan_parts(call, Scanned::Members, page)
+) -> CommandResult {
+    scan_collection(call, ScanTarget::Members, page)
 }
 
 /// Runs a collection scan that accepts the options of `scanned`.
-pub(super) fn scan_parts<T: Held>(
+pub(super) fn scan_collection<T: Collection>(
     call: &mut Call,
-    scanned: Scanned,
+    scanned: ScanTarget,
     page: impl FnOnce(&T, u64, usize) -> (Vec<Entry>, u64),
-) -> Done {
+) -> CommandResult {
     let args = call.args;
     let cursor = read_cursor(&args[2], call.context.dialect())?;
     let Some(value) = call.get::<T>(&args[1])? else {
         return Ok(page_reply(0, Vec::new()).into());
     };
-    let options = ScanOptions::read(&args[3..], scanned)?;
+    let options = ScanOptions::parse(&args[3..], scanned)?;
     let (mut entries, next) = page(value, cursor, options.count);
     entries.retain(|(name, _)| options.matches(name));
     let value = |value: Option<Bytes>| value.filter(|_| !options.names_only);
@@ -133,7 +133,7 @@ fn parse_cursor(text: &[u8]) -> Option<u64> {
 
 /// The target of a scan, which determines the options it accepts.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Scanned {
+pub(super) enum ScanTarget {
     Keys,
     /// The members of a collection; TYPE is not accepted.
     Members,
@@ -152,12 +152,12 @@ pub(super) struct ScanOptions {
 
 impl ScanOptions {
     /// Parses `[MATCH pattern] [COUNT count]` and, for keys, `[TYPE type]`, in any order.
-    pub fn read(words: &[Bytes], scanned: Scanned) -> Result<ScanOptions, Reply> {
+    pub fn parse(words: &[Bytes], scanned: ScanTarget) -> Result<ScanOptions, Reply> {
         let pattern = Bytes::from_static(b"*");
         let mut options = ScanOptions { pattern, count: 10, type_name: None, names_only: false };
         let mut words = words;
         while let [word, rest @ ..] = words {
-            if scanned == Scanned::Fields && word.eq_ignore_ascii_case(b"NOVALUES") {
+            if scanned == ScanTarget::Fields && word.eq_ignore_ascii_case(b"NOVALUES") {
                 (options.names_only, words) = (true, rest);
                 continue;
             }
@@ -167,7 +167,7 @@ impl ScanOptions {
             words = rest;
             match word.to_ascii_uppercase().as_slice() {
                 b"MATCH" => options.pattern = value.clone(),
-                b"TYPE" if scanned == Scanned::Keys => options.type_name = Some(value.clone()),
+                b"TYPE" if scanned == ScanTarget::Keys => options.type_name = Some(value.clone()),
                 b"COUNT" => {
                     let count = integer_argument(value)?;
                     if count < 1 {
@@ -193,7 +193,7 @@ pub(super) fn matches_all(pattern: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
     use crate::types::sequence::named;
@@ -204,10 +204,10 @@ mod tests {
 
     /// Odd members are added and removed between pages; the even ones stay.
     #[test]
-    fn who_is_there_all_the_while_is_given_once() {
+    fn members_present_throughout_are_returned_once() {
         const STAYING: u64 = 500;
         for count in [1, 7, 100, usize::MAX] {
-            let mut dice = Dice::new(1, "scan", 0);
+            let mut rng = SimRng::new(1, "scan", 0);
             let mut table = Sequence::default();
             for number in 0..STAYING {
                 table.put(member(number * 2));
@@ -221,7 +221,7 @@ mod tests {
                 }
                 cursor = next;
                 for _ in 0..20 {
-                    let other = member(dice.below(STAYING) * 2 + 1);
+                    let other = member(rng.range(STAYING) * 2 + 1);
                     if table.take(other.name()).is_none() {
                         table.put(other);
                     }

@@ -7,9 +7,9 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::READ_FAST;
-use crate::{Categories, Flags, Group, Reply, Row, Spec};
+use crate::{Categories, DataCommand, Flags, Group, Reply, Spec};
 
 /// The defaults for the specs of server-wide commands.
 const SERVER: Spec = Spec { group: Group::Server, ..Spec::BLANK };
@@ -27,12 +27,12 @@ const FLUSHALL: Spec = Spec {
     ..SERVER
 };
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
+pub(super) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "ping",
             arity: -1,
-            flags: Flags::FAST.with(Flags::LISTENING),
+            flags: Flags::FAST.with(Flags::ALLOW_SUBSCRIBED),
             usage: "[message]",
             summary: "Ping the server",
             group: Group::Connection,
@@ -41,7 +41,7 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: ping,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "echo",
             arity: 2,
@@ -53,7 +53,7 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: |call| Ok(Reply::Bulk(call.args[1].clone()).into()),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "time",
             arity: 1,
@@ -65,7 +65,7 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: time,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "dbsize",
             arity: 1,
@@ -77,8 +77,8 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: |call| Ok(Reply::Integer(call.keyspace.len() as i64).into()),
     },
-    Row { spec: FLUSHALL, run: flush },
-    Row {
+    DataCommand { spec: FLUSHALL, run: flush },
+    DataCommand {
         spec: Spec {
             name: "flushdb",
             summary: "Remove all keys from the current database",
@@ -88,7 +88,7 @@ pub(super) const ROWS: &[Row] = &[
     },
 ];
 
-fn ping(call: &mut Call) -> Done {
+fn ping(call: &mut Call) -> CommandResult {
     match &call.args[..] {
         [_] => Ok(Reply::simple("PONG").into()),
         [_, message] => Ok(Reply::Bulk(message.clone()).into()),
@@ -97,13 +97,13 @@ fn ping(call: &mut Call) -> Done {
 }
 
 /// TIME: the Unix time as seconds and microseconds.
-fn time(call: &mut Call) -> Done {
+fn time(call: &mut Call) -> CommandResult {
     let now = call.context.now;
     let parts = [now.seconds(), now.micros() % 1_000_000];
     Ok(Reply::Array(parts.map(|part| Reply::bulk(part.to_string())).into()).into())
 }
 
-fn flush(call: &mut Call) -> Done {
+fn flush(call: &mut Call) -> CommandResult {
     let known =
         |word: &Bytes| word.eq_ignore_ascii_case(b"ASYNC") || word.eq_ignore_ascii_case(b"SYNC");
     if call.args.len() > 2 || !call.args[1..].iter().all(known) {
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flush_of_nothing_is_told_to_replicas() {
+    fn an_empty_flush_is_propagated() {
         let mut server = Server::master();
         server.propagates(&[("flushall", "flushall"), ("flushdb async", "flushdb async")]);
         server.run("MSET a 1 b 2");

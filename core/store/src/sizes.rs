@@ -2,7 +2,7 @@
 
 /// The configuration parameters that determine the encodings and size limits of values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Sizes {
+pub struct EncodingLimits {
     /// `proto-max-bulk-len`: the maximum length of a string.
     pub string_bytes: u64,
     /// `hash-max-listpack-entries`: the most fields in a listpack hash.
@@ -26,9 +26,9 @@ pub struct Sizes {
     pub hll_sparse_bytes: u64,
 }
 
-impl Sizes {
+impl EncodingLimits {
     /// The default configuration.
-    pub const USUAL: Sizes = Sizes {
+    pub const DEFAULT: EncodingLimits = EncodingLimits {
         string_bytes: 512 << 20,
         hash_entries: 512,
         hash_value_bytes: 64,
@@ -42,8 +42,8 @@ impl Sizes {
     };
 }
 
-impl Default for Sizes {
-    fn default() -> Sizes {
-        Sizes::USUAL
+impl Default for EncodingLimits {
+    fn default() -> EncodingLimits {
+        EncodingLimits::DEFAULT
     }
 }

@@ -7,20 +7,20 @@ use bytes::Bytes;
 use hashslot_base::{Time, quote_arg, split_bytes};
 
 use crate::{
-    Args, Classes, Context, DATABASES, KeyEvent, Keyspace, Outcome, PrintForm, Role, active_expire,
-    execute, print_reply,
+    Args, Context, DATABASES, EventClasses, KeyEvent, Keyspace, Outcome, PrintForm, Role,
+    active_expire, execute, print_reply,
 };
 
 /// The event classes that tests record by default; key misses are excluded.
-const ALL_TYPES: Classes = Classes::GENERIC
-    .with(Classes::NEW)
-    .with(Classes::EXPIRED)
-    .with(Classes::STRING)
-    .with(Classes::LIST)
-    .with(Classes::SET)
-    .with(Classes::HASH)
-    .with(Classes::ZSET)
-    .with(Classes::STREAM);
+const ALL_TYPES: EventClasses = EventClasses::GENERIC
+    .with(EventClasses::NEW)
+    .with(EventClasses::EXPIRED)
+    .with(EventClasses::STRING)
+    .with(EventClasses::LIST)
+    .with(EventClasses::SET)
+    .with(EventClasses::HASH)
+    .with(EventClasses::ZSET)
+    .with(EventClasses::STREAM);
 
 pub struct Server {
     keyspace: Keyspace,
@@ -38,11 +38,11 @@ impl Server {
     }
 
     /// Creates a standalone master, without cluster mode.
-    pub fn alone() -> Server {
+    pub fn standalone() -> Server {
         Server { databases: 1, ..Server::master() }
     }
 
-    pub fn become_role(&mut self, role: Role) {
+    pub fn set_role(&mut self, role: Role) {
         self.role = role;
     }
 
@@ -68,16 +68,16 @@ impl Server {
     }
 
     /// Runs each line and asserts its keyspace events, joined by ` | `.
-    pub fn tells(&mut self, table: &[(&str, &str)]) {
-        self.tells_of(ALL_TYPES, table);
+    pub fn emits(&mut self, table: &[(&str, &str)]) {
+        self.assert_events(ALL_TYPES, table);
     }
 
     /// Runs each line and asserts its keyspace events, including key misses.
-    pub fn tells_misses(&mut self, table: &[(&str, &str)]) {
-        self.tells_of(ALL_TYPES.with(Classes::MISSED), table);
+    pub fn emits_with_misses(&mut self, table: &[(&str, &str)]) {
+        self.assert_events(ALL_TYPES.with(EventClasses::MISSED), table);
     }
 
-    fn tells_of(&mut self, listened: Classes, table: &[(&str, &str)]) {
+    fn assert_events(&mut self, listened: EventClasses, table: &[(&str, &str)]) {
         for (line, expected) in table {
             let mut context = self.context();
             context.listened = listened;

@@ -1,12 +1,12 @@
 //! The value of a key: one of six data types.
 //!
-//! All types implement a common interface ([`Kind`]); a type's own commands reach the concrete type
-//! through [`Held`]. Values are persistent data structures, so a clone is an O(1) snapshot.
+//! All types implement a common interface ([`DataType`]); a type's own commands reach the concrete type
+//! through [`Collection`]. Values are persistent data structures, so a clone is an O(1) snapshot.
 
 use bytes::Bytes;
 
 use crate::Group;
-use crate::debug::Mixed;
+use crate::debug::DebugDigest;
 use crate::object::Encoding;
 use crate::types::hash::Hash;
 use crate::types::list::List;
@@ -36,7 +36,7 @@ pub enum Value {
 }
 
 /// The operations that every data type implements.
-pub(super) trait Kind {
+pub(super) trait DataType {
     /// The type name that TYPE returns.
     fn type_name(&self) -> &'static str;
 
@@ -53,13 +53,13 @@ pub(super) trait Kind {
     fn save(&self, file: &mut Vec<u8>);
 
     /// Adds the value to a DEBUG DIGEST (`debug.c: xorObjectDigest`).
-    fn mix(&self, digest: &mut Mixed);
+    fn mix(&self, digest: &mut DebugDigest);
 
     /// The memory usage in bytes, including the object header (`object.c: objectComputeSize`).
     fn memory(&self) -> usize;
 
     /// A fast estimate of the memory usage, from a sample of the elements.
-    fn weight(&self) -> usize {
+    fn sampled_memory(&self) -> usize {
         self.memory()
     }
 
@@ -67,7 +67,7 @@ pub(super) trait Kind {
 }
 
 /// A collection type, with conversions to and from its [`Value`] variant.
-pub(super) trait Held: Kind + Default + Sized {
+pub(super) trait Collection: DataType + Default + Sized {
     fn of(value: &Value) -> Option<&Self>;
     fn of_mut(value: &mut Value) -> Option<&mut Self>;
     fn into_value(self) -> Value;
@@ -76,7 +76,7 @@ pub(super) trait Held: Kind + Default + Sized {
 /// Implements the conversions between each named type and its [`Value`] variant.
 macro_rules! held {
     ($($name:ident),*) => {
-        $(impl Held for $name {
+        $(impl Collection for $name {
             fn of(value: &Value) -> Option<&$name> {
                 if let Value::$name(held) = value { Some(held) } else { None }
             }
@@ -95,7 +95,7 @@ macro_rules! held {
 held!(List, Set, Zset, Hash, Stream);
 
 impl Value {
-    fn kind(&self) -> &dyn Kind {
+    fn kind(&self) -> &dyn DataType {
         match self {
             Value::String(text) | Value::Raw(text) | Value::Spelled(text) => text,
             Value::List(list) => list,
@@ -137,7 +137,7 @@ impl Value {
 
     /// The group of commands that can block on a key of this type
     /// (`blocked.c: getBlockedTypeByType`).
-    pub(super) fn awaited_by(&self) -> Option<Group> {
+    pub(super) fn blocking_group(&self) -> Option<Group> {
         match self {
             Value::List(_) => Some(Group::List),
             Value::Zset(_) => Some(Group::SortedSet),
@@ -163,7 +163,7 @@ impl Value {
         self.kind().save(file);
     }
 
-    pub(super) fn mix(&self, digest: &mut Mixed) {
+    pub(super) fn mix(&self, digest: &mut DebugDigest) {
         self.kind().mix(digest);
     }
 
@@ -180,22 +180,22 @@ impl Value {
     }
 
     /// The approximate number of allocations (`lazyfree.c: lazyfreeGetFreeEffort`).
-    pub(super) fn pieces(&self) -> usize {
+    pub(super) fn allocations(&self) -> usize {
         const NODE_BYTES: usize = 8_192;
         match (self, self.encoding()) {
-            (Value::List(list), _) => list.weight() / NODE_BYTES + 1,
-            (Value::Stream(stream), _) => stream.pieces(),
+            (Value::List(list), _) => list.sampled_memory() / NODE_BYTES + 1,
+            (Value::Stream(stream), _) => stream.allocations(),
             (_, "hashtable" | "skiplist") => self.elements(),
             _ => 1,
         }
     }
 
-    pub(super) fn weight(&self) -> usize {
-        if self.text().is_some() { self.memory() } else { self.kind().weight() }
+    pub(super) fn sampled_memory(&self) -> usize {
+        if self.text().is_some() { self.memory() } else { self.kind().sampled_memory() }
     }
 }
 
-impl Kind for Bytes {
+impl DataType for Bytes {
     fn type_name(&self) -> &'static str {
         "string"
     }
@@ -217,7 +217,7 @@ impl Kind for Bytes {
         crate::rdb::encode_string(self, file);
     }
 
-    fn mix(&self, digest: &mut Mixed) {
+    fn mix(&self, digest: &mut DebugDigest) {
         digest.mix(&0_u32.to_be_bytes());
         digest.mix(self);
     }

@@ -36,7 +36,7 @@ impl Served {
     }
 
     /// Asserts that redis-cli and each client library can use the cluster through `host`.
-    fn judge(&self, host: &str) {
+    fn check_clients(&self, host: &str) {
         self.try_redis_cli(host);
         // go-redis parses redirects to IPv6 addresses only since 9.5.2; Debian ships an older
         // version.
@@ -47,10 +47,10 @@ impl Served {
             let ports = (0..MASTERS).map(|index| (self.first_port + index).to_string());
             command.arg(page(file)).arg(host).args(ports).env("PYTHONDONTWRITEBYTECODE", "1");
             let output = command.output().unwrap_or_else(|error| panic!("{file}: {error}"));
-            let said = String::from_utf8_lossy(&output.stdout).into_owned();
+            let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
             let error = String::from_utf8_lossy(&output.stderr).into_owned();
-            let found: Findings = serde_json::from_str(said.trim())
-                .unwrap_or_else(|wrong| panic!("{file} at {host}: {wrong}\n{said}{error}"));
+            let found: Findings = serde_json::from_str(stdout.trim())
+                .unwrap_or_else(|wrong| panic!("{file} at {host}: {wrong}\n{stdout}{error}"));
             assert_eq!(found.failures, [""; 0], "{} at {host}", found.client);
         }
     }
@@ -82,34 +82,34 @@ impl Drop for Served {
 
 #[test]
 fn clients_find_all_nodes_at_the_usual_address() {
-    Served::start(&[]).judge("127.0.0.1");
+    Served::start(&[]).check_clients("127.0.0.1");
 }
 
 #[cfg(target_os = "linux")]
 #[test]
 fn clients_find_all_nodes_at_another_address() {
-    Served::start(&["--bind", "127.0.0.2"]).judge("127.0.0.2");
+    Served::start(&["--bind", "127.0.0.2"]).check_clients("127.0.0.2");
 }
 
 #[test]
 fn clients_find_all_nodes_at_an_ipv6_address() {
-    Served::start(&["--bind", "::1"]).judge("::1");
+    Served::start(&["--bind", "::1"]).check_clients("::1");
 }
 
 #[test]
 fn clients_find_all_nodes_at_all_addresses() {
     let served = Served::start(&["--bind", "0.0.0.0"]);
-    served.judge("127.0.0.1");
+    served.check_clients("127.0.0.1");
     #[cfg(target_os = "linux")]
-    served.judge("127.0.0.3");
+    served.check_clients("127.0.0.3");
 }
 
 #[test]
 fn clients_find_all_nodes_at_all_addresses_of_both_kinds() {
     let served = Served::start(&["--bind", "::"]);
-    served.judge("::1");
+    served.check_clients("::1");
     #[cfg(target_os = "linux")]
-    served.judge("127.0.0.3");
+    served.check_clients("127.0.0.3");
 }
 
 /// Tests redis-cli only: redis-py resolves `localhost` before it compares node names, so it would

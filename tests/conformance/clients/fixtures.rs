@@ -30,15 +30,15 @@ fn example_of(name: &str, language: &str, file: &str) -> PathBuf {
 }
 
 /// Returns `PATH` with the folder of the `hashslot` binary prepended.
-fn path() -> String {
+fn search_path() -> String {
     let folder = binary().parent().unwrap().display();
     format!("{folder}:{}", std::env::var("PATH").unwrap_or_default())
 }
 
-fn passes(command: &mut Command, expected: &str) {
-    let output = command.env("PATH", path()).stdin(Stdio::null()).output().unwrap();
-    let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success() && said.contains(expected), "{said}");
+fn assert_passes(command: &mut Command, expected: &str) {
+    let output = command.env("PATH", search_path()).stdin(Stdio::null()).output().unwrap();
+    let printed = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success() && printed.contains(expected), "{printed}");
 }
 
 fn pytest(folder: &PathBuf) -> Option<Command> {
@@ -60,14 +60,14 @@ fn pytest_of(mut command: Command, folder: &PathBuf) -> Command {
 fn a_test_in_python_kills_a_master() {
     let folder = example("python", "test_it.py");
     let Some(mut command) = pytest(&folder) else { return };
-    passes(&mut command, "1 passed");
+    assert_passes(&mut command, "1 passed");
 }
 
 #[test]
 fn the_sentinel_client_of_python_follows_a_failover() {
     let folder = example_of("serve", "python", "test_it.py");
     let Some(mut command) = pytest(&folder) else { return };
-    passes(&mut command, "1 passed");
+    assert_passes(&mut command, "1 passed");
 }
 
 #[test]
@@ -77,9 +77,9 @@ fn a_failed_test_in_python_keeps_its_run() {
     fs::write(folder.join("test_it.py"), text.replace("b\"alice\"", "b\"bob\"")).unwrap();
     let Some(mut command) = pytest(&folder) else { return };
     let output = command.output().unwrap();
-    let said = String::from_utf8_lossy(&output.stdout);
-    assert_eq!(output.status.code(), Some(1), "{said}");
-    let run = said.lines().find_map(|line| line.strip_prefix("The run of the cluster is in "));
+    let printed = String::from_utf8_lossy(&output.stdout);
+    assert_eq!(output.status.code(), Some(1), "{printed}");
+    let run = printed.lines().find_map(|line| line.strip_prefix("The run of the cluster is in "));
     let file = run.unwrap().split(": drop").next().unwrap();
     let played = Command::new(binary()).args(["run", file]).output().unwrap();
     assert!(played.status.success(), "{}", String::from_utf8_lossy(&played.stderr));
@@ -97,9 +97,9 @@ fn the_plugin_works_in_pytest_6() {
     fs::write(folder.join("test_it.py"), tests).unwrap();
     // Assertion rewriting in pytest 6 needs an older Python.
     let output = pytest_of(Command::new(python), &folder).arg("--assert=plain").output().unwrap();
-    let said = String::from_utf8_lossy(&output.stdout);
-    assert!(said.contains("1 failed, 1 passed"), "{output:?}");
-    assert!(said.contains("The run of the cluster is in "), "{said}");
+    let printed = String::from_utf8_lossy(&output.stdout);
+    assert!(printed.contains("1 failed, 1 passed"), "{output:?}");
+    assert!(printed.contains("The run of the cluster is in "), "{printed}");
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn a_test_in_javascript_kills_a_master() {
     let Some(mut command) = node() else { return };
     let modules = command.get_envs().find_map(|(_, modules)| modules.map(PathBuf::from)).unwrap();
     std::os::unix::fs::symlink(modules, folder.join("node_modules")).unwrap();
-    passes(command.args(["--test", "it.test.mjs"]).current_dir(&folder), "pass 1");
+    assert_passes(command.args(["--test", "it.test.mjs"]).current_dir(&folder), "pass 1");
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn a_test_in_go_kills_a_master() {
     let Some(compiler) = go() else { return };
     let mut command = Command::new("go");
     command.envs(compiler.get_envs().filter_map(|(name, value)| Some((name, value?))));
-    passes(command.args(["test", "it_test.go"]).current_dir(&folder), "ok");
+    assert_passes(command.args(["test", "it_test.go"]).current_dir(&folder), "ok");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::process::Command;
 use hashslot_tests::compat::program::{NODES, judge, node, python, run};
 use hashslot_tests::compat::{Options, Servers, Side, has_redis_cli};
 
-fn plays(command: Option<Command>, file: &str, side: Side) {
+fn check_library(command: Option<Command>, file: &str, side: Side) {
     let Some(command) = command.filter(|_| has_redis_cli()) else { return };
     let options = Options { nodes: NODES, ..Options::default() };
     let Some(mut servers) = Servers::cluster(side, &options, 1) else { return };
@@ -14,30 +14,30 @@ fn plays(command: Option<Command>, file: &str, side: Side) {
 
 #[test]
 fn redis_py_finds_a_real_cluster() {
-    plays(python(), "cluster_use.py", Side::Real);
+    check_library(python(), "cluster_use.py", Side::Real);
 }
 
 #[test]
 fn redis_py_finds_a_simulated_cluster() {
-    plays(python(), "cluster_use.py", Side::Simulated);
+    check_library(python(), "cluster_use.py", Side::Simulated);
 }
 
 #[test]
 fn redis_asyncio_finds_a_real_cluster() {
-    plays(python(), "cluster_use_async.py", Side::Real);
+    check_library(python(), "cluster_use_async.py", Side::Real);
 }
 
 #[test]
 fn redis_asyncio_finds_a_simulated_cluster() {
-    plays(python(), "cluster_use_async.py", Side::Simulated);
+    check_library(python(), "cluster_use_async.py", Side::Simulated);
 }
 
 #[test]
 fn ioredis_finds_a_real_cluster() {
-    plays(node(), "cluster_use.mjs", Side::Real);
+    check_library(node(), "cluster_use.mjs", Side::Real);
 }
 
 #[test]
 fn ioredis_finds_a_simulated_cluster() {
-    plays(node(), "cluster_use.mjs", Side::Simulated);
+    check_library(node(), "cluster_use.mjs", Side::Simulated);
 }

@@ -11,9 +11,9 @@ use redis::cluster::{ClusterClient, ClusterConnection, cluster_pipe};
 use redis::cluster_routing::{MultipleNodeRoutingInfo, RoutingInfo, SingleNodeRoutingInfo};
 use redis::{Commands, ErrorKind, RedisResult, Value, cmd};
 
-use super::promises::{Promises, REPLICATED, Window};
+use super::promises::{LossWindow, MAX_REPLICATION_LAG, WriteLog};
 
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 const POLL: Duration = Duration::from_millis(50);
 const KEYS: u32 = 40;
 pub const WORKERS: usize = 4;
@@ -40,9 +40,9 @@ fn connect(servers: &Servers) -> ClusterConnection {
 }
 
 /// A disruption of a cluster. Returns the interval in which it may lose writes.
-pub type Act = fn(&mut Servers) -> Window;
+pub type Disruption = fn(&mut Servers) -> LossWindow;
 
-pub fn reshard(servers: &mut Servers) -> Window {
+pub fn reshard(servers: &mut Servers) -> LossWindow {
     let from = servers.owner("reshard:0");
     let to = (0..NODES).find(|index| {
         let view = servers.topology(*index);
@@ -53,12 +53,12 @@ pub fn reshard(servers: &mut Servers) -> Window {
     None
 }
 
-pub fn failover(servers: &mut Servers) -> Window {
+pub fn failover(servers: &mut Servers) -> LossWindow {
     let owner = servers.owner("failover:0");
     let victim = servers.port(owner);
     let begun = Instant::now();
     fulfil(&format!("kill {victim}"), servers);
-    let window = (begun - REPLICATED, Instant::now());
+    let window = (begun - MAX_REPLICATION_LAG, Instant::now());
     fulfil(&format!("succeeded {victim}"), servers);
     fulfil(&format!("restart {victim}"), servers);
     Some(window)
@@ -68,36 +68,36 @@ pub fn failover(servers: &mut Servers) -> Window {
 pub fn under_load(
     name: &str,
     servers: &mut Servers,
-    act: Act,
-    write: impl Fn(&Promises) + Sync,
+    act: Disruption,
+    write: impl Fn(&WriteLog) + Sync,
     read: impl FnOnce(&[String]) -> BTreeMap<String, u64>,
 ) {
-    let promises = Promises::new(name, KEYS);
+    let log = WriteLog::new(name, KEYS);
     let window = thread::scope(|scope| {
-        scope.spawn(|| write(&promises));
+        scope.spawn(|| write(&log));
         thread::sleep(Duration::from_secs(1));
         let window = act(servers);
         let since = Instant::now();
-        while !promises.are_all_since(since) && since.elapsed() < PATIENCE {
+        while !log.all_acked_since(since) && since.elapsed() < TIMEOUT {
             thread::sleep(POLL);
         }
-        promises.end();
-        assert!(promises.are_all_since(since), "{name}: {}", promises.summary());
+        log.end();
+        assert!(log.all_acked_since(since), "{name}: {}", log.summary());
         window
     });
-    println!("{name}: {}", promises.summary());
-    let broken = promises.broken(&read(&promises.keys()), window);
+    println!("{name}: {}", log.summary());
+    let broken = log.violations(&read(&log.keys()), window);
     assert!(broken.is_empty(), "{name}:\n  {}", broken.join("\n  "));
 }
 
-fn write(mut connection: ClusterConnection, keys: &[String], promises: &Promises) {
-    while !promises.is_over() {
+fn write(mut connection: ClusterConnection, keys: &[String], log: &WriteLog) {
+    while !log.is_over() {
         for key in keys {
-            let value = promises.next(key);
+            let value = log.next(key);
             match connection.set::<_, _, ()>(key, value) {
-                Ok(()) => promises.acknowledge(key, value),
+                Ok(()) => log.acknowledge(key, value),
                 Err(error) => {
-                    promises.fail(&error);
+                    log.record_error(&error);
                     thread::sleep(Duration::from_millis(20));
                 }
             }
@@ -105,13 +105,13 @@ fn write(mut connection: ClusterConnection, keys: &[String], promises: &Promises
     }
 }
 
-fn write_all(urls: &[String], promises: &Promises) {
-    let keys = promises.keys();
+fn write_all(urls: &[String], log: &WriteLog) {
+    let keys = log.keys();
     thread::scope(|scope| {
         for keys in keys.chunks(keys.len().div_ceil(WORKERS)) {
             let client = ClusterClient::new(urls.to_vec()).expect("the addresses are right");
             let connection = client.get_connection().expect("the cluster answers");
-            scope.spawn(move || write(connection, keys, promises));
+            scope.spawn(move || write(connection, keys, log));
         }
     });
 }
@@ -139,7 +139,7 @@ fn plain_use(servers: &Servers, r: &mut ClusterConnection) -> RedisResult<()> {
     assert_eq!(r.del::<_, u32>(&["{u}a", "{u}b"])?, 2);
     pipelines(r)?;
     transactions(servers)?;
-    everywhere(r)
+    multi_node_routing(r)
 }
 
 fn pipelines(r: &mut ClusterConnection) -> RedisResult<()> {
@@ -179,7 +179,7 @@ fn transactions(servers: &Servers) -> RedisResult<()> {
     one.del::<_, ()>("{t}a")
 }
 
-fn everywhere(r: &mut ClusterConnection) -> RedisResult<()> {
+fn multi_node_routing(r: &mut ClusterConnection) -> RedisResult<()> {
     let masters = RoutingInfo::MultiNode((MultipleNodeRoutingInfo::AllMasters, None));
     let mut found = BTreeSet::new();
     let Value::Map(nodes) = r.route_command(&cmd("PING"), masters)? else { panic!("no map") };
@@ -218,39 +218,39 @@ fn pubsub(servers: &Servers) -> RedisResult<()> {
     let mut listener = redis::Client::open(urls[0].as_str())?.get_connection()?;
     let mut listener = listener.as_pubsub();
     listener.subscribe("news")?;
-    listener.set_read_timeout(Some(PATIENCE))?;
+    listener.set_read_timeout(Some(TIMEOUT))?;
     for url in &urls[1..3] {
         redis::Client::open(url.as_str())?.get_connection()?.publish::<_, _, ()>("news", url)?;
     }
-    let mut heard = BTreeSet::new();
+    let mut received = BTreeSet::new();
     for _ in 0..2 {
-        heard.insert(listener.get_message()?.get_payload::<String>()?);
+        received.insert(listener.get_message()?.get_payload::<String>()?);
     }
-    assert_eq!(heard, BTreeSet::from([urls[1].clone(), urls[2].clone()]));
+    assert_eq!(received, BTreeSet::from([urls[1].clone(), urls[2].clone()]));
     Ok(())
 }
 
-fn plays(side: Side) {
+fn check_client(side: Side) {
     let Some(mut servers) = cluster(side) else { return };
     let mut connection = connect(&servers);
     plain_use(&servers, &mut connection).expect("plain use works");
     pubsub(&servers).expect("what is published is heard");
     let urls = urls(&servers);
-    for (name, act) in [("reshard", reshard as Act), ("failover", failover)] {
+    for (name, act) in [("reshard", reshard as Disruption), ("failover", failover)] {
         let read = |keys: &[String]| {
             let mut value = |key: &String| connection.get(key).expect("a key can be read");
             keys.iter().map(|key| (key.clone(), value(key))).collect()
         };
-        under_load(name, &mut servers, act, |promises| write_all(&urls, promises), read);
+        under_load(name, &mut servers, act, |log| write_all(&urls, log), read);
     }
 }
 
 #[test]
 fn the_redis_crate_finds_a_real_cluster() {
-    plays(Side::Real);
+    check_client(Side::Real);
 }
 
 #[test]
 fn the_redis_crate_finds_a_simulated_cluster() {
-    plays(Side::Simulated);
+    check_client(Side::Simulated);
 }

@@ -11,11 +11,11 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::time::{sleep, timeout};
 
-use super::promises::Promises;
-use super::redis_crate::{Act, cluster, failover, reshard, under_load, urls};
+use super::promises::WriteLog;
+use super::redis_crate::{Disruption, cluster, failover, reshard, under_load, urls};
 
-const PATIENCE: Duration = Duration::from_secs(10);
-const AT_ONCE: usize = 8;
+const PUSH_TIMEOUT: Duration = Duration::from_secs(10);
+const WRITERS: usize = 8;
 
 fn runtime() -> Runtime {
     Builder::new_current_thread().enable_all().build().expect("a runtime can be made")
@@ -59,9 +59,9 @@ async fn plain_use(r: &mut ClusterConnection) -> RedisResult<()> {
     Ok(())
 }
 
-async fn heard(pushes: &mut UnboundedReceiver<PushInfo>, kind: PushKind) -> Vec<String> {
+async fn next_push(pushes: &mut UnboundedReceiver<PushInfo>, kind: PushKind) -> Vec<String> {
     loop {
-        let push = timeout(PATIENCE, pushes.recv()).await.expect("it is pushed in time");
+        let push = timeout(PUSH_TIMEOUT, pushes.recv()).await.expect("it is pushed in time");
         let push = push.expect("the connection lives");
         if push.kind == kind {
             let words = push.data.into_iter().map(redis::from_redis_value);
@@ -77,27 +77,27 @@ async fn pubsub(urls: &[String]) -> RedisResult<()> {
         .push_sender(sender)
         .build()?;
     let mut listener = listener.get_async_connection().await?;
-    let mut speaker = client(urls).get_async_connection().await?;
+    let mut publisher = client(urls).get_async_connection().await?;
     listener.subscribe("news").await?;
-    speaker.publish::<_, _, ()>("news", "extra").await?;
-    assert_eq!(heard(&mut pushes, PushKind::Message).await, ["news", "extra"]);
+    publisher.publish::<_, _, ()>("news", "extra").await?;
+    assert_eq!(next_push(&mut pushes, PushKind::Message).await, ["news", "extra"]);
     listener.psubscribe("no*").await?;
-    speaker.publish::<_, _, ()>("nova", "bright").await?;
-    assert_eq!(heard(&mut pushes, PushKind::PMessage).await, ["no*", "nova", "bright"]);
+    publisher.publish::<_, _, ()>("nova", "bright").await?;
+    assert_eq!(next_push(&mut pushes, PushKind::PMessage).await, ["no*", "nova", "bright"]);
     listener.ssubscribe("orders").await?;
-    speaker.spublish::<_, _, ()>("orders", "one").await?;
-    assert_eq!(heard(&mut pushes, PushKind::SMessage).await, ["orders", "one"]);
+    publisher.spublish::<_, _, ()>("orders", "one").await?;
+    assert_eq!(next_push(&mut pushes, PushKind::SMessage).await, ["orders", "one"]);
     Ok(())
 }
 
-async fn write(mut connection: ClusterConnection, keys: &[String], promises: &Promises) {
-    while !promises.is_over() {
+async fn write(mut connection: ClusterConnection, keys: &[String], log: &WriteLog) {
+    while !log.is_over() {
         for key in keys {
-            let value = promises.next(key);
+            let value = log.next(key);
             match connection.set::<_, _, ()>(key, value).await {
-                Ok(()) => promises.acknowledge(key, value),
+                Ok(()) => log.acknowledge(key, value),
                 Err(error) => {
-                    promises.fail(&error);
+                    log.record_error(&error);
                     sleep(Duration::from_millis(20)).await;
                 }
             }
@@ -105,12 +105,12 @@ async fn write(mut connection: ClusterConnection, keys: &[String], promises: &Pr
     }
 }
 
-fn write_all(urls: &[String], promises: &Promises) {
-    let keys = promises.keys();
+fn write_all(urls: &[String], log: &WriteLog) {
+    let keys = log.keys();
     runtime().block_on(async {
         let connection = client(urls).get_async_connection().await.expect("the cluster answers");
-        let parts = keys.chunks(keys.len().div_ceil(AT_ONCE));
-        let writers = parts.map(|keys| write(connection.clone(), keys, promises));
+        let parts = keys.chunks(keys.len().div_ceil(WRITERS));
+        let writers = parts.map(|keys| write(connection.clone(), keys, log));
         futures_util::future::join_all(writers).await;
     });
 }
@@ -127,7 +127,7 @@ fn read_all(urls: &[String], keys: &[String]) -> BTreeMap<String, u64> {
     })
 }
 
-fn plays(side: Side) {
+fn check_client(side: Side) {
     let Some(mut servers) = cluster(side) else { return };
     let urls = urls(&servers);
     runtime().block_on(async {
@@ -135,18 +135,18 @@ fn plays(side: Side) {
         plain_use(&mut connection).await.expect("plain use works");
         pubsub(&urls).await.expect("what is published is heard");
     });
-    for (name, act) in [("reshard", reshard as Act), ("failover", failover)] {
-        let write = |promises: &Promises| write_all(&urls, promises);
+    for (name, act) in [("reshard", reshard as Disruption), ("failover", failover)] {
+        let write = |log: &WriteLog| write_all(&urls, log);
         under_load(name, &mut servers, act, write, |keys| read_all(&urls, keys));
     }
 }
 
 #[test]
 fn the_asynchronous_redis_crate_finds_a_real_cluster() {
-    plays(Side::Real);
+    check_client(Side::Real);
 }
 
 #[test]
 fn the_asynchronous_redis_crate_finds_a_simulated_cluster() {
-    plays(Side::Simulated);
+    check_client(Side::Simulated);
 }

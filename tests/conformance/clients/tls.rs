@@ -9,7 +9,7 @@ use super::binds::Served;
 
 /// A redis-py script whose large values span many TLS records. The certificate must be valid for
 /// the host.
-const USE: &str = "
+const PYTHON_CLIENT: &str = "
 import sys, redis
 host, port, folder = sys.argv[1:]
 cluster = redis.RedisCluster(host=host, port=int(port), ssl=True, ssl_ca_certs=folder + '/ca.crt')
@@ -37,7 +37,7 @@ fn a_cluster_with_certificates_speaks_tls_and_nothing_else() {
     }
     for host in ["localhost", "127.0.0.1"] {
         let Some(mut python) = python() else { break };
-        let output = python.args(["-c", USE, host, &port, shown]).output().unwrap();
+        let output = python.args(["-c", PYTHON_CLIENT, host, &port, shown]).output().unwrap();
         let wrong = String::from_utf8_lossy(&output.stderr);
         assert_eq!(String::from_utf8_lossy(&output.stdout), "done\n", "{host}: {wrong}");
     }

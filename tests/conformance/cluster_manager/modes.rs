@@ -16,7 +16,7 @@ use hashslot_tests::real::{Mode, RealServer};
 
 /// Which part of redis-cli's output is compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Shows {
+enum Compare {
     /// The whole output.
     All,
     /// The whole output, ignoring line order.
@@ -31,16 +31,16 @@ enum Shows {
 }
 
 /// One redis-cli invocation, by default against the first node.
-struct Row {
+struct Case {
     /// The arguments. `@N` expands to node N's address, `IDN` to its ID, and `-p` gets the first
     /// node's port. As a node, `rN` is the replica of master N.
     args: &'static str,
     input: &'static str,
-    shows: Shows,
+    compare: Compare,
 }
 
-const fn row(args: &'static str, input: &'static str, shows: Shows) -> Row {
-    Row { args, input, shows }
+const fn case(args: &'static str, input: &'static str, compare: Compare) -> Case {
+    Case { args, input, compare }
 }
 
 /// Commands that set values of different lengths in the first master's slots, and more keys
@@ -52,88 +52,88 @@ const KEYS: &str = "set hello world\nset {hello}number 12\nset {hello}long \
 const PIPE: &str = "*3\r\n$3\r\nSET\r\n$6\r\n{b}one\r\n$1\r\n1\r\n\
     *2\r\n$3\r\nGET\r\n$6\r\n{b}one\r\n*2\r\n$4\r\nINCR\r\n$5\r\nhello\r\n";
 
-const ROWS: &[Row] = &[
-    row("-c -p", KEYS, Shows::All),
-    row("-p", "get hello\nget foo\nget nobody\nmget hello foo\nnosuch\nget\n", Shows::All),
-    row(
+const CASES: &[Case] = &[
+    case("-c -p", KEYS, Compare::All),
+    case("-p", "get hello\nget foo\nget nobody\nmget hello foo\nnosuch\nget\n", Compare::All),
+    case(
         "-p --no-raw",
         "get hello\nget nobody\nmget hello {hello}number\ncommand count x\n",
-        Shows::All,
+        Compare::All,
     ),
-    row(
+    case(
         "-p --no-raw -3",
         "hello 3 x\nget nobody\nclient getname\nconfig get maxmemory\n",
-        Shows::All,
+        Compare::All,
     ),
-    row("-p --csv mget hello {hello}number {hello}no", "", Shows::All),
-    row("-p --json -3 mget hello {hello}number {hello}no", "", Shows::All),
-    row("-p -r 3 incr {hello}number", "", Shows::All),
-    row("-p -r 2 -i 0.05 ping", "", Shows::All),
-    row("-p -x set {hello}stdin", "from standard input", Shows::All),
-    row("-p -X tag mset {hello}a tag {hello}b 2", "from standard input", Shows::All),
-    row("-p -e get foo", "", Shows::All),
-    row("-c -p -e get foo", "", Shows::All),
-    row("-p -n 1 get hello", "", Shows::All),
-    row("-p -a wrong ping", "", Shows::All),
-    row("-p --user nobody --pass wrong ping", "", Shows::All),
-    row(
+    case("-p --csv mget hello {hello}number {hello}no", "", Compare::All),
+    case("-p --json -3 mget hello {hello}number {hello}no", "", Compare::All),
+    case("-p -r 3 incr {hello}number", "", Compare::All),
+    case("-p -r 2 -i 0.05 ping", "", Compare::All),
+    case("-p -x set {hello}stdin", "from standard input", Compare::All),
+    case("-p -X tag mset {hello}a tag {hello}b 2", "from standard input", Compare::All),
+    case("-p -e get foo", "", Compare::All),
+    case("-c -p -e get foo", "", Compare::All),
+    case("-p -n 1 get hello", "", Compare::All),
+    case("-p -a wrong ping", "", Compare::All),
+    case("-p --user nobody --pass wrong ping", "", Compare::All),
+    case(
         "-c -p",
         "multi\nset hello 1\nincr hello\nexec\nget hello\nmulti\nget foo\nexec\n",
-        Shows::All,
+        Compare::All,
     ),
-    row("-c -p", "watch hello\nmulti\nset hello 2\ndiscard\nunwatch\n", Shows::All),
-    row("-c -p", "asking\nreadonly\nreadwrite\ncluster keyslot x\ncluster myid\n", Shows::All),
-    row("-c -p", "select 1\nswapdb 0 1\ndbsize\nflushdb async x\n", Shows::All),
-    row("-p --scan", "", Shows::Lines),
-    row("-p --scan --pattern {hello}* --count 3", "", Shows::Lines),
-    row("-p --scan --pattern none*", "", Shows::All),
-    row("-c -p --scan", "", Shows::Lines),
-    row("-p --bigkeys", "", Shows::Summary),
-    row("-p --memkeys", "", Shows::SummaryShape),
-    row("-p --hotkeys", "", Shows::All),
-    row("-p --pipe", PIPE, Shows::All),
-    row("-p --pipe", "set hello inline\r\nget foo\r\nbroken '\r\n", Shows::Shape),
-    row("-p --latency", "", Shows::Shape),
-    row("-p info cluster", "", Shows::All),
-    row("-p config get cluster-node-timeout", "", Shows::All),
-    row("--cluster help", "", Shows::All),
-    row("--cluster info @r0", "", Shows::All),
-    row("--cluster check @r1 --cluster-search-multiple-owners", "", Shows::All),
-    row("--cluster call @0 ping", "", Shows::All),
-    row("--cluster call @0 get hello --cluster-only-replicas", "", Shows::All),
-    row("--cluster call @1 config set cluster-allow-reads-when-down no", "", Shows::All),
-    row("--cluster set-timeout @0 50", "", Shows::All),
-    row("--cluster set-timeout @0 2100", "", Shows::All),
-    row("--cluster create @0 @1", "", Shows::All),
-    row("--cluster create @0 @1 @2 @6", "", Shows::All),
-    row("--cluster add-node @1 @0", "", Shows::All),
-    row("--cluster add-node @9 @0", "", Shows::All),
-    row("--cluster del-node @0 0123456789012345678901234567890123456789", "", Shows::All),
-    row(
+    case("-c -p", "watch hello\nmulti\nset hello 2\ndiscard\nunwatch\n", Compare::All),
+    case("-c -p", "asking\nreadonly\nreadwrite\ncluster keyslot x\ncluster myid\n", Compare::All),
+    case("-c -p", "select 1\nswapdb 0 1\ndbsize\nflushdb async x\n", Compare::All),
+    case("-p --scan", "", Compare::Lines),
+    case("-p --scan --pattern {hello}* --count 3", "", Compare::Lines),
+    case("-p --scan --pattern none*", "", Compare::All),
+    case("-c -p --scan", "", Compare::Lines),
+    case("-p --bigkeys", "", Compare::Summary),
+    case("-p --memkeys", "", Compare::SummaryShape),
+    case("-p --hotkeys", "", Compare::All),
+    case("-p --pipe", PIPE, Compare::All),
+    case("-p --pipe", "set hello inline\r\nget foo\r\nbroken '\r\n", Compare::Shape),
+    case("-p --latency", "", Compare::Shape),
+    case("-p info cluster", "", Compare::All),
+    case("-p config get cluster-node-timeout", "", Compare::All),
+    case("--cluster help", "", Compare::All),
+    case("--cluster info @r0", "", Compare::All),
+    case("--cluster check @r1 --cluster-search-multiple-owners", "", Compare::All),
+    case("--cluster call @0 ping", "", Compare::All),
+    case("--cluster call @0 get hello --cluster-only-replicas", "", Compare::All),
+    case("--cluster call @1 config set cluster-allow-reads-when-down no", "", Compare::All),
+    case("--cluster set-timeout @0 50", "", Compare::All),
+    case("--cluster set-timeout @0 2100", "", Compare::All),
+    case("--cluster create @0 @1", "", Compare::All),
+    case("--cluster create @0 @1 @2 @6", "", Compare::All),
+    case("--cluster add-node @1 @0", "", Compare::All),
+    case("--cluster add-node @9 @0", "", Compare::All),
+    case("--cluster del-node @0 0123456789012345678901234567890123456789", "", Compare::All),
+    case(
         "--cluster reshard @0 --cluster-from ID0 --cluster-to IDr0 --cluster-slots 1",
         "",
-        Shows::All,
+        Compare::All,
     ),
-    row(
+    case(
         "--cluster reshard @0 --cluster-from ID0 --cluster-to ID0 --cluster-slots 1",
         "",
-        Shows::All,
+        Compare::All,
     ),
-    row("--cluster rebalance @0 --cluster-weight ID0=3 --cluster-simulate", "", Shows::All),
-    row("--cluster rebalance @0 --cluster-weight ID0=1.02 ID1=1 ID2=1", "", Shows::All),
-    row("--cluster check @0", "", Shows::All),
-    row("--cluster fix @0", "", Shows::All),
+    case("--cluster rebalance @0 --cluster-weight ID0=3 --cluster-simulate", "", Compare::All),
+    case("--cluster rebalance @0 --cluster-weight ID0=1.02 ID1=1 ID2=1", "", Compare::All),
+    case("--cluster check @0", "", Compare::All),
+    case("--cluster fix @0", "", Compare::All),
 ];
 
 /// A six-node cluster plus two nodes that have not joined it.
-struct Stage {
+struct Fixture {
     servers: Servers,
     ids: Vec<String>,
     names: Names,
 }
 
-impl Stage {
-    fn start(side: Side) -> Option<Stage> {
+impl Fixture {
+    fn start(side: Side) -> Option<Fixture> {
         let options = Options { nodes: 8, ..Options::default() };
         let servers = Servers::start(side, &options)?;
         let shown = servers.create(6, 1);
@@ -145,19 +145,19 @@ impl Stage {
         for (index, id) in ids.iter().enumerate() {
             names.learn_id(id, &servers.address(index as u16));
         }
-        Some(Stage { servers, ids, names })
+        Some(Fixture { servers, ids, names })
     }
 
     fn args(&self, line: &str) -> Vec<String> {
         let mut args = Vec::new();
         for word in line.split(' ') {
             if let Some(node) = word.strip_prefix('@') {
-                args.push(self.servers.address(self.place(node)));
+                args.push(self.servers.address(self.node_index(node)));
             } else if word == "-p" {
                 args.extend(["-p".to_owned(), self.servers.port(0).to_string()]);
             } else if let Some(node) = word.strip_prefix("ID") {
                 let (node, rest) = node.split_at(node.find('=').unwrap_or(node.len()));
-                args.push(format!("{}{rest}", self.ids[usize::from(self.place(node))]));
+                args.push(format!("{}{rest}", self.ids[usize::from(self.node_index(node))]));
             } else {
                 args.push(word.to_owned());
             }
@@ -166,7 +166,7 @@ impl Stage {
     }
 
     /// Resolves `N`, or `rN` for the replica of master N, to a node index.
-    fn place(&self, node: &str) -> u16 {
+    fn node_index(&self, node: &str) -> u16 {
         let number = |text: &str| text.parse().expect("a place is a number");
         let Some(master) = node.strip_prefix('r') else { return number(node) };
         let master = &self.ids[usize::from(number(master))];
@@ -178,7 +178,7 @@ impl Stage {
         (3..6).find(is_its).expect("each master has a replica")
     }
 
-    fn play(&self, row: &Row) -> String {
+    fn play(&self, row: &Case) -> String {
         let args = self.args(row.args);
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         let input = match row.input {
@@ -190,12 +190,12 @@ impl Stage {
         if row.args.starts_with("--cluster re") || row.args.contains("fix") {
             self.servers.wait_until_settled(6);
         }
-        row.shows.of(&self.names.mask(&shown))
+        row.compare.normalize(&self.names.mask(&shown))
     }
 }
 
-impl Shows {
-    fn of(self, text: &str) -> String {
+impl Compare {
+    fn normalize(self, text: &str) -> String {
         let summary = || {
             let found = text.find("summary").map_or(text, |at| &text[at..]);
             let mut lines: Vec<&str> = found.lines().collect();
@@ -203,15 +203,15 @@ impl Shows {
             lines.join("\n")
         };
         match self {
-            Shows::All => text.to_owned(),
-            Shows::Lines => {
+            Compare::All => text.to_owned(),
+            Compare::Lines => {
                 let mut lines: Vec<&str> = text.lines().collect();
                 lines.sort_unstable();
                 lines.join("\n")
             }
-            Shows::Shape => without_numbers(text),
-            Shows::Summary => summary(),
-            Shows::SummaryShape => without_numbers(&summary()),
+            Compare::Shape => without_numbers(text),
+            Compare::Summary => summary(),
+            Compare::SummaryShape => without_numbers(&summary()),
         }
     }
 }
@@ -231,38 +231,38 @@ fn without_numbers(text: &str) -> String {
 
 /// Starts the real and the simulated cluster. Returns `None` and reports a skip if a required
 /// program is missing.
-fn sides() -> Option<[Stage; 2]> {
+fn sides() -> Option<[Fixture; 2]> {
     if !has_redis_cli() {
         return None;
     }
-    Some([Stage::start(Side::Real)?, Stage::start(Side::Simulated)?])
+    Some([Fixture::start(Side::Real)?, Fixture::start(Side::Simulated)?])
 }
 
 #[test]
 fn each_mode_shows_the_same_on_both_sides() {
     let Some([real, simulated]) = sides() else { return };
     let mut problems = Vec::new();
-    for row in ROWS {
+    for row in CASES {
         println!("{}", row.args);
-        let [wanted, shown] = [real.play(row), simulated.play(row)];
-        if wanted != shown {
-            problems.push(format!("--- real\n{wanted}--- simulated\n{shown}"));
+        let [expected, shown] = [real.play(row), simulated.play(row)];
+        if expected != shown {
+            problems.push(format!("--- real\n{expected}--- simulated\n{shown}"));
         }
     }
-    let (count, all) = (problems.len(), ROWS.len());
+    let (count, all) = (problems.len(), CASES.len());
     assert!(problems.is_empty(), "{count} of {all} rows differ:\n{}", problems.join("\n"));
 }
 
 /// Runs a long-running redis-cli mode for 1.5 s, calls `happen` meanwhile, and returns the masked
 /// output.
-fn watched(stage: &Stage, args: &str, happen: impl FnOnce(&Stage)) -> String {
-    let args = stage.args(args);
+fn output_during(fixture: &Fixture, args: &str, happen: impl FnOnce(&Fixture)) -> String {
+    let args = fixture.args(args);
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     thread::scope(|scope| {
         let watching = scope.spawn(|| redis_cli::run_for(&args, Duration::from_millis(1_500)));
         thread::sleep(Duration::from_millis(500));
-        happen(stage);
-        stage.names.mask(&watching.join().expect("redis-cli can be run"))
+        happen(fixture);
+        fixture.names.mask(&watching.join().expect("redis-cli can be run"))
     })
 }
 
@@ -270,40 +270,44 @@ fn watched(stage: &Stage, args: &str, happen: impl FnOnce(&Stage)) -> String {
 fn modes_that_never_end_show_the_same_on_both_sides() {
     let Some(sides) = sides() else { return };
     // Publish on one node only: messages on different links may arrive in any order.
-    let publish = |stage: &Stage| {
-        stage.servers.say(1, &["PUBLISH", "news", "extra"]);
-        stage.servers.say(1, &["PUBLISH", "nova", "bright"]);
+    let publish = |fixture: &Fixture| {
+        fixture.servers.say(1, &["PUBLISH", "news", "extra"]);
+        fixture.servers.say(1, &["PUBLISH", "nova", "bright"]);
     };
-    let write = |stage: &Stage| {
-        let mut connection = stage.servers.connect(0);
+    let write = |fixture: &Fixture| {
+        let mut connection = fixture.servers.connect(0);
         for call in [&["SET", "hello", "a \"b\"\r\n"][..], &["GET", "foo"], &["INFO", "server"]] {
-            connection.say(call).expect("the node answers");
+            connection.send(call).expect("the node answers");
         }
     };
-    let [one, other] = sides.each_ref().map(|stage| {
+    let [one, other] = sides.each_ref().map(|fixture| {
         [
-            watched(stage, "-p subscribe news", publish),
-            watched(stage, "-p psubscribe n*", publish),
-            watched(stage, "-p -3 subscribe news nova", publish),
-            without_numbers(&watched(stage, "-p monitor", write)),
-            watched(stage, "-p --stat -i 0.3", |_| {}).lines().next().unwrap_or("").to_owned(),
+            output_during(fixture, "-p subscribe news", publish),
+            output_during(fixture, "-p psubscribe n*", publish),
+            output_during(fixture, "-p -3 subscribe news nova", publish),
+            without_numbers(&output_during(fixture, "-p monitor", write)),
+            output_during(fixture, "-p --stat -i 0.3", |_| {})
+                .lines()
+                .next()
+                .unwrap_or("")
+                .to_owned(),
         ]
     });
-    for (wanted, shown) in one.iter().zip(&other) {
-        assert_eq!(wanted, shown);
-        assert!(!wanted.is_empty(), "something is shown");
+    for (expected, shown) in one.iter().zip(&other) {
+        assert_eq!(expected, shown);
+        assert!(!expected.is_empty(), "something is shown");
     }
 }
 
 /// Returns a sorted line for each `key:*` key: its name, its value and whether it has a TTL.
-fn contents(stage: &Stage) -> Vec<String> {
+fn contents(fixture: &Fixture) -> Vec<String> {
     let mut found = Vec::new();
     for index in 0..3 {
-        let address = ["-p", &stage.servers.port(index).to_string(), "--scan"].map(str::to_owned);
+        let address = ["-p", &fixture.servers.port(index).to_string(), "--scan"].map(str::to_owned);
         let shown = redis_cli::run(&address.each_ref().map(String::as_str), &Input::None);
         for key in shown.lines().filter(|line| line.starts_with("key:")) {
-            let value = stage.servers.text(index, &["GET", key]);
-            let expires = stage.servers.say(index, &["TTL", key]) != Reply::Integer(-1);
+            let value = fixture.servers.text(index, &["GET", key]);
+            let expires = fixture.servers.say(index, &["TTL", key]) != Reply::Integer(-1);
             found.push(format!("{key} {value} {expires}"));
         }
     }
@@ -325,21 +329,21 @@ fn keys_are_imported_and_backed_up() {
         writer.call(&call);
     }
     let folder = std::env::temp_dir().join(format!("hashslot-backup-{}", std::process::id()));
-    let [wanted, shown] = [&real, &simulated].map(|stage| {
-        let address = stage.servers.address(0);
+    let [expected, shown] = [&real, &simulated].map(|fixture| {
+        let address = fixture.servers.address(0);
         let from = format!("127.0.0.1:{}", source.port());
         let import = ["--cluster", "import", &address, "--cluster-from", &from, "--cluster-copy"];
         let shown = redis_cli::run(&import, &Input::None);
-        let imported = stage.names.mask(&shown.replace(&from, "SOURCE"));
+        let imported = fixture.names.mask(&shown.replace(&from, "SOURCE"));
         fs::create_dir_all(&folder).expect("the temporary folder is writable");
         let path = folder.to_string_lossy().into_owned();
         let backup = redis_cli::run(&["--cluster", "backup", &address, &path], &Input::None);
         let files = fs::read_dir(&folder).expect("it is there").flatten().count();
         fs::remove_dir_all(&folder).expect("it is there");
         let exit = backup.lines().last().unwrap_or("").to_owned();
-        (Shows::Lines.of(&imported), contents(stage), files, exit)
+        (Compare::Lines.normalize(&imported), contents(fixture), files, exit)
     });
-    assert_eq!(wanted, shown);
+    assert_eq!(expected, shown);
     assert_eq!(shown.1.len(), 50, "{:?}", shown.1);
     assert_eq!((shown.2, shown.3.as_str()), (4, "[exit 0]"), "three masters and a description");
 }

@@ -9,18 +9,18 @@ use hashslot_tests::compat::redis_cli_output::Names;
 use hashslot_tests::compat::{NO_AGREEMENT, Side, has_redis_cli};
 use hashslot_tests::report::retried;
 
-use super::sessions::{Played, SESSIONS, Session, Shown};
+use super::sessions::{Outputs, SESSIONS, Session, SessionResult};
 
 /// Transcripts taken milliseconds after slots moved, when replicas may not have the update yet. In
 /// these, the line that nodes disagree is treated as the line that they agree.
-const TOO_SOON: &[&str] = &["14-check-open", "15-fix-case4"];
+const RACY_TRANSCRIPTS: &[&str] = &["14-check-open", "15-fix-case4"];
 const AGREE: &str = "[OK] All nodes agree about slots configuration.";
 const DISAGREE: &str = "[ERR] Nodes don't agree about configuration!";
 
 /// The maximum number of lines printed for a difference.
 const LINES_SHOWN: usize = 12;
 
-fn recorded(session: &Session) -> Shown {
+fn recorded(session: &Session) -> Outputs {
     let folder =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("recordings/redis-cli").join(session.folder);
     let entries = fs::read_dir(&folder).expect("the recorded session is there");
@@ -37,14 +37,14 @@ fn recorded(session: &Session) -> Shown {
 }
 
 /// Returns the transcripts with node addresses and IDs replaced by names.
-fn masked(shown: &Shown, ports: &[u16]) -> Shown {
+fn masked(shown: &Outputs, ports: &[u16]) -> Outputs {
     let mut names = Names::new(ports);
     for (_, text) in shown {
         names.learn(text);
     }
     let mask = |(name, text): &(&'static str, String)| {
         let masked = names.mask(text);
-        match TOO_SOON.contains(name) {
+        match RACY_TRANSCRIPTS.contains(name) {
             true => (*name, masked.replace(DISAGREE, AGREE)),
             false => (*name, masked),
         }
@@ -53,11 +53,11 @@ fn masked(shown: &Shown, ports: &[u16]) -> Shown {
 }
 
 /// Describes the first differing line of two texts; `None` if they are equal.
-fn difference(wanted: &str, shown: &str) -> Option<String> {
-    if wanted == shown {
+fn difference(expected: &str, shown: &str) -> Option<String> {
+    if expected == shown {
         return None;
     }
-    let same = wanted.lines().zip(shown.lines()).take_while(|(one, other)| one == other).count();
+    let same = expected.lines().zip(shown.lines()).take_while(|(one, other)| one == other).count();
     let part = |text: &str| {
         let lines: Vec<&str> = text.lines().skip(same).take(LINES_SHOWN).collect();
         lines.join("\n    ")
@@ -65,7 +65,7 @@ fn difference(wanted: &str, shown: &str) -> Option<String> {
     Some(format!(
         "  line {}:\n  recorded:\n    {}\n  now:\n    {}",
         same + 1,
-        part(wanted),
+        part(expected),
         part(shown)
     ))
 }
@@ -73,30 +73,30 @@ fn difference(wanted: &str, shown: &str) -> Option<String> {
 /// Replays a session. Nodes, real ones too, may lose a slot that is moved back (docs/FIDELITY.md,
 /// "Epochs and slots") and then never agree; in that case the session is retried once. Any other
 /// panic is propagated.
-fn play(session: &Session, side: Side) -> Option<Played> {
+fn play(session: &Session, side: Side) -> Option<SessionResult> {
     catch_unwind(|| (session.play)(side)).unwrap_or_else(|failure| {
         match failure.downcast_ref::<String>() {
-            Some(said) if said.starts_with(NO_AGREEMENT) => retried(session.folder, said),
+            Some(message) if message.starts_with(NO_AGREEMENT) => retried(session.folder, message),
             _ => resume_unwind(failure),
         }
         (session.play)(side)
     })
 }
 
-fn plays_as_recorded(session: &Session, side: Side) {
+fn assert_as_recorded(session: &Session, side: Side) {
     if !has_redis_cli() {
         return;
     }
-    let Some(Played { shown, ports }) = play(session, side) else { return };
-    let wanted = masked(&recorded(session), session.recorded_ports);
+    let Some(SessionResult { shown, ports }) = play(session, side) else { return };
+    let expected = masked(&recorded(session), session.recorded_ports);
     let shown = masked(&shown, &ports);
     let mut problems = Vec::new();
-    for (name, wanted) in &wanted {
+    for (name, expected) in &expected {
         let found = shown.iter().find(|(other, _)| other == name);
         let (_, text) = found.unwrap_or_else(|| panic!("{name} is not played"));
-        problems.extend(difference(wanted, text).map(|what| format!("{name}\n{what}")));
+        problems.extend(difference(expected, text).map(|what| format!("{name}\n{what}")));
     }
-    assert_eq!(shown.len(), wanted.len(), "what is played was recorded");
+    assert_eq!(shown.len(), expected.len(), "what is played was recorded");
     assert!(problems.is_empty(), "{side:?}, {} differ:\n{}", problems.len(), problems.join("\n"));
 }
 
@@ -104,12 +104,12 @@ macro_rules! sessions {
     ($($real:ident, $simulated:ident: $index:literal;)*) => {$(
         #[test]
         fn $real() {
-            plays_as_recorded(&SESSIONS[$index], Side::Real);
+            assert_as_recorded(&SESSIONS[$index], Side::Real);
         }
 
         #[test]
         fn $simulated() {
-            plays_as_recorded(&SESSIONS[$index], Side::Simulated);
+            assert_as_recorded(&SESSIONS[$index], Side::Simulated);
         }
     )*};
 }

@@ -14,8 +14,8 @@ use std::{fs, thread};
 use bytes::BytesMut;
 use hashslot::lessons::with_output;
 use hashslot::parallel;
-use hashslot::real::{Connection, Process, Program};
-use hashslot_core::base::Dice;
+use hashslot::real::{Connection, Process, ServerBinary};
+use hashslot_core::base::SimRng;
 use hashslot_core::lab::setup_of;
 use hashslot_core::lesson::FrontMatter;
 use hashslot_core::sim::World;
@@ -32,7 +32,7 @@ const NODE_TIMEOUT_MS: u64 = 1_000;
 const THREADS: usize = 4;
 
 struct Cluster {
-    program: Program,
+    program: ServerBinary,
     first_port: u16,
     processes: Vec<Option<Process>>,
     paused: BTreeSet<usize>,
@@ -40,7 +40,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn start(program: Program) -> Cluster {
+    fn start(program: ServerBinary) -> Cluster {
         let mut cluster = Cluster {
             program,
             // One extra port stays unused, for handshakes that never complete.
@@ -51,20 +51,20 @@ impl Cluster {
         };
         for node in 0..NODES {
             cluster.restart(node);
-            cluster.say(node, &format!("CLUSTER SET-CONFIG-EPOCH {}", node + 1));
+            cluster.send(node, &format!("CLUSTER SET-CONFIG-EPOCH {}", node + 1));
         }
         for (node, slots) in SLOTS.iter().enumerate() {
-            cluster.say(node, &format!("CLUSTER ADDSLOTSRANGE {slots}"));
+            cluster.send(node, &format!("CLUSTER ADDSLOTSRANGE {slots}"));
         }
         (1..NODES).for_each(|node| cluster.meet(0, node));
         for node in MASTERS..NODES {
             let replicate = format!("CLUSTER REPLICATE {}", cluster.id(node - MASTERS));
-            eventually("REPLICATE", || (cluster.say(node, &replicate) == "OK").then_some(()));
+            eventually("REPLICATE", || (cluster.send(node, &replicate) == "OK").then_some(()));
         }
         let is_ready = |node| {
-            cluster.say(node, "CLUSTER NODES").matches("slave").count() == NODES - MASTERS
-                && cluster.say(node, "CLUSTER INFO").contains("cluster_state:ok")
-                && !cluster.say(node, "INFO replication").contains("master_link_status:down")
+            cluster.send(node, "CLUSTER NODES").matches("slave").count() == NODES - MASTERS
+                && cluster.send(node, "CLUSTER INFO").contains("cluster_state:ok")
+                && !cluster.send(node, "INFO replication").contains("master_link_status:down")
         };
         eventually("a cluster", || (0..NODES).all(is_ready).then_some(()));
         cluster
@@ -75,17 +75,17 @@ impl Cluster {
     }
 
     /// Sends a command and returns the reply text; empty for an error, or if the node is down.
-    fn say(&self, node: usize, command: &str) -> String {
+    fn send(&self, node: usize, command: &str) -> String {
         if !self.is_up(node) {
             return String::new();
         }
         let words: Vec<&str> = command.split(' ').collect();
         let mut connection = Connection::open(self.address(node), TIMEOUT).unwrap();
-        text(connection.say(&words).unwrap())
+        text(connection.send(&words).unwrap())
     }
 
     fn id(&self, node: usize) -> String {
-        self.say(node, "CLUSTER MYID")
+        self.send(node, "CLUSTER MYID")
     }
 
     fn is_up(&self, node: usize) -> bool {
@@ -93,7 +93,7 @@ impl Cluster {
     }
 
     fn meet(&self, node: usize, other: usize) {
-        self.say(node, &format!("CLUSTER MEET 127.0.0.1 {}", self.address(other).port()));
+        self.send(node, &format!("CLUSTER MEET 127.0.0.1 {}", self.address(other).port()));
     }
 
     fn kill(&mut self, node: usize) {
@@ -114,10 +114,10 @@ impl Cluster {
     }
 
     /// Applies a random fault that leaves `asked` running, and describes it.
-    fn inject_fault(&mut self, asked: usize, rng: &mut Dice) -> String {
-        let node = (asked + 1 + rng.place(NODES - 1)) % NODES;
+    fn inject_fault(&mut self, asked: usize, rng: &mut SimRng) -> String {
+        let node = (asked + 1 + rng.index(NODES - 1)) % NODES;
         let partner = (node + MASTERS) % NODES;
-        let fault = match rng.below(14) {
+        let fault = match rng.range(14) {
             0..=2 => {
                 self.kill(node);
                 "kill"
@@ -143,18 +143,18 @@ impl Cluster {
                 "restart the partner, and kill"
             }
             8 => {
-                self.say(partner, "CONFIG SET cluster-replica-no-failover yes");
+                self.send(partner, "CONFIG SET cluster-replica-no-failover yes");
                 self.kill(node);
                 "no failover at the partner, and kill"
             }
             9 => {
                 for node in 0..NODES {
-                    self.say(node, "CLUSTER DELSLOTSRANGE 100 199");
+                    self.send(node, "CLUSTER DELSLOTSRANGE 100 199");
                 }
                 "delete slots"
             }
             10 => {
-                self.say(asked, &format!("CLUSTER FORGET {}", self.id(node)));
+                self.send(asked, &format!("CLUSTER FORGET {}", self.id(node)));
                 "forget"
             }
             11 => {
@@ -162,12 +162,12 @@ impl Cluster {
                 "meet an unused port"
             }
             12 => {
-                self.say(node, "CLUSTER FAILOVER TAKEOVER");
+                self.send(node, "CLUSTER FAILOVER TAKEOVER");
                 "takeover"
             }
             _ => {
                 for node in 0..NODES {
-                    self.say(node, "CONFIG SET cluster-require-full-coverage no");
+                    self.send(node, "CONFIG SET cluster-require-full-coverage no");
                 }
                 self.kill(node);
                 "no full coverage, and kill"
@@ -177,9 +177,9 @@ impl Cluster {
     }
 
     fn looks_broken(&self, asked: usize) -> bool {
-        let table = self.say(asked, "CLUSTER NODES");
+        let table = self.send(asked, "CLUSTER NODES");
         ["fail", "noaddr", "handshake", "disconnected"].iter().any(|word| table.contains(word))
-            || self.say(asked, "CLUSTER INFO").contains("cluster_state:fail")
+            || self.send(asked, "CLUSTER INFO").contains("cluster_state:fail")
     }
 }
 
@@ -277,7 +277,7 @@ fn differences(capture: &Capture) -> BTreeSet<String> {
 }
 
 /// The value names listed after "Not reproduced", except those that `view` does not produce.
-fn named(text: &str) -> BTreeSet<String> {
+fn reported_differences(text: &str) -> BTreeSet<String> {
     let names =
         text.lines().filter_map(|line| line.split_once("Not reproduced: ")?.1.split_once(':'));
     let is_compared = |name: &&str| !name.contains("replication") && !name.contains("an owner");
@@ -285,22 +285,22 @@ fn named(text: &str) -> BTreeSet<String> {
 }
 
 /// Breaks a cluster and captures it. Returns whether the lesson has no difference at all.
-fn is_reproduced_whole(program: Program, seed: u64) -> bool {
-    let mut rng = Dice::new(seed, "capture", 0);
+fn is_reproduced_whole(program: ServerBinary, seed: u64) -> bool {
+    let mut rng = SimRng::new(seed, "capture", 0);
     let mut cluster = Cluster::start(program);
-    let (asked, count) = (rng.place(NODES), 1 + rng.place(4));
+    let (asked, count) = (rng.index(NODES), 1 + rng.index(4));
     let mut faults = Vec::new();
     while faults.len() < count || !cluster.looks_broken(asked) {
         faults.push(cluster.inject_fault(asked, &mut rng));
-        thread::sleep(Duration::from_millis(rng.below(3 * NODE_TIMEOUT_MS)));
+        thread::sleep(Duration::from_millis(rng.range(3 * NODE_TIMEOUT_MS)));
     }
     let capture = capture(cluster.address(asked));
     drop(cluster);
     let Capture { lesson, stderr, table, .. } = &capture;
     let context = format!("seed {seed}, asked {asked}, {faults:?}\n{table}\n{stderr}");
     let differences = differences(&capture);
-    assert_eq!(differences, named(lesson), "{context}\n{lesson}");
-    assert_eq!(differences, named(stderr), "{context}\n{lesson}");
+    assert_eq!(differences, reported_differences(lesson), "{context}\n{lesson}");
+    assert_eq!(differences, reported_differences(stderr), "{context}\n{lesson}");
     let is_whole = !stderr.contains("Not reproduced");
     if !is_whole {
         println!("{context}");

@@ -28,7 +28,7 @@ impl Server {
     fn start(settings: impl FnOnce(u16) -> String) -> Option<Server> {
         let program = program()?;
         let folder = TempDir::new().unwrap();
-        certify(folder.path());
+        create_certificate(folder.path());
         let port = ports::take(1);
         let process = Process::spawn(&program, folder.path(), &settings(port), &[]).unwrap();
         eventually("redis-server listens", || TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok());
@@ -37,7 +37,7 @@ impl Server {
 }
 
 /// Creates a self-signed certificate and its key in `folder`.
-fn certify(folder: &std::path::Path) {
+fn create_certificate(folder: &std::path::Path) {
     let made = Command::new("openssl")
         .args(["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"])
         .args(["-nodes", "-keyout", "key", "-out", "certificate", "-subj", "/CN=hashslot"])
@@ -52,13 +52,16 @@ fn check(port: u16, more: &[&str], login: &[(&str, &str)]) -> (Value, Option<i32
     let mut command = Command::new(binary());
     command.args(["check", &format!("127.0.0.1:{port}"), "--json"]).args(more);
     let output = command.envs(login.iter().copied()).output().expect("hashslot starts");
-    let said = String::from_utf8_lossy(&output.stdout);
-    let wrong = String::from_utf8_lossy(&output.stderr);
-    (serde_json::from_str(&said).unwrap_or_else(|_| panic!("{said}{wrong}")), output.status.code())
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    (
+        serde_json::from_str(&stdout).unwrap_or_else(|_| panic!("{stdout}{stderr}")),
+        output.status.code(),
+    )
 }
 
 /// The numbers of the checklist items that have findings.
-fn open(report: &Value) -> Vec<u64> {
+fn open_items(report: &Value) -> Vec<u64> {
     let items = report["items"].as_array().expect("a report has items");
     assert_eq!(items.len(), ITEMS);
     let open = items.iter().filter(|item| item["open"] != Value::Array(Vec::new()));
@@ -78,7 +81,7 @@ fn each_item_is_found_on_a_node_that_has_it_wrong() {
         return;
     };
     let (report, code) = check(server.port, &[], &[]);
-    assert_eq!(open(&report), (1..=ITEMS as u64).collect::<Vec<_>>(), "{report}");
+    assert_eq!(open_items(&report), (1..=ITEMS as u64).collect::<Vec<_>>(), "{report}");
     assert_eq!(code, Some(1));
 }
 
@@ -100,7 +103,7 @@ fn nothing_is_said_of_a_node_that_has_all_right() {
     let certificate = server.folder.path().join("certificate").display().to_string();
     let login = [("HASHSLOT_USER", "admin"), ("HASHSLOT_PASSWORD", "secret")];
     let (report, _) = check(server.port, &["--tls", "--cacert", &certificate], &login);
-    assert_eq!(open(&report), [RELEASE], "{report}");
+    assert_eq!(open_items(&report), [RELEASE], "{report}");
 }
 
 #[test]

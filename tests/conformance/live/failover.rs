@@ -8,8 +8,8 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::real::{Cluster, Program};
-use hashslot_core::base::Dice;
+use hashslot::real::{Cluster, ServerBinary};
+use hashslot_core::base::SimRng;
 use hashslot_core::node::Version;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::{Line, Port};
@@ -24,14 +24,14 @@ const SIMULATED: u64 = 1_000;
 /// The default number of real trials.
 const TRIALS: u64 = 8;
 /// The number of clusters that run concurrently.
-const AT_ONCE: u64 = 4;
+const CONCURRENCY: u64 = 4;
 /// How far a real trial may lie outside the simulated range, in ms.
 const EARLIER_MS: u64 = 150;
 const LATER_MS: u64 = 300;
 /// The p-value below which the two distributions count as different.
-const PROBABILITY_MIN: f64 = 0.001;
+const MIN_P_VALUE: f64 = 0.001;
 /// The minimum number of trials for comparing medians, and their allowed difference in percent.
-const MANY: u64 = 40;
+const MEDIAN_MIN_TRIALS: u64 = 40;
 const MEDIANS_PERCENT: u64 = 5;
 
 fn trials() -> u64 {
@@ -42,27 +42,27 @@ fn trials() -> u64 {
 }
 
 /// Runs one trial on real nodes and returns the time from kill to promotion, in ms.
-fn real(program: &Program, version: Version, number: u64) -> u64 {
+fn real(program: &ServerBinary, version: Version, number: u64) -> u64 {
     let cluster = Cluster::start(program, &setup(version, number, NODE_TIMEOUT_MS));
-    let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
-    let mut dice = Dice::new(number, "the moment of the kill", 0);
-    thread::sleep(Duration::from_millis(QUIET_MS[0] + dice.below(QUIET_MS[1])));
+    let mut cluster = cluster.unwrap_or_else(|error| panic!("{error}"));
+    let mut rng = SimRng::new(number, "the moment of the kill", 0);
+    thread::sleep(Duration::from_millis(QUIET_MS[0] + rng.range(QUIET_MS[1])));
     let victim = 7000 + number as u16 % 3;
-    let heir = Port::new(victim + 3).expect("it is a port");
+    let replica = Port::new(victim + 3).expect("it is a port");
     let kill = Line::parse(&format!("$ kill {victim}")).expect("it is a step");
     let killed = Instant::now();
     assert_eq!(cluster.perform(&kill), [""; 0]);
-    while !cluster.holds(&Condition::IsMaster(heir)) {
+    while !cluster.holds(&Condition::IsMaster(replica)) {
         assert!(killed.elapsed() < Duration::from_secs(30), "trial {number}: no failover");
         thread::sleep(Duration::from_millis(2));
     }
     killed.elapsed().as_millis() as u64
 }
 
-fn real_trials(program: &Program, version: Version, count: u64) -> Vec<u64> {
+fn real_trials(program: &ServerBinary, version: Version, count: u64) -> Vec<u64> {
     let mut times = Vec::new();
-    for first in (0..count).step_by(AT_ONCE as usize) {
-        let batch = first..count.min(first + AT_ONCE);
+    for first in (0..count).step_by(CONCURRENCY as usize) {
+        let batch = first..count.min(first + CONCURRENCY);
         thread::scope(|scope| {
             let running: Vec<_> =
                 batch.map(|number| scope.spawn(move || real(program, version, number))).collect();
@@ -95,7 +95,7 @@ fn compare(version: Version) {
     println!("real trials, ms:   {real:?}, median {}", medians[0]);
     println!("simulated:         {least} to {most}, median {}", medians[1]);
     println!("rank test:         p = {probability:.4}");
-    assert!(probability >= PROBABILITY_MIN, "the two are not of one distribution");
+    assert!(probability >= MIN_P_VALUE, "the two are not of one distribution");
     let range = least.saturating_sub(EARLIER_MS)..=most + LATER_MS;
     // A busy machine may delay a trial, so each outlier is retried once.
     let outside = (0..count).zip(&real).filter(|(_, time)| !range.contains(time));
@@ -106,7 +106,7 @@ fn compare(version: Version) {
     let again: Vec<_> = outside.map(repeat).collect();
     let outside: Vec<_> = again.iter().filter(|time| !range.contains(time)).collect();
     assert!(outside.is_empty(), "{outside:?} ms are outside of {range:?}");
-    if count >= MANY {
+    if count >= MEDIAN_MIN_TRIALS {
         let off = medians[0].abs_diff(medians[1]) * 100;
         assert!(off <= medians[1] * MEDIANS_PERCENT, "the medians differ: {medians:?}");
     }

@@ -40,8 +40,8 @@ fn play(nodes: &str, steps: &[&str], options: &[&str]) -> (String, bool) {
     fs::write(&path, source).unwrap();
     let mut command = Command::new(binary());
     command.args(["test", "--on", "processes"]).args(options).arg(path);
-    let said = String::from_utf8(command.output().unwrap().stderr).unwrap();
-    (said, !mock.accept().is_err_and(|error| error.kind() == ErrorKind::WouldBlock))
+    let stderr = String::from_utf8(command.output().unwrap().stderr).unwrap();
+    (stderr, !mock.accept().is_err_and(|error| error.kind() == ErrorKind::WouldBlock))
 }
 
 #[test]
@@ -49,17 +49,17 @@ fn a_lesson_reaches_nothing_but_the_nodes_of_its_run() {
     let Some(_) = program() else { return };
     for nodes in [CLUSTER, SENTINEL] {
         let steps: Vec<&str> = ATTEMPTS.iter().filter(|it| it.0 == nodes).map(|it| it.1).collect();
-        let (said, is_reached) = play(nodes, &steps, &[]);
-        assert!(!is_reached, "{said}");
+        let (stderr, is_reached) = play(nodes, &steps, &[]);
+        assert!(!is_reached, "{stderr}");
         // A client redirect is rejected when connecting, not as a step.
         let refused = steps.iter().filter(|step| !step.contains("MOVED")).count();
-        assert_eq!(said.matches("add --allow-outside").count(), refused, "{said}");
+        assert_eq!(stderr.matches("add --allow-outside").count(), refused, "{stderr}");
     }
 }
 
 #[test]
 fn the_flag_lets_a_trusted_lesson_reach_the_mock() {
     let Some(_) = program() else { return };
-    let (said, is_reached) = play(CLUSTER, &[ATTEMPTS[0].1], &["--allow-outside"]);
-    assert!(is_reached, "{said}");
+    let (stderr, is_reached) = play(CLUSTER, &[ATTEMPTS[0].1], &["--allow-outside"]);
+    assert!(is_reached, "{stderr}");
 }

@@ -9,19 +9,19 @@ use std::thread;
 use std::time::Instant;
 
 use hashslot::parallel;
-use hashslot::real::{Cluster, Program, play};
-use hashslot_core::lab::{SHELF, setup_of};
+use hashslot::real::{Cluster, ServerBinary, play};
+use hashslot_core::lab::{BUILTIN_LESSONS, setup_of};
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
 use hashslot_core::sim::step::{Line, Step};
-use hashslot_tests::live::{can_cut, program};
+use hashslot_tests::live::{can_partition, program};
 use hashslot_tests::report::retried;
 
 /// Runs a lesson on real processes and returns its rendered diagnostics; `None` if it passes.
-fn mistakes(program: &Program, lesson: &Arc<Lesson>) -> Option<String> {
+fn lesson_errors(program: &ServerBinary, lesson: &Arc<Lesson>) -> Option<String> {
     let begun = Instant::now();
     let mut cluster = match Cluster::start(program, &setup_of(&lesson.front)) {
         Ok(cluster) => cluster,
-        Err(trouble) => return Some(format!("{}: {trouble}", lesson.front.title)),
+        Err(error) => return Some(format!("{}: {error}", lesson.front.title)),
     };
     let findings = play(Arc::clone(lesson), &mut cluster, |_, _, _| {});
     println!("{:<30} {:>4} s", lesson.front.title, begun.elapsed().as_secs());
@@ -29,7 +29,7 @@ fn mistakes(program: &Program, lesson: &Arc<Lesson>) -> Option<String> {
     (!found.is_empty()).then(|| render_all(&found, Colour::Plain))
 }
 
-fn cuts(lesson: &Lesson) -> bool {
+fn uses_partitions(lesson: &Lesson) -> bool {
     let is_cut = |line: &Line| matches!(line, Line::Step(Step::Cut { .. } | Step::Partition(_)));
     let labs = lesson.blocks.iter().filter_map(|block| match block {
         Block::Lab(lab) => Some(lab),
@@ -41,16 +41,17 @@ fn cuts(lesson: &Lesson) -> bool {
 #[test]
 fn every_shipped_lesson_holds_on_real_nodes() {
     let Some(program) = program() else { return };
-    let lessons = SHELF.iter().map(|shelved| {
-        let lesson = Lesson::parse(shelved.file, shelved.source);
+    let lessons = BUILTIN_LESSONS.iter().map(|builtin| {
+        let lesson = Lesson::parse(builtin.file, builtin.source);
         Arc::new(lesson.expect("a test reads every lesson"))
     });
-    let lessons: Vec<_> = lessons.filter(|lesson| !cuts(lesson) || can_cut()).collect();
-    let results = parallel::map(&lessons, lessons.len(), |lesson| mistakes(&program, lesson));
+    let lessons: Vec<_> =
+        lessons.filter(|lesson| !uses_partitions(lesson) || can_partition()).collect();
+    let results = parallel::map(&lessons, lessons.len(), |lesson| lesson_errors(&program, lesson));
     let failed = lessons.iter().zip(results).filter_map(|(lesson, found)| Some((lesson, found?)));
     let again = |(lesson, first): (&Arc<Lesson>, String)| {
         retried(&lesson.file, &first);
-        mistakes(&program, lesson).map(|second| format!("{first}\n{second}"))
+        lesson_errors(&program, lesson).map(|second| format!("{first}\n{second}"))
     };
     let found: Vec<String> = failed.filter_map(again).collect();
     assert!(found.is_empty(), "{}", found.join("\n"));

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
-use hashslot::real::{Cluster, Program, Row};
+use hashslot::real::{Cluster, NodeEntry, ServerBinary};
 use hashslot_core::node::Version;
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::{Line, Port};
@@ -18,8 +18,8 @@ fn setup(masters: u16, replicas: u16) -> Setup {
     setup
 }
 
-fn start(program: &Program, setup: &Setup) -> Cluster {
-    Cluster::start(program, setup).unwrap_or_else(|trouble| panic!("{trouble}"))
+fn start(program: &ServerBinary, setup: &Setup) -> Cluster {
+    Cluster::start(program, setup).unwrap_or_else(|error| panic!("{error}"))
 }
 
 fn port(number: u16) -> Port {
@@ -33,7 +33,7 @@ fn printed(cluster: &mut Cluster, line: &str) -> String {
 }
 
 /// Runs script lines and asserts that they print nothing.
-fn quietly(cluster: &mut Cluster, lines: &[&str]) {
+fn run_silent(cluster: &mut Cluster, lines: &[&str]) {
     for line in lines {
         assert_eq!(printed(cluster, line), "", "{line}");
     }
@@ -53,8 +53,8 @@ fn what_a_target_cannot_do_is_said() {
         "$ resume 7000",
     ];
     for line in refused {
-        let said = printed(&mut cluster, line);
-        assert!(said.starts_with("(refused) "), "{line}: {said}");
+        let output = printed(&mut cluster, line);
+        assert!(output.starts_with("(refused) "), "{line}: {output}");
     }
 }
 
@@ -62,7 +62,7 @@ fn what_a_target_cannot_do_is_said() {
 fn a_dropped_kind_of_message_is_missed() {
     let Some(program) = program() else { return };
     let mut cluster = start(&program, &setup(1, 1));
-    quietly(&mut cluster, &["$ drop pong 7000 -> 7001"]);
+    run_silent(&mut cluster, &["$ drop pong 7000 -> 7001"]);
     let mut row = 0;
     let last = await_row(&mut cluster, |seen| {
         row = if seen.ping_sent_ms > 0 { row + 1 } else { 0 };
@@ -71,7 +71,7 @@ fn a_dropped_kind_of_message_is_missed() {
     // While other traffic arrives from 7000, no new ping is sent and the link is not closed. The
     // dropped pong stays outstanding until a new link starts with a ping.
     let id = cluster.id_of(port(7000)).expect("it has an id");
-    quietly(&mut cluster, &["$ drop none"]);
+    run_silent(&mut cluster, &["$ drop none"]);
     let killed =
         cluster.ask_text(port(7001), &["DEBUG", "CLUSTERLINK", "KILL", "TO", &id.to_string()]);
     assert_eq!(killed.as_deref(), Some("OK"));
@@ -79,7 +79,7 @@ fn a_dropped_kind_of_message_is_missed() {
 }
 
 /// Polls 7001's CLUSTER NODES entry for 7000 until the predicate holds, and returns that entry.
-fn await_row(cluster: &mut Cluster, mut is_so: impl FnMut(&Row) -> bool) -> Row {
+fn await_row(cluster: &mut Cluster, mut predicate: impl FnMut(&NodeEntry) -> bool) -> NodeEntry {
     let id = cluster.id_of(port(7000)).expect("it has an id");
     let begun = Instant::now();
     loop {
@@ -87,7 +87,7 @@ fn await_row(cluster: &mut Cluster, mut is_so: impl FnMut(&Row) -> bool) -> Row 
         thread::sleep(Duration::from_millis(20));
         let view = cluster.topology(port(7001)).expect("7001 answers");
         let seen = view.row(id).expect("7001 knows 7000");
-        if is_so(seen) {
+        if predicate(seen) {
             return seen.clone();
         }
     }
@@ -95,10 +95,11 @@ fn await_row(cluster: &mut Cluster, mut is_so: impl FnMut(&Row) -> bool) -> Row 
 
 #[test]
 fn a_missing_or_other_server_is_told_with_its_remedy() {
-    let missing = Program::at(Path::new("no-such-redis-server"), Version::default())
+    let missing = ServerBinary::at(Path::new("no-such-redis-server"), Version::default())
         .expect_err("it is not there");
     assert!(missing.to_string().contains("Install Redis 7.0"), "{missing}");
-    let other = Program::at(Path::new("echo"), Version::default()).expect_err("it is no server");
+    let other =
+        ServerBinary::at(Path::new("echo"), Version::default()).expect_err("it is no server");
     assert!(other.to_string().contains("HASHSLOT_REDIS_SERVER"), "{other}");
 }
 

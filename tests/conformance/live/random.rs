@@ -9,24 +9,26 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_core::base::Dice;
+use hashslot_core::base::SimRng;
 use hashslot_core::store::Reply;
-use hashslot_tests::live::grammar::{Grammar, ONLY_WRONG};
+use hashslot_tests::live::grammar::{Grammar, INVALID_ONLY};
 use hashslot_tests::live::program;
-use hashslot_tests::live::random::{CONNECTIONS, Sent, SlotChange, Stage, words};
+use hashslot_tests::live::random::{
+    CONNECTIONS, ClusterPair, SentCommand, SlotChange, parse_command,
+};
 
 const CALLS: usize = 30_000;
 /// The number of commands per script, in a normal and in a very long run.
-const SCRIPT: usize = 60;
-const LONG_SCRIPT: usize = 300;
-const VERY_MANY: usize = 200_000;
+const SCRIPT_LEN: usize = 60;
+const LONG_SCRIPT_LEN: usize = 300;
+const LONG_RUN_CALLS: usize = 200_000;
 /// The highest RNG value for which a script repeats a rare outcome.
 const RARE: u64 = 5;
 /// The minimum number of occurrences of each outcome.
-const ENOUGH: usize = 20;
+const MIN_OCCURRENCES: usize = 20;
 
 /// Commands that cannot succeed in a cluster or in these scripts.
-const NEVER_RIGHT: &[&str] = &[
+const NEVER_SUCCEED: &[&str] = &[
     "move",
     "swapdb",
     "replicaof",
@@ -71,18 +73,18 @@ type Kind = (String, String);
 /// Outcome statistics of the run.
 #[derive(Default)]
 struct Counts {
-    kinds: BTreeMap<Kind, Found>,
+    kinds: BTreeMap<Kind, Occurrences>,
     /// The commands of the current script that have succeeded so far.
-    sent: Vec<Sent>,
+    sent: Vec<SentCommand>,
     replies: usize,
     errors: usize,
     /// The transaction state of each connection.
-    within: [Within; CONNECTIONS.len()],
+    within: [TxState; CONNECTIONS.len()],
 }
 
 /// The count of one outcome, with two examples because the commands that caused it are only
 /// guessed.
-struct Found {
+struct Occurrences {
     times: usize,
     first: Example,
     last: Example,
@@ -91,15 +93,15 @@ struct Found {
 /// A command that produced an outcome, with the earlier commands that may have caused it.
 #[derive(Clone)]
 struct Example {
-    before: Vec<Sent>,
-    sent: Sent,
-    within: Within,
+    before: Vec<SentCommand>,
+    sent: SentCommand,
+    within: TxState,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Within {
+enum TxState {
     #[default]
-    Nothing,
+    Idle,
     Transaction,
 }
 
@@ -109,23 +111,23 @@ impl Counts {
         self.sent.clear();
     }
 
-    fn count(&mut self, names: &[&'static str], sent: &Sent, reply: &Reply) {
+    fn count(&mut self, names: &[&'static str], sent: &SentCommand, reply: &Reply) {
         let name = name_of(names, &sent.call);
         let within = &mut self.within[sent.by];
         let was = *within;
         match (&name[..], reply.is_error()) {
-            ("multi", false) => *within = Within::Transaction,
-            ("exec" | "discard", _) => *within = Within::Nothing,
+            ("multi", false) => *within = TxState::Transaction,
+            ("exec" | "discard", _) => *within = TxState::Idle,
             _ => {}
         }
         self.replies += 1;
         self.errors += usize::from(reply.is_error());
         let outcome = outcome_of(&sent.call, reply);
-        let is_of_all = calls() < VERY_MANY && ROUTING.contains(&code_of(&outcome));
+        let is_of_all = calls() < LONG_RUN_CALLS && ROUTING.contains(&code_of(&outcome));
         let kind = (if is_of_all { "(any command)".to_owned() } else { name }, outcome);
         let last =
-            Example { before: before(&self.sent, sent, was), sent: sent.clone(), within: was };
-        let new = || Found { times: 0, first: last.clone(), last: last.clone() };
+            Example { before: context_of(&self.sent, sent, was), sent: sent.clone(), within: was };
+        let new = || Occurrences { times: 0, first: last.clone(), last: last.clone() };
         let found = self.kinds.entry(kind).or_insert_with(new);
         found.times += 1;
         found.last = last;
@@ -156,16 +158,16 @@ impl Counts {
     }
 
     /// Picks an example of a random outcome that is still rare.
-    fn rare(&self, dice: &mut Dice) -> Option<&Example> {
+    fn rare(&self, rng: &mut SimRng) -> Option<&Example> {
         let rare = self.kinds.iter().filter(|(kind, found)| is_rare(kind, found.times));
         let rare: Vec<_> = rare.map(|(_, found)| found).collect();
-        let chosen = rare.get(dice.below(rare.len().max(1) as u64) as usize)?;
-        Some(if dice.below(2) == 0 { &chosen.first } else { &chosen.last })
+        let chosen = rare.get(rng.range(rare.len().max(1) as u64) as usize)?;
+        Some(if rng.range(2) == 0 { &chosen.first } else { &chosen.last })
     }
 }
 
 fn is_rare(kind: &Kind, times: usize) -> bool {
-    kind.1 != QUEUED && times < ENOUGH
+    kind.1 != QUEUED && times < MIN_OCCURRENCES
 }
 
 /// The command-table name of a command; `unknown` if it has none.
@@ -218,104 +220,109 @@ fn kind_of_error(call: &[Bytes], text: &str) -> String {
 }
 
 /// Generates a script of single commands, transactions and repeats of rare outcomes.
-fn script(stage: &Stage, grammar: &Grammar, counts: &Counts, dice: &mut Dice) -> Vec<Sent> {
-    let mut script = stage.preamble();
+fn script(
+    pair: &ClusterPair,
+    grammar: &Grammar,
+    counts: &Counts,
+    rng: &mut SimRng,
+) -> Vec<SentCommand> {
+    let mut script = pair.preamble();
     let names: Vec<&str> = grammar.names().collect();
-    let length = if calls() < VERY_MANY { SCRIPT } else { LONG_SCRIPT };
+    let length = if calls() < LONG_RUN_CALLS { SCRIPT_LEN } else { LONG_SCRIPT_LEN };
     while script.len() < length {
         let chosen = match counts.replies < calls() {
-            true => dice.below(12),
-            false => RARE + dice.below(2),
+            true => rng.range(12),
+            false => RARE + rng.range(2),
         };
         match chosen {
-            0 if dice.below(8) == 0 => {
-                let change = dice.below(SlotChange::ALL.len() as u64) as usize;
-                script.extend(stage.transaction_in_a_changing_slot(&SlotChange::ALL[change]));
+            0 if rng.range(8) == 0 => {
+                let change = rng.range(SlotChange::ALL.len() as u64) as usize;
+                script.extend(pair.transaction_in_a_changing_slot(&SlotChange::ALL[change]));
             }
-            0 => transaction(grammar, &mut script, dice),
+            0 => transaction(grammar, &mut script, rng),
             1 => {
-                let (place, call) = grammar.recipe(dice);
+                let (place, call) = grammar.recipe(rng);
                 let by = CONNECTIONS.iter().position(|&(_, node)| node == place);
-                let sent = Sent { by: by.expect("a node has a connection"), call };
-                let takes_back = stage.takes_back(&sent);
-                if takes_back.is_some() && dice.below(2) == 0 {
-                    let call = words("CONFIG SET cluster-allow-reads-when-down yes");
-                    script.push(Sent { by: sent.by, call });
+                let sent = SentCommand { by: by.expect("a node has a connection"), call };
+                let undo = pair.undo_command(&sent);
+                if undo.is_some() && rng.range(2) == 0 {
+                    let call = parse_command("CONFIG SET cluster-allow-reads-when-down yes");
+                    script.push(SentCommand { by: sent.by, call });
                 }
                 script.push(sent);
-                if let Some(takes_back) = takes_back {
-                    script.extend((0..4).map(|_| Sent {
-                        by: takes_back.by,
-                        call: grammar.call(CONNECTIONS[takes_back.by].1, dice),
+                if let Some(undo) = undo {
+                    script.extend((0..4).map(|_| SentCommand {
+                        by: undo.by,
+                        call: grammar.random_command(CONNECTIONS[undo.by].1, rng),
                     }));
-                    script.push(takes_back);
+                    script.push(undo);
                 }
             }
             2..=RARE => {
-                if let Some(example) = counts.rare(dice) {
-                    again(&mut script, example);
+                if let Some(example) = counts.rare(rng) {
+                    repeat_example(&mut script, example);
                 }
             }
             6..=9 => {
                 let may_be_right: Vec<&str> =
-                    names.iter().copied().filter(|name| !ONLY_WRONG.contains(name)).collect();
-                let one = |dice: &mut Dice| pick(&may_be_right, dice);
-                let candidates = [one(dice), one(dice), one(dice)];
+                    names.iter().copied().filter(|name| !INVALID_ONLY.contains(name)).collect();
+                let one = |rng: &mut SimRng| pick(&may_be_right, rng);
+                let candidates = [one(rng), one(rng), one(rng)];
                 let name = candidates.into_iter().min_by_key(|name| counts.successes(name));
-                script.push(sent(grammar, name, dice));
+                script.push(random_command(grammar, name, rng));
             }
-            _ => script.push(sent(grammar, None, dice)),
+            _ => script.push(random_command(grammar, None, rng)),
         }
     }
     script
 }
 
-fn pick<'a>(names: &[&'a str], dice: &mut Dice) -> &'a str {
-    names[dice.below(names.len() as u64) as usize]
+fn pick<'a>(names: &[&'a str], rng: &mut SimRng) -> &'a str {
+    names[rng.range(names.len() as u64) as usize]
 }
 
-fn sent(grammar: &Grammar, name: Option<&str>, dice: &mut Dice) -> Sent {
-    let by = dice.below(CONNECTIONS.len() as u64) as usize;
+fn random_command(grammar: &Grammar, name: Option<&str>, rng: &mut SimRng) -> SentCommand {
+    let by = rng.range(CONNECTIONS.len() as u64) as usize;
     let place = CONNECTIONS[by].1;
     let call = match name {
-        Some(name) => grammar.call_named(name, place, dice),
-        None => grammar.call(place, dice),
+        Some(name) => grammar.named_command(name, place, rng),
+        None => grammar.random_command(place, rng),
     };
-    Sent { by, call }
+    SentCommand { by, call }
 }
 
 /// Appends a transaction: sometimes WATCH, then MULTI, a few commands, and EXEC or DISCARD.
-fn transaction(grammar: &Grammar, script: &mut Vec<Sent>, dice: &mut Dice) {
-    let first = sent(grammar, Some("set"), dice);
+fn transaction(grammar: &Grammar, script: &mut Vec<SentCommand>, rng: &mut SimRng) {
+    let first = random_command(grammar, Some("set"), rng);
     let by = first.by;
-    if dice.below(2) == 0 && first.call.len() > 1 {
-        script.push(Sent { by, call: vec![Bytes::from("WATCH"), first.call[1].clone()] });
-        if dice.below(2) == 0 {
+    if rng.range(2) == 0 && first.call.len() > 1 {
+        script.push(SentCommand { by, call: vec![Bytes::from("WATCH"), first.call[1].clone()] });
+        if rng.range(2) == 0 {
             let other = if by == 0 { 1 } else { 0 };
-            script.push(Sent { by: other, ..first.clone() });
+            script.push(SentCommand { by: other, ..first.clone() });
         }
     }
-    script.push(Sent { by, call: words("MULTI") });
-    for _ in 0..dice.below(4) {
-        let call = grammar.call(CONNECTIONS[by].1, dice);
-        script.push(Sent { by, call });
+    script.push(SentCommand { by, call: parse_command("MULTI") });
+    for _ in 0..rng.range(4) {
+        let call = grammar.random_command(CONNECTIONS[by].1, rng);
+        script.push(SentCommand { by, call });
     }
-    let end = if dice.below(5) == 0 { "DISCARD" } else { "EXEC" };
-    script.push(Sent { by, call: words(end) });
+    let end = if rng.range(5) == 0 { "DISCARD" } else { "EXEC" };
+    script.push(SentCommand { by, call: parse_command(end) });
 }
 
 /// Appends a command with a rare outcome, preceded by its recorded context.
-fn again(script: &mut Vec<Sent>, example: &Example) {
+fn repeat_example(script: &mut Vec<SentCommand>, example: &Example) {
     let by = example.sent.by;
     script.extend(example.before.iter().cloned());
     match example.within {
         // The MULTI and the queued commands are already in `before`.
-        Within::Transaction if is_exec(&example.sent) => script.push(example.sent.clone()),
-        Within::Nothing => script.push(example.sent.clone()),
-        Within::Transaction => {
-            script.push(Sent { by, call: words("MULTI") });
+        TxState::Transaction if is_exec(&example.sent) => script.push(example.sent.clone()),
+        TxState::Idle => script.push(example.sent.clone()),
+        TxState::Transaction => {
+            script.push(SentCommand { by, call: parse_command("MULTI") });
             script.push(example.sent.clone());
-            script.push(Sent { by, call: words("DISCARD") });
+            script.push(SentCommand { by, call: parse_command("DISCARD") });
         }
     }
 }
@@ -324,33 +331,33 @@ fn again(script: &mut Vec<Sent>, example: &Example) {
 const SLOT_CHANGES: &[&str] =
     &["addslots", "addslotsrange", "delslots", "delslotsrange", "setslot"];
 
-fn is_exec(sent: &Sent) -> bool {
+fn is_exec(sent: &SentCommand) -> bool {
     is_named(sent, b"exec")
 }
 
-fn is_named(sent: &Sent, name: &[u8]) -> bool {
+fn is_named(sent: &SentCommand, name: &[u8]) -> bool {
     sent.call.first().is_some_and(|first| first.eq_ignore_ascii_case(name))
 }
 
 /// Selects the recent commands that may affect `now`: those on its key, those that change the whole
 /// cluster, and the transaction that it executes. The original order is kept.
-fn before(sent: &[Sent], now: &Sent, within: Within) -> Vec<Sent> {
+fn context_of(sent: &[SentCommand], now: &SentCommand, within: TxState) -> Vec<SentCommand> {
     let begins = match within {
-        Within::Transaction if is_exec(now) => {
+        TxState::Transaction if is_exec(now) => {
             sent.iter().rposition(|one| one.by == now.by && is_named(one, b"multi"))
         }
-        Within::Transaction | Within::Nothing => None,
+        TxState::Transaction | TxState::Idle => None,
     };
     let is_run = |at: usize, by: usize| by == now.by && begins.is_some_and(|begins| at >= begins);
-    let changes_all = |one: &Sent| {
+    let changes_all = |one: &SentCommand| {
         let word = |index: usize| one.call.get(index).map(|word| word.to_ascii_lowercase());
         let second = word(1).unwrap_or_default();
         let is_about_slots = SLOT_CHANGES.iter().any(|name| name.as_bytes() == second);
         (is_about_slots || second == b"set") && one.call.len() > 2
     };
-    let is_same_key = |one: &Sent| now.call.len() > 1 && one.call.contains(&now.call[1]);
+    let is_same_key = |one: &SentCommand| now.call.len() > 1 && one.call.contains(&now.call[1]);
     let (mut of_all, mut of_key) = (8, 4);
-    let mut before: Vec<Sent> = Vec::new();
+    let mut before: Vec<SentCommand> = Vec::new();
     for (at, one) in sent.iter().enumerate().rev() {
         if is_run(at, one.by) {
             before.push(one.clone());
@@ -373,19 +380,19 @@ fn before(sent: &[Sent], now: &Sent, within: Within) -> Vec<Sent> {
 #[test]
 fn calls_at_random_are_answered_alike() {
     let Some(program) = program() else { return };
-    let mut stage = Stage::start(&program);
-    let grammar = stage.grammar();
+    let mut pair = ClusterPair::start(&program);
+    let grammar = pair.grammar();
     let names: Vec<&'static str> = grammar.names().collect();
     let mut counts = Counts::default();
-    let mut dice = Dice::new(seed(), "calls on a cluster", 0);
+    let mut rng = SimRng::new(seed(), "calls on a cluster", 0);
     let wanted = calls();
     while counts.replies < wanted || counts.has_rare() && counts.replies < wanted * 4 {
-        let script = script(&stage, &grammar, &counts, &mut dice);
+        let script = script(&pair, &grammar, &counts, &mut rng);
         counts.begin_script();
-        let found = stage.play(&script, |sent, reply| counts.count(&names, sent, reply));
+        let found = pair.play(&script, |sent, reply| counts.count(&names, sent, reply));
         if let Some(found) = found {
-            let (script, found) = stage.shrink(script, found);
-            let lines: Vec<String> = script.iter().map(Sent::line).collect();
+            let (script, found) = pair.shrink(script, found);
+            let lines: Vec<String> = script.iter().map(SentCommand::line).collect();
             panic!(
                 "after {} calls:\n{}\nthe real cluster answers: {}\nthe simulated one:        {}",
                 counts.replies,
@@ -395,13 +402,13 @@ fn calls_at_random_are_answered_alike() {
             );
         }
     }
-    judge(&names, &counts);
+    assert_coverage(&names, &counts);
 }
 
 /// Prints the outcome table and asserts that the coverage is sufficient.
-fn judge(names: &[&str], counts: &Counts) {
+fn assert_coverage(names: &[&str], counts: &Counts) {
     println!("{:<30} {:>7}  came of it", "command", "times");
-    for ((name, outcome), Found { times, .. }) in &counts.kinds {
+    for ((name, outcome), Occurrences { times, .. }) in &counts.kinds {
         println!("{name:<30} {times:>7}  {outcome}");
     }
     let (replies, errors) = (counts.replies, counts.errors);
@@ -410,16 +417,20 @@ fn judge(names: &[&str], counts: &Counts) {
     let rare = counts.kinds.iter().filter(|(kind, found)| is_rare(kind, found.times));
     let rare: Vec<_> = rare
         .map(|(kind, found)| {
-            let lines: Vec<String> = found.first.before.iter().map(Sent::line).collect();
+            let lines: Vec<String> = found.first.before.iter().map(SentCommand::line).collect();
             (kind, found.times, lines, found.first.sent.line())
         })
         .collect();
     let failing: Vec<_> = names
         .iter()
-        .filter(|name| !NEVER_RIGHT.contains(name) && !ONLY_WRONG.contains(name))
-        .filter(|name| counts.successes(name) < ENOUGH)
+        .filter(|name| !NEVER_SUCCEED.contains(name) && !INVALID_ONLY.contains(name))
+        .filter(|name| counts.successes(name) < MIN_OCCURRENCES)
         .collect();
     assert!(failing.is_empty(), "they hardly ever succeed: {failing:?}");
     let rare: Vec<String> = rare.into_iter().map(|rare| format!("{rare:?}")).collect();
-    assert!(rare.is_empty(), "these came up less than {ENOUGH} times:\n{}", rare.join("\n"));
+    assert!(
+        rare.is_empty(),
+        "these came up less than {MIN_OCCURRENCES} times:\n{}",
+        rare.join("\n")
+    );
 }

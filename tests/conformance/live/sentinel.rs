@@ -9,22 +9,22 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use hashslot::real::diff::masked;
-use hashslot::real::{Cluster, Program};
-use hashslot_core::base::{NodeId, Span};
+use hashslot::real::{Cluster, ServerBinary};
+use hashslot_core::base::{NodeId, SimDuration};
 use hashslot_core::sim::step::{Port, Step};
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_core::view::log_of;
 use hashslot_tests::live::program;
 use hashslot_tests::mann_whitney::median;
-use hashslot_tests::real::call;
+use hashslot_tests::real::parse_command;
 use hashslot_tests::report::retry;
 use hashslot_tests::seeds;
 
 const DOWN_AFTER_MS: u64 = 2_000;
 const SENTINELS: [u16; 3] = [7003, 7004, 7005];
-const AT_ONCE: u64 = 10;
-const POLL: Span = Span::from_millis(20);
+const CONCURRENCY: u64 = 10;
+const POLL: SimDuration = SimDuration::from_millis(20);
 const POLLS_MAX: usize = 3_000;
 
 fn setup(seed: u64, down_after_ms: u64) -> Setup {
@@ -43,7 +43,7 @@ enum Side {
 }
 
 impl Side {
-    fn real(program: &Program, setup: &Setup) -> Side {
+    fn real(program: &ServerBinary, setup: &Setup) -> Side {
         Side::Real(Box::new(Cluster::start(program, setup).expect("it forms")), Instant::now())
     }
 
@@ -51,8 +51,8 @@ impl Side {
         Side::Simulated(Box::new((World::formed(setup), Trace::new(Level::Facts))))
     }
 
-    fn ask(&mut self, node: u16, line: &str) -> Reply {
-        let args = call(line);
+    fn send(&mut self, node: u16, line: &str) -> Reply {
+        let args = parse_command(line);
         let reply = match self {
             Side::Real(cluster, _) => {
                 let args = cluster.names().call_to_real(&args);
@@ -103,9 +103,9 @@ impl Side {
         log.lines().filter_map(event).collect()
     }
 
-    fn wait(&mut self, mut is_so: impl FnMut(&mut Side, u16) -> bool) {
+    fn wait(&mut self, mut predicate: impl FnMut(&mut Side, u16) -> bool) {
         for _ in 0..POLLS_MAX {
-            if SENTINELS.into_iter().all(|node| is_so(self, node)) {
+            if SENTINELS.into_iter().all(|node| predicate(self, node)) {
                 return;
             }
             self.apply(&Step::Run(POLL));
@@ -119,24 +119,26 @@ struct Trial {
     /// The time from the kill until all Sentinels report the new master.
     took_ms: u64,
     /// What each Sentinel published from SDOWN until it switched to the new master.
-    stories: [Vec<String>; 3],
+    event_logs: [Vec<String>; 3],
 }
 
 /// Runs one failover. The kills of ten consecutive trials fall into different seconds of the INFO
 /// period.
 fn trial(mut side: Side, number: u64) -> Trial {
-    side.ask(7001, "CONFIG SET replica-priority 10");
-    side.apply(&Step::Run(Span::from_millis(number * 1_037 % 10_000)));
+    side.send(7001, "CONFIG SET replica-priority 10");
+    side.apply(&Step::Run(SimDuration::from_millis(number * 1_037 % 10_000)));
     side.apply(&Step::Kill(port(7000)));
     let killed = side.now();
-    let heir = Reply::Array(vec![Reply::bulk("127.0.0.1"), Reply::bulk("7001")]);
-    side.wait(|side, node| side.ask(node, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster") == heir);
+    let new_master = Reply::Array(vec![Reply::bulk("127.0.0.1"), Reply::bulk("7001")]);
+    side.wait(|side, node| {
+        side.send(node, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster") == new_master
+    });
     let took_ms = (side.now() - killed).as_millis() as u64;
     let is_switch = |event: &String| event.contains("+switch-master");
     side.wait(|side, node| side.events(node).iter().any(is_switch));
     // Whether a leader removes ODOWN before it switches depends on a single tick (see FIDELITY).
     let is_certain = |event: &&String| !event.contains("-odown");
-    let story = |node| {
+    let event_log = |node| {
         let events = side.events(node);
         let told = events.split_inclusive(is_switch).next().unwrap_or_default();
         told.iter()
@@ -145,14 +147,14 @@ fn trial(mut side: Side, number: u64) -> Trial {
             .cloned()
             .collect()
     };
-    Trial { took_ms, stories: SENTINELS.map(story) }
+    Trial { took_ms, event_logs: SENTINELS.map(event_log) }
 }
 
 fn simulated(down_after_ms: u64) -> Vec<Trial> {
     seeds::play(300, |seed| trial(Side::simulated(setup(seed, down_after_ms)), seed))
 }
 
-fn real(program: &Program, count: u64) -> Vec<Trial> {
+fn real(program: &ServerBinary, count: u64) -> Vec<Trial> {
     let play = |number| trial(Side::real(program, &setup(0, DOWN_AFTER_MS)), number);
     let numbers: Vec<u64> = (0..count).collect();
     let together = |numbers: &[u64]| {
@@ -161,7 +163,7 @@ fn real(program: &Program, count: u64) -> Vec<Trial> {
             all.into_iter().map(|one| one.join().expect("a trial ends")).collect::<Vec<_>>()
         })
     };
-    numbers.chunks(AT_ONCE as usize).flat_map(together).collect()
+    numbers.chunks(CONCURRENCY as usize).flat_map(together).collect()
 }
 
 /// Describes how the trials differ, if they do. The medians must be within 10 percent, and in every
@@ -169,9 +171,9 @@ fn real(program: &Program, count: u64) -> Vec<Trial> {
 fn difference(real: &[Trial], simulated: &[Trial]) -> Option<String> {
     let times = |trials: &[Trial]| trials.iter().map(|one| one.took_ms).collect::<Vec<_>>();
     let (theirs, ours) = (median(&times(real)), median(&times(simulated)));
-    let is_known = |story| simulated.iter().any(|one| one.stories.contains(story));
+    let is_known = |event_log| simulated.iter().any(|one| one.event_logs.contains(event_log));
     let odd: Vec<_> =
-        real.iter().filter_map(|one| one.stories.iter().find(|it| !is_known(it))).collect();
+        real.iter().filter_map(|one| one.event_logs.iter().find(|it| !is_known(it))).collect();
     println!("real {theirs} ms, simulated {ours} ms; {} of {} odd", odd.len(), real.len());
     if theirs.abs_diff(ours) * 10 > theirs {
         return Some(format!("the median is {ours} ms, and {theirs} ms on real Sentinels"));
@@ -183,7 +185,7 @@ fn difference(real: &[Trial], simulated: &[Trial]) -> Option<String> {
 fn a_failover_has_the_events_and_the_time_of_a_real_one() {
     let Some(program) = program() else { return };
     let count = std::env::var("HASHSLOT_TRIALS");
-    let count = count.map_or(AT_ONCE, |text| text.parse().expect("it is a number"));
+    let count = count.map_or(CONCURRENCY, |text| text.parse().expect("it is a number"));
     let simulated = simulated(DOWN_AFTER_MS);
     let attempt = || difference(&real(&program, count), &simulated).map_or(Ok(()), Err);
     retry("the trials", 3, attempt).unwrap_or_else(|difference| panic!("{difference}"));
@@ -194,9 +196,9 @@ fn a_slower_failover_and_another_order_are_noticed() {
     let (usual, mut other) = (simulated(DOWN_AFTER_MS), simulated(DOWN_AFTER_MS));
     assert_eq!(difference(&usual, &other), None);
     assert!(difference(&usual, &simulated(DOWN_AFTER_MS + 500)).is_some());
-    for story in other.iter_mut().flat_map(|one| &mut one.stories) {
-        if let Some(at) = story.iter().position(|event| event.contains("+selected-slave")) {
-            story.swap(at, at + 1);
+    for event_log in other.iter_mut().flat_map(|one| &mut one.event_logs) {
+        if let Some(at) = event_log.iter().position(|event| event.contains("+selected-slave")) {
+            event_log.swap(at, at + 1);
         }
     }
     assert!(difference(&usual, &other).is_some());
@@ -238,7 +240,7 @@ fn a_sentinel_answers_as_a_real_one() {
     let same = retry("the calls", 3, || {
         let (mut real, mut ours) = (Side::real(&program, &setup), Side::simulated(setup.clone()));
         let differs = |line: &&str| {
-            let (theirs, ours) = (real.ask(7003, line), ours.ask(7003, line));
+            let (theirs, ours) = (real.send(7003, line), ours.send(7003, line));
             (theirs != ours).then(|| format!("{line}\n  real {theirs:?}\n  ours {ours:?}\n"))
         };
         let differences: String = CALLS.iter().filter_map(differs).collect();

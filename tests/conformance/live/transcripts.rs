@@ -3,16 +3,16 @@
 //! attempt.
 
 use hashslot::parallel;
-use hashslot::real::Program;
+use hashslot::real::ServerBinary;
 use hashslot_tests::live::play::{problems, real, simulated, write_recording};
 use hashslot_tests::live::program;
 use hashslot_tests::live::transcript::Transcript;
 use hashslot_tests::report::retry;
 
 /// The number of clusters that run concurrently.
-const AT_ONCE: usize = 4;
+const CONCURRENCY: usize = 4;
 
-fn record(program: &Program, transcript: &Transcript) -> Result<(), String> {
+fn record(program: &ServerBinary, transcript: &Transcript) -> Result<(), String> {
     let ours = simulated(transcript);
     let recording = retry(&transcript.name, 2, || {
         let recording = real(program, transcript, &ours);
@@ -31,7 +31,7 @@ fn transcripts_are_the_same_on_a_real_cluster() {
     let mut transcripts = Transcript::all();
     transcripts.retain(|transcript| transcript.name.contains(&wanted));
     assert!(!transcripts.is_empty(), "no transcript is called {wanted}");
-    let results = parallel::map(&transcripts, AT_ONCE, |one| record(&program, one));
+    let results = parallel::map(&transcripts, CONCURRENCY, |one| record(&program, one));
     let problems: Vec<String> = results.into_iter().filter_map(Result::err).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_core::base::Dice;
+use hashslot_core::base::SimRng;
 use hashslot_core::node::{Flags, Manual};
 use hashslot_tests::bus::play::play;
 use hashslot_tests::bus::random;
-use hashslot_tests::bus::script::{Claim, Link, PEERS, Pieces, Said, Script, Step};
+use hashslot_tests::bus::script::{Claim, Link, PEERS, Payload, RangeSet, Script, Step};
 use hashslot_tests::bus::shrink::{play_all, shrink};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::report::retried;
@@ -21,7 +21,7 @@ const SCRIPTS: u64 = 48;
 const STEPS: usize = 30;
 
 /// Messages and log lines that must occur in a run for its coverage to be sufficient.
-const MOMENTS: [&str; 12] = [
+const REQUIRED_EVENTS: [&str; 12] = [
     "hears pong",
     "hears fail",
     "hears auth-req",
@@ -54,36 +54,37 @@ fn whatever_is_said_a_node_believes_and_answers_what_a_real_one_does() {
         return;
     }
     let seeds = first_seed()..first_seed() + count();
-    let dice = |seed| Dice::new(seed, "a node among false peers", 0);
+    let rng = |seed| SimRng::new(seed, "a node among false peers", 0);
     let scripts: Vec<Script> =
-        seeds.clone().map(|seed| random::script(&mut dice(seed), STEPS)).collect();
+        seeds.clone().map(|seed| random::script(&mut rng(seed), STEPS)).collect();
     let mut crashes = Vec::new();
-    let mut moments: BTreeMap<&str, usize> = MOMENTS.iter().map(|what| (*what, 0)).collect();
+    let mut event_counts: BTreeMap<&str, usize> =
+        REQUIRED_EVENTS.iter().map(|what| (*what, 0)).collect();
     for ((seed, script), result) in seeds.zip(&scripts).zip(play_all(&scripts)) {
         let mut played = result.unwrap().expect("Redis is installed");
         // A real node may be delayed when many run at once. Run alone, it must match in every step.
-        if let Some(found) = &played.found {
+        if let Some(found) = &played.difference {
             retried(&format!("seed {seed}"), &format!("{found:#?}"));
             played = play(script).unwrap().expect("Redis is installed");
         }
         for line in played.seen.iter().flatten() {
-            let seen = moments.iter_mut().filter(|(what, _)| line.contains(**what));
+            let seen = event_counts.iter_mut().filter(|(what, _)| line.contains(**what));
             seen.for_each(|(_, times)| *times += 1);
         }
-        if let Some(found) = &played.found {
+        if let Some(found) = &played.difference {
             let shortest = shrink(script, found).unwrap_or_else(|| script.clone());
             panic!("seed {seed} differs after step {}:\n{shortest}{found:#?}", found.at);
         }
-        crashes.extend(played.crash.map(|last_words| (seed, last_words)));
+        crashes.extend(played.crash.map(|crash_log| (seed, crash_log)));
     }
     println!("{} scripts; the real node crashed in {crashes:#?}", scripts.len());
     // Non-default seeds may hit bugs in the real server, which end a script early.
     let is_usual = (first_seed(), count()) == (0, SCRIPTS);
     let crashes_max = if is_usual { 0 } else { scripts.len() / 20 };
     assert!(crashes.len() <= crashes_max, "the real node crashed: {crashes:#?}");
-    println!("{moments:#?}");
-    let is_all_seen = moments.values().all(|times| *times > 0) || count() < SCRIPTS;
-    assert!(is_all_seen, "something never happened: {moments:#?}");
+    println!("{event_counts:#?}");
+    let is_all_seen = event_counts.values().all(|times| *times > 0) || count() < SCRIPTS;
+    assert!(is_all_seen, "something never happened: {event_counts:#?}");
 }
 
 /// Builds a script for a node that owns slots 101 to 5460 at `config_epoch`, with peers that are
@@ -94,24 +95,24 @@ fn node_at(config_epoch: u64, steps: Vec<Step>) -> Script {
     Script { known, last_vote: 0, settings: Vec::new(), steps }
 }
 
-fn says(by: usize, claim: Claim, said: Said) -> Step {
-    Step::Say { by, link: Link::Peers, claim, said }
+fn sends(by: usize, claim: Claim, said: Payload) -> Step {
+    Step::Message { by, link: Link::Inbound, claim, said }
 }
 
 fn pings(by: usize, claim: Claim) -> Step {
-    says(by, claim, Said::Ping(Vec::new()))
+    sends(by, claim, Payload::Ping(Vec::new()))
 }
 
-fn asks(line: &str) -> Step {
-    Step::Ask(line.to_owned())
+fn command(line: &str) -> Step {
+    Step::Command(line.to_owned())
 }
 
 /// Asserts that the real and the simulated node behave identically, and that the last step's output
 /// contains each `expected` string.
-fn ends_with(script: &Script, expected: &[&str]) {
+fn assert_ends_with(script: &Script, expected: &[&str]) {
     let played = play(script).expect("sockets and files work");
     let Some(played) = played else { return };
-    assert!(played.found.is_none(), "{script}{:#?}", played.found);
+    assert!(played.difference.is_none(), "{script}{:#?}", played.difference);
     assert_eq!(played.crash, None, "{script}");
     let last = played.seen.last().expect("a script has steps");
     for expected in expected {
@@ -124,16 +125,16 @@ fn ends_with(script: &Script, expected: &[&str]) {
 /// assigns them to the former master.
 #[test]
 fn an_update_raises_the_epoch_of_a_former_master_but_not_its_role() {
-    let old = Said::Update { about: B, config_epoch: 0, pieces: Pieces::default() };
+    let old = Payload::Update { about: B, config_epoch: 0, pieces: RangeSet::default() };
     let script = node_at(
         1,
         vec![
             pings(A, Claim::master(60, 5, &[0])),
-            says(A, Claim::master(60, 9, &[]).replica_of(B), old),
+            sends(A, Claim::master(60, 9, &[]).replica_of(B), old),
             pings(B, Claim::master(60, 7, &[0])),
         ],
     );
-    ends_with(&script, &["update of {a} epoch=9 slots=0-99"]);
+    assert_ends_with(&script, &["update of {a} epoch=9 slots=0-99"]);
 }
 
 /// A slot that its owner no longer claims is marked as unclaimed, and SETSLOT keeps the mark: the
@@ -145,11 +146,11 @@ fn setslot_keeps_a_slot_unclaimed() {
         vec![
             pings(A, Claim::master(60, 5, &[0, 1])),
             pings(A, Claim::master(60, 5, &[0])),
-            asks("CLUSTER SETSLOT 100 NODE {node}"),
+            command("CLUSTER SETSLOT 100 NODE {node}"),
             pings(B, Claim::master(60, 7, &[1])),
         ],
     );
-    ends_with(&script, &["master - 7 connected 100"]);
+    assert_ends_with(&script, &["master - 7 connected 100"]);
 }
 
 /// An unclaimed slot does not block a vote, however old the candidate's config epoch is.
@@ -163,28 +164,28 @@ fn an_unclaimed_slot_does_not_hinder_a_vote() {
             pings(A, Claim::master(60, 5, &[0, 1])),
             pings(A, Claim::master(60, 5, &[0])),
             pings(B, candidate(60)),
-            says(B, forced, Said::AuthRequest),
+            sends(B, forced, Payload::AuthRequest),
         ],
     );
-    ends_with(&script, &["2 hears auth-ack"]);
+    assert_ends_with(&script, &["2 hears auth-ack"]);
 }
 
 /// A node learned from gossip is added to the view, but is saved to nodes.conf only with the next
 /// other change.
 #[test]
 fn a_node_that_gossip_tells_of_is_not_written_down_for_that() {
-    let told = Said::Ping(vec![(6, Flags::MASTER)]);
-    let script = node_at(50, vec![says(A, Claim::master(60, 0, &[]), told)]);
-    ends_with(&script, &["CLUSTER NODES: {stranger}"]);
+    let told = Payload::Ping(vec![(6, Flags::MASTER)]);
+    let script = node_at(50, vec![sends(A, Claim::master(60, 0, &[]), told)]);
+    assert_ends_with(&script, &["CLUSTER NODES: {stranger}"]);
 }
 
 /// A successful manual failover is still in progress when the new master broadcasts its PONG, so
 /// the PAUSED flag is set.
 #[test]
 fn a_takeover_says_paused() {
-    let mut script = node_at(50, vec![asks("CLUSTER FAILOVER TAKEOVER")]);
+    let mut script = node_at(50, vec![command("CLUSTER FAILOVER TAKEOVER")]);
     script.known[0] = Claim::master(60, 0, &[]).replica_of(A);
-    ends_with(&script, &["mflags=1"]);
+    assert_ends_with(&script, &["mflags=1"]);
 }
 
 /// Replica migration to an orphaned master is not saved to nodes.conf: if the replica stops before
@@ -197,18 +198,21 @@ fn a_migration_is_not_written_down() {
     let told = [shard, orphan, shard.replica_of(A), shard.replica_of(A), shard.replica_of(A)];
     script.known = [shard.replica_of(A)].into_iter().chain(told).collect();
     script.known.iter_mut().filter(|claim| claim.master.is_some()).for_each(|claim| {
-        claim.pieces = Pieces::default();
+        claim.pieces = RangeSet::default();
     });
-    let greets = |(by, claim): (usize, Claim)| Step::Say {
+    let greets = |(by, claim): (usize, Claim)| Step::Message {
         by,
-        link: Link::Nodes,
+        link: Link::Outbound,
         claim,
-        said: Said::Pong(Vec::new()),
+        said: Payload::Pong(Vec::new()),
     };
     script.steps = PEERS.zip(told).map(greets).collect();
     script.steps.extend((0..10).map(|_| pings(A, shard)));
     let (believed, written) = ("{node} myself,slave {b} 8", "{node} myself,slave {a} 9");
-    ends_with(&script, &[&format!("CLUSTER NODES: {believed}"), &format!("nodes.conf: {written}")]);
+    assert_ends_with(
+        &script,
+        &[&format!("CLUSTER NODES: {believed}"), &format!("nodes.conf: {written}")],
+    );
 }
 
 /// A replica that owns a slot deletes the slot's keys when another node takes the slot. Here the
@@ -219,16 +223,16 @@ fn a_replica_deletes_the_keys_of_a_slot_of_its_own() {
     let script = node_at(
         5,
         vec![
-            asks("SET hello world"),
+            command("SET hello world"),
             pings(A, shard),
-            asks("CLUSTER DELSLOTS 866"),
-            asks("CLUSTER ADDSLOTS 866"),
-            asks("CLUSTER COUNTKEYSINSLOT 866"),
+            command("CLUSTER DELSLOTS 866"),
+            command("CLUSTER ADDSLOTS 866"),
+            command("CLUSTER COUNTKEYSINSLOT 866"),
             pings(A, Claim { config_epoch: 12, ..shard }),
-            asks("CLUSTER COUNTKEYSINSLOT 866"),
+            command("CLUSTER COUNTKEYSINSLOT 866"),
         ],
     );
-    ends_with(&script, &[":0"]);
+    assert_ends_with(&script, &[":0"]);
 }
 
 /// One message reports a failing node, which triggers a FAIL broadcast, and a new address of
@@ -237,10 +241,10 @@ fn a_replica_deletes_the_keys_of_a_slot_of_its_own() {
 fn what_is_said_on_a_link_that_is_freed_does_not_leave() {
     let moved = Claim { has_moved: true, ..Claim::master(60, 0, &[]) };
     let failing = Flags::MASTER.with(Flags::FAIL);
-    let told = Said::Ping(vec![(D, failing), (B, Flags::MASTER)]);
+    let told = Payload::Ping(vec![(D, failing), (B, Flags::MASTER)]);
     let script = node_at(
         50,
-        vec![pings(B, moved), Step::Suspect, says(A, Claim::master(60, 5, &[0]), told)],
+        vec![pings(B, moved), Step::Suspect, sends(A, Claim::master(60, 5, &[0]), told)],
     );
-    ends_with(&script, &["* Marking node {d} as failing (quorum reached)."]);
+    assert_ends_with(&script, &["* Marking node {d} as failing (quorum reached)."]);
 }

@@ -6,4 +6,4 @@ mod newer;
 mod node;
 mod wire;
 
-use hashslot_tests::real::call;
+use hashslot_tests::real::parse_command;

@@ -4,16 +4,16 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use hashslot_core::base::{ActorId, Span, Time};
+use hashslot_core::base::{ActorId, SimDuration, Time};
 use hashslot_core::sim::step::Port;
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_tests::real::{Mode, RealServer};
 
-use super::call;
+use super::parse_command;
 
 /// The time allowed from a node's start until it serves its slots.
-const PATIENCE: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Commands to compare before all slots are assigned; `b` is in slot 3300 and `a` in 15495.
 const WITHOUT_SLOTS: &[&str] = &[
@@ -210,14 +210,14 @@ impl Nodes {
             Reply::Bulk(id) => String::from_utf8_lossy(&id).into_owned(),
             other => panic!("{other:?} is no id"),
         };
-        nodes.ids = nodes.both("CLUSTER MYID").map(id);
+        nodes.ids = nodes.send_to_both("CLUSTER MYID").map(id);
         nodes
     }
 
     /// Sends a command to both nodes at the same uptime, each on a new connection. A third word
     /// `MYID` expands to the node's ID.
-    fn both(&mut self, text: &str) -> [Reply; 2] {
-        let mut calls = [call(text), call(text)];
+    fn send_to_both(&mut self, text: &str) -> [Reply; 2] {
+        let mut calls = [parse_command(text), parse_command(text)];
         for (call, id) in calls.iter_mut().zip(&self.ids) {
             if call.len() == 3 && call[2] == "MYID" {
                 call[2] = Bytes::from(id.clone());
@@ -225,7 +225,7 @@ impl Nodes {
         }
         let [real, simulated] = calls;
         let real = self.real.connect().call(&real).reply;
-        let age = Span::from_micros(self.begun.elapsed().as_micros() as u64);
+        let age = SimDuration::from_micros(self.begun.elapsed().as_micros() as u64);
         self.simulated.run_until(Time::ZERO + age, &mut self.trace);
         let args: Vec<&[u8]> = simulated.iter().map(|arg| &arg[..]).collect();
         [real, self.simulated.command(self.node, &args, &mut self.trace)]
@@ -237,15 +237,18 @@ impl Nodes {
             Reply::Bulk(text) => text.starts_with(b"cluster_state:ok"),
             _ => false,
         };
-        while !self.both("CLUSTER INFO").iter().all(up) {
-            assert!(self.begun.elapsed() < PATIENCE, "one of the nodes never serves its slots");
+        while !self.send_to_both("CLUSTER INFO").iter().all(up) {
+            assert!(
+                self.begun.elapsed() < START_TIMEOUT,
+                "one of the nodes never serves its slots"
+            );
             thread::sleep(Duration::from_millis(50));
         }
     }
 
     fn compare(&mut self, lines: &[&str]) {
         for &text in lines {
-            let [real, simulated] = self.both(text);
+            let [real, simulated] = self.send_to_both(text);
             let real = masked(real, &self.ids[0]);
             let simulated = masked(simulated, &self.ids[1]);
             if real != simulated {
@@ -265,7 +268,7 @@ fn masked(reply: Reply, id: &str) -> Reply {
         Reply::Error(text) => Reply::Error(text.replace(id, "<id>")),
         Reply::Map(pairs) => {
             let pairs = pairs.into_iter().map(|(name, value)| {
-                let value = without_number(&name, value);
+                let value = mask_client_id(&name, value);
                 (name, masked(value, id))
             });
             Reply::Map(pairs.collect())
@@ -273,7 +276,7 @@ fn masked(reply: Reply, id: &str) -> Reply {
         Reply::Array(mut items) => {
             for index in 1..items.len() {
                 let value = std::mem::replace(&mut items[index], Reply::Null);
-                items[index] = without_number(&items[index - 1], value);
+                items[index] = mask_client_id(&items[index - 1], value);
             }
             Reply::Array(items.into_iter().map(|item| masked(item, id)).collect())
         }
@@ -282,7 +285,7 @@ fn masked(reply: Reply, id: &str) -> Reply {
 }
 
 /// Replaces the client ID in a HELLO reply with 0.
-fn without_number(name: &Reply, value: Reply) -> Reply {
+fn mask_client_id(name: &Reply, value: Reply) -> Reply {
     match value {
         Reply::Integer(_) if *name == Reply::bulk("id") => Reply::Integer(0),
         other => other,

@@ -5,16 +5,16 @@ use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use hashslot_core::node::Config;
-use hashslot_core::store::{Reply, encode_call};
+use hashslot_core::store::{Reply, encode_command};
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::sim_server::Host;
-use hashslot_tests::real::{Ends, Mode, RealServer};
+use hashslot_tests::real::sim_server::SimServer;
+use hashslot_tests::real::{Mode, PeerClosed, RealServer};
 use hashslot_tests::report::retry;
 
-use super::call;
+use super::parse_command;
 
 /// The idle time after which a reply is considered complete.
-const MOMENT: Duration = Duration::from_millis(300);
+const IDLE_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Raw inputs from an unauthenticated client, each sent on its own connection.
 const RAW_WITHOUT_PASSWORD: &[&[u8]] =
@@ -47,12 +47,12 @@ const RAW: &[&[u8]] = &[
     b"REPLCONF getack *\r\nPING\r\n",
 ];
 
-fn compare_raw(server: &RealServer, host: &Host, sent: &[&[u8]]) {
+fn compare_raw(server: &RealServer, host: &SimServer, sent: &[&[u8]]) {
     let long = [b"x".repeat(70_000), [b"*".to_vec(), b"1".repeat(70_000)].concat()];
     for bytes in sent.iter().copied().chain(long.iter().map(|bytes| &bytes[..])) {
         let shown = bytes[..bytes.len().min(60)].escape_ascii();
         // A delayed process may miss the first, short timeout.
-        let mut quiet = [MOMENT, MOMENT * 10].into_iter();
+        let mut quiet = [IDLE_TIMEOUT, IDLE_TIMEOUT * 10].into_iter();
         let same = retry(&shown.to_string(), 2, || {
             let quiet = quiet.next().unwrap();
             let ours = host.connect().exchange(bytes, quiet);
@@ -66,7 +66,7 @@ fn compare_raw(server: &RealServer, host: &Host, sent: &[&[u8]]) {
 #[test]
 fn input_before_the_login_is_limited_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let password = ["CONFIG SET requirepass sesame"];
     assert_same_replies(&mut server.connect(), &mut host.connect(), &password);
     compare_raw(&server, &host, RAW_WITHOUT_PASSWORD);
@@ -75,33 +75,33 @@ fn input_before_the_login_is_limited_as_by_the_real_server() {
 #[test]
 fn wrong_bytes_are_met_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     compare_raw(&server, &host, RAW);
 }
 
 #[test]
 fn too_many_clients_are_turned_away_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let (mut real, mut ours) = (server.connect(), host.connect());
     assert_same_replies(&mut real, &mut ours, &["CONFIG SET maxclients 1"]);
-    let (heard, ends) = server.connect().exchange(b"", MOMENT * 10);
-    assert_eq!((heard.clone(), ends), host.connect().exchange(b"", MOMENT * 10));
-    assert!(heard.starts_with(b"-ERR max number of clients") && ends == Ends::Yes);
+    let (received, ends) = server.connect().exchange(b"", IDLE_TIMEOUT * 10);
+    assert_eq!((received.clone(), ends), host.connect().exchange(b"", IDLE_TIMEOUT * 10));
+    assert!(received.starts_with(b"-ERR max number of clients") && ends == PeerClosed::Yes);
 }
 
 #[test]
 fn what_a_client_sends_is_bounded() {
     let config = Config { query_buffer_max: 1 << 20, ..Config::default() };
-    let host = Host::start(config);
+    let host = SimServer::start(config);
     let mut big = BytesMut::from(&b"*2\r\n$4\r\nECHO\r\n$536870912\r\n"[..]);
     big.extend_from_slice(&vec![b'x'; 2 << 20]);
-    assert_eq!(host.connect().exchange(&big, MOMENT * 10).1, Ends::Yes);
+    assert_eq!(host.connect().exchange(&big, IDLE_TIMEOUT * 10).1, PeerClosed::Yes);
     let mut queued = BytesMut::from(&b"MULTI\r\n"[..]);
     let value = Bytes::from(vec![b'x'; 100_000]);
     for _ in 0..20 {
-        queued.extend_from_slice(&encode_call(&[Bytes::from("ECHO"), value.clone()]));
+        queued.extend_from_slice(&encode_command(&[Bytes::from("ECHO"), value.clone()]));
     }
-    assert_eq!(host.connect().exchange(&queued, MOMENT * 10).1, Ends::Yes);
-    assert_eq!(host.connect().call(&call("PING")).reply, Reply::simple("PONG"));
+    assert_eq!(host.connect().exchange(&queued, IDLE_TIMEOUT * 10).1, PeerClosed::Yes);
+    assert_eq!(host.connect().call(&parse_command("PING")).reply, Reply::simple("PONG"));
 }

@@ -12,18 +12,18 @@ use serde_json::Value;
 
 use super::common::{code, command, folder, replay, source, text};
 
-const ONE: &str = "{ masters: 1, replicas: 0, node-timeout: 1s }";
+const ONE_NODE: &str = "{ masters: 1, replicas: 0, node-timeout: 1s }";
 
 #[test]
 fn equal_sides_end_with_0() {
     let Some(_) = program() else { return };
     let folder = folder("equal");
-    let lesson = source(ONE, &["7000> SET k v", "OK", "$ run 200ms", "7000> GET k", "\"v\""]);
+    let lesson = source(ONE_NODE, &["7000> SET k v", "OK", "$ run 200ms", "7000> GET k", "\"v\""]);
     let output = replay(&folder, &lesson, &[]);
-    let (shown, said) = (text(&output.stdout), text(&output.stderr));
-    assert_eq!(code(&output), 0, "{shown}{said}");
+    let (shown, message) = (text(&output.stdout), text(&output.stderr));
+    assert_eq!(code(&output), 0, "{shown}{message}");
     assert!(shown.starts_with("equal  made.md\n") && shown.contains("Redis 7.0."), "{shown}");
-    assert_eq!(said, "", "progress is for terminals");
+    assert_eq!(message, "", "progress is for terminals");
     let json = text(&replay(&folder, &lesson, &["--report", "json"]).stdout);
     let report: Value = serde_json::from_str(&json).expect("one object");
     assert_eq!((&report["outcome"], &report["steps"]), (&"equal".into(), &3.into()));
@@ -32,7 +32,7 @@ fn equal_sides_end_with_0() {
 #[test]
 fn ids_of_shards_are_no_difference_on_another_server() {
     let Some(_) = program() else { return };
-    let lesson = source(ONE, &["7000> SET k v", "OK", "$ run 200ms"]);
+    let lesson = source(ONE_NODE, &["7000> SET k v", "OK", "$ run 200ms"]);
     let lesson = lesson.replace("redis: \"7.0\"", "valkey: \"9\"");
     let output = replay(&folder("other-server"), &lesson, &[]);
     let shown = text(&[&output.stdout[..], &output.stderr].concat());
@@ -45,7 +45,7 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
     let Some(_) = program() else { return };
     let folder = folder("different");
     let lines = ["7000> SET <script> v", "$ run 100ms", "7000> DEBUG HTSTATS-KEY <script>"];
-    let lesson = source(ONE, &lines);
+    let lesson = source(ONE_NODE, &lines);
     let output = replay(&folder, &lesson, &["--report", "json", "--output", "report.json"]);
     assert_eq!(code(&output), 1, "{}", text(&output.stderr));
     assert_eq!(text(&output.stdout), "");
@@ -59,11 +59,13 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
     assert!(
         first["observed"]
             .as_str()
-            .is_some_and(|said| said.contains("not represented using an hash table")),
+            .is_some_and(|message| message.contains("not represented using an hash table")),
         "{first}"
     );
     assert!(
-        first["expected"][0].as_str().is_some_and(|said| said.contains("ERR unknown subcommand"))
+        first["expected"][0]
+            .as_str()
+            .is_some_and(|message| message.contains("ERR unknown subcommand"))
     );
     assert_eq!(report["again"], "hashslot replay made.md --on processes");
 
@@ -79,7 +81,7 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
 #[test]
 fn a_step_that_cannot_be_done_is_told_and_ends_with_2() {
     let Some(_) = program() else { return };
-    let lesson = source(ONE, &["$ roll 7000 election-delay 900ms", "$ run 100ms"]);
+    let lesson = source(ONE_NODE, &["$ roll 7000 election-delay 900ms", "$ run 100ms"]);
     let output = replay(&folder("undone"), &lesson, &[]);
     let shown = text(&output.stdout);
     assert_eq!(code(&output), 2, "{shown}");
@@ -91,7 +93,7 @@ fn a_step_that_cannot_be_done_is_told_and_ends_with_2() {
 #[test]
 fn an_option_without_effect_is_refused() {
     let folder = folder("in-vain");
-    let lesson = source(ONE, &["7000> PING", "PONG"]);
+    let lesson = source(ONE_NODE, &["7000> PING", "PONG"]);
     let existing = ["--on", "127.0.0.1:1"];
     for (args, option) in [
         (vec!["--allow-faults", "slots"], "--allow-faults"),
@@ -101,16 +103,16 @@ fn an_option_without_effect_is_refused() {
         ([&existing[..], &["--fast"]].concat(), "--fast"),
     ] {
         let output = replay(&folder, &lesson, &args);
-        let said = text(&output.stderr);
-        assert_eq!(code(&output), 2, "{said}");
-        assert!(said.contains(option) && said.contains("leave it out"), "{said}");
+        let message = text(&output.stderr);
+        assert_eq!(code(&output), 2, "{message}");
+        assert!(message.contains(option) && message.contains("leave it out"), "{message}");
     }
 }
 
 #[test]
 fn a_missing_server_and_a_full_disk_are_told_with_their_remedies() {
     let folder = folder("troubles");
-    let lesson = source(ONE, &["7000> PING", "PONG"]);
+    let lesson = source(ONE_NODE, &["7000> PING", "PONG"]);
     let missing = command(&folder, &lesson, &[])
         .env("HASHSLOT_REDIS_SERVER", "no-such-redis-server")
         .output()
@@ -122,11 +124,11 @@ fn a_missing_server_and_a_full_disk_are_told_with_their_remedies() {
     assert!(text(&nowhere.stderr).contains("name another file"), "{}", text(&nowhere.stderr));
     let Some(_) = program() else { return };
     let full = replay(&folder, &lesson, &["--output", "/dev/full"]);
-    let said = text(&full.stderr);
-    assert_eq!(code(&full), 2, "{said}");
+    let message = text(&full.stderr);
+    assert_eq!(code(&full), 2, "{message}");
     assert!(
-        said.contains("/dev/full cannot be written") && said.contains("name another"),
-        "{said}"
+        message.contains("/dev/full cannot be written") && message.contains("name another"),
+        "{message}"
     );
     assert!(text(&full.stdout).starts_with("equal  made.md\n"), "the report is not lost");
 }
@@ -139,7 +141,7 @@ fn a_lesson_with_mistakes_is_not_played() {
 }
 
 /// The run directories that a replay has created in the temporary folder `folder`.
-fn made(folder: &Path) -> Vec<PathBuf> {
+fn run_dirs(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("the folder is there").flatten();
     let all: Vec<PathBuf> =
         entries.map(|entry| entry.path()).filter(|path| path.is_dir()).collect();
@@ -163,7 +165,7 @@ fn ctrl_c_ends_all_of_it_with_130() {
     let folder = folder("interrupted");
     let temporary = folder.join("temporary");
     fs::create_dir_all(&temporary).expect("a folder for the nodes");
-    let lesson = source(ONE, &["7000> PING", "PONG", "$ run 60s"]);
+    let lesson = source(ONE_NODE, &["7000> PING", "PONG", "$ run 60s"]);
     let mut child = command(&folder, &lesson, &[])
         .env("TMPDIR", &temporary)
         .stdout(Stdio::piped())
@@ -171,7 +173,7 @@ fn ctrl_c_ends_all_of_it_with_130() {
         .spawn()
         .expect("the binary runs");
     let begun = Instant::now();
-    while made(&temporary).is_empty() {
+    while run_dirs(&temporary).is_empty() {
         assert!(begun.elapsed() < Duration::from_secs(20), "its nodes never started");
         assert!(child.try_wait().expect("it is ours").is_none(), "it has ended by itself");
         thread::sleep(Duration::from_millis(20));
@@ -197,13 +199,13 @@ fn a_server_that_is_too_old_is_asked_for_its_version_and_not_started() {
         echo 'Redis server v=6.2.14 sha=00000000:0 malloc=libc bits=64 build=1'\n";
     fs::write(&server, script).expect("the folder is writable");
     fs::set_permissions(&server, Permissions::from_mode(0o755)).expect("it is ours");
-    let lesson = source(ONE, &["7000> PING", "PONG"]);
+    let lesson = source(ONE_NODE, &["7000> PING", "PONG"]);
     let output = command(&folder, &lesson, &["--on", "processes"])
         .env("HASHSLOT_REDIS_SERVER", &server)
         .output()
         .expect("the binary runs");
-    let said = text(&output.stderr);
-    assert_eq!(code(&output), 2, "{said}");
-    assert!(said.contains("6.2.14 is too old") && said.contains("7.0 or newer"), "{said}");
+    let message = text(&output.stderr);
+    assert_eq!(code(&output), 2, "{message}");
+    assert!(message.contains("6.2.14 is too old") && message.contains("7.0 or newer"), "{message}");
     assert!(!folder.join("started").exists());
 }

@@ -28,7 +28,7 @@ pub fn source(stage: &str, lines: &[&str]) -> String {
 
 pub fn lesson(stage: &str, lines: &[&str]) -> Arc<Lesson> {
     let lesson = Lesson::parse("made.md", &source(stage, lines));
-    Arc::new(lesson.unwrap_or_else(|mistakes| panic!("{mistakes:?}")))
+    Arc::new(lesson.unwrap_or_else(|errors| panic!("{errors:?}")))
 }
 
 /// Writes `lesson` to `made.md` in `folder` and builds the `hashslot replay` command for it.

@@ -2,7 +2,7 @@
 
 use std::process::Stdio;
 
-use hashslot_tests::live::engine::{Witness, docker, image};
+use hashslot_tests::live::engine::{DockerInspector, docker, image};
 use hashslot_tests::report::retried;
 
 use super::common::{code, command, folder, replay, source, text};
@@ -33,7 +33,11 @@ fn a_lesson_is_equal_in_containers_and_leaves_none() {
         let pid = child.id();
         let output = child.wait_with_output().expect("it ends");
         let shown = format!("{}{}", text(&output.stdout), text(&output.stderr));
-        assert_eq!(Witness::new().made_by(pid), Vec::<String>::new(), "something is left");
+        assert_eq!(
+            DockerInspector::new().created_by(pid),
+            Vec::<String>::new(),
+            "something is left"
+        );
         assert!(shown.contains("on docker (Redis 7.0."), "{shown}");
         if code(&output) == 0 {
             return;

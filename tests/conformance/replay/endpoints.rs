@@ -8,21 +8,21 @@ use hashslot_tests::compat::{Options, Servers, Side, has_redis_cli};
 
 use super::common::{code, folder, replay, source, text};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const IP: &str = "cluster-announce-ip";
 const NAME: &str = "cluster-announce-hostname";
 const PREFERRED: &str = "cluster-preferred-endpoint-type";
 
-fn eventually(what: &str, mut is_so: impl FnMut() -> bool) {
+fn eventually(what: &str, mut predicate: impl FnMut() -> bool) {
     let begun = Instant::now();
-    while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "{what}: it did not come");
+    while !predicate() {
+        assert!(begun.elapsed() < TIMEOUT, "{what}: it did not come");
         thread::sleep(Duration::from_millis(50));
     }
 }
 
 /// Asserts that a replay through `host` finds all nodes and is equal.
-fn is_played(servers: &Servers, stage: &str, lines: &[&str], host: &str) {
+fn assert_replays(servers: &Servers, stage: &str, lines: &[&str], host: &str) {
     let on = format!("{host}:{}", servers.port(0));
     let folder = folder(&format!("endpoints-{}", servers.port(0)));
     let output = replay(&folder, &source(stage, lines), &["--on", &on]);
@@ -68,7 +68,7 @@ fn a_cluster_is_found_however_it_speaks_of_its_nodes() {
         };
         eventually("all nodes hear of it", || (0..options.nodes).all(is_known));
         servers.wait_until_settled(options.nodes);
-        is_played(&servers, "{ masters: 3, replicas: 1, node-timeout: 5s }", &lines, host);
+        assert_replays(&servers, "{ masters: 3, replicas: 1, node-timeout: 5s }", &lines, host);
     }
 }
 
@@ -82,5 +82,5 @@ fn a_node_that_has_met_nobody_is_found() {
     let nodes = servers.text(0, &["CLUSTER", "NODES"]);
     assert!(nodes.contains(&format!(" :{}@", servers.port(0))), "{nodes}");
     let lines = ["7000> SET user:1 alice", "OK", "> GET user:1", "$ run 100ms"];
-    is_played(&servers, "{ masters: 1, replicas: 0, node-timeout: 5s }", &lines, "127.0.0.1");
+    assert_replays(&servers, "{ masters: 1, replicas: 0, node-timeout: 5s }", &lines, "127.0.0.1");
 }

@@ -5,7 +5,7 @@ use std::process::Output;
 use std::thread;
 use std::time::Duration;
 
-use hashslot::real::{Cluster, Connection, Program};
+use hashslot::real::{Cluster, Connection, ServerBinary};
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
@@ -15,41 +15,41 @@ use hashslot_tests::real::{Mode, RealServer};
 use super::common::{code, command, folder, replay, source, text};
 
 const STAGE: &str = "{ masters: 3, replicas: 1, node-timeout: 5s }";
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 const SECRET: &str = "correct horse";
 
 /// A running cluster that the replay treats as a user's own.
-struct Foreign {
+struct ExistingCluster {
     cluster: Cluster,
 }
 
-impl Foreign {
-    fn start(program: &Program) -> Foreign {
+impl ExistingCluster {
+    fn start(program: &ServerBinary) -> ExistingCluster {
         let mut setup = Setup { masters: 3, replicas: 1, ..Setup::default() };
         setup.config.node_timeout_ms = 5_000;
         let cluster = Cluster::start(program, &setup);
-        Foreign { cluster: cluster.unwrap_or_else(|trouble| panic!("{trouble}")) }
+        ExistingCluster { cluster: cluster.unwrap_or_else(|error| panic!("{error}")) }
     }
 
-    fn place(&self, port: u16) -> String {
+    fn address(&self, port: u16) -> String {
         let port = Port::new(port).expect("it is a port");
         self.cluster.nodes().place(port).expect("the node is there").to_string()
     }
 
     fn connect(&self, port: u16) -> Connection {
-        let place: SocketAddr = self.place(port).parse().expect("it is an address");
-        Connection::open(place, PATIENCE).expect("the node answers")
+        let address: SocketAddr = self.address(port).parse().expect("it is an address");
+        Connection::open(address, TIMEOUT).expect("the node answers")
     }
 
-    fn say(&self, port: u16, words: &[&str]) -> Reply {
-        self.connect(port).say(words).expect("the node answers")
+    fn send(&self, port: u16, words: &[&str]) -> Reply {
+        self.connect(port).send(words).expect("the node answers")
     }
 
     /// The keys of all masters, sorted.
     fn keys(&self) -> Vec<String> {
         let mut keys = Vec::new();
         for port in 7000..7003 {
-            let Reply::Array(found) = self.say(port, &["KEYS", "*"]) else { panic!("no keys") };
+            let Reply::Array(found) = self.send(port, &["KEYS", "*"]) else { panic!("no keys") };
             keys.extend(found.iter().map(|key| match key {
                 Reply::Bulk(name) => String::from_utf8_lossy(name).into_owned(),
                 other => panic!("{other:?} is no key"),
@@ -67,12 +67,12 @@ fn shown(output: &Output) -> String {
 #[test]
 fn keys_of_others_survive_and_own_ones_go() {
     let Some(program) = program() else { return };
-    let foreign = Foreign::start(&program);
+    let existing = ExistingCluster::start(&program);
     // `user:1` is a key of the lesson too.
     for (port, key) in [(7001, "user:1"), (7000, "hello"), (7000, "hs:mine")] {
-        assert_eq!(foreign.say(port, &["SET", key, "theirs"]), Reply::ok(), "{key}");
+        assert_eq!(existing.send(port, &["SET", key, "theirs"]), Reply::ok(), "{key}");
     }
-    let before = foreign.keys();
+    let before = existing.keys();
     let lines = [
         "7001> SET user:1 alice",
         "OK",
@@ -94,37 +94,37 @@ fn keys_of_others_survive_and_own_ones_go() {
         "$ run 1s",
     ];
     let folder = folder("existing");
-    let output = replay(&folder, &source(STAGE, &lines), &["--on", &foreign.place(7004)]);
+    let output = replay(&folder, &source(STAGE, &lines), &["--on", &existing.address(7004)]);
     assert_eq!(code(&output), 0, "{}", shown(&output));
     assert!(shown(&output).starts_with("equal  made.md\n"), "{}", shown(&output));
-    assert_eq!(foreign.keys(), before);
+    assert_eq!(existing.keys(), before);
     for (port, key) in [(7001, "user:1"), (7000, "hello"), (7000, "hs:mine")] {
-        assert_eq!(foreign.say(port, &["GET", key]), Reply::bulk("theirs"), "{key}");
+        assert_eq!(existing.send(port, &["GET", key]), Reply::bulk("theirs"), "{key}");
     }
-    what_changes_the_cluster_needs_leave(&foreign);
-    a_key_that_is_left_is_not_overwritten(&foreign);
-    nothing_is_sent_that_is_not_on_the_list(&foreign);
-    a_password_is_asked_for_and_never_shown(&foreign);
+    cluster_changes_need_allow_faults(&existing);
+    a_key_that_is_left_is_not_overwritten(&existing);
+    only_allowlisted_commands_are_sent(&existing);
+    a_password_is_asked_for_and_never_shown(&existing);
 }
 
-fn what_changes_the_cluster_needs_leave(foreign: &Foreign) {
+fn cluster_changes_need_allow_faults(existing: &ExistingCluster) {
     let folder = folder("leave");
     let lines = ["7003> CLUSTER FAILOVER", "OK", "$ run until 7003 is master", "$ run 2s"];
     let lesson = source(STAGE, &lines);
-    let place = foreign.place(7000);
-    let refused = replay(&folder, &lesson, &["--on", &place]);
+    let address = existing.address(7000);
+    let refused = replay(&folder, &lesson, &["--on", &address]);
     assert_eq!(code(&refused), 2);
     assert!(shown(&refused).contains("--allow-faults failover"), "{}", shown(&refused));
-    let Reply::Array(role) = foreign.say(7000, &["ROLE"]) else { panic!("no role") };
+    let Reply::Array(role) = existing.send(7000, &["ROLE"]) else { panic!("no role") };
     assert_eq!(role[0], Reply::bulk("master"), "nothing was done");
-    let allowed = replay(&folder, &lesson, &["--on", &place, "--allow-faults", "slots,failover"]);
+    let allowed = replay(&folder, &lesson, &["--on", &address, "--allow-faults", "slots,failover"]);
     assert_eq!(code(&allowed), 0, "{}", shown(&allowed));
-    let Reply::Array(role) = foreign.say(7003, &["ROLE"]) else { panic!("no role") };
+    let Reply::Array(role) = existing.send(7003, &["ROLE"]) else { panic!("no role") };
     assert_eq!(role[0], Reply::bulk("master"));
     // Restore the original roles.
-    assert_eq!(foreign.say(7000, &["CLUSTER", "FAILOVER"]), Reply::ok());
+    assert_eq!(existing.send(7000, &["CLUSTER", "FAILOVER"]), Reply::ok());
     for _ in 0..600 {
-        if has_its_old_shape(foreign) {
+        if has_original_topology(existing) {
             return;
         }
         thread::sleep(Duration::from_millis(50));
@@ -134,26 +134,28 @@ fn what_changes_the_cluster_needs_leave(foreign: &Foreign) {
 
 /// Whether 7000 is a master again and sees a replica for each master. It learns of its own replica
 /// only from that node's next message, which may take half the node timeout.
-fn has_its_old_shape(foreign: &Foreign) -> bool {
-    let Reply::Array(role) = foreign.say(7000, &["ROLE"]) else { panic!("no role") };
-    let Reply::Array(ranges) = foreign.say(7000, &["CLUSTER", "SLOTS"]) else { panic!("no slots") };
+fn has_original_topology(existing: &ExistingCluster) -> bool {
+    let Reply::Array(role) = existing.send(7000, &["ROLE"]) else { panic!("no role") };
+    let Reply::Array(ranges) = existing.send(7000, &["CLUSTER", "SLOTS"]) else {
+        panic!("no slots")
+    };
     let replicated = |range: &Reply| matches!(range, Reply::Array(parts) if parts.len() == 4);
     role[0] == Reply::bulk("master") && ranges.iter().all(replicated)
 }
 
-fn a_key_that_is_left_is_not_overwritten(foreign: &Foreign) {
-    assert_eq!(foreign.say(7001, &["SET", "hs:{user:1}", "left"]), Reply::ok());
+fn a_key_that_is_left_is_not_overwritten(existing: &ExistingCluster) {
+    assert_eq!(existing.send(7001, &["SET", "hs:{user:1}", "left"]), Reply::ok());
     let lesson = source(STAGE, &["7001> SET user:1 alice", "$ run 100ms"]);
-    let output = replay(&folder("left"), &lesson, &["--on", &foreign.place(7000)]);
+    let output = replay(&folder("left"), &lesson, &["--on", &existing.address(7000)]);
     assert_eq!(code(&output), 2);
     assert!(shown(&output).contains("there is a key hs:{user:1} already"), "{}", shown(&output));
-    assert_eq!(foreign.say(7001, &["GET", "hs:{user:1}"]), Reply::bulk("left"));
-    assert_eq!(foreign.say(7001, &["DEL", "hs:{user:1}"]), Reply::Integer(1));
+    assert_eq!(existing.send(7001, &["GET", "hs:{user:1}"]), Reply::bulk("left"));
+    assert_eq!(existing.send(7001, &["DEL", "hs:{user:1}"]), Reply::Integer(1));
 }
 
-fn nothing_is_sent_that_is_not_on_the_list(foreign: &Foreign) {
-    let before = foreign.keys();
-    let place = foreign.place(7000);
+fn only_allowlisted_commands_are_sent(existing: &ExistingCluster) {
+    let before = existing.keys();
+    let address = existing.address(7000);
     let refused = [
         ("7000> FLUSHALL", "FLUSHALL is not sent"),
         ("7000> CONFIG SET maxmemory 1", "CONFIG SET is not sent"),
@@ -162,30 +164,30 @@ fn nothing_is_sent_that_is_not_on_the_list(foreign: &Foreign) {
     ];
     for (line, why) in refused {
         let lesson = source(STAGE, &["7001> SET user:1 alice", line]);
-        let output = replay(&folder("list"), &lesson, &["--on", &place]);
+        let output = replay(&folder("list"), &lesson, &["--on", &address]);
         assert_eq!(code(&output), 2, "{line}");
         assert!(shown(&output).contains(why), "{line}: {}", shown(&output));
         assert!(shown(&output).contains("line 15: "), "{}", shown(&output));
     }
     let other = source("{ masters: 5, replicas: 1 }", &["7000> PING"]);
-    let output = replay(&folder("list"), &other, &["--on", &place]);
+    let output = replay(&folder("list"), &other, &["--on", &address]);
     assert_eq!(code(&output), 2);
     assert!(shown(&output).contains("begins with 5 masters"), "{}", shown(&output));
-    assert_eq!(foreign.keys(), before);
+    assert_eq!(existing.keys(), before);
 }
 
-fn a_password_is_asked_for_and_never_shown(foreign: &Foreign) {
+fn a_password_is_asked_for_and_never_shown(existing: &ExistingCluster) {
     for port in 7000..7006 {
-        let mut connection = foreign.connect(port);
+        let mut connection = existing.connect(port);
         for name in ["masterauth", "requirepass"] {
-            let set = connection.say(&["CONFIG", "SET", name, SECRET]).expect("it answers");
+            let set = connection.send(&["CONFIG", "SET", name, SECRET]).expect("it answers");
             assert_eq!(set, Reply::ok());
         }
     }
     let folder = folder("password");
     let lesson = source(STAGE, &["7001> SET user:1 alice", "OK", "> GET user:1", "$ run 100ms"]);
-    let place = foreign.place(7000);
-    let args = ["--on", &place[..], "--report", "json"];
+    let address = existing.address(7000);
+    let args = ["--on", &address[..], "--report", "json"];
     let without = replay(&folder, &lesson, &args);
     assert_eq!(code(&without), 2);
     assert!(shown(&without).contains("set HASHSLOT_PASSWORD"), "{}", shown(&without));
@@ -210,9 +212,9 @@ fn a_password_is_asked_for_and_never_shown(foreign: &Foreign) {
 fn a_target_that_is_none_is_told_with_its_remedy() {
     let lesson = source(STAGE, &["7000> PING", "PONG"]);
     let folder = folder("none");
-    let on = |place: &str| {
-        let output = replay(&folder, &lesson, &["--on", place]);
-        assert_eq!(code(&output), 2, "{place}: {}", shown(&output));
+    let on = |address: &str| {
+        let output = replay(&folder, &lesson, &["--on", address]);
+        assert_eq!(code(&output), 2, "{address}: {}", shown(&output));
         shown(&output)
     };
     let port = {

@@ -16,22 +16,22 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core::node::Version;
 use hashslot_core::sim::step::{Line, Step};
 use hashslot_digest::as_lesson;
-use hashslot_tests::live::{can_cut, program_of};
+use hashslot_tests::live::{can_partition, program_of};
 use hashslot_tests::report::{retried, retry};
-use hashslot_tests::scripts::{Found, scripts};
+use hashslot_tests::scripts::{ScriptFile, scripts};
 use serde_json::Value;
 
 use super::common::{command, folder, text};
 
 /// The default number of scripts to run.
-const BY_DEFAULT: usize = 16;
+const DEFAULT_COUNT: usize = 16;
 /// The number of scripts that run concurrently; they mostly wait.
-const AT_ONCE: usize = 4;
+const CONCURRENCY: usize = 4;
 const PAGE: &str = "EVIDENCE.md";
 const HEADING: &str = "## Golden scripts beside real processes";
 
 /// The scripts that EVIDENCE.md lists as known to differ.
-fn excused() -> Vec<String> {
+fn known_differences() -> Vec<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(PAGE);
     let page = fs::read_to_string(path).expect("the page is there");
     let (_, section) = page.split_once(HEADING).expect("the section is there");
@@ -45,11 +45,11 @@ fn excused() -> Vec<String> {
 fn count(all: usize) -> usize {
     match std::env::var("HASHSLOT_SCRIPTS") {
         Ok(text) => text.parse::<usize>().expect("HASHSLOT_SCRIPTS is a number").min(all),
-        Err(_) => BY_DEFAULT.min(all),
+        Err(_) => DEFAULT_COUNT.min(all),
     }
 }
 
-fn play(found: &Found) -> Value {
+fn play(found: &ScriptFile) -> Value {
     let name = found.name.replace('/', "-").replace(".txt", "");
     let folder = folder(&format!("golden-{name}"));
     let lesson = as_lesson(&found.source);
@@ -63,7 +63,7 @@ fn play(found: &Found) -> Value {
 }
 
 /// Whether a command in the script names a non-loopback IP address, or migrates to a hostname.
-fn names_strangers(found: &Found) -> bool {
+fn names_remote_host(found: &ScriptFile) -> bool {
     let is_strange = |line: &str| {
         let Ok(Line::Step(Step::Command { args, .. })) = Line::parse(line) else { return false };
         let words: Vec<String> =
@@ -77,7 +77,7 @@ fn names_strangers(found: &Found) -> bool {
 }
 
 /// Whether the script forces a random number, sets a clock or starts a workload.
-fn needs_the_simulator(found: &Found) -> bool {
+fn needs_the_simulator(found: &ScriptFile) -> bool {
     let mut steps = found.source.lines().filter_map(|line| Step::parse(line).ok());
     steps.any(|step| {
         matches!(
@@ -88,7 +88,7 @@ fn needs_the_simulator(found: &Found) -> bool {
 }
 
 /// Replays a script. The error is the report of a `different` or `incomplete` run.
-fn play_equal(found: &Found) -> Result<(), String> {
+fn play_equal(found: &ScriptFile) -> Result<(), String> {
     let report = play(found);
     match report["outcome"].as_str() {
         Some("equal") => Ok(()),
@@ -98,21 +98,22 @@ fn play_equal(found: &Found) -> Result<(), String> {
 
 #[test]
 fn golden_scripts_are_equal_on_processes_unless_a_reason_is_listed() {
-    if Version::ALL.into_iter().any(|version| program_of(version).is_none()) || !can_cut() {
+    if Version::ALL.into_iter().any(|version| program_of(version).is_none()) || !can_partition() {
         return;
     }
-    let excused = excused();
+    let excused = known_differences();
     let wanted = std::env::var("SCRIPT").unwrap_or_default();
-    let may_be_played = |found: &Found| {
-        let is_playable = !needs_the_simulator(found) && !names_strangers(found);
+    let may_be_played = |found: &ScriptFile| {
+        let is_playable = !needs_the_simulator(found) && !names_remote_host(found);
         is_playable && found.name.contains(&wanted) && !excused.contains(&found.name)
     };
-    let played: Vec<Found> = scripts().into_iter().filter(may_be_played).collect();
+    let played: Vec<ScriptFile> = scripts().into_iter().filter(may_be_played).collect();
     let count = count(played.len());
     assert!(count > 0, "no script is selected");
-    let chosen: Vec<&Found> = (0..count).map(|at| &played[at * played.len() / count]).collect();
-    let results = parallel::map(&chosen, AT_ONCE, |found| play_equal(found));
-    let repeat = |(found, result): (&&Found, Result<(), String>)| {
+    let chosen: Vec<&ScriptFile> =
+        (0..count).map(|at| &played[at * played.len() / count]).collect();
+    let results = parallel::map(&chosen, CONCURRENCY, |found| play_equal(found));
+    let repeat = |(found, result): (&&ScriptFile, Result<(), String>)| {
         retried(&found.name, &result.err()?);
         let report = retry(&found.name, 2, || play_equal(found)).err()?;
         Some(format!("{}: {report}", found.name))
@@ -124,8 +125,11 @@ fn golden_scripts_are_equal_on_processes_unless_a_reason_is_listed() {
 
 #[test]
 fn no_real_node_is_told_of_strangers() {
-    let strange: Vec<String> =
-        scripts().iter().filter(|found| names_strangers(found)).map(|it| it.name.clone()).collect();
+    let strange: Vec<String> = scripts()
+        .iter()
+        .filter(|found| names_remote_host(found))
+        .map(|it| it.name.clone())
+        .collect();
     assert!(strange.contains(&"cluster/errors_of_migrate.txt".to_owned()), "{strange:?}");
     assert!((4..10).contains(&strange.len()), "{strange:?}");
 }
@@ -133,7 +137,7 @@ fn no_real_node_is_told_of_strangers() {
 #[test]
 fn only_scripts_that_exist_are_excused() {
     let scripts = scripts();
-    let excused = excused();
+    let excused = known_differences();
     assert!(excused.len() > 20, "{excused:?}");
     for name in excused {
         assert!(scripts.iter().any(|found| found.name == name), "{name} is not there");

@@ -15,10 +15,10 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use hashslot::parallel;
-use hashslot_core::lab::{SHELF, Shelf};
+use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson};
 use hashslot_tests::binary;
 use hashslot_tests::live::engine::{docker, image};
-use hashslot_tests::live::{can_cut, program};
+use hashslot_tests::live::{can_partition, program};
 use hashslot_tests::report::{retried, retry};
 use serde_json::Value;
 
@@ -26,7 +26,7 @@ use super::common::text;
 
 const TARGETS: [&str; 2] = ["processes", "docker"];
 /// The number of lessons that run concurrently on a target.
-const AT_ONCE: usize = 3;
+const CONCURRENCY: usize = 3;
 /// Serializes writes to the table.
 static TABLE: Mutex<()> = Mutex::new(());
 
@@ -36,11 +36,11 @@ fn page() -> PathBuf {
 
 /// The replay report of one lesson.
 struct Row {
-    lesson: &'static Shelf,
+    lesson: &'static BuiltinLesson,
     report: Value,
 }
 
-fn replay(lesson: &'static Shelf, on: &str) -> Row {
+fn replay(lesson: &'static BuiltinLesson, on: &str) -> Row {
     let mut command = Command::new(binary());
     command.args(["replay", lesson.id, "--fast", "--report", "json", "--on", on]);
     if on == "docker" {
@@ -76,26 +76,26 @@ impl Row {
 /// Whether the built-in lesson at `index` runs on the target `on`.
 fn is_played(index: usize, on: &str) -> bool {
     if let Ok(wanted) = std::env::var("SCRIPT") {
-        return SHELF[index].file.contains(&wanted);
+        return BUILTIN_LESSONS[index].file.contains(&wanted);
     }
-    let is_told = |name: &str| std::env::var_os(name).is_some();
+    let is_set = |name: &str| std::env::var_os(name).is_some();
     let is_turn = TARGETS[index % TARGETS.len()] == on;
-    is_turn || is_told("HASHSLOT_SCRIPTS") || is_told("UPDATE_GOLDEN")
+    is_turn || is_set("HASHSLOT_SCRIPTS") || is_set("UPDATE_GOLDEN")
 }
 
 /// Replays the lessons selected for a target and returns the reports in course order. The last,
 /// longest lessons start first.
 fn replay_all(on: &str) -> Vec<Row> {
-    let played = SHELF.iter().enumerate().filter(|(index, _)| is_played(*index, on));
-    let played: Vec<&'static Shelf> = played.map(|(_, lesson)| lesson).rev().collect();
-    parallel::map(&played, AT_ONCE, |lesson| replay(lesson, on)).into_iter().rev().collect()
+    let played = BUILTIN_LESSONS.iter().enumerate().filter(|(index, _)| is_played(*index, on));
+    let played: Vec<&'static BuiltinLesson> = played.map(|(_, lesson)| lesson).rev().collect();
+    parallel::map(&played, CONCURRENCY, |lesson| replay(lesson, on)).into_iter().rev().collect()
 }
 
 /// The check that `.ci/run` makes after `make test`.
 #[test]
 fn a_short_lesson_is_equal_on_processes_and_in_containers() {
     let (Some(_), Some(_)) = (program(), docker()) else { return };
-    let lesson = Shelf::find("redirects").unwrap();
+    let lesson = BuiltinLesson::find("redirects").unwrap();
     for on in TARGETS {
         let equal = retry(on, 2, || {
             let row = replay(lesson, on);
@@ -108,18 +108,18 @@ fn a_short_lesson_is_equal_on_processes_and_in_containers() {
 #[test]
 fn shipped_lessons_are_equal_on_processes() {
     let Some(_) = program() else { return };
-    all_are_equal("processes");
+    assert_all_equal("processes");
 }
 
 #[test]
 fn shipped_lessons_are_equal_in_containers() {
     let Some(_) = docker() else { return };
-    all_are_equal("docker");
+    assert_all_equal("docker");
 }
 
 /// Replays the lessons on a target and asserts that all are equal.
-fn all_are_equal(on: &str) {
-    if !can_cut() {
+fn assert_all_equal(on: &str) {
+    if !can_partition() {
         return;
     }
     binary();
@@ -148,13 +148,13 @@ fn write(on: &str, rows: &[Row]) {
     let seeds = &rows[0].report["seeds"];
     let old = fs::read_to_string(page()).unwrap_or_default();
     let rows_of = |target: &str| -> Vec<String> {
-        let row_of = |lesson: &'static Shelf| {
+        let row_of = |lesson: &'static BuiltinLesson| {
             let new = rows.iter().find(|row| target == on && row.lesson.id == lesson.id);
             let head = format!("| `{}` | `{target}` |", lesson.file);
             let old = || old.lines().find(|line| line.starts_with(&head)).map(str::to_owned);
             new.map(Row::line).or_else(old)
         };
-        SHELF.iter().filter_map(row_of).collect()
+        BUILTIN_LESSONS.iter().filter_map(row_of).collect()
     };
     let lines: Vec<String> = TARGETS.into_iter().flat_map(rows_of).collect();
     let (prose, _) = old.split_once("<!-- replay results -->").expect("the page has the marker");
@@ -170,7 +170,9 @@ fn write(on: &str, rows: &[Row]) {
 #[test]
 fn the_table_lists_every_lesson_as_equal() {
     let text = fs::read_to_string(page()).unwrap_or_default();
-    for (lesson, target) in SHELF.iter().flat_map(|lesson| TARGETS.map(|target| (lesson, target))) {
+    for (lesson, target) in
+        BUILTIN_LESSONS.iter().flat_map(|lesson| TARGETS.map(|target| (lesson, target)))
+    {
         let head = format!("| `{}` | `{target}` |", lesson.file);
         let row = text.lines().find(|line| line.starts_with(&head));
         let row = row.unwrap_or_else(|| panic!("docs/real-clusters.md lacks {head}"));

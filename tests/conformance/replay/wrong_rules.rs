@@ -5,29 +5,32 @@
 use std::sync::Arc;
 
 use hashslot::real::diff::{
-    Against, Difference, Outcome, Pace, Plan, Report, Simulated, play_on, report, simulate_all,
+    Difference, Outcome, Pace, Plan, Report, Simulated, TargetInfo, play_on, report, simulate_all,
 };
-use hashslot::real::{Cluster, Program};
+use hashslot::real::{Cluster, ServerBinary};
 use hashslot_core::lab::setup_of;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::{BrokenRule, Profile};
 use hashslot_core::sim::{Setup, World};
-use hashslot_tests::live::{can_cut, program};
+use hashslot_tests::live::{can_partition, program};
 use hashslot_tests::report::retry;
 
 use super::common::lesson;
 
 const STAGE: &str = "{ masters: 3, replicas: 1, node-timeout: 1s, seed: 7 }";
 /// A cluster whose node timeout is too long for any node to be marked as failing during a test.
-const PATIENT: &str = "{ masters: 3, replicas: 1, node-timeout: 15s, seed: 7 }";
+const LONG_TIMEOUT_STAGE: &str = "{ masters: 3, replicas: 1, node-timeout: 15s, seed: 7 }";
 /// The number of attempts for a real run that differs from the correct simulator too: a busy
 /// machine may miss a deadline.
 const ATTEMPTS: u32 = 3;
 
 /// Calls `act` with the replay plan of `lesson` under the simulator rules `profile`.
 fn with_plan<T>(lesson: &Arc<Lesson>, profile: Profile, act: impl FnOnce(Plan) -> T) -> T {
-    let against =
-        Against { target: "processes".to_owned(), version: "7.0".to_owned(), warnings: Vec::new() };
+    let against = TargetInfo {
+        target: "processes".to_owned(),
+        version: "7.0".to_owned(),
+        warnings: Vec::new(),
+    };
     act(Plan {
         lesson,
         pace: Pace::as_written(lesson.front.cluster.node_timeout),
@@ -45,17 +48,22 @@ fn simulated(lesson: &Arc<Lesson>, profile: Profile) -> Simulated {
 
 /// Runs the lesson once on real nodes and compares that run with the correct and the mutated
 /// simulation.
-fn play(program: &Program, lesson: &Arc<Lesson>, sides: [&Simulated; 2]) -> [Report; 2] {
+fn play(program: &ServerBinary, lesson: &Arc<Lesson>, sides: [&Simulated; 2]) -> [Report; 2] {
     let pace = Pace::as_written(lesson.front.cluster.node_timeout);
     let cluster = Cluster::start(program, &setup_of(&lesson.front));
-    let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
+    let mut cluster = cluster.unwrap_or_else(|error| panic!("{error}"));
     let real = play_on(&mut cluster, lesson, pace, |_, _| {}).expect("nobody stops it");
     sides.map(|side| with_plan(lesson, Profile::REDIS_7_0, |plan| report(plan, &real, side)))
 }
 
 /// Runs `lines` on real nodes and returns the first difference from a simulator with the rules
 /// `wrong`.
-fn first_difference(program: &Program, stage: &str, lines: &[&str], wrong: Profile) -> Difference {
+fn first_difference(
+    program: &ServerBinary,
+    stage: &str,
+    lines: &[&str],
+    wrong: Profile,
+) -> Difference {
     let lesson = lesson(stage, lines);
     let [right, wrong] = [Profile::REDIS_7_0, wrong].map(|profile| simulated(&lesson, profile));
     let beside_wrong = retry("the lesson", ATTEMPTS, || {
@@ -86,7 +94,7 @@ fn an_election_delay_that_is_doubled_is_found() {
 #[test]
 fn updates_that_are_never_sent_are_found() {
     let Some(program) = program() else { return };
-    if !can_cut() {
+    if !can_partition() {
         return;
     }
     let lines = [
@@ -116,7 +124,7 @@ fn an_ask_where_moved_is_due_is_found() {
 #[test]
 fn a_cut_of_datagrams_is_found() {
     let Some(program) = program() else { return };
-    if !can_cut() {
+    if !can_partition() {
         return;
     }
     // The replica's packets are lost, including the TCP ACK for the first write. So the second
@@ -132,7 +140,8 @@ fn a_cut_of_datagrams_is_found() {
         "$ run 1s",
         "7004> GET user:1",
     ];
-    let found = first_difference(&program, PATIENT, &lines, broken(BrokenRule::CutsDatagrams));
+    let found =
+        first_difference(&program, LONG_TIMEOUT_STAGE, &lines, broken(BrokenRule::CutsDatagrams));
     assert_eq!(found.action, lines[8], "{found:?}");
     assert!(found.observed.contains("first") && found.expected[0].contains("second"));
     assert!(found.rule.row.starts_with("Data that does not arrive"), "{found:?}");

@@ -8,15 +8,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use hashslot_tests::binary;
 use hashslot_tests::browser::{
-    Browser, Caller, FileServer, GLANCE, Page, Record, Screen, Served, Theme, key,
+    Browser, FileServer, InlineClient, Page, RecordFile, SHORT_WAIT, Screen, Served, Theme, key,
 };
 use serde_json::json;
 
 /// A key owned by the last master, and its slot.
-const FOREIGN: (&str, u16) = ("foo", 12182);
+const REMOTE_KEY: (&str, u16) = ("foo", 12182);
 
 /// JavaScript that records each redirect drawn on the stage in `window.redirects`.
-const WATCH: &str = "
+const RECORD_REDIRECTS: &str = "
     window.redirects = [];
     new MutationObserver(() => document.querySelectorAll('#stage [data-what]').forEach((it) => {
         if (!redirects.includes(it.dataset.what)) redirects.push(it.dataset.what);
@@ -24,7 +24,7 @@ const WATCH: &str = "
     return true;";
 
 /// Starts a browser and a served cluster, and opens the web app on it.
-async fn watched() -> Option<(Browser, Served, Page)> {
+async fn start_with_page() -> Option<(Browser, Served, Page)> {
     let browser = Browser::start().await?;
     let served = Served::start(&[]);
     let page = open(&browser, &served).await;
@@ -56,16 +56,16 @@ async fn pick(page: &Page, port: u16, item: &str) {
 
 #[tokio::test]
 async fn a_redirect_of_a_real_client_is_seen_while_it_happens() {
-    let Some((_browser, served, page)) = watched().await else { return };
+    let Some((_browser, served, page)) = start_with_page().await else { return };
     page.wait_for_text(".worlds [aria-pressed=true]", "served cluster").await;
     page.wait_for_text("#far-end", "No client is connected").await;
-    page.evaluate(WATCH).await;
+    page.evaluate(RECORD_REDIRECTS).await;
 
-    let mut caller = Caller::to(served.first_port);
+    let mut client = InlineClient::connect(served.first_port);
     page.wait_for_text("#far-end", "1 client is connected").await;
-    let (key, slot) = FOREIGN;
+    let (key, slot) = REMOTE_KEY;
     let moved = format!("MOVED {slot} 127.0.0.1:{}", served.port(2));
-    assert_eq!(caller.ask(&format!("GET {key}")).unwrap(), format!("-{moved}"));
+    assert_eq!(client.command(&format!("GET {key}")).unwrap(), format!("-{moved}"));
 
     page.wait_for_value(&format!("return redirects.includes({});", json!(moved))).await;
     page.wait_for_text(".redirects", &moved).await;
@@ -76,34 +76,34 @@ async fn a_redirect_of_a_real_client_is_seen_while_it_happens() {
 
 #[tokio::test]
 async fn a_fault_from_the_page_acts_on_connected_clients() {
-    let Some((_browser, served, page)) = watched().await else { return };
-    let mut caller = Caller::to(served.first_port);
-    assert_eq!(caller.ask("PING").unwrap(), "+PONG");
+    let Some((_browser, served, page)) = start_with_page().await else { return };
+    let mut client = InlineClient::connect(served.first_port);
+    assert_eq!(client.command("PING").unwrap(), "+PONG");
     pick(&page, served.first_port, "Stop process").await;
-    assert!(caller.hear(GLANCE * 10).is_err(), "its connection ends");
+    assert!(client.read_line(SHORT_WAIT * 10).is_err(), "its connection ends");
     page.find(&format!("#stage .node.gone[data-port='{}']", served.first_port)).await;
     // The replica takes over, and the page updates by itself.
     page.find(&format!("#stage .node.master[data-port='{}']", served.port(3))).await;
-    let mut other = Caller::to(served.port(3));
-    assert_eq!(other.ask("SET a 1").unwrap().split(' ').next(), Some("-MOVED"));
-    assert_eq!(other.ask("SET bar 1").unwrap(), "+OK");
+    let mut other = InlineClient::connect(served.port(3));
+    assert_eq!(other.command("SET a 1").unwrap().split(' ').next(), Some("-MOVED"));
+    assert_eq!(other.command("SET bar 1").unwrap(), "+OK");
     page.assert_clean().await;
 }
 
 #[tokio::test]
 async fn under_load_the_page_draws_a_few_and_stays_at_hand() {
-    let Some((_browser, served, page)) = watched().await else { return };
+    let Some((_browser, served, page)) = start_with_page().await else { return };
     let is_over = Arc::new(AtomicBool::new(false));
     let load = std::thread::spawn({
         let (is_over, port) = (is_over.clone(), served.first_port);
         move || {
-            let mut caller = Caller::to(port);
-            let batch = [format!("GET {}", FOREIGN.0).as_str(); 100].join("\r\n");
+            let mut client = InlineClient::connect(port);
+            let batch = [format!("GET {}", REMOTE_KEY.0).as_str(); 100].join("\r\n");
             let mut answers = 0;
             while !is_over.load(Ordering::Relaxed) {
-                caller.send(&batch).unwrap();
+                client.send(&batch).unwrap();
                 for _ in 0..100 {
-                    caller.hear(GLANCE * 50).unwrap();
+                    client.read_line(SHORT_WAIT * 50).unwrap();
                     answers += 1;
                 }
             }
@@ -134,34 +134,34 @@ async fn under_load_the_page_draws_a_few_and_stays_at_hand() {
 
 #[tokio::test]
 async fn pausing_the_clock_holds_clients_up() {
-    let Some((_browser, served, page)) = watched().await else { return };
-    let mut caller = Caller::to(served.first_port);
-    assert_eq!(caller.ask("PING").unwrap(), "+PONG");
+    let Some((_browser, served, page)) = start_with_page().await else { return };
+    let mut client = InlineClient::connect(served.first_port);
+    assert_eq!(client.command("PING").unwrap(), "+PONG");
     page.click("#play").await;
     page.wait_for_text("#far-end", "The clock is paused").await;
-    caller.send("PING").unwrap();
-    assert!(caller.hear(GLANCE).is_err(), "nothing happens without time");
+    client.send("PING").unwrap();
+    assert!(client.read_line(SHORT_WAIT).is_err(), "nothing happens without time");
     page.click("#play").await;
-    assert_eq!(caller.hear(GLANCE * 10).unwrap(), "+PONG");
+    assert_eq!(client.read_line(SHORT_WAIT * 10).unwrap(), "+PONG");
     page.assert_clean().await;
 }
 
 #[tokio::test]
 async fn the_past_is_looked_at_while_clients_go_on() {
-    let Some((_browser, served, page)) = watched().await else { return };
-    let mut caller = Caller::to(served.first_port);
-    let (key, _) = FOREIGN;
-    caller.ask(&format!("GET {key}")).unwrap();
+    let Some((_browser, served, page)) = start_with_page().await else { return };
+    let mut client = InlineClient::connect(served.first_port);
+    let (key, _) = REMOTE_KEY;
+    client.command(&format!("GET {key}")).unwrap();
     page.wait_for_text(".redirects", "MOVED").await;
     page.press(",").await;
     page.wait_for_text("#past", "The past; your clients keep running").await;
     let before = page.evaluate("return document.querySelector('#clock').textContent;").await;
-    assert_eq!(caller.ask("SET bar 1").unwrap(), "+OK", "a client goes on");
+    assert_eq!(client.command("SET bar 1").unwrap(), "+OK", "a client goes on");
     // A fault applied in the past does not affect real clients.
     pick(&page, served.first_port, "Stop process").await;
     page.wait_for_text("#past", "A run of your own").await;
-    assert_eq!(caller.ask("GET bar").unwrap(), "$1");
-    assert_eq!(caller.hear(GLANCE).unwrap(), "1");
+    assert_eq!(client.command("GET bar").unwrap(), "$1");
+    assert_eq!(client.read_line(SHORT_WAIT).unwrap(), "1");
     page.click("#back-to-live").await;
     page.wait_for_value("return !document.querySelector('#past');").await;
     page.find(&format!("#stage .node.running[data-port='{}']", served.first_port)).await;
@@ -175,15 +175,19 @@ async fn a_recorded_session_ends_alike_in_the_browser_and_on_the_command_line() 
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let record = Record::new("failover");
+    let record = RecordFile::new("failover");
     let mut served = Served::start(&["--record", record.path(), "--speed", "5"]);
-    let mut caller = Caller::to(served.first_port);
-    assert_eq!(caller.ask("SET bar 1").unwrap(), "+OK");
+    let mut client = InlineClient::connect(served.first_port);
+    assert_eq!(client.command("SET bar 1").unwrap(), "+OK");
     let page = open(&browser, &served).await;
     pick(&page, served.first_port, "Stop process").await;
     page.find(&format!("#stage .node.master[data-port='{}']", served.port(3))).await;
-    let mut heir = Caller::to(served.port(3));
-    assert_eq!(heir.ask("GET bar").unwrap(), "$1", "what was acknowledged is still there");
+    let mut new_master = InlineClient::connect(served.port(3));
+    assert_eq!(
+        new_master.command("GET bar").unwrap(),
+        "$1",
+        "what was acknowledged is still there"
+    );
     page.assert_clean().await;
     served.interrupt();
 
@@ -208,7 +212,7 @@ async fn a_recorded_session_ends_alike_in_the_browser_and_on_the_command_line() 
 
 #[tokio::test]
 async fn a_lost_connection_is_said_and_made_again() {
-    let Some((_browser, mut served, page)) = watched().await else { return };
+    let Some((_browser, mut served, page)) = start_with_page().await else { return };
     page.press(",").await;
     page.wait_for_text("#past", "your clients keep running").await;
     served.kill();
@@ -219,7 +223,7 @@ async fn a_lost_connection_is_said_and_made_again() {
     page.find("#back-to-live[aria-disabled=true]").await;
     let nodes = "return document.querySelectorAll('#stage .node').length;";
     assert_eq!(page.evaluate(nodes).await, json!(6), "what was seen last stays");
-    served.start_again();
+    served.restart();
     page.wait_for_text("#far-end", "connected").await;
     let says = "return !document.querySelector('#says').textContent.includes('lost');";
     page.wait_for_value(says).await;

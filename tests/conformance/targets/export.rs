@@ -66,15 +66,15 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
-fn done(output: Output) -> String {
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    let wrong = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}\n{wrong}");
-    said
+fn stdout_of(output: Output) -> String {
+    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{stdout}\n{stderr}");
+    stdout
 }
 
 fn hashslot(folder: &Path, args: &[&str]) -> String {
-    done(Command::new(binary()).args(args).current_dir(folder).output().expect("it runs"))
+    stdout_of(Command::new(binary()).args(args).current_dir(folder).output().expect("it runs"))
 }
 
 /// The lines of a lesson that define its cluster: the nodes, and the steps that build it.
@@ -98,30 +98,30 @@ fn as_admin(folder: &Path, args: &[&str]) -> Output {
 }
 
 /// Asserts that the script passes shellcheck.
-fn assert_clean(folder: &Path) {
+fn assert_shellcheck(folder: &Path) {
     let mut command = Command::new("shellcheck");
     match command.args(["--exclude=SC2317", "c.sh"]).current_dir(folder).output() {
-        Ok(output) => drop(done(output)),
+        Ok(output) => drop(stdout_of(output)),
         Err(error) => skip(&format!("shellcheck cannot be started: {error}")),
     }
 }
 
-fn say(folder: &Path, word: &str) -> Output {
+fn run_script(folder: &Path, word: &str) -> Output {
     Command::new("sh").args(["c.sh", word]).current_dir(folder).output().expect("there is sh")
 }
 
 /// Starts the script's cluster, calls `ask`, and stops the cluster.
 fn with_script<T>(folder: &Path, ask: impl FnOnce() -> T) -> T {
-    let say = |word| say(folder, word);
-    assert_clean(folder);
+    let say = |word| run_script(folder, word);
+    assert_shellcheck(folder);
     let started = say("start");
     let asked = ask();
     // Starting is idempotent.
     let again = say("start");
     let stopped = say("stop");
-    assert!(done(started).contains("The cluster is ready."));
-    assert!(done(again).contains("The cluster is ready."));
-    done(stopped);
+    assert!(stdout_of(started).contains("The cluster is ready."));
+    assert!(stdout_of(again).contains("The cluster is ready."));
+    stdout_of(stopped);
     asked
 }
 
@@ -135,7 +135,7 @@ fn a_script_starts_the_cluster_of_a_lesson_and_it_is_captured() {
     hashslot(&folder, &args);
     let capture = || Command::new(binary()).args(["capture", "127.0.0.1:22100"]).output();
     let captured = with_script(&folder, capture).expect("it runs");
-    assert_eq!(lab_of(&done(captured)), lab_of(UNEVEN));
+    assert_eq!(lab_of(&stdout_of(captured)), lab_of(UNEVEN));
     fs::remove_dir_all(folder).expect("the folder goes");
 }
 
@@ -156,10 +156,10 @@ fn one_node_starts_again_and_the_data_of_another_cluster_is_refused() {
         with_script(&folder, || ());
     }
     export("2");
-    let started = say(&folder, "start");
-    done(say(&folder, "stop"));
-    let told = String::from_utf8_lossy(&started.stderr);
-    assert!(!started.status.success() && told.contains("of another size"), "{started:?}");
+    let started = run_script(&folder, "start");
+    stdout_of(run_script(&folder, "stop"));
+    let log = String::from_utf8_lossy(&started.stderr);
+    assert!(!started.status.success() && log.contains("of another size"), "{started:?}");
     fs::remove_dir_all(folder).expect("the folder goes");
 }
 
@@ -186,9 +186,9 @@ fn a_secure_cluster_has_no_open_item_but_the_age_of_its_server() {
     hashslot(&folder, &args);
     let check = || as_admin(&folder, &["check", "127.0.0.1:22110", "--json"]);
     let report = with_script(&folder, check);
-    let said = String::from_utf8_lossy(&report.stdout);
+    let stdout = String::from_utf8_lossy(&report.stdout);
     let report: Value =
-        serde_json::from_str(&said).unwrap_or_else(|error| panic!("{error}: {said}"));
+        serde_json::from_str(&stdout).unwrap_or_else(|error| panic!("{error}: {stdout}"));
     let items = report["items"].as_array().expect("items");
     let open: Vec<u64> = items
         .iter()
@@ -196,7 +196,7 @@ fn a_secure_cluster_has_no_open_item_but_the_age_of_its_server() {
         .filter_map(|item| item["item"].as_u64())
         .collect();
     let old = 12;
-    assert!(open.iter().all(|&item| item == old), "{said}");
+    assert!(open.iter().all(|&item| item == old), "{stdout}");
     fs::remove_dir_all(folder).expect("the folder goes");
 }
 
@@ -212,9 +212,9 @@ fn kubernetes_resources_fit_the_published_schemas() {
     for (file, resources) in [("open.yaml", 10), ("secure.yaml", 9)] {
         let output = Command::new(&validate).args(["--strict", file]).current_dir(&folder).output();
         let output = output.expect("it runs");
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        let told = told + &*done(output);
-        assert_eq!(told.matches(" passed for resource ").count(), resources, "{file}: {told}");
+        let log = String::from_utf8_lossy(&output.stderr).into_owned();
+        let log = log + &*stdout_of(output);
+        assert_eq!(log.matches(" passed for resource ").count(), resources, "{file}: {log}");
     }
     fs::remove_dir_all(folder).expect("the folder goes");
 }
@@ -224,22 +224,22 @@ fn root() -> &'static Path {
 }
 
 /// A Docker Compose project, torn down on drop.
-struct Composed<'a> {
+struct ComposeProject<'a> {
     compose: PathBuf,
     folder: &'a Path,
 }
 
-impl Composed<'_> {
-    fn say(&self, words: &[&str]) -> Output {
+impl ComposeProject<'_> {
+    fn run(&self, words: &[&str]) -> Output {
         let mut command = Command::new(&self.compose);
         command.args(["--file", "compose.yaml"]).args(words).current_dir(self.folder);
         command.output().expect("Docker Compose runs")
     }
 }
 
-impl Drop for Composed<'_> {
+impl Drop for ComposeProject<'_> {
     fn drop(&mut self) {
-        self.say(&["down", "--volumes", "--timeout", "1"]);
+        self.run(&["down", "--volumes", "--timeout", "1"]);
     }
 }
 
@@ -253,12 +253,12 @@ fn compose_starts_the_cluster_of_a_lesson_and_it_is_captured() {
     let folder = folder("compose");
     let args = ["export", "compose", "uneven.md", "--clients", "services", "--image", &image];
     hashslot(&folder, &[&args[..], &["--secure", "--out", "compose.yaml"]].concat());
-    let composed = Composed { compose, folder: &folder };
-    done(composed.say(&["up", "--detach"]));
-    let formed = composed.say(&["wait", "form"]);
-    let told = done(composed.say(&["logs", "form"]));
-    assert!(told.contains("The cluster is ready."), "{told} {formed:?}");
-    let captured = done(as_admin(&folder, &["capture", "172.30.77.10:7000"]));
+    let composed = ComposeProject { compose, folder: &folder };
+    stdout_of(composed.run(&["up", "--detach"]));
+    let formed = composed.run(&["wait", "form"]);
+    let log = stdout_of(composed.run(&["logs", "form"]));
+    assert!(log.contains("The cluster is ready."), "{log} {formed:?}");
+    let captured = stdout_of(as_admin(&folder, &["capture", "172.30.77.10:7000"]));
     assert_eq!(lab_of(&captured), lab_of(UNEVEN));
     assert!(captured.contains("| 7000 | `node-7000:7000` |"), "{captured}");
     drop(composed);

@@ -5,12 +5,12 @@ use std::net::TcpStream;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::real::{Cluster, Connection, Options, Row, Standing, Target};
+use hashslot::real::{Cluster, Connection, NodeEntry, Options, ProcessState, Target};
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::{Line, Port};
 use hashslot_core::store::Reply;
-use hashslot_tests::live::{can_cut, engine, program};
+use hashslot_tests::live::{can_partition, engine, program};
 
 pub fn setup(masters: u16, replicas: u16) -> Setup {
     let mut setup = Setup { masters, replicas, ..Setup::default() };
@@ -31,7 +31,7 @@ fn on_docker(setup: &Setup) -> Option<Cluster> {
 pub fn start(target: &Target, setup: &Setup) -> Cluster {
     let begun = Instant::now();
     let options = Options::default();
-    let cluster = Cluster::on(target, setup, options).unwrap_or_else(|trouble| panic!("{trouble}"));
+    let cluster = Cluster::on(target, setup, options).unwrap_or_else(|error| panic!("{error}"));
     println!("{} after {} ms", cluster.nodes().describe(), begun.elapsed().as_millis());
     cluster
 }
@@ -51,7 +51,7 @@ pub fn printed(cluster: &mut Cluster, line: &str) -> String {
 }
 
 /// Runs script lines and asserts that they print nothing.
-pub fn quietly(cluster: &mut Cluster, lines: &[&str]) {
+pub fn run_silent(cluster: &mut Cluster, lines: &[&str]) {
     for line in lines {
         assert_eq!(printed(cluster, line), "", "{line}");
     }
@@ -61,70 +61,76 @@ pub fn quietly(cluster: &mut Cluster, lines: &[&str]) {
 const KEY: &str = "{06S}";
 
 /// Attempts a TCP connection to a node's client port.
-pub fn knock(cluster: &Cluster, node: u16) -> Result<(), ErrorKind> {
-    let door = cluster.nodes().door(port(node)).expect("it has an address");
-    let patience = Duration::from_millis(300);
-    TcpStream::connect_timeout(&door.into(), patience).map(drop).map_err(|error| error.kind())
+pub fn try_connect(cluster: &Cluster, node: u16) -> Result<(), ErrorKind> {
+    let address = cluster.nodes().door(port(node)).expect("it has an address");
+    let timeout = Duration::from_millis(300);
+    TcpStream::connect_timeout(&address.into(), timeout).map(drop).map_err(|error| error.kind())
 }
 
 fn a_paused_node_is_silent_and_answers_when_it_goes_on(mut cluster: Cluster) {
-    quietly(&mut cluster, &["$ pause 7000"]);
+    run_silent(&mut cluster, &["$ pause 7000"]);
     assert_eq!(printed(&mut cluster, "7000> PING"), "(waiting)");
-    assert_eq!(cluster.nodes().standing(port(7000)), Some(Standing::Paused));
-    assert_eq!(knock(&cluster, 7000), Ok(()), "its kernel goes on accepting");
-    quietly(&mut cluster, &["$ resume 7000"]);
+    assert_eq!(cluster.nodes().standing(port(7000)), Some(ProcessState::Paused));
+    assert_eq!(try_connect(&cluster, 7000), Ok(()), "its kernel goes on accepting");
+    run_silent(&mut cluster, &["$ resume 7000"]);
     assert_eq!(printed(&mut cluster, "$ run 200ms"), "7000< PONG");
 }
 
 fn a_killed_node_refuses_and_comes_back_with_what_is_left_on_its_disk(mut cluster: Cluster) {
     assert_eq!(printed(&mut cluster, "7000> SET k v"), "OK");
-    quietly(&mut cluster, &["$ kill 7000"]);
-    assert_eq!(knock(&cluster, 7000), Err(ErrorKind::ConnectionRefused));
+    run_silent(&mut cluster, &["$ kill 7000"]);
+    assert_eq!(try_connect(&cluster, 7000), Err(ErrorKind::ConnectionRefused));
     assert!(printed(&mut cluster, "7000> GET k").contains("closed the connection"));
     assert!(printed(&mut cluster, "7000> GET k").ends_with("127.0.0.1:7000: Connection refused"));
-    quietly(&mut cluster, &["$ restart 7000", "$ run until 7000 cluster ok"]);
+    run_silent(&mut cluster, &["$ restart 7000", "$ run until 7000 cluster ok"]);
     assert_eq!(printed(&mut cluster, "7000> GET k"), "\"v\"");
     let id = printed(&mut cluster, "7000> CLUSTER MYID");
-    quietly(&mut cluster, &["$ kill 7000", "$ restart 7000 empty", "$ run until 7000 cluster ok"]);
+    run_silent(
+        &mut cluster,
+        &["$ kill 7000", "$ restart 7000 empty", "$ run until 7000 cluster ok"],
+    );
     printed(&mut cluster, "7000> PING");
     assert_eq!(printed(&mut cluster, "7000> GET k"), "(nil)");
     assert_eq!(printed(&mut cluster, "7000> CLUSTER MYID"), id);
-    quietly(&mut cluster, &["$ kill 7000", "$ restart 7000 without nodes.conf"]);
+    run_silent(&mut cluster, &["$ kill 7000", "$ restart 7000 without nodes.conf"]);
     printed(&mut cluster, "7000> PING");
     assert_ne!(printed(&mut cluster, "7000> CLUSTER MYID"), id);
     // A paused node can be killed too.
-    quietly(&mut cluster, &["$ pause 7000", "$ kill 7000", "$ restart 7000"]);
-    assert_eq!(knock(&cluster, 7000), Ok(()));
+    run_silent(&mut cluster, &["$ pause 7000", "$ kill 7000", "$ restart 7000"]);
+    assert_eq!(try_connect(&cluster, 7000), Ok(()));
     // A node that has shut down by itself can be restarted too.
     printed(&mut cluster, "7000> PING");
     assert!(printed(&mut cluster, "7000> SHUTDOWN NOSAVE").contains("closed the connection"));
-    quietly(&mut cluster, &["$ restart 7000"]);
-    assert_eq!(knock(&cluster, 7000), Ok(()));
+    run_silent(&mut cluster, &["$ restart 7000"]);
+    assert_eq!(try_connect(&cluster, 7000), Ok(()));
     let starts = cluster.nodes().log_text(port(7000)).matches("Ready to accept").count();
     assert_eq!(starts, 6, "its log goes on through all of its lives");
 }
 
 fn a_cut_is_felt_and_healed(mut cluster: Cluster) {
-    if !can_cut() {
+    if !can_partition() {
         return;
     }
-    quietly(&mut cluster, &["$ cut 7000 -> 7001", "$ run until 7001 sees 7000 pfail within 10s"]);
+    run_silent(
+        &mut cluster,
+        &["$ cut 7000 -> 7001", "$ run until 7001 sees 7000 pfail within 10s"],
+    );
     assert!(!cluster.holds(&condition("7002 sees 7000 pfail")));
-    quietly(&mut cluster, &["$ heal", "$ run until 7001 sees 7000 ok within 20s"]);
-    quietly(&mut cluster, &["$ partition 7000 | 7001 7002"]);
-    quietly(&mut cluster, &["$ run until 7001 sees 7000 fail within 20s"]);
-    quietly(&mut cluster, &["$ run until 7000 cluster fail within 20s"]);
-    quietly(&mut cluster, &["$ heal", "$ run until settled within 60s"]);
-    quietly(&mut cluster, &["$ crash 7002", "$ run until 7000 sees 7002 fail within 20s"]);
-    assert_eq!(knock(&cluster, 7002), Err(ErrorKind::TimedOut));
-    quietly(&mut cluster, &["$ restart 7002", "$ run until settled within 60s"]);
-    assert_eq!(knock(&cluster, 7002), Ok(()));
+    run_silent(&mut cluster, &["$ heal", "$ run until 7001 sees 7000 ok within 20s"]);
+    run_silent(&mut cluster, &["$ partition 7000 | 7001 7002"]);
+    run_silent(&mut cluster, &["$ run until 7001 sees 7000 fail within 20s"]);
+    run_silent(&mut cluster, &["$ run until 7000 cluster fail within 20s"]);
+    run_silent(&mut cluster, &["$ heal", "$ run until settled within 60s"]);
+    run_silent(&mut cluster, &["$ crash 7002", "$ run until 7000 sees 7002 fail within 20s"]);
+    assert_eq!(try_connect(&cluster, 7002), Err(ErrorKind::TimedOut));
+    run_silent(&mut cluster, &["$ restart 7002", "$ run until settled within 60s"]);
+    assert_eq!(try_connect(&cluster, 7002), Ok(()));
 }
 
 fn a_new_node_joins_under_its_own_name(mut cluster: Cluster) {
-    quietly(&mut cluster, &["$ add node 7007"]);
+    run_silent(&mut cluster, &["$ add node 7007"]);
     assert_eq!(printed(&mut cluster, "7007> CLUSTER MEET 127.0.0.1 7000"), "OK");
-    quietly(&mut cluster, &["$ run until 7000 knows 7007 within 20s"]);
+    run_silent(&mut cluster, &["$ run until 7000 knows 7007 within 20s"]);
     let seen = printed(&mut cluster, "7000> CLUSTER NODES");
     assert!(seen.contains("127.0.0.1:7007@17007"), "{seen}");
 }
@@ -137,14 +143,15 @@ fn round_trip(cluster: &mut Cluster) -> Duration {
     if nodes.pid(port(7000)).is_some() {
         return bus_round_trip(cluster);
     }
-    let patience = Duration::from_secs(60);
-    let door = nodes.door(port(7000)).expect("it has an address");
+    let timeout = Duration::from_secs(60);
+    let address = nodes.door(port(7000)).expect("it has an address");
     let other = nodes.place(port(7001)).expect("it has an address").ip().to_string();
-    let mut connection = Connection::open(door, patience).expect("it listens");
+    let mut connection = Connection::open(address, timeout).expect("it listens");
     let begun = Instant::now();
-    let said = connection.say(&["MIGRATE", &other, "7001", KEY, "0", "30000"]).expect("it answers");
+    let reply =
+        connection.send(&["MIGRATE", &other, "7001", KEY, "0", "30000"]).expect("it answers");
     let took = begun.elapsed();
-    assert!(format!("{said:?}").contains("Target instance replied with error"), "{said:?}");
+    assert!(format!("{reply:?}").contains("Target instance replied with error"), "{reply:?}");
     took
 }
 
@@ -152,9 +159,9 @@ fn round_trip(cluster: &mut Cluster) -> Duration {
 /// to its pong. A pong whose ping was never observed counts as zero. Gossip also refreshes the pong
 /// time, but only in whole seconds, so such values are ignored.
 fn bus_round_trip(cluster: &mut Cluster) -> Duration {
-    let (mut sent_ms, mut heard_ms, mut took_ms) = (0, None, None);
+    let (mut sent_ms, mut pong_ms, mut took_ms) = (0, None, None);
     await_row(cluster, 7000, 7001, |seen| {
-        let before = heard_ms.replace(seen.pong_received_ms);
+        let before = pong_ms.replace(seen.pong_received_ms);
         if before.is_some_and(|before| before != seen.pong_received_ms) {
             if seen.pong_received_ms % 1_000 != 0 {
                 let since = if sent_ms > 0 { sent_ms } else { seen.pong_received_ms };
@@ -172,13 +179,18 @@ fn bus_round_trip(cluster: &mut Cluster) -> Duration {
 
 /// Polls the CLUSTER NODES entry that `by` has for `of` until the predicate holds, and returns that
 /// entry.
-fn await_row(cluster: &mut Cluster, by: u16, of: u16, mut is_so: impl FnMut(&Row) -> bool) -> Row {
+fn await_row(
+    cluster: &mut Cluster,
+    by: u16,
+    of: u16,
+    mut predicate: impl FnMut(&NodeEntry) -> bool,
+) -> NodeEntry {
     let id = cluster.id_of(port(of)).expect("it has an id");
     let begun = Instant::now();
     loop {
         let view = cluster.topology(port(by)).expect("it answers");
         let seen = view.row(id).expect("they know each other");
-        if is_so(seen) {
+        if predicate(seen) {
             return seen.clone();
         }
         assert!(begun.elapsed() < Duration::from_secs(20), "what {by} knows of {of}: {seen:?}");
@@ -187,34 +199,34 @@ fn await_row(cluster: &mut Cluster, by: u16, of: u16, mut is_so: impl FnMut(&Row
 }
 
 fn a_slow_or_lossy_path_is_measured_and_heals(mut cluster: Cluster) {
-    if !can_cut() {
+    if !can_partition() {
         return;
     }
     assert_eq!(printed(&mut cluster, &format!("7000> SET {KEY} v")), "OK");
     let fast = Duration::from_millis(250);
     assert!(round_trip(&mut cluster) < fast);
-    quietly(&mut cluster, &["$ slow 7000 <-> 7001 150ms", "$ run 1200ms"]);
+    run_silent(&mut cluster, &["$ slow 7000 <-> 7001 150ms", "$ run 1200ms"]);
     assert!(round_trip(&mut cluster) >= Duration::from_millis(300));
     assert!(bus_round_trip(&mut cluster) >= Duration::from_millis(300));
-    quietly(&mut cluster, &["$ slow 7000 -> 7001 400ms"]);
+    run_silent(&mut cluster, &["$ slow 7000 -> 7001 400ms"]);
     assert!(round_trip(&mut cluster) >= Duration::from_millis(550), "150 ms back, 400 there");
-    quietly(&mut cluster, &["$ heal", "$ run 1s"]);
+    run_silent(&mut cluster, &["$ heal", "$ run 1s"]);
     assert!(round_trip(&mut cluster) < fast);
     assert!(bus_round_trip(&mut cluster) < fast);
     cluster.nodes_mut().lose(port(7000), port(7001), 40).expect("it can be done as root");
     let calls: Vec<Duration> = (0..12).map(|_| round_trip(&mut cluster)).collect();
     let resent = calls.iter().filter(|took| **took >= Duration::from_millis(200)).count();
     assert!((1..12).contains(&resent), "loss is delay, now and then: {calls:?}");
-    quietly(&mut cluster, &["$ heal", "$ run 2s", "$ run until settled within 60s"]);
+    run_silent(&mut cluster, &["$ heal", "$ run 2s", "$ run until settled within 60s"]);
     let calls: Vec<Duration> = (0..5).map(|_| round_trip(&mut cluster)).collect();
     assert!(calls.iter().filter(|took| **took < fast).count() >= 4, "{calls:?}");
 }
 
 fn messages_of_one_kind_are_missed_from_one_sender_only(mut cluster: Cluster) {
-    if !can_cut() {
+    if !can_partition() {
         return;
     }
-    quietly(&mut cluster, &["$ drop pong 7000 -> 7001"]);
+    run_silent(&mut cluster, &["$ drop pong 7000 -> 7001"]);
     let mut since: Option<(u64, Instant)> = None;
     await_row(&mut cluster, 7001, 7000, |seen| {
         match since {
@@ -225,7 +237,7 @@ fn messages_of_one_kind_are_missed_from_one_sender_only(mut cluster: Cluster) {
     });
     let before = await_row(&mut cluster, 7002, 7000, |_| true).pong_received_ms;
     await_row(&mut cluster, 7002, 7000, |seen| seen.pong_received_ms > before + 100);
-    quietly(&mut cluster, &["$ drop none"]);
+    run_silent(&mut cluster, &["$ drop none"]);
     await_row(&mut cluster, 7001, 7000, |seen| seen.ping_sent_ms == 0);
 }
 
@@ -249,7 +261,7 @@ fn opened_at(cluster: &mut Cluster, by: u16, to: u16) -> Option<i64> {
 }
 
 fn links_that_break_are_opened_anew(mut cluster: Cluster) {
-    if !can_cut() {
+    if !can_partition() {
         return;
     }
     let before = [7001, 7002].map(|to| opened_at(&mut cluster, 7000, to));
@@ -273,7 +285,7 @@ fn links_that_break_are_opened_anew(mut cluster: Cluster) {
         thread::sleep(Duration::from_millis(20));
     }
     assert_eq!(opened_at(&mut cluster, 7000, 7002), before[1], "the others are as they were");
-    quietly(&mut cluster, &["$ run until settled within 20s"]);
+    run_silent(&mut cluster, &["$ run until settled within 20s"]);
 }
 
 /// Generates a test for each function on both targets.

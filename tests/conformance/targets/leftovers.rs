@@ -12,12 +12,12 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use hashslot_tests::binary;
-use hashslot_tests::live::engine::{Witness, docker, image};
+use hashslot_tests::live::engine::{DockerInspector, docker, image};
 use hashslot_tests::live::program;
 
 /// Serializes the tests that leak resources on purpose, because `clean` removes the leftovers of
 /// every run.
-fn alone() -> MutexGuard<'static, ()> {
+fn lock_clean() -> MutexGuard<'static, ()> {
     static ALONE: Mutex<()> = Mutex::new(());
     ALONE.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -26,7 +26,7 @@ fn alone() -> MutexGuard<'static, ()> {
 struct Stage {
     child: Child,
     folder: PathBuf,
-    places: Vec<String>,
+    addresses: Vec<String>,
     pids: Vec<u32>,
 }
 
@@ -45,12 +45,12 @@ impl Stage {
             .stdout(Stdio::piped())
             .spawn()
             .expect("the stage starts");
-        let said = BufReader::new(child.stdout.take().expect("it is piped"));
-        let mut lines = said.lines().map_while(Result::ok);
+        let stdout = BufReader::new(child.stdout.take().expect("it is piped"));
+        let mut lines = stdout.lines().map_while(Result::ok);
         assert_eq!(lines.next().as_deref(), Some("ready"), "{words:?}");
         let nodes: Vec<(String, u32)> = lines.take(2).map(|line| read_node(&line)).collect();
-        let (places, pids) = nodes.into_iter().unzip();
-        Stage { child, folder, places, pids }
+        let (addresses, pids) = nodes.into_iter().unzip();
+        Stage { child, folder, addresses, pids }
     }
 
     fn pid(&self) -> u32 {
@@ -61,7 +61,7 @@ impl Stage {
         signal(name, self.pid());
     }
 
-    fn say(&mut self, line: &str) {
+    fn send_line(&mut self, line: &str) {
         let input = self.child.stdin.as_mut().expect("it is piped");
         writeln!(input, "{line}").expect("it listens");
     }
@@ -86,19 +86,19 @@ impl Stage {
     }
 
     /// Lists the remaining folders, processes and nftables tables of a run on processes.
-    fn traces(&self) -> Vec<String> {
+    fn leftovers(&self) -> Vec<String> {
         let folders = fs::read_dir(&self.folder).expect("the folder is there").flatten();
         let folders = folders.map(|entry| entry.path().display().to_string());
         let alive = self.pids.iter().filter(|&&pid| pid > 0 && is_alive(pid));
-        let network = self.places[0].split('.').nth(2).unwrap_or_default().to_owned();
+        let network = self.addresses[0].split('.').nth(2).unwrap_or_default().to_owned();
         let tables = tables().into_iter().filter(|name| *name == format!("hashslot_{network}"));
         folders.chain(alive.map(|pid| format!("process {pid}"))).chain(tables).collect()
     }
 
-    fn await_no_traces(&self) {
+    fn await_no_leftovers(&self) {
         let begun = Instant::now();
-        while !self.traces().is_empty() {
-            let left = self.traces();
+        while !self.leftovers().is_empty() {
+            let left = self.leftovers();
             assert!(begun.elapsed() < Duration::from_secs(10), "these are left: {left:?}");
             thread::sleep(Duration::from_millis(20));
         }
@@ -115,8 +115,8 @@ impl Drop for Stage {
 }
 
 fn read_node(line: &str) -> (String, u32) {
-    let (place, pid) = line.split_once(' ').expect("a place and a process");
-    (place.to_owned(), pid.parse().expect("a number"))
+    let (address, pid) = line.split_once(' ').expect("a place and a process");
+    (address.to_owned(), pid.parse().expect("a number"))
 }
 
 fn signal(name: &str, pid: u32) {
@@ -153,9 +153,9 @@ fn clean(folder: &Path) -> String {
     String::from_utf8_lossy(&cleaned.stdout).into_owned()
 }
 
-fn answers(place: &str) -> bool {
-    let place = place.parse().expect("an address");
-    TcpStream::connect_timeout(&place, Duration::from_millis(500)).is_ok()
+fn is_listening(address: &str) -> bool {
+    let address = address.parse().expect("an address");
+    TcpStream::connect_timeout(&address, Duration::from_millis(500)).is_ok()
 }
 
 /// The `stage` helper's argument for running in containers; `None` if Docker is not available.
@@ -169,45 +169,45 @@ fn processes_leave_nothing_when_a_run_ends_panics_or_is_interrupted() {
         return;
     }
     let mut ended = Stage::start(&["processes"]);
-    assert!(ended.traces().len() >= 3, "a folder and two processes: {:?}", ended.traces());
+    assert!(ended.leftovers().len() >= 3, "a folder and two processes: {:?}", ended.leftovers());
     assert!(ended.end().success());
-    ended.await_no_traces();
+    ended.await_no_leftovers();
     let mut panicked = Stage::start(&["processes"]);
-    panicked.say("panic");
+    panicked.send_line("panic");
     assert!(!panicked.wait().success());
-    panicked.await_no_traces();
+    panicked.await_no_leftovers();
     for name in ["INT", "TERM", "KILL"] {
         let mut interrupted = Stage::start(&["processes"]);
         interrupted.signal(name);
         assert!(!interrupted.wait().success());
-        interrupted.await_no_traces();
+        interrupted.await_no_leftovers();
     }
 }
 
 #[test]
 fn containers_leave_nothing_when_a_run_ends_panics_or_is_interrupted() {
     let Some(docker) = containers() else { return };
-    let witness = Witness::new();
+    let inspector = DockerInspector::new();
     let mut ended = Stage::start(&[&docker]);
-    assert_eq!(witness.made_by(ended.pid()).len(), 5, "two nodes and a network");
+    assert_eq!(inspector.created_by(ended.pid()).len(), 5, "two nodes and a network");
     assert!(ended.end().success());
-    assert_eq!(witness.made_by(ended.pid()), [""; 0]);
+    assert_eq!(inspector.created_by(ended.pid()), [""; 0]);
     let mut panicked = Stage::start(&[&docker]);
-    panicked.say("panic");
+    panicked.send_line("panic");
     assert!(!panicked.wait().success());
-    assert_eq!(witness.made_by(panicked.pid()), [""; 0]);
+    assert_eq!(inspector.created_by(panicked.pid()), [""; 0]);
     for (name, code) in [("INT", 130), ("TERM", 143)] {
         let mut interrupted = Stage::start(&[&docker]);
         interrupted.signal(name);
         assert_eq!(interrupted.wait().code(), Some(code));
-        assert_eq!(witness.made_by(interrupted.pid()), [""; 0]);
+        assert_eq!(inspector.created_by(interrupted.pid()), [""; 0]);
     }
 }
 
 #[test]
 fn a_run_that_is_interrupted_while_it_begins_leaves_no_container() {
     let Some(docker) = containers() else { return };
-    let witness = Witness::new();
+    let inspector = DockerInspector::new();
     for delay_ms in [300, 900] {
         let mut child = Command::new(env!("CARGO_BIN_EXE_stage"))
             .arg(&docker)
@@ -216,7 +216,7 @@ fn a_run_that_is_interrupted_while_it_begins_leaves_no_container() {
             .spawn()
             .expect("the stage starts");
         let pid = child.id();
-        while witness.made_by(pid).is_empty() {
+        while inspector.created_by(pid).is_empty() {
             assert!(child.try_wait().is_ok_and(|ended| ended.is_none()), "it ended by itself");
             thread::sleep(Duration::from_millis(10));
         }
@@ -224,44 +224,44 @@ fn a_run_that_is_interrupted_while_it_begins_leaves_no_container() {
         let _input = child.stdin.take();
         signal("INT", pid);
         child.wait().expect("it has ended");
-        assert_eq!(witness.made_by(pid), [""; 0], "after {delay_ms} ms");
+        assert_eq!(inspector.created_by(pid), [""; 0], "after {delay_ms} ms");
     }
 }
 
 #[test]
 fn clean_removes_containers_of_the_dead_and_nothing_else() {
     let Some(docker) = containers() else { return };
-    let _alone = alone();
-    let witness = Witness::new();
+    let _alone = lock_clean();
+    let inspector = DockerInspector::new();
     let foreign = ["redis-7000", "hashslot-redis-7000"];
-    witness.make_foreign(foreign[0], &[]);
-    witness.make_foreign(foreign[1], &[("hashslot.runner", "another program")]);
+    inspector.create_foreign(foreign[0], &[]);
+    inspector.create_foreign(foreign[1], &[("hashslot.runner", "another program")]);
     let mut alive = Stage::start(&[&docker]);
     let mut killed = Stage::start(&[&docker]);
     killed.signal("KILL");
     killed.wait();
-    let left = witness.made_by(killed.pid());
+    let left = inspector.created_by(killed.pid());
     assert_eq!(left.len(), 5, "{left:?}");
     let mut kept = Stage::start(&[&docker, "keep"]);
     assert!(kept.end().success());
-    assert!(answers(&kept.places[0]), "it was told to leave its nodes");
-    let told = clean(&killed.folder);
+    assert!(is_listening(&kept.addresses[0]), "it was told to leave its nodes");
+    let output = clean(&killed.folder);
     for name in left {
         assert!(
-            told.contains(&format!("removed container {name}\n"))
-                || told.contains(&format!("removed network {name}\n")),
-            "{name}: {told}"
+            output.contains(&format!("removed container {name}\n"))
+                || output.contains(&format!("removed network {name}\n")),
+            "{name}: {output}"
         );
     }
-    assert_eq!(witness.made_by(killed.pid()), [""; 0]);
-    assert_eq!(witness.made_by(kept.pid()), [""; 0]);
-    assert!(answers(&alive.places[0]), "its run is still active: {told}");
-    assert_eq!(witness.made_by(alive.pid()).len(), 5);
+    assert_eq!(inspector.created_by(killed.pid()), [""; 0]);
+    assert_eq!(inspector.created_by(kept.pid()), [""; 0]);
+    assert!(is_listening(&alive.addresses[0]), "its run is still active: {output}");
+    assert_eq!(inspector.created_by(alive.pid()).len(), 5);
     assert!(alive.end().success());
     for name in foreign {
-        let there = witness.everything();
+        let there = inspector.resources();
         assert!(there.iter().any(|(other, _)| other == name), "{name} is gone: {there:?}");
-        witness.remove_foreign(name);
+        inspector.remove_foreign(name);
     }
 }
 
@@ -270,11 +270,14 @@ fn clean_removes_processes_of_the_dead_and_nothing_else() {
     if program().is_none() {
         return;
     }
-    let _alone = alone();
+    let _alone = lock_clean();
     let mut alive = Stage::start(&["processes"]);
     let mut killed = Stage::start(&["processes", "keep"]);
     assert!(killed.end().success());
-    assert!(killed.places.iter().all(|place| answers(place)), "it was told to leave its nodes");
+    assert!(
+        killed.addresses.iter().all(|address| is_listening(address)),
+        "it was told to leave its nodes"
+    );
     // Kill the reaper shell too, so that nothing cleans up after the run.
     let mut orphaned = Stage::start(&["processes"]);
     let nodes = orphaned.pids.clone();
@@ -283,13 +286,13 @@ fn clean_removes_processes_of_the_dead_and_nothing_else() {
     orphaned.signal("KILL");
     orphaned.wait();
     for stage in [&killed, &orphaned] {
-        assert!(stage.traces().len() >= 3, "{:?}", stage.traces());
-        let told = clean(&stage.folder);
-        assert!(told.contains("ended redis-server, process "), "{told}");
-        stage.await_no_traces();
+        assert!(stage.leftovers().len() >= 3, "{:?}", stage.leftovers());
+        let output = clean(&stage.folder);
+        assert!(output.contains("ended redis-server, process "), "{output}");
+        stage.await_no_leftovers();
     }
-    let told = clean(&alive.folder);
-    assert!(told.contains("its run is still active"), "{told}");
-    assert!(alive.places.iter().all(|place| answers(place)));
+    let output = clean(&alive.folder);
+    assert!(output.contains("its run is still active"), "{output}");
+    assert!(alive.addresses.iter().all(|address| is_listening(address)));
     assert!(alive.end().success());
 }

@@ -10,11 +10,11 @@ use std::process::Command;
 use hashslot::real::docker::{Docker, Reach};
 use hashslot::real::{Cluster, Options, Target, TargetKind};
 use hashslot_core::sim::Setup;
-use hashslot_tests::live::engine::{Witness, docker, image};
+use hashslot_tests::live::engine::{DockerInspector, docker, image};
 use hashslot_tests::live::program;
 use hashslot_tests::user::is_root;
 
-use super::faults::{knock, printed, quietly, setup, start};
+use super::faults::{printed, run_silent, setup, start, try_connect};
 
 #[test]
 fn a_target_that_there_is_not_is_told_with_those_that_there_are() {
@@ -47,8 +47,8 @@ fn a_socket_that_one_may_not_use_is_told() {
     let socket = folder.join("docker.sock");
     let _listener = UnixListener::bind(&socket).expect("a socket");
     fs::set_permissions(&socket, fs::Permissions::from_mode(0o600)).expect("it is ours");
-    let said = match is_root() {
-        true => said_by_nobody(&folder, &socket),
+    let message = match is_root() {
+        true => stderr_as_nobody(&folder, &socket),
         false => {
             fs::set_permissions(&socket, fs::Permissions::from_mode(0o000)).expect("it is ours");
             let denied = Docker::at(&format!("unix://{}", socket.display()), &image());
@@ -56,11 +56,11 @@ fn a_socket_that_one_may_not_use_is_told() {
         }
     };
     fs::remove_dir_all(&folder).expect("the folder of the test goes");
-    assert!(said.contains("the Docker socket"), "{said}");
-    assert!(said.contains("usermod -aG docker"), "{said}");
+    assert!(message.contains("the Docker socket"), "{message}");
+    assert!(message.contains("usermod -aG docker"), "{message}");
 }
 
-fn said_by_nobody(folder: &Path, socket: &Path) -> String {
+fn stderr_as_nobody(folder: &Path, socket: &Path) -> String {
     let stage = folder.join("stage");
     fs::copy(env!("CARGO_BIN_EXE_stage"), &stage).expect("a copy");
     let output = Command::new("setpriv")
@@ -80,9 +80,9 @@ fn an_image_that_is_missing_or_has_no_server_is_told() {
         return;
     }
     let missing = "hashslot-tests-no-such-image:1";
-    let told = Docker::find(missing).expect_err("there is none").to_string();
-    assert!(told.contains(&format!("there is no image {missing}")), "{told}");
-    assert!(told.contains("docker pull") && told.contains("--image"), "{told}");
+    let error = Docker::find(missing).expect_err("there is none").to_string();
+    assert!(error.contains(&format!("there is no image {missing}")), "{error}");
+    assert!(error.contains("docker pull") && error.contains("--image"), "{error}");
     let empty = "hashslot-tests-no-server:1";
     let other = Docker::connect(empty).expect("the engine answers");
     let mut files = tar::Builder::new(Vec::new());
@@ -90,10 +90,10 @@ fn an_image_that_is_missing_or_has_no_server_is_told() {
     header.set_size(0);
     files.append_data(&mut header, "empty", &[][..]).expect("a file");
     other.import(files.into_inner().expect("an archive").into()).expect("an image");
-    let told = Cluster::on(&Target::Docker(other), &setup(1, 0), Options::default()).err();
-    let told = told.expect("it has no redis-server").to_string();
-    Witness::new().remove_image(empty);
-    assert!(told.contains("redis-server") && told.contains("--image"), "{told}");
+    let error = Cluster::on(&Target::Docker(other), &setup(1, 0), Options::default()).err();
+    let error = error.expect("it has no redis-server").to_string();
+    DockerInspector::new().remove_image(empty);
+    assert!(error.contains("redis-server") && error.contains("--image"), "{error}");
 }
 
 #[test]
@@ -101,9 +101,9 @@ fn a_port_in_use_is_told_and_is_none_of_a_containers_business() {
     let Some(program) = program() else { return };
     let setup = Setup { first_port: 7300, ..setup(1, 0) };
     let _taken = TcpListener::bind((Ipv4Addr::UNSPECIFIED, 7300)).expect("the port is free");
-    let told = Cluster::on(&Target::Processes(program), &setup, Options::default()).err();
-    let told = told.expect("the port is taken everywhere").to_string();
-    assert!(told.contains("7300") && told.contains("end the programs that listen"), "{told}");
+    let error = Cluster::on(&Target::Processes(program), &setup, Options::default()).err();
+    let error = error.expect("the port is taken everywhere").to_string();
+    assert!(error.contains("7300") && error.contains("end the programs that listen"), "{error}");
     if let Some(docker) = docker() {
         let mut cluster = start(&Target::Docker(docker), &setup);
         assert_eq!(printed(&mut cluster, "7300> PING"), "PONG");
@@ -120,10 +120,10 @@ fn containers_out_of_reach_are_met_at_published_ports() {
         printed(&mut cluster, "> SET foo bar"),
         "-> Redirected to slot [12182] located at 127.0.0.1:7002\nOK"
     );
-    assert_eq!(knock(&cluster, 7000), Ok(()));
+    assert_eq!(try_connect(&cluster, 7000), Ok(()));
     let refused = printed(&mut cluster, "$ cut 7000 -> 7001");
     assert!(refused.contains("its engine does not run on this machine"), "{refused}");
-    quietly(&mut cluster, &["$ crash 7002", "$ run until 7000 sees 7002 fail within 20s"]);
-    quietly(&mut cluster, &["$ restart 7002", "$ run until 7002 cluster ok within 60s"]);
+    run_silent(&mut cluster, &["$ crash 7002", "$ run until 7000 sees 7002 fail within 20s"]);
+    run_silent(&mut cluster, &["$ restart 7002", "$ run until 7002 cluster ok within 60s"]);
     assert_eq!(printed(&mut cluster, "7002> GET foo"), "\"bar\"");
 }

@@ -19,9 +19,9 @@ use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, update};
 use hashslot_core::sim::Session;
 
 /// The default stage of a script.
-const STAGE: &str = "cluster: { masters: 3, replicas: 1, node-timeout: 2s, seed: 7 }";
+const DEFAULT_STAGE: &str = "cluster: { masters: 3, replicas: 1, node-timeout: 2s, seed: 7 }";
 /// The default server of a script.
-const SERVER: &str = "redis: \"7.0\"";
+const DEFAULT_SERVER: &str = "redis: \"7.0\"";
 /// The number of lines above the transcript in the generated lesson: the front matter and the
 /// fence.
 const LINES_ABOVE: usize = 10;
@@ -56,7 +56,9 @@ impl Script {
                 head: head.iter().map(|&line| line.to_owned()).collect(),
                 lesson: lesson.into(),
             }),
-            Err(found) => Err(found.into_iter().map(|one| moved(one, head.len())).collect()),
+            Err(found) => {
+                Err(found.into_iter().map(|one| to_script_line(one, head.len())).collect())
+            }
         }
     }
 
@@ -72,7 +74,7 @@ impl Script {
     pub fn play(&self) -> Played {
         let player = Player::test(self.lesson.clone());
         let found = player.findings().iter().map(|finding| finding.diagnostic(&self.lesson));
-        let findings = found.map(|one| moved(one, self.head.len())).collect();
+        let findings = found.map(|one| to_script_line(one, self.head.len())).collect();
         Played { player, findings }
     }
 
@@ -88,14 +90,15 @@ impl Script {
 
 /// The lines before the transcript: the claim, then the optional stage and server lines.
 fn head_of<'a>(lines: &'a [&'a str]) -> &'a [&'a str] {
-    let is_head =
-        |line: &&&str| line_with(&STAGES, &[line]).or(line_with(&SERVERS, &[line])).is_some();
+    let is_head = |line: &&&str| {
+        line_with(&STAGE_KEYS, &[line]).or(line_with(&SERVER_KEYS, &[line])).is_some()
+    };
     let more = lines.iter().skip(1).take_while(is_head).count();
     &lines[..lines.len().min(1 + more)]
 }
 
-const STAGES: [&str; 3] = ["cluster:", "servers:", "sentinel:"];
-const SERVERS: [&str; 2] = ["redis:", "valkey:"];
+const STAGE_KEYS: [&str; 3] = ["cluster:", "servers:", "sentinel:"];
+const SERVER_KEYS: [&str; 2] = ["redis:", "valkey:"];
 
 /// The first line that starts with one of `keys`.
 fn line_with<'a>(keys: &[&str], lines: &[&'a str]) -> Option<&'a str> {
@@ -106,8 +109,8 @@ fn line_with<'a>(keys: &[&str], lines: &[&'a str]) -> Option<&'a str> {
 pub fn as_lesson(source: &str) -> String {
     let lines: Vec<&str> = source.lines().collect();
     let head = head_of(&lines);
-    let stage = line_with(&STAGES, head).unwrap_or(STAGE);
-    let server = line_with(&SERVERS, head).unwrap_or(SERVER);
+    let stage = line_with(&STAGE_KEYS, head).unwrap_or(DEFAULT_STAGE);
+    let server = line_with(&SERVER_KEYS, head).unwrap_or(DEFAULT_SERVER);
     let transcript = lines[head.len()..].join("\n");
     format!(
         "---\nformat: 1\n{server}\ntitle: A golden script\nabout: Shows one claim.\n\
@@ -132,7 +135,7 @@ pub fn session(file: &str, source: &str) -> Result<Session, String> {
 }
 
 /// Maps a diagnostic's line number from the generated lesson to the script.
-fn moved(mut found: Diagnostic, head: usize) -> Diagnostic {
+fn to_script_line(mut found: Diagnostic, head: usize) -> Diagnostic {
     found.line = match found.line.checked_sub(LINES_ABOVE) {
         Some(below @ 1..) => below + head,
         // In the front matter, only the stage comes from the script.

@@ -3,7 +3,7 @@
 use hashslot_tests::browser::{Browser, FileServer, SCENES, Screen, Theme};
 use hashslot_tests::seeds;
 
-const DESKS: [Screen; 3] = [Screen::DESKTOP, Screen::TABLET, Screen::PHONE];
+const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::TABLET, Screen::PHONE];
 
 #[tokio::test]
 async fn axe_finds_nothing_serious_on_any_screen() {
@@ -13,7 +13,8 @@ async fn axe_finds_nothing_serious_on_any_screen() {
     let server = FileServer::start().await;
     let mut found = Vec::new();
     for (index, scene) in SCENES.iter().enumerate() {
-        let screens: &[Screen] = if scene.is_for_hall { &[Screen::HALL] } else { &DESKS };
+        let screens: &[Screen] =
+            if scene.is_for_projector { &[Screen::PROJECTOR] } else { &SCREENS };
         let page = scene.open(&browser, &server.url, screens[0], Theme::Light).await;
         let looks = screens.iter().flat_map(|&it| [(it, Theme::Light), (it, Theme::Dark)]);
         let mut looks: Vec<(Screen, Theme)> = looks.collect();
@@ -23,9 +24,9 @@ async fn axe_finds_nothing_serious_on_any_screen() {
             looks = vec![looks[index % looks.len()]];
         }
         for (screen, theme) in looks {
-            page.prefer(theme).await;
+            page.set_theme(theme).await;
             page.resize(screen).await;
-            page.still().await;
+            page.wait_until_stable().await;
             let name = format!("{}, {} px, {}", scene.name, screen.width, theme.name());
             found.extend(page.audit(&name).await);
         }
@@ -56,7 +57,7 @@ async fn barriers_are_found() {
     let server = FileServer::start().await;
     let page = SCENES[0].open(&browser, &server.url, Screen::DESKTOP, Theme::Light).await;
     page.evaluate(BARRIERS).await;
-    let unseen = page.focus_trouble().await;
+    let unseen = page.focus_problem().await;
     assert_eq!(unseen.as_deref(), Some("nothing marks it"));
     let found = page.audit("a page with barriers").await.join("\n");
     let has_axe = std::env::var("CI").as_deref() == Ok("true") || !found.is_empty();
@@ -66,7 +67,7 @@ async fn barriers_are_found() {
 }
 
 /// The controls that must be reachable with Tab on every screen.
-const STOPS: [&str; 5] = ["#play", "#why", "#share", "#track", "#next-event"];
+const TAB_STOPS: [&str; 5] = ["#play", "#why", "#share", "#track", "#next-event"];
 
 #[tokio::test]
 async fn every_stop_of_the_keyboard_is_seen() {
@@ -75,18 +76,19 @@ async fn every_stop_of_the_keyboard_is_seen() {
     };
     let server = FileServer::start().await;
     let names = ["after-the-failover", "own-runs", "beliefs", "counter-run"];
-    let mut troubles = Vec::new();
+    let mut problems = Vec::new();
     for scene in SCENES.iter().filter(|scene| names.contains(&scene.name)) {
-        let page = scene.open(&browser, &server.url, DESKS[0], Theme::Light).await;
-        for screen in DESKS {
+        let page = scene.open(&browser, &server.url, SCREENS[0], Theme::Light).await;
+        for screen in SCREENS {
             page.resize(screen).await;
-            page.still().await;
+            page.wait_until_stable().await;
             let (stops, unseen) = page.tab_around().await;
-            let missing = STOPS.iter().filter(|id| !stops.iter().any(|stop| stop.contains(**id)));
+            let missing =
+                TAB_STOPS.iter().filter(|id| !stops.iter().any(|stop| stop.contains(**id)));
             let place = format!("{}, {} px", scene.name, screen.width);
-            troubles.extend(missing.map(|id| format!("{place}: {id} cannot be reached")));
-            troubles.extend(unseen.iter().map(|trouble| format!("{place}: {trouble}")));
+            problems.extend(missing.map(|id| format!("{place}: {id} cannot be reached")));
+            problems.extend(unseen.iter().map(|problem| format!("{place}: {problem}")));
         }
     }
-    assert!(troubles.is_empty(), "{}", troubles.join("\n"));
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }

@@ -1,7 +1,7 @@
 //! The web app is self-contained: no third-party requests, no foreign scripts, and no network after
 //! the first visit.
 
-use hashslot_tests::browser::{Browser, CommandServer, FileServer, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Screen, Theme};
 use serde_json::json;
 
 #[tokio::test]
@@ -9,7 +9,7 @@ async fn the_lab_works_offline_after_the_first_visit() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let address = format!("{}#lesson=redirects", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#primary", "SET foo 1").await;
@@ -27,7 +27,7 @@ async fn the_lab_works_offline_after_the_first_visit() {
 
 /// JavaScript that attempts what injected content would: inline scripts, handlers, styles and
 /// cross-origin requests.
-const HARM: &str = "
+const INJECTION: &str = "
     window.harmed = [];
     const script = document.createElement('script');
     script.textContent = 'window.harmed.push(\"inline\")';
@@ -61,7 +61,7 @@ async fn a_foreign_script_does_not_run_and_reaches_nobody() {
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
-    let found = page.evaluate(HARM).await;
+    let found = page.evaluate(INJECTION).await;
     assert_eq!(found["harmed"], json!([]), "{found}");
     assert!(found["directive"].is_string(), "the policy is seen to work: {found}");
     let cookies = page.evaluate("return document.cookie;").await;

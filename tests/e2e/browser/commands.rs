@@ -17,7 +17,7 @@ async fn typed_commands_of_all_kinds_work_on_the_same_keys() {
         ("LPUSH {a}list one two", "(integer) 2"),
         ("EVAL \"return redis.call('get', KEYS[1])\" 1 {a}text", "\"hello\""),
     ] {
-        page.enter("#terminal-line", &format!("{line}\n")).await;
+        page.type_into("#terminal-line", &format!("{line}\n")).await;
         let output = output.replace('"', "\\\"");
         page.wait_for_value(&format!(
             "return document.querySelector('#terminal-log').innerText.includes(\"{output}\");"

@@ -5,21 +5,21 @@ use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use hashslot_core::lab::{FIRST_LESSON, SHELF};
+use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON};
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::binary;
-use hashslot_tests::browser::{Browser, CommandServer, Page, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, Page, Screen, Theme};
 use serde_json::json;
 
 /// Python's `http.server`, which `hashslot site` recommends, serving the site under a sub-path.
 /// Dropping it kills the server and closes its connections.
-pub struct Python {
+pub struct PythonServer {
     process: Child,
     pub url: String,
 }
 
-impl Python {
-    pub fn start(site: &Path) -> Python {
+impl PythonServer {
+    pub fn start(site: &Path) -> PythonServer {
         let folder = site.parent().expect("it is a folder for tests");
         let mut process = Command::new("python3")
             .args(["-u", "-m", "http.server", "0", "--bind", "127.0.0.1", "-d"])
@@ -33,11 +33,11 @@ impl Python {
         BufReader::new(output).read_line(&mut line).expect("its output is text");
         let address = line.split(['(', ')']).nth(1).expect("its first line has the address");
         let name = site.file_name().expect("it has a name").to_string_lossy().replace(' ', "%20");
-        Python { url: format!("{address}{name}/"), process }
+        PythonServer { url: format!("{address}{name}/"), process }
     }
 }
 
-impl Drop for Python {
+impl Drop for PythonServer {
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.process.kill();
@@ -86,7 +86,7 @@ pub const HAS_WORKER: &str = "return navigator.serviceWorker.controller !== null
 /// Replaces the query, and returns the keys of the lessons that remain visible.
 async fn search(page: &Page, query: &str) -> Vec<String> {
     page.evaluate("document.querySelector('#find').value = ''; return true;").await;
-    page.enter("#find", query).await;
+    page.type_into("#find", query).await;
     let keys = "return [...document.querySelectorAll('.course-lessons > li:not([hidden])')]
         .map((item) => item.dataset.key);";
     serde_json::from_value(page.evaluate(keys).await).expect("keys are strings")
@@ -110,7 +110,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#start", "Start").await;
     page.click("#start").await;
@@ -121,7 +121,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     page.evaluate("history.back(); return true;").await;
     page.wait_for_text("#start", "Continue: Why a cluster?").await;
     page.wait_for_text(".course-lessons .course-state", "started").await;
-    page.wait_for_text("#progress", &format!("0 of {}", SHELF.len())).await;
+    page.wait_for_text("#progress", &format!("0 of {}", BUILTIN_LESSONS.len())).await;
     page.click("#start").await;
     page.wait_for_text("main.lesson", "One server is too small").await;
 }
@@ -131,7 +131,7 @@ async fn the_course_page_passes_the_audit_and_finds_words() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let url = format!("{}lessons.html", server.url);
     for (screen, theme, name) in [
         (Screen::DESKTOP, Theme::Light, "the course page"),
@@ -152,7 +152,7 @@ async fn the_course_page_passes_the_audit_and_finds_words() {
     ] {
         let found = search(&page, query).await;
         assert!(found.iter().any(|key| key == lesson), "{query}: {found:?}");
-        assert!(found.len() < SHELF.len() / 2, "{query}: {found:?}");
+        assert!(found.len() < BUILTIN_LESSONS.len() / 2, "{query}: {found:?}");
     }
     search(&page, "crossslot zebra").await;
     page.wait_for_text("#found", "no lessons").await;
@@ -163,12 +163,12 @@ async fn a_visit_to_the_course_page_is_enough_for_offline_use() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let root = server.url.clone();
     let page = browser.open(&format!("{root}lessons.html"), Screen::DESKTOP, Theme::Light).await;
     page.wait_for_value(HAS_WORKER).await;
     drop(server);
-    page.go(&root).await;
+    page.goto(&root).await;
     page.wait_for_text(".course-offline", "The server does not answer").await;
     page.click("#start").await;
     page.wait_for_text("main.lesson", "One server is too small").await;
@@ -186,7 +186,7 @@ async fn a_finished_variant_counts_for_its_lesson() {
     let out = folder.with_extension("site");
     assert!(publish(&folder, "--out", &out).status.success());
 
-    let server = Python::start(&out);
+    let server = PythonServer::start(&out);
     let url = format!("{}#page", server.url);
     let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("main.lesson", "The beginning").await;
@@ -196,7 +196,7 @@ async fn a_finished_variant_counts_for_its_lesson() {
     page.click("#primary").await;
     page.wait_for_value("return Object.values(localStorage).some((it) => /^done /.test(it));")
         .await;
-    page.go(&server.url).await;
+    page.goto(&server.url).await;
     page.wait_for_text("#progress", "1 of 3").await;
     page.wait_for_text(".course-lessons li:last-child .course-state", "done").await;
     page.wait_for_text("#start", "Continue: Store bar").await;
@@ -219,7 +219,7 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     assert_eq!(wrote(&[&folder]), Some(0));
     assert_eq!(wrote(&[&folder]), Some(0), "a site may be written again");
 
-    let server = Python::start(&out);
+    let server = PythonServer::start(&out);
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.click("#start").await;
     page.wait_for_text("main.lesson", "The beginning").await;
@@ -230,7 +230,7 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     page.wait_for_text("main.lesson", "The end & more").await;
     page.wait_for_value(HAS_WORKER).await;
 
-    page.go(&format!("{}lessons.html", server.url)).await;
+    page.goto(&format!("{}lessons.html", server.url)).await;
     page.wait_for_text("h1", "Monday <b>class</b>").await;
     page.wait_for_text("#progress", "of 2 lessons").await;
     page.wait_for_text(".course-needs", "The beginning").await;
@@ -243,9 +243,9 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     drop(server);
     let other = "return location.href.replace(/#.*/, '#file=01-begin');";
     let address = page.evaluate(other).await;
-    page.go(address.as_str().expect("an address is text")).await;
+    page.goto(address.as_str().expect("an address is text")).await;
     page.wait_for_text("main.lesson", "The beginning").await;
-    page.go(&root).await;
+    page.goto(&root).await;
     page.wait_for_text("#progress", "of 2 lessons").await;
     assert_outline(&page).await;
 }
@@ -256,7 +256,7 @@ async fn the_lessons_of_a_folder_are_shown_while_they_are_written() {
         return;
     };
     let folder = course("a course being written");
-    let server = CommandServer::start_with(&[folder.to_str().expect("its path is text")]);
+    let server = CliServer::start_with(&[folder.to_str().expect("its path is text")]);
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#progress", "2 lessons").await;
     assert_outline(&page).await;
@@ -269,7 +269,7 @@ async fn the_lessons_of_a_folder_are_shown_while_they_are_written() {
     let text = lesson("Another end", "needs: begin\n", "```lab\n> SET b 2\nOK\n```");
     fs::write(folder.join("02-the end.md"), text).expect("the folder is there");
     page.wait_for_text("main.lesson", "Another end").await;
-    page.go(&format!("{}lessons.html", server.url)).await;
+    page.goto(&format!("{}lessons.html", server.url)).await;
     page.wait_for_text(".course-lessons", "Another end").await;
     page.click(".course-lessons li:first-child h3 a").await;
     page.wait_for_text("main.lesson", "The beginning").await;

@@ -1,8 +1,8 @@
 //! The web app's wasm module reproduces the native digest of every golden script and lesson.
 
-use hashslot_core::lab::{Player, SHELF};
+use hashslot_core::lab::{BUILTIN_LESSONS, Player};
 use hashslot_core::lesson::Lesson;
-use hashslot_tests::browser::{Browser, CommandServer, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, Screen, Theme};
 use hashslot_tests::scripts::runs;
 use serde_json::json;
 
@@ -16,7 +16,7 @@ const LOAD: &str = "
 #[tokio::test]
 async fn the_page_plays_the_same_runs_as_the_program() {
     let Some(browser) = Browser::start().await else { return };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
@@ -26,7 +26,7 @@ async fn the_page_plays_the_same_runs_as_the_program() {
         let saved = hashslot_digest::session(&run.name, &run.source).unwrap().save().unwrap();
         assert_eq!(load(&saved).await, "same", "{}", run.name);
     }
-    for lesson in SHELF {
+    for lesson in BUILTIN_LESSONS {
         let player = Player::test(Lesson::parse(lesson.file, lesson.source).unwrap().into());
         let saved = player.session().save().unwrap();
         assert_eq!(load(&saved).await, "same", "{}", lesson.file);

@@ -2,7 +2,7 @@
 //! host.
 
 use hashslot_tests::browser::{
-    Browser, Build, BuildServer, CommandServer, FileServer, HOST, Screen, Theme,
+    Browser, Build, BuildServer, CliServer, FileServer, HOST, Screen, Theme,
 };
 use serde_json::json;
 
@@ -18,7 +18,7 @@ async fn the_lab_runs_in_a_sandbox_or_says_what_it_needs() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let outer = embedder(&server.lesson("first-five-minutes"));
     let page = browser.open(&outer.url, Screen::DESKTOP, Theme::Light).await;
     page.enter_frame("iframe").await;

@@ -1,7 +1,7 @@
 //! Smoke test of the installed packages: `.ci/package` starts each one and passes its URL in
 //! `HASHSLOT_URL`. Without it, the freshly built binary is tested.
 
-use hashslot_tests::browser::{Browser, CommandServer, Hand, Theme, play_lesson};
+use hashslot_tests::browser::{Browser, CliServer, InputDevice, Theme, play_lesson};
 
 const LESSON: &str = "first-five-minutes";
 
@@ -11,9 +11,10 @@ async fn the_first_lesson_is_played_on_an_installed_program() {
         return;
     };
     let installed = std::env::var("HASHSLOT_URL").ok();
-    let server = installed.is_none().then(CommandServer::start);
+    let server = installed.is_none().then(CliServer::start);
     let url = installed.or(server.as_ref().map(|server| server.url.clone())).unwrap_or_default();
-    let page =
-        browser.open(&format!("{url}#lesson={LESSON}"), Hand::Mouse.screen(), Theme::Light).await;
-    play_lesson(&page, LESSON, Hand::Mouse).await;
+    let page = browser
+        .open(&format!("{url}#lesson={LESSON}"), InputDevice::Mouse.screen(), Theme::Light)
+        .await;
+    play_lesson(&page, LESSON, InputDevice::Mouse).await;
 }

@@ -5,22 +5,22 @@ use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage
 use serde_json::json;
 
 /// The first released service worker, with a short file list. Browsers may still have it installed.
-const FIRST_HELPER: &[u8] = include_bytes!("first_sw.js");
+const FIRST_SERVICE_WORKER: &[u8] = include_bytes!("first_sw.js");
 
-const HAS_HELPER: &str = "return navigator.serviceWorker.controller !== null;";
+const HAS_SERVICE_WORKER: &str = "return navigator.serviceWorker.controller !== null;";
 /// JavaScript that returns the sorted paths of all cached files, without query strings.
-const KEPT: &str = "return caches.keys()
+const CACHED_PATHS: &str = "return caches.keys()
     .then((names) => Promise.all(names.map((name) =>
         caches.open(name).then((cache) => cache.keys()))))
     .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
 /// Site files that are not cached, such as the service worker itself and the list of other labs.
-const NOT_KEPT: [&str; 3] = [".nojekyll", "sw.js", "worlds.json"];
+const NOT_CACHED: [&str; 3] = [".nojekyll", "sw.js", "worlds.json"];
 
 /// The sorted paths under which a build's files are cached, including the lesson texts.
-fn kept(build: &Build) -> Vec<String> {
+fn cached_paths(build: &Build) -> Vec<String> {
     let address = |name: &str| if name == "index.html" { "/".into() } else { format!("/{name}") };
     let mut kept: Vec<String> =
-        build.names().filter(|name| !NOT_KEPT.contains(name)).map(address).collect();
+        build.names().filter(|name| !NOT_CACHED.contains(name)).map(address).collect();
     kept.sort();
     kept
 }
@@ -37,7 +37,7 @@ async fn assert_shows(page: &Page, build: &Build) {
 }
 
 #[tokio::test]
-async fn a_dead_server_is_said_and_a_newer_one_is_seen() {
+async fn a_dead_server_is_reported_and_a_newer_build_is_loaded() {
     let Some(browser) = Browser::start().await else {
         return;
     };
@@ -45,8 +45,8 @@ async fn a_dead_server_is_said_and_a_newer_one_is_seen() {
     let mut server = BuildServer::start(&old);
     let page = opened(&browser, &server.url).await;
     assert_shows(&page, &old).await;
-    page.wait_for_value(HAS_HELPER).await;
-    assert_eq!(page.evaluate(KEPT).await, json!(kept(&old)));
+    page.wait_for_value(HAS_SERVICE_WORKER).await;
+    assert_eq!(page.evaluate(CACHED_PATHS).await, json!(cached_paths(&old)));
     assert_eq!(page.evaluate("return document.querySelector('.notice');").await, json!(null));
 
     server.stop();
@@ -85,7 +85,7 @@ async fn a_full_storage_changes_nothing_of_what_is_shown() {
     let build = Build::of_site();
     let mut server = BuildServer::start(&build);
     let page = opened(&browser, &server.url).await;
-    page.wait_for_value(HAS_HELPER).await;
+    page.wait_for_value(HAS_SERVICE_WORKER).await;
     page.limit_storage(1).await;
     for letter in ['b', 'c'] {
         let next = build.renamed(letter);
@@ -96,19 +96,19 @@ async fn a_full_storage_changes_nothing_of_what_is_shown() {
 }
 
 #[tokio::test]
-async fn the_first_helper_goes_with_all_that_it_kept() {
+async fn the_first_service_worker_is_replaced_with_its_cache() {
     let Some(browser) = Browser::start().await else {
         return;
     };
     let secret = b"{\"password\": \"secret\"}";
     let new = Build::of_site();
-    let old = new.renamed('a').with("sw.js", FIRST_HELPER).with("status", secret);
+    let old = new.renamed('a').with("sw.js", FIRST_SERVICE_WORKER).with("status", secret);
     let mut server = BuildServer::start(&old);
     let page = opened(&browser, &server.url).await;
-    page.wait_for_value(HAS_HELPER).await;
+    page.wait_for_value(HAS_SERVICE_WORKER).await;
     let ask = "return fetch('status').then((answer) => answer.ok, () => false);";
     assert_eq!(page.evaluate(ask).await, json!(true));
-    let kept = page.evaluate(KEPT).await;
+    let kept = page.evaluate(CACHED_PATHS).await;
     assert!(kept.to_string().contains("/status"), "the first helper kept all: {kept}");
 
     // With full storage the old worker would serve the old page forever; the new worker replaces
@@ -119,7 +119,7 @@ async fn the_first_helper_goes_with_all_that_it_kept() {
     assert_shows(&page, &new).await;
     page.limit_storage(1 << 30).await;
     assert_eq!(page.evaluate(ask).await, json!(true));
-    let kept = page.evaluate(KEPT).await;
+    let kept = page.evaluate(CACHED_PATHS).await;
     assert!(!kept.to_string().contains("/status"), "{kept}");
     server.stop();
     assert_eq!(page.evaluate(ask).await, json!(false), "nobody answers in the server's place");

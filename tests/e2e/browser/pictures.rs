@@ -4,8 +4,8 @@
 //! `make test` inspects every lesson at one size and three lessons at all sizes. `make conformance`
 //! inspects every lesson at all sizes, in Chromium and in Firefox.
 
-use hashslot_core::lab::SHELF;
-use hashslot_tests::browser::{Browser, CommandServer, FileServer, Firefox, Screen, Theme};
+use hashslot_core::lab::BUILTIN_LESSONS;
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Firefox, Screen, Theme};
 use hashslot_tests::seeds;
 use serde_json::json;
 
@@ -17,7 +17,7 @@ async fn inspect(screen: usize) {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
     let mut faults = Vec::new();
-    for (index, lesson) in SHELF.iter().enumerate() {
+    for (index, lesson) in BUILTIN_LESSONS.iter().enumerate() {
         if index % SCREENS.len() == screen
             || AT_ALL_SIZES.contains(&lesson.id)
             || seeds::is_thorough()
@@ -53,11 +53,11 @@ fn slow_pictures_are_readable_in_firefox() {
         return;
     }
     let Some(mut firefox) = Firefox::start() else { return };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let mut faults = Vec::new();
     // A Firefox window is at least 500 px wide.
     for screen in [Screen::DESKTOP, Screen::LAPTOP, Screen { width: 500, ..Screen::PHONE }] {
-        for lesson in SHELF {
+        for lesson in BUILTIN_LESSONS {
             let found = firefox.inspect_lesson(&server.url, lesson.id, screen);
             faults.extend(found.into_iter().map(|fault| format!("{} px, {fault}", screen.width)));
         }

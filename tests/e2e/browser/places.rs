@@ -24,7 +24,7 @@ async fn go_to(page: &Page, hash: &str) {
 }
 
 #[tokio::test]
-async fn who_looks_at_a_shared_lab_keeps_the_own_place() {
+async fn opening_a_shared_link_keeps_the_users_progress() {
     let Some((_browser, _server, page)) = opened(Screen::DESKTOP).await else { return };
     play_until(&page, "$ kill 7001").await;
     let shared = page.progress_at("a-master-dies", "$ kill 7001").await;
@@ -61,9 +61,9 @@ async fn the_page_is_called_after_its_lesson_and_says_when_it_shows_the_past() {
 async fn a_question_is_in_view_for_whoever_skips_to_it() {
     let Some((_browser, _server, page)) = opened(Screen::PHONE).await else { return };
     play_until(&page, "predict").await;
-    page.still().await;
-    let [_, lesson_top, _, lesson_height] = page.box_of("main").await;
-    let [_, question_top, _, _] = page.box_of(".lesson-block:last-of-type").await;
+    page.wait_until_stable().await;
+    let [_, lesson_top, _, lesson_height] = page.bounding_box("main").await;
+    let [_, question_top, _, _] = page.bounding_box(".lesson-block:last-of-type").await;
     let is_in_view = (lesson_top..lesson_top + lesson_height).contains(&question_top);
     assert!(is_in_view, "it begins at {question_top}, the lesson at {lesson_top}");
     page.assert_clean().await;

@@ -38,7 +38,7 @@ fn new_student(id: &str) -> Value {
 
 /// Launches the package for a student, and enters the lab's frame.
 async fn launch(page: &Page, computer: &BuildServer, record: &Value) {
-    page.go(&format!("{}platform.html", computer.url)).await;
+    page.goto(&format!("{}platform.html", computer.url)).await;
     page.evaluate(&format!("launch({record}); return true;")).await;
     page.wait_for_value("return scores.length > 0;").await;
     page.enter_frame("iframe").await;
@@ -187,7 +187,7 @@ async fn progress_of_the_released_package_opens_and_counts_for_nobody() {
     twin.play();
     let (key, link) = (own_key(&source), twin.link());
     let page = blank(&browser).await;
-    page.go(&format!("{}platform.html", computer.url)).await;
+    page.goto(&format!("{}platform.html", computer.url)).await;
     let stored = json!({
         "hashslot last": key,
         "hashslot own": format!("{key} The end & more"),
@@ -206,7 +206,7 @@ async fn progress_of_the_released_package_opens_and_counts_for_nobody() {
     let address = page.evaluate(earlier).await;
     assert_eq!(leave(&page, 50).await[SCORE], "50");
 
-    page.go(address.as_str().unwrap()).await;
+    page.goto(address.as_str().unwrap()).await;
     page.wait_for_text("#progress", "1 of 2 lessons done").await;
     page.click("#start").await;
     page.wait_for_text(".transcript .prompt", "SET b 2").await;

@@ -1,6 +1,6 @@
 //! Lesson progress, including that of custom lessons: none is lost unless the user resets it.
 
-use hashslot_tests::browser::{Browser, CommandServer, FileServer, Page, Screen, Theme, Twin};
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Page, Screen, Theme, Twin};
 use serde_json::json;
 
 /// A custom lesson that is not built in.
@@ -28,7 +28,7 @@ async fn do_step(page: &Page, step: &str, next: &str) {
 }
 
 /// Waits until `localStorage` has progress for a lesson key that starts with `key`.
-async fn wait_until_kept(page: &Page, key: &str) {
+async fn wait_until_stored(page: &Page, key: &str) {
     let script =
         format!("return Object.keys(localStorage).some((key) => key.includes('/ lesson {key}'));");
     page.wait_for_value(&script).await;
@@ -45,14 +45,14 @@ async fn a_lesson_of_ones_own_goes_on_where_it_was_left() {
     page.drop_file("mine.md", OWN).await;
     page.wait_for_text(".lesson h2", "Mine").await;
     do_step(&page, "SET foo 1", "SET bar 2").await;
-    wait_until_kept(&page, "own-").await;
+    wait_until_stored(&page, "own-").await;
     page.reload().await;
     page.wait_for_text("#primary", "SET bar 2").await;
     page.wait_for_text(".top .lesson-title", "Own & <b>mine</b>").await;
 
     // Resume in a later visit: through "Continue", from the menu, and by dropping the file.
-    page.go("about:blank").await;
-    page.go(&format!("{}#page", server.url)).await;
+    page.goto("about:blank").await;
+    page.goto(&format!("{}#page", server.url)).await;
     page.wait_for_text("#primary", "SET bar 2").await;
     page.click("#lessons summary").await;
     page.click("#lessons a[href='#lesson=redirects']").await;
@@ -79,13 +79,13 @@ async fn a_lesson_that_came_by_a_link_goes_on_where_it_was_left() {
     let address = format!("{}#{}", server.url, Twin::of_text(OWN).link());
     let page = opened(&browser, &address).await;
     do_step(&page, "SET foo 1", "SET bar 2").await;
-    wait_until_kept(&page, "own-").await;
+    wait_until_stored(&page, "own-").await;
     page.reload().await;
     do_step(&page, "SET bar 2", "GET foo").await;
     page.progress_at("own-", "GET foo").await;
     // Open the same link in a later visit.
-    page.go("about:blank").await;
-    page.go(&address).await;
+    page.goto("about:blank").await;
+    page.goto(&address).await;
     page.wait_for_text("#primary", "GET foo").await;
     page.assert_clean().await;
 }
@@ -108,7 +108,7 @@ async fn a_link_that_was_changed_on_its_way_opens_or_says_what_is_wrong() {
         page.wait_for_text(".lesson h2", shown).await;
     }
     // Some programs encode the # as %23, so the fragment reaches the server.
-    let command = CommandServer::start();
+    let command = CliServer::start();
     let page = opened(&browser, &format!("{}%23lesson%3Dredirects", command.url)).await;
     page.wait_for_text(".lesson h2", "Redirects").await;
 
@@ -128,7 +128,7 @@ async fn a_lesson_and_the_course_begin_again_and_that_can_be_undone() {
     page.wait_for_text("#primary", "SET foo 1").await;
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
-    wait_until_kept(&page, "redirects").await;
+    wait_until_stored(&page, "redirects").await;
 
     let is_new = "return !document.querySelector('.transcript .output');";
     page.click("#lessons summary").await;
@@ -152,7 +152,7 @@ async fn a_lesson_and_the_course_begin_again_and_that_can_be_undone() {
 }
 
 #[tokio::test]
-async fn a_full_storage_is_said_once_and_a_reload_loses_nothing() {
+async fn a_full_storage_is_reported_once_and_a_reload_loses_nothing() {
     let Some(browser) = Browser::start().await else {
         return;
     };
@@ -194,7 +194,7 @@ async fn what_the_released_page_kept_opens_whole() {
     for (key, value) in RELEASED {
         page.evaluate(&format!("localStorage.setItem({}, {});", json!(key), json!(value))).await;
     }
-    page.go(&format!("{}#page", server.url)).await;
+    page.goto(&format!("{}#page", server.url)).await;
     page.wait_for_text(".transcript .prompt", "SET user:1 alice").await;
     page.wait_for_text("#primary", "$ run 1s").await;
     page.click("#lessons summary").await;
@@ -217,6 +217,6 @@ async fn what_the_released_page_kept_opens_in_a_full_storage() {
     page.evaluate("localStorage.setItem('room', 'x'.repeat(100));").await;
     page.evaluate(FILL).await;
     page.evaluate("localStorage.removeItem('room');").await;
-    page.go(&format!("{}#page", server.url)).await;
+    page.goto(&format!("{}#page", server.url)).await;
     page.wait_for_text(".transcript .prompt", "SET user:1 alice").await;
 }

@@ -12,7 +12,7 @@ use hashslot_tests::browser::{Browser, Page, Screen, Theme, Twin, site};
 use hashslot_tests::report::skip;
 use serde_json::json;
 
-use super::course::{HAS_WORKER, Python, course, lesson, publish};
+use super::course::{HAS_WORKER, PythonServer, course, lesson, publish};
 
 const TWO_STEPS: &str = "```lab\n> SET b 2\nOK\n```\n\nThen:\n\n```lab\n> GET b\n\"2\"\n```";
 
@@ -140,8 +140,8 @@ fn a_full_disk_leaves_the_old_site_whole() {
 }
 
 /// Serves two sites on one origin, and returns the address of the second.
-fn two_sites(first: &Path, second: &Path) -> (Python, String) {
-    let server = Python::start(&new_site(first));
+fn two_sites(first: &Path, second: &Path) -> (PythonServer, String) {
+    let server = PythonServer::start(&new_site(first));
     let out = new_site(second);
     let name = out.file_name().unwrap().to_string_lossy().replace(' ', "%20");
     let (origin, _) = server.url.trim_end_matches('/').rsplit_once('/').unwrap();
@@ -159,8 +159,8 @@ fn other_course(name: &str) -> (PathBuf, String) {
 }
 
 async fn visit(page: &Page, url: &str) {
-    page.go("about:blank").await;
-    page.go(url).await;
+    page.goto("about:blank").await;
+    page.goto(url).await;
 }
 
 #[tokio::test]

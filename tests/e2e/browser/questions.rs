@@ -150,7 +150,7 @@ async fn act(page: &Page, action: &Action) {
             page.evaluate("document.activeElement?.blur(); return true;").await;
             page.press(key).await;
         }
-        Type(selector, text) => page.enter(selector, text).await,
+        Type(selector, text) => page.type_into(selector, text).await,
         ClickText(selector, text) => {
             let script = format!(
                 "const found = [...document.querySelectorAll({selector:?})]

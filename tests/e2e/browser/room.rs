@@ -14,7 +14,7 @@ async fn a_clicker_goes_through_the_whole_lesson() {
     };
     let server = FileServer::start().await;
     let address = format!("{}?present#lesson=a-master-dies", server.url);
-    let page = browser.open(&address, Screen::HALL, Theme::Light).await;
+    let page = browser.open(&address, Screen::PROJECTOR, Theme::Light).await;
     page.wait_for_text("#primary", "SET user:1 alice").await;
     let mut answers = 0;
     let look = "return [!!document.querySelector('#the-end'),
@@ -29,12 +29,12 @@ async fn a_clicker_goes_through_the_whole_lesson() {
             answers = now;
             // Going back keeps the revealed answers.
             page.press(PAGE_UP).await;
-            page.still().await;
+            page.wait_until_stable().await;
             let again = page.evaluate(look).await;
             assert_eq!(again[1], json!(answers), "an answer that was shown stays");
         }
         page.press(PAGE_DOWN).await;
-        page.still().await;
+        page.wait_until_stable().await;
     }
     page.find("#the-end").await;
     assert!(answers > 2, "there were questions: {answers}");
@@ -47,7 +47,8 @@ async fn escape_closes_the_menu_before_all_else() {
         return;
     };
     let server = FileServer::start().await;
-    let page = browser.open(&format!("{}?present", server.url), Screen::HALL, Theme::Light).await;
+    let page =
+        browser.open(&format!("{}?present", server.url), Screen::PROJECTOR, Theme::Light).await;
     page.find(".presenting").await;
     page.find("#primary").await;
     page.click("#lessons summary").await;

@@ -9,7 +9,7 @@ use serde_json::json;
 fn stepped() -> Served {
     let served = Served::start(&["--node-timeout", "2s"]);
     served.perform("$ run 1s");
-    assert!(served.wire(0).ask("GET foo").starts_with("MOVED"));
+    assert!(served.connect(0).command("GET foo").starts_with("MOVED"));
     served.perform("$ run 1s");
     served
 }
@@ -20,9 +20,9 @@ async fn the_page_shows_the_redirects_and_the_failover_of_a_served_cluster() {
     let served = stepped();
     let page = browser.open(&served.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#far-end", "No client is connected").await;
-    let mut client = served.wire(1);
+    let mut client = served.connect(1);
     page.wait_for_text("#far-end", "1 client is connected").await;
-    let moved = client.ask("GET bar");
+    let moved = client.command("GET bar");
     served.perform("$ run 10ms");
     page.wait_for_text(".redirects", &moved).await;
     served.perform(&format!("$ kill {}", served.port(0)));

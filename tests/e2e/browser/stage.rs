@@ -16,7 +16,7 @@ async fn opened(lesson: &str) -> Option<(Browser, FileServer, Page)> {
 }
 
 async fn types(page: &Page, line: &str) {
-    page.enter("#terminal-line", &format!("{line}{}", key::ENTER)).await;
+    page.type_into("#terminal-line", &format!("{line}{}", key::ENTER)).await;
     page.settle().await;
 }
 
@@ -53,9 +53,9 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
     page.find(".mention[data-ref='7001'][data-pointed]").await;
     page.wait_for_text(".option:has(:checked)", "MOVED 10778 127.0.0.1:7001").await;
     page.click(".typed summary").await;
-    page.enter(".typed input", "nil").await;
+    page.type_into(".typed input", "nil").await;
     page.wait_for_text(".option:has(:checked)", "(nil)").await;
-    page.enter(".typed input", key::ENTER).await;
+    page.type_into(".typed input", key::ENTER).await;
     page.click("#primary.skip").await;
     page.wait_for_text(".verdict", "No. Redis answered:").await;
     page.assert_clean().await;
@@ -76,7 +76,8 @@ async fn the_terminal_is_true_wide_and_forgiving() {
     let Some((_browser, _server, page)) = opened("first-five-minutes").await else { return };
     play_until(&page, "end").await;
     page.click("#terminal-button").await;
-    let (terminal, stage) = (page.box_of("#terminal").await, page.box_of(".stage").await);
+    let (terminal, stage) =
+        (page.bounding_box("#terminal").await, page.bounding_box(".stage").await);
     assert_eq!((terminal[0], terminal[2]), (stage[0], stage[2]), "as wide as the stage");
     page.wait_for_text("#terminal .entry label", "127.0.0.1:7001>").await;
     types(&page, "cluster nodes").await;

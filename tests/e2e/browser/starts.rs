@@ -1,7 +1,7 @@
 //! Startup of the web app: it starts from any server, its worker responds, it makes no third-party
 //! requests, and it fits common screens.
 
-use hashslot_tests::browser::{Browser, CommandServer, FileServer, Page, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Page, Screen, Theme};
 use serde_json::json;
 
 /// The version string that the worker reports.
@@ -27,7 +27,7 @@ async fn the_lab_starts_from_the_command_line() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let server = CommandServer::start();
+    let server = CliServer::start();
     let address = format!("{}{LESSON}", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
     assert_lab_works(&page).await;
@@ -81,12 +81,12 @@ async fn an_address_opens_a_lesson_and_a_wrong_one_says_which_there_are() {
 #[tokio::test]
 async fn the_text_of_the_lesson_is_shown_before_the_simulator_is_loaded() {
     let Some(browser) = Browser::start().await else { return };
-    let server = FileServer::start_without_answer_to("hashslot_bg.wasm").await;
+    let server = FileServer::start_hanging_on("hashslot_bg.wasm").await;
     let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
     for (fragment, title) in
         [("#page", "One server is too small"), ("?1#lesson=redirects", "Redirects")]
     {
-        page.command("Page.navigate", json!({ "url": format!("{}{fragment}", server.url) })).await;
+        page.cdp("Page.navigate", json!({ "url": format!("{}{fragment}", server.url) })).await;
         page.wait_for_text(".intro h2", title).await;
         page.wait_for_text(".boot", "Starting the simulator").await;
     }

@@ -3,7 +3,7 @@
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::browser::{
-    Browser, FileServer, Hand, LONG_RUN, LOSING_RUN, Page, Screen, Theme, key, open_study,
+    Browser, FileServer, InputDevice, LONG_RUN, LOSING_RUN, Page, Screen, Theme, key, open_study,
     play_lesson,
 };
 use hashslot_tests::seeds::is_thorough;
@@ -20,7 +20,7 @@ async fn opened(steps: &str, tab: &str) -> Option<(Browser, FileServer, Page)> {
 /// themes.
 async fn inspect(page: &Page, name: &str) {
     for theme in [Theme::Dark, Theme::Light] {
-        page.prefer(theme).await;
+        page.set_theme(theme).await;
         // `make test` covers two of the six combinations.
         let screens: &[Screen] = match theme {
             _ if is_thorough() => &[Screen::PHONE, Screen::TABLET, Screen::DESKTOP],
@@ -29,7 +29,7 @@ async fn inspect(page: &Page, name: &str) {
         };
         for &screen in screens {
             page.resize(screen).await;
-            page.still().await;
+            page.wait_until_stable().await;
             let name = format!("study-{name}-{}-{}", screen.width, theme.name());
             page.screenshot(&name).await;
             let beyond =
@@ -45,7 +45,7 @@ async fn inspect(page: &Page, name: &str) {
 async fn fill(page: &Page, label: &str, text: &str) {
     let field = format!(".study > :not([hidden]) [name='{label}']");
     page.find(&field).await.clear().await.unwrap();
-    page.enter(&field, text).await;
+    page.type_into(&field, text).await;
 }
 
 async fn text(page: &Page, selector: &str) -> String {
@@ -61,19 +61,19 @@ async fn a_chosen_message_shows_what_can_have_caused_it() {
     let Some((_browser, _server, page)) = opened("$ kill 7001\n$ run 8s", "messages").await else {
         return;
     };
-    page.enter(".sieve [type=text]", "auth-ack").await;
+    page.type_into(".sieve [type=text]", "auth-ack").await;
     page.wait_for_value("return document.querySelectorAll('#diagram .event').length === 4;").await;
     page.click("#diagram .event").await;
     page.wait_for_text(".chosen-event b", "sends AUTH-ACK to 7004").await;
     page.wait_for_text("#diagram .concurrent", "AUTH-ACK").await;
     page.wait_for_text("#diagram .after", "7004 receives").await;
-    page.enter(".sieve [type=text]", &"\u{e003}".repeat(8)).await;
+    page.type_into(".sieve [type=text]", &"\u{e003}".repeat(8)).await;
     page.find("#diagram .before").await;
     inspect(&page, "messages").await;
     assert!(saved(&page, "#study-messages .svg", "messages.svg").await.contains("AUTH-ACK"));
 
     let before = text(&page, ".chosen-event b").await;
-    page.enter(".window", key::DOWN).await;
+    page.type_into(".window", key::DOWN).await;
     assert_ne!(text(&page, ".chosen-event b").await, before);
     let time = text(&page, "#diagram .chosen .time").await;
     page.click("#show-event").await;
@@ -231,10 +231,10 @@ async fn a_run_with_sentinels_is_played_and_drawn() {
     let page = browser
         .open(&format!("{}#lesson=sentinel", server.url), Screen::DESKTOP, Theme::Light)
         .await;
-    play_lesson(&page, "sentinel", Hand::Mouse).await;
+    play_lesson(&page, "sentinel", InputDevice::Mouse).await;
     page.find("#stage [data-role=sentinel]").await;
     page.screenshot("sentinels").await;
     page.click("#study").await;
-    page.enter(".sieve [type=text]", "odown").await;
+    page.type_into(".sieve [type=text]", "odown").await;
     page.wait_for_text("#diagram .event", "ODOWN").await;
 }

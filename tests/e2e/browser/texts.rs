@@ -1,7 +1,7 @@
 //! External input in the real web app: links and dropped files that are valid, damaged or hostile.
 //! Also covers the gestures that other tests do not use.
 
-use hashslot_tests::browser::{Browser, FileServer, Hand, SCENES, Screen, Theme, Twin};
+use hashslot_tests::browser::{Browser, FileServer, InputDevice, SCENES, Screen, Theme, Twin};
 use serde_json::json;
 
 /// A lesson that attempts HTML and script injection.
@@ -82,16 +82,16 @@ async fn a_finger_scrolls_the_lesson_and_a_mouse_drags_time() {
     let server = FileServer::start().await;
     let scene = SCENES.iter().find(|scene| scene.name == "after-the-failover");
     let scene = scene.expect("there is such a scene");
-    let page = scene.open(&browser, &server.url, Hand::Touch.screen(), Theme::Light).await;
-    page.use_touch(Hand::Touch.screen()).await;
-    page.still().await;
+    let page = scene.open(&browser, &server.url, InputDevice::Touch.screen(), Theme::Light).await;
+    page.use_touch(InputDevice::Touch.screen()).await;
+    page.wait_until_stable().await;
     page.evaluate("document.querySelector('main.lesson').scrollTop = 0; return true;").await;
     let scrolled = "return document.querySelector('main.lesson').scrollTop > 100;";
     page.swipe((195.0, 800.0), (195.0, 620.0)).await;
     page.wait_for_value(scrolled).await;
 
     let page = scene.open(&browser, &server.url, Screen::DESKTOP, Theme::Light).await;
-    let [left, top, width, height] = page.box_of("#track").await;
+    let [left, top, width, height] = page.bounding_box("#track").await;
     let middle = top + height / 2.0;
     page.drag((left + width * 0.3, middle), (left + width * 0.05, middle)).await;
     let early = "return Number(document.querySelector('#track').ariaValueNow) < 2e6;";

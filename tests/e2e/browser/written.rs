@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use hashslot_tests::browser::{Browser, CommandServer, HOST, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, HOST, Screen, Theme};
 
 use super::lesson::play_until;
 
@@ -17,7 +17,7 @@ async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("my-lesson.md");
     let save = |text: &str| fs::write(&file, text).expect("the folder is there");
     save(&source.replace("title: Redirects", "title: My first title"));
-    let server = CommandServer::start_with(&[file.to_str().expect("its path is text")]);
+    let server = CliServer::start_with(&[file.to_str().expect("its path is text")]);
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_value("return document.title.startsWith('My first title');").await;
     play_until(&page, "7000> GET hello").await;
@@ -28,8 +28,8 @@ async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
 
     save(&source.replace("7000> GET hello", "$ kil 7000"));
     page.wait_for_text(".mistakes", "unknown verb").await;
-    page.still().await;
-    assert!(page.box_of(".mistakes .trouble").await[1] > 0.0, "the mistake is in view");
+    page.wait_until_stable().await;
+    assert!(page.bounding_box(".mistakes .trouble").await[1] > 0.0, "the mistake is in view");
     page.wait_for_text("#primary", "GET hello").await;
 
     save(&source);
@@ -46,14 +46,14 @@ async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
 }
 
 #[tokio::test]
-async fn a_lesson_that_cannot_be_had_is_told_with_the_reason() {
+async fn a_lesson_that_cannot_be_loaded_is_reported_with_the_reason() {
     let Some(browser) = Browser::start().await else {
         return;
     };
     let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/lessons/en/03-redirects.md");
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("lost-lesson.md");
     fs::copy(shipped, &file).expect("the folder is there");
-    let server = CommandServer::start_with(&[file.to_str().expect("its path is text")]);
+    let server = CliServer::start_with(&[file.to_str().expect("its path is text")]);
 
     let by_name = server.url.replace("127.0.0.1", HOST);
     let page = browser.open(&by_name, Screen::DESKTOP, Theme::Light).await;

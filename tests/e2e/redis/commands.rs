@@ -9,14 +9,14 @@ use hashslot_core::node::{Config, specs};
 use hashslot_core::store::Reply;
 use hashslot_tests::commands::ABSENT;
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::sim_server::Host;
+use hashslot_tests::real::sim_server::SimServer;
 use hashslot_tests::real::{Connection, Mode, RealServer};
 use hashslot_tests::wait::eventually;
 
-use super::{call, wait_until_up};
+use super::{parse_command, wait_until_up};
 
 /// Normalizes a COMMAND INFO entry: sorts its sets and drops its subcommands.
-fn in_order(entry: Reply) -> Reply {
+fn normalized(entry: Reply) -> Reply {
     let Reply::Array(mut parts) = entry else { return entry };
     for part in &mut parts {
         sort_sets(part);
@@ -59,16 +59,16 @@ const FAMILIES: [&str; 12] = [
 #[test]
 fn each_command_is_described_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let (mut real, mut ours) = (server.connect(), host.connect());
     for connection in [&mut real, &mut ours] {
-        assert!(!connection.call(&call("HELLO 3")).reply.is_error());
+        assert!(!connection.call(&parse_command("HELLO 3")).reply.is_error());
     }
     let mut differences = String::new();
     for name in specs().map(|spec| spec.name).chain(FAMILIES) {
-        let info = call(&format!("COMMAND INFO {name}"));
-        let docs = call(&format!("COMMAND DOCS {name}"));
-        let entry = |one: &mut Connection| in_order(only_item(one.call(&info).reply));
+        let info = parse_command(&format!("COMMAND INFO {name}"));
+        let docs = parse_command(&format!("COMMAND DOCS {name}"));
+        let entry = |one: &mut Connection| normalized(only_item(one.call(&info).reply));
         let words = |one: &mut Connection| since_and_group(&one.call(&docs).reply);
         let real = (entry(&mut real), words(&mut real));
         let ours = (entry(&mut ours), words(&mut ours));
@@ -92,9 +92,9 @@ fn names_in(entry: &Reply) -> Vec<String> {
 }
 
 #[test]
-fn every_command_of_the_real_server_is_here_or_is_said_to_be_missing() {
+fn every_real_command_is_implemented_or_listed_as_absent() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let Reply::Array(entries) = server.connect().call(&call("COMMAND")).reply else {
+    let Reply::Array(entries) = server.connect().call(&parse_command("COMMAND")).reply else {
         panic!("COMMAND lists all commands")
     };
     let real: BTreeSet<String> = entries.iter().flat_map(names_in).collect();
@@ -173,28 +173,28 @@ const CALLS: &[&str] = &[
 fn clients_and_tools_are_answered_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
     let mut real = server.connect();
-    assert_eq!(real.call(&call("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
+    assert_eq!(real.call(&parse_command("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
     wait_until_up(&mut real);
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     for greeting in ["HELLO 2", "HELLO 3"] {
         let (mut real, mut ours) = (server.connect(), host.connect());
         for one in [&mut real, &mut ours] {
-            assert!(!one.call(&call(greeting)).reply.is_error());
+            assert!(!one.call(&parse_command(greeting)).reply.is_error());
             let usual = "CONFIG SET client-output-buffer-limit \
                          \"slave 268435456 67108864 60 pubsub 33554432 8388608 60\"";
-            assert_eq!(one.call(&call(usual)).reply, Reply::ok());
+            assert_eq!(one.call(&parse_command(usual)).reply, Reply::ok());
             // Disable the slow log: on a busy machine any command may be slow.
             let never = "CONFIG SET slowlog-log-slower-than -1";
-            assert_eq!(one.call(&call(never)).reply, Reply::ok());
-            assert_eq!(one.call(&call("SLOWLOG RESET")).reply, Reply::ok());
+            assert_eq!(one.call(&parse_command(never)).reply, Reply::ok());
+            assert_eq!(one.call(&parse_command("SLOWLOG RESET")).reply, Reply::ok());
         }
         assert_same_replies(&mut real, &mut ours, CALLS);
     }
 }
 
 /// The SLOWLOG entries, newest first, as (arguments, client name).
-fn slow_calls(one: &mut Connection) -> Vec<(Reply, Reply)> {
-    let Reply::Array(entries) = one.call(&call("SLOWLOG GET -1")).reply else {
+fn slowlog_entries(one: &mut Connection) -> Vec<(Reply, Reply)> {
+    let Reply::Array(entries) = one.call(&parse_command("SLOWLOG GET -1")).reply else {
         panic!("SLOWLOG GET answers with a list");
     };
     let told = |entry: &Reply| match entry {
@@ -207,9 +207,9 @@ fn slow_calls(one: &mut Connection) -> Vec<(Reply, Reply)> {
 #[test]
 fn the_slowlog_is_kept_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let (mut real, mut ours) = (server.connect(), host.connect());
-    assert_eq!(real.call(&call("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
+    assert_eq!(real.call(&parse_command("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
     wait_until_up(&mut real);
     let lines = [
         "CONFIG SET slowlog-log-slower-than 0",
@@ -230,10 +230,10 @@ fn the_slowlog_is_kept_as_by_the_real_server() {
         "EXISTS k k k k k k k k k k k k k k k k k k k k k k k k k k k k k k k k k k k",
     ];
     for one in [&mut real, &mut ours] {
-        lines.iter().for_each(|line| drop(one.call(&call(line))));
-        one.call(&call(&format!("ECHO {}", "x".repeat(200))));
+        lines.iter().for_each(|line| drop(one.call(&parse_command(line))));
+        one.call(&parse_command(&format!("ECHO {}", "x".repeat(200))));
     }
-    assert_eq!(slow_calls(&mut ours), slow_calls(&mut real));
+    assert_eq!(slowlog_entries(&mut ours), slowlog_entries(&mut real));
 }
 
 /// Commands of a client before and after it authenticates.
@@ -250,7 +250,7 @@ const WITHOUT_PASSWORD: &[&str] = &[
 #[test]
 fn a_password_is_asked_for_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let (mut real, mut ours) = (server.connect(), host.connect());
     assert_same_replies(&mut real, &mut ours, &["CONFIG SET requirepass sesame", "PING"]);
     assert_same_replies(&mut server.connect(), &mut host.connect(), WITHOUT_PASSWORD);
@@ -259,7 +259,7 @@ fn a_password_is_asked_for_as_by_the_real_server() {
 // RDB snapshots and replication streams.
 
 /// Sets string keys of various encodings and returns their names, plus one missing key.
-fn filled(host: &Host) -> Vec<&'static str> {
+fn populate(host: &SimServer) -> Vec<&'static str> {
     let mut ours = host.connect();
     let lines = [
         "SET a text",
@@ -270,7 +270,7 @@ fn filled(host: &Host) -> Vec<&'static str> {
         "SET \"a b\\x00\" \"\"",
     ];
     for line in lines {
-        assert_eq!(ours.call(&call(line)).reply, Reply::ok(), "{line}");
+        assert_eq!(ours.call(&parse_command(line)).reply, Reply::ok(), "{line}");
     }
     vec!["a", "7", "long", "again", "later", "\"a b\\x00\"", "nope"]
 }
@@ -279,7 +279,7 @@ fn filled(host: &Host) -> Vec<&'static str> {
 fn assert_same_keys(ours: &mut Connection, real: &mut Connection, keys: &[&str]) {
     for key in keys {
         for verb in ["GET", "PEXPIRETIME"] {
-            let line = call(&format!("{verb} {key}"));
+            let line = parse_command(&format!("{verb} {key}"));
             assert_eq!(ours.call(&line).reply, real.call(&line).reply, "{verb} {key}");
         }
     }
@@ -289,8 +289,8 @@ fn assert_same_keys(ours: &mut Connection, real: &mut Connection, keys: &[&str])
 fn a_snapshot_is_read_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Standalone) else { return };
     let config = Config { repl_sync_delay_s: 0, ..Config::default() };
-    let host = Host::start(config);
-    let keys = filled(&host);
+    let host = SimServer::start(config);
+    let keys = populate(&host);
     let file = server.folder().join("snapshot.rdb");
     let port = host.port().to_string();
     let cli = Command::new("redis-cli").args(["-p", &port, "--rdb"]).arg(&file).output();
@@ -298,40 +298,42 @@ fn a_snapshot_is_read_by_the_real_server() {
     assert!(cli.status.success(), "{}", String::from_utf8_lossy(&cli.stderr));
     let check = Command::new("redis-check-rdb").arg(&file).output();
     let check = check.expect("redis-check-rdb is installed with the server");
-    let said = String::from_utf8_lossy(&check.stdout);
-    assert!(said.contains("RDB looks OK") && said.contains("6 keys read"), "{said}");
+    let stdout = String::from_utf8_lossy(&check.stdout);
+    assert!(stdout.contains("RDB looks OK") && stdout.contains("6 keys read"), "{stdout}");
     let mut real = server.connect();
     fs::copy(&file, server.folder().join("dump.rdb")).expect("the folder is writable");
-    let reply = real.call(&call("DEBUG RELOAD NOSAVE NOFLUSH")).reply;
+    let reply = real.call(&parse_command("DEBUG RELOAD NOSAVE NOFLUSH")).reply;
     assert_eq!(reply, Reply::ok());
     assert_same_keys(&mut host.connect(), &mut real, &keys);
 }
 
 #[test]
-fn a_real_server_follows_a_simulated_node() {
+fn a_real_server_replicates_a_simulated_node() {
     let Some(server) = RealServer::start(Mode::Standalone) else { return };
     let config = Config { repl_sync_delay_s: 0, ..Config::default() };
-    let host = Host::start(config);
-    let keys = filled(&host);
+    let host = SimServer::start(config);
+    let keys = populate(&host);
     let (mut ours, mut real) = (host.connect(), server.connect());
-    assert_eq!(ours.call(&call("CONFIG SET requirepass sesame")).reply, Reply::ok());
-    assert_eq!(real.call(&call("CONFIG SET masterauth sesame")).reply, Reply::ok());
+    assert_eq!(ours.call(&parse_command("CONFIG SET requirepass sesame")).reply, Reply::ok());
+    assert_eq!(real.call(&parse_command("CONFIG SET masterauth sesame")).reply, Reply::ok());
     let follow = format!("REPLICAOF 127.0.0.1 {}", host.port());
-    assert_eq!(real.call(&call(&follow)).reply, Reply::ok());
+    assert_eq!(real.call(&parse_command(&follow)).reply, Reply::ok());
     let wait_for = |real: &mut Connection, key: &str| {
-        let exists = call(&format!("EXISTS {key}"));
+        let exists = parse_command(&format!("EXISTS {key}"));
         eventually(key, || (real.call(&exists).reply == Reply::Integer(1)).then_some(()));
     };
     wait_for(&mut real, "a");
     assert_same_keys(&mut ours, &mut real, &keys);
     for line in ["SET a other", "DEL 7", "INCRBYFLOAT n 0.1", "APPEND long x", "SET last 1"] {
-        assert!(!ours.call(&call(line)).reply.is_error(), "{line}");
+        assert!(!ours.call(&parse_command(line)).reply.is_error(), "{line}");
     }
     wait_for(&mut real, "last");
     assert_same_keys(&mut ours, &mut real, &["a", "7", "n", "long", "last"]);
-    let acked = ours.call(&call("WAIT 1 5000")).reply;
+    let acked = ours.call(&parse_command("WAIT 1 5000")).reply;
     assert_eq!(acked, Reply::Integer(1));
-    let Reply::Bulk(info) = ours.call(&call("INFO replication")).reply else { panic!("no text") };
+    let Reply::Bulk(info) = ours.call(&parse_command("INFO replication")).reply else {
+        panic!("no text")
+    };
     let info = String::from_utf8_lossy(&info);
     assert!(info.contains("connected_slaves:1") && info.contains("state=online"), "{info}");
 }

@@ -14,13 +14,15 @@ mod users;
 mod values;
 
 use hashslot_core::store::Reply;
-use hashslot_tests::real::{Call, Connection, call};
+use hashslot_tests::real::{Argv, Connection, parse_command};
 use hashslot_tests::wait::eventually;
 
 /// Waits until a node that owns all slots serves them.
 fn wait_until_up(node: &mut Connection) {
-    eventually("the node serves its slots", || match node.call(&call("CLUSTER INFO")).reply {
-        Reply::Bulk(text) => text.starts_with(b"cluster_state:ok").then_some(()),
-        _ => None,
+    eventually("the node serves its slots", || {
+        match node.call(&parse_command("CLUSTER INFO")).reply {
+            Reply::Bulk(text) => text.starts_with(b"cluster_state:ok").then_some(()),
+            _ => None,
+        }
     });
 }

@@ -7,7 +7,7 @@ use hashslot_core::store::{self, PrintForm, Protocol};
 use hashslot_tests::real::{Mode, RealServer};
 use hashslot_tests::report::skip;
 
-use super::call;
+use super::parse_command;
 
 /// Commands that together produce every kind of RESP2 reply.
 const PRINTED_RESP2: [&str; 24] = [
@@ -68,7 +68,7 @@ fn assert_prints(server: &RealServer, lines: &[&str], protocol: Protocol) {
     let mut options = vec!["--no-raw".to_owned(), "-p".to_owned(), server.port().to_string()];
     if protocol == Protocol::Resp3 {
         options.push("-3".to_owned());
-        client.call(&call("HELLO 3"));
+        client.call(&parse_command("HELLO 3"));
     }
     for text in lines {
         // On stdin, redis-cli accepts arguments with arbitrary bytes.
@@ -82,7 +82,7 @@ fn assert_prints(server: &RealServer, lines: &[&str], protocol: Protocol) {
         writeln!(input, "{text}").expect("redis-cli reads");
         drop(input);
         let output = cli.wait_with_output().expect("redis-cli ends");
-        let args = call(text);
+        let args = parse_command(text);
         let reply = client.call(&args).reply;
         let printed = store::print_reply(&reply, PrintForm::of_call(&args));
         assert_eq!(printed, String::from_utf8_lossy(&output.stdout), "{protocol:?}: {text}");

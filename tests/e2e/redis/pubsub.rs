@@ -9,16 +9,16 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use hashslot_core::base::{Addr, ConnId, Span, Time, split_args};
+use hashslot_core::base::{Addr, ConnId, SimDuration, Time, split_args};
 use hashslot_core::node::{
-    Config, Effect, Effects, Found, Input, Node, Packet, Profile, Service, Setup,
+    Config, Effect, Effects, Input, LoadedDataset, Node, Packet, Profile, Service, Setup,
 };
-use hashslot_core::store::encode_call;
+use hashslot_core::store::encode_command;
 use hashslot_tests::real::{Mode, RealServer};
 use hashslot_tests::wait::{TIMEOUT, eventually};
 
 /// How long to wait for unexpected extra bytes. Later ones fail the comparison of the next command.
-const SURPLUS: Duration = Duration::from_millis(10);
+const EXTRA_BYTES_WAIT: Duration = Duration::from_millis(10);
 
 /// The client names: `2` and `b` use RESP2, `3` and `c` RESP3.
 const CLIENTS: [char; 4] = ['2', 'b', '3', 'c'];
@@ -144,13 +144,13 @@ impl Simulated {
             profile: Profile::REDIS_7_0,
             now,
             durable: None,
-            found: Found::default(),
+            found: LoadedDataset::default(),
         });
         Simulated { node, now, effects: Effects::default() }
     }
 
     fn tick(&mut self) {
-        self.now = self.now + Span::from_millis(100);
+        self.now = self.now + SimDuration::from_millis(100);
         self.node.handle(self.now, Input::Tick, &mut self.effects);
     }
 
@@ -164,16 +164,16 @@ impl Simulated {
     /// Sends a command and returns the bytes that each client receives.
     fn call(&mut self, client: usize, args: &[Bytes]) -> Vec<Vec<u8>> {
         self.effects.drain().for_each(drop);
-        let packet = Packet::Client(encode_call(args));
+        let packet = Packet::Client(encode_command(args));
         let input = Input::Received { conn: conn_of(client), packet };
         self.node.handle(self.now, input, &mut self.effects);
-        let mut told = vec![Vec::new(); CLIENTS.len()];
+        let mut received = vec![Vec::new(); CLIENTS.len()];
         for one in self.effects.drain() {
             if let Effect::Send { conn, packet: Packet::Client(bytes) } = one.effect {
-                told[(conn.0 & !ConnId::ACCEPTED) as usize].extend_from_slice(&bytes);
+                received[(conn.0 & !ConnId::ACCEPTED) as usize].extend_from_slice(&bytes);
             }
         }
-        told
+        received
     }
 }
 
@@ -183,15 +183,15 @@ fn conn_of(client: usize) -> ConnId {
 
 /// Reads `expected` bytes, plus any that follow immediately.
 fn read(stream: &mut TcpStream, expected: usize) -> Vec<u8> {
-    let (begun, mut told, mut chunk) = (Instant::now(), Vec::new(), [0; 4096]);
+    let (begun, mut received, mut chunk) = (Instant::now(), Vec::new(), [0; 4096]);
     loop {
-        let wait = if told.len() < expected { TIMEOUT } else { SURPLUS };
+        let wait = if received.len() < expected { TIMEOUT } else { EXTRA_BYTES_WAIT };
         stream.set_read_timeout(Some(wait)).unwrap();
         match stream.read(&mut chunk) {
-            Ok(0) => return told,
-            Ok(count) => told.extend_from_slice(&chunk[..count]),
+            Ok(0) => return received,
+            Ok(count) => received.extend_from_slice(&chunk[..count]),
             Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => {
-                return told;
+                return received;
             }
             Err(error) => panic!("{error}"),
         }
@@ -203,9 +203,9 @@ fn read(stream: &mut TcpStream, expected: usize) -> Vec<u8> {
 fn prepare(simulated: &mut Simulated, real: &mut TcpStream) {
     let mut both = |line: &str| {
         let args = split_args(line).unwrap();
-        let [told, ..] = &simulated.call(0, &args)[..] else { unreachable!() };
-        let expected = told.len();
-        real.write_all(&encode_call(&args)).unwrap();
+        let [received, ..] = &simulated.call(0, &args)[..] else { unreachable!() };
+        let expected = received.len();
+        real.write_all(&encode_command(&args)).unwrap();
         let real = read(real, expected);
         (0..40).for_each(|_| simulated.tick());
         String::from_utf8_lossy(&real).into_owned()
@@ -216,7 +216,7 @@ fn prepare(simulated: &mut Simulated, real: &mut TcpStream) {
 }
 
 #[test]
-fn listeners_hear_what_those_of_a_real_node_hear() {
+fn subscribers_receive_the_same_bytes_as_on_a_real_node() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
     let mut simulated = Simulated::new();
     let mut real: Vec<TcpStream> = Vec::new();
@@ -228,7 +228,7 @@ fn listeners_hear_what_those_of_a_real_node_hear() {
     for client in [2, 3] {
         let hello = split_args("HELLO 3").unwrap();
         let expected = simulated.call(client, &hello)[client].len();
-        real[client].write_all(&encode_call(&hello)).unwrap();
+        real[client].write_all(&encode_command(&hello)).unwrap();
         read(&mut real[client], expected);
     }
     let mut differences = Vec::new();
@@ -237,11 +237,12 @@ fn listeners_hear_what_those_of_a_real_node_hear() {
         let client = CLIENTS.iter().position(|known| name.starts_with(*known)).unwrap();
         let args = split_args(text).unwrap();
         let ours = simulated.call(client, &args);
-        real[client].write_all(&encode_call(&args)).unwrap();
+        real[client].write_all(&encode_command(&args)).unwrap();
         for (place, ours) in ours.iter().enumerate() {
             let theirs = read(&mut real[place], ours.len());
             if theirs != *ours {
-                let [theirs, ours] = [&theirs, ours].map(|told| String::from_utf8_lossy(told));
+                let [theirs, ours] =
+                    [&theirs, ours].map(|received| String::from_utf8_lossy(received));
                 let who = CLIENTS[place];
                 differences.push(format!("{line}: {who} is told\n  {theirs:?}, not\n  {ours:?}"));
             }

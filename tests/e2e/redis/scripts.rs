@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::RealServer;
-use hashslot_tests::real::sim_server::Host;
+use hashslot_tests::real::sim_server::SimServer;
 
 /// Lua scripts, each run with two keys and two arguments.
 #[rustfmt::skip]
@@ -283,13 +283,13 @@ const SCRIPTS: &[&str] = &[
 
 /// Starts both servers, sends the same commands to each, and compares the replies.
 pub(super) fn compare<'a>(calls: impl Iterator<Item = Vec<&'a str>>) {
-    let Some(server) = RealServer::start_alone() else { return };
-    let host = Host::start(Config { cluster_enabled: Switch::No, ..Config::default() });
+    let Some(server) = RealServer::start_standalone() else { return };
+    let host = SimServer::start(Config { cluster_enabled: Switch::No, ..Config::default() });
     let (mut real, mut ours) = (server.connect(), host.connect());
     for words in calls {
         let call: Vec<Bytes> = words.iter().map(|word| Bytes::from((*word).to_owned())).collect();
-        let said = [real.call(&call), ours.call(&call)];
-        let [real, ours] = said.map(|said| said.bytes.escape_ascii().to_string());
+        let replies = [real.call(&call), ours.call(&call)];
+        let [real, ours] = replies.map(|replies| replies.bytes.escape_ascii().to_string());
         assert_eq!(ours, real, "{words:?}");
     }
 }

@@ -2,14 +2,14 @@
 
 use hashslot_core::node::Config;
 use hashslot_core::store::{Protocol, Reply};
-use hashslot_tests::real::sim_server::Host;
+use hashslot_tests::real::sim_server::SimServer;
 use hashslot_tests::real::{Mode, RealServer};
 
-use super::{call, wait_until_up};
+use super::{parse_command, wait_until_up};
 
 /// Commands on connection state, transactions and blocking, for a node that owns all slots.
 #[rustfmt::skip]
-const OF_A_CLIENT: &[&str] = &[
+const SESSION_COMMANDS: &[&str] = &[
     "FLUSHALL", "EXEC", "DISCARD", "EXEC a", "MULTI", "MULTI", "WATCH a", "EXEC a", "EXEC",
     "MULTI", "SET a 1", "NOSUCH", "SET a", "SET a 2", "EXEC",
     "MULTI", "SET a 1", "GET b", "EXEC", "GET a",
@@ -50,23 +50,23 @@ const OF_A_CLIENT: &[&str] = &[
 fn a_client_is_served_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
     let mut real = server.connect();
-    assert_eq!(real.call(&call("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
+    assert_eq!(real.call(&parse_command("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
     wait_until_up(&mut real);
     for protocol in [Protocol::Resp2, Protocol::Resp3] {
-        let host = Host::start(Config::default());
+        let host = SimServer::start(Config::default());
         let (mut real, mut simulated) = (server.connect(), host.connect());
         if protocol == Protocol::Resp3 {
-            real.call(&call("HELLO 3"));
-            simulated.call(&call("HELLO 3"));
+            real.call(&parse_command("HELLO 3"));
+            simulated.call(&parse_command("HELLO 3"));
         }
         let mut differences = String::new();
-        for line in OF_A_CLIENT {
+        for line in SESSION_COMMANDS {
             let line = match (protocol, *line) {
                 (Protocol::Resp3, "RESET") => "CLIENT SETNAME \"\"",
                 (_, line) => line,
             };
             let [theirs, ours] =
-                [&mut real, &mut simulated].map(|client| client.call(&call(line)).bytes);
+                [&mut real, &mut simulated].map(|client| client.call(&parse_command(line)).bytes);
             if theirs != ours {
                 let text = |bytes: &[u8]| bytes.escape_ascii().to_string();
                 let (theirs, ours) = (text(&theirs), text(&ours));

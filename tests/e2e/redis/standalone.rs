@@ -2,8 +2,8 @@
 
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::sim_server::Host;
-use hashslot_tests::real::{Beginning, Mode, RealServer};
+use hashslot_tests::real::sim_server::SimServer;
+use hashslot_tests::real::{Mode, RealServer, StartOptions};
 
 /// Commands whose replies depend on cluster mode.
 #[rustfmt::skip]
@@ -22,8 +22,8 @@ const CALLS: &[&str] = &[
 
 #[test]
 fn what_depends_on_the_cluster_is_answered_alike() {
-    let beginning = Beginning { settings: &[("databases", "1")], ..Beginning::default() };
-    let Some(server) = RealServer::start_with(Mode::Standalone, beginning) else { return };
-    let host = Host::start(Config { cluster_enabled: Switch::No, ..Config::default() });
+    let options = StartOptions { settings: &[("databases", "1")], ..StartOptions::default() };
+    let Some(server) = RealServer::start_with(Mode::Standalone, options) else { return };
+    let host = SimServer::start(Config { cluster_enabled: Switch::No, ..Config::default() });
     assert_same_replies(&mut server.connect(), &mut host.connect(), CALLS);
 }

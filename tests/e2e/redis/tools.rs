@@ -6,11 +6,11 @@ use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
 use hashslot_core::node::Config;
-use hashslot_core::store::{Reply, encode_call};
-use hashslot_tests::real::sim_server::Host;
+use hashslot_core::store::{Reply, encode_command};
+use hashslot_tests::real::sim_server::SimServer;
 use hashslot_tests::real::{Mode, RealServer};
 
-use super::call;
+use super::parse_command;
 
 /// Runs a tool against a port and returns its stdout and stderr.
 fn run(tool: &str, port: u16, args: &[&str], input: &[u8]) -> String {
@@ -25,15 +25,15 @@ fn run(tool: &str, port: u16, args: &[&str], input: &[u8]) -> String {
     let mut stdin = child.stdin.take().expect("its input is a pipe");
     stdin.write_all(input).expect("the tool reads");
     drop(stdin);
-    said(child.wait_with_output().expect("the tool ends"), args)
+    output_text(child.wait_with_output().expect("the tool ends"), args)
 }
 
-fn said(output: Output, args: &[&str]) -> String {
-    let said =
+fn output_text(output: Output, args: &[&str]) -> String {
+    let printed =
         [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned());
-    let said = said.concat();
-    assert!(output.status.success(), "{args:?}: {said}");
-    said
+    let printed = printed.concat();
+    assert!(output.status.success(), "{args:?}: {printed}");
+    printed
 }
 
 /// The arguments of each redis-cli mode, with a string that its output must contain.
@@ -51,9 +51,10 @@ const MODES: &[(&[&str], &str)] = &[
 #[test]
 fn redis_cli_works_at_a_simulated_node() {
     let Some(server) = RealServer::start(Mode::Standalone) else { return };
-    let host = Host::start(Config { repl_sync_delay_s: 0, ..Config::default() });
+    let host = SimServer::start(Config { repl_sync_delay_s: 0, ..Config::default() });
     let port = host.port();
-    let set = |key: &str, value: &str| encode_call(&call(&format!("SET {key} {value}")));
+    let set =
+        |key: &str, value: &str| encode_command(&parse_command(&format!("SET {key} {value}")));
     let mut pipe = set("big", &"x".repeat(5_000)).to_vec();
     (0..101).for_each(|number| pipe.extend_from_slice(&set(&format!("key:{number}"), "v")));
     let piped = run("redis-cli", port, &["--pipe"], &pipe);
@@ -74,8 +75,8 @@ fn redis_cli_works_at_a_simulated_node() {
 #[test]
 fn a_backup_of_a_simulated_node_is_made_by_redis_cli() {
     let Some(server) = RealServer::start(Mode::Standalone) else { return };
-    let host = Host::start(Config { repl_sync_delay_s: 0, ..Config::default() });
-    assert_eq!(host.connect().call(&call("SET a text")).reply, Reply::ok());
+    let host = SimServer::start(Config { repl_sync_delay_s: 0, ..Config::default() });
+    assert_eq!(host.connect().call(&parse_command("SET a text")).reply, Reply::ok());
     let folder = server.folder().join("backup");
     fs::create_dir(&folder).expect("the folder is writable");
     let (address, to) = (format!("127.0.0.1:{}", host.port()), folder.display().to_string());
@@ -87,7 +88,7 @@ fn a_backup_of_a_simulated_node_is_made_by_redis_cli() {
         .collect();
     let snapshot = names.iter().find(|name| name.ends_with(".rdb")).expect("a snapshot is there");
     let check = Command::new("redis-check-rdb").arg(folder.join(snapshot)).output();
-    let checked = said(check.expect("redis-check-rdb is installed with the server"), &[]);
+    let checked = output_text(check.expect("redis-check-rdb is installed with the server"), &[]);
     assert!(checked.contains("RDB looks OK") && checked.contains("1 keys read"), "{checked}");
     assert!(names.iter().any(|name| name == "nodes.json"), "{names:?}");
 }
@@ -97,7 +98,7 @@ fn redis_benchmark_works_at_a_simulated_node() {
     if RealServer::start(Mode::Standalone).is_none() {
         return;
     }
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let args = ["-t", "set,get", "-n", "2000", "-c", "10", "-P", "4", "-q"];
     let printed = run("redis-benchmark", host.port(), &args, b"");
     assert!(printed.contains("SET:") && printed.contains("GET:"), "{printed}");
@@ -105,11 +106,11 @@ fn redis_benchmark_works_at_a_simulated_node() {
 }
 
 #[test]
-fn a_real_server_hands_its_keys_over() {
+fn a_real_server_migrates_keys_to_a_simulated_node() {
     let Some(server) = RealServer::start(Mode::Standalone) else { return };
-    let host = Host::start(Config::default());
+    let host = SimServer::start(Config::default());
     let (mut real, mut ours) = (server.connect(), host.connect());
-    assert_eq!(ours.call(&call("CONFIG SET requirepass sesame")).reply, Reply::ok());
+    assert_eq!(ours.call(&parse_command("CONFIG SET requirepass sesame")).reply, Reply::ok());
     let again = "again ".repeat(100);
     for line in [
         "SET a text",
@@ -118,11 +119,11 @@ fn a_real_server_hands_its_keys_over() {
         "RPUSH list a b",
         &format!("SET long \"{again}\""),
     ] {
-        assert!(!real.call(&call(line)).reply.is_error(), "{line}");
+        assert!(!real.call(&parse_command(line)).reply.is_error(), "{line}");
     }
     let port = host.port();
     let mut migrate = |key: &str, options: &str| {
-        real.call(&call(&format!("MIGRATE 127.0.0.1 {port} {key} 0 5000 {options}"))).reply
+        real.call(&parse_command(&format!("MIGRATE 127.0.0.1 {port} {key} 0 5000 {options}"))).reply
     };
     let error =
         |text: &str| Reply::error(format!("ERR Target instance replied with error: {text}"));
@@ -132,14 +133,18 @@ fn a_real_server_hands_its_keys_over() {
     assert_eq!(migrate("a", "AUTH sesame"), Reply::ok());
     assert_eq!(migrate("\"\"", "AUTH2 default sesame KEYS 7 later long"), Reply::ok());
     assert_eq!(migrate("list", "AUTH sesame"), Reply::ok());
-    let list = ours.call(&call("LRANGE list 0 -1")).reply;
+    let list = ours.call(&parse_command("LRANGE list 0 -1")).reply;
     assert_eq!(list, Reply::Array(vec![Reply::bulk("a"), Reply::bulk("b")]));
     for (line, expected) in
         [("GET a", "text"), ("GET 7", "300"), ("GET later", "x"), ("GET long", &again)]
     {
-        assert_eq!(ours.call(&call(line)).reply, Reply::bulk(expected.to_owned()), "{line}");
+        assert_eq!(
+            ours.call(&parse_command(line)).reply,
+            Reply::bulk(expected.to_owned()),
+            "{line}"
+        );
     }
-    let Reply::Integer(when) = ours.call(&call("PEXPIRETIME later")).reply else {
+    let Reply::Integer(when) = ours.call(&parse_command("PEXPIRETIME later")).reply else {
         panic!("a number")
     };
     assert!(when.abs_diff(9_999_999_999_000) < 10_000, "{when}");

@@ -7,10 +7,10 @@
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::sim_server::Host;
+use hashslot_tests::real::sim_server::SimServer;
 
 #[derive(Clone, Copy)]
-enum Who {
+enum User {
     /// The user `default`.
     Admin,
     /// The user `bob`, after authentication.
@@ -18,8 +18,8 @@ enum Who {
 }
 
 #[rustfmt::skip]
-const CALLS: &[(Who, &[&str])] = &[
-    (Who::Admin, &[
+const CALLS: &[(User, &[&str])] = &[
+    (User::Admin, &[
         "ACL", "ACL HELP", "ACL HELP x", "ACL NOPE", "ACL WHOAMI", "ACL WHOAMI x", "ACL USERS",
         "ACL LIST", "ACL CAT", "ACL CAT x", "ACL CAT x y", "ACL LOAD", "ACL SAVE", "ACL SAVE x",
         "ACL GENPASS 0", "ACL GENPASS 4097", "ACL GENPASS x", "ACL GENPASS 1 2",
@@ -52,19 +52,19 @@ const CALLS: &[(Who, &[&str])] = &[
         "ACL DRYRUN default get", "ACL DRYRUN nope get a", "ACL DRYRUN a lpush x y",
         "ACL SETUSER bob on >secret ~k* +@all -@dangerous",
     ]),
-    (Who::Bob, &[
+    (User::Bob, &[
         "AUTH bob", "AUTH bob x", "AUTH bob secret", "ACL WHOAMI", "CONFIG GET port", "KEYS *",
         "SET k1 1", "SET m1 1", "MGET k1 k2 m1", "GET", "NOPE", "MULTI", "SET k2 1", "SET m 1",
         "EXEC", "MULTI", "CONFIG GET port", "DISCARD", "MULTI", "SET k2 2",
     ]),
-    (Who::Admin, &["ACL SETUSER bob -set"]),
-    (Who::Bob, &["GET k2", "EXEC", "GET k2", "PUBLISH a b", "SUBSCRIBE a", "PSUBSCRIBE *"]),
-    (Who::Admin, &["ACL SETUSER bob &a* +sort", "RPUSH k3 1"]),
-    (Who::Bob, &[
+    (User::Admin, &["ACL SETUSER bob -set"]),
+    (User::Bob, &["GET k2", "EXEC", "GET k2", "PUBLISH a b", "SUBSCRIBE a", "PSUBSCRIBE *"]),
+    (User::Admin, &["ACL SETUSER bob &a* +sort", "RPUSH k3 1"]),
+    (User::Bob, &[
         "PSUBSCRIBE a1", "SUBSCRIBE a1 b1", "PUBLISH a1 x", "SORT k3 BY w*", "SORT k3 GET #",
         "SORT k3 STORE x", "RESET", "ACL WHOAMI", "HELLO 2 AUTH bob x", "AUTH bob secret",
     ]),
-    (Who::Admin, &[
+    (User::Admin, &[
         "CLIENT KILL USER nope", "CLIENT KILL USER a", "ACL DELUSER a bob a", "ACL USERS",
         "ACL LOG x", "ACL LOG 1 2", "ACL LOG -1", "ACL LOG RESET", "ACL LOG",
         "CONFIG SET requirepass foo", "ACL LIST", "ACL SETUSER default >bar", "AUTH bar",
@@ -78,8 +78,8 @@ const CALLS: &[(Who, &[&str])] = &[
 
 #[test]
 fn users_may_do_what_they_may_on_the_real_server() {
-    let Some(server) = RealServer::start_alone() else { return };
-    let host = Host::start(Config { cluster_enabled: Switch::No, ..Config::default() });
+    let Some(server) = RealServer::start_standalone() else { return };
+    let host = SimServer::start(Config { cluster_enabled: Switch::No, ..Config::default() });
     let (mut real, mut ours) =
         ([server.connect(), server.connect()], [host.connect(), host.connect()]);
     for &(who, lines) in CALLS {

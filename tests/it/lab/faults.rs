@@ -1,13 +1,13 @@
 //! Network faults are shown on the stage until they are healed.
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, Lab, Request};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind};
 use hashslot_core::view::Fault;
 
 fn faults_after(lab: &mut Lab, line: &str) -> Vec<Fault> {
-    let ask = Ask::Do { line: line.to_owned() };
+    let ask = RequestKind::Do { line: line.to_owned() };
     match lab.handle(Request { id: 1, ask }).remove(0).answer {
-        Answer::Did { shown, .. } => shown.stage.faults,
+        ResponseKind::Did { shown, .. } => shown.stage.faults,
         other => panic!("{line}: {other:?}"),
     }
 }
@@ -15,7 +15,7 @@ fn faults_after(lab: &mut Lab, line: &str) -> Vec<Fault> {
 #[test]
 fn the_stage_tells_what_is_wrong_with_the_network() {
     let mut lab = Lab::new();
-    let open = Ask::Open { lesson: "a-master-dies".to_owned() };
+    let open = RequestKind::Open { lesson: "a-master-dies".to_owned() };
     lab.handle(Request { id: 1, ask: open });
     let mut after = |line: &str| faults_after(&mut lab, line);
     let faults = after("$ cut 7000 -> 7001");
@@ -24,7 +24,7 @@ fn the_stage_tells_what_is_wrong_with_the_network() {
     after("$ drop fail 7000 -> 7001");
     let faults = after("$ slow 7001 -> 7000 50ms");
     assert_eq!(faults[0].drops, ["fail"]);
-    assert_eq!((faults[1].latency, faults[1].is_cut), (Some(Span::from_millis(50)), false));
+    assert_eq!((faults[1].latency, faults[1].is_cut), (Some(SimDuration::from_millis(50)), false));
     let faults = after("$ heal");
     assert!(faults.len() == 1 && !faults[0].is_cut, "what is dropped goes on being dropped");
     assert!(after("$ drop none").is_empty());

@@ -3,10 +3,10 @@
 
 use std::time::{Duration, Instant};
 
-use hashslot_core::lab::{Answer, Ask, Pause};
+use hashslot_core::lab::{Pause, RequestKind, ResponseKind};
 
 use super::links::pack;
-use super::page::Page;
+use super::page::TestLab;
 
 /// Asserts that an input was handled quickly, but only in `make conformance`.
 fn assert_quick(start: Instant, what: &str) {
@@ -28,22 +28,22 @@ const SMALL: &str = "{ masters: 3, replicas: 1 }";
 
 /// Opens `source` in a lab that already has a lesson open. Also returns the error message if it is
 /// rejected.
-fn open(source: &str) -> (Page, Option<String>) {
-    let mut page = Page::at("redirects");
-    let before = page.look();
+fn open(source: &str) -> (TestLab, Option<String>) {
+    let mut page = TestLab::at("redirects");
+    let before = page.show();
     let start = Instant::now();
-    let said = match page.open_text("x.md", source) {
-        Answer::Opened { .. } => None,
-        Answer::Broken { diagnostics } => Some(diagnostics.join("\n")),
-        Answer::Refused { hint } => Some(hint),
+    let message = match page.open_text("x.md", source) {
+        ResponseKind::Opened { .. } => None,
+        ResponseKind::Broken { diagnostics } => Some(diagnostics.join("\n")),
+        ResponseKind::Refused { hint } => Some(hint),
         other => panic!("{other:?}"),
     };
     assert_quick(start, "opening");
-    if let Some(said) = &said {
-        assert!(said.len() < 20_000, "a message is to be read: {} bytes", said.len());
-        assert_eq!(page.look(), before, "the open lab stays");
+    if let Some(message) = &message {
+        assert!(message.len() < 20_000, "a message is to be read: {} bytes", message.len());
+        assert_eq!(page.show(), before, "the open lab stays");
     }
-    (page, said)
+    (page, message)
 }
 
 fn refused(source: &str) -> String {
@@ -54,9 +54,9 @@ fn refused(source: &str) -> String {
 fn a_text_of_ten_megabytes_is_refused() {
     for unit in ["a", "\n", "# x\n", "> ", "```lab\n", "(", "\u{1f600}", "---\n", "lab=2.A"] {
         let source = unit.repeat((10 << 20) / unit.len());
-        let said = refused(&source);
-        assert!(said.contains("10240 KB") || said.contains("10239 KB"), "{said}");
-        assert!(said.contains("at most 1,024 KB"), "{said}");
+        let message = refused(&source);
+        assert!(message.contains("10240 KB") || message.contains("10239 KB"), "{message}");
+        assert!(message.contains("at most 1,024 KB"), "{message}");
     }
 }
 
@@ -77,8 +77,8 @@ fn deep_nesting_is_refused_or_shown() {
         open(&lesson(SMALL, &unit.repeat(20_000)));
     }
     for open_sign in ["[", "{a: ", "- "] {
-        let said = refused(&lesson(&open_sign.repeat(20_000), "Text."));
-        assert!(!said.is_empty());
+        let message = refused(&lesson(&open_sign.repeat(20_000), "Text."));
+        assert!(!message.is_empty());
     }
     let aliases = "{ masters: &a 3, replicas: *a }";
     refused(&lesson(aliases, "Text."));
@@ -89,13 +89,15 @@ fn scripts_are_text() {
     let body = "<script>alert(1)</script>\n\n<img src=x onerror=alert(1)>\n\n\
                 [click](javascript:alert(1)) ![x](https://example.org/x.png)";
     if let (mut page, None) = open(&lesson(SMALL, body)) {
-        let Answer::Shown(_) = page.ask(Ask::Show) else { panic!("it stays open") };
+        let ResponseKind::Shown(_) = page.request(RequestKind::Show) else {
+            panic!("it stays open")
+        };
     }
 }
 
 #[test]
 fn clusters_beyond_measure_are_refused() {
-    for (cluster, said) in [
+    for (cluster, message) in [
         ("{ masters: 65535, replicas: 0 }", "too many for a stage"),
         ("{ masters: 65535, replicas: 65535 }", "too many for a stage"),
         ("{ masters: 1, replicas: 65535 }", "too many for a stage"),
@@ -109,7 +111,7 @@ fn clusters_beyond_measure_are_refused() {
         ("{ masters: .inf }", ""),
     ] {
         let found = refused(&lesson(cluster, "Text."));
-        assert!(found.contains(said), "{cluster}: {found}");
+        assert!(found.contains(message), "{cluster}: {found}");
     }
 }
 
@@ -138,20 +140,23 @@ const ENDLESS: &[&str] = &[
 
 #[test]
 fn a_run_beyond_measure_is_refused_as_a_line_and_in_a_lesson() {
-    let mut page = Page::at("redirects");
+    let mut page = TestLab::at("redirects");
     for line in ENDLESS {
-        let before = page.look();
-        let hint = page.hint(Ask::Do { line: (*line).to_owned() });
+        let before = page.show();
+        let hint = page.hint(RequestKind::Do { line: (*line).to_owned() });
         assert!(hint.contains("at most") || hint.contains("not a duration"), "{line}: {hint}");
-        assert_eq!(page.look(), before);
-        let said = refused(&lesson(SMALL, &format!("Text.\n\n```lab\n{line}\n```")));
-        assert!(said.contains("at most") || said.contains("not a duration"), "{line}: {said}");
+        assert_eq!(page.show(), before);
+        let message = refused(&lesson(SMALL, &format!("Text.\n\n```lab\n{line}\n```")));
+        assert!(
+            message.contains("at most") || message.contains("not a duration"),
+            "{line}: {message}"
+        );
     }
 }
 
 #[test]
 fn strange_numbers_in_lines_are_refused_or_bounded() {
-    let mut page = Page::at("redirects");
+    let mut page = TestLab::at("redirects");
     for line in [
         "$ workload 4294967295/s",
         "$ workload 99999999999/s",
@@ -175,15 +180,15 @@ fn strange_numbers_in_lines_are_refused_or_bounded() {
         "\u{0}",
     ] {
         let start = Instant::now();
-        page.ask(Ask::Do { line: line.to_owned() });
-        page.ask(Ask::Do { line: "$ run 1s".to_owned() });
+        page.request(RequestKind::Do { line: line.to_owned() });
+        page.request(RequestKind::Do { line: "$ run 1s".to_owned() });
         assert_quick(start, line);
-        page.shown(Ask::BackToLesson);
+        page.shown(RequestKind::BackToLesson);
     }
-    page.ask(Ask::Do { line: format!("> SET a {}", "x".repeat(1 << 20)) });
-    page.ask(Ask::Do { line: "> ".repeat(1 << 20) });
-    page.shown(Ask::BackToLesson);
-    assert_eq!(page.look().lesson.pause, Pause::Waiting);
+    page.request(RequestKind::Do { line: format!("> SET a {}", "x".repeat(1 << 20)) });
+    page.request(RequestKind::Do { line: "> ".repeat(1 << 20) });
+    page.shown(RequestKind::BackToLesson);
+    assert_eq!(page.show().lesson.pause, Pause::Waiting);
 }
 
 #[test]
@@ -202,21 +207,21 @@ fn a_saved_run_beyond_measure_is_refused() {
         run(&format!("{small} latency=876000h jitter=876000h"), "until 1s"),
         run(small, "setting cluster-node-timeout 99999999999999999999"),
     ] {
-        let said = refused(&source);
-        assert!(said.contains("line ") || said.contains("too many"), "{said}");
+        let message = refused(&source);
+        assert!(message.contains("line ") || message.contains("too many"), "{message}");
     }
 }
 
 #[test]
 fn a_link_that_would_play_for_ever_is_refused() {
-    let play = |deeds: &str| {
+    let play = |actions: &str| {
         let json = format!(
-            r#"{{"v":"0.1.0","o":{{"l":{{"id":"redirects","sum":"0"}}}},"d":{deeds},
+            r#"{{"v":"0.1.0","o":{{"l":{{"id":"redirects","sum":"0"}}}},"d":{actions},
             "t":0,"p":null,"h":"0"}}"#
         );
         pack(json.as_bytes())
     };
-    let many = |deed: &str, times: usize| format!("[{}]", vec![deed; times].join(","));
+    let many = |action: &str, times: usize| format!("[{}]", vec![action; times].join(","));
     for source in [
         play(r#"[{"n":4000000000}]"#),
         play(&many(r#"{"n":4294967295}"#, 1_000)),
@@ -227,21 +232,21 @@ fn a_link_that_would_play_for_ever_is_refused() {
         pack("[".repeat(1 << 20).as_bytes()),
         format!("lab=2.{}", "A".repeat(1 << 20)),
     ] {
-        let said = refused(&source);
-        assert!(said.contains("link"), "{said}");
+        let message = refused(&source);
+        assert!(message.contains("link"), "{message}");
     }
 }
 
 #[test]
 fn a_link_that_unpacks_to_too_much_says_so() {
-    let said = refused(&pack(&vec![b' '; 5 << 20]));
-    assert!(said.contains("unpacks to more than 4 MB"), "{said}");
+    let message = refused(&pack(&vec![b' '; 5 << 20]));
+    assert!(message.contains("unpacks to more than 4 MB"), "{message}");
 }
 
 /// A link whose lesson source is itself a link.
 #[test]
 fn a_link_in_a_link_is_refused() {
-    let inner = Page::at("redirects").link();
+    let inner = TestLab::at("redirects").link();
     let json = format!(
         r#"{{"v":"0.1.0","o":{{"f":{{"file":"x","source":"{inner}"}}}},"d":[],"t":0,"p":null,
         "h":"0"}}"#

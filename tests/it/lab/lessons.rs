@@ -1,30 +1,30 @@
 //! Plays whole lessons through the serialized lab protocol, with the requests that the web app
 //! sends.
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, Pause, SHELF, Shown};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{BUILTIN_LESSONS, Pause, RequestKind, ResponseKind, ViewState};
 use hashslot_core::node::Opinion;
-use hashslot_core::view::{Direction, EventKinds, Filter, Moment, Traffic};
+use hashslot_core::view::{Direction, EventKinds, Filter, Milestone, Traffic};
 
-use super::page::{Page, has_done, killed};
+use super::page::{TestLab, has_done, killed};
 
 const LESSON: &str = "a-master-dies";
 
 #[test]
 fn each_lesson_is_played_to_its_end_in_requests_and_responses() {
-    for shelved in SHELF {
-        let mut page = Page::at(shelved.id);
+    for builtin in BUILTIN_LESSONS {
+        let mut page = TestLab::at(builtin.id);
         let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
-        assert!(last.branch().is_none(), "{}", shelved.id);
-        assert!(!last.lesson.done.is_empty(), "{}", shelved.id);
+        assert!(last.branch().is_none(), "{}", builtin.id);
+        assert!(!last.lesson.done.is_empty(), "{}", builtin.id);
         let present = page.present();
-        assert!(present.is_present && present.elapsed == last.present, "{}", shelved.id);
+        assert!(present.is_present && present.elapsed == last.present, "{}", builtin.id);
     }
 }
 
 #[test]
 fn a_replica_takes_over_for_its_master() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
     assert!(has_done("$ kill 7001")(&last));
     let present = page.present();
@@ -34,10 +34,10 @@ fn a_replica_takes_over_for_its_master() {
 
 #[test]
 fn nothing_is_shown_failed_before_a_node_believes_it() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     let shown = page.play_until(has_done("$ kill 7001"));
     let kill = shown.lesson.done.iter().find(|done| done.step == "$ kill 7001").unwrap();
-    let moment = page.shown(Ask::Seek { elapsed: kill.elapsed });
+    let moment = page.shown(RequestKind::Seek { elapsed: kill.elapsed });
     assert!(killed(&moment));
     let dead = moment.stage.nodes.iter().find(|node| node.port == 7001).unwrap();
     assert_eq!(dead.opinions.len(), 5);
@@ -49,18 +49,18 @@ fn nothing_is_shown_failed_before_a_node_believes_it() {
 #[test]
 fn every_opinion_on_the_stage_has_an_event_behind_it() {
     let mut found = 0;
-    for shelved in SHELF {
-        let mut page = Page::at(shelved.id);
+    for builtin in BUILTIN_LESSONS {
+        let mut page = TestLab::at(builtin.id);
         let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
         for mark in &last.marks {
-            let shown = page.shown(Ask::ShowEvent { position: mark.position });
+            let shown = page.shown(RequestKind::ShowEvent { position: mark.position });
             for node in &shown.stage.nodes {
                 let is_bad = |opinion| matches!(opinion, Opinion::Pfail | Opinion::Fail);
                 for it in node.opinions.iter().filter(|it| is_bad(it.opinion)) {
-                    let ask = Ask::WhyBelief { by: it.by, of: node.port };
-                    let Answer::Why(chain) = page.ask(ask) else { panic!("no chain") };
+                    let ask = RequestKind::WhyBelief { by: it.by, of: node.port };
+                    let ResponseKind::Why(chain) = page.request(ask) else { panic!("no chain") };
                     let told = &chain.first().expect("a belief has an event").told;
-                    let place = format!("{}, {}: {}", shelved.id, mark.text, told.text);
+                    let place = format!("{}, {}: {}", builtin.id, mark.text, told.text);
                     assert!(told.elapsed <= shown.elapsed, "{place}");
                     assert!(told.node == it.by.to_string(), "{place}");
                     let says_so = told.text.contains("FAIL") || told.text.contains("failed");
@@ -76,11 +76,11 @@ fn every_opinion_on_the_stage_has_an_event_behind_it() {
 
 #[test]
 fn the_past_is_stepped_through_both_ways_and_explained() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
-    let forward = Ask::Step { direction: Direction::Forward, filter: Filter::Moments };
-    let back = Ask::Step { direction: Direction::Back, filter: Filter::Moments };
-    let mut shown = page.shown(Ask::Seek { elapsed: Span::ZERO });
+    let forward = RequestKind::Step { direction: Direction::Forward, filter: Filter::Moments };
+    let back = RequestKind::Step { direction: Direction::Back, filter: Filter::Moments };
+    let mut shown = page.shown(RequestKind::Seek { elapsed: SimDuration::ZERO });
     let mut texts = Vec::new();
     while let Some(told) =
         page.shown(forward.clone()).now.filter(|now| Some(now) != shown.now.as_ref())
@@ -97,22 +97,24 @@ fn the_past_is_stepped_through_both_ways_and_explained() {
     assert!(earlier.elapsed <= last.present);
     let promotion = last.marks.iter().find(|mark| mark.text.contains("7004 is now master"));
     let at = promotion.expect("the promotion is a moment").elapsed;
-    let moment = page.shown(Ask::Seek { elapsed: at });
+    let moment = page.shown(RequestKind::Seek { elapsed: at });
     let position = moment.now.expect("something happened").position;
-    let Answer::Why(chain) = page.ask(Ask::Why { position }) else { panic!("no chain") };
+    let ResponseKind::Why(chain) = page.request(RequestKind::Why { position }) else {
+        panic!("no chain")
+    };
     assert!((3..=7).contains(&chain.len()), "{chain:#?}");
 }
 
 #[test]
 fn a_step_of_the_learners_own_forks_and_the_lesson_comes_back() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     let before = page.play_until(|shown| shown.lesson.done.len() >= 2);
-    let away = page.shown(Ask::Do { line: "$ kill 7002".to_owned() });
+    let away = page.shown(RequestKind::Do { line: "$ kill 7002".to_owned() });
     let branch = away.branch().expect("it is a branch");
     assert!(branch.name.starts_with("kill 7002 at +"), "{}", branch.name);
     assert_eq!(away.lesson.pause, Pause::Away);
-    assert!(page.hint(Ask::Continue).contains("go back to the lesson"));
-    let after = page.shown(Ask::BackToLesson);
+    assert!(page.hint(RequestKind::Continue).contains("go back to the lesson"));
+    let after = page.shown(RequestKind::BackToLesson);
     assert!(after.branch().is_none());
     assert_eq!(after.lesson, before.lesson);
     assert!(!killed(&after));
@@ -120,25 +122,25 @@ fn a_step_of_the_learners_own_forks_and_the_lesson_comes_back() {
 
 #[test]
 fn what_makes_no_sense_is_refused_with_a_hint() {
-    let mut page = Page::new();
-    assert_eq!(page.hint(Ask::Show), "open a lesson first");
-    assert!(page.hint(Ask::Open { lesson: "no-such".to_owned() }).contains(LESSON));
+    let mut page = TestLab::new();
+    assert_eq!(page.hint(RequestKind::Show), "open a lesson first");
+    assert!(page.hint(RequestKind::Open { lesson: "no-such".to_owned() }).contains(LESSON));
     let broken = page.open_text("x.md", "no lesson");
-    assert!(matches!(broken, Answer::Broken { diagnostics } if !diagnostics.is_empty()));
-    let mut page = Page::at(LESSON);
-    assert!(page.hint(Ask::Do { line: "$ kil 7001".to_owned() }).contains("kill"));
+    assert!(matches!(broken, ResponseKind::Broken { diagnostics } if !diagnostics.is_empty()));
+    let mut page = TestLab::at(LESSON);
+    assert!(page.hint(RequestKind::Do { line: "$ kil 7001".to_owned() }).contains("kill"));
     for ask in [
-        Ask::Switch { branch: 1 },
-        Ask::Drop { branch: 0 },
-        Ask::Drop { branch: usize::MAX },
-        Ask::See { by: Some(9) },
-        Ask::See { by: Some(8000) },
-        Ask::WhyNode { node: 8000 },
-        Ask::WhyBelief { by: 7000, of: 8000 },
-        Ask::WhyBelief { by: 0, of: 7000 },
-        Ask::Choose { option: 0 },
-        Ask::ChooseAll { options: vec![usize::MAX] },
-        Ask::WhatIf { option: usize::MAX },
+        RequestKind::Switch { branch: 1 },
+        RequestKind::Drop { branch: 0 },
+        RequestKind::Drop { branch: usize::MAX },
+        RequestKind::See { by: Some(9) },
+        RequestKind::See { by: Some(8000) },
+        RequestKind::WhyNode { node: 8000 },
+        RequestKind::WhyBelief { by: 7000, of: 8000 },
+        RequestKind::WhyBelief { by: 0, of: 7000 },
+        RequestKind::Choose { option: 0 },
+        RequestKind::ChooseAll { options: vec![usize::MAX] },
+        RequestKind::WhatIf { option: usize::MAX },
     ] {
         let hint = page.hint(ask.clone());
         assert!(!hint.is_empty(), "{ask:?}");
@@ -147,36 +149,36 @@ fn what_makes_no_sense_is_refused_with_a_hint() {
 
 #[test]
 fn what_is_out_of_reach_changes_nothing() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.play_until(|shown| shown.lesson.done.len() >= 2);
     let here = page.present();
-    assert_eq!(page.shown(Ask::ShowEvent { position: usize::MAX }), page.look());
+    assert_eq!(page.shown(RequestKind::ShowEvent { position: usize::MAX }), page.show());
     assert_eq!(page.present().stage, here.stage);
-    let chain = page.ask(Ask::Why { position: usize::MAX });
-    assert!(matches!(chain, Answer::Why(chain) if chain.is_empty()));
-    let late = page.shown(Ask::Pass { span: Span::MAX });
+    let chain = page.request(RequestKind::Why { position: usize::MAX });
+    assert!(matches!(chain, ResponseKind::Why(chain) if chain.is_empty()));
+    let late = page.shown(RequestKind::Pass { span: SimDuration::MAX });
     assert_eq!(late.elapsed, here.elapsed);
 }
 
 /// A query does not fork the run.
 #[test]
 fn a_line_that_asks_leaves_the_lesson_alone() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.play_until(has_done("$ kill 7001"));
     page.present();
     let printed = page.print("$ beliefs 7000");
     assert!(printed[0].starts_with("7000 thinks: 7001 ok"), "{printed:?}");
-    assert!(page.look().branch().is_none());
+    assert!(page.show().branch().is_none());
 }
 
 #[test]
 fn the_following_client_says_where_it_stands() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     let at = |answer| match answer {
-        Answer::Did { cli_at, printed, .. } => (cli_at, printed),
+        ResponseKind::Did { cli_at, printed, .. } => (cli_at, printed),
         other => panic!("{other:?}"),
     };
-    let mut type_in = |line: &str| at(page.ask(Ask::Do { line: line.to_owned() }));
+    let mut type_in = |line: &str| at(page.request(RequestKind::Do { line: line.to_owned() }));
     assert_eq!(type_in("$ digest").0, 7000);
     let (cli_at, printed) = type_in("> SET foo 1");
     assert_eq!(cli_at, 7002, "{printed:?}");
@@ -185,9 +187,9 @@ fn the_following_client_says_where_it_stands() {
 
 #[test]
 fn a_healthy_cluster_plays_on_for_a_minute_and_says_that_it_is_idle() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     let before = page.present();
-    let after = page.shown(Ask::PlayOn);
+    let after = page.shown(RequestKind::PlayOn);
     assert!(!after.is_idle && after.elapsed == before.elapsed, "the page follows by itself");
     assert_eq!(after.branch().expect("time passes on a run of its own").from, before.elapsed);
     let idle = page.present();
@@ -197,65 +199,65 @@ fn a_healthy_cluster_plays_on_for_a_minute_and_says_that_it_is_idle() {
 
 #[test]
 fn a_dead_master_is_a_moment_at_which_playing_on_stops() {
-    let mut page = Page::at(LESSON);
-    page.shown(Ask::Do { line: "$ kill 7001".to_owned() });
-    let before = page.look();
-    let after = page.shown(Ask::PlayOn);
+    let mut page = TestLab::at(LESSON);
+    page.shown(RequestKind::Do { line: "$ kill 7001".to_owned() });
+    let before = page.show();
+    let after = page.shown(RequestKind::PlayOn);
     assert!(!after.is_idle && !after.is_present, "there is something to be shown");
     assert_eq!(after.elapsed, before.elapsed, "the page follows by itself");
     let pfail = after.marks.last().expect("there is a moment");
-    assert_eq!(pfail.moment, Moment::Pfail);
+    assert_eq!(pfail.moment, Milestone::Pfail);
     let silence = pfail.elapsed.millis() - before.elapsed.millis();
     assert!((4_000..10_000).contains(&silence), "the node timeout is 5 s: {silence}");
 }
 
 #[test]
 fn passing_time_stops_at_each_moment_and_at_the_present() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.print("$ run 1s");
     page.present();
     page.print("$ kill 7001");
     page.present();
     page.print("$ run until 7004 is master");
-    let marks = page.look().marks;
-    page.shown(Ask::Seek { elapsed: Span::ZERO });
+    let marks = page.show().marks;
+    page.shown(RequestKind::Seek { elapsed: SimDuration::ZERO });
     for mark in &marks {
-        let shown = page.shown(Ask::Pass { span: Span::from_secs(3_600) });
+        let shown = page.shown(RequestKind::Pass { span: SimDuration::from_secs(3_600) });
         let now = shown.now.expect("it stops at an event");
         assert_eq!((now.position, shown.elapsed), (mark.position, mark.elapsed));
     }
-    assert!(page.shown(Ask::Pass { span: Span::from_secs(3_600) }).is_present);
-    page.shown(Ask::Seek { elapsed: Span::ZERO });
+    assert!(page.shown(RequestKind::Pass { span: SimDuration::from_secs(3_600) }).is_present);
+    page.shown(RequestKind::Seek { elapsed: SimDuration::ZERO });
     let first = marks.first().unwrap().elapsed;
-    let halfway = Span::from_micros(first.micros() / 2);
-    assert_eq!(page.shown(Ask::Pass { span: halfway }).elapsed, halfway);
+    let halfway = SimDuration::from_micros(first.micros() / 2);
+    assert_eq!(page.shown(RequestKind::Pass { span: halfway }).elapsed, halfway);
 }
 
 #[test]
-fn eyes_and_traffic_change_the_picture_and_nothing_else() {
-    let mut page = Page::at(LESSON);
+fn viewpoint_and_traffic_change_only_the_picture() {
+    let mut page = TestLab::at(LESSON);
     page.play_until(has_done("$ run until settled"));
     page.present();
-    let (digest, world) = (page.digest(), page.look());
-    let seen = page.shown(Ask::See { by: Some(7000) });
+    let (digest, world) = (page.digest(), page.show());
+    let seen = page.shown(RequestKind::See { by: Some(7000) });
     assert_eq!(seen.stage.seen_by, Some(7000));
     assert_eq!(seen.ports, world.ports, "all nodes can still be chosen");
-    let quiet = page.shown(Ask::ShowTraffic { traffic: Traffic::Quiet });
+    let quiet = page.shown(RequestKind::ShowTraffic { traffic: Traffic::Quiet });
     assert_eq!(quiet.traffic, Traffic::Quiet);
-    page.shown(Ask::ShowTraffic { traffic: Traffic::News });
-    let back = page.shown(Ask::See { by: None });
+    page.shown(RequestKind::ShowTraffic { traffic: Traffic::News });
+    let back = page.shown(RequestKind::See { by: None });
     assert_eq!(back, world);
     assert_eq!(page.digest(), digest);
 }
 
 #[test]
 fn traffic_is_as_much_as_was_asked_for() {
-    let mut page = Page::at(LESSON);
-    page.shown(Ask::Do { line: "$ kill 7001".to_owned() });
+    let mut page = TestLab::at(LESSON);
+    page.shown(RequestKind::Do { line: "$ kill 7001".to_owned() });
     page.print("$ run until 7004 is master");
     let mut seen = |traffic| {
-        page.shown(Ask::ShowTraffic { traffic });
-        page.shown(Ask::Seek { elapsed: Span::ZERO });
+        page.shown(RequestKind::ShowTraffic { traffic });
+        page.shown(RequestKind::Seek { elapsed: SimDuration::ZERO });
         page.present().flights.len()
     };
     let [quiet, news, all] = [Traffic::Quiet, Traffic::News, Traffic::All].map(&mut seen);
@@ -265,36 +267,36 @@ fn traffic_is_as_much_as_was_asked_for() {
 
 #[test]
 fn a_run_that_is_deleted_moves_the_others_up() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.play_until(|shown| shown.lesson.done.len() >= 2);
     for line in ["$ kill 7000", "$ kill 7001", "$ kill 7002"] {
         page.present();
-        page.shown(Ask::Do { line: line.to_owned() });
-        page.shown(Ask::BackToLesson);
+        page.shown(RequestKind::Do { line: line.to_owned() });
+        page.shown(RequestKind::BackToLesson);
     }
-    let lanes = page.look().lanes;
+    let lanes = page.show().lanes;
     assert_eq!(lanes.iter().map(|lane| lane.branch).collect::<Vec<_>>(), [0, 1, 2, 3]);
-    let last = page.shown(Ask::Switch { branch: 3 });
+    let last = page.shown(RequestKind::Switch { branch: 3 });
     assert!(last.branch().unwrap().name.starts_with("kill 7002"));
-    let dropped = page.shown(Ask::Drop { branch: 2 });
+    let dropped = page.shown(RequestKind::Drop { branch: 2 });
     let names: Vec<&str> = dropped.lanes.iter().skip(1).map(|lane| lane.name.as_str()).collect();
     assert_eq!(names.len(), 2);
     assert!(names[0].starts_with("kill 7000") && names[1].starts_with("kill 7002"), "{names:?}");
     assert_eq!(dropped.branch().map(|lane| lane.branch), Some(2), "who was in it still is");
-    let shown = page.shown(Ask::Drop { branch: 2 });
+    let shown = page.shown(RequestKind::Drop { branch: 2 });
     assert!(shown.branch().is_none(), "who was in a run that is gone is in the one before it");
-    assert!(page.hint(Ask::Drop { branch: 2 }).contains("there is no run 2"));
+    assert!(page.hint(RequestKind::Drop { branch: 2 }).contains("there is no run 2"));
 }
 
 #[test]
 fn events_are_found_by_kind_by_node_and_by_word() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.play_until(|shown| shown.lesson.pause == Pause::Over);
     page.present();
     let mut list = |kinds, of: Option<&str>, text: &str| {
-        let ask = Ask::Events { kinds, of: of.map(str::to_owned), text: text.to_owned() };
-        match page.ask(ask) {
-            Answer::Events(list) => list,
+        let ask = RequestKind::Events { kinds, of: of.map(str::to_owned), text: text.to_owned() };
+        match page.request(ask) {
+            ResponseKind::Events(list) => list,
             other => panic!("{other:?}"),
         }
     };
@@ -313,44 +315,48 @@ fn events_are_found_by_kind_by_node_and_by_word() {
 
 #[test]
 fn slots_and_writes_are_those_of_the_moment() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.play_until(has_done("> SET user:1 alice"));
-    let Answer::Slots(map) = page.ask(Ask::Slots) else { panic!("no map") };
+    let ResponseKind::Slots(map) = page.request(RequestKind::Slots) else { panic!("no map") };
     let text = serde_json::to_string(&map).unwrap();
     assert!(text.contains("7001"), "{text}");
-    let Answer::Writes(writes) = page.ask(Ask::Writes) else { panic!("no writes") };
+    let ResponseKind::Writes(writes) = page.request(RequestKind::Writes) else {
+        panic!("no writes")
+    };
     let text = serde_json::to_string(&writes).unwrap();
     assert!(text.contains("7001"), "{text}");
 }
 
 #[test]
 fn why_a_node_thinks_what_it_thinks_is_answered_from_its_own_past() {
-    let mut page = Page::at(LESSON);
+    let mut page = TestLab::at(LESSON);
     page.play_until(has_done("$ run until settled"));
     page.present();
-    let mut why = |ask| match page.ask(ask) {
-        Answer::Why(chain) => chain,
+    let mut why = |ask| match page.request(ask) {
+        ResponseKind::Why(chain) => chain,
         other => panic!("{other:?}"),
     };
-    let belief = why(Ask::WhyBelief { by: 7000, of: 7001 });
+    let belief = why(RequestKind::WhyBelief { by: 7000, of: 7001 });
     assert!(belief[0].told.text.contains("7001"), "{belief:#?}");
     assert!(belief.len() > 1, "it has a cause: {belief:#?}");
-    let node = why(Ask::WhyNode { node: 7004 });
+    let node = why(RequestKind::WhyNode { node: 7004 });
     assert!(node[0].told.text.contains("7004 is now master"), "{node:#?}");
-    page.shown(Ask::Seek { elapsed: Span::ZERO });
-    let Answer::Why(nothing) = page.ask(Ask::WhyNode { node: 7004 }) else { panic!() };
+    page.shown(RequestKind::Seek { elapsed: SimDuration::ZERO });
+    let ResponseKind::Why(nothing) = page.request(RequestKind::WhyNode { node: 7004 }) else {
+        panic!()
+    };
     assert!(nothing.is_empty(), "nothing had happened to it then: {nothing:#?}");
 }
 
 /// Steps through a lesson's failover with `Filter::Story` and returns the state shown at each
 /// event.
-fn story_of_the_failover(lesson: &str) -> Vec<Shown> {
-    let mut page = Page::at(lesson);
+fn story_of_the_failover(lesson: &str) -> Vec<ViewState> {
+    let mut page = TestLab::at(lesson);
     let shown = page.play_until(has_done("$ run until settled"));
     let over = shown.lesson.done.iter().find(|done| done.step == "$ run until settled").unwrap();
     let kill = shown.marks.iter().find(|mark| mark.text.contains("$ kill 7001")).unwrap();
-    let mut told = vec![page.shown(Ask::ShowEvent { position: kill.position })];
-    let forward = Ask::Step { direction: Direction::Forward, filter: Filter::Story };
+    let mut told = vec![page.shown(RequestKind::ShowEvent { position: kill.position })];
+    let forward = RequestKind::Step { direction: Direction::Forward, filter: Filter::Story };
     loop {
         let next = page.shown(forward.clone());
         if next.is_present || next.elapsed > over.elapsed {
@@ -365,7 +371,8 @@ fn a_failover_is_a_story_of_half_a_minute_with_six_to_eight_stops() {
     for lesson in ["first-five-minutes", "a-master-dies"] {
         let told = story_of_the_failover(lesson);
         // The web app's pacing: 0.6 s per event, and 0.2 s more after a gap.
-        let is_silent = |shown: &&Shown| shown.passed.is_some_and(|it| it > Span::from_secs(1));
+        let is_silent =
+            |shown: &&ViewState| shown.passed.is_some_and(|it| it > SimDuration::from_secs(1));
         let silences = told.iter().filter(is_silent).count();
         let seconds = told.len() as f64 * 0.6 + silences as f64 * 0.2;
         let stops = told.iter().filter(|shown| {
@@ -382,9 +389,9 @@ fn a_failover_is_a_story_of_half_a_minute_with_six_to_eight_stops() {
 
 #[test]
 fn the_stage_tells_what_is_wrong_with_the_network() {
-    let mut page = Page::at(LESSON);
-    let mut after = |line: &str| match page.ask(Ask::Do { line: line.to_owned() }) {
-        Answer::Did { shown, .. } => shown.stage.faults,
+    let mut page = TestLab::at(LESSON);
+    let mut after = |line: &str| match page.request(RequestKind::Do { line: line.to_owned() }) {
+        ResponseKind::Did { shown, .. } => shown.stage.faults,
         other => panic!("{line}: {other:?}"),
     };
     let faults = after("$ cut 7000 -> 7001");
@@ -393,7 +400,7 @@ fn the_stage_tells_what_is_wrong_with_the_network() {
     after("$ drop fail 7000 -> 7001");
     let faults = after("$ slow 7001 -> 7000 50ms");
     assert_eq!(faults[0].drops, ["fail"]);
-    assert_eq!(faults[1].latency, Some(Span::from_millis(50)));
+    assert_eq!(faults[1].latency, Some(SimDuration::from_millis(50)));
     assert!(!faults[1].is_cut);
     let faults = after("$ heal");
     assert!(faults.len() == 1 && !faults[0].is_cut, "what is dropped goes on being dropped");
@@ -404,20 +411,20 @@ fn the_stage_tells_what_is_wrong_with_the_network() {
 
 #[test]
 fn a_lesson_that_was_rewritten_opens_where_it_was_left() {
-    let shelved = SHELF.iter().find(|shelved| shelved.id == "redirects").unwrap();
-    let mut page = Page::new();
-    page.open("mine.md", shelved.source);
+    let builtin = BUILTIN_LESSONS.iter().find(|builtin| builtin.id == "redirects").unwrap();
+    let mut page = TestLab::new();
+    page.open("mine.md", builtin.source);
     let before = page.play_until(|shown| shown.lesson.done.len() >= 3);
-    let source = shelved.source.replace("# Redirects", "# Where is my key?");
-    let ask = |source: String| Ask::OpenRewritten { file: "mine.md".to_owned(), source };
-    let Answer::Opened { lesson, shown, .. } = page.ask(ask(source.clone())) else {
+    let source = builtin.source.replace("# Redirects", "# Where is my key?");
+    let ask = |source: String| RequestKind::OpenRewritten { file: "mine.md".to_owned(), source };
+    let ResponseKind::Opened { lesson, shown, .. } = page.request(ask(source.clone())) else {
         panic!("it opens")
     };
     assert!(lesson.source.contains("Where is my key?"));
     assert_eq!(shown.lesson.done, before.lesson.done);
 
-    let Answer::Broken { .. } = page.ask(ask(source.replace("$ run", "$ rum"))) else {
+    let ResponseKind::Broken { .. } = page.request(ask(source.replace("$ run", "$ rum"))) else {
         panic!("it has a mistake")
     };
-    assert_eq!(page.look().lesson.done, before.lesson.done, "what was open stays");
+    assert_eq!(page.show().lesson.done, before.lesson.done, "what was open stays");
 }

@@ -1,13 +1,13 @@
 //! A test client for the lab. Every request and response goes through JSON, as between the web app
 //! and its worker.
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, Lab, Request, Response, Shown};
-use hashslot_core::lesson::RunnerAsk;
-use hashslot_core::view::Truth;
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{Lab, Request, RequestKind, Response, ResponseKind, ViewState};
+use hashslot_core::lesson::RunnerRequest;
+use hashslot_core::view::ProcessStatus;
 
 /// A lab with a client that sends it requests in place of the web app.
-pub struct Page {
+pub struct TestLab {
     lab: Lab,
     sent: u64,
 }
@@ -16,24 +16,24 @@ pub struct Page {
 /// optional note.
 pub struct Opened {
     pub id: Option<String>,
-    pub shown: Shown,
+    pub shown: ViewState,
     pub note: Option<String>,
 }
 
-impl Page {
-    pub fn new() -> Page {
-        Page { lab: Lab::new(), sent: 0 }
+impl TestLab {
+    pub fn new() -> TestLab {
+        TestLab { lab: Lab::new(), sent: 0 }
     }
 
     /// Creates a lab with the built-in `lesson` open.
-    pub fn at(lesson: &str) -> Page {
-        let mut page = Page::new();
-        page.shown(Ask::Open { lesson: lesson.to_owned() });
+    pub fn at(lesson: &str) -> TestLab {
+        let mut page = TestLab::new();
+        page.shown(RequestKind::Open { lesson: lesson.to_owned() });
         page
     }
 
     /// Sends a request and returns the response, round-tripping both through JSON.
-    pub fn ask(&mut self, ask: Ask) -> Answer {
+    pub fn request(&mut self, ask: RequestKind) -> ResponseKind {
         self.sent += 1;
         let request = serde_json::to_string(&Request { id: self.sent, ask }).unwrap();
         let responses = self.lab.handle(serde_json::from_str(&request).unwrap());
@@ -44,59 +44,59 @@ impl Page {
         response.answer
     }
 
-    pub fn shown(&mut self, ask: Ask) -> Shown {
-        match self.ask(ask) {
-            Answer::Shown(shown) | Answer::Opened { shown, .. } | Answer::Did { shown, .. } => {
-                *shown
-            }
+    pub fn shown(&mut self, ask: RequestKind) -> ViewState {
+        match self.request(ask) {
+            ResponseKind::Shown(shown)
+            | ResponseKind::Opened { shown, .. }
+            | ResponseKind::Did { shown, .. } => *shown,
             other => panic!("expected to be shown something, got {other:?}"),
         }
     }
 
-    pub fn look(&mut self) -> Shown {
-        self.shown(Ask::Show)
+    pub fn show(&mut self) -> ViewState {
+        self.shown(RequestKind::Show)
     }
 
     /// Runs a script line and returns its output.
     pub fn print(&mut self, line: &str) -> Vec<String> {
-        match self.ask(Ask::Do { line: line.to_owned() }) {
-            Answer::Did { printed, .. } => printed,
+        match self.request(RequestKind::Do { line: line.to_owned() }) {
+            ResponseKind::Did { printed, .. } => printed,
             other => panic!("{line} should be done, not {other:?}"),
         }
     }
 
     /// Sends a request that must be rejected and returns the hint.
-    pub fn hint(&mut self, ask: Ask) -> String {
-        match self.ask(ask) {
-            Answer::Refused { hint } => hint,
+    pub fn hint(&mut self, ask: RequestKind) -> String {
+        match self.request(ask) {
+            ResponseKind::Refused { hint } => hint,
             other => panic!("expected a refusal, got {other:?}"),
         }
     }
 
-    pub fn open_text(&mut self, file: &str, source: &str) -> Answer {
-        self.ask(Ask::OpenText { file: file.to_owned(), source: source.to_owned() })
+    pub fn open_text(&mut self, file: &str, source: &str) -> ResponseKind {
+        self.request(RequestKind::OpenText { file: file.to_owned(), source: source.to_owned() })
     }
 
     /// Opens a text; panics if it is rejected.
     pub fn open(&mut self, file: &str, source: &str) -> Opened {
         match self.open_text(file, source) {
-            Answer::Opened { id, shown, note, .. } => Opened { id, shown: *shown, note },
+            ResponseKind::Opened { id, shown, note, .. } => Opened { id, shown: *shown, note },
             other => panic!("{file} should open, but: {other:?}"),
         }
     }
 
     /// Returns the lab's share link.
     pub fn link(&mut self) -> String {
-        match self.ask(Ask::Link) {
-            Answer::Link { text } => text,
+        match self.request(RequestKind::Link) {
+            ResponseKind::Link { text } => text,
             other => panic!("expected a link, got {other:?}"),
         }
     }
 
     /// Saves the run and returns the file name and its contents.
     pub fn saved(&mut self) -> (String, String) {
-        match self.ask(Ask::SaveRun) {
-            Answer::Saved { file, text } => (file, text),
+        match self.request(RequestKind::SaveRun) {
+            ResponseKind::Saved { file, text } => (file, text),
             other => panic!("expected a run, got {other:?}"),
         }
     }
@@ -107,38 +107,40 @@ impl Page {
     }
 
     /// Seeks to the present.
-    pub fn present(&mut self) -> Shown {
-        self.shown(Ask::Seek { elapsed: Span::MAX })
+    pub fn present(&mut self) -> ViewState {
+        self.shown(RequestKind::Seek { elapsed: SimDuration::MAX })
     }
 
     /// Performs the lesson's next action, answering any question with `option`.
-    pub fn go_on(&mut self, shown: &Shown, option: usize) -> Shown {
+    pub fn advance(&mut self, shown: &ViewState, option: usize) -> ViewState {
         match &shown.lesson.ask {
-            RunnerAsk::Predict { .. } => self.shown(Ask::Choose { option }),
-            RunnerAsk::Quiz { .. } => self.shown(Ask::ChooseAll { options: vec![option] }),
-            _ => self.shown(Ask::Continue),
+            RunnerRequest::Predict { .. } => self.shown(RequestKind::Choose { option }),
+            RunnerRequest::Quiz { .. } => {
+                self.shown(RequestKind::ChooseAll { options: vec![option] })
+            }
+            _ => self.shown(RequestKind::Continue),
         }
     }
 
     /// Plays the lesson until the predicate holds.
-    pub fn play_until(&mut self, is_there: impl Fn(&Shown) -> bool) -> Shown {
-        let mut shown = self.look();
+    pub fn play_until(&mut self, predicate: impl Fn(&ViewState) -> bool) -> ViewState {
+        let mut shown = self.show();
         for _ in 0..300 {
-            if is_there(&shown) {
+            if predicate(&shown) {
                 return shown;
             }
-            shown = self.go_on(&shown, 0);
+            shown = self.advance(&shown, 0);
         }
         panic!("the lesson does not get there: {:?}", shown.lesson.ask)
     }
 }
 
 /// Whether any node's process is gone.
-pub fn killed(shown: &Shown) -> bool {
-    shown.stage.nodes.iter().any(|node| node.truth == Truth::Gone)
+pub fn killed(shown: &ViewState) -> bool {
+    shown.stage.nodes.iter().any(|node| node.truth == ProcessStatus::Gone)
 }
 
 /// Returns a predicate for whether the lesson has run `step`.
-pub fn has_done(step: &str) -> impl Fn(&Shown) -> bool {
+pub fn has_done(step: &str) -> impl Fn(&ViewState) -> bool {
     move |shown| shown.lesson.done.iter().any(|done| done.step == step)
 }

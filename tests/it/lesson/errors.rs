@@ -13,7 +13,7 @@ use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Colour, Diagnostic, Lesson, render_all};
 
 /// Lessons whose error is found only by running them.
-const SHOWN_BY_A_RUN: [&str; 3] = ["two_options", "counter_run", "goal_run"];
+const RUNTIME_ERRORS: [&str; 3] = ["two_options", "counter_run", "goal_run"];
 
 fn bad_lessons() -> BTreeMap<String, PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("lessons-bad");
@@ -34,8 +34,8 @@ fn each_mistake_gives_its_error() {
         let source = fs::read_to_string(&path).unwrap();
         let file = format!("{name}.md");
         let found = match Lesson::parse(&file, &source) {
-            Ok(lesson) if SHOWN_BY_A_RUN.contains(&name.as_str()) => {
-                render_all(&mistakes_of_a_run(lesson), Colour::Plain)
+            Ok(lesson) if RUNTIME_ERRORS.contains(&name.as_str()) => {
+                render_all(&run_diagnostics(lesson), Colour::Plain)
             }
             Ok(_) => "no mistake was found\n".to_owned(),
             Err(diagnostics) => render_all(&diagnostics, Colour::Plain),
@@ -48,7 +48,7 @@ fn each_mistake_gives_its_error() {
 }
 
 /// Runs a lesson on a simulated cluster and returns its diagnostics.
-fn mistakes_of_a_run(lesson: Lesson) -> Vec<Diagnostic> {
+fn run_diagnostics(lesson: Lesson) -> Vec<Diagnostic> {
     let lesson = Arc::new(lesson);
     let played = Player::test(Arc::clone(&lesson));
     played.findings().iter().map(|finding| finding.diagnostic(&lesson)).collect()

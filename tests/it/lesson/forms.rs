@@ -68,12 +68,12 @@ fn parse(source: &str) -> Lesson {
 }
 
 /// The rendered diagnostics of a lesson, from parsing or from running it.
-fn mistakes(body: &str) -> String {
+fn diagnostics(body: &str) -> String {
     let found = Lesson::parse("x.md", &format!("{FRONT}{body}")).map(|lesson| {
         let player = Player::test(lesson.into());
         player.findings().iter().map(|it| it.diagnostic(player.lesson())).collect()
     });
-    render_all(&found.unwrap_or_else(|mistakes| mistakes), Colour::Plain)
+    render_all(&found.unwrap_or_else(|errors| errors), Colour::Plain)
 }
 
 /// Runs a command on a lesson and returns the exit code, stdout and stderr.
@@ -88,7 +88,7 @@ fn hashslot(args: &[&str], body: &str) -> (i32, String, String) {
 
 #[test]
 fn full_width_punctuation_and_unicode_spaces_are_read_as_ascii() {
-    assert_eq!(mistakes(BODY), "");
+    assert_eq!(diagnostics(BODY), "");
     let source = format!("{FRONT}{BODY}");
     let clean = parse(&source);
     for (ascii, typed) in [
@@ -177,15 +177,18 @@ fn a_reworded_explanation_is_a_note_unless_the_test_is_strict() {
 
 #[test]
 fn a_step_that_fails_is_named_as_the_cause() {
-    let said = mistakes(
+    let rendered = diagnostics(
         "```goal\nMove it.\ntools: CLUSTER REPLICATE\nlimit: 1\nwhen: 7004 is replica of 7002\n\
          solution: 7004> CLUSTER REPLICATE 7002\n```\n",
     );
     for part in ["x.md:15:1", "(error) ERR Unknown node 7002", "write `<id 7002>`"] {
-        assert!(said.contains(part), "{said}");
+        assert!(rendered.contains(part), "{rendered}");
     }
-    let said = mistakes(&BODY.replace("7000> SET b x", "7001> SET b x"));
-    assert!(said.contains("counter-run failed") && said.contains("(error) MOVED"), "{said}");
+    let rendered = diagnostics(&BODY.replace("7000> SET b x", "7001> SET b x"));
+    assert!(
+        rendered.contains("counter-run failed") && rendered.contains("(error) MOVED"),
+        "{rendered}"
+    );
 }
 
 #[test]
@@ -197,11 +200,11 @@ fn joined_conditions_are_named_as_the_cause() {
         "GET k answers (nil) and settled",
         "settled or GET k answers (nil)",
     ] {
-        assert!(mistakes(&goal(when)).contains("only one condition"), "{when}");
+        assert!(diagnostics(&goal(when)).contains("only one condition"), "{when}");
     }
     parse(&format!("{FRONT}{}", goal("GET k answers \"this and that\"")));
-    let said = mistakes("```lab\n$ run until settled and 7000 cluster ok\n```\n");
-    assert!(said.contains("`and` cannot join"), "{said}");
+    let rendered = diagnostics("```lab\n$ run until settled and 7000 cluster ok\n```\n");
+    assert!(rendered.contains("`and` cannot join"), "{rendered}");
 }
 
 #[test]

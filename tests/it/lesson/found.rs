@@ -5,12 +5,12 @@ use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use hashslot_core::lab::{Answer, Ask, Lab, Request};
+use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind};
 use hashslot_core::node::BrokenRule;
 use hashslot_tests::{binary, seeds};
 use serde_json::Value;
 
-const TROUBLES: usize = 7;
+const PROPERTIES: usize = 7;
 const FAULTS_MAX: u64 = 4;
 
 fn explore(more: &[&str]) -> Output {
@@ -26,7 +26,7 @@ fn slow_each_trouble_is_found_in_few_faults_and_plays_again() {
     let found = explore(&[&whole[..], &["--out", &out]].concat());
     assert!(found.status.success(), "{}", String::from_utf8_lossy(&found.stderr));
     let lines = String::from_utf8(found.stdout.clone()).unwrap();
-    assert_eq!(lines.lines().count(), TROUBLES, "{lines}");
+    assert_eq!(lines.lines().count(), PROPERTIES, "{lines}");
     for line in lines.lines() {
         let find: Value = serde_json::from_str(line).unwrap();
         assert!(find["faults"].as_u64().is_some_and(|faults| faults <= FAULTS_MAX), "{line}");
@@ -44,15 +44,18 @@ fn slow_each_trouble_is_found_in_few_faults_and_plays_again() {
 fn the_same_options_find_the_same() {
     let some = ["--runs", "1000", "--find", "two-masters", "--find", "lost-in-failover"];
     let options = if seeds::is_thorough() { &some[..2] } else { &some };
-    assert_eq!(finds(options), finds(options));
+    assert_eq!(findings(options), findings(options));
 }
 
 #[test]
-fn what_was_not_found_is_said() {
+fn missing_findings_are_reported() {
     let found = explore(&["--masters", "1", "--replicas", "0", "--runs", "3"]);
     assert_eq!(found.status.code(), Some(1));
-    let said = String::from_utf8_lossy(&found.stderr).into_owned();
-    assert!(said.contains("not found in 3 seeds: ") && said.contains("two-masters"), "{said}");
+    let stderr = String::from_utf8_lossy(&found.stderr).into_owned();
+    assert!(
+        stderr.contains("not found in 3 seeds: ") && stderr.contains("two-masters"),
+        "{stderr}"
+    );
 }
 
 #[test]
@@ -68,13 +71,13 @@ fn ctrl_c_ends_a_search_and_keeps_what_was_found() {
         Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success()
     );
     let ended = child.wait_with_output().unwrap();
-    let said = String::from_utf8_lossy(&ended.stderr);
-    assert_eq!(ended.status.code(), Some(1), "{said}");
-    assert!(said.contains(" seeds: broken-invariant;"), "{said}");
+    let stderr = String::from_utf8_lossy(&ended.stderr);
+    assert_eq!(ended.status.code(), Some(1), "{stderr}");
+    assert!(stderr.contains(" seeds: broken-invariant;"), "{stderr}");
     replayed(&find, "two-masters");
 }
 
-fn finds(args: &[&str]) -> Vec<Value> {
+fn findings(args: &[&str]) -> Vec<Value> {
     let found = explore(args);
     assert!(found.status.success(), "{args:?}: {}", String::from_utf8_lossy(&found.stderr));
     let lines = String::from_utf8_lossy(&found.stdout);
@@ -93,10 +96,12 @@ fn replayed(find: &Value, name: &str) -> String {
     let text = find["lesson"].as_str().unwrap();
     let source = find["fragment"].as_str().unwrap().to_owned();
     let opened = Lab::new()
-        .handle(Request { id: 0, ask: Ask::OpenText { file: String::new(), source } })
+        .handle(Request { id: 0, ask: RequestKind::OpenText { file: String::new(), source } })
         .remove(0)
         .answer;
-    assert!(matches!(opened, Answer::Opened { lesson, note: None, .. } if *lesson.source == *text));
+    assert!(
+        matches!(opened, ResponseKind::Opened { lesson, note: None, .. } if *lesson.source == *text)
+    );
     let played = Command::new(binary())
         .arg("run")
         .arg(file(&format!("{name}.md"), text.as_bytes()))
@@ -109,12 +114,12 @@ fn replayed(find: &Value, name: &str) -> String {
 #[test]
 fn slow_each_broken_rule_breaks_an_invariant_that_holds_without_it() {
     for (rule, _) in BrokenRule::ALL {
-        let find = &finds(&["--break", rule, "--runs", "5000"])[0];
+        let find = &findings(&["--break", rule, "--runs", "5000"])[0];
         assert!(find["faults"].as_u64().unwrap() <= FAULTS_MAX, "{find}");
         assert!(replayed(find, rule).contains("Broken: "), "{find}");
         let mended =
             find["lesson"].as_str().unwrap().replace(&format!("broken-rule: {rule}\n"), "");
-        let mended = hashslot_core::analysis::export::lesson::played(&mended).unwrap();
+        let mended = hashslot_core::analysis::export::lesson::with_output(&mended).unwrap();
         assert!(mended.contains("$ invariants\nno invariant is broken\n"), "{mended}");
     }
 }
@@ -122,7 +127,8 @@ fn slow_each_broken_rule_breaks_an_invariant_that_holds_without_it() {
 #[test]
 fn one_fault_is_enough_for_a_condition() {
     for tactic in [&[][..], &["--orders", "1"]] {
-        let find = &finds(&[tactic, &["--until", "7000 cluster fail", "--runs", "8"]].concat())[0];
+        let find =
+            &findings(&[tactic, &["--until", "7000 cluster fail", "--runs", "8"]].concat())[0];
         assert_eq!(find["faults"], 1, "{find}");
         assert!(!replayed(find, "condition").contains("did not come true"));
     }
@@ -132,7 +138,7 @@ fn one_fault_is_enough_for_a_condition() {
 #[test]
 fn the_best_find_of_all_parts_is_kept_in_any_order() {
     let part =
-        |shard| finds(&["--find", "empty-master", "--runs", "64", "--shard", shard]).remove(0);
+        |shard| findings(&["--find", "empty-master", "--runs", "64", "--shard", shard]).remove(0);
     let (short, mut long) = (part("1/2"), part("2/2"));
     assert_ne!(short["seed"], long["seed"]);
     long["faults"] = 9.into();
@@ -145,7 +151,7 @@ fn the_best_find_of_all_parts_is_kept_in_any_order() {
         file("3.jsonl", b"{\"trouble\":"),
     ];
     let [one, other, torn] = files.each_ref().map(|path| path.to_str().unwrap());
-    assert_eq!(finds(&["--merge", one, other]), finds(&["--merge", other, one]));
-    assert_eq!(finds(&["--merge", other, one]), [short]);
+    assert_eq!(findings(&["--merge", one, other]), findings(&["--merge", other, one]));
+    assert_eq!(findings(&["--merge", other, one]), [short]);
     assert_eq!(explore(&["--merge", one, torn]).status.code(), Some(2));
 }

@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, Lab, Pause, Player, Request, Shown};
-use hashslot_core::lesson::{Block, Colour, Finding, Flaw, Lesson, RunnerAsk, render_all};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{Lab, Pause, Player, Request, RequestKind, ResponseKind, ViewState};
+use hashslot_core::lesson::{Block, Colour, Finding, Flaw, Lesson, RunnerRequest, render_all};
 
 const LESSON: &str = r#"---
 format: 1
@@ -42,108 +42,108 @@ solution: run 10s
 "#;
 
 /// A lab whose lesson is waiting at its goal.
-struct Table(Lab);
+struct GoalLab(Lab);
 
-impl Table {
-    fn new() -> Table {
-        let mut table = Table(Lab::new());
-        table.ask(Ask::OpenText { file: "t.md".to_owned(), source: LESSON.to_owned() });
-        let shown = table.shown(Ask::Continue);
-        assert!(matches!(shown.lesson.ask, RunnerAsk::Goal { .. }), "{:?}", shown.lesson.ask);
-        table
+impl GoalLab {
+    fn new() -> GoalLab {
+        let mut lab = GoalLab(Lab::new());
+        lab.request(RequestKind::OpenText { file: "t.md".to_owned(), source: LESSON.to_owned() });
+        let shown = lab.shown(RequestKind::Continue);
+        assert!(matches!(shown.lesson.ask, RunnerRequest::Goal { .. }), "{:?}", shown.lesson.ask);
+        lab
     }
 
-    fn ask(&mut self, ask: Ask) -> Answer {
+    fn request(&mut self, ask: RequestKind) -> ResponseKind {
         self.0.handle(Request { id: 1, ask }).remove(0).answer
     }
 
-    fn shown(&mut self, ask: Ask) -> Shown {
-        match self.ask(ask) {
-            Answer::Shown(shown) | Answer::Did { shown, .. } => *shown,
+    fn shown(&mut self, ask: RequestKind) -> ViewState {
+        match self.request(ask) {
+            ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } => *shown,
             other => panic!("{other:?}"),
         }
     }
 
     /// Runs each line at the present and returns the final state.
-    fn does(&mut self, lines: &[&str]) -> Shown {
+    fn run_lines(&mut self, lines: &[&str]) -> ViewState {
         for line in lines {
-            self.shown(Ask::Do { line: (*line).to_owned() });
-            self.shown(Ask::Seek { elapsed: Span::MAX });
+            self.shown(RequestKind::Do { line: (*line).to_owned() });
+            self.shown(RequestKind::Seek { elapsed: SimDuration::MAX });
         }
-        self.shown(Ask::Show)
+        self.shown(RequestKind::Show)
     }
 
     fn refusal(&mut self, line: &str) -> String {
-        match self.ask(Ask::Do { line: line.to_owned() }) {
-            Answer::Refused { hint } => hint,
+        match self.request(RequestKind::Do { line: line.to_owned() }) {
+            ResponseKind::Refused { hint } => hint,
             other => panic!("{other:?}"),
         }
     }
 }
 
-fn spent(shown: &Shown) -> Option<u32> {
+fn spent(shown: &ViewState) -> Option<u32> {
     match shown.lesson.ask {
-        RunnerAsk::GoalVerdict { spent, .. } => spent,
+        RunnerRequest::GoalVerdict { spent, .. } => spent,
         _ => None,
     }
 }
 
 #[test]
 fn a_goal_is_reached_on_a_run_of_its_own_and_the_lesson_goes_on() {
-    let mut table = Table::new();
-    let shown = table.does(&["7000> GET hello", "$ kill 7001", "$ events"]);
+    let mut lab = GoalLab::new();
+    let shown = lab.run_lines(&["7000> GET hello", "$ kill 7001", "$ events"]);
     assert_eq!((shown.lesson.spent, shown.lesson.pause), (2, Pause::Waiting));
-    let shown = table.does(&["$ run 10s"]);
+    let shown = lab.run_lines(&["$ run 10s"]);
     assert_eq!(spent(&shown), Some(2));
-    let shown = table.shown(Ask::Continue);
-    assert!(matches!(shown.lesson.ask, RunnerAsk::Perform { .. }));
+    let shown = lab.shown(RequestKind::Continue);
+    assert!(matches!(shown.lesson.ask, RunnerRequest::Perform { .. }));
     assert!(shown.is_present && shown.branch().is_none(), "the lesson's own run is shown");
-    table.shown(Ask::Continue);
-    let shown = table.shown(Ask::Seek { elapsed: Span::MAX });
+    lab.shown(RequestKind::Continue);
+    let shown = lab.shown(RequestKind::Seek { elapsed: SimDuration::MAX });
     assert_eq!(shown.lesson.done.last().unwrap().printed, ["(integer) 1"]);
     assert_eq!(shown.lesson.pause, Pause::Over);
 }
 
 #[test]
 fn only_tools_are_allowed_and_they_count() {
-    let mut table = Table::new();
-    assert!(table.refusal("$ crash 7001").contains("use `kill` and `GET`"));
-    assert!(table.refusal("7000> SET hello moon").contains("use `kill` and `GET`"));
+    let mut lab = GoalLab::new();
+    assert!(lab.refusal("$ crash 7001").contains("use `kill` and `GET`"));
+    assert!(lab.refusal("7000> SET hello moon").contains("use `kill` and `GET`"));
     // `> GET foo` is redirected, and costs two.
-    let shown = table.does(&["7000> CLUSTER NODES", "> GET foo", "$ run 1s", "7000> GET hello"]);
+    let shown = lab.run_lines(&["7000> CLUSTER NODES", "> GET foo", "$ run 1s", "7000> GET hello"]);
     assert_eq!(shown.lesson.spent, 3);
-    table.does(&["$ kill 7004"]);
-    assert!(table.refusal("$ kill 7001").contains("only 4 steps"));
-    let shown = table.shown(Ask::BackToLesson);
+    lab.run_lines(&["$ kill 7004"]);
+    assert!(lab.refusal("$ kill 7001").contains("only 4 steps"));
+    let shown = lab.shown(RequestKind::BackToLesson);
     assert_eq!(shown.lesson.spent, 0, "it begins again");
-    assert_eq!(spent(&table.does(&["7000> GET hello", "$ kill 7001", "$ run 10s"])), Some(2));
+    assert_eq!(spent(&lab.run_lines(&["7000> GET hello", "$ kill 7001", "$ run 10s"])), Some(2));
 }
 
 #[test]
-fn whoever_goes_back_has_not_done_what_came_later() {
-    let mut table = Table::new();
-    let before = table.does(&["7000> GET hello"]).elapsed;
-    table.does(&["$ run 1s", "$ kill 7002", "$ run 1s"]);
-    let shown = table.shown(Ask::Seek { elapsed: before });
+fn seeking_back_refunds_later_steps() {
+    let mut lab = GoalLab::new();
+    let before = lab.run_lines(&["7000> GET hello"]).elapsed;
+    lab.run_lines(&["$ run 1s", "$ kill 7002", "$ run 1s"]);
+    let shown = lab.shown(RequestKind::Seek { elapsed: before });
     assert_eq!((shown.lesson.spent, shown.lesson.pause), (1, Pause::Waiting));
-    assert_eq!(spent(&table.does(&["$ kill 7001", "$ run 10s"])), Some(2));
+    assert_eq!(spent(&lab.run_lines(&["$ kill 7001", "$ run 10s"])), Some(2));
 }
 
 #[test]
 fn a_shown_solution_earns_nothing() {
-    let mut table = Table::new();
-    let begins = table.shown(Ask::Continue);
-    assert!(matches!(begins.lesson.ask, RunnerAsk::GoalVerdict { spent: None, .. }));
-    let shown = table.shown(Ask::WhatIf { option: 0 });
+    let mut lab = GoalLab::new();
+    let begins = lab.shown(RequestKind::Continue);
+    assert!(matches!(begins.lesson.ask, RunnerRequest::GoalVerdict { spent: None, .. }));
+    let shown = lab.shown(RequestKind::WhatIf { option: 0 });
     assert_eq!(shown.elapsed, begins.elapsed, "it is shown from its beginning");
-    assert!(shown.present > begins.present + Span::from_secs(9));
-    let shown = table.does(&["$ run 1s"]);
+    assert!(shown.present > begins.present + SimDuration::from_secs(9));
+    let shown = lab.run_lines(&["$ run 1s"]);
     assert_eq!((spent(&shown), shown.lesson.pause), (None, Pause::Away));
-    table.shown(Ask::BackToLesson);
-    let shown = table.does(&["7000> GET hello", "> GET foo", "$ kill 7001", "$ run 10s"]);
+    lab.shown(RequestKind::BackToLesson);
+    let shown = lab.run_lines(&["7000> GET hello", "> GET foo", "$ kill 7001", "$ run 10s"]);
     assert_eq!(spent(&shown), Some(4), "one may try again");
-    table.shown(Ask::BackToLesson);
-    let shown = table.does(&["7000> GET hello", "$ kill 7001", "$ run 10s"]);
+    lab.shown(RequestKind::BackToLesson);
+    let shown = lab.run_lines(&["7000> GET hello", "$ kill 7001", "$ run 10s"]);
     assert_eq!(spent(&shown), Some(2), "the best try counts");
 }
 
@@ -154,23 +154,23 @@ fn a_reply_to_the_default_client_reaches_a_goal_and_its_redirect_is_free() {
         "when: 7002> GET foo answers (nil)",
     );
     let source = source.replace("solution: 7000> GET hello", "solution: 7002> GET foo");
-    let mut table = Table(Lab::new());
-    table.ask(Ask::OpenText { file: "t.md".to_owned(), source });
-    table.shown(Ask::Continue);
-    assert_eq!(spent(&table.does(&["> GET foo"])), Some(1));
+    let mut lab = GoalLab(Lab::new());
+    lab.request(RequestKind::OpenText { file: "t.md".to_owned(), source });
+    lab.shown(RequestKind::Continue);
+    assert_eq!(spent(&lab.run_lines(&["> GET foo"])), Some(1));
 }
 
 #[test]
 fn a_link_opens_at_the_goal_as_it_was() {
-    let mut table = Table::new();
-    let before = table.does(&["7000> GET hello", "$ kill 7001"]);
-    let Answer::Link { text } = table.ask(Ask::Link) else { panic!("no link") };
-    let mut other = Table(Lab::new());
-    match other.ask(Ask::OpenText { file: "link".to_owned(), source: text }) {
-        Answer::Opened { shown, note: None, .. } => assert_eq!(shown.lesson, before.lesson),
+    let mut lab = GoalLab::new();
+    let before = lab.run_lines(&["7000> GET hello", "$ kill 7001"]);
+    let ResponseKind::Link { text } = lab.request(RequestKind::Link) else { panic!("no link") };
+    let mut other = GoalLab(Lab::new());
+    match other.request(RequestKind::OpenText { file: "link".to_owned(), source: text }) {
+        ResponseKind::Opened { shown, note: None, .. } => assert_eq!(shown.lesson, before.lesson),
         other => panic!("{other:?}"),
     }
-    assert_eq!(spent(&other.does(&["$ run 10s"])), Some(2));
+    assert_eq!(spent(&other.run_lines(&["$ run 10s"])), Some(2));
 }
 
 /// Searches a lesson's goals for cheaper solutions. Returns the number of goals and the findings.

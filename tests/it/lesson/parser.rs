@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hashslot_core::lesson::{
-    Block, Colour, ErrorCodes, Lesson, Markdown, Mode, Observation, Runner, RunnerAsk, Target,
+    Block, Colour, ErrorCodes, Lesson, Markdown, Mode, Observation, Runner, RunnerRequest, Target,
     escape, update,
 };
 use proptest::prelude::*;
@@ -81,9 +81,9 @@ fn check(source: &str) {
 fn play(lesson: Lesson) {
     let lesson = Arc::new(lesson);
     let mut runner = Runner::new(Arc::clone(&lesson), Mode::Test, Target::Simulator);
-    while runner.next() != RunnerAsk::Done {
+    while runner.next() != RunnerRequest::Done {
         let observation = match runner.next() {
-            RunnerAsk::Perform { .. } => {
+            RunnerRequest::Perform { .. } => {
                 Observation::Printed(vec!["> a".into(), String::new(), "b".into()])
             }
             _ => Observation::Seen,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hashslot_core::lesson::{
-    ErrorCodes, Lesson, Mode, Observation, Runner, RunnerAsk, Target, update,
+    ErrorCodes, Lesson, Mode, Observation, Runner, RunnerRequest, Target, update,
 };
 
 const LESSON: &str = r#"---
@@ -53,11 +53,11 @@ fn runner(mode: Mode, target: Target) -> Runner {
 }
 
 /// The observation that a mock target returns for each request.
-fn observe(ask: &RunnerAsk) -> Observation {
+fn observe(ask: &RunnerRequest) -> Observation {
     match ask {
-        RunnerAsk::Perform { action, .. } => Observation::Printed(print(&action.to_string())),
-        RunnerAsk::Predict { .. } => Observation::Chosen(1),
-        RunnerAsk::Quiz { .. } => Observation::ChosenAll(vec![0, 2]),
+        RunnerRequest::Perform { action, .. } => Observation::Printed(print(&action.to_string())),
+        RunnerRequest::Predict { .. } => Observation::Chosen(1),
+        RunnerRequest::Quiz { .. } => Observation::ChosenAll(vec![0, 2]),
         _ => Observation::Seen,
     }
 }
@@ -72,9 +72,9 @@ fn print(step: &str) -> Vec<String> {
     vec![text]
 }
 
-fn short(ask: &RunnerAsk) -> String {
+fn short(ask: &RunnerRequest) -> String {
     match ask {
-        RunnerAsk::Perform { action, .. } => action.to_string(),
+        RunnerRequest::Perform { action, .. } => action.to_string(),
         other => format!("{other:?}").split([' ', '(']).next().unwrap_or("").to_owned(),
     }
 }
@@ -82,7 +82,7 @@ fn short(ask: &RunnerAsk) -> String {
 /// Runs the lesson to its end and returns the runner and a summary of each request.
 fn play(mut runner: Runner) -> (Runner, Vec<String>) {
     let mut asks = Vec::new();
-    while runner.next() != RunnerAsk::Done {
+    while runner.next() != RunnerRequest::Done {
         let ask = runner.next();
         asks.push(short(&ask));
         runner.answer(observe(&ask)).unwrap();
@@ -131,18 +131,18 @@ fn a_test_checks_every_counter_run() {
 #[test]
 fn a_learner_may_ask_what_if() {
     let mut runner = runner(Mode::Learn, Target::Simulator);
-    while !matches!(runner.next(), RunnerAsk::Verdict { .. }) {
+    while !matches!(runner.next(), RunnerRequest::Verdict { .. }) {
         runner.answer(observe(&runner.next())).unwrap();
     }
     runner.answer(Observation::WhatIf(0)).unwrap_err();
     runner.answer(Observation::WhatIf(1)).unwrap();
-    assert_eq!(runner.next(), RunnerAsk::Fork { option: 1 });
+    assert_eq!(runner.next(), RunnerRequest::Fork { option: 1 });
     runner.answer(Observation::Seen).unwrap();
     runner.answer(Observation::Printed(Vec::new())).unwrap();
     runner.answer(Observation::Printed(Vec::new())).unwrap();
     runner.answer(Observation::Printed(vec!["(nil)".into()])).unwrap();
     runner.answer(Observation::Seen).unwrap();
-    let RunnerAsk::Verdict { right, counter, .. } = runner.next() else {
+    let RunnerRequest::Verdict { right, counter, .. } = runner.next() else {
         panic!("{:?}", runner.next())
     };
     assert_eq!(right, Some(0));
@@ -152,14 +152,14 @@ fn a_learner_may_ask_what_if() {
 #[test]
 fn a_runner_goes_on_where_it_was_left_at_any_ask() {
     let mut runner = runner(Mode::Test, Target::Simulator);
-    while runner.next() != RunnerAsk::Done {
+    while runner.next() != RunnerRequest::Done {
         let saved = serde_json::to_string(runner.progress()).unwrap();
         let progress = serde_json::from_str(&saved).unwrap();
         let again = Runner::resume(Arc::clone(runner.lesson()), progress);
         assert_eq!(again.next(), runner.next());
         assert_eq!(again.progress(), runner.progress());
         let sent = serde_json::to_string(&runner.next()).unwrap();
-        assert_eq!(serde_json::from_str::<RunnerAsk>(&sent).unwrap(), runner.next());
+        assert_eq!(serde_json::from_str::<RunnerRequest>(&sent).unwrap(), runner.next());
         let ask = runner.next();
         runner.answer(Observation::ChosenAll(vec![99])).unwrap_err();
         assert_eq!(runner.next(), ask);
@@ -170,11 +170,11 @@ fn a_runner_goes_on_where_it_was_left_at_any_ask() {
 #[test]
 fn a_target_that_cannot_go_back_checks_no_counter_runs() {
     let mut runner = runner(Mode::Test, Target::Live);
-    while runner.next() != RunnerAsk::Done {
+    while runner.next() != RunnerRequest::Done {
         let ask = runner.next();
-        assert!(!matches!(ask, RunnerAsk::Fork { .. }));
+        assert!(!matches!(ask, RunnerRequest::Fork { .. }));
         let observation = match ask {
-            RunnerAsk::Mark => Observation::Impossible,
+            RunnerRequest::Mark => Observation::Impossible,
             _ => observe(&ask),
         };
         runner.answer(observation).unwrap();

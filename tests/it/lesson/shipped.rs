@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use hashslot_core::lab::SHELF;
+use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
 use hashslot_core::sim::condition::FORMS;
 use hashslot_core::sim::step::VERBS;
@@ -60,7 +60,7 @@ fn the_format_is_documented_row_by_row() {
 }
 
 fn shipped() -> impl Iterator<Item = Lesson> {
-    SHELF.iter().map(|shelved| Lesson::parse(shelved.file, shelved.source).unwrap())
+    BUILTIN_LESSONS.iter().map(|builtin| Lesson::parse(builtin.file, builtin.source).unwrap())
 }
 
 /// Each lab block takes one button press; setup blocks take none.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use hashslot_core::lab::SHELF;
+use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_core::sim::condition::FORMS;
 use hashslot_core::sim::step::{Line, VERBS};
 use hashslot_tests::{binary, root, shape};
@@ -19,7 +19,7 @@ fn print(args: &[&str]) -> String {
 
 /// Collects the subcommands, options and named values from the help texts, recursively, each
 /// prefixed with its command.
-fn words_of_help(command: &[&str], found: &mut BTreeSet<String>) {
+fn collect_help_names(command: &[&str], found: &mut BTreeSet<String>) {
     let help = print(&[command, &["--help"]].concat());
     let (mut part, mut option) = ("", String::new());
     let mut add = |words: &[&str]| found.insert([command, words].concat().join(" "));
@@ -50,14 +50,14 @@ fn words_of_help(command: &[&str], found: &mut BTreeSet<String>) {
     }
     for name in commands {
         found.insert([command, &[&name]].concat().join(" "));
-        words_of_help(&[command, &[&name]].concat(), found);
+        collect_help_names(&[command, &[&name]].concat(), found);
     }
 }
 
 #[test]
 fn commands_options_and_values_stay() {
     let mut found = BTreeSet::new();
-    words_of_help(&[], &mut found);
+    collect_help_names(&[], &mut found);
     assert!(found.contains("serve --trace facts") && found.contains("ctl events --limit"));
     assert_still_there("command-line.txt", &found);
 }
@@ -92,7 +92,7 @@ fn steps_and_conditions_stay() {
     if let Some(folder) = new_release() {
         let steps = VERBS.iter().map(|verb| format!("{}\n", verb.example));
         let conditions = FORMS.iter().map(|form| format!("$ run until {}\n", form.example));
-        let lessons = SHELF.iter().flat_map(|lesson| lesson.source.lines());
+        let lessons = BUILTIN_LESSONS.iter().flat_map(|lesson| lesson.source.lines());
         let used = lessons.filter(|line| line.starts_with("$ ") && Line::parse(line).is_ok());
         let all: BTreeSet<String> =
             steps.chain(conditions).chain(used.map(|line| format!("{line}\n"))).collect();

@@ -9,9 +9,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::Arc;
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, LINK_LEAD, Pause, Player, SHELF, Shown};
-use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{
+    BUILTIN_LESSONS, LINK_LEAD, Pause, Player, RequestKind, ResponseKind, ViewState,
+};
+use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
 use hashslot_core::sim::session::{Ending, Session};
 use hashslot_core::store::dataset_digest;
 use hashslot_tests::binary;
@@ -19,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{new_release, releases};
 use crate::lab::links::forged;
-use crate::lab::page::Page;
+use crate::lab::page::TestLab;
 
 /// The state that must not change when stored data is opened. Event wording may change.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
@@ -27,8 +29,8 @@ struct State {
     lesson: Option<String>,
     title: String,
     digest: Vec<String>,
-    elapsed: Span,
-    present: Span,
+    elapsed: SimDuration,
+    present: SimDuration,
     block: usize,
     pause: Pause,
     /// Each completed lesson step and its output.
@@ -36,16 +38,16 @@ struct State {
     /// The block indexes of the answered questions.
     answered: Vec<usize>,
     /// The name, start and end of each branch.
-    runs: Vec<(String, Span, Span)>,
+    runs: Vec<(String, SimDuration, SimDuration)>,
     /// The slots of each node at the time shown.
     nodes: BTreeMap<u16, Vec<String>>,
 }
 
 impl State {
     fn of(text: &str, place: &str) -> State {
-        let mut page = Page::new();
+        let mut page = TestLab::new();
         let answer = page.open_text("stored", text);
-        let Answer::Opened { lesson, id, shown, note, .. } = answer else {
+        let ResponseKind::Opened { lesson, id, shown, note, .. } = answer else {
             panic!("{place} does not open: {answer:?}")
         };
         assert_eq!(note, None, "{place} is not as it was");
@@ -53,7 +55,7 @@ impl State {
         State::new(id, &lesson, *shown, digest)
     }
 
-    fn new(id: Option<String>, lesson: &Lesson, shown: Shown, digest: Vec<String>) -> State {
+    fn new(id: Option<String>, lesson: &Lesson, shown: ViewState, digest: Vec<String>) -> State {
         let done = shown.lesson.done.iter();
         let nodes = shown.stage.nodes.iter();
         State {
@@ -76,7 +78,7 @@ impl State {
 
 /// The final state of one node after a run.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-struct Remains {
+struct FinalState {
     port: u16,
     master: bool,
     epoch: u64,
@@ -85,11 +87,11 @@ struct Remains {
     data: String,
 }
 
-impl Remains {
-    fn of(session: &Session) -> Vec<Remains> {
+impl FinalState {
+    fn of(session: &Session) -> Vec<FinalState> {
         let nodes = session.world().servers().map(|(_, port, server)| (port, &server.node));
         nodes
-            .map(|(port, node)| Remains {
+            .map(|(port, node)| FinalState {
                 port: port.number(),
                 master: node.is_master(),
                 epoch: node.config_epoch(),
@@ -146,14 +148,14 @@ fn a_link_from_the_middle_of_a_block_opens_there_and_one_press_finishes_the_bloc
                 saved["d"] = serde_json::json!([{ "n": presses }]);
                 (saved["t"], saved["p"]) = (0.into(), serde_json::Value::Null);
             });
-            let mut page = Page::new();
+            let mut page = TestLab::new();
             let opened = page.open_text("stored", &link);
-            let Answer::Opened { lesson, shown, .. } = opened else { panic!("{opened:?}") };
+            let ResponseKind::Opened { lesson, shown, .. } = opened else { panic!("{opened:?}") };
             let (block, before) = (shown.lesson.block, &shown.lesson.done);
             let Some(Block::Lab(lab)) = lesson.blocks.get(block) else { continue };
             let is_left = |line: usize| before.iter().all(|step| step.line != line);
             let left = lab.exchanges.iter().filter(|it| is_left(it.line)).count();
-            let after = page.shown(Ask::RunBlock { block });
+            let after = page.shown(RequestKind::RunBlock { block });
             let done = after.lesson.done.iter().map(|it| (it.step.clone(), it.printed.clone()));
             let expected = &whole.done[..before.len() + left];
             assert_eq!(done.collect::<Vec<_>>(), expected, "{}", path.display());
@@ -169,7 +171,7 @@ fn a_stored_lesson_is_still_right() {
     assert!(lessons.len() >= 37, "{} lessons", lessons.len());
     for path in lessons {
         let lesson = Lesson::parse(&path.display().to_string(), &read(&path));
-        let lesson = lesson.unwrap_or_else(|mistakes| panic!("{mistakes:#?}"));
+        let lesson = lesson.unwrap_or_else(|errors| panic!("{errors:#?}"));
         let player = Player::test(Arc::new(lesson));
         assert!(player.findings().is_empty(), "{:#?}", player.findings());
     }
@@ -194,12 +196,12 @@ fn a_stored_run_is_played_to_the_same_end() {
         let end = |text: &str| text.lines().take_while(|line| !line.starts_with("end ")).count();
         let again = session.save().unwrap();
         assert!(text.lines().take(end(&text)).eq(again.lines().take(end(&again))), "{again}");
-        let found = Remains::of(&session);
+        let found = FinalState::of(&session);
         let known = path.with_extension("json");
         if std::env::var_os("UPDATE_GOLDEN").is_some() {
             fs::write(&known, serde_json::to_string_pretty(&found).unwrap() + "\n").unwrap();
         }
-        let expected: Vec<Remains> = serde_json::from_str(&read(&known)).unwrap();
+        let expected: Vec<FinalState> = serde_json::from_str(&read(&known)).unwrap();
         assert_eq!(found, expected, "{}", path.display());
     }
     assert!(torn > 0, "a server that was killed left a run without its last line");
@@ -266,8 +268,9 @@ fn a_link_with_an_older_digest_opens_whole_and_says_so() {
         let link = forged(read(&path).trim(), |saved| {
             (saved["h"], saved["v"]) = ("0123456789abcdef".into(), version.into());
         });
-        let mut page = Page::new();
-        let Answer::Opened { lesson, id, shown, note, .. } = page.open_text("link", &link) else {
+        let mut page = TestLab::new();
+        let ResponseKind::Opened { lesson, id, shown, note, .. } = page.open_text("link", &link)
+        else {
             panic!("it does not open")
         };
         let note = note.unwrap();
@@ -286,9 +289,9 @@ fn a_run_with_an_older_digest_opens_in_every_command_and_says_so() {
     // `run` verifies the file, so a different digest gives exit code 1.
     for (command, code) in [(&["run"][..], 1), (&["events"], 0), (&["shell", "--load"], 0)] {
         let output = hashslot(&[command, &["old.session"]].concat(), folder.path());
-        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert!(said.contains("plays the run differently"), "{command:?}: {said}");
-        assert_eq!(output.status.code(), Some(code), "{command:?}: {said}");
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(printed.contains("plays the run differently"), "{command:?}: {printed}");
+        assert_eq!(output.status.code(), Some(code), "{command:?}: {printed}");
     }
 }
 
@@ -305,25 +308,25 @@ fn what_this_version_stores_opens_again() {
         ("hashslot last".to_owned(), "a-master-dies".to_owned()),
         ("hashslot theme".to_owned(), "dark".to_owned()),
     ]);
-    for shelved in SHELF {
-        store("lessons", shelved.file, shelved.source);
-        let mut page = Page::at(shelved.id);
+    for builtin in BUILTIN_LESSONS {
+        store("lessons", builtin.file, builtin.source);
+        let mut page = TestLab::at(builtin.id);
         page.play_until(|shown| shown.lesson.done.len() >= 2);
         let begun = page.link();
         page.play_until(|shown| shown.lesson.pause == Pause::Over);
         page.present();
         let done = page.link();
-        assert_eq!(State::of(&done, shelved.id).pause, Pause::Over);
-        store("links", &format!("end-of-{}.txt", shelved.id), &(done.clone() + "\n"));
+        assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);
+        store("links", &format!("end-of-{}.txt", builtin.id), &(done.clone() + "\n"));
         let value = match kept.len() % 2 {
             0 => format!("begun {begun}"),
             _ => format!("done {done}"),
         };
-        kept.insert(format!("hashslot lesson {}", shelved.id), value);
+        kept.insert(format!("hashslot lesson {}", builtin.id), value);
     }
     store("", "progress.json", &(serde_json::to_string_pretty(&kept).unwrap() + "\n"));
     for (name, mut page) in [
-        ("just-opened", Page::at("redirects")),
+        ("just-opened", TestLab::at("redirects")),
         ("own-runs-and-answers", own_runs()),
         ("own-lesson", own_lesson(1)),
         ("own-lesson-of-200-kb", own_lesson(4_000)),
@@ -335,29 +338,29 @@ fn what_this_version_stores_opens_again() {
 }
 
 /// A lab with a wrong answer, its counter-run, and user branches, one of them forked in the past.
-fn own_runs() -> Page {
-    let mut page = Page::at("a-master-dies");
-    page.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Predict { .. }));
-    page.shown(Ask::Choose { option: 2 });
-    page.shown(Ask::WhatIf { option: 2 });
-    page.shown(Ask::Seek { elapsed: Span::from_secs(1) });
+fn own_runs() -> TestLab {
+    let mut page = TestLab::at("a-master-dies");
+    page.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Predict { .. }));
+    page.shown(RequestKind::Choose { option: 2 });
+    page.shown(RequestKind::WhatIf { option: 2 });
+    page.shown(RequestKind::Seek { elapsed: SimDuration::from_secs(1) });
     page.print("$ kill 7002");
     page.print("$ run 12s");
     page.print("> SET user:1 \"two words\"");
-    page.shown(Ask::PlayOn);
-    page.shown(Ask::BackToLesson);
+    page.shown(RequestKind::PlayOn);
+    page.shown(RequestKind::BackToLesson);
     page.print("$ partition 7000 7003 | 7001 7002 7004 7005");
-    page.shown(Ask::PlayOn);
+    page.shown(RequestKind::PlayOn);
     page
 }
 
 /// A lab with a custom lesson that has `paragraphs` extra paragraphs.
-fn own_lesson(paragraphs: usize) -> Page {
-    let shelved = SHELF.iter().find(|shelved| shelved.id == "redirects").unwrap();
+fn own_lesson(paragraphs: usize) -> TestLab {
+    let builtin = BUILTIN_LESSONS.iter().find(|builtin| builtin.id == "redirects").unwrap();
     let more =
         (0..paragraphs).map(|number| format!("\n\nParagraph {number}: gr\u{fc}\u{df}e, <b>."));
-    let source = [shelved.source.replace("user:1", "user:2"), more.collect(), "\n".into()].concat();
-    let mut page = Page::new();
+    let source = [builtin.source.replace("user:1", "user:2"), more.collect(), "\n".into()].concat();
+    let mut page = TestLab::new();
     page.open("my own lesson.md", &source);
     page.play_until(|shown| shown.lesson.done.len() >= 2);
     page

@@ -15,7 +15,7 @@ fn json((status, body): (u16, String)) -> Value {
 #[test]
 fn the_status_tells_of_nodes_clock_and_clients() {
     let served = Served::start(&[]);
-    let client = served.wire(0);
+    let client = served.connect(0);
     let http = Http::of(&served);
     let status = eventually("the client counts", || {
         let status = json(http.get("/api/status"));
@@ -36,8 +36,8 @@ fn the_status_tells_of_nodes_clock_and_clients() {
 fn a_paused_clock_stands_and_clients_wait() {
     let served = Served::start(&[]);
     let http = Http::of(&served);
-    let mut client = served.wire(0);
-    assert_eq!(client.ask("PING"), "PONG");
+    let mut client = served.connect(0);
+    assert_eq!(client.command("PING"), "PONG");
     let answer = json(http.post("/api/clock", "{\"paused\": true}"));
     assert_eq!(answer["clock"]["paused"], true);
     let elapsed = || json(http.get("/api/status"))["clock"]["elapsed_seconds"].clone();
@@ -53,11 +53,11 @@ fn a_paused_clock_stands_and_clients_wait() {
 }
 
 #[test]
-fn who_connects_while_the_clock_stands_is_served_when_it_runs() {
+fn a_client_that_connects_while_paused_is_served_on_resume() {
     let served = Served::start(&[]);
     let http = Http::of(&served);
     json(http.post("/api/clock", "{\"paused\": true}"));
-    let mut clients: Vec<_> = (0..20).map(|_| served.wire(0)).collect();
+    let mut clients: Vec<_> = (0..20).map(|_| served.connect(0)).collect();
     clients.iter_mut().for_each(|client| client.send(b"PING\r\n"));
     json(http.post("/api/clock", "{\"paused\": false}"));
     for client in &mut clients {
@@ -83,7 +83,7 @@ fn events_come_with_positions_and_reasons() {
 }
 
 #[test]
-fn mistakes_are_answered_with_what_to_do() {
+fn errors_come_with_a_hint() {
     let served = Served::start(&[]);
     let http = Http::of(&served);
     let wrong = [
@@ -111,7 +111,7 @@ fn mistakes_are_answered_with_what_to_do() {
 #[test]
 fn a_page_from_elsewhere_reaches_nothing() {
     let served = Served::start(&[]);
-    let here = format!("http://127.0.0.1:{}", served.page());
+    let here = format!("http://127.0.0.1:{}", served.http_port());
     let kill = format!("{{\"line\": \"$ kill {}\"}}", served.port(0));
     for path in ["/api/status", "/live", "/", "/metrics"] {
         let rebound = Http::of(&served).with("Host", "evil.example").get(path).0;
@@ -121,15 +121,15 @@ fn a_page_from_elsewhere_reaches_nothing() {
     assert_eq!(cross.post("/api/do", &kill).0, 403);
     let upgrade = cross.with("Upgrade", "websocket").with("Sec-WebSocket-Version", "13");
     assert_eq!(upgrade.get("/live").0, 403);
-    assert_eq!(served.wire(0).ask("PING"), "PONG");
+    assert_eq!(served.connect(0).command("PING"), "PONG");
     assert_eq!(Http::of(&served).with("Origin", &here).post("/api/do", &kill).0, 200);
 }
 
 #[test]
-fn every_answer_holds_a_page_to_itself() {
+fn every_response_has_security_headers() {
     let served = Served::start(&[]);
     for path in ["/api/status", "/metrics", "/api/nothing", "/worlds.json"] {
-        let (head, _) = Http::of(&served).heads("GET", path, "");
+        let (head, _) = Http::of(&served).raw_request("GET", path, "");
         let head = head.to_lowercase();
         assert!(head.contains("content-security-policy: default-src 'none'"), "{path}: {head}");
         assert!(head.contains("x-content-type-options: nosniff"), "{path}: {head}");
@@ -139,8 +139,8 @@ fn every_answer_holds_a_page_to_itself() {
 #[test]
 fn prometheus_reads_the_metrics() {
     let served = Served::start(&[]);
-    let mut client = served.wire(0);
-    (0..10).for_each(|_| assert_eq!(client.ask("PING"), "PONG"));
+    let mut client = served.connect(0);
+    (0..10).for_each(|_| assert_eq!(client.command("PING"), "PONG"));
     let (status, text) = Http::of(&served).get("/metrics");
     assert_eq!(status, 200);
     let value = |name: &str| -> f64 {
@@ -182,21 +182,21 @@ fn ctl_speaks_to_the_served_cluster() {
     let (code, status, _) = ctl(&["status"]);
     assert_eq!(code, 0);
     assert!(status.contains(&format!("{}: running, master, state ok, 5461 slots", served.port(0))));
-    let (_, said, _) = ctl(&["do", &format!("{}> PING", served.port(0))]);
-    assert_eq!(said, "PONG\n");
+    let (_, printed, _) = ctl(&["do", &format!("{}> PING", served.port(0))]);
+    assert_eq!(printed, "PONG\n");
     assert!(ctl(&["pause"]).1.starts_with("clock: paused, at +"));
     assert!(ctl(&["resume"]).1.starts_with("clock: 0"));
     assert!(ctl(&["speed", "2"]).1.starts_with("clock: 2.0 times"));
-    let (code, _, said) = ctl(&["do", "$ kil 7000"]);
+    let (code, _, printed) = ctl(&["do", "$ kil 7000"]);
     assert_eq!(code, 1);
-    assert_eq!(said.matches("did you mean `kill`?").count(), 1, "{said}");
+    assert_eq!(printed.matches("did you mean `kill`?").count(), 1, "{printed}");
     // A typo must not look like a successfully injected fault in a user's test.
-    let (code, shown, said) = ctl(&["do", "$ kill 9"]);
+    let (code, shown, printed) = ctl(&["do", "$ kill 9"]);
     assert_eq!((code, &*shown), (1, ""));
-    assert!(said.contains("there is no node 9"), "{said}");
-    let (_, said, _) = ctl(&["status", "--json"]);
-    let said: Value = serde_json::from_str(&said).unwrap();
-    assert_eq!(said["clock"]["speed"], 2.0);
+    assert!(printed.contains("there is no node 9"), "{printed}");
+    let (_, printed, _) = ctl(&["status", "--json"]);
+    let printed: Value = serde_json::from_str(&printed).unwrap();
+    assert_eq!(printed["clock"]["speed"], 2.0);
     assert_eq!(ctl(&["speed", "0.01"]).0, 2);
     let nobody = Command::new(binary())
         .args(["ctl", "status", "--at", "http://127.0.0.1:1/"])

@@ -3,56 +3,56 @@
 use std::process::Command;
 
 use hashslot_tests::binary;
-use hashslot_tests::served::{Served, Wire};
+use hashslot_tests::served::{RawClient, Served};
 
 #[test]
 fn every_node_answers_on_its_own_port() {
     let served = Served::start(&[]);
     for index in 0..6 {
-        assert_eq!(served.wire(index).ask("PING"), "PONG");
+        assert_eq!(served.connect(index).command("PING"), "PONG");
     }
     let (first, last) = (served.port(0), served.port(5));
-    assert!(served.greeting[1].contains(&format!("ports {first} to {last}")));
-    assert_eq!(served.greeting[2], format!("Try: redis-cli -c -p {first}"));
+    assert!(served.banner[1].contains(&format!("ports {first} to {last}")));
+    assert_eq!(served.banner[2], format!("Try: redis-cli -c -p {first}"));
 }
 
 #[test]
 fn a_key_of_another_node_is_moved_there() {
     let served = Served::start(&[]);
     let third = served.port(2);
-    assert_eq!(served.wire(0).ask("GET foo"), format!("MOVED 12182 127.0.0.1:{third}"));
-    assert_eq!(served.wire(2).ask("SET foo bar"), "OK");
-    assert_eq!(served.wire(2).ask("GET foo"), "bar");
+    assert_eq!(served.connect(0).command("GET foo"), format!("MOVED 12182 127.0.0.1:{third}"));
+    assert_eq!(served.connect(2).command("SET foo bar"), "OK");
+    assert_eq!(served.connect(2).command("GET foo"), "bar");
 }
 
 #[test]
 fn one_node_alone_owns_all_slots() {
     let served = Served::start(&["--standalone"]);
-    let mut node = served.wire(0);
-    assert_eq!(node.ask("SET foo bar"), "OK");
-    assert!(node.ask("CLUSTER INFO").contains("cluster_slots_ok:16384"));
-    assert!(Wire::try_open(served.port(1)).is_err());
+    let mut node = served.connect(0);
+    assert_eq!(node.command("SET foo bar"), "OK");
+    assert!(node.command("CLUSTER INFO").contains("cluster_slots_ok:16384"));
+    assert!(RawClient::try_open(served.port(1)).is_err());
 }
 
 #[test]
 fn servers_without_a_cluster_know_of_none() {
     let served = Served::start(&["--servers", "2"]);
-    let mut first = served.wire(0);
-    assert_eq!(first.ask("MSET foo 1 hello 2"), "OK");
-    assert!(first.ask("CLUSTER INFO").contains("cluster support disabled"));
-    assert_eq!(served.wire(1).ask("DBSIZE"), "0");
+    let mut first = served.connect(0);
+    assert_eq!(first.command("MSET foo 1 hello 2"), "OK");
+    assert!(first.command("CLUSTER INFO").contains("cluster support disabled"));
+    assert_eq!(served.connect(1).command("DBSIZE"), "0");
 }
 
 #[test]
 fn empty_nodes_wait_to_be_met() {
     let served = Served::start(&["--empty", "--nodes", "2"]);
-    let mut first = served.wire(0);
-    assert!(first.ask("GET foo").starts_with("CLUSTERDOWN"));
-    assert!(first.ask("CLUSTER INFO").contains("cluster_known_nodes:1"));
-    assert_eq!(first.ask(&format!("CLUSTER MEET 127.0.0.1 {}", served.port(1))), "OK");
+    let mut first = served.connect(0);
+    assert!(first.command("GET foo").starts_with("CLUSTERDOWN"));
+    assert!(first.command("CLUSTER INFO").contains("cluster_known_nodes:1"));
+    assert_eq!(first.command(&format!("CLUSTER MEET 127.0.0.1 {}", served.port(1))), "OK");
     served.perform("$ run 1s");
     for index in [0, 1] {
-        assert!(served.wire(index).ask("CLUSTER INFO").contains("cluster_known_nodes:2"));
+        assert!(served.connect(index).command("CLUSTER INFO").contains("cluster_known_nodes:2"));
     }
 }
 
@@ -60,10 +60,10 @@ fn empty_nodes_wait_to_be_met() {
 fn a_setting_and_the_node_timeout_hold_for_all_nodes() {
     let options = ["--node-timeout", "1500ms", "--set", "cluster-require-full-coverage=no"];
     let served = Served::start(&options);
-    let said = served.wire(3).ask("CONFIG GET cluster-node-timeout");
-    assert_eq!(said, "[cluster-node-timeout 1500]");
-    let said = served.wire(4).ask("CONFIG GET cluster-require-full-coverage");
-    assert_eq!(said, "[cluster-require-full-coverage no]");
+    let text = served.connect(3).command("CONFIG GET cluster-node-timeout");
+    assert_eq!(text, "[cluster-node-timeout 1500]");
+    let text = served.connect(4).command("CONFIG GET cluster-require-full-coverage");
+    assert_eq!(text, "[cluster-require-full-coverage no]");
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn a_port_in_use_is_named_with_the_flag_that_helps() {
         .arg(served.port(0).to_string())
         .output()
         .unwrap();
-    let said = String::from_utf8(output.stderr).unwrap();
+    let text = String::from_utf8(output.stderr).unwrap();
     assert_eq!(output.status.code(), Some(1));
-    assert!(said.contains(&served.port(0).to_string()) && said.contains("--first-port"), "{said}");
+    assert!(text.contains(&served.port(0).to_string()) && text.contains("--first-port"), "{text}");
 }

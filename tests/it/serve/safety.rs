@@ -1,6 +1,6 @@
 //! Resource limits: one client cannot starve the others or exhaust memory.
 
-use hashslot_tests::served::{Http, Served, Wire};
+use hashslot_tests::served::{Http, RawClient, Served};
 use hashslot_tests::wait::eventually;
 use std::io::{Read, Write};
 use std::time::Duration;
@@ -8,7 +8,7 @@ use std::time::Duration;
 const MEGABYTE: u64 = 1 << 20;
 
 fn assert_serves(served: &Served) {
-    assert_eq!(served.wire(0).ask("PING"), "PONG");
+    assert_eq!(served.connect(0).command("PING"), "PONG");
 }
 
 #[test]
@@ -17,7 +17,7 @@ fn an_announced_bulk_takes_no_memory_before_it_comes() {
     let served = Served::start(&["--trace", "off"]);
     assert_serves(&served);
     let before = served.resident_bytes();
-    let mut clients: Vec<Wire> = (0..100).map(|_| served.wire(0)).collect();
+    let mut clients: Vec<RawClient> = (0..100).map(|_| served.connect(0)).collect();
     for client in &mut clients {
         client.send(b"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nhello");
     }
@@ -28,12 +28,12 @@ fn an_announced_bulk_takes_no_memory_before_it_comes() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn a_call_without_an_end_is_cut_off() {
+fn an_endless_command_is_disconnected() {
     let served = Served::start(&["--trace", "off"]);
-    let mut client = served.wire(0);
+    let mut client = served.connect(0);
     client.send(b"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\n");
-    let piece = vec![b'x'; MEGABYTE as usize];
-    let sent = (0..512).take_while(|_| client.socket.write_all(&piece).is_ok()).count();
+    let chunk = vec![b'x'; MEGABYTE as usize];
+    let sent = (0..512).take_while(|_| client.socket.write_all(&chunk).is_ok()).count();
     assert!(sent < 200, "{sent} megabytes were taken");
     assert_serves(&served);
     assert!(served.resident_bytes() < 700 * MEGABYTE, "{}", served.resident_bytes());
@@ -41,15 +41,15 @@ fn a_call_without_an_end_is_cut_off() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn who_reads_nothing_is_given_up() {
+fn a_client_that_never_reads_is_disconnected() {
     let served = Served::start(&["--standalone", "--trace", "off"]);
-    let mut client = served.wire(0);
+    let mut client = served.connect(0);
     let value = "x".repeat(MEGABYTE as usize);
     assert_eq!(
-        client.ask(&format!("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n${}\r\n{value}", value.len())),
+        client.command(&format!("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n${}\r\n{value}", value.len())),
         "OK"
     );
-    let mut slow = served.wire(0);
+    let mut slow = served.connect(0);
     slow.socket.set_write_timeout(Some(Duration::from_secs(5))).unwrap();
     let asked = (0..2_000).take_while(|_| slow.socket.write_all(b"GET k\r\n").is_ok()).count();
     eventually("it is closed", || {
@@ -62,10 +62,10 @@ fn who_reads_nothing_is_given_up() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn many_calls_at_once_are_not_all_answered_at_once() {
+fn a_large_pipeline_hits_the_output_limit() {
     let served = Served::start(&["--standalone", "--trace", "off"]);
-    let mut client = served.wire(0);
-    assert_eq!(client.ask("SETRANGE k 999999 x"), "1000000");
+    let mut client = served.connect(0);
+    assert_eq!(client.command("SETRANGE k 999999 x"), "1000000");
     client.send(&b"GET k\r\n".repeat(2_000));
     eventually("it is closed", || {
         let (_, metrics) = Http::of(&served).get("/metrics");
@@ -76,27 +76,27 @@ fn many_calls_at_once_are_not_all_answered_at_once() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn what_is_sent_to_a_node_that_stands_still_waits_in_the_socket() {
+fn a_paused_node_applies_backpressure() {
     let served = Served::start(&["--trace", "off"]);
     let line = format!("{{\"line\": \"$ pause {}\"}}", served.port(0));
     assert_eq!(Http::of(&served).post("/api/do", &line).0, 200);
     let before = served.resident_bytes();
-    let mut client = served.wire(0);
+    let mut client = served.connect(0);
     client.socket.set_write_timeout(Some(Duration::from_secs(2))).unwrap();
     let call = format!("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n{}\r\n", "x".repeat(100_000));
     let sent = (0..3_000).take_while(|_| client.socket.write_all(call.as_bytes()).is_ok()).count();
     assert!(sent < 1_000, "{sent} calls were taken");
     let grown = served.resident_bytes().saturating_sub(before);
     assert!(grown < 200 * MEGABYTE, "{grown} bytes more");
-    assert_eq!(served.wire(1).ask("PING"), "PONG");
+    assert_eq!(served.connect(1).command("PING"), "PONG");
 }
 
 #[test]
 fn deep_and_endless_arrays_are_errors() {
     let served = Served::start(&[]);
     for nonsense in ["*1\r\n*1\r\n*1\r\n", "*99999999999\r\n", "*1\r\n$-5\r\n", "*1\r\n$abc\r\n"] {
-        let mut client = served.wire(0);
-        assert!(client.ask(nonsense).starts_with("ERR Protocol error"), "{nonsense:?}");
+        let mut client = served.connect(0);
+        assert!(client.command(nonsense).starts_with("ERR Protocol error"), "{nonsense:?}");
         assert!(client.is_closed());
     }
     assert_serves(&served);
@@ -107,9 +107,9 @@ fn deep_and_endless_arrays_are_errors() {
 fn thousands_of_idle_connections_fit() {
     let served = Served::start(&["--trace", "off"]);
     let count = 4_000;
-    let mut clients: Vec<Wire> = (0..count).map(|_| served.wire(0)).collect();
+    let mut clients: Vec<RawClient> = (0..count).map(|_| served.connect(0)).collect();
     for client in clients.iter_mut().step_by(100) {
-        assert_eq!(client.ask("PING"), "PONG");
+        assert_eq!(client.command("PING"), "PONG");
     }
     assert_serves(&served);
     let (_, metrics) = Http::of(&served).get("/metrics");
@@ -124,13 +124,13 @@ fn thousands_of_idle_connections_fit() {
 #[test]
 fn a_storm_of_connections_starves_nobody() {
     let served = Served::start(&[]);
-    let mut steady = served.wire(1);
+    let mut steady = served.connect(1);
     std::thread::scope(|scope| {
         for _ in 0..4 {
-            scope.spawn(|| (0..500).for_each(|_| drop(Wire::try_open(served.port(0)))));
+            scope.spawn(|| (0..500).for_each(|_| drop(RawClient::try_open(served.port(0)))));
         }
         for _ in 0..100 {
-            assert_eq!(steady.ask("PING"), "PONG");
+            assert_eq!(steady.command("PING"), "PONG");
         }
     });
     eventually("the storm is over", || {
@@ -139,14 +139,14 @@ fn a_storm_of_connections_starves_nobody() {
 }
 
 #[test]
-fn half_of_a_connection_is_enough_to_be_answered() {
+fn a_half_closed_connection_gets_its_replies() {
     let served = Served::start(&[]);
-    let mut client = served.wire(0);
+    let mut client = served.connect(0);
     client.send(b"PING\r\nPING\r\n");
     client.socket.shutdown(std::net::Shutdown::Write).unwrap();
-    let mut said = String::new();
-    client.socket.read_to_string(&mut said).unwrap();
-    assert_eq!(said, "+PONG\r\n+PONG\r\n");
+    let mut replies = String::new();
+    client.socket.read_to_string(&mut replies).unwrap();
+    assert_eq!(replies, "+PONG\r\n+PONG\r\n");
     eventually("it is gone", || {
         Http::of(&served).get("/metrics").1.contains("hashslot_clients 0\n").then_some(())
     });

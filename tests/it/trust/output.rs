@@ -44,8 +44,8 @@ fn a_file_is_written_whole_or_not_at_all() {
         let script = format!("trap '' XFSZ; ulimit -f 1; exec \"$0\" {args}");
         let mut shell = std::process::Command::new("sh");
         shell.args(["-c", &script]).arg(hashslot_tests::binary()).current_dir(folder.path());
-        let (code, _, said) = super::outcome(&mut shell);
-        assert!(code == 1 && said.contains("cannot be written"), "{args}: {said}");
+        let (code, _, stderr) = super::outcome(&mut shell);
+        assert!(code == 1 && stderr.contains("cannot be written"), "{args}: {stderr}");
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0, "{args}");
     }
 }
@@ -61,8 +61,8 @@ fn a_foreign_file_is_not_replaced() {
         ("b.zip", thesis, &["editor", "b.zip"]),
     ] {
         fs::write(folder.path().join(name), &bytes).unwrap();
-        let (code, _, said) = run(folder.path(), args);
-        assert!(code == 2 && said.contains("exists and is not"), "{said}");
+        let (code, _, stderr) = run(folder.path(), args);
+        assert!(code == 2 && stderr.contains("exists and is not"), "{stderr}");
         assert_eq!(fs::read(folder.path().join(name)).unwrap(), bytes);
     }
 }

@@ -23,13 +23,13 @@ fn items(report: &str, list: &str) -> Vec<u64> {
 fn a_password_comes_from_a_url_or_the_variable_of_redis_cli() {
     let (folder, served) =
         (tempdir().unwrap(), Served::start(&["--standalone", "--password", "p@ss"]));
-    let place = format!("127.0.0.1:{}", served.port(0));
-    let by_url = run(folder.path(), &["check", &format!("redis://default:p%40ss@{place}")]);
+    let address = format!("127.0.0.1:{}", served.port(0));
+    let by_url = run(folder.path(), &["check", &format!("redis://default:p%40ss@{address}")]);
     assert!(by_url.0 == 1 && by_url.1.contains("items are open on 1 node"), "{by_url:?}");
-    let mut by_variable = command(folder.path(), &["check", &place]);
+    let mut by_variable = command(folder.path(), &["check", &address]);
     assert_eq!(outcome(by_variable.env("REDISCLI_AUTH", "p@ss")), by_url);
 
-    let url = format!("redis://:wrong-word@{place}");
+    let url = format!("redis://:wrong-word@{address}");
     let page = format!("http://:wrong-word@127.0.0.1:{}/", served.port(0));
     for args in [
         &["check", &url][..],
@@ -38,23 +38,23 @@ fn a_password_comes_from_a_url_or_the_variable_of_redis_cli() {
         &["replay", "3", "--on", &url, "--keep"],
         &["ctl", "status", "--at", &page],
     ] {
-        let (code, printed, said) = run(folder.path(), args);
+        let (code, printed, stderr) = run(folder.path(), args);
         assert!(
-            code != 0 && ![printed, said.clone()].concat().contains("wrong-word"),
-            "{args:?}: {said}"
+            code != 0 && ![printed, stderr.clone()].concat().contains("wrong-word"),
+            "{args:?}: {stderr}"
         );
     }
     fs::write(folder.path().join("empty"), "\n").unwrap();
-    let said = run(folder.path(), &["check", &place, "--password-file", "empty"]).2;
-    assert!(said.contains("the first line of empty is empty"), "{said}");
+    let stderr = run(folder.path(), &["check", &address, "--password-file", "empty"]).2;
+    assert!(stderr.contains("the first line of empty is empty"), "{stderr}");
 }
 
 #[test]
 fn what_a_user_may_not_read_is_not_closed() {
     let (folder, served) = (tempdir().unwrap(), Served::start(&["--standalone"]));
-    let mut wire = served.wire(0);
+    let mut wire = served.connect(0);
     let mut unchecked = |rules: &str| {
-        assert!(wire.ask(&format!("ACL SETUSER ann on >pw ~* +@all {rules}")).contains("OK"));
+        assert!(wire.command(&format!("ACL SETUSER ann on >pw ~* +@all {rules}")).contains("OK"));
         let url = format!("redis://ann:pw@127.0.0.1:{}", served.port(0));
         items(&run(folder.path(), &["check", &url, "--json"]).1, "unchecked")
     };
@@ -83,18 +83,18 @@ fn tls_trusts_the_named_authority_and_no_other() {
         // With an empty PATH, redis-cli cannot be used.
         outcome(command(folder.path(), &[&["check", &url], more].concat()).env("PATH", ""))
     };
-    let (_, printed, said) = check(&["--cacert", "own/ca.crt"]);
-    assert!(printed.contains("items are open on 1 node"), "{said}");
+    let (_, printed, stderr) = check(&["--cacert", "own/ca.crt"]);
+    assert!(printed.contains("items are open on 1 node"), "{stderr}");
     for more in [&[][..], &["--cacert", "other/ca.crt"]] {
-        let (code, _, said) = check(more);
-        assert!(code == 2 && said.contains("cannot be trusted"), "{said}");
+        let (code, _, stderr) = check(more);
+        assert!(code == 2 && stderr.contains("cannot be trusted"), "{stderr}");
     }
 }
 
 #[test]
 fn tls_sends_the_name_and_says_when_a_port_is_plain() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let place = format!("localhost:{}", listener.local_addr().unwrap().port());
+    let address = format!("localhost:{}", listener.local_addr().unwrap().port());
     let mock = thread::spawn(move || {
         let (mut stream, mut header) = (listener.accept().unwrap().0, [0; 5]);
         stream.read_exact(&mut header).unwrap();
@@ -103,7 +103,7 @@ fn tls_sends_the_name_and_says_when_a_port_is_plain() {
         stream.write_all(b"-ERR unknown command\r\n").unwrap();
         hello
     });
-    let (code, _, said) = run(tempdir().unwrap().path(), &["check", &place, "--tls"]);
-    assert!(code == 2 && said.contains("does not answer with TLS"), "{said}");
+    let (code, _, stderr) = run(tempdir().unwrap().path(), &["check", &address, "--tls"]);
+    assert!(code == 2 && stderr.contains("does not answer with TLS"), "{stderr}");
     assert!(mock.join().unwrap().windows(9).any(|bytes| bytes == b"localhost"));
 }

@@ -24,8 +24,8 @@ fn a_redis_conf_is_the_same_however_it_was_saved() {
         let mut shell =
             command(folder.path(), &["shell", "--config", "r.conf", "--set", "timeout=77"]);
         let steps = fs::File::open(folder.path().join("steps")).unwrap();
-        let (code, printed, said) = outcome(shell.stdin(steps));
-        assert_eq!((code, said), (0, format!("note: {IGNORED}")));
+        let (code, printed, stderr) = outcome(shell.stdin(steps));
+        assert_eq!((code, stderr), (0, format!("note: {IGNORED}")));
         for part in ["\"1048576\"", "\"900 1 60 5\"", "\"3000\"", "\"77\"", "simulator: key-load"] {
             assert!(printed.contains(part), "{part}: {printed}");
         }
@@ -41,10 +41,10 @@ fn a_lesson_has_a_redis_conf_in_its_front_matter() {
         fs::write(folder.path().join("a.md"), lesson(&front, steps)).unwrap();
         run(folder.path(), &["test", "a.md"])
     };
-    let (code, _, said) = test(CONF);
-    assert_eq!((code, said), (0, format!("note: a.md: {IGNORED}")));
-    let (code, _, said) = test("hz 10\nappendonly maybe");
-    assert!(code == 1 && said.contains("a.md:10:") && said.contains("yes or no"), "{said}");
+    let (code, _, stderr) = test(CONF);
+    assert_eq!((code, stderr), (0, format!("note: a.md: {IGNORED}")));
+    let (code, _, stderr) = test("hz 10\nappendonly maybe");
+    assert!(code == 1 && stderr.contains("a.md:10:") && stderr.contains("yes or no"), "{stderr}");
 }
 
 #[test]
@@ -52,8 +52,8 @@ fn a_setting_cannot_add_a_line_to_a_record() {
     let folder = tempdir().unwrap();
     let value = "masteruser=a\n$ kill 7000";
     for command in [&["shell"][..], &["serve", "--redis", "--no-open", "--record", "r"]] {
-        let (code, _, said) = run(folder.path(), &[command, &["--set", value]].concat());
-        assert!(code == 2 && said.contains("one line"), "{said}");
+        let (code, _, stderr) = run(folder.path(), &[command, &["--set", value]].concat());
+        assert!(code == 2 && stderr.contains("one line"), "{stderr}");
     }
 }
 
@@ -85,13 +85,16 @@ fn a_record_is_private_has_no_password_and_plays() {
     let paths = [&record, &secret].map(|path| path.to_str().unwrap());
     let options = ["--standalone", "--record", paths[0], "--password-file", paths[1]];
     let served = hashslot_tests::served::Served::start(&options);
-    let mut wire = served.wire(0);
-    assert!(wire.ask("AUTH \u{f6}p-sesame").contains("OK") && wire.ask("SET a 1").contains("OK"));
+    let mut wire = served.connect(0);
+    assert!(
+        wire.command("AUTH \u{f6}p-sesame").contains("OK")
+            && wire.command("SET a 1").contains("OK")
+    );
     assert!(served.end_with("-INT").success());
 
     let text = fs::read_to_string(&record).unwrap();
     assert!(!text.contains("sesame") && text.contains("requirepass xxxxxxxxxx\n"), "{text}");
     assert_eq!(fs::metadata(&record).unwrap().permissions().mode() & 0o777, 0o600);
-    let (code, printed, said) = run(folder.path(), &["run", "record"]);
-    assert_eq!(code, 0, "{printed}{said}");
+    let (code, printed, stderr) = run(folder.path(), &["run", "record"]);
+    assert_eq!(code, 0, "{printed}{stderr}");
 }

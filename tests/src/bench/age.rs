@@ -6,7 +6,7 @@
 use std::io;
 
 use super::clients::redis_benchmark;
-use super::{Goal, Measure, median};
+use super::{Goal, Measurement, median};
 use crate::compat::{Options, Servers, Side, has_redis_cli};
 
 const PAIRS: usize = 7;
@@ -14,7 +14,7 @@ const CALLS_BEFORE: &str = "10000000";
 const CALLS: &str = "1000000";
 
 /// Runs the aging benchmarks; empty if redis-cli is missing.
-pub fn measure() -> io::Result<Vec<Measure>> {
+pub fn measure() -> io::Result<Vec<Measurement>> {
     if !has_redis_cli() {
         return Ok(Vec::new());
     }
@@ -24,7 +24,7 @@ pub fn measure() -> io::Result<Vec<Measure>> {
         ("after 10,000,000 calls, to the first, trace off", "off"),
     ] {
         if let Some(ratio) = ratio(trace)? {
-            measures.push(Measure::new(name, ratio, "x", Goal::AtLeast(0.9)));
+            measures.push(Measurement::new(name, ratio, "x", Goal::AtLeast(0.9)));
         }
     }
     Ok(measures)

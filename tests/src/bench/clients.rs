@@ -4,7 +4,7 @@
 use std::io;
 use std::process::Command;
 
-use super::{Goal, Measure, median};
+use super::{Goal, Measurement, median};
 use crate::compat::{Options, Servers, Side, has_redis_cli, program};
 
 const PAIRS: usize = 9;
@@ -16,7 +16,7 @@ const TAG: &str = "bench";
 const CALLS_PIPELINED: &str = "1000000";
 
 /// Runs the client benchmarks, skipping those that need a missing redis-py or Redis 7.0.
-pub fn measure() -> io::Result<Vec<Measure>> {
+pub fn measure() -> io::Result<Vec<Measurement>> {
     let mut measures = Vec::new();
     if !has_redis_cli() {
         return Ok(measures);
@@ -25,7 +25,7 @@ pub fn measure() -> io::Result<Vec<Measure>> {
         && let Some(sides) = sides("facts")
     {
         let ratio = ratio(&sides, redis_py)?;
-        measures.push(Measure::new("redis-py, to real", ratio, "x", Goal::AtLeast(1.0)));
+        measures.push(Measurement::new("redis-py, to real", ratio, "x", Goal::AtLeast(1.0)));
     }
     let Some(sides) = sides("off") else { return Ok(measures) };
     for (name, kind, depth, calls, goal) in [
@@ -36,7 +36,7 @@ pub fn measure() -> io::Result<Vec<Measure>> {
     ] {
         let run = |servers: &Servers| redis_benchmark(servers, kind, depth, calls);
         let ratio = ratio(&sides, run)?;
-        measures.push(Measure::new(name, ratio, "x", Goal::AtLeast(goal)));
+        measures.push(Measurement::new(name, ratio, "x", Goal::AtLeast(goal)));
     }
     Ok(measures)
 }
@@ -75,7 +75,7 @@ fn redis_py(servers: &Servers) -> io::Result<f64> {
         .arg(program::page("cluster_speed.py"))
         .args(servers.ports().iter().map(u16::to_string))
         .arg(SECONDS);
-    number(&mut command, |line| line.trim().parse().ok())
+    last_number(&mut command, |line| line.trim().parse().ok())
 }
 
 /// The requests per second of SET or GET on 100,000 keys, which a hash tag puts on one master.
@@ -103,11 +103,11 @@ pub(super) fn redis_benchmark_of(
     let mut command = Command::new("redis-benchmark");
     command.args(["-p", &port, "-P", depth, "-n", calls, "--csv", "-q"]).args(what);
     // The CSV row has the command, which may contain commas, then the rate and six latencies.
-    number(&mut command, |line| line.rsplit(',').nth(6)?.trim_matches('"').parse().ok())
+    last_number(&mut command, |line| line.rsplit(',').nth(6)?.trim_matches('"').parse().ok())
 }
 
 /// Runs a program and returns the number that `read` parses from its last matching output line.
-fn number(command: &mut Command, read: impl Fn(&str) -> Option<f64>) -> io::Result<f64> {
+fn last_number(command: &mut Command, read: impl Fn(&str) -> Option<f64>) -> io::Result<f64> {
     let output = command.output()?;
     let text = String::from_utf8_lossy(&output.stdout);
     text.lines().rev().find_map(read).ok_or_else(|| {

@@ -5,19 +5,19 @@ use std::io::{self, Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
 
-use super::{Goal, Measure};
-use crate::browser::{CommandServer, root};
+use super::{Goal, Measurement};
+use crate::browser::{CliServer, root};
 
 /// The total size of all site files, including all lessons.
-pub fn measure(server: &CommandServer) -> io::Result<Measure> {
+pub fn measure(server: &CliServer) -> io::Result<Measurement> {
     let sizes =
-        fs::read_dir(root().join("target/site"))?.map(|it| served(&server.url, &it?.path()));
+        fs::read_dir(root().join("target/site"))?.map(|it| served_size(&server.url, &it?.path()));
     let kilobytes = sizes.sum::<io::Result<usize>>()? as f64 / 1000.0;
-    Ok(Measure::new("the whole page, as served, brotli", kilobytes, "KB", Goal::Under(1500.0)))
+    Ok(Measurement::new("the whole page, as served, brotli", kilobytes, "KB", Goal::Under(1500.0)))
 }
 
 /// The body length of the response for `file` with `Accept-Encoding: br`.
-fn served(url: &str, file: &Path) -> io::Result<usize> {
+fn served_size(url: &str, file: &Path) -> io::Result<usize> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let host = url.trim_start_matches("http://").trim_end_matches('/');
     let mut stream = TcpStream::connect(host)?;

@@ -4,12 +4,12 @@
 use std::time::Instant;
 
 use bytes::Bytes;
-use hashslot_core::base::{ConnId, Span};
+use hashslot_core::base::{ConnId, SimDuration};
 use hashslot_core::sim::session::Budget;
 use hashslot_core::sim::step::Port;
-use hashslot_core::sim::{Level, Outside, Session, Setup};
+use hashslot_core::sim::{ExternalInput, Level, Session, Setup};
 
-use super::{Goal, Measure, median};
+use super::{Goal, Measurement, median};
 
 /// The number of commands per sample.
 const CALLS: usize = 200_000;
@@ -18,10 +18,10 @@ const NODE: u16 = 7002;
 const CONN: ConnId = ConnId(0);
 
 /// Runs the external client benchmarks.
-pub fn measure() -> Vec<Measure> {
+pub fn measure() -> Vec<Measurement> {
     let row = |name, level, at_once, goal| {
-        let values = (0..5).map(|_| call_us(level, at_once)).collect();
-        Measure::new(name, median(values), "us", Goal::Under(goal))
+        let values = (0..5).map(|_| command_us(level, at_once)).collect();
+        Measurement::new(name, median(values), "us", Goal::Under(goal))
     };
     vec![
         row("a real client's call, trace off", Level::Off, 1, 4.0),
@@ -32,10 +32,10 @@ pub fn measure() -> Vec<Measure> {
 }
 
 /// The microseconds per command, half SET and half GET, with `at_once` commands in each read.
-fn call_us(level: Level, at_once: usize) -> f64 {
+fn command_us(level: Level, at_once: usize) -> f64 {
     let mut session = Session::with(Setup::default(), level, Budget::default());
     let to = Port::new(NODE).expect("a node has a port");
-    session.outside(session.now(), Outside::Open { conn: CONN, to, host: None });
+    session.apply_external(session.now(), ExternalInput::Open { conn: CONN, to, host: None });
     let set = "*3\r\n$3\r\nSET\r\n$3\r\nfoo\r\n$3\r\nabc\r\n".repeat(at_once);
     let get = "*2\r\n$3\r\nGET\r\n$3\r\nfoo\r\n".repeat(at_once);
     let sent = [set, get].map(Bytes::from);
@@ -43,10 +43,10 @@ fn call_us(level: Level, at_once: usize) -> f64 {
     let begun = session.now();
     let start = Instant::now();
     for number in 0..CALLS / at_once {
-        let at = begun + Span::from_micros(10 * number as u64);
+        let at = begun + SimDuration::from_micros(10 * number as u64);
         let bytes = sent[number % 2].clone();
-        session.outside(at, Outside::Send { conn: CONN, bytes });
-        session.drain_news(&mut news);
+        session.apply_external(at, ExternalInput::Send { conn: CONN, bytes });
+        session.drain_external_output(&mut news);
         news.clear();
     }
     start.elapsed().as_secs_f64() * 1e6 / CALLS as f64

@@ -6,8 +6,8 @@
 
 use serde_json::json;
 
-use super::{Goal, Measure, median};
-use crate::browser::{Browser, CommandServer, Screen, Theme};
+use super::{Goal, Measurement, median};
+use crate::browser::{Browser, CliServer, Screen, Theme};
 
 const VISITS: usize = 5;
 const BYTES_PER_SECOND: u32 = 10_000_000 / 8;
@@ -15,7 +15,7 @@ const ROUND_TRIP_MS: u32 = 40;
 
 /// JavaScript that records when the text appears, clicks the first step as soon as possible, and
 /// records when its output appears.
-const WATCH: &str = "
+const TIMING_SCRIPT: &str = "
     let textAt, isPressed;
     const watch = () => {
         if (document.querySelector('.lesson-block p')) textAt ??= performance.now();
@@ -27,7 +27,7 @@ const WATCH: &str = "
     requestAnimationFrame(watch);";
 
 /// Runs the first-visit benchmarks; `None` if no browser is available.
-pub async fn measure(server: &CommandServer) -> Option<[Measure; 2]> {
+pub async fn measure(server: &CliServer) -> Option<[Measurement; 2]> {
     let (mut text, mut step) = (Vec::new(), Vec::new());
     for _ in 0..VISITS {
         let browser = Browser::start().await?;
@@ -36,16 +36,16 @@ pub async fn measure(server: &CommandServer) -> Option<[Measure; 2]> {
             "offline": false, "latency": ROUND_TRIP_MS,
             "downloadThroughput": BYTES_PER_SECOND, "uploadThroughput": BYTES_PER_SECOND,
         });
-        page.command("Network.emulateNetworkConditions", line).await;
-        page.command("Page.addScriptToEvaluateOnNewDocument", json!({ "source": WATCH })).await;
-        page.go(&format!("{}#lesson=first-five-minutes", server.url)).await;
+        page.cdp("Network.emulateNetworkConditions", line).await;
+        page.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": TIMING_SCRIPT })).await;
+        page.goto(&format!("{}#lesson=first-five-minutes", server.url)).await;
         let times = page.wait_for_value("return window.times ?? null;").await;
         text.extend(times[0].as_f64());
         step.extend(times[1].as_f64());
     }
     Some([
-        Measure::new("first visit at 10 Mbit/s: text", median(text), "ms", Goal::Under(1000.0)),
-        Measure::new(
+        Measurement::new("first visit at 10 Mbit/s: text", median(text), "ms", Goal::Under(1000.0)),
+        Measurement::new(
             "first visit at 10 Mbit/s: first step",
             median(step),
             "ms",

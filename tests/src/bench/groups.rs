@@ -4,7 +4,7 @@
 use std::io;
 
 use super::clients::{ratio_of, redis_benchmark_of, sides};
-use super::{Goal, Measure};
+use super::{Goal, Measurement};
 use crate::compat::{Servers, has_redis_cli};
 
 const PAIRS: usize = 5;
@@ -34,7 +34,7 @@ const GROUPS: [(&str, [&str; 2]); 11] = [
 ];
 
 /// Runs the command group benchmarks; empty if Redis 7.0 is not installed.
-pub fn measure() -> io::Result<Vec<Measure>> {
+pub fn measure() -> io::Result<Vec<Measurement>> {
     let mut measures = Vec::new();
     let Some(sides) = has_redis_cli().then(|| sides("off")).flatten() else { return Ok(measures) };
     for (group, commands) in GROUPS {
@@ -42,7 +42,7 @@ pub fn measure() -> io::Result<Vec<Measure>> {
             let name = format!("{group}, -P {depth}, to real");
             println!("{name}:");
             let ratio = ratio_of(PAIRS, &sides, |servers| rate(servers, &commands, depth, calls))?;
-            measures.push(Measure::new(name, ratio, "x", Goal::AtLeast(goal)));
+            measures.push(Measurement::new(name, ratio, "x", Goal::AtLeast(goal)));
         }
     }
     Ok(measures)

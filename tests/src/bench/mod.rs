@@ -29,7 +29,7 @@ use std::io;
 use serde::Serialize;
 
 use crate::binary::root;
-use crate::browser::CommandServer;
+use crate::browser::CliServer;
 
 /// The bound that a measured value should meet.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -65,7 +65,7 @@ impl fmt::Display for Goal {
 
 /// One benchmark result with its goal.
 #[derive(Clone, Debug, Serialize)]
-pub struct Measure {
+pub struct Measurement {
     name: String,
     value: f64,
     unit: &'static str,
@@ -75,25 +75,25 @@ pub struct Measure {
     verdict: String,
 }
 
-impl Measure {
-    pub fn new(name: impl Into<String>, value: f64, unit: &'static str, goal: Goal) -> Measure {
+impl Measurement {
+    pub fn new(name: impl Into<String>, value: f64, unit: &'static str, goal: Goal) -> Measurement {
         let met = goal.is_met_by(value);
         let verdict = match met {
             true => "ok".to_owned(),
             false => format!("missed by {:.1} {unit}", goal.distance(value)),
         };
-        Measure { name: name.into(), value, unit, goal: goal.to_string(), met, verdict }
+        Measurement { name: name.into(), value, unit, goal: goal.to_string(), met, verdict }
     }
 }
 
-fn measure_native() -> Vec<Measure> {
+fn measure_native() -> Vec<Measurement> {
     let mut measures = scale::measure();
     measures.extend(world::measure());
     measures.extend(external_client::measure());
     measures
 }
 
-fn report(measures: &[Measure]) -> io::Result<()> {
+fn report(measures: &[Measurement]) -> io::Result<()> {
     print_table(measures);
     let json = serde_json::to_string_pretty(measures)?;
     fs::write(root().join("target/bench.json"), json + "\n")
@@ -141,8 +141,8 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
 }
 
 /// Appends the browser benchmarks to `measures`; `None` if no browser is available.
-async fn measure_page(measures: &mut Vec<Measure>) -> io::Result<Option<()>> {
-    let server = CommandServer::start();
+async fn measure_page(measures: &mut Vec<Measurement>) -> io::Result<Option<()>> {
+    let server = CliServer::start();
     measures.push(download_size::measure(&server)?);
     let Some(soon) = first_visit::measure(&server).await else { return Ok(None) };
     measures.extend(soon);
@@ -157,9 +157,9 @@ fn median(mut values: Vec<f64>) -> f64 {
     values[values.len() / 2]
 }
 
-fn print_table(measures: &[Measure]) {
+fn print_table(measures: &[Measurement]) {
     println!("{:<48} {:>12} {:<6} {:>10}  verdict", "measure", "value", "unit", "goal");
-    for Measure { name, value, unit, goal, verdict, .. } in measures {
+    for Measurement { name, value, unit, goal, verdict, .. } in measures {
         println!("{name:<48} {value:>12.1} {unit:<6} {goal:>10}  {verdict}");
     }
 }
@@ -170,9 +170,9 @@ mod tests {
 
     #[test]
     fn a_measure_knows_whether_its_goal_is_met() {
-        assert!(Measure::new("speed", 5000.0, "x", Goal::AtLeast(5000.0)).met);
-        let heavy = Measure::new("size", 612.0, "KB", Goal::Under(600.0));
+        assert!(Measurement::new("speed", 5000.0, "x", Goal::AtLeast(5000.0)).met);
+        let heavy = Measurement::new("size", 612.0, "KB", Goal::Under(600.0));
         assert_eq!((heavy.met, heavy.verdict.as_str()), (false, "missed by 12.0 KB"));
-        assert!(!Measure::new("size", 600.0, "KB", Goal::Under(600.0)).met);
+        assert!(!Measurement::new("size", 600.0, "KB", Goal::Under(600.0)).met);
     }
 }

@@ -5,14 +5,14 @@
 
 use std::env;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use serde_json::Value;
 
-use super::{Goal, Measure, memory};
-use crate::browser::{Browser, CommandServer, Page, Screen, Theme, Twin};
+use super::{Goal, Measurement, memory};
+use crate::browser::{Browser, CliServer, Page, Screen, Theme, Twin};
 
 /// The environment variable that makes the ten-minute run play in real time.
-const TRUE_MINUTES: &str = "HASHSLOT_TEN_MINUTES";
+const REAL_TIME_VAR: &str = "HASHSLOT_TEN_MINUTES";
 
 /// Runs `steps` on `cluster` and returns a link to the start of that run.
 fn run(cluster: &str, steps: &str) -> String {
@@ -22,7 +22,7 @@ fn run(cluster: &str, steps: &str) -> String {
     );
     let mut twin = Twin::of_text(&source);
     twin.play();
-    twin.seek(Span::ZERO);
+    twin.seek(SimDuration::ZERO);
     twin.link()
 }
 
@@ -34,7 +34,7 @@ const ONE_FAILOVER: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 15s";
 const TEN_MINUTES: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 595s";
 
 /// Runs the playback benchmarks; `None` if no browser is available.
-pub async fn measure(server: &CommandServer) -> Option<Vec<Measure>> {
+pub async fn measure(server: &CliServer) -> Option<Vec<Measurement>> {
     let browser = Browser::start().await?;
     let mut measures = Vec::new();
     let url = |link: String| format!("{}#{link}", server.url);
@@ -42,34 +42,34 @@ pub async fn measure(server: &CommandServer) -> Option<Vec<Measure>> {
     let page = open(&browser, &url(run(SIX, FAILOVERS))).await;
     let frames = frames(&page, "10 times", 10).await;
     let name = "frame at 10 times, 6 nodes, 95th";
-    measures.push(Measure::new(name, frames.p95_ms, "ms", Goal::Under(20.0)));
+    measures.push(Measurement::new(name, frames.p95_ms, "ms", Goal::Under(20.0)));
 
     let name = "frames a second at 10 times, 6 nodes";
-    measures.push(Measure::new(name, frames.per_second.round(), "1/s", Goal::AtLeast(60.0)));
+    measures.push(Measurement::new(name, frames.per_second.round(), "1/s", Goal::AtLeast(60.0)));
     let longest = thousand_clicks(&page).await;
     let name = "1000 clicks on step and back, longest task";
-    measures.push(Measure::new(name, longest, "ms", Goal::Under(50.0)));
+    measures.push(Measurement::new(name, longest, "ms", Goal::Under(50.0)));
 
     let page = open(&browser, &url(run(THREE_HUNDRED, ONE_FAILOVER))).await;
     let frames = super::playback::frames(&page, "real time", 15).await;
     let name = "frames a second in real time, 300 nodes";
-    measures.push(Measure::new(name, frames.per_second, "1/s", Goal::AtLeast(30.0)));
+    measures.push(Measurement::new(name, frames.per_second, "1/s", Goal::AtLeast(30.0)));
     drop(browser);
 
     let browser = Browser::start().await?;
     let page = open(&browser, &url(run(SIX, TEN_MINUTES))).await;
-    let is_true = env::var_os(TRUE_MINUTES).is_some();
-    let frames = match is_true {
+    let is_real_time = env::var_os(REAL_TIME_VAR).is_some();
+    let frames = match is_real_time {
         true => super::playback::frames(&page, "real time", 610).await,
         false => super::playback::frames(&page, "100 times", 12).await,
     };
     assert!(frames.played_s > 590.0, "ten minutes were played, not {} s", frames.played_s);
-    let name = match is_true {
+    let name = match is_real_time {
         true => "own memory of the page's process, 10 min",
         false => "own memory of the page's process, 600 s at 100x",
     };
     let megabytes = memory::renderer_mb(browser.driver_id());
-    measures.push(Measure::new(name, megabytes?, "MB", Goal::Under(200.0)));
+    measures.push(Measurement::new(name, megabytes?, "MB", Goal::Under(200.0)));
     Some(measures)
 }
 

@@ -5,11 +5,11 @@
 use std::fs;
 use std::time::Instant;
 
-use hashslot_core::base::{ActorId, Span, slot_of_key};
+use hashslot_core::base::{ActorId, SimDuration, slot_of_key};
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 
-use super::{Goal, Measure, median};
+use super::{Goal, Measurement, median};
 
 /// A cluster size (half of the nodes are masters) and its measured duration. The duration is a
 /// multiple of half the node timeout, the period of the pings.
@@ -17,11 +17,11 @@ use super::{Goal, Measure, median};
 struct Size {
     nodes: u16,
     node_timeout_ms: u64,
-    run: Span,
+    run: SimDuration,
 }
 
 const fn size(nodes: u16, node_timeout_ms: u64, run_s: u64) -> Size {
-    Size { nodes, node_timeout_ms, run: Span::from_secs(run_s) }
+    Size { nodes, node_timeout_ms, run: SimDuration::from_secs(run_s) }
 }
 
 const SIX: Size = size(6, 2_000, 6_000);
@@ -42,18 +42,18 @@ const SIZES: [Size; 8] = [
 const KEYS: u32 = 1_000_000;
 
 /// Runs the scaling benchmarks and prints the scaling table.
-pub fn measure() -> Vec<Measure> {
+pub fn measure() -> Vec<Measurement> {
     let mut measures = Vec::new();
     let began = Instant::now();
     let mut thousand = form(THOUSAND);
     let founding_s = began.elapsed().as_secs_f64();
     let (name, unit) = ("founding 1000 nodes, node-timeout 15 s", "s");
-    measures.push(Measure::new(name, founding_s, unit, Goal::Under(120.0)));
-    let found = grow(&mut thousand, THOUSAND, Level::Off);
+    measures.push(Measurement::new(name, founding_s, unit, Goal::Under(120.0)));
+    let found = run_cost(&mut thousand, THOUSAND, Level::Off);
     measures.push(speed("native, 1000 nodes, node-timeout 15 s", &found, 4.0));
     if let Some(megabytes) = peak_mb() {
         let name = "peak memory, 1000 nodes";
-        measures.push(Measure::new(name, megabytes, "MB", Goal::Under(500.0)));
+        measures.push(Measurement::new(name, megabytes, "MB", Goal::Under(500.0)));
     }
     drop(thousand);
     for (name, size, level, least) in [
@@ -62,15 +62,15 @@ pub fn measure() -> Vec<Measure> {
         ("native, 6 nodes, trace on facts", SIX, Level::Facts, 10_000.0),
         ("native, 6 nodes, no trace", SIX, Level::Off, 60_000.0),
     ] {
-        measures.push(speed(name, &grow(&mut form(size), size, level), least));
+        measures.push(speed(name, &run_cost(&mut form(size), size, level), least));
     }
     print_growth();
     measures.extend(million_keys());
     measures
 }
 
-fn speed(name: &'static str, growth: &Growth, least: f64) -> Measure {
-    Measure::new(name, growth.speed, "x", Goal::AtLeast(least))
+fn speed(name: &'static str, cost: &RunCost, least: f64) -> Measurement {
+    Measurement::new(name, cost.speed, "x", Goal::AtLeast(least))
 }
 
 fn form(size: Size) -> World {
@@ -80,7 +80,7 @@ fn form(size: Size) -> World {
 }
 
 /// The speed and message cost of a run at one cluster size.
-struct Growth {
+struct RunCost {
     /// The speed as a multiple of real time.
     speed: f64,
     /// Bus messages delivered per simulated second.
@@ -90,7 +90,7 @@ struct Growth {
 }
 
 /// Runs the world three times and returns the cost, using the median time.
-fn grow(world: &mut World, size: Size, level: Level) -> Growth {
+fn run_cost(world: &mut World, size: Size, level: Level) -> RunCost {
     let mut times = Vec::new();
     let before = delivered(world);
     for _ in 0..3 {
@@ -101,7 +101,7 @@ fn grow(world: &mut World, size: Size, level: Level) -> Growth {
     let run_s = size.run.micros() as f64 / 1e6;
     let messages = (delivered(world) - before) / (3.0 * run_s);
     let real_s = median(times);
-    Growth { speed: run_s / real_s, messages, cost_ns: real_s * 1e9 / (messages * run_s) }
+    RunCost { speed: run_s / real_s, messages, cost_ns: real_s * 1e9 / (messages * run_s) }
 }
 
 /// The sum of `cluster_stats_messages_received` over all nodes.
@@ -133,7 +133,7 @@ fn print_growth() {
         "nodes", "node-timeout", "messages/s", "ns per message", "real time x"
     );
     for size in SIZES {
-        let Growth { speed, messages, cost_ns } = grow(&mut form(size), size, Level::Off);
+        let RunCost { speed, messages, cost_ns } = run_cost(&mut form(size), size, Level::Off);
         let Size { nodes, node_timeout_ms, .. } = size;
         println!("{nodes:>6} {node_timeout_ms:>13} {messages:>12.0} {cost_ns:>15.0} {speed:>12.1}");
     }
@@ -141,16 +141,16 @@ fn print_growth() {
 }
 
 /// Measures a checkpoint of six nodes with a million keys, and the first write after it.
-fn million_keys() -> [Measure; 2] {
+fn million_keys() -> [Measurement; 2] {
     let mut world = form(SIX);
     let mut trace = Trace::new(Level::Off);
     for number in 0..KEYS {
         set(&mut world, number, &mut trace);
         if number % 1_000 == 0 {
-            world.run_for(Span::from_millis(10), &mut trace);
+            world.run_for(SimDuration::from_millis(10), &mut trace);
         }
     }
-    world.run_for(Span::from_secs(2), &mut trace);
+    world.run_for(SimDuration::from_secs(2), &mut trace);
     let mut kept = Vec::new();
     let (mut checkpoints, mut writes) = (Vec::new(), Vec::new());
     for number in 0..21 {
@@ -160,12 +160,12 @@ fn million_keys() -> [Measure; 2] {
         let began = Instant::now();
         set(&mut world, number, &mut trace);
         writes.push(began.elapsed().as_secs_f64() * 1e3);
-        world.run_for(Span::from_secs(1), &mut trace);
+        world.run_for(SimDuration::from_secs(1), &mut trace);
     }
     let goal = Goal::Under(1.0);
     [
-        Measure::new("checkpoint with 1,000,000 keys", median(checkpoints), "ms", goal),
-        Measure::new("first write after it", median(writes), "ms", goal),
+        Measurement::new("checkpoint with 1,000,000 keys", median(checkpoints), "ms", goal),
+        Measurement::new("first write after it", median(writes), "ms", goal),
     ]
 }
 

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::world::WORKLOAD;
-use super::{Goal, Measure};
+use super::{Goal, Measurement};
 use crate::browser::{Browser, FileServer, Screen, Theme};
 
 /// A worker script that times a ten-minute run and a thousand seeks in it.
@@ -70,10 +70,10 @@ fn start_script() -> String {
 }
 
 const SECONDS_MAX: u32 = 600;
-const ANSWER: &str = "return window.trial ?? null;";
+const POLL_RESULT: &str = "return window.trial ?? null;";
 
 /// Runs the worker benchmarks; empty if no browser is available.
-pub async fn measure() -> Vec<Measure> {
+pub async fn measure() -> Vec<Measurement> {
     let Some(browser) = Browser::start().await else {
         return Vec::new();
     };
@@ -84,12 +84,12 @@ pub async fn measure() -> Vec<Measure> {
     page.evaluate(&start_script()).await;
     // A thousand nodes take longer than the timeout of a single wait.
     for _ in 0..SECONDS_MAX {
-        if !page.evaluate(ANSWER).await.is_null() {
+        if !page.evaluate(POLL_RESULT).await.is_null() {
             break;
         }
         tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     }
-    let answer = page.wait_for_value(ANSWER).await;
+    let answer = page.wait_for_value(POLL_RESULT).await;
     let value = |index: usize| match &answer[index] {
         Value::Number(number) => number.as_f64().unwrap_or(f64::NAN),
         _ => panic!("the trial broke: {answer}"),
@@ -97,11 +97,11 @@ pub async fn measure() -> Vec<Measure> {
     let fast = Goal::AtLeast(500.0);
     let quick = Goal::Under(16.0);
     vec![
-        Measure::new("Chromium, trace on", value(0), "x", Goal::AtLeast(10_000.0)),
-        Measure::new("Chromium, trace on, workload 20/s", value(1), "x", fast),
-        Measure::new("Chromium seek, 95th", value(2), "ms", quick),
-        Measure::new("Chromium seek, 95th, workload 20/s", value(3), "ms", quick),
-        Measure::new("Chromium, 1000 nodes, trace on facts", value(4), "x", Goal::AtLeast(1.0)),
-        Measure::new("Chromium, memory for 1000 nodes", value(5), "MB", Goal::Under(500.0)),
+        Measurement::new("Chromium, trace on", value(0), "x", Goal::AtLeast(10_000.0)),
+        Measurement::new("Chromium, trace on, workload 20/s", value(1), "x", fast),
+        Measurement::new("Chromium seek, 95th", value(2), "ms", quick),
+        Measurement::new("Chromium seek, 95th, workload 20/s", value(3), "ms", quick),
+        Measurement::new("Chromium, 1000 nodes, trace on facts", value(4), "x", Goal::AtLeast(1.0)),
+        Measurement::new("Chromium, memory for 1000 nodes", value(5), "MB", Goal::Under(500.0)),
     ]
 }

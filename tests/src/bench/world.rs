@@ -2,27 +2,32 @@
 
 use std::time::Instant;
 
-use hashslot_core::base::{Dice, Span};
+use hashslot_core::base::{SimDuration, SimRng};
 use hashslot_core::sim::step::Step;
 use hashslot_core::sim::{Level, Session, Setup, Trace, World};
 
-use super::{Goal, Measure};
+use super::{Goal, Measurement};
 
 /// The measured run: 3+3 nodes, node-timeout 2000 ms, ten minutes.
-const RUN: Span = Span::from_secs(600);
+const RUN: SimDuration = SimDuration::from_secs(600);
 const SEEKS: usize = 1_000;
 /// The workload step of the benchmarks that use one.
 pub const WORKLOAD: &str = "$ workload 20/s";
 
 /// Runs the native speed and seek benchmarks.
-pub fn measure() -> Vec<Measure> {
+pub fn measure() -> Vec<Measurement> {
     let fast = Goal::AtLeast(5_000.0);
     let quick = Goal::Under(16.0);
     vec![
-        Measure::new("native, trace on", speed(None), "x", fast),
-        Measure::new("native, trace on, workload 20/s", speed(Some(WORKLOAD)), "x", fast),
-        Measure::new("native seek, 95th", seek_p95_ms(None), "ms", quick),
-        Measure::new("native seek, 95th, workload 20/s", seek_p95_ms(Some(WORKLOAD)), "ms", quick),
+        Measurement::new("native, trace on", speed(None), "x", fast),
+        Measurement::new("native, trace on, workload 20/s", speed(Some(WORKLOAD)), "x", fast),
+        Measurement::new("native seek, 95th", seek_p95_ms(None), "ms", quick),
+        Measurement::new(
+            "native seek, 95th, workload 20/s",
+            seek_p95_ms(Some(WORKLOAD)),
+            "ms",
+            quick,
+        ),
     ]
 }
 
@@ -61,10 +66,10 @@ fn seek_p95_ms(workload: Option<&str>) -> f64 {
     }
     session.run_for(RUN);
     let origin = session.world().origin();
-    let mut dice = Dice::new(1, "seeks", 0);
+    let mut rng = SimRng::new(1, "seeks", 0);
     let mut times: Vec<f64> = (0..SEEKS)
         .map(|_| {
-            let moment = origin + Span::from_micros(dice.below(RUN.micros()));
+            let moment = origin + SimDuration::from_micros(rng.range(RUN.micros()));
             let start = Instant::now();
             session.seek(moment);
             start.elapsed().as_secs_f64() * 1e3

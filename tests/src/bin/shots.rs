@@ -7,10 +7,12 @@
 
 use std::env;
 
-use hashslot_tests::browser::{Browser, Caller, FileServer, SCENES, Scene, Screen, Served, Theme};
+use hashslot_tests::browser::{
+    Browser, FileServer, InlineClient, SCENES, Scene, Screen, Served, Theme,
+};
 
-const DESKS: [Screen; 3] = [Screen::DESKTOP, Screen::TABLET, Screen::PHONE];
-const HALLS: [Screen; 1] = [Screen::HALL];
+const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::TABLET, Screen::PHONE];
+const PROJECTORS: [Screen; 1] = [Screen::PROJECTOR];
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() {
@@ -20,7 +22,7 @@ async fn main() {
     };
     let server = FileServer::start().await;
     for scene in SCENES {
-        let screens: &[Screen] = if scene.is_for_hall { &HALLS } else { &DESKS };
+        let screens: &[Screen] = if scene.is_for_projector { &PROJECTORS } else { &SCREENS };
         for &screen in screens {
             for theme in [Theme::Light, Theme::Dark] {
                 let name = format!("{}-{}-{}", scene.name, screen.width, theme.name());
@@ -30,7 +32,7 @@ async fn main() {
             }
         }
     }
-    for screen in DESKS {
+    for screen in SCREENS {
         for theme in [Theme::Light, Theme::Dark] {
             let name = format!("{SERVED}-{}-{}", screen.width, theme.name());
             if name.contains(&wanted) {
@@ -47,16 +49,16 @@ async fn shoot_served(browser: &Browser, (screen, theme): (Screen, Theme), name:
     let served = Served::at(7000, &[]);
     let page = browser.open(&served.url, screen, theme).await;
     page.wait_for_text("#far-end", "connected").await;
-    let mut caller = Caller::to(served.port(1));
+    let mut client = InlineClient::connect(served.port(1));
     for key in ["foo", "hello", "user:1"] {
-        caller.ask(&format!("GET {key}")).expect("it is answered");
+        client.command(&format!("GET {key}")).expect("it is answered");
     }
-    let mut caller = Caller::to(served.port(0));
+    let mut client = InlineClient::connect(served.port(0));
     page.wait_for_text("#far-end", "2 clients are connected").await;
-    page.still().await;
-    caller.ask("GET foo").expect("it is answered");
+    page.wait_until_stable().await;
+    client.command("GET foo").expect("it is answered");
     page.find("#stage .message").await;
-    page.picture("target/shots", name).await;
+    page.screenshot_to("target/shots", name).await;
     println!("target/shots/{name}.png");
 }
 
@@ -68,7 +70,7 @@ async fn shoot(
     name: &str,
 ) {
     let page = scene.open(browser, &server.url, screen, theme).await;
-    page.still().await;
-    page.picture("target/shots", name).await;
+    page.wait_until_stable().await;
+    page.screenshot_to("target/shots", name).await;
     println!("target/shots/{name}.png");
 }

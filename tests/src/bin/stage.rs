@@ -6,8 +6,8 @@
 
 #[cfg(unix)]
 fn main() {
-    if let Err(trouble) = stage::hold() {
-        eprintln!("{trouble}");
+    if let Err(error) = stage::hold() {
+        eprintln!("{error}");
         std::process::exit(2);
     }
 }
@@ -20,23 +20,23 @@ fn main() {
 #[cfg(unix)]
 mod stage {
     use hashslot::real::docker::Docker;
-    use hashslot::real::{Afterwards, Cluster, Options, Program, Target, Trouble};
+    use hashslot::real::{CleanupPolicy, Cluster, LiveError, Options, ServerBinary, Target};
     use hashslot_core::node::Version;
     use hashslot_core::sim::Setup;
     use hashslot_core::sim::step::Line;
 
-    pub fn hold() -> Result<(), Trouble> {
+    pub fn hold() -> Result<(), LiveError> {
         let mut words = std::env::args().skip(1);
         let target = match words.next().as_deref() {
-            Some("processes") => Target::Processes(Program::find(Version::default())?),
+            Some("processes") => Target::Processes(ServerBinary::find(Version::default())?),
             Some(word) if word.starts_with("docker=") => {
                 Target::Docker(Docker::find(&word["docker=".len()..])?)
             }
-            _ => return Err(Trouble::new("usage: stage processes|docker=IMAGE [keep]")),
+            _ => return Err(LiveError::new("usage: stage processes|docker=IMAGE [keep]")),
         };
         let mut options = Options::default();
         if words.next().as_deref() == Some("keep") {
-            options.afterwards = Afterwards::Leave;
+            options.afterwards = CleanupPolicy::Leave;
         }
         let mut cluster = Cluster::on(&target, &Setup { masters: 2, ..empty() }, options)?;
         // The cut creates firewall rules that must be cleaned up too; it may be unsupported here.

@@ -44,12 +44,12 @@ impl Page {
         };
         self.evaluate(&format!("if (!window.axe) {{ {axe}\n }} return true;")).await;
         let found = self.evaluate(&format!("return (async () => {{ {RUN} }})();")).await;
-        let breaches = found.as_array().expect("axe gives a list");
-        breaches.iter().map(|breach| format!("{screen_name}\n{}", tell(breach))).collect()
+        let violations = found.as_array().expect("axe gives a list");
+        violations.iter().map(|breach| format!("{screen_name}\n{}", describe(breach))).collect()
     }
 }
 
-fn tell(breach: &Value) -> String {
+fn describe(breach: &Value) -> String {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let mut lines = vec![format!(
         "  {} ({}, {} times): {}",

@@ -74,7 +74,7 @@ impl Build {
     }
 }
 
-fn type_of(name: &str) -> &'static str {
+fn content_type(name: &str) -> &'static str {
     match name.rsplit_once('.').map(|(_, extension)| extension) {
         Some("html") => "text/html",
         Some("js") => "text/javascript",
@@ -110,8 +110,10 @@ impl BuildServer {
             async move {
                 let name = Some(uri.path().trim_start_matches('/')).filter(|name| !name.is_empty());
                 let name = name.unwrap_or("index.html");
-                let head =
-                    [(header::CONTENT_TYPE, type_of(name)), (header::CACHE_CONTROL, "no-cache")];
+                let head = [
+                    (header::CONTENT_TYPE, content_type(name)),
+                    (header::CACHE_CONTROL, "no-cache"),
+                ];
                 match files.get(name) {
                     Some(bytes) => (head, bytes.clone()).into_response(),
                     None => StatusCode::NOT_FOUND.into_response(),

@@ -53,7 +53,7 @@ const FLAGS: [&str; 13] = [
 ];
 
 /// Chromium starts as root only with its sandbox disabled.
-const FLAG_OF_ROOT: &str = "--no-sandbox";
+const ROOT_FLAG: &str = "--no-sandbox";
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -109,25 +109,25 @@ impl Drop for Browser {
 /// Builds the session capabilities. The driver creates a fresh profile and deletes it at the end.
 fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
     let mut wanted = ChromeCapabilities::new();
-    let said = "capabilities are plain JSON";
-    for flag in FLAGS.into_iter().chain(is_root().then_some(FLAG_OF_ROOT)) {
-        wanted.add_arg(flag).expect(said);
+    let reason = "capabilities are plain JSON";
+    for flag in FLAGS.into_iter().chain(is_root().then_some(ROOT_FLAG)) {
+        wanted.add_arg(flag).expect(reason);
     }
     if storage == Storage::Blocked {
         let settings = json!({ "profile.default_content_setting_values.cookies": 2 });
-        wanted.add_experimental_option("prefs", settings).expect(said);
+        wanted.add_experimental_option("prefs", settings).expect(reason);
     }
     // The headless shell does not support preferences.
     let shell = programs.headless_shell.as_ref().filter(|_| storage == Storage::Open);
-    wanted.set_binary(&shell.unwrap_or(&programs.chromium).to_string_lossy()).expect(said);
-    wanted.set_browser_log_level(LoggingPrefsLogLevel::All).expect(said);
-    wanted.set_logging_prefs("performance", LoggingPrefsLogLevel::All).expect(said);
+    wanted.set_binary(&shell.unwrap_or(&programs.chromium).to_string_lossy()).expect(reason);
+    wanted.set_browser_log_level(LoggingPrefsLogLevel::All).expect(reason);
+    wanted.set_logging_prefs("performance", LoggingPrefsLogLevel::All).expect(reason);
     wanted
 }
 
 /// Builds a command that runs `program` without `CAP_SYS_NICE`. As root, Chromium would raise its
 /// priority and distort the timing of real servers that run next to it.
-fn modest(program: &Path) -> Command {
+fn without_sys_nice(program: &Path) -> Command {
     const SETPRIV: &str = "/usr/bin/setpriv";
     if !is_root() || !Path::new(SETPRIV).exists() {
         return Command::new(program);
@@ -146,7 +146,7 @@ struct Driver {
 impl Driver {
     fn start(program: &Path) -> Driver {
         let port = ports::take(1);
-        let mut process = modest(program)
+        let mut process = without_sys_nice(program)
             .arg(format!("--port={port}"))
             .stdout(Stdio::piped())
             .stderr(Stdio::null())

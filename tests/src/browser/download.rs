@@ -17,8 +17,8 @@ impl Page {
         if path.exists() {
             fs::remove_file(&path).expect("target can be written");
         }
-        let wish = json!({ "behavior": "allow", "downloadPath": folder });
-        self.command("Browser.setDownloadBehavior", wish).await;
+        let params = json!({ "behavior": "allow", "downloadPath": folder });
+        self.cdp("Browser.setDownloadBehavior", params).await;
         self.click(button).await;
         // Chromium creates an empty file first, and then moves the complete one there.
         let read = || fs::read(&path).ok().filter(|bytes| !bytes.is_empty());

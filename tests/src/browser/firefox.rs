@@ -56,7 +56,7 @@ impl Firefox {
             return None;
         };
         let process = Process { child, profile };
-        let stream = BufReader::new(until(|| TcpStream::connect(("127.0.0.1", port)).ok()));
+        let stream = BufReader::new(poll(|| TcpStream::connect(("127.0.0.1", port)).ok()));
         let mut firefox = Firefox { stream, _process: process };
         firefox.receive();
         firefox.call("WebDriver:NewSession", &json!({}));
@@ -74,7 +74,7 @@ impl Firefox {
         self.call("WebDriver:Navigate", &json!({ "url": format!("{url}#lesson={lesson}") }));
         let is_ready =
             "return !!document.querySelector('#primary') && !!document.querySelector('.node');";
-        until(|| (self.evaluate(is_ready) == json!(true)).then_some(()));
+        poll(|| (self.evaluate(is_ready) == json!(true)).then_some(()));
         assert_eq!(self.evaluate("return innerWidth;"), json!(screen.width));
         self.evaluate(&inspection::install());
         loop {
@@ -110,7 +110,7 @@ impl Firefox {
     }
 }
 
-fn until<T>(mut check: impl FnMut() -> Option<T>) -> T {
+fn poll<T>(mut check: impl FnMut() -> Option<T>) -> T {
     let begun = Instant::now();
     loop {
         if let Some(found) = check() {

@@ -19,19 +19,19 @@ pub mod key {
 }
 
 /// The maximum number of tab stops on a page.
-const STOPS_MAX: usize = 150;
+const TAB_STOPS_MAX: usize = 150;
 
 impl Page {
     /// Presses Tab and asserts that the focus is visible.
     pub async fn tab(&self) {
         self.press(key::TAB).await;
-        self.assert_focus_is_seen().await;
+        self.assert_focus_visible().await;
     }
 
     /// Presses Tab until the element has the focus, asserting that the focus is visible at each
     /// stop.
     pub async fn tab_to(&self, selector: &str) {
-        for _ in 0..STOPS_MAX {
+        for _ in 0..TAB_STOPS_MAX {
             if self.has_focus(selector).await {
                 return;
             }
@@ -45,7 +45,7 @@ impl Page {
     pub async fn tab_around(&self) -> (Vec<String>, Vec<String>) {
         self.evaluate("document.activeElement?.blur(); return true;").await;
         let (mut stops, mut unseen) = (Vec::new(), Vec::new());
-        for _ in 0..STOPS_MAX {
+        for _ in 0..TAB_STOPS_MAX {
             self.press(key::TAB).await;
             let focus = self.evaluate(FOCUS).await;
             // The end of the page; the next Tab wraps to the first stop.
@@ -53,12 +53,12 @@ impl Page {
             if stops.first().is_some_and(|first| first == name) {
                 return (stops, unseen);
             }
-            if let Some(trouble) = focus["trouble"].as_str() {
-                unseen.push(format!("{name}: {trouble}"));
+            if let Some(problem) = focus["trouble"].as_str() {
+                unseen.push(format!("{name}: {problem}"));
             }
             stops.push(name.to_owned());
         }
-        panic!("more than {STOPS_MAX} stops: {stops:?}");
+        panic!("more than {TAB_STOPS_MAX} stops: {stops:?}");
     }
 
     pub async fn has_focus(&self, selector: &str) -> bool {
@@ -69,7 +69,7 @@ impl Page {
 
     /// Waits until `condition` holds and the element exists, and then brings the focus to it and
     /// into view. Usually the page has done both, and this takes one round trip.
-    pub(super) async fn reach_by_keys(&self, condition: &str, selector: &str) {
+    pub(super) async fn focus_by_keys(&self, condition: &str, selector: &str) {
         let script = format!(
             "const wanted = document.querySelector({});
             if (!wanted || !(() => {{ {condition} }})()) return null;
@@ -87,37 +87,37 @@ impl Page {
     /// Presses Page Down until the focused element is visible. New text is shown from its start, so
     /// the control after it may be below the fold.
     pub async fn scroll_to_focus(&self) {
-        let script = format!("return {AT_REST}.then(() => {{ {FOCUS} }});");
+        let script = format!("return {SCROLL_ENDED}.then(() => {{ {FOCUS} }});");
         let mut focus = self.evaluate(&script).await;
         for _ in 0..PAGES_MAX {
-            if ![OFF_SCREEN, COVERED].iter().any(|trouble| focus["trouble"] == *trouble) {
+            if ![OFF_SCREEN, COVERED].iter().any(|problem| focus["trouble"] == *problem) {
                 break;
             }
             self.press(key::PAGE_DOWN).await;
             focus = self.evaluate(&script).await;
         }
-        seen(&focus);
+        assert_visible(&focus);
     }
 
     /// The reason why the focused element is not visible; `None` if it is.
-    pub async fn focus_trouble(&self) -> Option<String> {
+    pub async fn focus_problem(&self) -> Option<String> {
         self.evaluate(FOCUS).await["trouble"].as_str().map(str::to_owned)
     }
 
     /// Asserts that an element has the focus and that the focus is visible.
-    pub async fn assert_focus_is_seen(&self) {
-        seen(&self.evaluate(FOCUS).await);
+    pub async fn assert_focus_visible(&self) {
+        assert_visible(&self.evaluate(FOCUS).await);
     }
 }
 
 /// Asserts that a result of [`FOCUS`] describes a visible focus.
-fn seen(focus: &Value) {
+fn assert_visible(focus: &Value) {
     assert!(!focus.is_null(), "the focus is nowhere");
     assert!(focus["trouble"].is_null(), "the focus is not seen: {focus}");
 }
 
 /// A promise that resolves when the lesson has stopped scrolling.
-const AT_REST: &str = "new Promise((done) => {
+const SCROLL_ENDED: &str = "new Promise((done) => {
     let [before, calm] = [-1, 0];
     const look = () => {
         const now = document.querySelector('main')?.scrollTop ?? 0;

@@ -44,14 +44,14 @@ pub(crate) use crate::binary::root;
 pub use builds::{Build, BuildServer};
 pub use chromium::{Browser, HOST, Storage};
 pub use firefox::Firefox;
-pub use input::{Hand, Spot};
+pub use input::{InputDevice, Point};
 pub use keyboard::key;
 pub use large::{LARGE, LARGE_NODES, LARGE_TITLE};
 pub use page::{Page, Screen, Theme};
 pub use play::play_lesson;
 pub use scenes::{SCENES, Scene};
-pub use served::{Caller, GLANCE, Record, Served};
-pub use servers::{CommandServer, FileServer};
+pub use served::{InlineClient, RecordFile, SHORT_WAIT, Served};
+pub use servers::{CliServer, FileServer};
 pub use study::{LONG_RUN, LOSING_RUN, lesson_of, open_study};
 pub use twin::Twin;
 

@@ -21,7 +21,7 @@ impl Screen {
     pub const TABLET: Screen = Screen { width: 1024, height: 768 };
     pub const PHONE: Screen = Screen { width: 390, height: 844 };
     /// A classroom projector.
-    pub const HALL: Screen = Screen { width: 1920, height: 1080 };
+    pub const PROJECTOR: Screen = Screen { width: 1920, height: 1080 };
 }
 
 /// The emulated `prefers-color-scheme`.
@@ -51,7 +51,7 @@ impl Page {
     pub(super) async fn open(session: WebDriver, url: &str, screen: Screen, theme: Theme) -> Page {
         let mut page = Page::blank(session, screen, theme).await;
         page.url = url.to_owned();
-        page.go(url).await;
+        page.goto(url).await;
         page
     }
 
@@ -59,23 +59,23 @@ impl Page {
     pub(super) async fn blank(session: WebDriver, screen: Screen, theme: Theme) -> Page {
         let page = Page { session, url: "about:blank".to_owned(), is_crash_expected: false };
         page.resize(screen).await;
-        page.prefer(theme).await;
-        page.go("about:blank").await;
+        page.set_theme(theme).await;
+        page.goto("about:blank").await;
         page
     }
 
     /// Emulates the system's color scheme preference.
-    pub async fn prefer(&self, theme: Theme) {
+    pub async fn set_theme(&self, theme: Theme) {
         // An element cannot be clicked during smooth scrolling.
         let media = json!([
             { "name": "prefers-color-scheme", "value": theme.name() },
             { "name": "prefers-reduced-motion", "value": "reduce" },
         ]);
-        self.command("Emulation.setEmulatedMedia", json!({ "features": media })).await;
+        self.cdp("Emulation.setEmulatedMedia", json!({ "features": media })).await;
     }
 
     /// Navigates to a URL.
-    pub async fn go(&self, url: &str) {
+    pub async fn goto(&self, url: &str) {
         self.session.goto(url).await.expect("the server answers");
     }
 
@@ -92,19 +92,19 @@ impl Page {
 
     /// Sets the origin's storage quota in bytes. It does not apply to `localStorage`.
     pub async fn limit_storage(&self, bytes: u32) {
-        let wanted = json!({ "origin": origin(&self.url), "quotaSize": bytes });
-        self.command("Storage.overrideQuotaForOrigin", wanted).await;
+        let params = json!({ "origin": origin(&self.url), "quotaSize": bytes });
+        self.cdp("Storage.overrideQuotaForOrigin", params).await;
     }
 
     /// Pastes the clipboard into the focused element.
     pub async fn paste(&self) {
         let press = json!({ "type": "keyDown", "modifiers": 2, "key": "v", "commands": ["paste"] });
-        self.command("Input.dispatchKeyEvent", press).await;
+        self.cdp("Input.dispatchKeyEvent", press).await;
     }
 
     /// Emulates print media.
     pub async fn print(&self) {
-        self.command("Emulation.setEmulatedMedia", json!({ "media": "print" })).await;
+        self.cdp("Emulation.setEmulatedMedia", json!({ "media": "print" })).await;
         self.evaluate("dispatchEvent(new Event('beforeprint')); return true;").await;
     }
 
@@ -121,10 +121,10 @@ impl Page {
     /// Sets the viewport size; `mobile` enables Chromium's mobile emulation.
     pub(super) async fn resize_as(&self, screen: Screen, mobile: Value) {
         let Screen { width, height } = screen;
-        let wanted = json!({
+        let params = json!({
             "width": width, "height": height, "deviceScaleFactor": 1, "mobile": mobile,
         });
-        self.command("Emulation.setDeviceMetricsOverride", wanted).await;
+        self.cdp("Emulation.setDeviceMetricsOverride", params).await;
     }
 
     /// Waits for the element that a CSS selector matches.
@@ -137,16 +137,16 @@ impl Page {
     }
 
     pub async fn click(&self, selector: &str) {
-        self.touch_element(selector, async |element| element.click().await).await;
+        self.with_element(selector, async |element| element.click().await).await;
     }
 
     /// Types text into an element.
-    pub async fn enter(&self, selector: &str, text: &str) {
-        self.touch_element(selector, async |element| element.send_keys(text).await).await;
+    pub async fn type_into(&self, selector: &str, text: &str) {
+        self.with_element(selector, async |element| element.send_keys(text).await).await;
     }
 
     /// Applies an action to an element, looking it up again if the reference has gone stale.
-    async fn touch_element(
+    async fn with_element(
         &self,
         selector: &str,
         touch: impl AsyncFn(WebElement) -> WebDriverResult<()>,
@@ -173,7 +173,7 @@ impl Page {
     }
 
     /// Waits until two consecutive samples of the document are equal, for at most 20 samples.
-    pub async fn still(&self) {
+    pub async fn wait_until_stable(&self) {
         let look = "return new Promise((found) => setTimeout(() => found(
             document.body.innerHTML.length + document.body.textContent), 120));";
         let mut before = self.evaluate(look).await;
@@ -188,11 +188,11 @@ impl Page {
 
     /// Saves a screenshot to `target/screenshots`.
     pub async fn screenshot(&self, name: &str) {
-        self.picture("target/screenshots", name).await;
+        self.screenshot_to("target/screenshots", name).await;
     }
 
     /// Saves a screenshot to `folder`, relative to the repository root.
-    pub async fn picture(&self, folder: &str, name: &str) {
+    pub async fn screenshot_to(&self, folder: &str, name: &str) {
         let folder = root().join(folder);
         fs::create_dir_all(&folder).expect("target can be written");
         let picture = self.session.screenshot_as_png().await.expect("Chromium takes pictures");
@@ -217,12 +217,12 @@ impl Page {
         assert!(bad.is_empty(), "the console has errors: {bad:#?}");
 
         let home = origin(&self.url);
-        let asked = self.requested().await;
+        let urls = self.requested().await;
         let address = self.url.split('#').next().unwrap_or_default().to_owned();
-        assert!(asked.contains(&address), "requests are seen at all: {asked:?}");
-        let strangers: Vec<&String> =
-            asked.iter().filter(|url| url.contains("://") && origin(url) != home).collect();
-        assert!(strangers.is_empty(), "the page asked others: {strangers:#?}");
+        assert!(urls.contains(&address), "requests are seen at all: {urls:?}");
+        let third_party: Vec<&String> =
+            urls.iter().filter(|url| url.contains("://") && origin(url) != home).collect();
+        assert!(third_party.is_empty(), "the page asked others: {third_party:#?}");
     }
 
     /// The URLs requested since the last call.
@@ -238,7 +238,7 @@ impl Page {
     }
 
     /// Sends a Chrome DevTools Protocol command.
-    pub async fn command(&self, name: &str, params: Value) -> Value {
+    pub async fn cdp(&self, name: &str, params: Value) -> Value {
         let sent = self.session.cdp().send_raw(name, params).await;
         sent.unwrap_or_else(|error| panic!("Chromium knows {name}: {error}"))
     }

@@ -5,28 +5,28 @@
 //! that the stage showed is compared with the twin: no node may be marked as failing before another
 //! node's view says so.
 
-use hashslot_core::lab::Ask;
-use hashslot_core::lesson::{Block, Predict, Quiz, RunnerAsk};
+use hashslot_core::lab::RequestKind;
+use hashslot_core::lesson::{Block, Predict, Quiz, RunnerRequest};
 use serde_json::json;
 
-use super::input::Hand;
+use super::input::InputDevice;
 use super::keyboard::key;
 use super::page::Page;
 use super::twin::{self, Twin};
 
 /// Plays the built-in lesson that is open in `page` to its end.
-pub async fn play_lesson(page: &Page, lesson: &str, hand: Hand) {
+pub async fn play_lesson(page: &Page, lesson: &str, device: InputDevice) {
     let twin = Twin::of_lesson(lesson);
-    let mut player = Player { page, hand, twin, questions: 0 };
+    let mut player = Player { page, device, twin, questions: 0 };
     page.find("#engine[data-ready=true]").await;
     page.use_manual_clock().await;
     page.record().await;
     for _ in 0..400 {
-        let ask = player.twin.waits_for();
-        if hand == Hand::Touch {
+        let ask = player.twin.next_action();
+        if device == InputDevice::Touch {
             page.assert_fits().await;
         }
-        if ask == RunnerAsk::Done {
+        if ask == RunnerRequest::Done {
             return player.finish().await;
         }
         player.answer(&ask).await;
@@ -36,15 +36,15 @@ pub async fn play_lesson(page: &Page, lesson: &str, hand: Hand) {
 
 struct Player<'a> {
     page: &'a Page,
-    hand: Hand,
+    device: InputDevice,
     twin: Twin,
     questions: usize,
 }
 
 impl Player<'_> {
-    async fn answer(&mut self, ask: &RunnerAsk) {
+    async fn answer(&mut self, ask: &RunnerRequest) {
         match ask {
-            RunnerAsk::Perform { action, .. } => {
+            RunnerRequest::Perform { action, .. } => {
                 let block = self.twin.shown().lesson.block;
                 let lab = &self.twin.lesson().blocks[block];
                 if !matches!(lab, Block::Lab(lab) if lab.is_setup()) {
@@ -57,37 +57,37 @@ impl Player<'_> {
                     self.press_when(&is_next, "#primary.run").await;
                     self.skip_playback().await;
                 }
-                self.twin.ask(Ask::RunBlock { block });
+                self.twin.request(RequestKind::RunBlock { block });
             }
-            RunnerAsk::Predict { block } => {
+            RunnerRequest::Predict { block } => {
                 let option = self.option_of(*block);
                 self.choose(*block, &[option]).await;
-                self.twin.ask(Ask::Choose { option });
+                self.twin.request(RequestKind::Choose { option });
             }
-            RunnerAsk::Quiz { block } => {
+            RunnerRequest::Quiz { block } => {
                 let options = self.options_of(*block);
                 self.choose(*block, &options).await;
-                self.twin.ask(Ask::ChooseAll { options });
+                self.twin.request(RequestKind::ChooseAll { options });
             }
-            RunnerAsk::Verdict { block, chosen, right, counter, .. } => {
+            RunnerRequest::Verdict { block, chosen, right, counter, .. } => {
                 let predict = self.predict(*block);
                 let has_counter = !predict.options[*chosen].counters.is_empty();
                 if *right != Some(*chosen) && has_counter && counter.is_none() {
                     self.press(&format!("[data-block='{block}'] .what-if")).await;
-                    self.twin.ask(Ask::WhatIf { option: *chosen });
+                    self.twin.request(RequestKind::WhatIf { option: *chosen });
                     self.page.find(&format!("[data-block='{block}'] .counter")).await;
                 } else {
                     self.press(&format!("[data-block='{block}'] .continue")).await;
-                    self.twin.ask(Ask::Continue);
+                    self.twin.request(RequestKind::Continue);
                 }
             }
-            RunnerAsk::Goal { block } => {
+            RunnerRequest::Goal { block } => {
                 self.press(&format!("[data-block='{block}'] .give-up")).await;
-                self.twin.ask(Ask::Continue);
+                self.twin.request(RequestKind::Continue);
             }
-            RunnerAsk::QuizVerdict { block, .. } | RunnerAsk::GoalVerdict { block, .. } => {
+            RunnerRequest::QuizVerdict { block, .. } | RunnerRequest::GoalVerdict { block, .. } => {
                 self.press(&format!("[data-block='{block}'] .continue")).await;
-                self.twin.ask(Ask::Continue);
+                self.twin.request(RequestKind::Continue);
             }
             other => panic!("a learner is never asked for {other:?}"),
         }
@@ -98,13 +98,13 @@ impl Player<'_> {
     async fn finish(mut self) {
         let page = self.page;
         page.find("#the-end").await;
-        let pictures = page.pictures().await;
+        let pictures = page.recorded_frames().await;
         assert!(pictures.len() > 3, "the stage was seen: {pictures:?}");
-        let untrue = self.twin.untrue(&pictures);
+        let untrue = self.twin.false_marks(&pictures);
         assert!(untrue.is_empty(), "shown before anybody believed it: {untrue:?}");
-        if self.hand == Hand::Mouse {
-            self.twin.ask(Ask::Seek { elapsed: hashslot_core::base::Span::MAX });
-            let believed = twin::believed(self.twin.shown());
+        if self.device == InputDevice::Mouse {
+            self.twin.request(RequestKind::Seek { elapsed: hashslot_core::base::SimDuration::MAX });
+            let believed = twin::failure_marks(self.twin.shown());
             let seen = pictures.iter().any(|picture| !picture.marks.is_empty());
             assert!(seen || believed.is_empty(), "beliefs are shown: {believed:?}");
         }
@@ -130,9 +130,9 @@ impl Player<'_> {
     fn option_of(&mut self, block: usize) -> usize {
         self.questions += 1;
         let options = &self.predict(block).options;
-        let wanted = |option: &hashslot_core::lesson::Choice| match self.hand {
-            Hand::Mouse | Hand::Touch => !option.counters.is_empty(),
-            Hand::Keyboard => option.counters.is_empty() && option.never.is_none(),
+        let wanted = |option: &hashslot_core::lesson::Choice| match self.device {
+            InputDevice::Mouse | InputDevice::Touch => !option.counters.is_empty(),
+            InputDevice::Keyboard => option.counters.is_empty() && option.never.is_none(),
         };
         options.iter().position(wanted).unwrap_or(self.questions % options.len())
     }
@@ -140,8 +140,9 @@ impl Player<'_> {
     /// Picks quiz options: the right ones, or with the keyboard the first wrong one.
     fn options_of(&self, block: usize) -> Vec<usize> {
         let options = &self.quiz(block).options;
-        let is_wanted = |&index: &usize| options[index].is_right != (self.hand == Hand::Keyboard);
-        let most = if self.hand == Hand::Keyboard { 1 } else { options.len() };
+        let is_wanted =
+            |&index: &usize| options[index].is_right != (self.device == InputDevice::Keyboard);
+        let most = if self.device == InputDevice::Keyboard { 1 } else { options.len() };
         (0..options.len()).filter(is_wanted).take(most).collect()
     }
 
@@ -149,8 +150,8 @@ impl Player<'_> {
     async fn choose(&mut self, block: usize, options: &[usize]) {
         let page = self.page;
         let card = format!("[data-block='{block}'] form.card");
-        match self.hand {
-            Hand::Mouse | Hand::Touch => {
+        match self.device {
+            InputDevice::Mouse | InputDevice::Touch => {
                 for option in options {
                     let input = format!("{card} .option:nth-of-type({}) input", option + 1);
                     self.press(&input).await;
@@ -158,7 +159,7 @@ impl Player<'_> {
                 }
                 self.press(&format!("{card} .commit[aria-disabled=false]")).await;
             }
-            Hand::Keyboard => self.choose_by_keys(&card, options).await,
+            InputDevice::Keyboard => self.choose_by_keys(&card, options).await,
         }
         self.skip_playback().await;
         page.find(&format!("{card} .verdict")).await;
@@ -170,13 +171,13 @@ impl Player<'_> {
         let page = self.page;
         let first = format!("{card} #primary");
         let is_focused = format!("return document.activeElement.matches({});", json!(first));
-        page.reach_by_keys(&is_focused, &first).await;
+        page.focus_by_keys(&is_focused, &first).await;
         let is_circle = page.evaluate("return document.activeElement.type === 'radio';").await;
         for option in options {
             let input = format!("{card} .option:nth-of-type({}) input", option + 1);
             while !page.has_focus(&input).await {
                 page.press(if is_circle == json!(true) { key::DOWN } else { key::TAB }).await;
-                page.assert_focus_is_seen().await;
+                page.assert_focus_visible().await;
             }
             let checked = format!("{input}:checked");
             let script = format!("return !!document.querySelector({});", json!(checked));
@@ -197,13 +198,13 @@ impl Player<'_> {
     /// Waits until the JavaScript `condition` returns `true`, then activates a control.
     async fn press_when(&mut self, condition: &str, selector: &str) {
         let page = self.page;
-        if self.hand == Hand::Keyboard {
-            page.reach_by_keys(condition, selector).await;
+        if self.device == InputDevice::Keyboard {
+            page.focus_by_keys(condition, selector).await;
             return page.press(key::ENTER).await;
         }
         page.wait_in_page(condition).await;
-        match self.hand {
-            Hand::Touch => page.tap(selector).await,
+        match self.device {
+            InputDevice::Touch => page.tap(selector).await,
             _ => page.click(selector).await,
         }
     }

@@ -1,6 +1,6 @@
 //! The progress that the page stores in the browser.
 
-use hashslot_core::lesson::RunnerAsk;
+use hashslot_core::lesson::RunnerRequest;
 use serde_json::json;
 
 use super::page::Page;
@@ -20,7 +20,7 @@ impl Page {
                 let stored = self.wait_for_value(&read).await;
                 let stored = stored.as_str().expect("the storage holds text");
                 let (_, link) = stored.split_once(' ').expect("a state, and a link");
-                if let RunnerAsk::Perform { action, .. } = Twin::of_text(link).waits_for()
+                if let RunnerRequest::Perform { action, .. } = Twin::of_text(link).next_action()
                     && action.to_string().contains(step)
                 {
                     return stored.to_owned();

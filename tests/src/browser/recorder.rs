@@ -14,7 +14,7 @@ pub type Mark = (u16, u16, String);
 
 /// The failure marks shown at one time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Picture {
+pub struct StageFrame {
     /// Microseconds since the cluster was formed.
     pub elapsed: u64,
     pub marks: BTreeSet<Mark>,
@@ -48,19 +48,20 @@ impl Page {
     }
 
     /// The distinct frames recorded so far.
-    pub(super) async fn pictures(&self) -> Vec<Picture> {
+    pub(super) async fn recorded_frames(&self) -> Vec<StageFrame> {
         let seen = self.evaluate("return [...window.pictures.values()];").await;
-        let pictures: BTreeSet<Picture> = seen.as_array().into_iter().flatten().map(read).collect();
+        let pictures: BTreeSet<StageFrame> =
+            seen.as_array().into_iter().flatten().map(read).collect();
         pictures.into_iter().collect()
     }
 }
 
-fn read(picture: &Value) -> Picture {
+fn read(picture: &Value) -> StageFrame {
     let port = |value: &Value| value.as_u64().and_then(|port| u16::try_from(port).ok());
     let mark =
         |mark: &Value| Some((port(&mark[0])?, port(&mark[1])?, mark[2].as_str()?.to_owned()));
     let elapsed = picture["elapsed"].as_u64().expect("the timeline says where it is");
     let marks = picture["marks"].as_array().expect("a list");
     let marks = marks.iter().map(|it| mark(it).expect("a mark says of whom and by whom")).collect();
-    Picture { elapsed, marks }
+    StageFrame { elapsed, marks }
 }

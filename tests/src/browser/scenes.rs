@@ -1,7 +1,7 @@
 //! Predefined UI states for screenshots and accessibility audits. Each is opened through a link.
 
-use hashslot_core::lab::Ask;
-use hashslot_core::lesson::RunnerAsk;
+use hashslot_core::lab::RequestKind;
+use hashslot_core::lesson::RunnerRequest;
 
 use super::page::{Page, Screen, Theme};
 use super::twin::Twin;
@@ -12,66 +12,70 @@ pub struct Scene {
     pub name: &'static str,
     /// Builds the URL fragment.
     address: fn() -> String,
-    acts: &'static [Act],
+    actions: &'static [SceneAction],
     /// Whether the scene is in presentation mode, for a projector.
-    pub is_for_hall: bool,
+    pub is_for_projector: bool,
 }
 
 /// An action that sets up a scene.
-enum Act {
+enum SceneAction {
     Key(&'static str),
     Click(&'static str),
     /// Waits for an element.
-    See(&'static str),
+    WaitFor(&'static str),
     /// Scrolls an element into view.
-    Show(&'static str),
+    ScrollTo(&'static str),
     /// Drops a lesson file that has errors.
     DropBroken,
 }
 
-use Act::{Click, DropBroken, Key, See, Show};
+use SceneAction::{Click, DropBroken, Key, ScrollTo, WaitFor};
 
 const LESSON: &str = "a-master-dies";
 
 /// All scenes.
 pub const SCENES: &[Scene] = &[
-    scene("newcomer", || "lesson=first-five-minutes".to_owned(), &[See("#primary")]),
-    scene("without-a-cluster", || "lesson=locks".to_owned(), &[See("#primary")]),
-    scene("before-the-failover", || at("kill 7001"), &[]),
-    scene("during-the-failover", || at("7001 as FAIL"), &[]),
-    scene("after-the-failover", || at("7004 is now master"), &[]),
+    scene("newcomer", || "lesson=first-five-minutes".to_owned(), &[WaitFor("#primary")]),
+    scene("without-a-cluster", || "lesson=locks".to_owned(), &[WaitFor("#primary")]),
+    scene("before-the-failover", || link_at("kill 7001"), &[]),
+    scene("during-the-failover", || link_at("7001 as FAIL"), &[]),
+    scene("after-the-failover", || link_at("7004 is now master"), &[]),
     scene("own-runs", own_runs, &[]),
-    scene("events", || at("7001 as FAIL"), &[Key("1"), See("#dock")]),
-    scene("beliefs", || at("7001 as FAIL"), &[Key("2"), See("#dock")]),
-    scene("why", || at("7004 is now master"), &[Click("#why"), See("#because")]),
-    scene("slots", || at("7004 is now master"), &[Key("4"), See("#dock")]),
-    scene("writes", || at("7004 is now master"), &[Key("5"), See("#dock")]),
-    scene("terminal", || at("7001 as FAIL"), &[Key("`"), See("#terminal")]),
-    scene("share", || at("7001 as FAIL"), &[Key("s"), See("[role=dialog], dialog")]),
-    scene("keys", || at("7001 as FAIL"), &[Key("?"), See("[role=dialog], dialog")]),
-    scene("layers", || at("7001 as FAIL"), &[Click("#view summary"), See("#view[open]")]),
-    scene("goal", goal, &[Show(".goal")]),
-    scene("ending", ending, &[Show("#the-end")]),
-    scene("prediction", || prediction(&[]), &[Show(".predict .commit")]),
-    scene("verdict", || prediction(&[Ask::Choose { option: 2 }]), &[Show(".verdict")]),
-    scene("counter-run", counter_run, &[Show(".counter")]),
-    scene("broken-lesson", || at("7001 as FAIL"), &[DropBroken, See("[role=alert]")]),
+    scene("events", || link_at("7001 as FAIL"), &[Key("1"), WaitFor("#dock")]),
+    scene("beliefs", || link_at("7001 as FAIL"), &[Key("2"), WaitFor("#dock")]),
+    scene("why", || link_at("7004 is now master"), &[Click("#why"), WaitFor("#because")]),
+    scene("slots", || link_at("7004 is now master"), &[Key("4"), WaitFor("#dock")]),
+    scene("writes", || link_at("7004 is now master"), &[Key("5"), WaitFor("#dock")]),
+    scene("terminal", || link_at("7001 as FAIL"), &[Key("`"), WaitFor("#terminal")]),
+    scene("share", || link_at("7001 as FAIL"), &[Key("s"), WaitFor("[role=dialog], dialog")]),
+    scene("keys", || link_at("7001 as FAIL"), &[Key("?"), WaitFor("[role=dialog], dialog")]),
+    scene("layers", || link_at("7001 as FAIL"), &[Click("#view summary"), WaitFor("#view[open]")]),
+    scene("goal", goal, &[ScrollTo(".goal")]),
+    scene("ending", ending, &[ScrollTo("#the-end")]),
+    scene("prediction", || prediction(&[]), &[ScrollTo(".predict .commit")]),
+    scene("verdict", || prediction(&[RequestKind::Choose { option: 2 }]), &[ScrollTo(".verdict")]),
+    scene("counter-run", counter_run, &[ScrollTo(".counter")]),
+    scene("broken-lesson", || link_at("7001 as FAIL"), &[DropBroken, WaitFor("[role=alert]")]),
     Scene {
         name: "present",
-        address: || at("7004 is now master"),
-        acts: &[Key("p"), See(".presenting")],
-        is_for_hall: true,
+        address: || link_at("7004 is now master"),
+        actions: &[Key("p"), WaitFor(".presenting")],
+        is_for_projector: true,
     },
     Scene {
         name: "present-a-question",
         address: || prediction(&[]),
-        acts: &[Key("p"), Show(".presenting .predict .uncover")],
-        is_for_hall: true,
+        actions: &[Key("p"), ScrollTo(".presenting .predict .uncover")],
+        is_for_projector: true,
     },
 ];
 
-const fn scene(name: &'static str, address: fn() -> String, acts: &'static [Act]) -> Scene {
-    Scene { name, address, acts, is_for_hall: false }
+const fn scene(
+    name: &'static str,
+    address: fn() -> String,
+    actions: &'static [SceneAction],
+) -> Scene {
+    Scene { name, address, actions, is_for_projector: false }
 }
 
 /// A lesson with several kinds of errors.
@@ -86,15 +90,15 @@ impl Scene {
         let page = browser.open(&address, screen, theme).await;
         page.find("#engine[data-ready=true]").await;
         page.find("#stage .node").await;
-        for act in self.acts {
+        for act in self.actions {
             match act {
                 Key(key) => {
                     page.evaluate("document.activeElement?.blur(); return true;").await;
                     page.press(key).await;
                 }
                 Click(selector) => page.click(selector).await,
-                See(selector) => drop(page.find(selector).await),
-                Show(selector) => {
+                WaitFor(selector) => drop(page.find(selector).await),
+                ScrollTo(selector) => {
                     let part = page.find(selector).await;
                     part.scroll_into_view().await.expect("it is on the page");
                 }
@@ -106,7 +110,7 @@ impl Scene {
 }
 
 /// A link to "A master dies" at the first timeline mark whose text contains `moment`.
-fn at(moment: &str) -> String {
+fn link_at(moment: &str) -> String {
     let mut twin = Twin::of_lesson(LESSON);
     twin.play_until(|shown| shown.marks.iter().any(|mark| mark.text.contains(moment)));
     twin.seek_mark(moment);
@@ -120,41 +124,41 @@ fn own_runs() -> String {
     twin.play_until(|shown| shown.marks.iter().any(|mark| mark.text.contains(is_over)));
     for line in ["$ kill 7002", "$ partition 7000 | 7001 7002 7003 7004 7005"] {
         twin.seek_mark(is_over);
-        twin.line(line);
-        twin.line("$ run 15s");
-        twin.ask(Ask::BackToLesson);
+        twin.run_line(line);
+        twin.run_line("$ run 15s");
+        twin.request(RequestKind::BackToLesson);
     }
-    twin.ask(Ask::Switch { branch: 2 });
+    twin.request(RequestKind::Switch { branch: 2 });
     twin.link()
 }
 
 /// A link to the first prediction, after the requests `asks`.
-fn prediction(asks: &[Ask]) -> String {
+fn prediction(asks: &[RequestKind]) -> String {
     let mut twin = Twin::of_lesson(LESSON);
-    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Predict { .. }));
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Predict { .. }));
     for ask in asks {
-        twin.ask(ask.clone());
+        twin.request(ask.clone());
     }
-    twin.seek(hashslot_core::base::Span::MAX);
+    twin.seek(hashslot_core::base::SimDuration::MAX);
     twin.link()
 }
 
 fn goal() -> String {
     let mut twin = Twin::of_lesson(LESSON);
-    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Goal { .. }));
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
     twin.link()
 }
 
 fn ending() -> String {
     let mut twin = Twin::of_lesson(LESSON);
     twin.play();
-    twin.ask(Ask::CatchUp);
+    twin.request(RequestKind::CatchUp);
     twin.link()
 }
 
 /// A link to a wrong answer and its counter-run.
 fn counter_run() -> String {
-    prediction(&[Ask::Choose { option: 2 }, Ask::WhatIf { option: 2 }])
+    prediction(&[RequestKind::Choose { option: 2 }, RequestKind::WhatIf { option: 2 }])
 }
 
 impl Page {

@@ -12,7 +12,7 @@ use crate::wait::TIMEOUT;
 use crate::{binary, ports};
 
 /// How long to wait when no reply is expected.
-pub const GLANCE: Duration = Duration::from_millis(600);
+pub const SHORT_WAIT: Duration = Duration::from_millis(600);
 
 /// `hashslot serve --redis` on free ports, killed on drop.
 pub struct Served {
@@ -43,12 +43,12 @@ impl Served {
             page_port: ports::take(1),
             options: options.iter().map(|&option| option.to_owned()).collect(),
         };
-        served.start_again();
+        served.restart();
         served
     }
 
     /// Starts a new cluster on the same ports.
-    pub fn start_again(&mut self) {
+    pub fn restart(&mut self) {
         let ports = [self.page_port.to_string(), self.first_port.to_string()];
         let mut process = Command::new(binary())
             .args(["serve", "--redis", "--no-open", "--port", &ports[0]])
@@ -66,7 +66,7 @@ impl Served {
         // Drain stdout so that the server never blocks on it.
         std::thread::spawn(move || lines.count());
         self.process = Some(process);
-        drop(Caller::to(self.first_port));
+        drop(InlineClient::connect(self.first_port));
     }
 
     /// Kills the server.
@@ -101,15 +101,15 @@ impl Drop for Served {
 }
 
 /// A blocking TCP client that sends inline commands.
-pub struct Caller(BufReader<TcpStream>);
+pub struct InlineClient(BufReader<TcpStream>);
 
-impl Caller {
+impl InlineClient {
     /// Connects, retrying until the port accepts.
-    pub fn to(port: u16) -> Caller {
+    pub fn connect(port: u16) -> InlineClient {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             match TcpStream::connect(("127.0.0.1", port)) {
-                Ok(socket) => return Caller(BufReader::new(socket)),
+                Ok(socket) => return InlineClient(BufReader::new(socket)),
                 Err(error) => assert!(Instant::now() < deadline, "{port}: {error}"),
             }
             std::thread::sleep(Duration::from_millis(20));
@@ -117,9 +117,9 @@ impl Caller {
     }
 
     /// Sends an inline command and returns the first line of the reply.
-    pub fn ask(&mut self, line: &str) -> io::Result<String> {
+    pub fn command(&mut self, line: &str) -> io::Result<String> {
         self.send(line)?;
-        self.hear(TIMEOUT)
+        self.read_line(TIMEOUT)
     }
 
     pub fn send(&mut self, line: &str) -> io::Result<()> {
@@ -127,7 +127,7 @@ impl Caller {
     }
 
     /// Reads the next line. Fails on EOF, or if none arrives `within` the timeout.
-    pub fn hear(&mut self, within: Duration) -> io::Result<String> {
+    pub fn read_line(&mut self, within: Duration) -> io::Result<String> {
         self.0.get_ref().set_read_timeout(Some(within))?;
         let mut line = String::new();
         match self.0.read_line(&mut line)? {
@@ -138,12 +138,12 @@ impl Caller {
 }
 
 /// A temporary file for `--record`, removed on drop.
-pub struct Record(PathBuf);
+pub struct RecordFile(PathBuf);
 
-impl Record {
-    pub fn new(name: &str) -> Record {
+impl RecordFile {
+    pub fn new(name: &str) -> RecordFile {
         let file = format!("hashslot-{}-{name}.session", std::process::id());
-        Record(std::env::temp_dir().join(file))
+        RecordFile(std::env::temp_dir().join(file))
     }
 
     pub fn path(&self) -> &str {
@@ -155,7 +155,7 @@ impl Record {
     }
 }
 
-impl Drop for Record {
+impl Drop for RecordFile {
     fn drop(&mut self) {
         // The file does not exist if nothing was recorded.
         fs::remove_file(&self.0).ok();

@@ -12,23 +12,23 @@ use super::site;
 use crate::binary;
 
 /// `hashslot serve` on a free port, killed on drop.
-pub struct CommandServer {
+pub struct CliServer {
     process: Child,
     pub url: String,
 }
 
-impl CommandServer {
+impl CliServer {
     /// The URL that opens a built-in lesson.
     pub fn lesson(&self, id: &str) -> String {
         format!("{}#lesson={id}", self.url)
     }
 
-    pub fn start() -> CommandServer {
-        CommandServer::start_with(&[])
+    pub fn start() -> CliServer {
+        CliServer::start_with(&[])
     }
 
     /// Starts `hashslot serve` with extra arguments.
-    pub fn start_with(more: &[&str]) -> CommandServer {
+    pub fn start_with(more: &[&str]) -> CliServer {
         let mut process = Command::new(binary())
             .args(["serve", "--no-open", "--port", "0"])
             .args(more)
@@ -43,11 +43,11 @@ impl CommandServer {
             .find(|word| word.starts_with("http://"))
             .expect("its first line has the address")
             .to_owned();
-        CommandServer { process, url }
+        CliServer { process, url }
     }
 }
 
-impl Drop for CommandServer {
+impl Drop for CliServer {
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.process.kill();
@@ -80,7 +80,7 @@ impl FileServer {
     }
 
     /// Starts the server so that requests for the file `name` never complete.
-    pub async fn start_without_answer_to(name: &str) -> FileServer {
+    pub async fn start_hanging_on(name: &str) -> FileServer {
         let path = format!("{}/{name}", Self::PATH);
         Self::listen(Router::new().route(&path, get(std::future::pending::<()>))).await
     }

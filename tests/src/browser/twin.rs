@@ -7,123 +7,128 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use hashslot_core::base::Span;
-use hashslot_core::lab::{Answer, Ask, Lab, Pause, Request, Shown};
-use hashslot_core::lesson::{Lesson, RunnerAsk};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{Lab, Pause, Request, RequestKind, ResponseKind, ViewState};
+use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_core::node::Opinion;
 
-use super::recorder::{Mark, Picture};
+use super::recorder::{Mark, StageFrame};
 
 /// A native lab with an open lesson.
 pub struct Twin {
     lab: Lab,
     lesson: Arc<Lesson>,
-    shown: Shown,
+    shown: ViewState,
 }
 
 impl Twin {
     /// Opens a built-in lesson.
     pub fn of_lesson(id: &str) -> Twin {
-        Twin::open(Ask::Open { lesson: id.to_owned() })
+        Twin::open(RequestKind::Open { lesson: id.to_owned() })
     }
 
     /// Opens a lesson source or a link.
     pub fn of_text(source: &str) -> Twin {
-        Twin::open(Ask::OpenText { file: "test.md".to_owned(), source: source.to_owned() })
+        Twin::open(RequestKind::OpenText { file: "test.md".to_owned(), source: source.to_owned() })
     }
 
-    fn open(ask: Ask) -> Twin {
+    fn open(ask: RequestKind) -> Twin {
         let mut lab = Lab::new();
         match lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer) {
-            Some(Answer::Opened { lesson, shown, .. }) => Twin { lab, lesson, shown: *shown },
+            Some(ResponseKind::Opened { lesson, shown, .. }) => Twin { lab, lesson, shown: *shown },
             other => panic!("the lesson does not open: {other:?}"),
         }
     }
 
-    fn handle(&mut self, ask: Ask) -> Answer {
+    fn handle(&mut self, ask: RequestKind) -> ResponseKind {
         self.lab.handle(Request { id: 0, ask }).remove(0).answer
     }
 
     /// Sends a request whose response is a new state, and returns that state.
-    pub fn ask(&mut self, ask: Ask) -> &Shown {
+    pub fn request(&mut self, ask: RequestKind) -> &ViewState {
         match self.handle(ask.clone()) {
-            Answer::Shown(shown) | Answer::Did { shown, .. } => self.shown = *shown,
+            ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } => self.shown = *shown,
             other => panic!("{ask:?} shows nothing: {other:?}"),
         }
         &self.shown
     }
 
     /// Runs a script line as the learner.
-    pub fn line(&mut self, line: &str) -> &Shown {
-        self.ask(Ask::Do { line: line.to_owned() })
+    pub fn run_line(&mut self, line: &str) -> &ViewState {
+        self.request(RequestKind::Do { line: line.to_owned() })
     }
 
     pub fn lesson(&self) -> &Lesson {
         &self.lesson
     }
 
-    pub fn shown(&self) -> &Shown {
+    pub fn shown(&self) -> &ViewState {
         &self.shown
     }
 
     /// Skips prose and look blocks, and returns the lesson's next request.
-    pub fn waits_for(&mut self) -> RunnerAsk {
-        while matches!(self.shown.lesson.ask, RunnerAsk::Show { .. } | RunnerAsk::Look { .. }) {
-            self.ask(Ask::Continue);
+    pub fn next_action(&mut self) -> RunnerRequest {
+        while matches!(
+            self.shown.lesson.ask,
+            RunnerRequest::Show { .. } | RunnerRequest::Look { .. }
+        ) {
+            self.request(RequestKind::Continue);
         }
         self.shown.lesson.ask.clone()
     }
 
     /// Plays until the predicate holds or the lesson ends, answering questions with their first
     /// option.
-    pub fn play_until(&mut self, is_there: impl Fn(&Shown) -> bool) -> &Shown {
+    pub fn play_until(&mut self, predicate: impl Fn(&ViewState) -> bool) -> &ViewState {
         for _ in 0..400 {
-            let ask = self.waits_for();
-            if is_there(&self.shown) || self.shown.lesson.pause == Pause::Over {
+            let ask = self.next_action();
+            if predicate(&self.shown) || self.shown.lesson.pause == Pause::Over {
                 return &self.shown;
             }
             match ask {
-                RunnerAsk::Predict { .. } => self.ask(Ask::Choose { option: 0 }),
-                RunnerAsk::Quiz { .. } => self.ask(Ask::ChooseAll { options: vec![0] }),
-                _ => self.ask(Ask::Continue),
+                RunnerRequest::Predict { .. } => self.request(RequestKind::Choose { option: 0 }),
+                RunnerRequest::Quiz { .. } => {
+                    self.request(RequestKind::ChooseAll { options: vec![0] })
+                }
+                _ => self.request(RequestKind::Continue),
             };
         }
         panic!("the lesson has no end");
     }
 
     /// Plays the whole lesson.
-    pub fn play(&mut self) -> &Shown {
+    pub fn play(&mut self) -> &ViewState {
         self.play_until(|_| false)
     }
 
-    pub fn seek(&mut self, elapsed: Span) -> &Shown {
-        self.ask(Ask::Seek { elapsed })
+    pub fn seek(&mut self, elapsed: SimDuration) -> &ViewState {
+        self.request(RequestKind::Seek { elapsed })
     }
 
     /// Seeks to the first timeline mark whose text contains `text`.
-    pub fn seek_mark(&mut self, text: &str) -> &Shown {
+    pub fn seek_mark(&mut self, text: &str) -> &ViewState {
         let mark = self.shown.marks.iter().find(|mark| mark.text.contains(text));
         let position = mark.unwrap_or_else(|| panic!("{text} is a moment")).position;
-        self.ask(Ask::ShowEvent { position })
+        self.request(RequestKind::ShowEvent { position })
     }
 
     /// The URL fragment of a link to this lab.
     pub fn link(&mut self) -> String {
-        match self.handle(Ask::Link) {
-            Answer::Link { text } => text,
+        match self.handle(RequestKind::Link) {
+            ResponseKind::Link { text } => text,
             other => panic!("no link: {other:?}"),
         }
     }
 
     /// The marks in the recorded frames that no node's view had at that time. A step takes no time,
     /// so the views both before and after a step at that time count.
-    pub(super) fn untrue(&mut self, pictures: &[Picture]) -> Vec<(u64, Mark)> {
+    pub(super) fn false_marks(&mut self, pictures: &[StageFrame]) -> Vec<(u64, Mark)> {
         let mut found = Vec::new();
-        for Picture { elapsed, marks } in pictures.iter().filter(|it| !it.marks.is_empty()) {
-            self.seek(Span::from_micros(elapsed.saturating_sub(1)));
-            let mut believed = believed(&self.shown);
-            self.seek(Span::from_micros(*elapsed));
-            believed.extend(super::twin::believed(&self.shown));
+        for StageFrame { elapsed, marks } in pictures.iter().filter(|it| !it.marks.is_empty()) {
+            self.seek(SimDuration::from_micros(elapsed.saturating_sub(1)));
+            let mut believed = failure_marks(&self.shown);
+            self.seek(SimDuration::from_micros(*elapsed));
+            believed.extend(super::twin::failure_marks(&self.shown));
             found.extend(marks.difference(&believed).map(|mark| (*elapsed, mark.clone())));
         }
         found
@@ -131,7 +136,7 @@ impl Twin {
 }
 
 /// The PFAIL and FAIL marks in the nodes' views.
-pub fn believed(shown: &Shown) -> BTreeSet<Mark> {
+pub fn failure_marks(shown: &ViewState) -> BTreeSet<Mark> {
     let name = |opinion| match opinion {
         Opinion::Pfail | Opinion::Sdown => Some("pfail".to_owned()),
         Opinion::Fail | Opinion::Odown => Some("fail".to_owned()),

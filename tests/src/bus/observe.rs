@@ -7,32 +7,36 @@ use bytes::Bytes;
 use hashslot_core::base::split_args;
 use hashslot_core::store::Reply;
 
-use super::script::{Link, OTHERS, STRANGER, named, with_ids};
+use super::script::{ALL_PEERS, Link, UNKNOWN_PEER, with_ids, with_names};
 use super::side::Side;
 
 /// The observable state of a node after a step, as lines.
-pub type Seen = Vec<String>;
+pub type Observed = Vec<String>;
 
 /// Appends a node's links, sent messages, CLUSTER replies and nodes.conf to `seen`, then its log
 /// lines `written`.
-pub fn look(side: &mut impl Side, written: Vec<String>, seen: &mut Seen) -> io::Result<()> {
-    for peer in OTHERS {
-        for link in [Link::Nodes, Link::Peers] {
+pub fn observe(side: &mut impl Side, written: Vec<String>, seen: &mut Observed) -> io::Result<()> {
+    for peer in ALL_PEERS {
+        for link in [Link::Outbound, Link::Inbound] {
             seen.push(format!("{link:?} links to {peer}: {}", side.links(peer, link)));
-            let mut heard = side.heard(peer, link);
+            let mut received = side.take_received(peer, link);
             // Other peers may announce the unknown node's address, so it can have several links in
             // any order.
-            if peer == STRANGER {
-                heard.sort_by(|one, other| one.text.cmp(&other.text));
+            if peer == UNKNOWN_PEER {
+                received.sort_by(|one, other| one.text.cmp(&other.text));
             }
-            seen.extend(heard.iter().map(|heard| named(&format!("{peer} hears {}", heard.text))));
+            seen.extend(
+                received
+                    .iter()
+                    .map(|received| with_names(&format!("{peer} hears {}", received.text))),
+            );
         }
     }
     for line in ["CLUSTER NODES", "CLUSTER INFO"] {
         // These commands time out only on a busy machine; retry.
         let mut reply = None;
         while reply.is_none() {
-            reply = side.ask(&call(line))?;
+            reply = side.command(&parse_command(line))?;
         }
         let Some(Reply::Bulk(text)) = &reply else { panic!("{line}: {reply:?}") };
         let text = String::from_utf8_lossy(text);
@@ -47,7 +51,7 @@ const FILE: &str = "nodes.conf";
 
 /// The sorted rows of a node table, without ping and pong times. Also drops the node's own address
 /// and, for nodes.conf, the link state, which that file does not keep current.
-fn rows(table: &str, text: &str) -> Seen {
+fn rows(table: &str, text: &str) -> Observed {
     let row = |line: &str| {
         let mut words: Vec<&str> = line.split_whitespace().collect();
         if words.len() > 7 {
@@ -59,9 +63,9 @@ fn rows(table: &str, text: &str) -> Seen {
                 words.remove(1);
             }
         }
-        named(&format!("{table}: {}", words.join(" ")))
+        with_names(&format!("{table}: {}", words.join(" ")))
     };
-    let mut rows: Seen = text.lines().filter(|line| !line.is_empty()).map(row).collect();
+    let mut rows: Observed = text.lines().filter(|line| !line.is_empty()).map(row).collect();
     rows.sort();
     rows
 }
@@ -78,14 +82,14 @@ const INFO: [&str; 8] = [
     "cluster_my_epoch",
 ];
 
-fn info(text: &str) -> Seen {
-    let is_told = |line: &&str| INFO.iter().any(|name| line.starts_with(name));
-    text.lines().filter(is_told).map(|line| line.trim_end().to_owned()).collect()
+fn info(text: &str) -> Observed {
+    let is_compared = |line: &&str| INFO.iter().any(|name| line.starts_with(name));
+    text.lines().filter(is_compared).map(|line| line.trim_end().to_owned()).collect()
 }
 
 /// Prefixes of log lines that are not compared, because they are periodic, concern sockets, or
 /// contain a random ID.
-const OTHER_LINES: [&str; 9] = [
+const IGNORED_LOG_LINES: [&str; 9] = [
     "# Setting secondary replication ID",
     "- Accept",
     "- Connection with Node",
@@ -97,18 +101,18 @@ const OTHER_LINES: [&str; 9] = [
     "- I/O error",
 ];
 
-fn log(lines: Vec<String>) -> Seen {
-    let is_other = |line: &String| OTHER_LINES.iter().any(|other| line.starts_with(other));
+fn log(lines: Vec<String>) -> Observed {
+    let is_other = |line: &String| IGNORED_LOG_LINES.iter().any(|other| line.starts_with(other));
     let line = |line: String| {
         // Cut off the time until the next vote or election.
         let lead = [" before ", " delayed for "].iter().find_map(|word| line.split_once(word));
-        named(&format!("log: {}", lead.map_or(&line[..], |(lead, _)| lead)))
+        with_names(&format!("log: {}", lead.map_or(&line[..], |(lead, _)| lead)))
     };
     lines.into_iter().filter(|line| !is_other(line)).map(line).collect()
 }
 
 /// Normalizes a reply to lines; node table rows lose their times.
-pub fn shown(reply: Option<Reply>) -> Seen {
+pub fn reply_lines(reply: Option<Reply>) -> Observed {
     match &reply {
         Some(Reply::Array(list)) => {
             let text = |item: &Reply| match item {
@@ -117,11 +121,11 @@ pub fn shown(reply: Option<Reply>) -> Seen {
             };
             rows("reply", &list.iter().map(text).collect::<Vec<_>>().join("\n"))
         }
-        other => vec![named(&format!("reply: {other:?}"))],
+        other => vec![with_names(&format!("reply: {other:?}"))],
     }
 }
 
 /// Parses a script line into command arguments, expanding node names to IDs.
-pub fn call(line: &str) -> Vec<Bytes> {
+pub fn parse_command(line: &str) -> Vec<Bytes> {
     split_args(&with_ids(line)).expect("a line of a script is a call")
 }

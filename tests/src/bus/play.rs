@@ -6,23 +6,23 @@ use std::time::{Duration, Instant};
 use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::node::{Config, Message};
 
-use super::observe::{Seen, call, look, shown};
-use super::real_node::{Peers, Served};
+use super::observe::{Observed, observe, parse_command, reply_lines};
+use super::real_node::{Peers, RealNode};
 use super::script::{BusPorts, Script, Step, message};
 use super::side::Side;
-use super::sim_node::Lone;
-use crate::real::Beginning;
+use super::sim_node::SimNode;
+use crate::real::StartOptions;
 
 /// The duration of a step: a real node runs its cron at least twice, after which it is idle.
 /// Five-second timeouts (a manual failover, the rejoin delay of a partitioned master) may start at
 /// the previous cron and end at the next, so 4.9 and 5.2 seconds must fall into the same step.
 const STEP: Duration = Duration::from_millis(404);
 /// The minimum duration of a step that started late.
-const STEP_LEAST: Duration = Duration::from_millis(300);
+const STEP_MIN: Duration = Duration::from_millis(300);
 /// The number of simulated cron ticks per step, about as far apart as real ones.
 const TICKS: u32 = 4;
 /// The number of steps after startup until a master may serve (Redis: CLUSTER_WRITABLE_DELAY).
-const SILENT_STEPS: u32 = 6;
+const STARTUP_STEPS: u32 = 6;
 /// The number of steps within which a scheduled election starts, whatever its delay.
 const ELECTION_STEPS: u32 = 3;
 const SCHEDULED: &str = "Start of election delayed";
@@ -32,37 +32,38 @@ const SETTINGS: [(&str, &str); 3] = [
     ("cluster-require-full-coverage", "no"),
     ("loglevel", "verbose"),
 ];
-const SUSPECT: &str = "CONFIG SET cluster-node-timeout 1";
-const TRUST: &str = "CONFIG SET cluster-node-timeout 10000000";
+const SHORT_TIMEOUT: &str = "CONFIG SET cluster-node-timeout 1";
+const LONG_TIMEOUT: &str = "CONFIG SET cluster-node-timeout 10000000";
 
 /// The result of running a script on both nodes.
-pub struct Played {
+pub struct ScriptResult {
     /// The real node's observed state after each step.
-    pub seen: Vec<Seen>,
-    pub found: Option<Found>,
+    pub seen: Vec<Observed>,
+    pub difference: Option<Difference>,
     /// The crash line from the real node's log, if it crashed.
     pub crash: Option<String>,
 }
 
 /// A difference between the nodes: the step index, and the lines that only one side shows.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct Difference {
     pub at: usize,
-    pub real: Seen,
-    pub simulated: Seen,
+    pub real: Observed,
+    pub simulated: Observed,
 }
 
-impl Found {
+impl Difference {
     /// Whether two differences are equal apart from ports and times.
-    pub fn is_like(&self, other: &Found) -> bool {
-        let lines =
-            |seen: &Seen| seen.iter().map(|line| without_great_numbers(line)).collect::<Seen>();
+    pub fn is_like(&self, other: &Difference) -> bool {
+        let lines = |seen: &Observed| {
+            seen.iter().map(|line| mask_large_numbers(line)).collect::<Observed>()
+        };
         lines(&self.real) == lines(&other.real) && lines(&self.simulated) == lines(&other.simulated)
     }
 }
 
 /// Masks numbers beyond the slot range, which are ports and times.
-fn without_great_numbers(line: &str) -> String {
+fn mask_large_numbers(line: &str) -> String {
     let is_great =
         |part: &&str| part.parse::<u64>().is_ok_and(|number| number >= u64::from(SLOT_COUNT));
     let parts = line.split(|sign: char| !sign.is_ascii_digit());
@@ -71,53 +72,54 @@ fn without_great_numbers(line: &str) -> String {
 
 /// Runs a script on both nodes up to the first difference. Returns `None` and reports a skip if
 /// Redis 7.0 is not installed.
-pub fn play(script: &Script) -> io::Result<Option<Played>> {
-    let Some(mut stage) = Stage::start(script)? else { return Ok(None) };
-    let mut played = Played { seen: Vec::new(), found: None, crash: None };
-    if let Err(error) = stage.play(&script.steps, &mut played) {
-        played.crash = Some(stage.real.last_words()?.ok_or(error)?);
+pub fn play(script: &Script) -> io::Result<Option<ScriptResult>> {
+    let Some(mut nodes) = NodePair::start(script)? else { return Ok(None) };
+    let mut played = ScriptResult { seen: Vec::new(), difference: None, crash: None };
+    if let Err(error) = nodes.play(&script.steps, &mut played) {
+        played.crash = Some(nodes.real.crash_line()?.ok_or(error)?);
     }
     Ok(Some(played))
 }
 
 /// The real and the simulated node, and the end time of the last step.
-struct Stage {
-    real: Served,
-    simulated: Lone,
+struct NodePair {
+    real: RealNode,
+    simulated: SimNode,
     ports: BusPorts,
     clock: Instant,
 }
 
-impl Stage {
-    fn start(script: &Script) -> io::Result<Option<Stage>> {
+impl NodePair {
+    fn start(script: &Script) -> io::Result<Option<NodePair>> {
         let peers = Peers::listen()?;
         let ports = peers.ports()?;
         let nodes_conf = script.nodes_conf(&ports);
         let settings = SETTINGS.into_iter().chain(script.settings.iter().copied());
         let settings: Vec<_> = settings.collect();
-        let beginning = Beginning {
+        let startup = StartOptions {
             settings: &settings,
             nodes_conf: Some(&nodes_conf),
-            ..Beginning::default()
+            ..StartOptions::default()
         };
-        let Some(real) = Served::start(peers, beginning) else { return Ok(None) };
+        let Some(real) = RealNode::start(peers, startup) else { return Ok(None) };
         let mut config = Config::default();
         for (name, value) in settings {
             config.set(name, value).expect("a setting of both");
         }
-        let simulated = Lone::start(real.port(), config, &nodes_conf, &ports);
-        Ok(Some(Stage { real, simulated, ports, clock: Instant::now() }))
+        let simulated = SimNode::start(real.port(), config, &nodes_conf, &ports);
+        Ok(Some(NodePair { real, simulated, ports, clock: Instant::now() }))
     }
 
-    fn play(&mut self, steps: &[Step], played: &mut Played) -> io::Result<()> {
-        self.wait(SILENT_STEPS)?;
+    fn play(&mut self, steps: &[Step], played: &mut ScriptResult) -> io::Result<()> {
+        self.wait(STARTUP_STEPS)?;
         // Discard the startup logs, which another test covers.
         self.logs()?;
         for (at, step) in steps.iter().enumerate() {
             let [real, simulated] = self.step(step)?;
             if real != simulated {
-                let (real, simulated) = (only(&real, &simulated), only(&simulated, &real));
-                played.found = Some(Found { at, real, simulated });
+                let (real, simulated) =
+                    (lines_only_in(&real, &simulated), lines_only_in(&simulated, &real));
+                played.difference = Some(Difference { at, real, simulated });
                 return Ok(());
             }
             played.seen.push(real);
@@ -126,17 +128,17 @@ impl Stage {
     }
 
     /// Applies a step to both nodes and returns their observed states, the real one first.
-    fn step(&mut self, step: &Step) -> io::Result<[Seen; 2]> {
+    fn step(&mut self, step: &Step) -> io::Result<[Observed; 2]> {
         let message = match step {
-            Step::Say { by, claim, said, .. } => Some(message(*by, claim, said, &self.ports)),
-            Step::HangUp { .. } | Step::Ask(_) | Step::Suspect => None,
+            Step::Message { by, claim, said, .. } => Some(message(*by, claim, said, &self.ports)),
+            Step::CloseLink { .. } | Step::Command(_) | Step::Suspect => None,
         };
-        let mut real = take(&mut self.real, step, message.as_ref())?;
-        let mut simulated = take(&mut self.simulated, step, message.as_ref())?;
+        let mut real = apply_step(&mut self.real, step, message.as_ref())?;
+        let mut simulated = apply_step(&mut self.simulated, step, message.as_ref())?;
         self.wait(1)?;
         if *step == Step::Suspect {
-            self.real.ask(&call(TRUST))?;
-            self.simulated.ask(&call(TRUST))?;
+            self.real.command(&parse_command(LONG_TIMEOUT))?;
+            self.simulated.command(&parse_command(LONG_TIMEOUT))?;
             self.wait(1)?;
         }
         let [mut real_log, mut simulated_log] = self.logs()?;
@@ -146,8 +148,8 @@ impl Stage {
             real_log.extend(more_real);
             simulated_log.extend(more_simulated);
         }
-        look(&mut self.real, real_log, &mut real)?;
-        look(&mut self.simulated, simulated_log, &mut simulated)?;
+        observe(&mut self.real, real_log, &mut real)?;
+        observe(&mut self.simulated, simulated_log, &mut simulated)?;
         Ok([real, simulated])
     }
 
@@ -155,7 +157,7 @@ impl Stage {
     fn wait(&mut self, steps: u32) -> io::Result<()> {
         for _ in 0..steps {
             let now = Instant::now();
-            self.clock = (self.clock + STEP).max(now + STEP_LEAST);
+            self.clock = (self.clock + STEP).max(now + STEP_MIN);
             let rest = self.clock - now;
             for tick in 1..=TICKS {
                 self.real.wait_until(now + rest * tick / TICKS)?;
@@ -171,24 +173,28 @@ impl Stage {
 }
 
 /// Applies a step to one node and returns its immediate result.
-fn take(side: &mut impl Side, step: &Step, message: Option<&Message>) -> io::Result<Seen> {
+fn apply_step(
+    side: &mut impl Side,
+    step: &Step,
+    message: Option<&Message>,
+) -> io::Result<Observed> {
     Ok(match step {
-        Step::Say { by, link, .. } => {
+        Step::Message { by, link, .. } => {
             let message = message.expect("what is said is a message");
-            vec![format!("said: {}", side.say(*by, *link, message)?)]
+            vec![format!("said: {}", side.send(*by, *link, message)?)]
         }
-        Step::HangUp { by, link } => {
-            side.hang_up(*by, *link);
+        Step::CloseLink { by, link } => {
+            side.close_link(*by, *link);
             Vec::new()
         }
-        Step::Ask(line) => shown(side.ask(&call(line))?),
-        Step::Suspect => shown(side.ask(&call(SUSPECT))?),
+        Step::Command(line) => reply_lines(side.command(&parse_command(line))?),
+        Step::Suspect => reply_lines(side.command(&parse_command(SHORT_TIMEOUT))?),
     })
 }
 
 /// The lines of `one` that `other` lacks; all of them if only order or multiplicity differs.
-fn only(one: &Seen, other: &Seen) -> Seen {
-    let lacks = |one: &Seen, other: &Seen| -> Seen {
+fn lines_only_in(one: &Observed, other: &Observed) -> Observed {
+    let lacks = |one: &Observed, other: &Observed| -> Observed {
         one.iter().filter(|line| !other.contains(line)).cloned().collect()
     };
     if lacks(one, other).is_empty() && lacks(other, one).is_empty() {

@@ -1,12 +1,14 @@
 //! Random bus scripts: a plausible initial cluster, followed by arbitrary messages.
 
-use hashslot_core::base::{Dice, slot_of_key};
+use hashslot_core::base::{SimRng, slot_of_key};
 use hashslot_core::node::{Flags, Manual};
 
-use super::script::{Claim, Link, NODE, PEERS, PLAYERS, Pieces, STRANGER, Said, Script, Step};
+use super::script::{
+    Claim, Link, NODE, NODE_COUNT, PEERS, Payload, RangeSet, Script, Step, UNKNOWN_PEER,
+};
 
 /// The maximum number of gossip entries in a message.
-const ENTRIES: u64 = 3;
+const GOSSIP_ENTRIES_MAX: u64 = 3;
 /// Client command templates; names in braces stand for node IDs.
 const CALLS: [&str; 33] = [
     "CLUSTER SETSLOT SLOT NODE {node}",
@@ -45,25 +47,25 @@ const CALLS: [&str; 33] = [
 ];
 
 /// Disables replica migration, whose choice among orphaned masters depends on hash table order.
-const NOBODY_MIGRATES: (&str, &str) = ("cluster-migration-barrier", "100");
+const NO_MIGRATION: (&str, &str) = ("cluster-migration-barrier", "100");
 
 /// Generates a script of about `length` steps after the initial pongs.
-pub fn script(dice: &mut Dice, length: usize) -> Script {
-    let mut author = Author { claims: beginning(dice), dice };
-    let known = author.claims.clone();
-    let last_vote = author.below(known[NODE].current_epoch + 1);
-    let mut steps: Vec<Step> = PEERS.map(|by| author.greeting(by)).collect();
+pub fn script(rng: &mut SimRng, length: usize) -> Script {
+    let mut generator = Generator { claims: initial_claims(rng), rng };
+    let known = generator.claims.clone();
+    let last_vote = generator.below(known[NODE].current_epoch + 1);
+    let mut steps: Vec<Step> = PEERS.map(|by| generator.first_pong(by)).collect();
     while steps.len() < PEERS.len() + length {
-        match author.below(16) {
-            0 => steps.extend(author.succession()),
-            _ => steps.push(author.step()),
+        match generator.below(16) {
+            0 => steps.extend(generator.election()),
+            _ => steps.push(generator.step()),
         }
     }
-    let mut settings = vec![NOBODY_MIGRATES];
-    if dice.below(2) == 0 {
+    let mut settings = vec![NO_MIGRATION];
+    if rng.range(2) == 0 {
         settings.push(("cluster-replica-validity-factor", "0"));
     }
-    if dice.below(2) == 0 {
+    if rng.range(2) == 0 {
         settings.push(("cluster-allow-replica-migration", "no"));
     }
     Script { known, last_vote, settings, steps }
@@ -71,25 +73,25 @@ pub fn script(dice: &mut Dice, length: usize) -> Script {
 
 /// Generates the initial masters, slots and replicas for nodes.conf. The node under test may have
 /// either role.
-fn beginning(dice: &mut Dice) -> Vec<Claim> {
-    let players = PLAYERS - 1;
-    let current_epoch = 3 + dice.below(6);
-    let is_master = |player: usize, dice: &mut Dice| match player {
-        NODE => dice.below(2) > 0,
+fn initial_claims(rng: &mut SimRng) -> Vec<Claim> {
+    let players = NODE_COUNT - 1;
+    let current_epoch = 3 + rng.range(6);
+    let is_master = |player: usize, rng: &mut SimRng| match player {
+        NODE => rng.range(2) > 0,
         1 => true,
-        _ => dice.below(3) > 0,
+        _ => rng.range(3) > 0,
     };
-    let masters: Vec<usize> = (0..players).filter(|&player| is_master(player, dice)).collect();
-    let pick = |dice: &mut Dice| masters[dice.below(masters.len() as u64) as usize];
+    let masters: Vec<usize> = (0..players).filter(|&player| is_master(player, rng)).collect();
+    let pick = |rng: &mut SimRng| masters[rng.range(masters.len() as u64) as usize];
     let mut claims: Vec<Claim> = (0..players)
         .map(|player| {
-            let claim = Claim::master(current_epoch, 1 + dice.below(current_epoch), &[]);
-            if masters.contains(&player) { claim } else { claim.replica_of(pick(dice)) }
+            let claim = Claim::master(current_epoch, 1 + rng.range(current_epoch), &[]);
+            if masters.contains(&player) { claim } else { claim.replica_of(pick(rng)) }
         })
         .collect();
-    for piece in 0..Pieces::COUNT {
-        if dice.below(8) > 0 {
-            let owner = pick(dice);
+    for piece in 0..RangeSet::COUNT {
+        if rng.range(8) > 0 {
+            let owner = pick(rng);
             claims[owner].pieces = claims[owner].pieces.with(piece);
         }
     }
@@ -98,26 +100,27 @@ fn beginning(dice: &mut Dice) -> Vec<Claim> {
 
 /// A key in the first slot of a piece.
 fn key_in(piece: usize) -> String {
-    let is_there =
-        |key: &String| u64::from(slot_of_key(key.as_bytes()).number()) == Pieces::first_slot(piece);
+    let is_there = |key: &String| {
+        u64::from(slot_of_key(key.as_bytes()).number()) == RangeSet::first_slot(piece)
+    };
     let mut keys = (0..).map(|number| format!("k{number}"));
     keys.find(is_there).expect("every slot has keys")
 }
 
 /// The generator of random steps.
-struct Author<'a> {
+struct Generator<'a> {
     /// The current claim of each node.
     claims: Vec<Claim>,
-    dice: &'a mut Dice,
+    rng: &'a mut SimRng,
 }
 
-impl Author<'_> {
+impl Generator<'_> {
     fn below(&mut self, limit: u64) -> u64 {
-        self.dice.below(limit)
+        self.rng.range(limit)
     }
 
     fn one_in(&mut self, chance: u64) -> bool {
-        self.dice.below(chance) == 0
+        self.rng.range(chance) == 0
     }
 
     fn peer(&mut self) -> usize {
@@ -125,16 +128,16 @@ impl Author<'_> {
     }
 
     /// A random node other than the unknown one.
-    fn player(&mut self) -> usize {
+    fn any_node(&mut self) -> usize {
         self.below(PEERS.end as u64) as usize
     }
 
     fn piece(&mut self) -> usize {
-        self.below(Pieces::COUNT as u64) as usize
+        self.below(RangeSet::COUNT as u64) as usize
     }
 
     /// A peer's pong to the node's first ping, consistent with nodes.conf.
-    fn greeting(&mut self, by: usize) -> Step {
+    fn first_pong(&mut self, by: usize) -> Step {
         let mut claim = self.claims[by];
         if let Some(master) = claim.master {
             // Replicas announce their master's config epoch and slots.
@@ -142,28 +145,28 @@ impl Author<'_> {
             claim.pieces = self.claims[master].pieces;
         }
         self.claims[by] = claim;
-        Step::Say { by, link: Link::Nodes, claim, said: Said::Pong(Vec::new()) }
+        Step::Message { by, link: Link::Outbound, claim, said: Payload::Pong(Vec::new()) }
     }
 
     /// Steps that let the node win an election if it is a replica: a trigger, then votes.
-    fn succession(&mut self) -> Vec<Step> {
+    fn election(&mut self) -> Vec<Step> {
         let master = self.claims[NODE].master.unwrap_or(NODE);
         let (by, epoch) = (self.peer(), self.greatest_epoch() + 2);
         let first = match self.below(2) {
-            0 => Step::Ask("CLUSTER FAILOVER FORCE".to_owned()),
-            _ => self.plain(by, Said::Fail(master)),
+            0 => Step::Command("CLUSTER FAILOVER FORCE".to_owned()),
+            _ => self.plain(by, Payload::Fail(master)),
         };
         let voters: Vec<usize> = PEERS.filter(|_| self.below(4) > 0).collect();
         let votes = voters.into_iter().map(|by| {
             self.claims[by].current_epoch = epoch;
-            self.plain(by, Said::AuthAck)
+            self.plain(by, Payload::AuthAck)
         });
         let votes: Vec<Step> = votes.collect();
         std::iter::once(first).chain(votes).collect()
     }
 
-    fn plain(&self, by: usize, said: Said) -> Step {
-        Step::Say { by, link: Link::Peers, claim: self.claims[by], said }
+    fn plain(&self, by: usize, payload: Payload) -> Step {
+        Step::Message { by, link: Link::Inbound, claim: self.claims[by], said: payload }
     }
 
     fn greatest_epoch(&self) -> u64 {
@@ -172,22 +175,22 @@ impl Author<'_> {
 
     fn step(&mut self) -> Step {
         match self.below(40) {
-            0..=9 => Step::Ask(self.call()),
+            0..=9 => Step::Command(self.command()),
             10 => Step::Suspect,
             11 => self.hang_up(),
-            _ => self.say(),
+            _ => self.message(),
         }
     }
 
     fn hang_up(&mut self) -> Step {
-        let link = if self.one_in(2) { Link::Nodes } else { Link::Peers };
-        Step::HangUp { by: self.peer(), link }
+        let link = if self.one_in(2) { Link::Outbound } else { Link::Inbound };
+        Step::CloseLink { by: self.peer(), link }
     }
 
-    fn call(&mut self) -> String {
+    fn command(&mut self) -> String {
         let call = CALLS[self.below(CALLS.len() as u64) as usize];
         let peer = ["{a}", "{b}", "{c}", "{d}", "{e}"][self.peer() - PEERS.start];
-        let slot = Pieces::first_slot(self.piece()).to_string();
+        let slot = RangeSet::first_slot(self.piece()).to_string();
         let key = key_in(self.piece());
         let words = call.split(' ').map(|word| match word {
             "PEER" => peer,
@@ -198,7 +201,7 @@ impl Author<'_> {
         words.collect::<Vec<_>>().join(" ")
     }
 
-    fn say(&mut self) -> Step {
+    fn message(&mut self) -> Step {
         let by = self.peer();
         for _ in 0..self.below(3) {
             self.change(by);
@@ -208,38 +211,38 @@ impl Author<'_> {
             claim.manual = if self.one_in(2) { Manual::Paused } else { Manual::ForceAck };
         }
         claim.has_moved = self.one_in(40);
-        let said = match self.below(20) {
-            0..=6 => Said::Ping(self.gossip()),
-            7 if self.one_in(2) => Said::Meet(self.gossip()),
-            7 => Said::Ping(self.gossip()),
-            8..=11 => Said::Pong(self.gossip()),
-            12..=13 => Said::Fail(self.player()),
+        let payload = match self.below(20) {
+            0..=6 => Payload::Ping(self.gossip()),
+            7 if self.one_in(2) => Payload::Meet(self.gossip()),
+            7 => Payload::Ping(self.gossip()),
+            8..=11 => Payload::Pong(self.gossip()),
+            12..=13 => Payload::Fail(self.any_node()),
             14..=15 => {
                 claim.current_epoch = self.greatest_epoch() + self.below(2);
                 self.claims[by].current_epoch = claim.current_epoch;
                 if self.one_in(2) {
                     claim.manual = Manual::ForceAck;
                 }
-                Said::AuthRequest
+                Payload::AuthRequest
             }
             16 => {
                 claim.current_epoch += 2;
                 self.claims[by].current_epoch = claim.current_epoch;
-                Said::AuthAck
+                Payload::AuthAck
             }
-            17..=18 => Said::Update {
+            17..=18 => Payload::Update {
                 // An UPDATE is never about its receiver.
                 about: self.peer(),
                 config_epoch: self.near(claim.config_epoch),
-                pieces: Pieces(self.below(1 << Pieces::COUNT) as u8),
+                pieces: RangeSet(self.below(1 << RangeSet::COUNT) as u8),
             },
-            _ => Said::MfStart,
+            _ => Payload::MfStart,
         };
-        let link = match said {
-            Said::Pong(_) => Link::Nodes,
-            _ => Link::Peers,
+        let link = match payload {
+            Payload::Pong(_) => Link::Outbound,
+            _ => Link::Inbound,
         };
-        Step::Say { by, link, claim, said }
+        Step::Message { by, link, claim, said: payload }
     }
 
     /// Randomly changes a peer's claim for this and later messages.
@@ -255,7 +258,7 @@ impl Author<'_> {
                 claim.pieces = if has { pieces.without(piece) } else { pieces.with(piece) };
             }
             8 => {
-                let master = self.player();
+                let master = self.any_node();
                 claim.master = (master != by).then_some(master);
             }
             9 if self.one_in(4) => claim.flags = Flags::NOFAILOVER,
@@ -271,11 +274,11 @@ impl Author<'_> {
     }
 
     fn gossip(&mut self) -> Vec<(usize, Flags)> {
-        (0..self.below(ENTRIES + 1)).map(|_| self.entry()).collect()
+        (0..self.below(GOSSIP_ENTRIES_MAX + 1)).map(|_| self.entry()).collect()
     }
 
     fn entry(&mut self) -> (usize, Flags) {
-        let player = if self.one_in(12) { STRANGER } else { self.player() };
+        let player = if self.one_in(12) { UNKNOWN_PEER } else { self.any_node() };
         let role = if self.one_in(2) { Flags::MASTER } else { Flags::REPLICA };
         let more = match self.below(24) {
             0..=5 => Flags::PFAIL,

@@ -10,18 +10,18 @@ use hashslot::real::LOG;
 use hashslot_core::node::{Kind, Message};
 use hashslot_core::store::Reply;
 
-use super::script::{BusPorts, Link, OTHERS, PLAYERS};
+use super::script::{ALL_PEERS, BusPorts, Link, NODE_COUNT};
 use super::side::Side;
-use super::wire::{Heard, encode, is_bus};
-use crate::real::{Beginning, Connection, Mode, RealServer};
+use super::wire::{MessageSummary, encode, is_bus};
+use crate::real::{Connection, Mode, RealServer, StartOptions};
 
 const BUS_PORT_DISTANCE: u16 = 10_000;
 /// The reply timeout of a command that does not block.
-const AT_ONCE: Duration = Duration::from_millis(100);
-const PAUSE: Duration = Duration::from_millis(10);
+const REPLY_TIMEOUT: Duration = Duration::from_millis(100);
+const POLL: Duration = Duration::from_millis(10);
 
 /// A fake peer's end of a bus link.
-struct End {
+struct LinkEnd {
     stream: TcpStream,
     /// Received bytes that do not yet form a whole message.
     buffer: Vec<u8>,
@@ -32,15 +32,15 @@ struct Peer {
     listener: TcpListener,
     /// The open links, indexed by `Link`. There may be several, since other nodes can announce this
     /// peer's address.
-    ends: [Vec<End>; 2],
-    heard: [Vec<Heard>; 2],
+    ends: [Vec<LinkEnd>; 2],
+    received: [Vec<MessageSummary>; 2],
 }
 
 /// The fake peers, created before the server so that nodes.conf can name their ports.
 pub struct Peers(Vec<Peer>);
 
 /// A real server with its fake peers and one client.
-pub struct Served {
+pub struct RealNode {
     server: RealServer,
     client: Connection,
     peers: Vec<Peer>,
@@ -50,29 +50,29 @@ pub struct Served {
 
 impl Peers {
     pub fn listen() -> io::Result<Peers> {
-        let peers = OTHERS.map(|_| {
+        let peers = ALL_PEERS.map(|_| {
             let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
             listener.set_nonblocking(true)?;
-            Ok(Peer { listener, ends: Default::default(), heard: Default::default() })
+            Ok(Peer { listener, ends: Default::default(), received: Default::default() })
         });
         Ok(Peers(peers.collect::<io::Result<_>>()?))
     }
 
     pub fn ports(&self) -> io::Result<BusPorts> {
-        let mut ports = [0; PLAYERS];
-        for (player, peer) in OTHERS.zip(&self.0) {
+        let mut ports = [0; NODE_COUNT];
+        for (player, peer) in ALL_PEERS.zip(&self.0) {
             ports[player] = peer.listener.local_addr()?.port();
         }
         Ok(ports)
     }
 }
 
-impl Served {
+impl RealNode {
     /// Starts the server. Returns `None` and reports a skip if Redis 7.0 is not installed.
-    pub fn start(peers: Peers, beginning: Beginning<'_>) -> Option<Served> {
-        let server = RealServer::start_with(Mode::Cluster, beginning)?;
+    pub fn start(peers: Peers, startup: StartOptions<'_>) -> Option<RealNode> {
+        let server = RealServer::start_with(Mode::Cluster, startup)?;
         let client = server.connect();
-        Some(Served { server, client, peers: peers.0, logged: 0 })
+        Some(RealNode { server, client, peers: peers.0, logged: 0 })
     }
 
     pub fn port(&self) -> u16 {
@@ -80,7 +80,7 @@ impl Served {
     }
 
     /// The crash line in the server's log; `None` if it did not crash.
-    pub fn last_words(&self) -> io::Result<Option<String>> {
+    pub fn crash_line(&self) -> io::Result<Option<String>> {
         let log = fs::read_to_string(self.server.folder().join(LOG))?;
         let is_last = |line: &&str| line.contains("==>") || line.contains("crashed by signal");
         Ok(log.lines().find(is_last).map(str::to_owned))
@@ -93,22 +93,22 @@ impl Served {
             if Instant::now() >= end {
                 return Ok(());
             }
-            thread::sleep(PAUSE);
+            thread::sleep(POLL);
         }
     }
 
     fn peer(&mut self, player: usize) -> &mut Peer {
-        &mut self.peers[player - OTHERS.start]
+        &mut self.peers[player - ALL_PEERS.start]
     }
 }
 
-impl Side for Served {
-    fn say(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool> {
+impl Side for RealNode {
+    fn send(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool> {
         let bus = (Ipv4Addr::LOCALHOST, self.port() + BUS_PORT_DISTANCE);
         let peer = self.peer(by);
         peer.pump()?;
-        if link == Link::Peers && peer.ends[link as usize].is_empty() {
-            peer.ends[link as usize].push(End::new(TcpStream::connect(bus)?)?);
+        if link == Link::Inbound && peer.ends[link as usize].is_empty() {
+            peer.ends[link as usize].push(LinkEnd::new(TcpStream::connect(bus)?)?);
         }
         let Some(end) = peer.ends[link as usize].last_mut() else { return Ok(false) };
         end.stream.set_nonblocking(false)?;
@@ -117,20 +117,20 @@ impl Side for Served {
         Ok(true)
     }
 
-    fn hang_up(&mut self, by: usize, link: Link) {
+    fn close_link(&mut self, by: usize, link: Link) {
         self.peer(by).ends[link as usize].clear();
     }
 
-    fn ask(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>> {
-        let reply = self.client.call_within(call, AT_ONCE)?;
+    fn command(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>> {
+        let reply = self.client.call_within(call, REPLY_TIMEOUT)?;
         if reply.is_none() {
             self.client = self.server.connect();
         }
         Ok(reply)
     }
 
-    fn heard(&mut self, peer: usize, link: Link) -> Vec<Heard> {
-        std::mem::take(&mut self.peer(peer).heard[link as usize])
+    fn take_received(&mut self, peer: usize, link: Link) -> Vec<MessageSummary> {
+        std::mem::take(&mut self.peer(peer).received[link as usize])
     }
 
     fn links(&mut self, peer: usize, link: Link) -> usize {
@@ -156,10 +156,10 @@ impl Side for Served {
 impl Peer {
     /// Accepts pending connections and reads available data, without blocking.
     fn pump(&mut self) -> io::Result<()> {
-        for link in [Link::Nodes, Link::Peers] {
+        for link in [Link::Outbound, Link::Inbound] {
             let mut open = Vec::new();
             for mut end in self.ends[link as usize].drain(..) {
-                if end.read(&mut self.heard[link as usize])? {
+                if end.read(&mut self.received[link as usize])? {
                     open.push(end);
                 }
             }
@@ -167,7 +167,7 @@ impl Peer {
         }
         match self.listener.accept() {
             Ok((stream, _)) => {
-                self.ends[Link::Nodes as usize].push(End::new(stream)?);
+                self.ends[Link::Outbound as usize].push(LinkEnd::new(stream)?);
                 self.pump()
             }
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(()),
@@ -176,16 +176,16 @@ impl Peer {
     }
 }
 
-impl End {
-    fn new(stream: TcpStream) -> io::Result<End> {
+impl LinkEnd {
+    fn new(stream: TcpStream) -> io::Result<LinkEnd> {
         stream.set_nonblocking(true)?;
         stream.set_nodelay(true)?;
-        Ok(End { stream, buffer: Vec::new() })
+        Ok(LinkEnd { stream, buffer: Vec::new() })
     }
 
     /// Reads the available messages, except pings, into `heard`. Returns whether the link is still
     /// open.
-    fn read(&mut self, heard: &mut Vec<Heard>) -> io::Result<bool> {
+    fn read(&mut self, heard: &mut Vec<MessageSummary>) -> io::Result<bool> {
         let mut chunk = [0; 16 * 1024];
         let is_open = loop {
             match self.stream.read(&mut chunk) {
@@ -201,7 +201,7 @@ impl End {
             return Ok(false);
         }
         let mut rest = &self.buffer[..];
-        while let Some(message) = Heard::read(&mut rest) {
+        while let Some(message) = MessageSummary::read(&mut rest) {
             if message.kind != Kind::Ping {
                 heard.push(message);
             }

@@ -9,36 +9,36 @@ use hashslot_core::base::{Addr, NodeId, Slot, SlotRange, SlotSet};
 use hashslot_core::node::{Body, Flags, Gossip, Header, Manual, Message, Update};
 
 /// The number of nodes in a script. Index 0 is the node under test; the rest are fake peers.
-pub const PLAYERS: usize = 7;
+pub const NODE_COUNT: usize = 7;
 /// The indexes of the fake peers that send messages.
-pub const PEERS: std::ops::Range<usize> = 1..PLAYERS - 1;
+pub const PEERS: std::ops::Range<usize> = 1..NODE_COUNT - 1;
 pub const NODE: usize = 0;
 /// The index of the peer that is missing from nodes.conf. It accepts links but sends nothing.
-pub const STRANGER: usize = PLAYERS - 1;
+pub const UNKNOWN_PEER: usize = NODE_COUNT - 1;
 /// The indexes of all fake peers.
-pub const OTHERS: std::ops::Range<usize> = 1..PLAYERS;
-const NAMES: [&str; PLAYERS] = ["node", "a", "b", "c", "d", "e", "stranger"];
+pub const ALL_PEERS: std::ops::Range<usize> = 1..NODE_COUNT;
+const NAMES: [&str; NODE_COUNT] = ["node", "a", "b", "c", "d", "e", "stranger"];
 /// The hex digit that each node's ID repeats. The tested node's ID is neither the smallest nor the
 /// largest.
-const DIGITS: [&str; PLAYERS] = ["5", "1", "3", "7", "9", "b", "f"];
+const DIGITS: [&str; NODE_COUNT] = ["5", "1", "3", "7", "9", "b", "f"];
 
 /// The slot ranges that are assigned and claimed as units.
-const PIECES: [(u64, u64); 6] =
+const SLOT_RANGES: [(u64, u64); 6] =
     [(0, 99), (100, 100), (101, 5_460), (5_461, 10_922), (10_923, 16_382), (16_383, 16_383)];
 
 /// A set of the ranges in `PIECES`, as a bitmask.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Pieces(pub u8);
+pub struct RangeSet(pub u8);
 
-impl Pieces {
-    pub const COUNT: usize = PIECES.len();
+impl RangeSet {
+    pub const COUNT: usize = SLOT_RANGES.len();
 
-    pub fn with(self, piece: usize) -> Pieces {
-        Pieces(self.0 | 1 << piece)
+    pub fn with(self, piece: usize) -> RangeSet {
+        RangeSet(self.0 | 1 << piece)
     }
 
-    pub fn without(self, piece: usize) -> Pieces {
-        Pieces(self.0 & !(1 << piece))
+    pub fn without(self, piece: usize) -> RangeSet {
+        RangeSet(self.0 & !(1 << piece))
     }
 
     pub fn has(self, piece: usize) -> bool {
@@ -47,11 +47,12 @@ impl Pieces {
 
     /// The first slot of the range with this index.
     pub fn first_slot(piece: usize) -> u64 {
-        PIECES[piece].0
+        SLOT_RANGES[piece].0
     }
 
     fn slots(self) -> SlotSet {
-        let own = (0..PIECES.len()).filter(|&piece| self.has(piece)).map(|piece| PIECES[piece]);
+        let own =
+            (0..SLOT_RANGES.len()).filter(|&piece| self.has(piece)).map(|piece| SLOT_RANGES[piece]);
         own.flat_map(|(first, last)| (first..=last).filter_map(Slot::new)).collect()
     }
 
@@ -65,7 +66,7 @@ impl Pieces {
 pub struct Claim {
     pub current_epoch: u64,
     pub config_epoch: u64,
-    pub pieces: Pieces,
+    pub pieces: RangeSet,
     /// The index of its master, if the node is a replica.
     pub master: Option<usize>,
     /// Flags in addition to the role flag.
@@ -81,14 +82,14 @@ pub struct Claim {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Link {
     /// The link that the node under test opened.
-    Nodes,
+    Outbound,
     /// The link that the peer opened.
-    Peers,
+    Inbound,
 }
 
 /// The body of a bus message.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Said {
+pub enum Payload {
     /// A PING with gossip entries as (node index, flags).
     Ping(Vec<(usize, Flags)>),
     Pong(Vec<(usize, Flags)>),
@@ -99,7 +100,7 @@ pub enum Said {
     Update {
         about: usize,
         config_epoch: u64,
-        pieces: Pieces,
+        pieces: RangeSet,
     },
     MfStart,
 }
@@ -107,19 +108,19 @@ pub enum Said {
 /// One step of a bus script.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Step {
-    Say {
+    Message {
         by: usize,
         link: Link,
         claim: Claim,
-        said: Said,
+        said: Payload,
     },
     /// A peer closes a link.
-    HangUp {
+    CloseLink {
         by: usize,
         link: Link,
     },
     /// A client command; names in braces stand for node IDs.
-    Ask(String),
+    Command(String),
     /// Shortens the node timeout until the node flags all peers as PFAIL.
     Suspect,
 }
@@ -136,15 +137,15 @@ pub struct Script {
 }
 
 /// The bus port of each fake peer by node index; 0 for the node under test.
-pub type BusPorts = [u16; PLAYERS];
+pub type BusPorts = [u16; NODE_COUNT];
 
-pub fn id(player: usize) -> NodeId {
-    NodeId::parse(DIGITS[player].repeat(40).as_bytes()).expect("40 digits are an id")
+pub fn id(index: usize) -> NodeId {
+    NodeId::parse(DIGITS[index].repeat(40).as_bytes()).expect("40 digits are an id")
 }
 
 /// Replaces node IDs with names in braces, and the random IDs of handshakes with `{handshake}`.
-pub fn named(text: &str) -> String {
-    let names = (0..PLAYERS).map(|player| (DIGITS[player].repeat(40), NAMES[player]));
+pub fn with_names(text: &str) -> String {
+    let names = (0..NODE_COUNT).map(|index| (DIGITS[index].repeat(40), NAMES[index]));
     let named =
         names.fold(text.to_owned(), |text, (id, name)| text.replace(&id, &format!("{{{name}}}")));
     let is_id = |word: &str| word.len() == 40 && word.bytes().all(|b| b.is_ascii_hexdigit());
@@ -154,13 +155,13 @@ pub fn named(text: &str) -> String {
 
 /// Replaces names in braces with node IDs.
 pub fn with_ids(text: &str) -> String {
-    let names = (0..PLAYERS).map(|player| (format!("{{{}}}", NAMES[player]), id(player)));
+    let names = (0..NODE_COUNT).map(|index| (format!("{{{}}}", NAMES[index]), id(index)));
     names.fold(text.to_owned(), |text, (name, id)| text.replace(&name, &id.to_string()))
 }
 
 /// The address that a peer announces. Nothing listens on its client port.
-pub fn addr(player: usize, ports: &BusPorts) -> Addr {
-    Addr { ip: Ipv4Addr::LOCALHOST, port: player as u16, bus_port: ports[player] }
+pub fn addr(index: usize, ports: &BusPorts) -> Addr {
+    Addr { ip: Ipv4Addr::LOCALHOST, port: index as u16, bus_port: ports[index] }
 }
 
 impl Claim {
@@ -169,7 +170,7 @@ impl Claim {
         Claim {
             current_epoch,
             config_epoch,
-            pieces: pieces.iter().fold(Pieces::default(), |all, &piece| all.with(piece)),
+            pieces: pieces.iter().fold(RangeSet::default(), |all, &piece| all.with(piece)),
             master: None,
             flags: Flags::NONE,
             manual: Manual::None,
@@ -190,7 +191,7 @@ impl Claim {
 
     fn header(&self, by: usize, ports: &BusPorts) -> Header {
         // The receiver takes the IP from the socket.
-        let at = if self.has_moved { STRANGER } else { by };
+        let at = if self.has_moved { UNKNOWN_PEER } else { by };
         let addr = Addr { ip: Ipv4Addr::UNSPECIFIED, ..addr(at, ports) };
         let mut header = Header::new(id(by), addr);
         header.current_epoch = self.current_epoch;
@@ -204,34 +205,35 @@ impl Claim {
 }
 
 /// Builds the bus message that the fake peer `by` sends.
-pub fn message(by: usize, claim: &Claim, said: &Said, ports: &BusPorts) -> Message {
+pub fn message(by: usize, claim: &Claim, said: &Payload, ports: &BusPorts) -> Message {
     let entries = |about: &[(usize, Flags)]| -> Vec<Gossip> {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("it is after 1970");
-        let entry = |&(player, flags): &(usize, Flags)| Gossip {
-            id: id(player),
+        let entry = |&(index, flags): &(usize, Flags)| Gossip {
+            id: id(index),
             ping_sent_s: 0,
             pong_received_s: now.as_secs() as u32,
-            addr: addr(player, ports),
+            addr: addr(index, ports),
             flags,
         };
         about.iter().map(entry).collect()
     };
     let body = match said {
-        Said::Ping(about) => Body::Ping(entries(about)),
-        Said::Pong(about) => Body::Pong(entries(about)),
-        Said::Meet(about) => Body::Meet(entries(about)),
-        Said::Fail(player) => Body::Fail(id(*player)),
-        Said::AuthRequest => Body::AuthRequest,
-        Said::AuthAck => Body::AuthAck,
-        Said::Update { about, config_epoch, pieces } => Body::Update(Update {
+        Payload::Ping(about) => Body::Ping(entries(about)),
+        Payload::Pong(about) => Body::Pong(entries(about)),
+        Payload::Meet(about) => Body::Meet(entries(about)),
+        Payload::Fail(index) => Body::Fail(id(*index)),
+        Payload::AuthRequest => Body::AuthRequest,
+        Payload::AuthAck => Body::AuthAck,
+        Payload::Update { about, config_epoch, pieces } => Body::Update(Update {
             id: id(*about),
             config_epoch: *config_epoch,
             slots: pieces.slots(),
         }),
-        Said::MfStart => Body::MfStart,
+        Payload::MfStart => Body::MfStart,
     };
-    let tells = matches!(body, Body::Ping(_) | Body::Pong(_) | Body::Meet(_));
-    let hostname = (claim.has_hostname && tells).then(|| format!("{}.example", NAMES[by]).into());
+    let has_gossip = matches!(body, Body::Ping(_) | Body::Pong(_) | Body::Meet(_));
+    let hostname =
+        (claim.has_hostname && has_gossip).then(|| format!("{}.example", NAMES[by]).into());
     Message { header: Arc::new(claim.header(by, ports)), body, hostname }
 }
 
@@ -239,16 +241,16 @@ impl Script {
     /// The initial nodes.conf of the node under test.
     pub fn nodes_conf(&self, ports: &BusPorts) -> String {
         let mut text = String::new();
-        for (player, claim) in self.known.iter().enumerate() {
-            let Addr { ip, port, bus_port } = addr(player, ports);
-            let mut flags = if player == NODE { "myself,".to_owned() } else { String::new() };
+        for (index, claim) in self.known.iter().enumerate() {
+            let Addr { ip, port, bus_port } = addr(index, ports);
+            let mut flags = if index == NODE { "myself,".to_owned() } else { String::new() };
             flags.push_str(if claim.master.is_some() { "slave" } else { "master" });
             let master = claim.master.map_or("-".to_owned(), |master| id(master).to_string());
-            let shard = &self.known[claim.master.unwrap_or(player)];
-            let (id, epoch) = (id(player), shard.config_epoch);
+            let shard = &self.known[claim.master.unwrap_or(index)];
+            let (id, epoch) = (id(index), shard.config_epoch);
             // Writing to a string cannot fail.
             let _ = write!(text, "{id} {ip}:{port}@{bus_port} {flags} {master} 0 0 {epoch}");
-            text.push_str(if player == NODE { " connected" } else { " disconnected" });
+            text.push_str(if index == NODE { " connected" } else { " disconnected" });
             for range in claim.pieces.ranges() {
                 let _ = write!(text, " {range}");
             }
@@ -286,31 +288,31 @@ impl Display for Claim {
     }
 }
 
-impl Display for Said {
+impl Display for Payload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Said::Ping(about) | Said::Pong(about) | Said::Meet(about) => {
+            Payload::Ping(about) | Payload::Pong(about) | Payload::Meet(about) => {
                 write!(
                     f,
                     "{}",
                     match self {
-                        Said::Ping(_) => "PING",
-                        Said::Pong(_) => "PONG",
+                        Payload::Ping(_) => "PING",
+                        Payload::Pong(_) => "PONG",
                         _ => "MEET",
                     }
                 )?;
-                about.iter().try_for_each(|(player, flags)| {
-                    write!(f, " {}:{}", NAMES[*player], flags.bits())
-                })
+                about
+                    .iter()
+                    .try_for_each(|(index, flags)| write!(f, " {}:{}", NAMES[*index], flags.bits()))
             }
-            Said::Fail(player) => write!(f, "FAIL {}", NAMES[*player]),
-            Said::AuthRequest => write!(f, "AUTH_REQUEST"),
-            Said::AuthAck => write!(f, "AUTH_ACK"),
-            Said::Update { about, config_epoch, pieces } => {
+            Payload::Fail(index) => write!(f, "FAIL {}", NAMES[*index]),
+            Payload::AuthRequest => write!(f, "AUTH_REQUEST"),
+            Payload::AuthAck => write!(f, "AUTH_ACK"),
+            Payload::Update { about, config_epoch, pieces } => {
                 write!(f, "UPDATE {} epoch {config_epoch}", NAMES[*about])?;
                 pieces.ranges().iter().try_for_each(|range| write!(f, " {range}"))
             }
-            Said::MfStart => write!(f, "MFSTART"),
+            Payload::MfStart => write!(f, "MFSTART"),
         }
     }
 }
@@ -318,14 +320,14 @@ impl Display for Said {
 impl Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Step::Say { by, link: Link::Nodes, claim, said } => {
+            Step::Message { by, link: Link::Outbound, claim, said } => {
                 write!(f, "{} says on the node's link {said} ({claim})", NAMES[*by])
             }
-            Step::Say { by, link: Link::Peers, claim, said } => {
+            Step::Message { by, link: Link::Inbound, claim, said } => {
                 write!(f, "{} says {said} ({claim})", NAMES[*by])
             }
-            Step::HangUp { by, link } => write!(f, "{} hangs up ({link:?} link)", NAMES[*by]),
-            Step::Ask(line) => write!(f, "> {line}"),
+            Step::CloseLink { by, link } => write!(f, "{} hangs up ({link:?} link)", NAMES[*by]),
+            Step::Command(line) => write!(f, "> {line}"),
             Step::Suspect => write!(f, "the node suspects everybody"),
         }
     }
@@ -333,8 +335,8 @@ impl Display for Step {
 
 impl Display for Script {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (player, claim) in self.known.iter().enumerate() {
-            writeln!(f, "{} is known as {claim}", NAMES[player])?;
+        for (index, claim) in self.known.iter().enumerate() {
+            writeln!(f, "{} is known as {claim}", NAMES[index])?;
         }
         writeln!(f, "last vote {}, settings {:?}", self.last_vote, self.settings)?;
         self.steps.iter().try_for_each(|step| writeln!(f, "{step}"))

@@ -7,18 +7,18 @@ use hashslot_core::node::Message;
 use hashslot_core::store::Reply;
 
 use super::script::Link;
-use super::wire::Heard;
+use super::wire::MessageSummary;
 
 /// A real or simulated node with fake peers and a client.
 pub trait Side {
     /// Sends a message from peer `by` to the node. Returns false if there is no such link.
-    fn say(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool>;
+    fn send(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool>;
     /// Closes a link of peer `by`, if it is open.
-    fn hang_up(&mut self, by: usize, link: Link);
+    fn close_link(&mut self, by: usize, link: Link);
     /// Sends a client command. If it blocks, returns `None` and replaces the client connection.
-    fn ask(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>>;
+    fn command(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>>;
     /// Takes the messages that a peer received on a link since the last call, except pings.
-    fn heard(&mut self, peer: usize, link: Link) -> Vec<Heard>;
+    fn take_received(&mut self, peer: usize, link: Link) -> Vec<MessageSummary>;
     /// The number of open links to a peer in this direction.
     fn links(&mut self, peer: usize, link: Link) -> usize;
     /// The current contents of nodes.conf.

@@ -8,15 +8,15 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use bytes::{Bytes, BytesMut};
 use hashslot_core::base::{Addr, ConnId, Time};
 use hashslot_core::node::{
-    Config, Durable, Effect, Effects, Found, Input, Kind, Message, Node, Packet, Profile, Service,
-    Setup,
+    Config, Effect, Effects, Input, Kind, LoadedDataset, Message, Node, NodesConf, Packet, Profile,
+    Service, Setup,
 };
-use hashslot_core::store::{Reply, decode_reply, encode_call};
+use hashslot_core::store::{Reply, decode_reply, encode_command};
 use hashslot_core::view::log_lines_of;
 
-use super::script::{BusPorts, Link, OTHERS, PLAYERS};
+use super::script::{ALL_PEERS, BusPorts, Link, NODE_COUNT};
 use super::side::Side;
-use super::wire::Heard;
+use super::wire::MessageSummary;
 
 const HOST: Ipv4Addr = Ipv4Addr::LOCALHOST;
 
@@ -24,11 +24,11 @@ const HOST: Ipv4Addr = Ipv4Addr::LOCALHOST;
 #[derive(Default)]
 struct Peer {
     links: [Vec<ConnId>; 2],
-    heard: [Vec<Heard>; 2],
+    received: [Vec<MessageSummary>; 2],
 }
 
 /// A simulated node with its fake peers and one client.
-pub struct Lone {
+pub struct SimNode {
     node: Node,
     now: Time,
     ports: BusPorts,
@@ -41,10 +41,10 @@ pub struct Lone {
     log: Vec<String>,
 }
 
-impl Lone {
+impl SimNode {
     /// Starts a node from this nodes.conf.
-    pub fn start(port: u16, config: Config, nodes_conf: &str, ports: &BusPorts) -> Lone {
-        let durable = Durable::parse(nodes_conf).expect("nodes.conf is whole");
+    pub fn start(port: u16, config: Config, nodes_conf: &str, ports: &BusPorts) -> SimNode {
+        let durable = NodesConf::parse(nodes_conf).expect("nodes.conf is whole");
         let node = Node::new(Setup {
             addr: Addr::loopback(port),
             seed: 1,
@@ -53,13 +53,13 @@ impl Lone {
             profile: Profile::REDIS_7_0,
             now: wall_clock(),
             durable: Some(Arc::new(durable)),
-            found: Found::default(),
+            found: LoadedDataset::default(),
         });
-        let mut lone = Lone {
+        let mut sim = SimNode {
             node,
             now: wall_clock(),
             ports: *ports,
-            peers: (0..PLAYERS).map(|_| Peer::default()).collect(),
+            peers: (0..NODE_COUNT).map(|_| Peer::default()).collect(),
             client: ConnId(0),
             replies: BytesMut::new(),
             accepted: 0,
@@ -67,28 +67,28 @@ impl Lone {
             port,
             log: Vec::new(),
         };
-        lone.give(Input::Started);
-        lone.client = lone.accept(Service::Client);
-        lone
+        sim.handle(Input::Started);
+        sim.client = sim.accept(Service::Client);
+        sim
     }
 
     pub fn tick(&mut self) {
-        self.follow_clock();
-        self.give(Input::Tick);
+        self.sync_clock();
+        self.handle(Input::Tick);
     }
 
-    fn follow_clock(&mut self) {
+    fn sync_clock(&mut self) {
         self.now = self.now.max(wall_clock());
     }
 
     fn accept(&mut self, service: Service) -> ConnId {
         let conn = ConnId(ConnId::ACCEPTED | self.accepted);
         self.accepted += 1;
-        self.give(Input::Accepted { conn, service, from: HOST, at: HOST, host: None });
+        self.handle(Input::Accepted { conn, service, from: HOST, at: HOST, host: None });
         conn
     }
 
-    fn give(&mut self, input: Input) {
+    fn handle(&mut self, input: Input) {
         self.run(|node, now, out| node.handle(now, input, out));
     }
 
@@ -104,16 +104,16 @@ impl Lone {
         for effect in list {
             match effect {
                 Effect::Connect { conn, port, service, .. } => {
-                    let peer = OTHERS.into_iter().find(|&peer| self.ports[peer] == port);
+                    let peer = ALL_PEERS.into_iter().find(|&peer| self.ports[peer] == port);
                     next.push(match peer.filter(|_| service == Service::Bus) {
                         Some(peer) => {
-                            self.peers[peer].links[Link::Nodes as usize].push(conn);
+                            self.peers[peer].links[Link::Outbound as usize].push(conn);
                             Input::LinkUp { conn }
                         }
                         None => Input::LinkRefused { conn },
                     });
                 }
-                Effect::Send { conn, packet } => self.hear(conn, packet),
+                Effect::Send { conn, packet } => self.receive(conn, packet),
                 Effect::Close { conn } => {
                     let links = self.peers.iter_mut().flat_map(|peer| &mut peer.links);
                     links.for_each(|links| links.retain(|&link| link != conn));
@@ -124,13 +124,13 @@ impl Lone {
                 Effect::Busy { .. } | Effect::Exit => panic!("nothing here does that: {effect:?}"),
             }
         }
-        next.into_iter().for_each(|input| self.give(input));
+        next.into_iter().for_each(|input| self.handle(input));
         if has_more {
-            self.run(Node::sleep);
+            self.run(Node::run_before_sleep);
         }
     }
 
-    fn hear(&mut self, conn: ConnId, packet: Packet) {
+    fn receive(&mut self, conn: ConnId, packet: Packet) {
         match packet {
             Packet::Client(bytes) => self.replies.extend_from_slice(&bytes),
             Packet::Bus(message) => {
@@ -139,9 +139,9 @@ impl Lone {
                 }
                 // Messages on a closed link are dropped.
                 for peer in &mut self.peers {
-                    for (links, heard) in peer.links.iter().zip(&mut peer.heard) {
+                    for (links, received) in peer.links.iter().zip(&mut peer.received) {
                         if links.contains(&conn) {
-                            heard.push(Heard::of(&message));
+                            received.push(MessageSummary::of(&message));
                         }
                     }
                 }
@@ -151,39 +151,39 @@ impl Lone {
     }
 }
 
-impl Side for Lone {
-    fn say(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool> {
-        if link == Link::Peers && self.links(by, link) == 0 {
+impl Side for SimNode {
+    fn send(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool> {
+        if link == Link::Inbound && self.links(by, link) == 0 {
             let conn = self.accept(Service::Bus);
             self.peers[by].links[link as usize].push(conn);
         }
         let Some(&conn) = self.peers[by].links[link as usize].last() else { return Ok(false) };
-        self.follow_clock();
-        self.give(Input::Received { conn, packet: Packet::Bus(Arc::new(message.clone())) });
+        self.sync_clock();
+        self.handle(Input::Received { conn, packet: Packet::Bus(Arc::new(message.clone())) });
         Ok(true)
     }
 
-    fn hang_up(&mut self, by: usize, link: Link) {
-        self.follow_clock();
+    fn close_link(&mut self, by: usize, link: Link) {
+        self.sync_clock();
         for conn in std::mem::take(&mut self.peers[by].links[link as usize]) {
-            self.give(Input::LinkClosed { conn });
+            self.handle(Input::LinkClosed { conn });
         }
     }
 
-    fn ask(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>> {
-        self.follow_clock();
-        let packet = Packet::Client(encode_call(call));
-        self.give(Input::Received { conn: self.client, packet });
+    fn command(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>> {
+        self.sync_clock();
+        let packet = Packet::Client(encode_command(call));
+        self.handle(Input::Received { conn: self.client, packet });
         let reply = decode_reply(&mut self.replies).expect("a node answers in RESP");
         if reply.is_none() {
-            self.give(Input::LinkClosed { conn: self.client });
+            self.handle(Input::LinkClosed { conn: self.client });
             self.client = self.accept(Service::Client);
         }
         Ok(reply)
     }
 
-    fn heard(&mut self, peer: usize, link: Link) -> Vec<Heard> {
-        std::mem::take(&mut self.peers[peer].heard[link as usize])
+    fn take_received(&mut self, peer: usize, link: Link) -> Vec<MessageSummary> {
+        std::mem::take(&mut self.peers[peer].received[link as usize])
     }
 
     fn links(&mut self, peer: usize, link: Link) -> usize {
@@ -191,7 +191,7 @@ impl Side for Lone {
     }
 
     fn nodes_conf(&mut self) -> io::Result<String> {
-        Ok(self.node.durable().text())
+        Ok(self.node.nodes_conf().text())
     }
 
     fn log(&mut self) -> io::Result<Vec<String>> {

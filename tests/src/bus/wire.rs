@@ -70,11 +70,11 @@ fn encode_body(body: &Body) -> Vec<u8> {
             out.put_slice(update.id.to_string().as_bytes());
             put_slots(&update.slots, &mut out);
         }
-        Body::Publish(said) | Body::PublishShard(said) => {
-            out.put_u32(said.channel.len() as u32);
-            out.put_u32(said.message.len() as u32);
-            out.put_slice(&said.channel);
-            out.put_slice(&said.message);
+        Body::Publish(publish) | Body::PublishShard(publish) => {
+            out.put_u32(publish.channel.len() as u32);
+            out.put_u32(publish.message.len() as u32);
+            out.put_slice(&publish.channel);
+            out.put_slice(&publish.message);
         }
         Body::AuthRequest | Body::AuthAck | Body::MfStart => {}
     }
@@ -115,21 +115,21 @@ pub fn is_bus(bytes: &[u8]) -> bool {
 
 /// The compared fields of a bus message that a node has sent.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Heard {
+pub struct MessageSummary {
     pub kind: Kind,
     /// All fields except the gossip, the state, the address and the offset, as text.
     pub text: String,
 }
 
-impl Heard {
+impl MessageSummary {
     /// Summarizes a simulated message.
-    pub fn of(message: &Message) -> Heard {
+    pub fn of(message: &Message) -> MessageSummary {
         let bytes = encode(message);
-        Heard::read(&mut &bytes[..]).expect("a whole message was written")
+        MessageSummary::read(&mut &bytes[..]).expect("a whole message was written")
     }
 
     /// Consumes and summarizes the first message in `bytes`; `None` if it is incomplete.
-    pub fn read(bytes: &mut &[u8]) -> Option<Heard> {
+    pub fn read(bytes: &mut &[u8]) -> Option<MessageSummary> {
         let mut head = *bytes;
         if head.len() < 8 {
             return None;
@@ -143,10 +143,10 @@ impl Heard {
         }
         let (message, rest) = bytes.split_at(length);
         *bytes = rest;
-        Some(Heard::parse(message))
+        Some(MessageSummary::parse(message))
     }
 
-    fn parse(message: &[u8]) -> Heard {
+    fn parse(message: &[u8]) -> MessageSummary {
         let mut rest = &message[12..];
         let number = rest.get_u16();
         let kind = Kind::ALL.into_iter().find(|kind| u16::from(kind.number()) == number);
@@ -173,7 +173,7 @@ impl Heard {
             }
             _ => {}
         }
-        Heard { kind, text }
+        MessageSummary { kind, text }
     }
 }
 

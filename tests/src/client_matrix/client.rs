@@ -27,16 +27,16 @@ pub struct Client {
 }
 
 /// The outcome of one write.
-pub struct Call {
+pub struct WriteOutcome {
     pub ended: Instant,
     pub took: Duration,
     pub error: Option<String>,
 }
 
 /// A running client program and the thread that collects its results.
-pub struct Writing {
+pub struct RunningClient {
     child: Child,
-    calls: JoinHandle<Vec<Call>>,
+    calls: JoinHandle<Vec<WriteOutcome>>,
 }
 
 impl Client {
@@ -79,7 +79,7 @@ impl Client {
         Ok(clients)
     }
 
-    pub fn start(&self, port: u16) -> io::Result<Writing> {
+    pub fn start(&self, port: u16) -> io::Result<RunningClient> {
         let mut command = (self.make)()?;
         let mut child = command
             .arg(port.to_string())
@@ -89,24 +89,25 @@ impl Client {
             .spawn()?;
         let output = BufReader::new(child.stdout.take().expect("its output is piped"));
         let lines = output.lines().map_while(Result::ok);
-        let calls = thread::spawn(move || lines.filter_map(|line| Call::read(&line)).collect());
-        Ok(Writing { child, calls })
+        let calls =
+            thread::spawn(move || lines.filter_map(|line| WriteOutcome::read(&line)).collect());
+        Ok(RunningClient { child, calls })
     }
 }
 
-impl Call {
-    fn read(line: &str) -> Option<Call> {
+impl WriteOutcome {
+    fn read(line: &str) -> Option<WriteOutcome> {
         let mut words = line.splitn(3, ' ');
         let is_error = words.next()? == "error";
         let took = Duration::from_millis(words.next()?.parse().ok()?);
         let error = is_error.then(|| words.next().unwrap_or("?").to_owned());
-        Some(Call { ended: Instant::now(), took, error })
+        Some(WriteOutcome { ended: Instant::now(), took, error })
     }
 }
 
-impl Writing {
+impl RunningClient {
     /// Kills the client and returns the outcomes of its writes.
-    pub fn end(mut self) -> Vec<Call> {
+    pub fn stop(mut self) -> Vec<WriteOutcome> {
         // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();

@@ -16,8 +16,8 @@ use std::time::{Duration, Instant};
 
 use crate::binary::{binary, root};
 pub use client::write_with_redis_rs;
-use client::{Call, Client};
-use scenario::{Cluster, SITUATIONS};
+use client::{Client, WriteOutcome};
+use scenario::{Cluster, SCENARIOS};
 use table::Row;
 
 /// The warm-up time before a scenario, and the observation time after it.
@@ -28,17 +28,18 @@ const AFTER: Duration = Duration::from_secs(20);
 pub fn run(further: &[String]) -> io::Result<()> {
     let clients = Client::all(further)?;
     let mut rows = Vec::new();
-    for situation in SITUATIONS {
-        eprintln!("{} ...", situation.title);
+    for scenario in SCENARIOS {
+        eprintln!("{} ...", scenario.title);
         let cluster = Cluster::start(binary())?;
         let writing = clients.iter().map(|client| client.start(cluster.first_port));
         let writing = writing.collect::<io::Result<Vec<_>>>()?;
         sleep(BEFORE);
         let begun = Instant::now();
-        situation.happen(&cluster)?;
+        scenario.apply(&cluster)?;
         sleep(AFTER);
-        let calls: Vec<Vec<Call>> = writing.into_iter().map(client::Writing::end).collect();
-        rows.push(Row::new(situation.title, begun, &calls));
+        let calls: Vec<Vec<WriteOutcome>> =
+            writing.into_iter().map(client::RunningClient::stop).collect();
+        rows.push(Row::new(scenario.title, begun, &calls));
     }
     let names: Vec<&str> = clients.iter().map(|client| client.name.as_str()).collect();
     table::save(&root().join("docs/test-clients.md"), &names, &rows)

@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 /// A titled sequence of steps.
-pub struct Situation {
+pub struct Scenario {
     pub title: &'static str,
     steps: &'static [Step],
 }
@@ -30,26 +30,26 @@ const fn seconds(count: u64) -> Step {
     Wait(Duration::from_secs(count))
 }
 
-pub const SITUATIONS: [Situation; 10] = [
-    Situation { title: "A master dies. Its replica takes over.", steps: &[Do("$ kill 7001")] },
-    Situation {
+pub const SCENARIOS: [Scenario; 10] = [
+    Scenario { title: "A master dies. Its replica takes over.", steps: &[Do("$ kill 7001")] },
+    Scenario {
         title: "A master hangs: it accepts connections, but does not answer.",
         steps: &[Do("$ pause 7001")],
     },
-    Situation {
+    Scenario {
         title: "A master is restarted before its replica takes over.",
         steps: &[Do("$ kill 7001"), seconds(1), Do("$ restart 7001")],
     },
-    Situation {
+    Scenario {
         title: "A replica takes over on request (CLUSTER FAILOVER).",
         steps: &[Do("7004> CLUSTER FAILOVER")],
     },
-    Situation { title: "The node that the client was given dies.", steps: &[Do("$ kill 7000")] },
-    Situation {
+    Scenario { title: "The node that the client was given dies.", steps: &[Do("$ kill 7000")] },
+    Scenario {
         title: "1,000 slots move to another master.",
         steps: &[Move(1_000, "7000", "7001")],
     },
-    Situation {
+    Scenario {
         title: "A new master joins and gets 1,000 slots.",
         steps: &[
             Do("$ add node 7006"),
@@ -58,7 +58,7 @@ pub const SITUATIONS: [Situation; 10] = [
             Move(1_000, "7000", "7006"),
         ],
     },
-    Situation {
+    Scenario {
         title: "New nodes take the place of a master and its replica.",
         steps: &[
             Do("$ add node 7006"),
@@ -74,21 +74,21 @@ pub const SITUATIONS: [Situation; 10] = [
             Do("$ kill 7004"),
         ],
     },
-    Situation {
+    Scenario {
         title: "Clients cannot reach a master for 5 seconds.",
         steps: &[Do("$ cut outside <-> 7001"), seconds(5), Do("$ heal")],
     },
-    Situation {
+    Scenario {
         title: "A master is cut off from the other nodes for 5 seconds.",
         steps: &[Do("$ partition 7001 | 7000 7002 7003 7004 7005"), seconds(5), Do("$ heal")],
     },
 ];
 
-impl Situation {
-    pub fn happen(&self, cluster: &Cluster) -> io::Result<()> {
+impl Scenario {
+    pub fn apply(&self, cluster: &Cluster) -> io::Result<()> {
         for step in self.steps {
             match step {
-                Do(line) => cluster.say(line)?,
+                Do(line) => cluster.perform(line)?,
                 Wait(span) => sleep(*span),
                 Until(port, word) => cluster.wait_for_role(port, word)?,
                 Move(slots, from, to) => cluster.move_slots(*slots, from, to)?,
@@ -132,21 +132,21 @@ impl Cluster {
     }
 
     /// Replaces the lesson ports (7000 and up) with the actual ones.
-    fn named(&self, text: &str) -> String {
+    fn with_real_ports(&self, text: &str) -> String {
         (0..7).fold(text.to_owned(), |text, index| {
             text.replace(&(7000 + index).to_string(), &(self.first_port + index).to_string())
         })
     }
 
-    fn say(&self, line: &str) -> io::Result<()> {
-        let line = self.named(line);
+    fn perform(&self, line: &str) -> io::Result<()> {
+        let line = self.with_real_ports(line);
         let output =
             Command::new(&self.program).args(["ctl", "do", &line, "--at", &self.url]).output()?;
-        let said = String::from_utf8_lossy(&output.stdout);
-        let wrong = String::from_utf8_lossy(&output.stderr);
-        match output.status.success() && !said.contains("ERR") {
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        match output.status.success() && !stdout.contains("ERR") {
             true => Ok(()),
-            false => Err(io::Error::other(format!("{line}: {said}{wrong}"))),
+            false => Err(io::Error::other(format!("{line}: {stdout}{stderr}"))),
         }
     }
 
@@ -158,7 +158,7 @@ impl Cluster {
     fn wait_for_role(&self, port: &str, word: &str) -> io::Result<()> {
         const POLL: Duration = Duration::from_millis(100);
         const TRIES: u32 = 300;
-        let port = self.named(port);
+        let port = self.with_real_ports(port);
         for _ in 0..TRIES {
             let output = Command::new("redis-cli").args(["-p", &port, "ROLE"]).output()?;
             if String::from_utf8_lossy(&output.stdout).lines().any(|line| line == word) {
@@ -170,7 +170,7 @@ impl Cluster {
     }
 
     fn move_slots(&self, slots: u32, from: &str, to: &str) -> io::Result<()> {
-        let (from, to) = (self.named(from), self.named(to));
+        let (from, to) = (self.with_real_ports(from), self.with_real_ports(to));
         let output = Command::new("redis-cli")
             .args(["--cluster", "reshard", &format!("127.0.0.1:{from}"), "--cluster-yes"])
             .args(["--cluster-from", &self.id(&from)?, "--cluster-to", &self.id(&to)?])

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use super::client::Call;
+use super::client::WriteOutcome;
 
 /// The markers around the table in the document.
 const BEGIN: &str = "<!-- table -->";
@@ -13,7 +13,7 @@ const END: &str = "<!-- end of the table -->";
 /// A command that takes longer than this counts as delayed.
 const SLOW: Duration = Duration::from_millis(500);
 /// A client that fails within this time of the end has not recovered.
-const LAST: Duration = Duration::from_secs(2);
+const RECOVERY_MARGIN: Duration = Duration::from_secs(2);
 
 /// A scenario's title and the result of each client.
 pub struct Row {
@@ -22,16 +22,16 @@ pub struct Row {
 }
 
 impl Row {
-    pub fn new(title: &'static str, begun: Instant, calls: &[Vec<Call>]) -> Row {
+    pub fn new(title: &'static str, begun: Instant, calls: &[Vec<WriteOutcome>]) -> Row {
         let end = Instant::now();
         Row { title, cells: calls.iter().map(|calls| cell(begun, end, calls)).collect() }
     }
 }
 
-fn cell(begun: Instant, end: Instant, calls: &[Call]) -> String {
+fn cell(begun: Instant, end: Instant, calls: &[WriteOutcome]) -> String {
     let since = || calls.iter().filter(|call| call.ended >= begun);
     let last = calls.iter().map(|call| call.ended).max();
-    if last.is_none_or(|last| end.duration_since(last) > LAST) {
+    if last.is_none_or(|last| end.duration_since(last) > RECOVERY_MARGIN) {
         return "hangs".to_owned();
     }
     let errors = since().filter(|call| call.error.is_some()).count();
@@ -39,7 +39,7 @@ fn cell(begun: Instant, end: Instant, calls: &[Call]) -> String {
     let Some(last) = troubled.map(|call| call.ended).max() else {
         return "no effect".to_owned();
     };
-    let time = match end.duration_since(last) < LAST {
+    let time = match end.duration_since(last) < RECOVERY_MARGIN {
         true => "does not recover".to_owned(),
         false => format!("{:.1} s", last.duration_since(begun).as_secs_f64()),
     };

@@ -2,7 +2,7 @@
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use hashslot::real::{Process, Program};
+use hashslot::real::{Process, ServerBinary};
 use tempfile::TempDir;
 
 use super::Options;
@@ -11,14 +11,14 @@ use super::Options;
 pub struct RealNodes {
     processes: Vec<Option<Process>>,
     folder: TempDir,
-    program: Program,
+    program: ServerBinary,
     first_port: u16,
     /// The lines of redis.conf that all nodes share.
     settings: String,
 }
 
 impl RealNodes {
-    pub fn start(program: Program, first_port: u16, options: &Options) -> RealNodes {
+    pub fn start(program: ServerBinary, first_port: u16, options: &Options) -> RealNodes {
         let mut settings = format!(
             "bind 127.0.0.1\ncluster-enabled yes\ncluster-node-timeout {}\n\
              repl-diskless-sync-delay 0\nsave \"\"\n",

@@ -119,7 +119,7 @@ impl Servers {
 
     /// Sends a command to a node on a new connection and returns the reply.
     pub fn say(&self, index: u16, words: &[&str]) -> Reply {
-        let answer = self.connect(index).say(words);
+        let answer = self.connect(index).send(words);
         answer.unwrap_or_else(|error| panic!("{words:?} at {}: {error}", self.address(index)))
     }
 

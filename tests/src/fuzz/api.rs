@@ -25,8 +25,8 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 use tower::ServiceExt;
 
-const PATIENCE: Duration = Duration::from_secs(60);
-const ANSWER_BYTES_MAX: usize = 256 << 20;
+const TIMEOUT: Duration = Duration::from_secs(60);
+const BODY_BYTES_MAX: usize = 256 << 20;
 
 #[derive(Parser)]
 struct Args {
@@ -77,11 +77,11 @@ pub fn feed(input: &[u8]) {
     let Some(request) = request(input) else { return };
     let served = served();
     served.runtime.block_on(async {
-        let answer = timeout(PATIENCE, served.router.clone().oneshot(request)).await;
-        let Ok(answer) = answer.expect("an answer comes in time");
-        let status = answer.status();
+        let response = timeout(TIMEOUT, served.router.clone().oneshot(request)).await;
+        let Ok(response) = response.expect("an answer comes in time");
+        let status = response.status();
         assert_ne!(status, StatusCode::INTERNAL_SERVER_ERROR, "{}", input.escape_ascii());
-        let body = to_bytes(answer.into_body(), ANSWER_BYTES_MAX).await;
+        let body = to_bytes(response.into_body(), BODY_BYTES_MAX).await;
         let body = body.expect("the answer has an end");
         assert!(!body.is_empty() || !status.is_client_error(), "a refusal says why: {status}");
     });

@@ -6,13 +6,13 @@
 use bytes::{Bytes, BytesMut};
 use hashslot_core::base::{Time, split_bytes};
 use hashslot_core::store::{
-    Context, Keyspace, Protocol, Reply, Role, encode_reply, execute, parse_integer, seal,
+    Context, Keyspace, Protocol, Reply, Role, append_footer, encode_reply, execute, parse_integer,
     value_digest,
 };
 
 /// Commands that grow a string to a given offset. They are skipped if an argument exceeds `FAR`.
-const FAR_WRITERS: [&[u8]; 3] = [b"setrange", b"setbit", b"bitfield"];
-const FAR: u64 = 10_000_000;
+const OFFSET_WRITERS: [&[u8]; 3] = [b"setrange", b"setbit", b"bitfield"];
+const OFFSET_MAX: u64 = 10_000_000;
 
 /// Runs one fuzz input as commands on an empty keyspace.
 pub fn feed(input: &[u8]) {
@@ -22,13 +22,13 @@ pub fn feed(input: &[u8]) {
         let Some(name) = call.first().map(|name| name.to_ascii_lowercase()) else { continue };
         let is_far = |arg: &Bytes| {
             let digits = arg.strip_prefix(b"#").unwrap_or(arg);
-            parse_integer(digits).is_some_and(|number| number.unsigned_abs() > FAR)
+            parse_integer(digits).is_some_and(|number| number.unsigned_abs() > OFFSET_MAX)
         };
-        if FAR_WRITERS.contains(&&*name) && call.iter().any(is_far) {
+        if OFFSET_WRITERS.contains(&&*name) && call.iter().any(is_far) {
             continue;
         }
         if name.starts_with(b"restore") && call.len() > 3 {
-            call[3] = seal(call[3].to_vec());
+            call[3] = append_footer(call[3].to_vec());
         }
         run(&mut keyspace, &call);
     }

@@ -1,6 +1,6 @@
 //! Seeded mutation of corpus inputs, for machines without a fuzzer. Each seed gives one input.
 
-use hashslot_core::base::Dice;
+use hashslot_core::base::SimRng;
 
 /// A dictionary of tokens that matter to the parsers.
 const TOKENS: &[&[u8]] = &[
@@ -34,36 +34,36 @@ const LENGTH_MAX: usize = 4_096;
 
 /// Picks one of `inputs` and applies a few random mutations.
 pub fn mutate(inputs: &[Vec<u8>], seed: u64) -> Vec<u8> {
-    let mut dice = Dice::new(seed, "mutations", 0);
-    let mut input = pick(inputs, &mut dice).clone();
-    for _ in 0..=dice.below(CHANGES_MAX) {
-        change(&mut input, inputs, &mut dice);
+    let mut rng = SimRng::new(seed, "mutations", 0);
+    let mut input = pick(inputs, &mut rng).clone();
+    for _ in 0..=rng.range(CHANGES_MAX) {
+        change(&mut input, inputs, &mut rng);
     }
     input.truncate(LENGTH_MAX);
     input
 }
 
-fn pick<'a, T>(all: &'a [T], dice: &mut Dice) -> &'a T {
-    &all[dice.below(all.len() as u64) as usize]
+fn pick<'a, T>(all: &'a [T], rng: &mut SimRng) -> &'a T {
+    &all[rng.range(all.len() as u64) as usize]
 }
 
-fn change(input: &mut Vec<u8>, inputs: &[Vec<u8>], dice: &mut Dice) {
-    let at = dice.below(input.len() as u64 + 1) as usize;
-    let end = (at + dice.below(20) as usize).min(input.len());
-    match dice.below(6) {
-        0 if at < input.len() => input[at] ^= 1 << dice.below(8),
+fn change(input: &mut Vec<u8>, inputs: &[Vec<u8>], rng: &mut SimRng) {
+    let at = rng.range(input.len() as u64 + 1) as usize;
+    let end = (at + rng.range(20) as usize).min(input.len());
+    match rng.range(6) {
+        0 if at < input.len() => input[at] ^= 1 << rng.range(8),
         1 => drop(input.drain(at..end)),
         2 => {
             let part = input[at..end].to_vec();
             input.splice(at..at, part);
         }
         3 => {
-            let other = pick(inputs, dice);
-            let from = dice.below(other.len() as u64 + 1) as usize;
+            let other = pick(inputs, rng);
+            let from = rng.range(other.len() as u64 + 1) as usize;
             input.truncate(at);
             input.extend_from_slice(&other[from..]);
         }
-        4 => input.insert(at, dice.below(256) as u8),
-        _ => drop(input.splice(at..at, pick(TOKENS, dice).iter().copied())),
+        4 => input.insert(at, rng.range(256) as u8),
+        _ => drop(input.splice(at..at, pick(TOKENS, rng).iter().copied())),
     }
 }

@@ -6,12 +6,12 @@
 use std::sync::OnceLock;
 
 use bytes::Bytes;
-use hashslot_core::base::{ConnId, Span};
+use hashslot_core::base::{ConnId, SimDuration};
 use hashslot_core::sim::step::Port;
-use hashslot_core::sim::{Level, News, Outside, Session, Setup};
+use hashslot_core::sim::{ExternalInput, ExternalOutput, Level, Session, Setup};
 
-const STRANGER: ConnId = ConnId(0);
-const ONLOOKER: ConnId = ConnId(1);
+const FUZZED_CLIENT: ConnId = ConnId(0);
+const OBSERVER: ConnId = ConnId(1);
 const PORT: u16 = 7_000;
 /// The maximum ratio of output bytes to input bytes, with 100 bytes added to the input.
 const GROWTH_MAX: usize = 100_000;
@@ -22,10 +22,10 @@ fn cluster() -> Session {
     let fresh = || {
         let setup = Setup { seed: 1, masters: 3, replicas: 1, ..Setup::default() };
         let mut session = Session::with(setup, Level::Facts, Default::default());
-        send(&mut session, STRANGER, Input::Open);
-        send(&mut session, ONLOOKER, Input::Open);
-        send(&mut session, ONLOOKER, Input::Bytes(b"SUBSCRIBE news\r\nMONITOR\r\n"));
-        send(&mut session, STRANGER, Input::Bytes(b"SET hello world\r\nSET {hello}2 17\r\n"));
+        send(&mut session, FUZZED_CLIENT, Input::Open);
+        send(&mut session, OBSERVER, Input::Open);
+        send(&mut session, OBSERVER, Input::Bytes(b"SUBSCRIBE news\r\nMONITOR\r\n"));
+        send(&mut session, FUZZED_CLIENT, Input::Bytes(b"SET hello world\r\nSET {hello}2 17\r\n"));
         session
     };
     CLUSTER.get_or_init(fresh).clone()
@@ -39,18 +39,20 @@ enum Input<'a> {
 
 /// Delivers an input one millisecond later and returns the number of bytes sent back.
 fn send(session: &mut Session, conn: ConnId, input: Input) -> usize {
-    let at = session.ends_at() + Span::from_millis(1);
+    let at = session.ends_at() + SimDuration::from_millis(1);
     let port = Port::new(PORT).expect("it is a port");
     let input = match input {
-        Input::Open => Outside::Open { conn, to: port, host: None },
-        Input::Bytes(bytes) => Outside::Send { conn, bytes: Bytes::copy_from_slice(bytes) },
-        Input::Close => Outside::Close { conn },
+        Input::Open => ExternalInput::Open { conn, to: port, host: None },
+        Input::Bytes(bytes) => ExternalInput::Send { conn, bytes: Bytes::copy_from_slice(bytes) },
+        Input::Close => ExternalInput::Close { conn },
     };
-    session.outside(at, input);
-    let news = session.take_news().into_iter();
+    session.apply_external(at, input);
+    let news = session.take_external_output().into_iter();
     news.map(|news| match news {
-        News::Received { bytes, .. } => bytes.len(),
-        News::Up { .. } | News::Refused { .. } | News::Closed { .. } => 0,
+        ExternalOutput::Received { bytes, .. } => bytes.len(),
+        ExternalOutput::Up { .. }
+        | ExternalOutput::Refused { .. }
+        | ExternalOutput::Closed { .. } => 0,
     })
     .sum()
 }
@@ -63,12 +65,12 @@ pub fn feed(input: &[u8]) {
     // A size of 0 means a single chunk.
     let chunk = if size == 0 { bytes.len().max(1) } else { usize::from(size) };
     for part in bytes.chunks(chunk) {
-        received += send(&mut session, STRANGER, Input::Bytes(part));
+        received += send(&mut session, FUZZED_CLIENT, Input::Bytes(part));
     }
-    session.pass_to(session.ends_at() + Span::from_millis(1_500));
-    received += send(&mut session, ONLOOKER, Input::Bytes(b"PING\r\n"));
-    send(&mut session, STRANGER, Input::Close);
-    session.pass_to(session.ends_at() + Span::from_millis(200));
+    session.pass_to(session.ends_at() + SimDuration::from_millis(1_500));
+    received += send(&mut session, OBSERVER, Input::Bytes(b"PING\r\n"));
+    send(&mut session, FUZZED_CLIENT, Input::Close);
+    session.pass_to(session.ends_at() + SimDuration::from_millis(200));
     let limit = (input.len() + 100).saturating_mul(GROWTH_MAX);
     assert!(received < limit, "{received} bytes were answered to {}", input.len());
 }

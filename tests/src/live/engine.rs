@@ -48,17 +48,17 @@ fn engine(image: &str, tools: &[&str]) -> Option<Docker> {
     let program = program()?;
     let docker = match Docker::connect(image) {
         Ok(docker) => docker,
-        Err(trouble) => {
-            skip(&format!("{trouble}; .ci/docker starts one for the tests"));
+        Err(error) => {
+            skip(&format!("{error}; .ci/docker starts one for the tests"));
             return None;
         }
     };
     static IMPORT: Mutex<()> = Mutex::new(());
     let _alone = IMPORT.lock().unwrap_or_else(PoisonError::into_inner);
-    if !docker.has_image().unwrap_or_else(|trouble| panic!("{trouble}")) {
+    if !docker.has_image().unwrap_or_else(|error| panic!("{error}")) {
         let programs = [program.path()].into_iter().chain(tools.iter().map(Path::new));
         let files = pack(programs).expect("programs and their libraries can be read");
-        docker.import(files.into()).unwrap_or_else(|trouble| panic!("{trouble}"));
+        docker.import(files.into()).unwrap_or_else(|error| panic!("{error}"));
     }
     Some(docker)
 }
@@ -96,13 +96,13 @@ const TRIES: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// A separate Docker client that inspects the daemon's state independently of the code under test.
-pub struct Witness {
+pub struct DockerInspector {
     api: bollard::Docker,
     runtime: Runtime,
 }
 
-impl Witness {
-    pub fn new() -> Witness {
+impl DockerInspector {
+    pub fn new() -> DockerInspector {
         let host = std::env::var("DOCKER_HOST");
         let host = host.unwrap_or_else(|_| "unix:///var/run/docker.sock".to_owned());
         let runtime = Builder::new_current_thread().enable_all().build();
@@ -111,11 +111,11 @@ impl Witness {
             let api = bollard::Docker::connect_with_host(&host).expect("an engine");
             api.negotiate_version().await.expect("it answers")
         });
-        Witness { api, runtime }
+        DockerInspector { api, runtime }
     }
 
     /// The name and `hashslot.owner` label of every container and network.
-    pub fn everything(&self) -> Vec<(String, String)> {
+    pub fn resources(&self) -> Vec<(String, String)> {
         let options = ListContainersOptionsBuilder::default().all(true).build();
         let containers = self.run(self.api.list_containers(Some(options)));
         let networks = self.run(self.api.list_networks(None::<ListNetworksOptions>));
@@ -132,14 +132,14 @@ impl Witness {
     }
 
     /// The names of the containers and networks created by the process `pid`.
-    pub fn made_by(&self, pid: u32) -> Vec<String> {
+    pub fn created_by(&self, pid: u32) -> Vec<String> {
         let owner = format!("/{pid}/");
-        let all = self.everything().into_iter();
+        let all = self.resources().into_iter();
         all.filter(|(_, whose)| whose.contains(&owner)).map(|(name, _)| name).collect()
     }
 
     /// Creates a stopped container that hashslot does not own.
-    pub fn make_foreign(&self, name: &str, labels: &[(&str, &str)]) {
+    pub fn create_foreign(&self, name: &str, labels: &[(&str, &str)]) {
         self.remove_foreign(name);
         let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
         let body = ContainerCreateBody {
@@ -174,13 +174,13 @@ impl Witness {
         let _ = self.runtime.block_on(self.api.remove_container(name, Some(options)));
     }
 
-    fn run<T>(&self, asked: impl Future<Output = Result<T, bollard::errors::Error>>) -> T {
-        self.runtime.block_on(asked).expect("the engine does as it is asked")
+    fn run<T>(&self, request: impl Future<Output = Result<T, bollard::errors::Error>>) -> T {
+        self.runtime.block_on(request).expect("the engine does as it is asked")
     }
 }
 
-impl Default for Witness {
-    fn default() -> Witness {
-        Witness::new()
+impl Default for DockerInspector {
+    fn default() -> DockerInspector {
+        DockerInspector::new()
     }
 }

@@ -5,11 +5,11 @@
 //! node. A command may be corrupted with an extra, a missing or an odd argument.
 
 use bytes::Bytes;
-use hashslot_core::base::Dice;
+use hashslot_core::base::SimRng;
 use hashslot_core::node::specs;
 use hashslot_core::store::{Group, Spec};
 
-use crate::real::usage::{Part, parts_of};
+use crate::real::usage::{Part, parse_usage};
 
 /// Hash tags of the slots that each node serves or imports, by node index.
 pub type Tags = Vec<Vec<String>>;
@@ -33,7 +33,7 @@ pub struct Grammar {
 
 /// Commands that would close a connection, block, change the topology or show host details. They
 /// are generated only with invalid arguments, or from recipes.
-pub const ONLY_WRONG: &[&str] = &[
+pub const INVALID_ONLY: &[&str] = &[
     "cluster|meet",
     "cluster|forget",
     "cluster|reset",
@@ -69,7 +69,7 @@ pub const ONLY_WRONG: &[&str] = &[
 
 /// Commands that are never generated: they cause unsolicited replies, close the connection, or
 /// start a child process.
-pub const LEFT_OUT: &[&str] = &[
+pub const EXCLUDED: &[&str] = &[
     "subscribe",
     "psubscribe",
     "ssubscribe",
@@ -91,7 +91,7 @@ pub const LEFT_OUT: &[&str] = &[
 
 /// Command groups that are skipped because their replies do not depend on other nodes. The
 /// single-server tests compare them.
-const COMPARED_ALONE: &[Group] = &[
+const SINGLE_SERVER_GROUPS: &[Group] = &[
     Group::List,
     Group::Set,
     Group::SortedSet,
@@ -102,7 +102,7 @@ const COMPARED_ALONE: &[Group] = &[
     Group::Geo,
 ];
 /// Individual commands that are skipped because the single-server tests compare them.
-const ALSO_COMPARED_ALONE: &[&str] = &[
+const SINGLE_SERVER_COMMANDS: &[&str] = &[
     "sort",
     "sort_ro",
     "eval",
@@ -138,10 +138,10 @@ const ALSO_COMPARED_ALONE: &[&str] = &[
     "module|unload",
 ];
 
-fn is_tried(spec: &Spec) -> bool {
-    !LEFT_OUT.contains(&spec.name)
-        && !COMPARED_ALONE.contains(&spec.group)
-        && !ALSO_COMPARED_ALONE.contains(&spec.name)
+fn is_generated(spec: &Spec) -> bool {
+    !EXCLUDED.contains(&spec.name)
+        && !SINGLE_SERVER_GROUPS.contains(&spec.group)
+        && !SINGLE_SERVER_COMMANDS.contains(&spec.name)
 }
 
 const VALUES: &[&str] = &[
@@ -169,10 +169,10 @@ const CHANNELS: &[&str] = &["news", "a", "{x}", "ß"];
 
 impl Grammar {
     pub fn new(tags: Tags, ids: Vec<String>, recipes: Vec<(usize, Vec<Bytes>)>) -> Grammar {
-        let commands = specs().filter(|spec| is_tried(spec)).map(|spec| Command {
+        let commands = specs().filter(|spec| is_generated(spec)).map(|spec| Command {
             name: spec.name,
             usage: spec.usage,
-            parts: parts_of(spec.usage),
+            parts: parse_usage(spec.usage),
         });
         Grammar { commands: commands.collect(), tags, ids, recipes }
     }
@@ -183,90 +183,90 @@ impl Grammar {
     }
 
     /// Generates a random command for the node with this index.
-    pub fn call(&self, node: usize, dice: &mut Dice) -> Vec<Bytes> {
-        let command = &self.commands[dice.below(self.commands.len() as u64) as usize];
-        self.call_of(command, node, dice)
+    pub fn random_command(&self, node: usize, rng: &mut SimRng) -> Vec<Bytes> {
+        let command = &self.commands[rng.range(self.commands.len() as u64) as usize];
+        self.generate(command, node, rng)
     }
 
     /// Picks a handwritten command, with the index of its node.
-    pub fn recipe(&self, dice: &mut Dice) -> (usize, Vec<Bytes>) {
-        pick(&self.recipes, dice).clone()
+    pub fn recipe(&self, rng: &mut SimRng) -> (usize, Vec<Bytes>) {
+        pick(&self.recipes, rng).clone()
     }
 
     /// Generates the command `name` with random arguments.
-    pub fn call_named(&self, name: &str, node: usize, dice: &mut Dice) -> Vec<Bytes> {
+    pub fn named_command(&self, name: &str, node: usize, rng: &mut SimRng) -> Vec<Bytes> {
         let command = self.commands.iter().find(|command| command.name == name);
-        self.call_of(command.expect("it is a command that is tried"), node, dice)
+        self.generate(command.expect("it is a command that is tried"), node, rng)
     }
 
-    fn call_of(&self, command: &Command, node: usize, dice: &mut Dice) -> Vec<Bytes> {
+    fn generate(&self, command: &Command, node: usize, rng: &mut SimRng) -> Vec<Bytes> {
         let mut call: Vec<Bytes> =
-            command.name.split('|').map(|word| any_case(word, dice)).collect();
-        let tag = self.tag(node, dice);
+            command.name.split('|').map(|word| any_case(word, rng)).collect();
+        let tag = self.tag(node, rng);
         for part in &command.parts {
-            let words = part.words(dice, &mut Vec::new());
-            call.extend(words.into_iter().map(|word| self.argument(word, &tag, dice)));
+            let words = part.expand(rng, &mut Vec::new());
+            call.extend(words.into_iter().map(|word| self.argument(word, &tag, rng)));
         }
-        let only_wrong = ONLY_WRONG.contains(&command.name);
-        if only_wrong || dice.below(12) == 0 {
-            spoil(&mut call, command, only_wrong, dice);
+        let only_wrong = INVALID_ONLY.contains(&command.name);
+        if only_wrong || rng.range(12) == 0 {
+            corrupt(&mut call, command, only_wrong, rng);
         }
         call
     }
 
     /// Picks a hash tag, usually one of this node's.
-    fn tag(&self, node: usize, dice: &mut Dice) -> String {
-        let node = match dice.below(30) {
-            0 => dice.below(self.tags.len() as u64) as usize,
+    fn tag(&self, node: usize, rng: &mut SimRng) -> String {
+        let node = match rng.range(30) {
+            0 => rng.range(self.tags.len() as u64) as usize,
             _ => node,
         };
-        pick(&self.tags[node], dice).clone()
+        pick(&self.tags[node], rng).clone()
     }
 
-    fn argument(&self, word: &str, tag: &str, dice: &mut Dice) -> Bytes {
+    fn argument(&self, word: &str, tag: &str, rng: &mut SimRng) -> Bytes {
         let is_fixed = word.bytes().all(|byte| !byte.is_ascii_lowercase());
         let text = match word {
-            _ if is_fixed => return any_case(&word.to_ascii_lowercase(), dice),
-            "key" | "newkey" | "source" | "destination" | "key1" | "key2" => self.key(tag, dice),
-            "node-id" | "id" => pick(&self.ids, dice).clone(),
-            "slot" => self.slot(tag, dice),
-            "seconds" => (1_000 + dice.below(1_000_000)).to_string(),
-            "milliseconds" => (1_000_000 + dice.below(1_000_000_000)).to_string(),
-            "unix-time-seconds" => (*pick(FAR, dice)).to_owned(),
-            "unix-time-milliseconds" => (*pick(FAR_MS, dice)).to_owned(),
-            "pattern" => (*pick(PATTERNS, dice)).to_owned(),
-            "channel" | "shardchannel" => (*pick(CHANNELS, dice)).to_owned(),
+            _ if is_fixed => return any_case(&word.to_ascii_lowercase(), rng),
+            "key" | "newkey" | "source" | "destination" | "key1" | "key2" => self.key(tag, rng),
+            "node-id" | "id" => pick(&self.ids, rng).clone(),
+            "slot" => self.slot(tag, rng),
+            "seconds" => (1_000 + rng.range(1_000_000)).to_string(),
+            "milliseconds" => (1_000_000 + rng.range(1_000_000_000)).to_string(),
+            "unix-time-seconds" => (*pick(FAR, rng)).to_owned(),
+            "unix-time-milliseconds" => (*pick(FAR_MS, rng)).to_owned(),
+            "pattern" => (*pick(PATTERNS, rng)).to_owned(),
+            "channel" | "shardchannel" => (*pick(CHANNELS, rng)).to_owned(),
             "cursor" | "index" | "protover" => "0".to_owned(),
-            "value" | "message" => (*pick(VALUES, dice)).to_owned(),
-            _ => (*pick(NUMBERS, dice)).to_owned(),
+            "value" | "message" => (*pick(VALUES, rng)).to_owned(),
+            _ => (*pick(NUMBERS, rng)).to_owned(),
         };
         Bytes::from(text)
     }
 
-    fn key(&self, tag: &str, dice: &mut Dice) -> String {
-        match dice.below(50) {
+    fn key(&self, tag: &str, rng: &mut SimRng) -> String {
+        match rng.range(50) {
             0 => {
-                let tags: &Vec<String> = pick(&self.tags, dice);
-                format!("{{{}}}1", pick(tags, dice))
+                let tags: &Vec<String> = pick(&self.tags, rng);
+                format!("{{{}}}1", pick(tags, rng))
             }
-            _ => format!("{{{tag}}}{}", dice.below(4)),
+            _ => format!("{{{tag}}}{}", rng.range(4)),
         }
     }
 
-    fn slot(&self, tag: &str, dice: &mut Dice) -> String {
-        match dice.below(4) {
-            0 => dice.below(16_384).to_string(),
+    fn slot(&self, tag: &str, rng: &mut SimRng) -> String {
+        match rng.range(4) {
+            0 => rng.range(16_384).to_string(),
             _ => hashslot_core::base::slot_of_key(tag.as_bytes()).to_string(),
         }
     }
 }
 
-fn pick<'a, T>(items: &'a [T], dice: &mut Dice) -> &'a T {
-    &items[dice.below(items.len() as u64) as usize]
+fn pick<'a, T>(items: &'a [T], rng: &mut SimRng) -> &'a T {
+    &items[rng.range(items.len() as u64) as usize]
 }
 
-fn any_case(word: &str, dice: &mut Dice) -> Bytes {
-    match dice.below(4) {
+fn any_case(word: &str, rng: &mut SimRng) -> Bytes {
+    match rng.range(4) {
         0 => word.to_ascii_uppercase().into(),
         _ => Bytes::copy_from_slice(word.as_bytes()),
     }
@@ -274,25 +274,25 @@ fn any_case(word: &str, dice: &mut Dice) -> Bytes {
 
 /// Corrupts a command's arguments, which usually makes it invalid. With `surely` it uses an invalid
 /// argument count.
-fn spoil(call: &mut Vec<Bytes>, command: &Command, surely: bool, dice: &mut Dice) {
-    let odd = |dice: &mut Dice| Bytes::from_static(pick(ODD, dice).as_bytes());
+fn corrupt(call: &mut Vec<Bytes>, command: &Command, surely: bool, rng: &mut SimRng) {
+    let odd = |rng: &mut SimRng| Bytes::from_static(pick(ODD, rng).as_bytes());
     if surely {
         // A command that needs no arguments would be valid now, so add an odd one.
         call.truncate(command.name.matches('|').count() + 1);
         let needs_none = command.usage.is_empty() || command.usage.starts_with('[');
-        if needs_none || dice.below(2) == 0 {
-            call.push(odd(dice));
+        if needs_none || rng.range(2) == 0 {
+            call.push(odd(rng));
         }
         return;
     }
-    let position = dice.below(call.len() as u64) as usize;
-    match dice.below(4) {
+    let position = rng.range(call.len() as u64) as usize;
+    match rng.range(4) {
         0 if call.len() > 1 => drop(call.pop()),
-        1 if position > 0 => call[position] = odd(dice),
+        1 if position > 0 => call[position] = odd(rng),
         2 => {
             *call = vec![Bytes::from_static(b"nope")];
-            call.extend((0..dice.below(4)).map(|_| odd(dice)));
+            call.extend((0..rng.range(4)).map(|_| odd(rng)));
         }
-        _ => call.push(odd(dice)),
+        _ => call.push(odd(rng)),
     }
 }

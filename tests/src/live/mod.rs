@@ -12,29 +12,29 @@ pub mod transcript;
 
 use std::process::Command;
 
-use hashslot::real::Program;
+use hashslot::real::ServerBinary;
 use hashslot_core::node::Version;
 
 use crate::real::version;
 use crate::report::skip;
 
 /// The installed redis-server. Returns `None` and reports a skip if it is missing or not 7.0.
-pub fn program() -> Option<Program> {
-    match Program::find(Version::default()) {
+pub fn program() -> Option<ServerBinary> {
+    match ServerBinary::find(Version::default()) {
         Ok(program) => Some(program),
-        Err(trouble) => {
-            skip(&trouble.to_string());
+        Err(error) => {
+            skip(&error.to_string());
             None
         }
     }
 }
 
 /// The real server of this version. Returns `None` and reports a skip if it is missing.
-pub fn program_of(version: Version) -> Option<Program> {
+pub fn program_of(version: Version) -> Option<ServerBinary> {
     if version == Version::default() {
         return program();
     }
-    match Program::of_any_version(&version::program(version)) {
+    match ServerBinary::of_any_version(&version::program(version)) {
         Ok(program) => Some(program),
         Err(_) => {
             skip(&format!("{version} is not in .tools/servers: .ci/servers"));
@@ -45,7 +45,7 @@ pub fn program_of(version: Version) -> Option<Program> {
 
 /// Whether network partitions can be injected, which needs nftables and root. Reports a skip if
 /// not.
-pub fn can_cut() -> bool {
+pub fn can_partition() -> bool {
     let path = format!("{}:/usr/sbin:/sbin", std::env::var("PATH").unwrap_or_default());
     let listed = Command::new("nft").args(["list", "tables"]).env("PATH", path).output();
     let can = listed.is_ok_and(|output| output.status.success());

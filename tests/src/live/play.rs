@@ -7,15 +7,15 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use hashslot::real::diff::{Said, call_of, kind_of, nodes, simulate};
-use hashslot::real::{Cluster, LogLine, NODES_CONF, Persistence, Program};
+use hashslot::real::diff::{StepOutput, command_of, kind_of, nodes, simulate};
+use hashslot::real::{Cluster, LogLine, NODES_CONF, Persistence, ServerBinary};
 use hashslot_core::sim::step::{Line, Port, Step};
 use hashslot_core::sim::{Level, Trace, World};
 use hashslot_core::view::log_of;
 use serde::{Deserialize, Serialize};
 
 use super::pair::{apply_to_real, without_pushes};
-use super::transcript::{Mark, Transcript, What};
+use super::transcript::{Action, Mark, Transcript};
 use crate::root;
 
 /// One item of a transcript, and its masked output.
@@ -29,27 +29,31 @@ pub struct Observed {
 pub fn simulated(transcript: &Transcript) -> Vec<Observed> {
     let mut side = (World::formed(transcript.stage.clone()), Trace::new(Level::Facts));
     let mut logs = Logs::default();
-    let mut play = |what: &What| {
-        let step = with_ids(&what.to_string(), &side.0);
-        Observed { output: observe(&mut side, &mut logs, what, &step), step }
+    let mut play = |action: &Action| {
+        let step = with_ids(&action.to_string(), &side.0);
+        Observed { output: observe(&mut side, &mut logs, action, &step), step }
     };
-    transcript.items.iter().map(|item| play(&item.what)).collect()
+    transcript.items.iter().map(|item| play(&item.action)).collect()
 }
 
 /// Runs a transcript on a fresh real cluster, using the node IDs of the simulated run.
-pub fn real(program: &Program, transcript: &Transcript, simulated: &[Observed]) -> Vec<Observed> {
+pub fn real(
+    program: &ServerBinary,
+    transcript: &Transcript,
+    simulated: &[Observed],
+) -> Vec<Observed> {
     let cluster = Cluster::with_settings(program, &transcript.stage, Persistence::Keep, &[]);
-    let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
+    let mut cluster = cluster.unwrap_or_else(|error| panic!("{error}"));
     let mut logs = Logs::default();
-    let mut play = |what: &What, step: &str| Observed {
-        output: observe(&mut cluster, &mut logs, what, step),
+    let mut play = |action: &Action, step: &str| Observed {
+        output: observe(&mut cluster, &mut logs, action, step),
         step: step.to_owned(),
     };
     transcript
         .items
         .iter()
         .zip(simulated)
-        .map(|(item, ours)| play(&item.what, &ours.step))
+        .map(|(item, ours)| play(&item.action, &ours.step))
         .collect()
 }
 
@@ -94,14 +98,14 @@ pub fn write_recording(transcript: &Transcript, real: &[Observed]) {
 
 /// A real or a simulated cluster. Its texts use the script's addresses and node IDs.
 trait Side {
-    fn apply(&mut self, step: &Step) -> Vec<Said>;
+    fn apply(&mut self, step: &Step) -> Vec<StepOutput>;
     /// The messages of a node's log, without their time stamps.
     fn log(&self, port: Port) -> Vec<String>;
     fn nodes_conf(&self, port: Port) -> String;
 }
 
 impl Side for Cluster {
-    fn apply(&mut self, step: &Step) -> Vec<Said> {
+    fn apply(&mut self, step: &Step) -> Vec<StepOutput> {
         apply_to_real(self, step)
     }
 
@@ -116,7 +120,7 @@ impl Side for Cluster {
 }
 
 impl Side for (World, Trace) {
-    fn apply(&mut self, step: &Step) -> Vec<Said> {
+    fn apply(&mut self, step: &Step) -> Vec<StepOutput> {
         simulate(&mut self.0, &mut self.1, step)
     }
 
@@ -127,18 +131,18 @@ impl Side for (World, Trace) {
     }
 
     fn nodes_conf(&self, port: Port) -> String {
-        self.0.node(port).expect("the node is there").durable().text()
+        self.0.node(port).expect("the node is there").nodes_conf().text()
     }
 }
 
-fn observe(side: &mut impl Side, logs: &mut Logs, what: &What, step: &str) -> String {
-    match what {
-        What::Step(_) => match Line::parse(step) {
-            Ok(Line::Step(step)) => shown(&step, without_pushes(side.apply(&step))),
+fn observe(side: &mut impl Side, logs: &mut Logs, action: &Action, step: &str) -> String {
+    match action {
+        Action::Step(_) => match Line::parse(step) {
+            Ok(Line::Step(step)) => format_output(&step, without_pushes(side.apply(&step))),
             other => panic!("{step} is no step: {other:?}"),
         },
-        What::Log(ports) => ports.iter().map(|&port| logs.new_lines(side, port)).collect(),
-        What::NodesConf(ports) => ports
+        Action::Log(ports) => ports.iter().map(|&port| logs.new_lines(side, port)).collect(),
+        Action::NodesConf(ports) => ports
             .iter()
             .map(|&port| format!("{port}:\n{}", nodes(&side.nodes_conf(port))))
             .collect(),
@@ -160,8 +164,8 @@ fn with_ids(text: &str, world: &World) -> String {
 }
 
 /// Formats a step's client output as masked RESP, one line per item.
-pub fn shown(step: &Step, said: Vec<Said>) -> String {
-    let call = call_of(step);
+pub fn format_output(step: &Step, said: Vec<StepOutput>) -> String {
+    let call = command_of(step);
     let lines: Vec<String> = said.into_iter().map(|one| one.shown(call)).collect();
     lines.join("\n")
 }

@@ -8,10 +8,10 @@
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
-use hashslot::real::diff::{Said, masked, simulate};
-use hashslot::real::{Cluster, Connection, Persistence, Program};
+use hashslot::real::diff::{StepOutput, masked, simulate};
+use hashslot::real::{Cluster, Connection, Persistence, ServerBinary};
 use hashslot_core::analysis::ddmin;
-use hashslot_core::base::{Span, Time, quote_arg, slot_of_key};
+use hashslot_core::base::{SimDuration, Time, quote_arg, slot_of_key};
 use hashslot_core::node::specs;
 use hashslot_core::sim::network::paths::Delay;
 use hashslot_core::sim::step::{ClientKind, ClientName, Name, Port, Step};
@@ -24,7 +24,7 @@ use super::grammar::{Grammar, Tags};
 pub const CONNECTIONS: [(&str, usize); 5] =
     [("a", 0), ("b", 0), ("c", 1), ("d", 2), ("replica", 3)];
 const REPLICA: usize = 4;
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// The allowed difference between the two clocks in TTL replies, in ms.
 const TOLERANCE_MS: u64 = 2_000;
 /// A slot of 7000 that scripts may remove and add.
@@ -35,13 +35,13 @@ const SETTINGS: [(&str, &str); 2] =
 
 /// A command and the connection that sends it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Sent {
+pub struct SentCommand {
     /// The connection's index in [`CONNECTIONS`].
     pub by: usize,
     pub call: Vec<Bytes>,
 }
 
-impl Sent {
+impl SentCommand {
     /// Formats the command as a transcript line.
     pub fn line(&self) -> String {
         let words: Vec<String> = self.call.iter().map(|word| quote_arg(word)).collect();
@@ -50,15 +50,15 @@ impl Sent {
 }
 
 /// A real and a simulated cluster that are reset before each script.
-pub struct Stage {
+pub struct ClusterPair {
     real: Cluster,
-    untouched: World,
+    pristine: World,
     begun: Instant,
     tags: Tags,
 }
 
 /// A difference: the command's index in the script, and both replies.
-pub struct Found {
+pub struct Occurrences {
     pub at: usize,
     pub real: String,
     pub simulated: String,
@@ -76,13 +76,13 @@ pub struct SlotChange {
 
 /// Whether the keys are in the slot that changes.
 enum Keys {
-    InIt,
+    InSlot,
     Elsewhere,
 }
 
 impl SlotChange {
     const GIVEN_AWAY: SlotChange = SlotChange {
-        keys: Keys::InIt,
+        keys: Keys::InSlot,
         before: "DEL KEY",
         change: "SETSLOT SLOT NODE OTHER",
         back: "SETSLOT SLOT NODE OWN",
@@ -108,22 +108,24 @@ impl SlotChange {
     ];
 }
 
-impl Stage {
-    pub fn start(program: &Program) -> Stage {
-        let mut setup =
-            Setup { delay: Delay { latency: Span::ZERO, jitter: Span::ZERO }, ..Setup::default() };
+impl ClusterPair {
+    pub fn start(program: &ServerBinary) -> ClusterPair {
+        let mut setup = Setup {
+            delay: Delay { latency: SimDuration::ZERO, jitter: SimDuration::ZERO },
+            ..Setup::default()
+        };
         setup.config.node_timeout_ms = 5_000;
         let real = Cluster::with_settings(program, &setup, Persistence::Keep, &[]);
-        let real = real.unwrap_or_else(|trouble| panic!("{trouble}"));
+        let real = real.unwrap_or_else(|error| panic!("{error}"));
         // Align both clocks at the origin of the run.
         let origin = World::formed(setup.clone()).origin();
         let (now, begun) = (SystemTime::now(), Instant::now());
         let now = now.duration_since(UNIX_EPOCH).expect("it is after 1970");
         setup.epoch = Time::from_micros(now.as_micros() as u64 - origin.micros());
-        let untouched = World::formed(setup);
-        let mut stage = Stage { real, untouched, begun, tags: Vec::new() };
-        stage.tags = stage.choose_tags();
-        stage
+        let pristine = World::formed(setup);
+        let mut pair = ClusterPair { real, pristine, begun, tags: Vec::new() };
+        pair.tags = pair.choose_tags();
+        pair
     }
 
     /// Builds the command generator for these clusters.
@@ -135,9 +137,9 @@ impl Stage {
 
     /// The commands that start every script: they open a migrating slot with keys on both sides,
     /// and enable reads on the replica.
-    pub fn preamble(&self) -> Vec<Sent> {
+    pub fn preamble(&self) -> Vec<SentCommand> {
         let slot = self.moving_slot();
-        let line = |by, text: String| Sent { by, call: words(&text) };
+        let line = |by, text: String| SentCommand { by, call: parse_command(&text) };
         let tag = &self.tags[0][0];
         let preamble = vec![
             line(0, format!("SET {{{tag}}}1 \"at 7000\"")),
@@ -153,10 +155,10 @@ impl Stage {
 
     /// The commands of a transaction during which a slot changes, followed by those that undo the
     /// change.
-    pub fn transaction_in_a_changing_slot(&self, change: &SlotChange) -> Vec<Sent> {
+    pub fn transaction_in_a_changing_slot(&self, change: &SlotChange) -> Vec<SentCommand> {
         let is_spare = |tag: &String| slot_of_key(tag.as_bytes()).to_string() == SPARE_SLOT;
         let tag = match change.keys {
-            Keys::InIt => (0..).map(|number| format!("spare{number}")).find(is_spare),
+            Keys::InSlot => (0..).map(|number| format!("spare{number}")).find(is_spare),
             Keys::Elsewhere => Some(self.tags[0][1].clone()),
         };
         let tag = tag.expect("a tag is in any slot");
@@ -173,13 +175,13 @@ impl Stage {
             (1, format!("CLUSTER {}", fill(change.back))),
             (1, format!("DEL {{{tag}}}1")),
         ];
-        lines.into_iter().map(|(by, line)| Sent { by, call: words(&line) }).collect()
+        lines.into_iter().map(|(by, line)| SentCommand { by, call: parse_command(&line) }).collect()
     }
 
     /// The command that undoes a slot deletion, which would make all later commands fail; `None`
     /// for other commands.
-    pub fn takes_back(&self, sent: &Sent) -> Option<Sent> {
-        let taken = |line: &str| Some(Sent { by: sent.by, call: words(line) });
+    pub fn undo_command(&self, sent: &SentCommand) -> Option<SentCommand> {
+        let taken = |line: &str| Some(SentCommand { by: sent.by, call: parse_command(line) });
         match sent.call.get(1).map(|word| &word[..]) {
             Some(b"DELSLOTS") => taken(&format!("CLUSTER ADDSLOTS {SPARE_SLOT}")),
             Some(b"DELSLOTSRANGE") => {
@@ -189,14 +191,18 @@ impl Stage {
         }
     }
 
-    /// Resets both clusters and runs a script up to the first difference. `tell` receives each
+    /// Resets both clusters and runs a script up to the first difference. `on_reply` receives each
     /// command and its real reply.
-    pub fn play(&mut self, script: &[Sent], mut tell: impl FnMut(&Sent, &Reply)) -> Option<Found> {
-        self.sweep();
+    pub fn play(
+        &mut self,
+        script: &[SentCommand],
+        mut on_reply: impl FnMut(&SentCommand, &Reply),
+    ) -> Option<Occurrences> {
+        self.reset_real();
         let mut real: Vec<Connection> =
             CONNECTIONS.iter().map(|&(_, place)| self.connect(place)).collect();
-        self.untouched.run_until(self.now(), &mut Trace::new(Level::Off));
-        let mut world = self.untouched.clone();
+        self.pristine.run_until(self.now(), &mut Trace::new(Level::Off));
+        let mut world = self.pristine.clone();
         let mut trace = Trace::new(Level::Facts);
         for (name, place) in CONNECTIONS {
             let step =
@@ -214,26 +220,30 @@ impl Stage {
             let answer = self.real.names().reply_to_script(answer.reply);
             let now = self.now().max(world.now());
             world.run_until(now, &mut trace);
-            let simulated = ask(&mut world, &mut trace, sent);
-            tell(sent, &answer);
+            let simulated = send_simulated(&mut world, &mut trace, sent);
+            on_reply(sent, &answer);
             let queue = &mut queued[sent.by];
             let is_alike = is_same(&sent.call, queue, &answer, simulated.as_ref());
             match &answer {
                 Reply::Simple(text) if text == "QUEUED" => queue.push(sent.call.clone()),
-                _ if is_end(&sent.call) => queue.clear(),
+                _ if ends_transaction(&sent.call) => queue.clear(),
                 _ => {}
             }
             if !is_alike {
-                let simulated =
-                    simulated.map_or("no reply".to_owned(), |reply| shown(&sent.call, reply));
-                return Some(Found { at, real: shown(&sent.call, answer), simulated });
+                let simulated = simulated
+                    .map_or("no reply".to_owned(), |reply| format_reply(&sent.call, reply));
+                return Some(Occurrences { at, real: format_reply(&sent.call, answer), simulated });
             }
         }
         None
     }
 
     /// Shrinks a script by removing chunks of decreasing size, as long as the rest still differs.
-    pub fn shrink(&mut self, mut script: Vec<Sent>, mut found: Found) -> (Vec<Sent>, Found) {
+    pub fn shrink(
+        &mut self,
+        mut script: Vec<SentCommand>,
+        mut found: Occurrences,
+    ) -> (Vec<SentCommand>, Occurrences) {
         script.truncate(found.at + 1);
         let script = ddmin(&script, |script, range| {
             let mut shorter = script.to_vec();
@@ -246,17 +256,17 @@ impl Stage {
     }
 
     fn now(&self) -> Time {
-        self.untouched.origin() + Span::from_micros(self.begun.elapsed().as_micros() as u64)
+        self.pristine.origin() + SimDuration::from_micros(self.begun.elapsed().as_micros() as u64)
     }
 
     fn id(&self, place: usize) -> String {
-        let node = self.untouched.node(port(place));
+        let node = self.pristine.node(port(place));
         node.expect("the stage has six nodes").id().to_string()
     }
 
     fn connect(&self, place: usize) -> Connection {
         let at = self.real.nodes().place(port(place)).expect("the stage has six nodes");
-        Connection::open(at, PATIENCE).expect("a node accepts connections")
+        Connection::open(at, TIMEOUT).expect("a node accepts connections")
     }
 
     /// Picks three hash tags per master. The first of 7000 is migrating to 7001, so 7001 gets it
@@ -332,7 +342,7 @@ impl Stage {
             (0, format!("DECRBY {{{own_tag}}}1 7")),
             (0, format!("CONFIG SET {} nope", SETTINGS[1].0)),
         ];
-        let lines = lines.into_iter().map(|(place, line)| (place, words(&line)));
+        let lines = lines.into_iter().map(|(place, line)| (place, parse_command(&line)));
         lines.chain(self.restores()).filter(|(_, call)| is_known(call)).collect()
     }
 
@@ -341,11 +351,12 @@ impl Stage {
         let (own, moving) =
             (format!("{{{}}}1", self.tags[0][1]), format!("{{{}}}2", self.tags[0][0]));
         let mut connection = self.connect(0);
-        let dumped =
-            connection.say(&["SET", &own, "a value"]).and_then(|_| connection.say(&["DUMP", &own]));
+        let dumped = connection
+            .send(&["SET", &own, "a value"])
+            .and_then(|_| connection.send(&["DUMP", &own]));
         let Ok(Reply::Bulk(payload)) = dumped else { panic!("DUMP answers with {dumped:?}") };
         let restore = |place, name: &str, key: &str, rest: &[&str]| {
-            let mut call = words(&format!("{name} {key} 0"));
+            let mut call = parse_command(&format!("{name} {key} 0"));
             call.push(payload.clone());
             call.extend(rest.iter().map(|word| Bytes::copy_from_slice(word.as_bytes())));
             (place, call)
@@ -355,13 +366,13 @@ impl Stage {
             restore(0, "RESTORE", &own, &[]),
             restore(0, "RESTORE", &own, &["IDLETIME", "-1"]),
             restore(1, "RESTORE-ASKING", &moving, &["REPLACE"]),
-            (0, words(&format!("RESTORE {own} 0 nonsense"))),
-            (0, words(&format!("RESTORE {own} -1 nonsense"))),
+            (0, parse_command(&format!("RESTORE {own} 0 nonsense"))),
+            (0, parse_command(&format!("RESTORE {own} -1 nonsense"))),
         ]
     }
 
     /// Undoes the changes that a script may have made to the real nodes.
-    fn sweep(&mut self) {
+    fn reset_real(&mut self) {
         let mut slots = self.tags[..3].concat();
         slots.sort();
         slots.dedup();
@@ -371,8 +382,8 @@ impl Stage {
         let moving = self.moving_slot();
         let owner = self.real.id_of(port(0)).expect("the stage has six nodes").to_string();
         for place in 0..3 {
-            let mut sweeper = self.connect(place);
-            let mut order = |call: &[&str]| sweeper.say(call).expect("a node answers");
+            let mut admin = self.connect(place);
+            let mut order = |call: &[&str]| admin.send(call).expect("a node answers");
             if place == 0 {
                 order(&["CLUSTER", "ADDSLOTS", SPARE_SLOT]);
                 order(&["CLUSTER", "SETSLOT", SPARE_SLOT, "NODE", &owner]);
@@ -387,7 +398,7 @@ impl Stage {
             order(&["FLUSHALL"]);
         }
         for place in 0..4 {
-            let swept = self.connect(place).say(&["CONFIG", "RESETSTAT"]);
+            let swept = self.connect(place).send(&["CONFIG", "RESETSTAT"]);
             assert_eq!(swept.expect("a node answers"), Reply::ok());
         }
     }
@@ -402,7 +413,7 @@ impl Stage {
             line.map(|offset| offset.trim().to_owned())
         };
         while offset(0) != offset(3) {
-            assert!(begun.elapsed() < PATIENCE, "the replica does not follow");
+            assert!(begun.elapsed() < TIMEOUT, "the replica does not follow");
         }
     }
 }
@@ -416,7 +427,7 @@ fn named(name: &str) -> Name {
 }
 
 /// Splits a line into command arguments.
-pub fn words(line: &str) -> Vec<Bytes> {
+pub fn parse_command(line: &str) -> Vec<Bytes> {
     hashslot_core::base::split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
 }
 
@@ -431,17 +442,17 @@ fn is_known(call: &[Bytes]) -> bool {
 }
 
 /// Sends a command to the simulated cluster; `None` if there is no reply within a second.
-fn ask(world: &mut World, trace: &mut Trace, sent: &Sent) -> Option<Reply> {
+fn send_simulated(world: &mut World, trace: &mut Trace, sent: &SentCommand) -> Option<Reply> {
     let name = ClientName::Named(named(CONNECTIONS[sent.by].0));
     let step = Step::command(name.clone(), sent.call.clone());
     simulate(world, trace, &step).into_iter().find_map(|said| match said {
-        Said::Answered { client, reply } if client == name => Some(reply),
+        StepOutput::Answered { client, reply } if client == name => Some(reply),
         _ => None,
     })
 }
 
 /// Whether a command is EXEC or DISCARD.
-fn is_end(call: &[Bytes]) -> bool {
+fn ends_transaction(call: &[Bytes]) -> bool {
     call[0].eq_ignore_ascii_case(b"exec") || call[0].eq_ignore_ascii_case(b"discard")
 }
 
@@ -472,7 +483,7 @@ fn is_same(call: &[Bytes], queue: &[Vec<Bytes>], real: &Reply, simulated: Option
     }
 }
 
-fn shown(call: &[Bytes], reply: Reply) -> String {
+fn format_reply(call: &[Bytes], reply: Reply) -> String {
     let mut bytes = bytes::BytesMut::new();
     encode_reply(&masked(call, reply), Protocol::Resp3, &mut bytes);
     bytes.escape_ascii().to_string()

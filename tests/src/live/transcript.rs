@@ -19,7 +19,7 @@
 
 use std::{fmt, fs};
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::Port;
 
@@ -34,24 +34,24 @@ pub struct Transcript {
 pub struct Item {
     /// The line number in the file, starting at 1.
     pub line: usize,
-    pub what: What,
+    pub action: Action,
     pub mark: Mark,
 }
 
 /// The action of a transcript item: a step, or a comparison of logs or of nodes.conf.
-pub enum What {
+pub enum Action {
     /// The text of a step, with `<id PORT>` unexpanded.
     Step(String),
     Log(Vec<Port>),
     NodesConf(Vec<Port>),
 }
 
-impl fmt::Display for What {
+impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            What::Step(text) => f.write_str(text),
-            What::Log(ports) => write_ports(f, "log", ports),
-            What::NodesConf(ports) => write_ports(f, "nodes.conf", ports),
+            Action::Step(text) => f.write_str(text),
+            Action::Log(ports) => write_ports(f, "log", ports),
+            Action::NodesConf(ports) => write_ports(f, "nodes.conf", ports),
         }
     }
 }
@@ -100,9 +100,9 @@ impl Transcript {
                 "stage" => stage = Some(stage_of(rest)),
                 "!" => mark = mark_of(rest),
                 "for" => items.extend(repeated(rest).map(|what| item(line, what, &mark))),
-                "log" => items.push(item(line, What::Log(ports_of(rest)), &mark)),
-                "nodes.conf" => items.push(item(line, What::NodesConf(ports_of(rest)), &mark)),
-                _ => items.push(item(line, What::Step(text.to_owned()), &mark)),
+                "log" => items.push(item(line, Action::Log(ports_of(rest)), &mark)),
+                "nodes.conf" => items.push(item(line, Action::NodesConf(ports_of(rest)), &mark)),
+                _ => items.push(item(line, Action::Step(text.to_owned()), &mark)),
             }
             if !matches!(word, "!" | "" | "#") {
                 mark = Mark::Equal;
@@ -113,8 +113,8 @@ impl Transcript {
     }
 }
 
-fn item(line: usize, what: What, mark: &Mark) -> Item {
-    Item { line, what, mark: mark.clone() }
+fn item(line: usize, action: Action, mark: &Mark) -> Item {
+    Item { line, action, mark: mark.clone() }
 }
 
 fn ports_of(text: &str) -> Vec<Port> {
@@ -132,7 +132,7 @@ fn stage_of(text: &str) -> Setup {
             "replicas" => setup.replicas = number(),
             "empty" => setup.empty = number(),
             "node-timeout" => {
-                let span: Span = pair[1].parse().expect("a duration");
+                let span: SimDuration = pair[1].parse().expect("a duration");
                 setup.config.node_timeout_ms = span.millis();
             }
             other => panic!("a stage has no `{other}`"),
@@ -151,9 +151,9 @@ fn mark_of(text: &str) -> Mark {
 }
 
 /// Expands the rest of a `for` line, such as `0..300 app> SET key:# #`.
-fn repeated(text: &str) -> impl Iterator<Item = What> + '_ {
+fn repeated(text: &str) -> impl Iterator<Item = Action> + '_ {
     let (range, step) = text.split_once(' ').expect("a range and a step");
     let (from, to) = range.split_once("..").expect("a range is written 0..300");
     let [from, to] = [from, to].map(|text| text.parse::<u32>().expect("a number"));
-    (from..to).map(|number| What::Step(step.replace('#', &number.to_string())))
+    (from..to).map(|number| Action::Step(step.replace('#', &number.to_string())))
 }

@@ -6,13 +6,13 @@
 //! equal, so no reply depends on the clock skew between the two servers.
 
 use bytes::Bytes;
-use hashslot_core::base::{Dice, Time};
+use hashslot_core::base::{SimRng, Time};
 use hashslot_core::node::Version;
 use hashslot_core::store::{Context, Group, Keyspace, Reply, Role, execute};
 
-use super::usage::{Part, parts_of};
-use super::version::{rows, run};
-use super::{Call, arg_values};
+use super::usage::{Part, parse_usage};
+use super::version::{command_specs, run};
+use super::{Argv, arg_values};
 
 /// The time at which commands are dry-run: after the past timestamps below, and before the future
 /// ones.
@@ -61,7 +61,7 @@ const ODD_PAYLOADS: [&[u8]; 6] = [
 
 const FREQUENCIES: [&str; 6] = ["0", "255", "7", "256", "-1", "x"];
 
-const STEPS: [&str; 12] = [
+const INCREMENTS: [&str; 12] = [
     "0",
     "1",
     "-1",
@@ -77,7 +77,7 @@ const STEPS: [&str; 12] = [
 ];
 
 /// Indexes into a string.
-const PLACES: [&str; 11] = [
+const INDEXES: [&str; 11] = [
     "0",
     "1",
     "-1",
@@ -114,7 +114,7 @@ const FLOATS: [&str; 16] = [
 ];
 
 /// Durations that are invalid or practically infinite.
-const ODD_SPANS: [&str; 9] = [
+const ODD_DURATIONS: [&str; 9] = [
     "0",
     "-1",
     "9223372036854775807",
@@ -127,10 +127,10 @@ const ODD_SPANS: [&str; 9] = [
 ];
 
 /// The digit prefix that identifies a timestamp given in a command, as opposed to one from a clock.
-pub const FAR: &str = "99999999";
+pub const FUTURE_PREFIX: &str = "99999999";
 
 /// Unix times in seconds: long past, far in the future, or invalid. The future ones start with
-/// [`FAR`].
+/// [`FUTURE_PREFIX`].
 const SECONDS: [&str; 12] = [
     "1",
     "1",
@@ -173,18 +173,18 @@ const COUNTS: [&str; 9] = ["1", "2", "10", "100", "9223372036854775807", "0", "-
 const TYPES: [&str; 6] = ["string", "STRING", "list", "none", "nope", ""];
 
 /// Arguments used to corrupt a command.
-const ODD_WORDS: [&str; 12] =
+const ODD_ARGS: [&str; 12] =
     ["", "0", "-1", "NX", "GET", "EX", "COUNT", "foo", "a'b", "two\r\nlines", "x\0y", "ß"];
 
 /// Commands that are not generated, because a real server takes seconds to run them.
-pub const LEFT_OUT: &[&str] = &["pfselftest"];
+pub const EXCLUDED: &[&str] = &["pfselftest"];
 
 /// The maximum number of times that a failing command is resampled.
 const ATTEMPTS: u32 = 12;
 
 /// A seeded generator of random data commands.
-pub struct Calls {
-    dice: Dice,
+pub struct CommandGenerator {
+    rng: SimRng,
     commands: Vec<Command>,
     /// The group of the command being generated.
     group: Group,
@@ -201,36 +201,42 @@ struct Command {
 
 /// A generated command and the usage options that it exercises.
 #[derive(Clone)]
-pub struct Tried {
-    pub call: Call,
+pub struct Generated {
+    pub call: Argv,
     pub options: Vec<&'static str>,
 }
 
-impl From<Call> for Tried {
-    fn from(call: Call) -> Tried {
-        Tried { call, options: Vec::new() }
+impl From<Argv> for Generated {
+    fn from(call: Argv) -> Generated {
+        Generated { call, options: Vec::new() }
     }
 }
 
-impl Calls {
+impl CommandGenerator {
     /// Creates a generator for the commands and groups in `named`, or for all commands if it is
     /// empty.
-    pub fn new(seed: u64, named: &[&str]) -> Calls {
-        Calls::of(Version::default(), seed, named)
+    pub fn new(seed: u64, named: &[&str]) -> CommandGenerator {
+        CommandGenerator::of(Version::default(), seed, named)
     }
 
     /// Creates a generator for this server version, limited to `named` unless that is empty.
-    pub fn of(version: Version, seed: u64, named: &[&str]) -> Calls {
+    pub fn of(version: Version, seed: u64, named: &[&str]) -> CommandGenerator {
         let is_named = |name, group: Group| {
             let is_meant =
                 named.is_empty() || named.contains(&name) || named.contains(&group.name());
-            is_meant && !LEFT_OUT.contains(&name)
+            is_meant && !EXCLUDED.contains(&name)
         };
-        let command = |name, group, usage| Command { name, group, parts: parts_of(usage) };
-        let all = rows(version).filter(|row| is_named(row.name, row.group));
+        let command = |name, group, usage| Command { name, group, parts: parse_usage(usage) };
+        let all = command_specs(version).filter(|row| is_named(row.name, row.group));
         let commands = all.map(|row| command(row.name, row.group, row.usage)).collect();
-        let dice = Dice::new(seed, "calls", 0);
-        Calls { dice, commands, group: Group::Generic, version, keyspace: Keyspace::new() }
+        let rng = SimRng::new(seed, "calls", 0);
+        CommandGenerator {
+            rng,
+            commands,
+            group: Group::Generic,
+            version,
+            keyspace: Keyspace::new(),
+        }
     }
 
     /// The commands that are called, each with all its options.
@@ -240,62 +246,62 @@ impl Calls {
     }
 
     /// Generates `len` commands, starting from an empty keyspace.
-    pub fn script(&mut self, len: usize) -> Vec<Tried> {
+    pub fn script(&mut self, len: usize) -> Vec<Generated> {
         self.keyspace = Keyspace::new();
-        (0..len).map(|_| self.one()).collect()
+        (0..len).map(|_| self.next_command()).collect()
     }
 
-    fn one(&mut self) -> Tried {
+    fn next_command(&mut self) -> Generated {
         loop {
-            let mut tried = self.likely_call();
-            if self.rarely(6) {
-                self.spoil(&mut tried.call);
-                tried.options.clear();
+            let mut generated = self.likely_valid();
+            if self.one_in(6) {
+                self.corrupt(&mut generated.call);
+                generated.options.clear();
             }
-            if !is_unforeseeable(&tried.call) {
-                self.succeeds(&tried.call);
-                return tried;
+            if !is_nondeterministic(&generated.call) {
+                self.succeeds(&generated.call);
+                return generated;
             }
         }
     }
 
     /// Generates a random command. Most that would fail are resampled, or commands with many
     /// arguments would hardly ever succeed.
-    fn likely_call(&mut self) -> Tried {
+    fn likely_valid(&mut self) -> Generated {
         let commands = std::mem::take(&mut self.commands);
-        let mut command = &commands[self.dice.below(commands.len() as u64) as usize];
+        let mut command = &commands[self.rng.range(commands.len() as u64) as usize];
         // Keep flushes rare, so that the keyspace has data.
-        while command.name.starts_with("flush") && !self.rarely(12) {
-            command = &commands[self.dice.below(commands.len() as u64) as usize];
+        while command.name.starts_with("flush") && !self.one_in(12) {
+            command = &commands[self.rng.range(commands.len() as u64) as usize];
         }
         self.group = command.group;
-        let mut tried = self.call_of(command);
+        let mut generated = self.generate(command);
         for _ in 0..ATTEMPTS {
             let before = self.keyspace.clone();
-            let is_right = self.succeeds(&tried.call);
+            let is_right = self.succeeds(&generated.call);
             self.keyspace = before;
-            if is_right || self.rarely(8) {
+            if is_right || self.one_in(8) {
                 break;
             }
-            tried = self.call_of(command);
+            generated = self.generate(command);
         }
         self.commands = commands;
-        tried
+        generated
     }
 
     /// Runs a command on the generator's keyspace and returns whether it succeeded.
-    fn succeeds(&mut self, call: &Call) -> bool {
+    fn succeeds(&mut self, call: &Argv) -> bool {
         let mut context = Context::new(NOW, Role::Master);
         !run(self.version, &mut self.keyspace, &mut context, call).reply.is_error()
     }
 
-    fn call_of(&mut self, command: &Command) -> Tried {
-        let mut call: Call = command.name.split('|').map(|word| self.any_case(word)).collect();
+    fn generate(&mut self, command: &Command) -> Generated {
+        let mut call: Argv = command.name.split('|').map(|word| self.any_case(word)).collect();
         let mut options = Vec::new();
         // The position of the count argument, the count so far, and the kind of argument counted.
         let (mut numkeys, mut keys, mut counted) = (None, 0, "key");
         for part in &command.parts {
-            for word in part.words(&mut self.dice, &mut options) {
+            for word in part.expand(&mut self.rng, &mut options) {
                 match word {
                     "numkeys" => numkeys = Some(call.len()),
                     "numfields" => (numkeys, keys, counted) = (Some(call.len()), 0, "field"),
@@ -310,48 +316,48 @@ impl Calls {
         }
         // With a wrong count, trailing keys are parsed as options, or an option as a key.
         if let Some(numkeys) = numkeys
-            && !self.rarely(4)
+            && !self.one_in(4)
         {
             call[numkeys] = keys.to_string().into();
         }
-        Tried { call, options }
+        Generated { call, options }
     }
 
     /// Returns true with probability `1 / one_in`.
-    fn rarely(&mut self, one_in: u64) -> bool {
-        self.dice.below(one_in) == 0
+    fn one_in(&mut self, one_in: u64) -> bool {
+        self.rng.range(one_in) == 0
     }
 
     fn pick<T: Copy>(&mut self, items: &[T]) -> T {
-        items[self.dice.below(items.len() as u64) as usize]
+        items[self.rng.range(items.len() as u64) as usize]
     }
 
     fn argument(&mut self, word: &str) -> Bytes {
-        let own = arg_values::of(self.group).texts.iter().find(|(known, _)| *known == word);
+        let own = arg_values::of(self.group).values.iter().find(|(known, _)| *known == word);
         if let Some((_, texts)) = own {
             return Bytes::from_static(self.pick(texts).as_bytes());
         }
         let text: &[&str] = match word {
             _ if word.bytes().all(|byte| byte.is_ascii_uppercase()) => return self.any_case(word),
             "serialized-value" => return self.payload(),
-            "ttl" if self.rarely(4) => return self.span(1_000),
+            "ttl" if self.one_in(4) => return self.duration(1_000),
             "ttl" => &TTLS,
             "frequency" => &FREQUENCIES,
             "numfields" => &["1", "2", "0", "-1", "x"],
             "value" | "comparison-value" | "message" => {
                 return Bytes::from_static(self.pick(&VALUES));
             }
-            "seconds" => return self.span(1),
-            "milliseconds" => return self.span(1_000),
+            "seconds" => return self.duration(1),
+            "milliseconds" => return self.duration(1_000),
             "key" | "newkey" | "source" | "destination" | "key1" | "key2" | "dst" | "src" => {
                 return self.key();
             }
-            "start" | "end" => &PLACES,
+            "start" | "end" => &INDEXES,
             "offset" => &OFFSETS,
             "float" => &FLOATS,
             "len" => &["0", "1", "2", "5", "-1", "x"],
             "destination-db" => &["0", "0", "-1", "16", "x", "", "4294967296"],
-            "increment" | "decrement" => &STEPS,
+            "increment" | "decrement" => &INCREMENTS,
             "unix-time-seconds" => &SECONDS,
             "unix-time-milliseconds" => &MILLIS,
             "pattern" => &PATTERNS,
@@ -367,7 +373,7 @@ impl Calls {
     fn key(&mut self) -> Bytes {
         let own = arg_values::of(self.group).keys;
         let keys = match own {
-            _ if self.rarely(4) => &KEYS,
+            _ if self.one_in(4) => &KEYS,
             [] => self.pick(&arg_values::KEYS),
             own => own,
         };
@@ -376,10 +382,10 @@ impl Calls {
 
     /// Picks a valid or an invalid DUMP payload.
     fn payload(&mut self) -> Bytes {
-        if self.rarely(5) {
+        if self.one_in(5) {
             return Bytes::from_static(self.pick(&ODD_PAYLOADS));
         }
-        if !self.rarely(4) {
+        if !self.one_in(4) {
             return Bytes::from_static(self.pick(&arg_values::PAYLOADS));
         }
         let mut keyspace = Keyspace::new();
@@ -396,15 +402,15 @@ impl Calls {
     }
 
     /// Picks a duration of at least 1,000 seconds, with `units` per second, or an odd one.
-    fn span(&mut self, units: u64) -> Bytes {
-        if self.rarely(4) {
-            return Bytes::from_static(self.pick(&ODD_SPANS).as_bytes());
+    fn duration(&mut self, units: u64) -> Bytes {
+        if self.one_in(4) {
+            return Bytes::from_static(self.pick(&ODD_DURATIONS).as_bytes());
         }
-        (1_000 * units + self.dice.below(1_000_000 * units)).to_string().into()
+        (1_000 * units + self.rng.range(1_000_000 * units)).to_string().into()
     }
 
     fn any_case(&mut self, word: &str) -> Bytes {
-        match self.dice.below(4) {
+        match self.rng.range(4) {
             0 => word.to_ascii_uppercase(),
             1 => word[..1].to_ascii_uppercase() + word[1..].to_ascii_lowercase().as_str(),
             _ => word.to_ascii_lowercase(),
@@ -412,31 +418,31 @@ impl Calls {
         .into()
     }
 
-    fn odd_word(&mut self) -> Bytes {
-        Bytes::from_static(self.pick(&ODD_WORDS).as_bytes())
+    fn odd_arg(&mut self) -> Bytes {
+        Bytes::from_static(self.pick(&ODD_ARGS).as_bytes())
     }
 
     /// Corrupts a command, which usually makes it invalid.
-    fn spoil(&mut self, call: &mut Vec<Bytes>) {
-        let position = self.dice.below(call.len() as u64) as usize;
-        match self.dice.below(5) {
+    fn corrupt(&mut self, call: &mut Vec<Bytes>) {
+        let position = self.rng.range(call.len() as u64) as usize;
+        match self.rng.range(5) {
             0 if call.len() > 1 => drop(call.pop()),
-            1 if position > 0 => call[position] = self.odd_word(),
+            1 if position > 0 => call[position] = self.odd_arg(),
             2 if position > 0 => call.swap(1, position),
             3 => {
-                let words = self.dice.below(6);
+                let words = self.rng.range(6);
                 let name = ["foo", "get ", "", "two\r\nwords", "ß"][position % 5];
                 *call = vec![Bytes::from_static(name.as_bytes())];
-                call.extend((0..words).map(|_| self.odd_word()));
+                call.extend((0..words).map(|_| self.odd_arg()));
             }
-            _ => call.push(self.odd_word()),
+            _ => call.push(self.odd_arg()),
         }
     }
 }
 
 /// Whether a command's result is unpredictable: SORT BY with ALPHA leaves equal weights in hash
 /// table order.
-fn is_unforeseeable(call: &[Bytes]) -> bool {
+fn is_nondeterministic(call: &[Bytes]) -> bool {
     let has = |word: &[u8]| call.iter().any(|arg| arg.eq_ignore_ascii_case(word));
     (has(b"sort") || has(b"sort_ro")) && has(b"by") && has(b"alpha")
 }

@@ -23,7 +23,7 @@ use bytes::{Bytes, BytesMut};
 use hashslot::real::Process;
 use hashslot_core::base::split_args;
 use hashslot_core::node::Version;
-use hashslot_core::store::{Reply, decode_reply, encode_call};
+use hashslot_core::store::{Reply, decode_reply, encode_command};
 use tempfile::TempDir;
 
 use crate::live::{program, program_of};
@@ -31,10 +31,10 @@ use crate::ports;
 use crate::wait::TIMEOUT;
 
 /// The arguments of a command, starting with its name.
-pub type Call = Vec<Bytes>;
+pub type Argv = Vec<Bytes>;
 
 /// Splits a line into command arguments; panics on a syntax error.
-pub fn call(line: &str) -> Call {
+pub fn parse_command(line: &str) -> Argv {
     split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
 }
 
@@ -47,7 +47,7 @@ pub enum Mode {
 
 /// The startup options of a real server, besides its mode.
 #[derive(Clone, Copy, Default)]
-pub struct Beginning<'a> {
+pub struct StartOptions<'a> {
     /// Config settings as (name, value).
     pub settings: &'a [(&'a str, &'a str)],
     /// The contents of nodes.conf.
@@ -66,25 +66,25 @@ pub struct RealServer {
 impl RealServer {
     /// Starts an empty server. Returns `None` and reports a skip if Redis 7.0 is not installed.
     pub fn start(mode: Mode) -> Option<RealServer> {
-        RealServer::start_with(mode, Beginning::default())
+        RealServer::start_with(mode, StartOptions::default())
     }
 
     /// Starts a standalone Redis 7.0 with one database, like a simulated server.
-    pub fn start_alone() -> Option<RealServer> {
-        RealServer::start_alone_of(Version::default())
+    pub fn start_standalone() -> Option<RealServer> {
+        RealServer::start_standalone_of(Version::default())
     }
 
     /// Starts a standalone server of this version with one database.
-    pub fn start_alone_of(version: Version) -> Option<RealServer> {
+    pub fn start_standalone_of(version: Version) -> Option<RealServer> {
         let settings = &[("databases", "1")];
-        let beginning = Beginning { settings, version, ..Beginning::default() };
-        RealServer::start_with(Mode::Standalone, beginning)
+        let options = StartOptions { settings, version, ..StartOptions::default() };
+        RealServer::start_with(Mode::Standalone, options)
     }
 
     /// Starts a server with these options. Returns `None` and reports a skip if its version is not
     /// installed.
-    pub fn start_with(mode: Mode, beginning: Beginning<'_>) -> Option<RealServer> {
-        let Beginning { settings, nodes_conf, version } = beginning;
+    pub fn start_with(mode: Mode, options: StartOptions<'_>) -> Option<RealServer> {
+        let StartOptions { settings, nodes_conf, version } = options;
         let program = program_of(version)?;
         let folder = TempDir::new().expect("the temporary folder is writable");
         if let Some(text) = nodes_conf {
@@ -147,39 +147,41 @@ pub struct Connection {
 
 /// Whether the peer has closed the connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ends {
+pub enum PeerClosed {
     Yes,
     No,
 }
 
 /// A decoded reply and its raw bytes.
-pub struct Answer {
+pub struct RawReply {
     pub reply: Reply,
     pub bytes: Bytes,
 }
 
 impl Connection {
-    /// Sends raw bytes and reads until EOF or until the connection is idle for `quiet`. Returns the
+    /// Sends raw bytes and reads until EOF or until the connection is idle for `idle_timeout`. Returns the
     /// data and whether the peer closed.
-    pub fn exchange(&mut self, bytes: &[u8], quiet: Duration) -> (Bytes, Ends) {
+    pub fn exchange(&mut self, bytes: &[u8], idle_timeout: Duration) -> (Bytes, PeerClosed) {
         // The write may fail if the peer has closed; the read below shows that.
         let _ = self.stream.write_all(bytes);
-        self.stream.set_read_timeout(Some(quiet)).expect("a connection may time out");
-        let (mut heard, mut chunk) = (BytesMut::new(), [0; 16 * 1024]);
+        self.stream.set_read_timeout(Some(idle_timeout)).expect("a connection may time out");
+        let (mut received, mut chunk) = (BytesMut::new(), [0; 16 * 1024]);
         let ends = loop {
             match self.stream.read(&mut chunk) {
-                Ok(0) => break Ends::Yes,
-                Ok(read) => heard.extend_from_slice(&chunk[..read]),
-                Err(error) if error.kind() == io::ErrorKind::ConnectionReset => break Ends::Yes,
-                Err(_) => break Ends::No,
+                Ok(0) => break PeerClosed::Yes,
+                Ok(read) => received.extend_from_slice(&chunk[..read]),
+                Err(error) if error.kind() == io::ErrorKind::ConnectionReset => {
+                    break PeerClosed::Yes;
+                }
+                Err(_) => break PeerClosed::No,
             }
         };
         self.stream.set_read_timeout(Some(TIMEOUT)).expect("a connection may time out");
-        (heard.freeze(), ends)
+        (received.freeze(), ends)
     }
 
     /// Sends a command and waits for its reply.
-    pub fn call(&mut self, args: &[Bytes]) -> Answer {
+    pub fn call(&mut self, args: &[Bytes]) -> RawReply {
         self.try_call(args).expect("the server answers")
     }
 
@@ -195,14 +197,14 @@ impl Connection {
         }
     }
 
-    fn try_call(&mut self, args: &[Bytes]) -> io::Result<Answer> {
-        self.stream.write_all(&encode_call(args))?;
+    fn try_call(&mut self, args: &[Bytes]) -> io::Result<RawReply> {
+        self.stream.write_all(&encode_command(args))?;
         loop {
             let before = self.buffer.clone();
             if let Some(reply) = decode_reply(&mut self.buffer).map_err(io::Error::other)? {
                 let bytes = before.freeze();
                 let used = bytes.len() - self.buffer.len();
-                return Ok(Answer { reply, bytes: bytes.slice(..used) });
+                return Ok(RawReply { reply, bytes: bytes.slice(..used) });
             }
             let mut chunk = [0; 16 * 1024];
             let read = self.stream.read(&mut chunk)?;

@@ -8,15 +8,17 @@ use bytes::{Bytes, BytesMut};
 use hashslot_core::analysis::ddmin;
 use hashslot_core::base::{Time, quote_arg};
 use hashslot_core::node::{Profile, Version};
-use hashslot_core::store::{self, Context, Keyspace, Protocol, Reply, Role, Sizes, Waits};
-
-use super::arg_values::{Alike, likeness, list_all};
-use super::generator::{FAR, Tried};
-use super::reply_diff::{
-    Unlike, leaves, page, unless_drawn, unless_same, unless_same_dump, unless_same_groups,
+use hashslot_core::store::{
+    self, BlockRequest, Context, EncodingLimits, Keyspace, Protocol, Reply, Role,
 };
-use super::version::{is_listed, rows, run, same_code};
-use super::{Answer, Call, Connection, RealServer, call};
+
+use super::arg_values::{Comparison, comparison_of, list_all};
+use super::generator::{FUTURE_PREFIX, Generated};
+use super::reply_diff::{
+    Mismatch, diff_dumps, diff_samples, diff_unordered, diff_values, leaves, scan_page,
+};
+use super::version::{command_specs, is_known_difference, run, same_code};
+use super::{Argv, Connection, RawReply, RealServer, parse_command};
 
 /// The longest time that a compared command may block.
 const WAIT_MS_MAX: u64 = 100;
@@ -25,7 +27,7 @@ const WAIT_MS_MAX: u64 = 100;
 pub struct Pair {
     real: Connection,
     simulated: Keyspace,
-    sizes: Sizes,
+    sizes: EncodingLimits,
     protocol: Protocol,
     version: Version,
     counts: Counts,
@@ -37,28 +39,28 @@ pub type Counts = BTreeMap<String, [u32; 2]>;
 /// The index of the first differing command in a script, and both replies.
 struct Difference {
     index: usize,
-    unlike: Unlike,
+    mismatch: Mismatch,
 }
 
 impl Pair {
     pub fn new(server: &RealServer, protocol: Protocol) -> Pair {
         let mut real = server.connect();
         if protocol == Protocol::Resp3 {
-            assert!(!real.call(&call("HELLO 3")).reply.is_error());
+            assert!(!real.call(&parse_command("HELLO 3")).reply.is_error());
         }
         // Expire keys only on access, as `execute` does.
-        assert_eq!(real.call(&call("DEBUG SET-ACTIVE-EXPIRE 0")).reply, Reply::ok());
+        assert_eq!(real.call(&parse_command("DEBUG SET-ACTIVE-EXPIRE 0")).reply, Reply::ok());
         // A high `hz` makes blocked clients time out promptly.
-        assert_eq!(real.call(&call("CONFIG SET hz 500")).reply, Reply::ok());
-        let (simulated, sizes) = (Keyspace::new(), Sizes::USUAL);
+        assert_eq!(real.call(&parse_command("CONFIG SET hz 500")).reply, Reply::ok());
+        let (simulated, sizes) = (Keyspace::new(), EncodingLimits::DEFAULT);
         let version = server.version();
         Pair { real, simulated, sizes, protocol, version, counts: Counts::new() }
     }
 
     /// Sets the encoding size limits: `settings` through CONFIG SET on the real server, `sizes` on
     /// the simulated one.
-    pub fn resize(&mut self, settings: &str, sizes: Sizes) {
-        let set = call(&format!("CONFIG SET {settings}"));
+    pub fn resize(&mut self, settings: &str, sizes: EncodingLimits) {
+        let set = parse_command(&format!("CONFIG SET {settings}"));
         assert_eq!(self.real.call(&set).reply, Reply::ok(), "{settings}");
         self.sizes = sizes;
     }
@@ -68,17 +70,18 @@ impl Pair {
     }
 
     /// Sends a command to the real server only.
-    pub fn ask_real(&mut self, call: &Call) -> Reply {
+    pub fn send_real(&mut self, call: &Argv) -> Reply {
         self.real.call(call).reply
     }
 
     /// Runs a command on the simulated keyspace only. A blocking command times out at once.
-    pub fn simulate(&mut self, call: &Call) -> Reply {
+    pub fn simulate(&mut self, call: &Argv) -> Reply {
         let mut context = context(self.version);
         context.sizes = self.sizes;
         let outcome = run(self.version, &mut self.simulated, &mut context, call);
-        let reply = if outcome.waits.is_some() { Waits::OVER } else { outcome.reply };
-        reply.spelled_in(Profile::of(self.version).dialect)
+        let reply =
+            if outcome.waits.is_some() { BlockRequest::TIMEOUT_REPLY } else { outcome.reply };
+        reply.format_doubles(Profile::of(self.version).dialect)
     }
 
     /// The digest of a simulated key's value, as DEBUG DIGEST-VALUE reports it.
@@ -87,12 +90,13 @@ impl Pair {
     }
 
     /// Runs a script on both servers. On a difference, shrinks the script and panics with it.
-    pub fn assert_same(&mut self, script: Vec<Tried>, name: &str) {
+    pub fn assert_same(&mut self, script: Vec<Generated>, name: &str) {
         let Some(difference) = self.run(&script) else { return };
         // Print the original difference first: shrinking may take long or find another one.
-        let (last, (real, simulated)) = (line(&script[difference.index].call), &difference.unlike);
+        let (last, (real, simulated)) =
+            (line(&script[difference.index].call), &difference.mismatch);
         eprintln!("{name}: {last}\nreal: {real}\nsimulated: {simulated}\nshrinking ...");
-        let (script, Difference { unlike: (real, simulated), .. }) =
+        let (script, Difference { mismatch: (real, simulated), .. }) =
             self.shrink(script, difference);
         let script: Vec<_> = script.iter().map(|tried| line(&tried.call)).collect();
         let script = script.join("\n");
@@ -102,21 +106,21 @@ impl Pair {
     }
 
     /// Runs a script on two empty servers, up to the first difference.
-    fn run(&mut self, script: &[Tried]) -> Option<Difference> {
-        self.real.call(&call("FLUSHALL"));
+    fn run(&mut self, script: &[Generated]) -> Option<Difference> {
+        self.real.call(&parse_command("FLUSHALL"));
         self.simulated = Keyspace::new();
         script.iter().enumerate().find_map(|(index, tried)| {
-            let unlike = self.compare_tried(tried)?;
-            Some(Difference { index, unlike })
+            let mismatch = self.compare_generated(tried)?;
+            Some(Difference { index, mismatch })
         })
     }
 
     /// Shrinks a script by removing chunks of decreasing size, as long as the rest still differs.
     fn shrink(
         &mut self,
-        mut script: Vec<Tried>,
+        mut script: Vec<Generated>,
         mut found: Difference,
-    ) -> (Vec<Tried>, Difference) {
+    ) -> (Vec<Generated>, Difference) {
         script.truncate(found.index + 1);
         let script = ddmin(&script, |script, range| {
             let mut shorter = script.to_vec();
@@ -130,23 +134,26 @@ impl Pair {
 
     /// Sends a command to both servers. Returns both replies if they differ more than the command
     /// allows.
-    pub fn compare(&mut self, call: &Call) -> Option<Unlike> {
-        self.compare_tried(&Tried::from(call.clone()))
+    pub fn compare(&mut self, call: &Argv) -> Option<Mismatch> {
+        self.compare_generated(&Generated::from(call.clone()))
     }
 
-    fn compare_tried(&mut self, Tried { call, options }: &Tried) -> Option<Unlike> {
-        if is_listed(self.version, call) || self.waits_long(call) || self.seeks_by_chance(call) {
+    fn compare_generated(&mut self, Generated { call, options }: &Generated) -> Option<Mismatch> {
+        if is_known_difference(self.version, call)
+            || self.blocks_too_long(call)
+            || self.is_ambiguous_lex_range(call)
+        {
             return None;
         }
         let name = self.name_of(call);
-        let alike = likeness(&name);
-        if let Alike::Sorted = alike {
+        let comparison = comparison_of(&name);
+        if let Comparison::Sorted = comparison {
             // After an earlier out-of-range parse, real SORT rejects every number. This command
             // clears that state.
-            self.real.call(&super::pair::call("ZADD k x m"));
+            self.real.call(&super::pair::parse_command("ZADD k x m"));
         }
-        let (real, simulated) = match alike {
-            Alike::Follows(same) => self.follow(call, same),
+        let (real, simulated) = match comparison {
+            Comparison::Mirrored(same) => self.mirror(call, same),
             _ => (self.real.call(call), self.simulate(call)),
         };
         let options = options.iter().map(|option| format!("{name} {option}"));
@@ -155,36 +162,42 @@ impl Pair {
         }
         if real.reply.is_error() || simulated.is_error() {
             let is_same = self.version != Version::default() && same_code(&real.reply, &simulated);
-            return if is_same { None } else { self.unless_equal(&real, &simulated) };
+            return if is_same { None } else { self.diff_bytes(&real, &simulated) };
         }
-        match alike {
-            Alike::Exactly => self.unless_equal(&real, &simulated),
-            Alike::Sorted if self.is_in_table_order(call) => None,
-            Alike::Sorted => self.unless_equal(&real, &simulated),
-            Alike::NotAtAll | Alike::Follows(_) => None,
-            Alike::InAnyOrder => unless_same_groups(&real.reply, &simulated, 1),
-            Alike::PairsInAnyOrder => unless_same_groups(&real.reply, &simulated, 2),
-            Alike::Drawn(list_all) => {
+        match comparison {
+            Comparison::Exactly => self.diff_bytes(&real, &simulated),
+            Comparison::Sorted if self.is_in_table_order(call) => None,
+            Comparison::Sorted => self.diff_bytes(&real, &simulated),
+            Comparison::Ignored | Comparison::Mirrored(_) => None,
+            Comparison::InAnyOrder => diff_unordered(&real.reply, &simulated, 1),
+            Comparison::PairsInAnyOrder => diff_unordered(&real.reply, &simulated, 2),
+            Comparison::Sample(list_all) => {
                 let all = self.simulate(&list_all(&call[1]));
-                unless_drawn(&real.reply, &self.as_heard(&simulated), &self.as_heard(&all))
+                diff_samples(&real.reply, &self.round_trip(&simulated), &self.round_trip(&all))
             }
-            Alike::After(change) => {
-                unless_same(&change(&real.reply), &change(&self.as_heard(&simulated)))
+            Comparison::Normalized(change) => {
+                diff_values(&change(&real.reply), &change(&self.round_trip(&simulated)))
             }
             // Newer versions encode some values differently in a payload.
-            Alike::Dumped if self.version != Version::default() => None,
-            Alike::Dumped => unless_same_dump(&real.reply, &simulated),
-            Alike::Moment(_) if is_far(&real.reply) => self.unless_equal(&real, &simulated),
-            Alike::Moment(tolerance) | Alike::Near(tolerance) => {
-                self.unless_near(&real, &simulated, tolerance)
+            Comparison::Dumped if self.version != Version::default() => None,
+            Comparison::Dumped => diff_dumps(&real.reply, &simulated),
+            Comparison::Timestamp(_) if is_explicit_timestamp(&real.reply) => {
+                self.diff_bytes(&real, &simulated)
             }
-            Alike::Pages(place) => self.compare_scans(call, place, &real.reply, &simulated),
+            Comparison::Timestamp(tolerance) | Comparison::Near(tolerance) => {
+                self.diff_approx(&real, &simulated, tolerance)
+            }
+            Comparison::Scan(place) => self.compare_scans(call, place, &real.reply, &simulated),
         }
     }
 
     /// Runs a nondeterministic command on the real server and applies the same result to the
     /// simulated one.
-    fn follow(&mut self, call: &Call, same: fn(&[Bytes], &Reply) -> Vec<Bytes>) -> (Answer, Reply) {
+    fn mirror(
+        &mut self,
+        call: &Argv,
+        same: fn(&[Bytes], &Reply) -> Vec<Bytes>,
+    ) -> (RawReply, Reply) {
         let real = self.real.call(call);
         if real.reply.is_error() {
             let simulated = self.simulate(call);
@@ -196,7 +209,7 @@ impl Pair {
     }
 
     /// Whether a command would block for longer than a test can wait, as a corrupted one may.
-    fn waits_long(&self, call: &Call) -> bool {
+    fn blocks_too_long(&self, call: &Argv) -> bool {
         let mut context = context(self.version);
         let outcome = run(self.version, &mut self.simulated.clone(), &mut context, call);
         let most = (context.now.millis() + WAIT_MS_MAX) as i64;
@@ -205,7 +218,7 @@ impl Pair {
 
     /// Whether a command is a lexicographic range query on a skiplist with mixed scores, whose
     /// result on a real server is unpredictable.
-    fn seeks_by_chance(&self, call: &Call) -> bool {
+    fn is_ambiguous_lex_range(&self, call: &Argv) -> bool {
         let is_lex = |word: &Bytes| {
             let word = word.to_ascii_lowercase();
             word == b"bylex"
@@ -227,7 +240,7 @@ impl Pair {
     }
 
     /// Whether a SORT command returns the members in hash table order.
-    fn is_in_table_order(&self, call: &Call) -> bool {
+    fn is_in_table_order(&self, call: &Argv) -> bool {
         let value = self.simulated.get_stored(&call[1]);
         let names_no_key =
             |two: &[Bytes]| two[0].eq_ignore_ascii_case(b"by") && !two[1].contains(&b'*');
@@ -236,23 +249,23 @@ impl Pair {
     }
 
     /// The command-table name of a command.
-    fn name_of(&self, call: &Call) -> String {
+    fn name_of(&self, call: &Argv) -> String {
         let word = |place: usize| String::from_utf8_lossy(&call[place]).to_ascii_lowercase();
-        let names = rows(self.version).map(|row| row.name);
+        let names = command_specs(self.version).map(|row| row.name);
         let below = (call.len() > 1).then(|| format!("{}|{}", word(0), word(1)));
         let known = below.filter(|below| names.into_iter().any(|name| name == below));
         known.unwrap_or_else(|| word(0))
     }
 
     /// Round-trips a reply through the RESP encoding, giving what a client would decode.
-    fn as_heard(&self, reply: &Reply) -> Reply {
+    fn round_trip(&self, reply: &Reply) -> Reply {
         let mut bytes = BytesMut::new();
         store::encode_reply(reply, self.protocol, &mut bytes);
-        let heard = store::decode_reply(&mut bytes).expect("it was encoded");
-        heard.expect("it is whole")
+        let decoded = store::decode_reply(&mut bytes).expect("it was encoded");
+        decoded.expect("it is whole")
     }
 
-    fn unless_equal(&self, real: &Answer, simulated: &Reply) -> Option<Unlike> {
+    fn diff_bytes(&self, real: &RawReply, simulated: &Reply) -> Option<Mismatch> {
         let mut bytes = BytesMut::new();
         store::encode_reply(simulated, self.protocol, &mut bytes);
         let text = |bytes: &[u8]| bytes.escape_ascii().to_string();
@@ -260,12 +273,12 @@ impl Pair {
     }
 
     /// Compares two times or durations, allowing `tolerance` for clock skew.
-    fn unless_near(&self, real: &Answer, simulated: &Reply, tolerance: u64) -> Option<Unlike> {
+    fn diff_approx(&self, real: &RawReply, simulated: &Reply, tolerance: u64) -> Option<Mismatch> {
         match (&real.reply, simulated) {
             (&Reply::Integer(one), &Reply::Integer(other)) if one > 0 && other > 0 => {
                 (one.abs_diff(other) > tolerance).then(|| (one.to_string(), other.to_string()))
             }
-            _ => self.unless_equal(real, simulated),
+            _ => self.diff_bytes(real, simulated),
         }
     }
 
@@ -273,47 +286,47 @@ impl Pair {
     /// full SCAN makes both expire the same keys. `place` is the cursor's argument index.
     fn compare_scans(
         &mut self,
-        scan: &Call,
+        scan: &Argv,
         place: usize,
         real: &Reply,
         simulated: &Reply,
-    ) -> Option<Unlike> {
-        let real = rest_of(scan, place, real, |call| self.real.call(call).reply);
-        let simulated = rest_of(scan, place, simulated, |call| self.simulate(call));
+    ) -> Option<Mismatch> {
+        let real = finish_scan(scan, place, real, |call| self.real.call(call).reply);
+        let simulated = finish_scan(scan, place, simulated, |call| self.simulate(call));
         let is_whole = [&b"0"[..], b"-0", b"+0", b""].contains(&&scan[place][..]);
-        unless_same(&real, &simulated).filter(|_| is_whole).or_else(|| {
-            let all = call("SCAN 0 COUNT 1000");
-            let [real, simulated] = [self.ask_real(&all), self.simulate(&all)];
-            unless_same_groups(&real, &simulated, 1)
+        diff_values(&real, &simulated).filter(|_| is_whole).or_else(|| {
+            let all = parse_command("SCAN 0 COUNT 1000");
+            let [real, simulated] = [self.send_real(&all), self.simulate(&all)];
+            diff_unordered(&real, &simulated, 1)
         })
     }
 }
 
 /// Whether a reply is a timestamp that was given in a command.
-fn is_far(reply: &Reply) -> bool {
-    matches!(reply, Reply::Integer(moment) if moment.to_string().starts_with(FAR))
+fn is_explicit_timestamp(reply: &Reply) -> bool {
+    matches!(reply, Reply::Integer(moment) if moment.to_string().starts_with(FUTURE_PREFIX))
 }
 
 /// Continues a scan from the page `first` and returns all items found.
-fn rest_of(
-    scan: &Call,
+fn finish_scan(
+    scan: &Argv,
     place: usize,
     first: &Reply,
-    mut ask: impl FnMut(&Call) -> Reply,
+    mut ask: impl FnMut(&Argv) -> Reply,
 ) -> BTreeSet<Bytes> {
-    let (found, mut cursor) = page(first);
+    let (found, mut cursor) = scan_page(first);
     let mut found = BTreeSet::from_iter(found);
     while cursor != "0" {
         let mut next = scan.clone();
         next[place] = Bytes::from(cursor);
-        let (more, then) = page(&ask(&next));
+        let (more, then) = scan_page(&ask(&next));
         found.extend(more);
         cursor = then;
     }
     found
 }
 
-fn line(call: &Call) -> String {
+fn line(call: &Argv) -> String {
     let words: Vec<_> = call.iter().map(|arg| quote_arg(arg)).collect();
     words.join(" ")
 }

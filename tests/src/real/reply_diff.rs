@@ -6,25 +6,25 @@ use bytes::Bytes;
 use hashslot_core::store::Reply;
 
 /// The real and the simulated reply as text.
-pub type Unlike = (String, String);
+pub type Mismatch = (String, String);
 
-pub fn unless_same<T: PartialEq + std::fmt::Debug>(real: &T, simulated: &T) -> Option<Unlike> {
+pub fn diff_values<T: PartialEq + std::fmt::Debug>(real: &T, simulated: &T) -> Option<Mismatch> {
     (real != simulated).then(|| (format!("{real:?}"), format!("{simulated:?}")))
 }
 
 /// Compares the elements of two replies in groups of `size`, ignoring the order of the groups.
-pub fn unless_same_groups(real: &Reply, simulated: &Reply, size: usize) -> Option<Unlike> {
+pub fn diff_unordered(real: &Reply, simulated: &Reply, size: usize) -> Option<Mismatch> {
     let groups = |reply: &Reply| {
         let leaves = leaves(reply);
         let mut groups: Vec<Vec<String>> = leaves.chunks(size).map(<[_]>::to_vec).collect();
         groups.sort();
         groups
     };
-    unless_same(&groups(real), &groups(simulated))
+    diff_values(&groups(real), &groups(simulated))
 }
 
 /// Compares two random samples: they must have the same size and contain only elements of `all`.
-pub fn unless_drawn(real: &Reply, simulated: &Reply, all: &Reply) -> Option<Unlike> {
+pub fn diff_samples(real: &Reply, simulated: &Reply, all: &Reply) -> Option<Mismatch> {
     let (all, drawn) = (BTreeSet::from_iter(leaves(all)), leaves(real));
     let is_right = drawn.len() == leaves(simulated).len()
         && drawn.iter().chain(&leaves(simulated)).all(|leaf| all.contains(leaf));
@@ -35,7 +35,7 @@ pub fn unless_drawn(real: &Reply, simulated: &Reply, all: &Reply) -> Option<Unli
 const STREAM: u8 = 19;
 const CHECKSUM_BYTES: usize = 8;
 /// The allowed clock skew between the two servers.
-const CLOCKS_MS: u64 = 10_000;
+const CLOCK_SKEW_MS: u64 = 10_000;
 
 /// Whether two stream dumps of equal length differ only in timestamps, such as consumers' seen
 /// times.
@@ -48,7 +48,7 @@ fn differ_by_clocks(one: &[u8], other: &[u8]) -> bool {
     };
     let is_clock = |at: usize| {
         let both = moment(one, at).zip(moment(other, at));
-        both.is_some_and(|(one, other)| one.abs_diff(other) < CLOCKS_MS)
+        both.is_some_and(|(one, other)| one.abs_diff(other) < CLOCK_SKEW_MS)
     };
     let mut at = 0;
     while let Some(next) = (at..len).find(|&at| one[at] != other[at]) {
@@ -63,7 +63,7 @@ fn differ_by_clocks(one: &[u8], other: &[u8]) -> bool {
 
 /// Compares two DUMP payloads, ignoring stream timestamps, and the checksum and member order of
 /// hash tables.
-pub fn unless_same_dump(real: &Reply, simulated: &Reply) -> Option<Unlike> {
+pub fn diff_dumps(real: &Reply, simulated: &Reply) -> Option<Mismatch> {
     if let (Reply::Bulk(real), Reply::Bulk(simulated)) = (real, simulated)
         && real.first() == Some(&STREAM)
         && real.len() == simulated.len()
@@ -81,7 +81,7 @@ pub fn unless_same_dump(real: &Reply, simulated: &Reply) -> Option<Unlike> {
         }
         bytes
     };
-    if bytes(real) == bytes(simulated) { None } else { unless_same(real, simulated) }
+    if bytes(real) == bytes(simulated) { None } else { diff_values(real, simulated) }
 }
 
 /// Flattens a reply into its non-null scalar values.
@@ -99,7 +99,7 @@ pub fn leaves(reply: &Reply) -> Vec<String> {
 }
 
 /// Splits a SCAN reply into its items and the next cursor.
-pub fn page(reply: &Reply) -> (Vec<Bytes>, String) {
+pub fn scan_page(reply: &Reply) -> (Vec<Bytes>, String) {
     let text = |item: &Reply| match item {
         Reply::Bulk(bytes) => bytes.clone(),
         other => panic!("{other:?} is no bulk string"),

@@ -14,22 +14,22 @@ use std::time::{Duration, SystemTime};
 use bytes::Bytes;
 use hashslot_core::base::{Addr, ConnId, Time, split_args};
 use hashslot_core::node::{
-    Config, Effect, Effects, Found, Input, Node, Packet, Profile, Service, Setup,
+    Config, Effect, Effects, Input, LoadedDataset, Node, Packet, Profile, Service, Setup,
 };
-use hashslot_core::store::encode_call;
+use hashslot_core::store::encode_command;
 
 use super::{Connection, connect};
 use crate::ports;
 
 /// A simulated node that owns all slots and listens on a loopback port.
-pub struct Host {
+pub struct SimServer {
     port: u16,
     shared: Arc<Shared>,
 }
 
 struct Shared {
     state: Mutex<State>,
-    ends: AtomicBool,
+    stopped: AtomicBool,
 }
 
 struct State {
@@ -44,8 +44,8 @@ fn now() -> Time {
     Time::from_micros(now.expect("it is after 1970").as_micros() as u64)
 }
 
-impl Host {
-    pub fn start(config: Config) -> Host {
+impl SimServer {
+    pub fn start(config: Config) -> SimServer {
         let port = ports::take(1);
         // Backdate the start so that the node may serve its slots immediately.
         let start = Time::from_millis(now().millis() - 5_000);
@@ -57,7 +57,7 @@ impl Host {
             profile: Profile::REDIS_7_0,
             now: start,
             durable: None,
-            found: Found::default(),
+            found: LoadedDataset::default(),
         });
         let out = Effects::default();
         let mut state = State { node, out, streams: BTreeMap::new(), accepted: 0 };
@@ -65,17 +65,17 @@ impl Host {
         for (name, value) in config.changed() {
             state.node.configure(name, &value).expect("a changed setting may be set");
         }
-        let shared = Arc::new(Shared { state: Mutex::new(state), ends: AtomicBool::new(false) });
+        let shared = Arc::new(Shared { state: Mutex::new(state), stopped: AtomicBool::new(false) });
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).expect("the port is free");
         let (accepting, ticking) = (shared.clone(), shared.clone());
         thread::spawn(move || accept_all(&listener, &accepting));
         thread::spawn(move || {
-            while !ticking.ends.load(Ordering::Relaxed) {
+            while !ticking.stopped.load(Ordering::Relaxed) {
                 thread::sleep(Duration::from_millis(100));
-                ticking.give(Input::Tick);
+                ticking.handle(Input::Tick);
             }
         });
-        Host { port, shared }
+        SimServer { port, shared }
     }
 
     pub fn port(&self) -> u16 {
@@ -87,9 +87,9 @@ impl Host {
     }
 }
 
-impl Drop for Host {
+impl Drop for SimServer {
     fn drop(&mut self) {
-        self.shared.ends.store(true, Ordering::Relaxed);
+        self.shared.stopped.store(true, Ordering::Relaxed);
         // Wake the accept thread so that it exits.
         let _ = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port));
     }
@@ -101,15 +101,15 @@ impl State {
         let conn = ConnId(ConnId::ACCEPTED);
         let (service, ip) = (Service::Client, Ipv4Addr::LOCALHOST);
         let call = split_args("CLUSTER ADDSLOTSRANGE 0 16383").expect("it is a line");
-        let packet = Packet::Client(encode_call(&call));
-        self.give(start, Input::Accepted { conn, service, from: ip, at: ip, host: None });
-        self.give(start, Input::Received { conn, packet });
-        self.give(start, Input::LinkClosed { conn });
-        self.give(start, Input::Tick);
-        self.give(now(), Input::Tick);
+        let packet = Packet::Client(encode_command(&call));
+        self.handle(start, Input::Accepted { conn, service, from: ip, at: ip, host: None });
+        self.handle(start, Input::Received { conn, packet });
+        self.handle(start, Input::LinkClosed { conn });
+        self.handle(start, Input::Tick);
+        self.handle(now(), Input::Tick);
     }
 
-    fn give(&mut self, now: Time, input: Input) {
+    fn handle(&mut self, now: Time, input: Input) {
         self.node.handle(now, input, &mut self.out);
         for caused in self.out.drain() {
             match caused.effect {
@@ -137,14 +137,14 @@ impl State {
 }
 
 impl Shared {
-    fn give(&self, input: Input) {
-        self.state.lock().expect("no thread panicked").give(now(), input);
+    fn handle(&self, input: Input) {
+        self.state.lock().expect("no thread panicked").handle(now(), input);
     }
 }
 
 fn accept_all(listener: &TcpListener, shared: &Arc<Shared>) {
     for stream in listener.incoming() {
-        if shared.ends.load(Ordering::Relaxed) {
+        if shared.stopped.load(Ordering::Relaxed) {
             return;
         }
         let Ok(stream) = stream else { continue };
@@ -156,7 +156,7 @@ fn accept_all(listener: &TcpListener, shared: &Arc<Shared>) {
             let conn = ConnId(ConnId::ACCEPTED + state.accepted);
             state.streams.insert(conn, writer);
             let (service, ip) = (Service::Client, Ipv4Addr::LOCALHOST);
-            state.give(now(), Input::Accepted { conn, service, from: ip, at: ip, host: None });
+            state.handle(now(), Input::Accepted { conn, service, from: ip, at: ip, host: None });
             conn
         };
         let shared = shared.clone();
@@ -170,10 +170,10 @@ fn read_all(mut stream: TcpStream, conn: ConnId, shared: &Shared) {
         && read > 0
     {
         let packet = Packet::Client(Bytes::copy_from_slice(&chunk[..read]));
-        shared.give(Input::Received { conn, packet });
+        shared.handle(Input::Received { conn, packet });
     }
     let mut state = shared.state.lock().expect("no thread panicked");
     if state.streams.remove(&conn).is_some() {
-        state.give(now(), Input::LinkClosed { conn });
+        state.handle(now(), Input::LinkClosed { conn });
     }
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use bytes::Bytes;
 use hashslot_core::node::{Profile, Version};
-use hashslot_core::store::{self, Args, Context, Keyspace, Outcome, Reply, Row};
+use hashslot_core::store::{self, Args, Context, DataCommand, Keyspace, Outcome, Reply};
 
 use crate::binary::root;
 
@@ -17,10 +17,10 @@ pub fn program(version: Version) -> PathBuf {
 }
 
 /// The data command specs of this version.
-pub fn rows(version: Version) -> impl Iterator<Item = &'static Row> {
+pub fn command_specs(version: Version) -> impl Iterator<Item = &'static DataCommand> {
     let additions = Profile::of(version).additions;
-    let is_changed = move |row: &&Row| additions.rows().any(|other| other.name == row.name);
-    additions.rows().chain(store::rows().filter(move |row| !is_changed(row)))
+    let is_changed = move |row: &&DataCommand| additions.rows().any(|other| other.name == row.name);
+    additions.rows().chain(store::data_commands().filter(move |row| !is_changed(row)))
 }
 
 /// Executes a command with this version's behavior.
@@ -42,7 +42,7 @@ pub fn run(
 /// Whether a command hits a difference from the newer versions that FIDELITY lists: number formats
 /// that only some accept, the extreme integers as an index or a TTL, and a negative LIMIT offset in
 /// sorted sets.
-pub fn is_listed(version: Version, call: &[Bytes]) -> bool {
+pub fn is_known_difference(version: Version, call: &[Bytes]) -> bool {
     let name = call[0].to_ascii_lowercase();
     let is_odd = |word: &Bytes| {
         let is_blank = |byte: Option<&u8>| byte.is_none_or(u8::is_ascii_whitespace);

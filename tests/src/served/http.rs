@@ -13,7 +13,7 @@ pub struct Http {
 
 impl Http {
     pub fn of(served: &Served) -> Http {
-        let port = served.page();
+        let port = served.http_port();
         Http { port, headers: vec![("Host".to_owned(), format!("127.0.0.1:{port}"))] }
     }
 
@@ -25,21 +25,21 @@ impl Http {
     }
 
     pub fn get(&self, path: &str) -> (u16, String) {
-        self.ask("GET", path, "")
+        self.request("GET", path, "")
     }
 
     pub fn post(&self, path: &str, body: &str) -> (u16, String) {
-        self.ask("POST", path, body)
+        self.request("POST", path, body)
     }
 
     /// Sends a request and returns the status and the body. `heads` also returns the headers.
-    fn ask(&self, method: &str, path: &str, body: &str) -> (u16, String) {
-        let (head, body) = self.heads(method, path, body);
+    fn request(&self, method: &str, path: &str, body: &str) -> (u16, String) {
+        let (head, body) = self.raw_request(method, path, body);
         let status = head.split(' ').nth(1).unwrap().parse().unwrap();
         (status, body)
     }
 
-    pub fn heads(&self, method: &str, path: &str, body: &str) -> (String, String) {
+    pub fn raw_request(&self, method: &str, path: &str, body: &str) -> (String, String) {
         let mut socket = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port)).unwrap();
         socket.set_read_timeout(Some(TIMEOUT)).unwrap();
         let mut request = format!("{method} {path} HTTP/1.1\r\nConnection: close\r\n");
@@ -49,10 +49,10 @@ impl Http {
         request.push_str(&format!("Content-Length: {}\r\n\r\n{body}", body.len()));
         // A server that rejects the request early may not read all of it.
         let _ = socket.write_all(request.as_bytes());
-        let mut answer = Vec::new();
-        let _ = socket.read_to_end(&mut answer);
-        let answer = String::from_utf8(answer).unwrap();
-        let (head, body) = answer.split_once("\r\n\r\n").unwrap();
+        let mut response = Vec::new();
+        let _ = socket.read_to_end(&mut response);
+        let response = String::from_utf8(response).unwrap();
+        let (head, body) = response.split_once("\r\n\r\n").unwrap();
         (head.to_owned(), body.to_owned())
     }
 }

@@ -9,7 +9,7 @@ use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, ExitStatus, Stdio};
 
 pub use http::Http;
-pub use raw_client::Wire;
+pub use raw_client::RawClient;
 
 use crate::wait::eventually;
 use crate::{binary, ports};
@@ -23,7 +23,7 @@ pub struct Served {
     pub url: String,
     pub first_port: u16,
     /// The lines printed at startup.
-    pub greeting: Vec<String>,
+    pub banner: Vec<String>,
 }
 
 impl Served {
@@ -43,16 +43,16 @@ impl Served {
             .spawn()
             .unwrap();
         let mut output = BufReader::new(process.stdout.take().unwrap());
-        let mut greeting = Vec::new();
-        while !greeting.iter().any(|line: &String| line.starts_with("Try: ")) {
+        let mut banner = Vec::new();
+        while !banner.iter().any(|line: &String| line.starts_with("Try: ")) {
             let mut line = String::new();
-            assert!(output.read_line(&mut line).unwrap() > 0, "it has ended: {greeting:?}");
-            greeting.push(line.trim_end().to_owned());
+            assert!(output.read_line(&mut line).unwrap() > 0, "it has ended: {banner:?}");
+            banner.push(line.trim_end().to_owned());
         }
-        let mut words = greeting[0].split_whitespace();
+        let mut words = banner[0].split_whitespace();
         let url = words.find(|word| word.starts_with("http://"));
         let url = url.expect("the first line says where the page is").to_owned();
-        Served { process, url, first_port, greeting }
+        Served { process, url, first_port, banner }
     }
 
     /// Applies a step and asserts that it is accepted.
@@ -67,24 +67,24 @@ impl Served {
         self.first_port + index
     }
 
-    pub fn wire(&self, index: u16) -> Wire {
-        Wire::open(self.port(index))
+    pub fn connect(&self, index: u16) -> RawClient {
+        RawClient::open(self.port(index))
     }
 
     /// The port of the web app and the HTTP API.
-    pub fn page(&self) -> u16 {
+    pub fn http_port(&self) -> u16 {
         let address = self.url.trim_start_matches("http://").trim_end_matches('/');
         address.rsplit_once(':').unwrap().1.parse().unwrap()
     }
 
-    pub fn id(&self) -> u32 {
+    pub fn pid(&self) -> u32 {
         self.process.id()
     }
 
     /// The resident memory of the process.
     #[cfg(target_os = "linux")]
     pub fn resident_bytes(&self) -> u64 {
-        let status = std::fs::read_to_string(format!("/proc/{}/status", self.id())).unwrap();
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.pid())).unwrap();
         let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
         let kilobytes: u64 = line.split_whitespace().nth(1).unwrap().parse().unwrap();
         kilobytes * 1024
@@ -92,7 +92,7 @@ impl Served {
 
     /// Sends a signal and waits for the process to exit.
     pub fn end_with(mut self, signal: &str) -> ExitStatus {
-        let kill = Command::new("kill").args([signal, &self.id().to_string()]).status().unwrap();
+        let kill = Command::new("kill").args([signal, &self.pid().to_string()]).status().unwrap();
         assert!(kill.success());
         eventually("the server ends", || self.process.try_wait().unwrap())
     }

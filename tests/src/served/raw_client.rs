@@ -5,22 +5,22 @@ use std::net::{Ipv4Addr, TcpStream};
 
 use crate::wait::TIMEOUT;
 
-pub struct Wire {
+pub struct RawClient {
     pub socket: TcpStream,
     input: BufReader<TcpStream>,
 }
 
-impl Wire {
-    pub fn open(port: u16) -> Wire {
-        Wire::try_open(port).unwrap()
+impl RawClient {
+    pub fn open(port: u16) -> RawClient {
+        RawClient::try_open(port).unwrap()
     }
 
-    pub fn try_open(port: u16) -> io::Result<Wire> {
+    pub fn try_open(port: u16) -> io::Result<RawClient> {
         let socket = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
         socket.set_read_timeout(Some(TIMEOUT))?;
         socket.set_write_timeout(Some(TIMEOUT))?;
         let input = BufReader::new(socket.try_clone()?);
-        Ok(Wire { socket, input })
+        Ok(RawClient { socket, input })
     }
 
     pub fn send(&mut self, bytes: &[u8]) {
@@ -29,7 +29,7 @@ impl Wire {
 
     /// Sends an inline command and returns the reply as text: strings and errors without their
     /// prefix, arrays in brackets.
-    pub fn ask(&mut self, line: &str) -> String {
+    pub fn command(&mut self, line: &str) -> String {
         self.send(format!("{line}\r\n").as_bytes());
         self.reply().unwrap()
     }

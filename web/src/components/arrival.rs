@@ -3,24 +3,29 @@
 
 use yew::prelude::*;
 
-use crate::lab::Ask;
-use crate::lab_client::Asker;
+use crate::lab::RequestKind;
+use crate::lab_client::LabClient;
 use crate::model::Arrival;
-use crate::navigation::{go, resume, start_again};
+use crate::navigation::{navigate, resume, start_again};
 
 /// Renders the banner above the lesson. `key` is the lesson's storage key.
-pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: &Asker) -> Html {
+pub fn arrival(
+    arrival: &Arrival,
+    key: Option<&str>,
+    has_progress: bool,
+    client: &LabClient,
+) -> Html {
     match arrival {
         Arrival::Resumed => html! {
             <p class="resumed dim">
                 { "You are back where you stopped. " }
-                { start_again_button(arrival, asker) }
+                { start_again_button(arrival, client) }
             </p>
         },
         Arrival::Again(link) if !has_progress => {
-            let (asker, link) = (asker.clone(), link.to_string());
+            let (client, link) = (client.clone(), link.to_string());
             let on_click = Callback::from(move |_: MouseEvent| {
-                resume(link.clone(), Arrival::Resumed, Ask::Again, &asker);
+                resume(link.clone(), Arrival::Resumed, RequestKind::Again, &client);
             });
             html! {
                 <p class="resumed dim">
@@ -30,8 +35,8 @@ pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: 
             }
         }
         Arrival::Visit => {
-            let (asker, address) = (asker.clone(), format!("lesson={}", key.unwrap_or_default()));
-            let on_click = Callback::from(move |_: MouseEvent| go(&address, &asker));
+            let (client, address) = (client.clone(), format!("lesson={}", key.unwrap_or_default()));
+            let on_click = Callback::from(move |_: MouseEvent| navigate(&address, &client));
             html! {
                 <p class="resumed visit" role="status">
                     { "Somebody shared this lab. Your own place in this lesson is kept. " }
@@ -44,9 +49,9 @@ pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: 
 }
 
 /// Renders the button that restarts the lesson.
-pub fn start_again_button(arrival: &Arrival, asker: &Asker) -> Html {
-    let (asker, arrival) = (asker.clone(), arrival.clone());
-    let on_click = Callback::from(move |_: MouseEvent| start_again(&arrival, &asker));
+pub fn start_again_button(arrival: &Arrival, client: &LabClient) -> Html {
+    let (client, arrival) = (client.clone(), arrival.clone());
+    let on_click = Callback::from(move |_: MouseEvent| start_again(&arrival, &client));
     button("Start this lesson again", on_click)
 }
 

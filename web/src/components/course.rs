@@ -5,41 +5,42 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::sheet::SheetPanel;
-use crate::lab::Shelved;
-use crate::lab_client::use_asker;
+use crate::lab::LessonInfo;
+use crate::lab_client::use_lab_client;
 use crate::model::Action;
-use crate::navigation::go;
+use crate::navigation::navigate;
 use crate::storage;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     /// The lessons of the course.
-    pub lessons: Rc<Vec<Shelved>>,
+    pub lessons: Rc<Vec<LessonInfo>>,
 }
 
 #[component]
 pub fn Course(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let forgotten = use_state(|| None::<Rc<Vec<(String, String)>>>);
     let on_begin = {
-        let (asker, forgotten, lessons) = (asker.clone(), forgotten.clone(), props.lessons.clone());
+        let (client, forgotten, lessons) =
+            (client.clone(), forgotten.clone(), props.lessons.clone());
         move |_: MouseEvent| {
-            let known = storage::forget(lessons.iter().map(|lesson| lesson.id.as_str()));
+            let known = storage::clear_progress(lessons.iter().map(|lesson| lesson.id.as_str()));
             forgotten.set(Some(Rc::new(known)));
             if let Some(first) = lessons.first() {
-                go(&format!("lesson={}", first.id), &asker);
+                navigate(&format!("lesson={}", first.id), &client);
             }
         }
     };
     let on_undo = {
-        let (asker, forgotten) = (asker.clone(), forgotten.clone());
+        let (client, forgotten) = (client.clone(), forgotten.clone());
         move |_: MouseEvent| {
-            storage::remember(forgotten.iter().flat_map(|known| known.iter()));
-            go("", &asker);
-            asker.tell(Action::OpenSheet(None));
+            storage::restore(forgotten.iter().flat_map(|known| known.iter()));
+            navigate("", &client);
+            client.dispatch(Action::OpenSheet(None));
         }
     };
-    let on_close = move |_: MouseEvent| asker.tell(Action::OpenSheet(None));
+    let on_close = move |_: MouseEvent| client.dispatch(Action::OpenSheet(None));
     html! {
         <SheetPanel id="course-sheet" title="Start the course again">
             if forgotten.is_none() {

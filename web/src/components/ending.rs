@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::course::Entry;
-use crate::lab::{LessonState, RunnerAsk};
+use crate::lab::{LessonState, RunnerRequest};
 
 /// Renders the result card. `again` is the button that restarts the lesson.
 pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
@@ -34,11 +34,11 @@ pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
 }
 
 /// Returns the kind of a verdict (0 prediction, 1 quiz, 2 goal) and whether the learner succeeded.
-fn outcome(verdict: &RunnerAsk) -> Option<(usize, bool)> {
+fn outcome(verdict: &RunnerRequest) -> Option<(usize, bool)> {
     match verdict {
-        RunnerAsk::Verdict { chosen, right, .. } => Some((0, *right == Some(*chosen))),
-        RunnerAsk::QuizVerdict { is_right, .. } => Some((1, *is_right)),
-        RunnerAsk::GoalVerdict { spent, .. } => Some((2, spent.is_some())),
+        RunnerRequest::Verdict { chosen, right, .. } => Some((0, *right == Some(*chosen))),
+        RunnerRequest::QuizVerdict { is_right, .. } => Some((1, *is_right)),
+        RunnerRequest::GoalVerdict { spent, .. } => Some((2, spent.is_some())),
         _ => None,
     }
 }

@@ -11,16 +11,16 @@ use yew::prelude::*;
 
 use super::goal_checks::checks;
 use super::prediction::show_answer;
-use super::prose::{line_of, prose};
-use crate::lab::{Ask, RunnerAsk};
-use crate::lab_client::{Asker, use_asker};
+use super::prose::{inline_md, prose};
+use crate::lab::{RequestKind, RunnerRequest};
+use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub goal: Goal,
     /// The result; `None` while the goal is open.
-    pub verdict: Option<RunnerAsk>,
+    pub verdict: Option<RunnerRequest>,
     /// Whether this is the lesson's current block.
     pub is_current: bool,
     /// The budget that the learner's steps have used so far.
@@ -29,19 +29,20 @@ pub struct Props {
     pub checks: Vec<Check>,
     /// Whether presenter mode is on, in which the answer can be shown without an attempt.
     pub is_for_room: bool,
-    pub on_do: Callback<Ask>,
+    pub on_do: Callback<RequestKind>,
 }
 
 #[component]
 pub fn GoalBlock(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let hints = use_state(|| 0);
     let Goal { task, tools, budget, wanted, .. } = &props.goal;
     let is_open = props.is_current && props.verdict.is_none();
     let tool = |(index, tool): (usize, &hashslot_core::lesson::Tool)| {
         html! { <>{ if index > 0 { ", " } else { "" } }<code>{ tool.to_string() }</code></> }
     };
-    let is_reached = matches!(props.verdict, Some(RunnerAsk::GoalVerdict { spent: Some(_), .. }));
+    let is_reached =
+        matches!(props.verdict, Some(RunnerRequest::GoalVerdict { spent: Some(_), .. }));
     // A learner who has reached the goal may begin again, to need fewer steps.
     let is_retrying = is_reached
         && props.is_current
@@ -65,7 +66,7 @@ pub fn GoalBlock(props: &Props) -> Html {
             if *hints > 0 {
                 <ol class="hints" role="status">
                     { for props.goal.hints.iter().take(*hints).map(|it| html! {
-                        <li>{ line_of(it) }</li>
+                        <li>{ inline_md(it) }</li>
                     }) }
                 </ol>
             }
@@ -73,8 +74,8 @@ pub fn GoalBlock(props: &Props) -> Html {
                 <p class="setback" role="status">{ setback }</p>
             }
             if is_open {
-                { buttons(props, &hints, &asker) }
-            } else if let Some(RunnerAsk::GoalVerdict { spent, .. }) = &props.verdict {
+                { buttons(props, &hints, &client) }
+            } else if let Some(RunnerRequest::GoalVerdict { spent, .. }) = &props.verdict {
                 { verdict(props, *spent, is_retrying) }
             }
         </section>
@@ -96,14 +97,14 @@ fn setback(props: &Props) -> Option<&'static str> {
 }
 
 /// Renders the buttons of an open goal.
-fn buttons(props: &Props, hints: &UseStateHandle<usize>, asker: &Asker) -> Html {
-    let ask = |ask: Ask| props.on_do.reform(move |_: MouseEvent| ask.clone());
+fn buttons(props: &Props, hints: &UseStateHandle<usize>, client: &LabClient) -> Html {
+    let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
     if props.is_for_room {
-        return show_answer(ask(Ask::Continue));
+        return show_answer(ask(RequestKind::Continue));
     }
     let on_type = {
-        let asker = asker.clone();
-        move |_: MouseEvent| to_terminal(&asker)
+        let client = client.clone();
+        move |_: MouseEvent| focus_terminal(&client)
     };
     let on_hint = {
         let hints = hints.clone();
@@ -114,14 +115,14 @@ fn buttons(props: &Props, hints: &UseStateHandle<usize>, asker: &Asker) -> Html 
             <button id="primary" class="primary type" type="button" onclick={on_type}>
                 { "Type a step" }
             </button>
-            <button class="pass" type="button" onclick={ask(Ask::PlayOn)}>
+            <button class="pass" type="button" onclick={ask(RequestKind::PlayOn)}>
                 { "Let time pass" }
             </button>
             if **hints < props.goal.hints.len() {
                 <button class="hint" type="button" onclick={on_hint}>{ "Hint" }</button>
             }
             { begin_again(props) }
-            <button class="give-up" type="button" onclick={ask(Ask::Continue)}>
+            <button class="give-up" type="button" onclick={ask(RequestKind::Continue)}>
                 { "Give up" }
             </button>
         </p>
@@ -129,17 +130,17 @@ fn buttons(props: &Props, hints: &UseStateHandle<usize>, asker: &Asker) -> Html 
 }
 
 fn begin_again(props: &Props) -> Html {
-    let on_click = props.on_do.reform(|_: MouseEvent| Ask::BackToLesson);
+    let on_click = props.on_do.reform(|_: MouseEvent| RequestKind::BackToLesson);
     html! { <button class="again" type="button" onclick={on_click}>{ "Begin again" }</button> }
 }
 
 /// Focuses the terminal's input, or opens the terminal if it is closed.
-fn to_terminal(asker: &Asker) {
+fn focus_terminal(client: &LabClient) {
     let line = gloo::utils::document().get_element_by_id("terminal-line");
     match line.and_then(|line| line.dyn_into::<HtmlElement>().ok()) {
         // Focusing an element in the document does not fail.
         Some(line) => drop(line.focus()),
-        None => asker.tell(Action::ToggleTerminal),
+        None => client.dispatch(Action::ToggleTerminal),
     }
 }
 
@@ -147,7 +148,7 @@ fn to_terminal(asker: &Asker) {
 fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     let goal = &props.goal;
     let stars = spent.map(|spent| goal.stars(spent));
-    let ask = |ask: Ask| props.on_do.reform(move |_: MouseEvent| ask.clone());
+    let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
     let steps = goal.solution.iter().map(|counter| {
         html! { <code class="prompt">{ counter.step.to_string() }</code> }
     });
@@ -156,7 +157,7 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
             if let (Some(spent), Some(stars)) = (spent, stars) {
                 <p>
                     <span class="stars" role="img" aria-label={format!("{stars} of 3 stars")}>
-                        { drawn(stars) }
+                        { format_stars(stars) }
                     </span>
                     <strong>
                         { if is_retrying { " Best so far: reached" } else { " Goal reached" } }
@@ -170,8 +171,8 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
             if props.is_current {
                 <p class="buttons">
                     <button id="primary" class="primary continue" type="button"
-                        onclick={ask(Ask::Continue)}>{ "Continue" }</button>
-                    <button class="watch" type="button" onclick={ask(Ask::WhatIf { option: 0 })}>
+                        onclick={ask(RequestKind::Continue)}>{ "Continue" }</button>
+                    <button class="watch" type="button" onclick={ask(RequestKind::WhatIf { option: 0 })}>
                         { "Watch a solution" }
                     </button>
                     if stars != Some(3) { { begin_again(props) } }
@@ -182,6 +183,6 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
 }
 
 /// Formats a rating as filled and empty stars, three in all.
-fn drawn(stars: usize) -> String {
+fn format_stars(stars: usize) -> String {
     ["\u{2605}".repeat(stars), "\u{2606}".repeat(3 - stars)].concat()
 }

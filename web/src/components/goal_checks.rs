@@ -1,17 +1,17 @@
 //! The checklist of a goal's conditions. A condition on cluster state is drawn as a small node
 //! card.
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::lab::Check;
-use hashslot_core::lesson::{Wanted, What};
+use hashslot_core::lesson::{ConditionKind, GoalCondition};
 use hashslot_core::sim::condition::{Condition, Opinion};
 use yew::prelude::*;
 
 use super::mention::words;
 use super::stage::duration;
 
-pub fn checks(wanted: &[Wanted], checks: &[Check]) -> Html {
-    let item = |(index, wanted): (usize, &Wanted)| {
+pub fn checks(wanted: &[GoalCondition], checks: &[Check]) -> Html {
+    let item = |(index, wanted): (usize, &GoalCondition)| {
         let check = checks.get(index).copied().unwrap_or(Check::Open);
         let (class, sign, spoken) = match check {
             Check::Met => ("met", "\u{2713}", "Done: "),
@@ -19,8 +19,8 @@ pub fn checks(wanted: &[Wanted], checks: &[Check]) -> Html {
             Check::Open | Check::Holding(_) => ("open", "", "Open: "),
         };
         let content = match &wanted.what {
-            What::State { condition, held } => state(condition, *held, check),
-            What::Answer { .. } => html! { <code>{ &wanted.text }</code> },
+            ConditionKind::State { condition, held } => state(condition, *held, check),
+            ConditionKind::Answer { .. } => html! { <code>{ &wanted.text }</code> },
         };
         html! {
             <li {class}>
@@ -32,12 +32,12 @@ pub fn checks(wanted: &[Wanted], checks: &[Check]) -> Html {
     html! { <ul class="checks">{ for wanted.iter().enumerate().map(item) }</ul> }
 }
 
-fn state(condition: &Condition, held: Span, check: Check) -> Html {
+fn state(condition: &Condition, held: SimDuration, check: Check) -> Html {
     let (node, role, row) = target(condition);
     let lasted = match check {
         Check::Holding(lasted) | Check::Broken(lasted) => lasted,
         Check::Met => held,
-        Check::Open => Span::ZERO,
+        Check::Open => SimDuration::ZERO,
     };
     let progress = format!("{} of {}", duration(lasted), duration(held));
     html! {
@@ -46,7 +46,7 @@ fn state(condition: &Condition, held: Span, check: Check) -> Html {
                 <b>{ words(&node) }{ " " }{ role }</b>
                 if !row.is_empty() { <span>{ words(&row) }</span> }
             </span>
-            if held > Span::ZERO {
+            if held > SimDuration::ZERO {
                 <span class="lasted">
                     <progress max={held.millis().to_string()} value={lasted.millis().to_string()}
                         aria-label="Time for which it has lasted" />

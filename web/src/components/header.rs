@@ -3,24 +3,24 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::{Block, Node};
 use hashslot_core::node::Version;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-use super::chosen;
+use super::selected_value;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::course::Entry;
 use crate::files;
 use crate::lab::Lesson;
-use crate::lab_client::{Asker, use_asker};
+use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::storage::{Progress, is_finished_on_platform, own_lessons};
-use crate::worlds::{Offer, World, Worlds};
+use crate::worlds::{ServerMode, World, Worlds};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -34,19 +34,19 @@ pub struct Props {
     /// The engine version that the worker reported; `None` until it responds.
     pub engine: Option<AttrValue>,
     /// The simulated time shown on the stage.
-    pub elapsed: Option<Span>,
+    pub elapsed: Option<SimDuration>,
     pub worlds: Worlds,
 }
 
 #[component]
 pub fn Header(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let lesson = props.lesson.as_ref().filter(|_| props.worlds.shown == World::Page);
     let title = lesson.map(|lesson| lesson.front.title.clone());
     html! {
         <header class="top">
             <h1 class="brand logo"><i /><i /><i /><span>{ "hashslot" }</span></h1>
-            if props.worlds.offer == Offer::Cluster {
+            if props.worlds.offer == ServerMode::Cluster {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
             <p class="title">
@@ -57,8 +57,8 @@ pub fn Header(props: &Props) -> Html {
                 { for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }
             </div>
             <div class="tools">
-                { study_button(&asker, props.elapsed.unwrap_or(Span::ZERO)) }
-                { tool(&asker, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
+                { study_button(&client, props.elapsed.unwrap_or(SimDuration::ZERO)) }
+                { tool(&client, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
             </div>
             <Menu lesson={props.lesson.clone()} course={props.course.clone()}
                 open={props.open.clone()}
@@ -93,11 +93,11 @@ fn headings(block: &Block) -> usize {
     prose.text.nodes.iter().filter(is_heading).count()
 }
 
-fn tool(asker: &Asker, id: &'static str, name: &'static str, action: Action) -> Html {
-    let asker = asker.clone();
+fn tool(client: &LabClient, id: &'static str, name: &'static str, action: Action) -> Html {
+    let client = client.clone();
     let onclick = move |_: MouseEvent| {
         close_menu();
-        asker.tell(action.clone());
+        client.dispatch(action.clone());
     };
     html! { <button {id} type="button" {onclick}>{ name }</button> }
 }
@@ -114,7 +114,7 @@ struct MenuProps {
 
 #[component]
 fn Menu(props: &MenuProps) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let worlds = props.worlds.clone();
     let on_file = move |event: Event| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
@@ -142,7 +142,7 @@ fn Menu(props: &MenuProps) -> Html {
             </li>
         }
     };
-    let shelved = props
+    let builtin = props
         .course
         .iter()
         .map(|it| entry(&it.key, &it.address, &it.title, Some(it.minutes), &it.about));
@@ -156,8 +156,8 @@ fn Menu(props: &MenuProps) -> Html {
             <summary aria-label="Menu" title="Menu">{ "\u{22ef}" }</summary>
             <ul class="panel">
                 <li class="beginnings">
-                    { tool(&asker, "details", "Details", Action::OpenTab(Some(Tab::Events))) }
-                    { tool(&asker, "keys", "Settings and keys",
+                    { tool(&client, "details", "Details", Action::OpenTab(Some(Tab::Events))) }
+                    { tool(&client, "keys", "Settings and keys",
                         Action::OpenSheet(Some(Sheet::Keys))) }
                 </li>
                 <li>
@@ -166,7 +166,7 @@ fn Menu(props: &MenuProps) -> Html {
                         <span class="about">{ "Chapters, your progress, and a search" }</span>
                     </a>
                 </li>
-                { for shelved }
+                { for builtin }
                 { for own }
                 <li>
                     <label class="file">
@@ -175,7 +175,7 @@ fn Menu(props: &MenuProps) -> Html {
                             onchange={on_file} />
                     </label>
                 </li>
-                if props.worlds.shown == World::Page { { beginnings(props) } }
+                if props.worlds.shown == World::Page { { restart_items(props) } }
                 <li class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
                     { props.engine.as_ref()
                         .map_or("starting ...".to_owned(), |it| format!("engine {it}")) }
@@ -186,7 +186,7 @@ fn Menu(props: &MenuProps) -> Html {
 }
 
 /// Renders the menu items that restart the lesson or the course, and the server selector.
-fn beginnings(props: &MenuProps) -> Html {
+fn restart_items(props: &MenuProps) -> Html {
     // A lesson opened from a saved run has no file, and its server version cannot be changed.
     let lesson = props.lesson.as_ref().filter(|lesson| !lesson.file.is_empty());
     let (page, arrival) = (props.worlds.page.clone(), props.arrival.clone());
@@ -197,7 +197,7 @@ fn beginnings(props: &MenuProps) -> Html {
     let page = props.worlds.page.clone();
     let on_course = move |_: MouseEvent| {
         close_menu();
-        page.tell(Action::OpenSheet(Some(Sheet::Course)));
+        page.dispatch(Action::OpenSheet(Some(Sheet::Course)));
     };
     html! {
         <li class="beginnings">
@@ -213,11 +213,11 @@ fn beginnings(props: &MenuProps) -> Html {
 }
 
 /// Renders the server version selector. Choosing another version restarts the lesson.
-fn servers(lesson: &Arc<Lesson>, page: &Asker) -> Html {
+fn servers(lesson: &Arc<Lesson>, page: &LabClient) -> Html {
     let (lesson, page) = (lesson.clone(), page.clone());
     let version = lesson.front.version;
     let on_choice = move |event: Event| {
-        let Some(Ok(version)) = chosen(&event).map(|name| name.parse()) else { return };
+        let Some(Ok(version)) = selected_value(&event).map(|name| name.parse()) else { return };
         close_menu();
         open_file(lesson.file.clone(), lesson.source_for(version), &page);
     };

@@ -5,10 +5,10 @@ use yew::prelude::*;
 use super::pace::PaceList;
 use super::sheet::SheetPanel;
 use super::speed::SpeedList;
-use crate::lab::Shown;
-use crate::lab_client::use_asker;
+use crate::lab::ViewState;
+use crate::lab_client::use_lab_client;
 use crate::model::{Action, Pace};
-use crate::polling::present;
+use crate::polling::live_status;
 use crate::storage;
 
 /// The keyboard shortcuts and their descriptions, grouped by topic.
@@ -46,33 +46,33 @@ const THEMES: [(&str, &str); 3] = [("", "like the system"), ("light", "light"), 
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Option<std::rc::Rc<Shown>>,
+    pub shown: Option<std::rc::Rc<ViewState>>,
     pub pace: Pace,
 }
 
 #[component]
 pub fn Keys(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let chosen = use_state(|| storage::theme().unwrap_or_default());
     let on_theme = {
         let chosen = chosen.clone();
         Callback::from(move |event: Event| {
-            if let Some(theme) = super::chosen(&event) {
+            if let Some(theme) = super::selected_value(&event) {
                 storage::set_theme(&theme);
                 chosen.set(theme);
             }
         })
     };
     let on_terminal = {
-        let asker = asker.clone();
+        let client = client.clone();
         move |_: MouseEvent| {
-            asker.tell(Action::OpenSheet(None));
-            asker.tell(Action::ToggleTerminal);
+            client.dispatch(Action::OpenSheet(None));
+            client.dispatch(Action::ToggleTerminal);
         }
     };
     let on_present = move |_: MouseEvent| {
-        asker.tell(Action::OpenSheet(None));
-        asker.tell(Action::TogglePresent);
+        client.dispatch(Action::OpenSheet(None));
+        client.dispatch(Action::TogglePresent);
     };
     let theme = |&(value, name): &(&'static str, &'static str)| {
         html! { <option {value} selected={*chosen == value}>{ name }</option> }
@@ -91,7 +91,7 @@ pub fn Keys(props: &Props) -> Html {
     html! {
         <SheetPanel id="keys-sheet" title="Settings and keys">
             <div class="settings">
-                if let Some(served) = props.shown.as_deref().and_then(present) {
+                if let Some(served) = props.shown.as_deref().and_then(live_status) {
                     <SpeedList speed_percent={served.speed_percent} lead="sheet-" />
                 } else {
                     <PaceList pace={props.pace} />

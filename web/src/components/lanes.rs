@@ -2,20 +2,20 @@
 
 use std::rc::Rc;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use yew::prelude::*;
 
 use super::track::tone;
-use crate::lab::{Lane, Shown};
-use crate::playback::Move;
+use crate::lab::{Lane, ViewState};
+use crate::playback::Control;
 
 /// The number of lanes shown; the rest are in a collapsed list.
 const LANES_MAX: usize = 3;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
-    pub on_move: Callback<Move>,
+    pub shown: Rc<ViewState>,
+    pub on_move: Callback<Control>,
 }
 
 #[component]
@@ -40,17 +40,17 @@ pub fn Lanes(props: &Props) -> Html {
     }
 }
 
-fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Move>) -> Html {
+fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Control>) -> Html {
     let branch = lane.branch;
     let on_switch = {
         let on_move = on_move.clone();
         move |_: MouseEvent| {
-            on_move.emit(if branch == 0 { Move::Back } else { Move::Switch(branch) });
+            on_move.emit(if branch == 0 { Control::Back } else { Control::Switch(branch) });
         }
     };
-    let on_drop = on_move.reform(move |_: MouseEvent| Move::Drop(branch));
+    let on_drop = on_move.reform(move |_: MouseEvent| Control::Drop(branch));
     let name = if branch == 0 { own } else { lane.name.as_str() };
-    let place = |at: Span| format!("{:.2}%", 100.0 * at.micros() as f64 / longest as f64);
+    let place = |at: SimDuration| format!("{:.2}%", 100.0 * at.micros() as f64 / longest as f64);
     html! {
         <div class="lane">
             <button class="name" type="button" onclick={on_switch}

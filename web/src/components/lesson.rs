@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_core::lesson::{Block, Exchange, Sight};
+use hashslot_core::lesson::{Block, Exchange, LookTarget};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, FocusOptions, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
@@ -24,9 +24,9 @@ use super::quiz::QuizBlock;
 use super::transcript::transcript;
 use crate::course::{self, Entry};
 use crate::hooks::use_is_printing;
-use crate::lab::{Ask, Lesson, Pause, RunnerAsk};
-use crate::lab_client::{Asker, use_asker};
-use crate::model::{Action, Arrival, Tab, Trouble};
+use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest};
+use crate::lab_client::{LabClient, use_lab_client};
+use crate::model::{Action, Arrival, Tab, UiError};
 use crate::navigation::has_progress;
 use crate::reveal::Revealed;
 
@@ -40,7 +40,7 @@ pub struct Props {
     pub revealed: Option<Revealed>,
     /// The option of the open prediction that was chosen on the stage.
     pub picked: Option<usize>,
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<UiError>,
     pub arrival: Arrival,
     /// Whether presenter mode is on, in which answers stay hidden.
     pub is_presenting: bool,
@@ -50,27 +50,27 @@ pub struct Props {
 
 #[component]
 pub fn LessonColumn(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let on_do = &Callback::from({
-        let asker = asker.clone();
+        let client = client.clone();
         move |ask| match ask {
-            Ask::Choose { .. } => asker.act_in_lesson(ask),
-            _ => asker.act(ask),
+            RequestKind::Choose { .. } => client.act_in_lesson(ask),
+            _ => client.act(ask),
         }
     });
     let is_printing = use_is_printing();
-    use_sights(props, &asker);
+    use_highlights(props, &client);
     let open = props.lesson.as_ref().zip(props.revealed.as_ref());
     let next = open.and_then(|(lesson, revealed)| next_action(lesson, revealed));
     let is_begun = open.is_some_and(|(lesson, it)| has_progress(lesson, &it.state));
     use_focus_on_primary(open.map(|(_, it)| it.state.block).zip(next.clone()), is_begun);
     let is_away = open.is_some_and(|(_, it)| it.state.pause == Pause::Away);
-    use_sight_of_notice(is_away, props.trouble.clone());
+    use_scroll_to_notice(is_away, props.trouble.clone());
     let Some((lesson, revealed)) = open else {
         return html! {
             <main class="lesson" aria-label="Lesson" tabindex="-1">
-                if let Some(trouble) = &props.trouble {
-                    { nothing_open(trouble, &props.course) }
+                if let Some(error) = &props.trouble {
+                    { open_error(error, &props.course) }
                 } else {
                     { for props.intro.clone().map(|intro| Html::VRef(intro.into())) }
                     <p class="dim" role="status">{ "Opening the lesson ..." }</p>
@@ -89,17 +89,17 @@ pub fn LessonColumn(props: &Props) -> Html {
     });
     html! {
         <main class="lesson" aria-label="Lesson" tabindex="-1">
-            if let Some(Trouble::Broken(texts)) = &props.trouble {
-                <div class="mistakes" role="alert">{ mistakes(texts) }</div>
+            if let Some(UiError::InvalidLesson(texts)) = &props.trouble {
+                <div class="mistakes" role="alert">{ lesson_errors(texts) }</div>
             }
-            { arrival(&props.arrival, place, has_progress(lesson, state), &asker) }
+            { arrival(&props.arrival, place, has_progress(lesson, state), &client) }
             <div class="blocks" lang={lesson.front.lang.clone()}>{ for blocks }</div>
-            if is_away { { away(&asker) } }
-            if state.ask == RunnerAsk::Done && !revealed.is_held {
+            if is_away { { branch_notice(&client) } }
+            if state.ask == RunnerRequest::Done && !revealed.is_held {
                 { ending(
                     state,
                     course::next(&props.course, place.unwrap_or_default(), &lesson.front.title),
-                    start_again_button(&props.arrival, &asker),
+                    start_again_button(&props.arrival, &client),
                 ) }
             }
             if let Some(next) = next { <NextAction {next} /> }
@@ -136,7 +136,7 @@ fn block(
     block: &Block,
     revealed: &Revealed,
     props: &Props,
-    on_do: &Callback<Ask>,
+    on_do: &Callback<RequestKind>,
 ) -> Html {
     let (state, is_for_room) = (&revealed.state, props.is_presenting);
     let is_here = state.pause == Pause::Waiting && index == state.block;
@@ -165,9 +165,9 @@ fn block(
 }
 
 /// Renders the notice shown below the blocks while the learner is on another branch.
-fn away(asker: &Asker) -> Html {
-    let asker = asker.clone();
-    let on_click = move |_: MouseEvent| asker.look(Ask::BackToLesson);
+fn branch_notice(client: &LabClient) -> Html {
+    let client = client.clone();
+    let on_click = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
     html! {
         <p class="away">
             { "The lesson waits: you are on a run of your own. " }
@@ -179,11 +179,11 @@ fn away(asker: &Asker) -> Html {
 }
 
 /// Renders the error that kept a lesson from opening, and links to the available lessons.
-fn nothing_open(trouble: &Trouble, course: &[Entry]) -> Html {
-    let said = match trouble {
-        Trouble::Lost => html! { <p>{ "No lesson can be played now." }</p> },
-        Trouble::Refused(hint) => html! { <p class="trouble">{ hint }</p> },
-        Trouble::Broken(texts) => mistakes(texts),
+fn open_error(error: &UiError, course: &[Entry]) -> Html {
+    let message = match error {
+        UiError::Crashed => html! { <p>{ "No lesson can be played now." }</p> },
+        UiError::Rejected(hint) => html! { <p class="trouble">{ hint }</p> },
+        UiError::InvalidLesson(texts) => lesson_errors(texts),
     };
     let link = |entry: &Entry| {
         html! {
@@ -191,10 +191,10 @@ fn nothing_open(trouble: &Trouble, course: &[Entry]) -> Html {
                 href={format!("#{}", entry.address)}>{ "Lesson: " }{ &entry.title }</a></p>
         }
     };
-    html! { <div role="alert">{ said }{ for course.iter().map(link) }</div> }
+    html! { <div role="alert">{ message }{ for course.iter().map(link) }</div> }
 }
 
-fn mistakes(texts: &[AttrValue]) -> Html {
+fn lesson_errors(texts: &[AttrValue]) -> Html {
     html! {
         <>
             <p class="trouble">{ "This lesson has mistakes, and cannot be played:" }</p>
@@ -206,38 +206,38 @@ fn mistakes(texts: &[AttrValue]) -> Html {
 /// Hook: highlights the targets of the `look` blocks that the lesson has just passed. The
 /// highlights are cleared at its next step.
 #[hook]
-fn use_sights(props: &Props, asker: &Asker) {
+fn use_highlights(props: &Props, client: &LabClient) {
     let lesson = props.lesson.clone();
     let block = props.revealed.as_ref().map(|it| it.state.block);
-    let asker = asker.clone();
+    let client = client.clone();
     let file = lesson.as_ref().map(|lesson| lesson.file.clone());
     use_effect_with((file, block), move |(_, block)| {
         let (Some(lesson), Some(block)) = (lesson, *block) else { return };
         let passed = lesson.blocks.iter().take(block).rev();
         let texts = passed.take_while(|block| matches!(block, Block::Prose(_) | Block::Look(_)));
-        let sights: Vec<Sight> = texts
+        let sights: Vec<LookTarget> = texts
             .filter_map(|block| match block {
                 Block::Look(look) => Some(look.sights.clone()),
                 _ => None,
             })
             .flatten()
             .collect();
-        asker.tell(Action::Ring(sights));
+        client.dispatch(Action::Highlight(sights));
     });
 }
 
 /// Opens the dock tab that shows a `look` target, if there is one.
-pub fn open_sight(sight: Sight, asker: &Asker) {
+pub fn open_sight(sight: LookTarget, client: &LabClient) {
     match sight {
-        Sight::Beliefs(_) => asker.tell(Action::OpenTab(Some(Tab::Beliefs))),
-        Sight::Events => asker.tell(Action::OpenTab(Some(Tab::Events))),
-        Sight::Why(node) => asker.play(Ask::WhyNode { node: node.number() }),
-        Sight::Node(_) | Sight::Link(..) | Sight::Timeline => {}
+        LookTarget::Beliefs(_) => client.dispatch(Action::OpenTab(Some(Tab::Beliefs))),
+        LookTarget::Events => client.dispatch(Action::OpenTab(Some(Tab::Events))),
+        LookTarget::Why(node) => client.play(RequestKind::WhyNode { node: node.number() }),
+        LookTarget::Node(_) | LookTarget::Link(..) | LookTarget::Timeline => {}
     }
 }
 
 /// The blocks up to this index are at the top of the lesson and need no scrolling.
-const BEGINNING: usize = 1;
+const LAST_TOP_BLOCK: usize = 1;
 
 /// Hook: scrolls new blocks into view and focuses the primary control.
 #[hook]
@@ -262,7 +262,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
         let news = first_new.and_then(|index| element(&format!("[data-block='{index}']")));
         match news {
             // A resumed lesson scrolls to its current block.
-            _ if is_fresh && is_begun && *block > BEGINNING => {
+            _ if is_fresh && is_begun && *block > LAST_TOP_BLOCK => {
                 let here = element(&format!("[data-block='{block}']"));
                 here.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Start));
             }
@@ -275,8 +275,8 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
 
 /// Hook: scrolls the "lesson waits" notice or the error message into view.
 #[hook]
-fn use_sight_of_notice(is_away: bool, trouble: Option<Trouble>) {
-    use_effect_with((is_away, trouble), |_| {
+fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {
+    use_effect_with((is_away, error), |_| {
         let notice = element(".lesson .away, .lesson .trouble");
         notice.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
     });

@@ -17,21 +17,21 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::stage::{Columns, hue_class};
-use crate::lab::{Lesson, Shown};
+use crate::lab::{Lesson, ViewState};
 
 /// The colour of each port and key that the prose may name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Palette(Rc<BTreeMap<String, Option<u16>>>);
 
 #[hook]
-pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&Shown>) -> Palette {
+pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&ViewState>) -> Palette {
     let identity = lesson.map(|lesson| Arc::as_ptr(lesson) as usize);
     let keys = use_memo(identity, |_| lesson.map(|lesson| keys_of(lesson)).unwrap_or_default());
     let Some((lesson, shown)) = lesson.zip(shown).filter(|(_, it)| it.live.is_none()) else {
         return Palette::default();
     };
     let columns = Columns::of(shown, &lesson.front.cluster);
-    let nodes = columns.seats().map(|seat| (seat.port.to_string(), seat.hue));
+    let nodes = columns.entries().map(|seat| (seat.port.to_string(), seat.hue));
     let hue = |slot: Slot| columns.hue(owner_in(&shown.stage.ring, slot)?);
     let keys = keys.iter().map(|(name, slot)| (format!("key {name}"), hue(*slot)));
     Palette(Rc::new(nodes.chain(keys).collect()))
@@ -108,7 +108,7 @@ fn split_at_ports(text: &str) -> Vec<(&str, bool)> {
 
 /// Hook: highlights every element that has the same `data-ref` as the hovered or focused one.
 #[hook]
-pub fn use_pointing() {
+pub fn use_hover_highlight() {
     use_effect_with((), |()| {
         let listeners =
             ["pointerover", "focusin"].map(|name| EventListener::new(&document(), name, point));

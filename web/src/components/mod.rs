@@ -31,19 +31,19 @@ mod track;
 mod transcript;
 mod world_switch;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::Event;
 
 /// The selected value of the `<select>` element that fired `event`.
-pub fn chosen(event: &Event) -> Option<String> {
+pub fn selected_value(event: &Event) -> Option<String> {
     let list: HtmlSelectElement = event.target()?.dyn_into().ok()?;
     Some(list.value())
 }
 
 /// Formats a duration for display: `6.31 s`, or below 10 ms, `0.29 ms`.
-pub fn spoken(span: Span) -> String {
+pub fn format_time(span: SimDuration) -> String {
     match span.micros() {
         0 => "0 s".to_owned(),
         micros @ 1..1_000 => format!("0.{:02} ms", micros / 10),
@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn moments_are_said_as_finely_as_they_need() {
-        let said = |micros| spoken(Span::from_micros(micros));
+        let said = |micros| format_time(SimDuration::from_micros(micros));
         assert_eq!(said(0), "0 s");
         assert_eq!(said(289), "0.28 ms");
         assert_eq!(said(2_660), "2.6 ms");

@@ -5,8 +5,8 @@ use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
 use super::lesson::{element, scroll_to};
-use crate::lab::{Ask, RunnerAsk};
-use crate::lab_client::use_asker;
+use crate::lab::{RequestKind, RunnerRequest};
+use crate::lab_client::use_lab_client;
 
 /// The action that the bar offers.
 #[derive(Clone, Debug, PartialEq)]
@@ -16,7 +16,7 @@ pub enum Next {
     /// Skips the rest of the playback.
     Skip,
     /// The primary control is in the current block. The bar scrolls to it if it is out of view.
-    Below(usize, RunnerAsk),
+    Below(usize, RunnerRequest),
 }
 
 #[derive(Properties, PartialEq)]
@@ -26,7 +26,7 @@ pub struct Props {
 
 #[component]
 pub fn NextAction(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let is_below = use_state_eq(|| false);
     let setter = is_below.setter();
     use_effect_with(props.next.clone(), move |_| {
@@ -44,15 +44,17 @@ pub fn NextAction(props: &Props) -> Html {
             } else {
                 format!("Run {steps} steps \u{2192}")
             };
-            ("primary", "primary run", words, Some(Ask::RunBlock { block }))
+            ("primary", "primary run", words, Some(RequestKind::RunBlock { block }))
         }
-        Next::Skip => ("primary", "skip", "Skip ahead \u{2192}".to_owned(), Some(Ask::CatchUp)),
+        Next::Skip => {
+            ("primary", "skip", "Skip ahead \u{2192}".to_owned(), Some(RequestKind::CatchUp))
+        }
         Next::Below(..) if *is_below => ("read-on", "read-on", "Read on \u{2193}".to_owned(), None),
         Next::Below(..) => return Html::default(),
     };
     let onclick = move |_: MouseEvent| match &ask {
-        Some(Ask::CatchUp) => asker.look(Ask::CatchUp),
-        Some(ask) => asker.act_in_lesson(ask.clone()),
+        Some(RequestKind::CatchUp) => client.look(RequestKind::CatchUp),
+        Some(ask) => client.act_in_lesson(ask.clone()),
         None => {
             element("#primary").iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Center))
         }

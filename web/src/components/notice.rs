@@ -2,20 +2,20 @@
 
 use yew::prelude::*;
 
-use crate::lab_client::Asker;
+use crate::lab_client::LabClient;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub text: AttrValue,
     /// The client of the in-browser world, whose model holds the notice whichever world is shown.
-    pub page: Asker,
+    pub page: LabClient,
 }
 
 #[component]
 pub fn Notice(props: &Props) -> Html {
     let page = props.page.clone();
-    let on_close = move |_: MouseEvent| page.tell(Action::Notice(None));
+    let on_close = move |_: MouseEvent| page.dispatch(Action::Notice(None));
     html! {
         <div class="notice" role="alert">
             <p>{ &props.text }</p>

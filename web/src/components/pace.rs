@@ -4,7 +4,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::lab_client::use_asker;
+use crate::lab_client::use_lab_client;
 use crate::model::{Action, Pace};
 
 /// The selectable playback speeds, with their labels.
@@ -26,12 +26,12 @@ pub struct Props {
 
 #[component]
 pub fn PaceList(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let on_change = move |event: Event| {
         let list = event.target().and_then(|it| it.dyn_into::<HtmlSelectElement>().ok());
         let found = list.and_then(|list| PACES.get(list.selected_index() as usize));
         if let Some(&(_, pace)) = found {
-            asker.tell(Action::SetPace(pace));
+            client.dispatch(Action::SetPace(pace));
         }
     };
     let option = |&(name, value): &(&'static str, Pace)| {

@@ -6,23 +6,23 @@
 use hashslot_core::lesson::{Choice, ExpectedLine, Predict};
 use yew::prelude::*;
 
-use super::prose::{line_of, prose};
+use super::prose::{inline_md, prose};
 use super::transcript::output;
-use crate::lab::{Ask, RunnerAsk};
+use crate::lab::{RequestKind, RunnerRequest};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub index: usize,
     pub predict: Predict,
     /// The result; `None` until the learner has answered.
-    pub verdict: Option<RunnerAsk>,
+    pub verdict: Option<RunnerRequest>,
     /// Whether this is the lesson's current block.
     pub is_current: bool,
     /// The option that was chosen by a click on a node.
     pub picked: Option<usize>,
     /// Whether the answer stays hidden until the presenter reveals it.
     pub is_covered: bool,
-    pub on_do: Callback<Ask>,
+    pub on_do: Callback<RequestKind>,
 }
 
 #[component]
@@ -49,7 +49,7 @@ pub fn Prediction(props: &Props) -> Html {
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if let (Some(option), false) = (*chosen, has_verdict) {
-                on_do.emit(Ask::Choose { option });
+                on_do.emit(RequestKind::Choose { option });
             }
         })
     };
@@ -61,15 +61,15 @@ pub fn Prediction(props: &Props) -> Html {
         let (uncovered, on_do) = (uncovered.clone(), props.on_do.clone());
         move |_: MouseEvent| {
             uncovered.set(true);
-            on_do.emit(Ask::Choose { option: 0 });
+            on_do.emit(RequestKind::Choose { option: 0 });
         }
     };
     let committed = match &props.verdict {
-        Some(RunnerAsk::Verdict { chosen, .. }) if !is_neutral => Some(*chosen),
+        Some(RunnerRequest::Verdict { chosen, .. }) if !is_neutral => Some(*chosen),
         _ => None,
     };
     let right = match &props.verdict {
-        Some(RunnerAsk::Verdict { right, .. }) => *right,
+        Some(RunnerRequest::Verdict { right, .. }) => *right,
         _ => None,
     };
     let shown = |index| props.predict.shown(index).join("\n");
@@ -103,7 +103,7 @@ pub fn Prediction(props: &Props) -> Html {
             <fieldset>
                 <legend>
                     <span class="kind">{ "Predict" }</span>
-                    { line_of(&props.predict.ask) }
+                    { inline_md(&props.predict.ask) }
                 </legend>
                 <code class="prompt question">{ props.predict.step.to_string() }</code>
                 { for props.predict.options.iter().enumerate().map(option) }
@@ -129,7 +129,7 @@ pub fn Prediction(props: &Props) -> Html {
             }
             if is_hidden {
                 { show_answer(Callback::from(on_uncover)) }
-            } else if let Some(RunnerAsk::Verdict { .. }) = &props.verdict {
+            } else if let Some(RunnerRequest::Verdict { .. }) = &props.verdict {
                 { verdict(props, committed) }
             }
         </form>
@@ -190,7 +190,7 @@ fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
 
 /// Renders the actual reply and, if the learner committed to an option, whether it was right.
 fn verdict(props: &Props, committed: Option<usize>) -> Html {
-    let Some(RunnerAsk::Verdict { chosen, right, got, counter, .. }) = &props.verdict else {
+    let Some(RunnerRequest::Verdict { chosen, right, got, counter, .. }) = &props.verdict else {
         return Html::default();
     };
     let Some(choice) = props.predict.options.get(*chosen) else { return Html::default() };
@@ -198,9 +198,9 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
     let can_ask = is_wrong && !choice.counters.is_empty() && counter.is_none();
     let on_what_if = {
         let option = *chosen;
-        props.on_do.reform(move |_: MouseEvent| Ask::WhatIf { option })
+        props.on_do.reform(move |_: MouseEvent| RequestKind::WhatIf { option })
     };
-    let on_continue = props.on_do.reform(|_: MouseEvent| Ask::Continue);
+    let on_continue = props.on_do.reform(|_: MouseEvent| RequestKind::Continue);
     html! {
         <div class="verdict" role="status">
             <p>

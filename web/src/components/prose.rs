@@ -1,14 +1,14 @@
 //! Renders lesson prose from its Markdown syntax tree. Only these nodes become elements, so a
 //! lesson cannot inject markup.
 
-use hashslot_core::lab::Shelf;
+use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::lesson::{Inline, Markdown, Node};
 use yew::prelude::*;
 
 use super::mention;
 
 /// The prefix of a link to a lesson file that is served next to the web app.
-const BESIDE_LINK: &str = "#file=";
+const FILE_LINK_PREFIX: &str = "#file=";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -27,7 +27,7 @@ pub fn prose(text: &Markdown) -> Html {
 }
 
 /// Renders Markdown inline, without paragraph elements, e.g. for an option's label.
-pub fn line_of(text: &Markdown) -> Html {
+pub fn inline_md(text: &Markdown) -> Html {
     let only = |node: &Node| match node {
         Node::Paragraph(parts) | Node::Heading { inlines: parts, .. } => inlines(parts),
         other => block(other),
@@ -92,7 +92,7 @@ fn inline(part: &Inline) -> Html {
         Inline::Strong(parts) => html! { <strong>{ inlines(parts) }</strong> },
         Inline::Struck(parts) => html! { <s>{ inlines(parts) }</s> },
         Inline::Link { to, inlines: parts } => link(to, inlines(parts)),
-        Inline::Image { from, about } => picture(from, about),
+        Inline::Image { from, about } => image(from, about),
         Inline::Break => html! { <br /> },
     }
 }
@@ -100,53 +100,53 @@ fn inline(part: &Inline) -> Html {
 /// Renders a link to a built-in lesson, to a lesson served next to the app, or to another site.
 /// Other relative targets are not available, so they are shown as text.
 fn link(to: &str, content: Html) -> Html {
-    if let Some(shelved) = Shelf::linked(to) {
-        return html! { <a href={format!("#lesson={}", shelved.id)}>{ content }</a> };
+    if let Some(builtin) = BuiltinLesson::linked(to) {
+        return html! { <a href={format!("#lesson={}", builtin.id)}>{ content }</a> };
     }
-    match way_of(to) {
-        Way::Nowhere if to.starts_with(BESIDE_LINK) => {
+    match link_kind(to) {
+        LinkKind::Fragment if to.starts_with(FILE_LINK_PREFIX) => {
             html! { <a href={to.to_owned()}>{ content }</a> }
         }
-        Way::Outside => html! {
+        LinkKind::External => html! {
             <a href={to.to_owned()} target="_blank" rel="noopener noreferrer">{ content }</a>
         },
-        Way::Beside => html! { <>{ content }{ format!(" ({to})") }</> },
-        Way::Nowhere => content,
+        LinkKind::Relative => html! { <>{ content }{ format!(" ({to})") }</> },
+        LinkKind::Fragment => content,
     }
 }
 
 /// Renders an image if it is a `data:` URL. Other images are not fetched: that would reveal who
 /// reads which lesson, and need a network.
-fn picture(from: &str, about: &str) -> Html {
+fn image(from: &str, about: &str) -> Html {
     if from.starts_with("data:") {
         return html! { <img src={from.to_owned()} alt={about.to_owned()} /> };
     }
     let about = if about.is_empty() { "picture" } else { about };
-    match way_of(from) {
-        Way::Outside => link(from, html! { { format!("Picture: {about}") } }),
-        Way::Beside => html! { <em>{ format!("Picture: {about} ({from})") }</em> },
-        Way::Nowhere => html! { <em>{ about }</em> },
+    match link_kind(from) {
+        LinkKind::External => link(from, html! { { format!("Picture: {about}") } }),
+        LinkKind::Relative => html! { <em>{ format!("Picture: {about} ({from})") }</em> },
+        LinkKind::Fragment => html! { <em>{ about }</em> },
     }
 }
 
 /// The kind of a link's target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Way {
+enum LinkKind {
     /// An absolute URL: another site or a `mailto:` address.
-    Outside,
+    External,
     /// A path relative to the lesson's file.
-    Beside,
+    Relative,
     /// An empty URL or a fragment.
-    Nowhere,
+    Fragment,
 }
 
-fn way_of(address: &str) -> Way {
+fn link_kind(address: &str) -> LinkKind {
     let path = address.split(['/', '?', '#']).next().unwrap_or("");
     match address {
-        "" => Way::Nowhere,
-        _ if address.starts_with('#') => Way::Nowhere,
-        _ if address.starts_with("//") || path.contains(':') => Way::Outside,
-        _ => Way::Beside,
+        "" => LinkKind::Fragment,
+        _ if address.starts_with('#') => LinkKind::Fragment,
+        _ if address.starts_with("//") || path.contains(':') => LinkKind::External,
+        _ => LinkKind::Relative,
     }
 }
 
@@ -157,15 +157,15 @@ mod tests {
     #[test]
     fn an_address_leads_outside_or_to_a_file_or_nowhere() {
         for (address, way) in [
-            ("https://redis.io/docs", Way::Outside),
-            ("mailto:a@example.org", Way::Outside),
-            ("//example.org/a.png", Way::Outside),
-            ("pictures/a.png", Way::Beside),
-            ("my-lesson.md#a:b", Way::Beside),
-            ("#reports", Way::Nowhere),
-            ("", Way::Nowhere),
+            ("https://redis.io/docs", LinkKind::External),
+            ("mailto:a@example.org", LinkKind::External),
+            ("//example.org/a.png", LinkKind::External),
+            ("pictures/a.png", LinkKind::Relative),
+            ("my-lesson.md#a:b", LinkKind::Relative),
+            ("#reports", LinkKind::Fragment),
+            ("", LinkKind::Fragment),
         ] {
-            assert_eq!(way_of(address), way, "{address}");
+            assert_eq!(link_kind(address), way, "{address}");
         }
     }
 }

@@ -7,27 +7,27 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::prediction::show_answer;
-use super::prose::{line_of, prose};
-use crate::lab::{Ask, RunnerAsk};
+use super::prose::{inline_md, prose};
+use crate::lab::{RequestKind, RunnerRequest};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub index: usize,
     pub quiz: Quiz,
     /// The result; `None` until the learner has answered.
-    pub verdict: Option<RunnerAsk>,
+    pub verdict: Option<RunnerRequest>,
     /// Whether this is the lesson's current block.
     pub is_current: bool,
     /// Whether presenter mode is on, in which the answer can be shown without choosing.
     pub is_for_room: bool,
-    pub on_do: Callback<Ask>,
+    pub on_do: Callback<RequestKind>,
 }
 
 #[component]
 pub fn QuizBlock(props: &Props) -> Html {
     let marked = use_state(BTreeSet::<usize>::default);
     let committed = match &props.verdict {
-        Some(RunnerAsk::QuizVerdict { chosen, is_right, .. }) => Some((chosen, *is_right)),
+        Some(RunnerRequest::QuizVerdict { chosen, is_right, .. }) => Some((chosen, *is_right)),
         _ => None,
     };
     let is_open = props.is_current && committed.is_none();
@@ -35,14 +35,14 @@ pub fn QuizBlock(props: &Props) -> Html {
     let on_answer = {
         let right = props.quiz.options.iter().enumerate().filter(|(_, option)| option.is_right);
         let options: Vec<usize> = right.map(|(index, _)| index).collect();
-        props.on_do.reform(move |_: MouseEvent| Ask::ChooseAll { options: options.clone() })
+        props.on_do.reform(move |_: MouseEvent| RequestKind::ChooseAll { options: options.clone() })
     };
     let on_commit = {
         let (marked, on_do) = (marked.clone(), props.on_do.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if is_open && !marked.is_empty() {
-                on_do.emit(Ask::ChooseAll { options: marked.iter().copied().collect() });
+                on_do.emit(RequestKind::ChooseAll { options: marked.iter().copied().collect() });
             }
         })
     };
@@ -67,21 +67,21 @@ pub fn QuizBlock(props: &Props) -> Html {
                     value={index.to_string()} checked={is_marked} disabled={committed.is_some()}
                     onchange={on_mark(&marked, props.quiz.marks, index)} />
                 <span>
-                    { line_of(&option.text) }
+                    { inline_md(&option.text) }
                     if let Some(feedback) = &feedback {
-                        <span class="feedback">{ line_of(feedback) }</span>
+                        <span class="feedback">{ inline_md(feedback) }</span>
                     }
                 </span>
             </label>
         }
     };
-    let on_continue = props.on_do.reform(|_: MouseEvent| Ask::Continue);
+    let on_continue = props.on_do.reform(|_: MouseEvent| RequestKind::Continue);
     html! {
         <form class="card quiz" onsubmit={on_commit}>
             <fieldset>
                 <legend>
                     <span class="kind">{ "Question" }</span>
-                    { line_of(&props.quiz.question) }
+                    { inline_md(&props.quiz.question) }
                 </legend>
                 { for props.quiz.options.iter().enumerate().map(option) }
             </fieldset>

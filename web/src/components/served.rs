@@ -5,16 +5,16 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::spoken;
-use crate::lab::{Clock, Redirected, Served, Shown};
-use crate::model::FarEnd;
+use super::format_time;
+use crate::lab::{Clock, Redirected, ServedStatus, ViewState};
+use crate::model::ConnectionStatus;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Option<Rc<Shown>>,
+    pub shown: Option<Rc<ViewState>>,
     /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
-    pub far_end: FarEnd,
+    pub far_end: ConnectionStatus,
 }
 
 #[component]
@@ -26,7 +26,7 @@ pub fn ServedColumn(props: &Props) -> Html {
         <main class="lesson" aria-label="Served cluster" tabindex="0">
           <div class="lesson-block">
             <h2>{ "Served cluster" }</h2>
-            <p id="far-end" role="status">{ said(props.far_end, served) }</p>
+            <p id="far-end" role="status">{ status(props.far_end, served) }</p>
             if let Some(port) = port {
                 <p>{ "Connect a client of your own to any node, for example:" }</p>
                 <pre><code>{ format!("redis-cli -c -p {port}") }</code></pre>
@@ -46,24 +46,26 @@ pub fn ServedColumn(props: &Props) -> Html {
     }
 }
 
-fn redirect(told: &Redirected) -> Html {
-    let by = told.by.as_ref().map_or_else(String::new, |by| format!("by {by}, "));
+fn redirect(entry: &Redirected) -> Html {
+    let by = entry.by.as_ref().map_or_else(String::new, |by| format!("by {by}, "));
     html! {
-        <li key={told.position}>
-            <code>{ &told.text }</code>
-            <span class="dim">{ format!("{by}at {}", spoken(told.elapsed)) }</span>
+        <li key={entry.position}>
+            <code>{ &entry.text }</code>
+            <span class="dim">{ format!("{by}at {}", format_time(entry.elapsed)) }</span>
         </li>
     }
 }
 
 /// Describes the state of the connection, the number of clients, and whether the clock is paused.
-fn said(far_end: FarEnd, served: Option<&Served>) -> String {
+fn status(far_end: ConnectionStatus, served: Option<&ServedStatus>) -> String {
     match (far_end, served) {
-        (FarEnd::Away { retry_s }, _) => {
+        (ConnectionStatus::Disconnected { retry_s }, _) => {
             format!("The server does not answer. The page tries again in {retry_s} s.")
         }
-        (FarEnd::Coming, _) | (FarEnd::Here, None) => "Connecting to the server ...".to_owned(),
-        (FarEnd::Here, Some(served)) => {
+        (ConnectionStatus::Connecting, _) | (ConnectionStatus::Connected, None) => {
+            "Connecting to the server ...".to_owned()
+        }
+        (ConnectionStatus::Connected, Some(served)) => {
             let clients = match served.clients {
                 0 => "No client is connected".to_owned(),
                 1 => "1 client is connected".to_owned(),

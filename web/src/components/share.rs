@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::sheet::SheetPanel;
 use crate::files;
-use crate::lab::{Answer, Ask};
-use crate::lab_client::{use_answer, use_asker};
+use crate::lab::{RequestKind, ResponseKind};
+use crate::lab_client::{use_lab_client, use_response};
 
 /// The link length, in bytes, above which the dialog warns: some messaging apps truncate longer
 /// links.
@@ -16,17 +16,17 @@ const LINK_MAX: usize = 8 * 1024;
 
 #[component]
 pub fn Share() -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let copied = use_state(|| None::<AttrValue>);
     let field = use_node_ref();
-    let answer = use_answer(Some(Ask::Link), ());
+    let answer = use_response(Some(RequestKind::Link), ());
     let on_save_run = {
         let copied = copied.clone();
         move |_: MouseEvent| {
             let copied = copied.clone();
-            asker.fetch(Ask::SaveRun, move |answer| match answer {
-                Answer::Saved { file, text } => files::save(&file, &text),
-                Answer::Refused { hint } => copied.set(Some(hint.into())),
+            client.fetch(RequestKind::SaveRun, move |answer| match answer {
+                ResponseKind::Saved { file, text } => files::save(&file, &text),
+                ResponseKind::Refused { hint } => copied.set(Some(hint.into())),
                 _ => {}
             });
         }
@@ -37,8 +37,8 @@ pub fn Share() -> Html {
         </button>
     };
     let text = match answer.as_deref() {
-        Some(Answer::Link { text }) => text,
-        Some(Answer::Refused { hint }) => {
+        Some(ResponseKind::Link { text }) => text,
+        Some(ResponseKind::Refused { hint }) => {
             return html! {
                 <SheetPanel id="share-sheet" title="Share">
                     <p>{ hint }</p>
@@ -53,7 +53,7 @@ pub fn Share() -> Html {
             };
         }
     };
-    let link = format!("{}#{text}", here());
+    let link = format!("{}#{text}", base_url());
     let is_long = link.len() > LINK_MAX;
     let on_copy = {
         let (copied, field) = (copied.clone(), field.clone());
@@ -124,7 +124,7 @@ fn is_loopback() -> bool {
 }
 
 /// The app's URL without query and fragment.
-fn here() -> String {
+fn base_url() -> String {
     let location = window().location();
     let part = |part: Result<String, _>| part.unwrap_or_default();
     format!("{}{}", part(location.origin()), part(location.pathname()))

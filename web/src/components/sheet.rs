@@ -4,7 +4,7 @@
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use crate::lab_client::use_asker;
+use crate::lab_client::use_lab_client;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -16,7 +16,7 @@ pub struct Props {
 
 #[component]
 pub fn SheetPanel(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let dialog = use_node_ref();
     {
         let dialog = dialog.clone();
@@ -28,8 +28,8 @@ pub fn SheetPanel(props: &Props) -> Html {
         });
     }
     let on_close = {
-        let asker = asker.clone();
-        Callback::from(move |()| asker.tell(Action::OpenSheet(None)))
+        let client = client.clone();
+        Callback::from(move |()| client.dispatch(Action::OpenSheet(None)))
     };
     let on_escape = on_close.reform(|_: Event| ());
     let on_click = on_close.reform(|_: MouseEvent| ());

@@ -4,8 +4,8 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::lab::Ask;
-use crate::lab_client::use_asker;
+use crate::lab::RequestKind;
+use crate::lab_client::use_lab_client;
 
 /// The selectable speeds, in percent of real time.
 const SPEEDS: [u32; 7] = [10, 50, 100, 200, 500, 1_000, 10_000];
@@ -20,7 +20,7 @@ pub struct Props {
 
 #[component]
 pub fn SpeedList(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let now = props.speed_percent;
     // The server may have been started with a speed that is not in the list.
     let mut speeds = SPEEDS.to_vec();
@@ -29,14 +29,14 @@ pub fn SpeedList(props: &Props) -> Html {
         speeds.sort();
     }
     let option = |&speed: &u32| {
-        html! { <option selected={speed == now}>{ spoken(speed) }</option> }
+        html! { <option selected={speed == now}>{ format_speed(speed) }</option> }
     };
     let options: Vec<Html> = speeds.iter().map(option).collect();
     let on_change = move |event: Event| {
         let list = event.target().and_then(|it| it.dyn_into::<HtmlSelectElement>().ok());
         let speed = list.and_then(|list| speeds.get(list.selected_index() as usize).copied());
         if speed.is_some() {
-            asker.play(Ask::Clock { speed_percent: speed, paused: None });
+            client.play(RequestKind::Clock { speed_percent: speed, paused: None });
         }
     };
     html! {
@@ -50,7 +50,7 @@ pub fn SpeedList(props: &Props) -> Html {
 }
 
 /// Formats a speed for display: `real time`, `5 times`, `0.1 times`.
-pub fn spoken(percent: u32) -> String {
+pub fn format_speed(percent: u32) -> String {
     match percent {
         100 => "real time".to_owned(),
         _ if percent.is_multiple_of(100) => format!("{} times", percent / 100),
@@ -65,7 +65,7 @@ mod tests {
     #[test]
     fn speeds_are_said_as_people_say_them() {
         assert_eq!(
-            [100, 500, 10, 250].map(spoken),
+            [100, 500, 10, 250].map(format_speed),
             ["real time", "5 times", "0.1 times", "2.5 times"]
         );
     }

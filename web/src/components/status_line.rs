@@ -3,17 +3,17 @@
 use std::rc::Rc;
 
 use hashslot_core::sim::step;
-use hashslot_core::view::Told;
+use hashslot_core::view::EventDescription;
 use hashslot_core::view::scene::{MessageKind, Party};
 use yew::prelude::*;
 
-use crate::lab::{Ask, Shown};
-use crate::lab_client::use_asker;
+use crate::lab::{RequestKind, ViewState};
+use crate::lab_client::use_lab_client;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Option<Rc<Shown>>,
+    pub shown: Option<Rc<ViewState>>,
     /// An error message; shown instead of the event.
     pub trouble: Option<AttrValue>,
     /// A one-off message; shown instead of the event.
@@ -25,26 +25,26 @@ pub struct Props {
 }
 
 #[component]
-pub fn Says(props: &Props) -> Html {
-    let asker = use_asker();
-    let told = props.shown.as_deref().and_then(sentence);
-    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, told) {
-        (Some(trouble), ..) => ("alarm", trouble.clone()),
+pub fn StatusLine(props: &Props) -> Html {
+    let client = use_lab_client();
+    let entry = props.shown.as_deref().and_then(sentence);
+    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, entry) {
+        (Some(error), ..) => ("alarm", error.clone()),
         (None, Some(how_far), ..) => ("note", how_far.clone()),
         (None, None, Some(note), _) => ("note", note.clone()),
-        (None, None, None, Some(told)) => ("news", told.into()),
+        (None, None, None, Some(entry)) => ("news", entry.into()),
         (None, None, None, None) => ("quiet", "Nothing has happened yet.".into()),
     };
     let position = props.shown.as_ref().and_then(|it| Some(it.now.as_ref()?.position));
-    let why = asker.clone();
+    let why = client.clone();
     let on_click = move |_: MouseEvent| {
         if let Some(position) = position {
-            why.look(Ask::Why { position });
+            why.look(RequestKind::Why { position });
         }
     };
-    let stopper = asker.clone();
+    let stopper = client.clone();
     let on_stop = move |_: MouseEvent| stopper.stop();
-    let on_terminal = move |_: MouseEvent| asker.tell(Action::ToggleTerminal);
+    let on_terminal = move |_: MouseEvent| client.dispatch(Action::ToggleTerminal);
     html! {
         <div class={classes!("says", tone)}>
             <p id="says" role="status" aria-live="polite" title={sentence.clone()}>
@@ -66,13 +66,13 @@ pub fn Says(props: &Props) -> Html {
 }
 
 /// The sentence for the shown event. A redirect is explained rather than quoted.
-fn sentence(shown: &Shown) -> Option<String> {
-    let told = shown.now.as_ref()?;
+fn sentence(shown: &ViewState) -> Option<String> {
+    let entry = shown.now.as_ref()?;
     let redirect = shown
         .scene
         .messages
         .last()
-        .filter(|it| it.kind == MessageKind::Redirect && it.position == told.position);
+        .filter(|it| it.kind == MessageKind::Redirect && it.position == entry.position);
     let explained = redirect.and_then(|message| {
         let Party::Node(node) = message.from else { return None };
         let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else {
@@ -87,23 +87,23 @@ fn sentence(shown: &Shown) -> Option<String> {
             _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
         })
     });
-    let explained = explained.or_else(|| summary(shown, told));
+    let explained = explained.or_else(|| summary(shown, entry));
     // The stage shows the unnamed clients of all prompts as one.
-    let is_unnamed = told.node == "cli" || told.node.starts_with("client of ");
-    let rest = told
+    let is_unnamed = entry.node == "cli" || entry.node.starts_with("client of ");
+    let rest = entry
         .text
-        .strip_prefix(&told.node)
-        .filter(|_| is_unnamed || told.node == step::Party::OUTSIDE);
+        .strip_prefix(&entry.node)
+        .filter(|_| is_unnamed || entry.node == step::Party::OUTSIDE);
     explained.or_else(|| {
-        Some(rest.map_or_else(|| told.text.clone(), |rest| format!("The client{rest}")))
+        Some(rest.map_or_else(|| entry.text.clone(), |rest| format!("The client{rest}")))
     })
 }
 
 /// Shortens a long reply to its label on the stage. The lesson and the terminal print it in full.
-fn summary(shown: &Shown, told: &Told) -> Option<String> {
+fn summary(shown: &ViewState, entry: &EventDescription) -> Option<String> {
     const QUOTED_MAX: usize = 100;
-    let message = shown.scene.messages.last().filter(|it| it.position == told.position)?;
+    let message = shown.scene.messages.last().filter(|it| it.position == entry.position)?;
     let Party::Node(node) = message.from else { return None };
-    (message.kind == MessageKind::Reply && told.text.len() > QUOTED_MAX)
+    (message.kind == MessageKind::Reply && entry.text.len() > QUOTED_MAX)
         .then(|| format!("{node} answers: {}", message.text))
 }

@@ -1,26 +1,28 @@
 //! The button that opens the Experiments sheet with the current run.
 
-use hashslot_core::analysis::Run;
-use hashslot_core::base::Span;
+use hashslot_core::analysis::SavedRun;
+use hashslot_core::base::SimDuration;
 use yew::prelude::*;
 
-use crate::lab::{Answer, Ask};
-use crate::lab_client::Asker;
+use crate::lab::{RequestKind, ResponseKind};
+use crate::lab_client::LabClient;
 use crate::model::Action;
 use crate::study;
 
 /// Renders the Experiments button. `elapsed` is the simulated time shown on the stage.
-pub fn study_button(asker: &Asker, elapsed: Span) -> Html {
-    let asker = asker.clone();
+pub fn study_button(client: &LabClient, elapsed: SimDuration) -> Html {
+    let client = client.clone();
     let onclick = move |_: MouseEvent| {
         let on_show = Callback::from({
-            let asker = asker.clone();
-            move |elapsed| asker.look(Ask::Seek { elapsed })
+            let client = client.clone();
+            move |elapsed| client.look(RequestKind::Seek { elapsed })
         });
-        asker.tell(Action::Pause);
-        asker.fetch(Ask::SaveRun, move |answer| match answer {
-            Answer::Saved { text, .. } => study::open(Ok(Run::new(&text)), elapsed, on_show),
-            Answer::Refused { hint } => study::open(Err(hint), elapsed, on_show),
+        client.dispatch(Action::Pause);
+        client.fetch(RequestKind::SaveRun, move |answer| match answer {
+            ResponseKind::Saved { text, .. } => {
+                study::open(Ok(SavedRun::new(&text)), elapsed, on_show)
+            }
+            ResponseKind::Refused { hint } => study::open(Err(hint), elapsed, on_show),
             _ => {}
         });
     };

@@ -7,15 +7,15 @@ use std::rc::Rc;
 use hashslot_core::view::{Direction, Filter};
 use yew::prelude::*;
 
+use super::format_time;
 use super::lanes::Lanes;
 use super::speed::SpeedList;
-use super::spoken;
 use super::track::Track;
-use crate::lab::{Clock, Shown};
-use crate::lab_client::use_asker;
-use crate::model::{FarEnd, Motion};
-use crate::playback::Move;
-use crate::polling::present;
+use crate::lab::{Clock, ViewState};
+use crate::lab_client::use_lab_client;
+use crate::model::{ConnectionStatus, Playback};
+use crate::playback::Control;
+use crate::polling::live_status;
 
 /// The step buttons: element ID, label, icon path, direction and event filter.
 const STEPS: [(&str, &str, &str, Direction, Filter); 2] = [
@@ -27,18 +27,18 @@ const PAUSE: &str = "M4 3h2v10H4zM10 3h2v10h-2z";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Option<Rc<Shown>>,
-    pub motion: Motion,
-    pub far_end: FarEnd,
+    pub shown: Option<Rc<ViewState>>,
+    pub motion: Playback,
+    pub far_end: ConnectionStatus,
 }
 
 #[component]
 pub fn Timeline(props: &Props) -> Html {
     let Props { shown, motion, far_end } = props;
-    let asker = use_asker();
+    let client = use_lab_client();
     let on_move = &{
-        let (asker, shown) = (asker.clone(), shown.clone());
-        Callback::from(move |wanted: Move| wanted.make(&asker, shown.as_deref()))
+        let (client, shown) = (client.clone(), shown.clone());
+        Callback::from(move |wanted: Control| wanted.execute(&client, shown.as_deref()))
     };
     let (before, after) = STEPS.split_at(1);
     let step = |&(id, name, sign, direction, filter): &(&'static str, &'static str, _, _, _)| {
@@ -46,23 +46,23 @@ pub fn Timeline(props: &Props) -> Html {
             Direction::Forward => shown.as_ref().is_none_or(|shown| shown.is_caught_up),
             Direction::Back => shown.as_ref().is_none_or(|shown| shown.now.is_none()),
         };
-        control(id, name, icon(sign), is_at_end, Move::Step(direction, filter), on_move)
+        control(id, name, icon(sign), is_at_end, Control::Step(direction, filter), on_move)
     };
     let is_away = shown.as_ref().is_some_and(|shown| shown.branch().is_some());
     let is_behind =
-        shown.as_ref().is_some_and(|shown| !shown.is_caught_up) && *motion == Motion::Still;
-    let served = shown.as_deref().and_then(present);
+        shown.as_ref().is_some_and(|shown| !shown.is_caught_up) && *motion == Playback::Paused;
+    let served = shown.as_deref().and_then(live_status);
     let is_past_of_served = served.is_none() && shown.as_ref().is_some_and(|it| it.live.is_some());
     let play = match (served.map(|served| served.clock), motion) {
         // A served cluster has one shared clock, so this pauses the cluster itself.
         (Some(Clock::Running), _) => {
-            control("play", "Pause the clock (space)", icon(PAUSE), false, Move::Play, on_move)
+            control("play", "Pause the clock (space)", icon(PAUSE), false, Control::Play, on_move)
         }
-        (Some(Clock::Paused), _) | (None, Motion::Still) => {
-            control("play", "Play (space)", icon(PLAY), shown.is_none(), Move::Play, on_move)
+        (Some(Clock::Paused), _) | (None, Playback::Paused) => {
+            control("play", "Play (space)", icon(PLAY), shown.is_none(), Control::Play, on_move)
         }
-        (None, Motion::Starting | Motion::Playing) => {
-            control("play", "Pause (space)", icon(PAUSE), false, Move::Pause, on_move)
+        (None, Playback::Starting | Playback::Playing) => {
+            control("play", "Pause (space)", icon(PAUSE), false, Control::Pause, on_move)
         }
     };
     html! {
@@ -71,7 +71,7 @@ pub fn Timeline(props: &Props) -> Html {
                 <p id="past" class="is-past">
                     <span role="status">{ past(is_away, *far_end) }</span>
                     { control("back-to-live", "Back to live (Home)", words("Back to live"),
-                        far_end.is_away(), Move::Back, on_move) }
+                        far_end.is_disconnected(), Control::Back, on_move) }
                 </p>
             }
             <div class="controls" role="group" aria-label="Time">
@@ -84,11 +84,11 @@ pub fn Timeline(props: &Props) -> Html {
                 if let Some(shown) = shown {
                     if is_behind && !is_past_of_served {
                         { control("to-present", "To the present", words("To the present"), false,
-                            Move::CatchUp, on_move) }
+                            Control::CatchUp, on_move) }
                     }
                     if is_away && shown.live.is_none() {
                         { control("back-to-lesson", "Back to the lesson (Home)",
-                            words("Back to the lesson"), false, Move::Back, on_move) }
+                            words("Back to the lesson"), false, Control::Back, on_move) }
                     }
                     if let Some(served) = served {
                         <SpeedList speed_percent={served.speed_percent} />
@@ -106,8 +106,8 @@ pub fn Timeline(props: &Props) -> Html {
 }
 
 /// The notice shown when a served cluster is viewed in the past or on a branch.
-fn past(is_away: bool, far_end: FarEnd) -> &'static str {
-    match (is_away, far_end.is_away()) {
+fn past(is_away: bool, far_end: ConnectionStatus) -> &'static str {
+    match (is_away, far_end.is_disconnected()) {
         (true, true) => "A run of your own.",
         (false, true) => "The past.",
         (true, false) => "A run of your own; your clients do not notice it.",
@@ -129,8 +129,8 @@ fn control(
     name: &'static str,
     sign: Html,
     is_idle: bool,
-    wanted: Move,
-    on_move: &Callback<Move>,
+    wanted: Control,
+    on_move: &Callback<Control>,
 ) -> Html {
     let on_move = on_move.clone();
     let on_click = move |_: MouseEvent| {
@@ -146,24 +146,24 @@ fn control(
 
 /// Abbreviates a step: a short one such as `kill 7001` is kept, a longer one is cut to its verb or
 /// command.
-fn briefly(step: &str) -> &str {
+fn abbreviate(step: &str) -> &str {
     let mut words = step.split(' ').filter(|word| !word.ends_with('>') && *word != "CLUSTER");
     if step.len() <= "restart 7001".len() { step } else { words.next().unwrap_or(step) }
 }
 
 /// Renders the time since the last fault, or since the start if there has been none.
-fn clock(shown: &Shown) -> Html {
+fn clock(shown: &ViewState) -> Html {
     match &shown.since_fault {
         Some((fault, ago)) => html! {
             <>
-                <strong>{ "+" }{ spoken(*ago) }</strong>
-                <span>{ " since " }{ briefly(fault) }</span>
+                <strong>{ "+" }{ format_time(*ago) }</strong>
+                <span>{ " since " }{ abbreviate(fault) }</span>
             </>
         },
         None => {
             html! {
                 <>
-                    <strong>{ spoken(shown.elapsed) }</strong>
+                    <strong>{ format_time(shown.elapsed) }</strong>
                     <span class="unseen">{ " since the start" }</span>
                 </>
             }

@@ -7,14 +7,14 @@
 
 use std::rc::Rc;
 
-use hashslot_core::base::Span;
-use hashslot_core::view::{Direction, Filter, Moment};
+use hashslot_core::base::SimDuration;
+use hashslot_core::view::{Direction, Filter, Milestone};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::stage::{Font, use_size};
-use crate::lab::{Mark, Shown};
-use crate::playback::Move;
+use crate::lab::{Mark, ViewState};
+use crate::playback::Control;
 
 /// The start and end of the bar, in percent of its width.
 const BEGIN: f64 = 1.5;
@@ -25,8 +25,8 @@ const FONT: f64 = 12.0;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
-    pub on_move: Callback<Move>,
+    pub shown: Rc<ViewState>,
+    pub on_move: Callback<Control>,
 }
 
 #[component]
@@ -35,7 +35,7 @@ pub fn Track(props: &Props) -> Html {
     let frame = use_node_ref();
     let width = use_size(&frame).map_or(600.0, |size| size.width);
     let marks = marks_of(shown);
-    let places = Places::of(shown, &marks, 100.0 * GAP / width);
+    let places = TimeScale::of(shown, &marks, 100.0 * GAP / width);
     let cursor = places.cursor(shown, &marks);
     let labels = labels(&marks, &places.marks, cursor, width);
     let bar = use_node_ref();
@@ -48,7 +48,7 @@ pub fn Track(props: &Props) -> Html {
             if bounds.width() > 0.0 {
                 let percent =
                     (f64::from(event.client_x()) - bounds.left()) * 100.0 / bounds.width();
-                on_move.emit(Move::Seek(places.time_at(percent)));
+                on_move.emit(Control::Seek(places.time_at(percent)));
             }
         }
     };
@@ -71,7 +71,7 @@ pub fn Track(props: &Props) -> Html {
             }
         }
     };
-    let now = shown.now.as_ref().map_or("The start.", |told| told.text.as_str()).to_owned();
+    let now = shown.now.as_ref().map_or("The start.", |entry| entry.text.as_str()).to_owned();
     let mark = |(index, mark): (usize, &&Mark)| {
         moment(
             mark,
@@ -100,7 +100,7 @@ pub fn Track(props: &Props) -> Html {
 
 /// The marks of key events and commands in order, without those that would answer an open
 /// prediction.
-fn marks_of(shown: &Shown) -> Vec<&Mark> {
+fn marks_of(shown: &ViewState) -> Vec<&Mark> {
     let mut marks: Vec<&Mark> = shown.marks.iter().chain(&shown.commands).collect();
     marks.retain(|mark| shown.lesson.horizon.is_none_or(|horizon| mark.position < horizon));
     marks.sort_by_key(|mark| mark.position);
@@ -112,8 +112,10 @@ fn marks_of(shown: &Shown) -> Vec<&Mark> {
 fn labels(marks: &[&Mark], places: &[f64], cursor: f64, width: f64) -> Vec<Option<f64>> {
     let mut order: Vec<usize> = (0..marks.len()).collect();
     order.sort_by_key(|&index| {
-        let is_minor =
-            matches!(marks[index].moment, Moment::Scheduled | Moment::Refused | Moment::Down);
+        let is_minor = matches!(
+            marks[index].moment,
+            Milestone::Scheduled | Milestone::Refused | Milestone::Down
+        );
         (is_minor, ((places[index] - cursor).abs() * 100.0) as u32)
     });
     let (mut labels, mut taken) = (vec![None; marks.len()], Vec::<(f64, f64)>::new());
@@ -134,13 +136,13 @@ fn moment(
     x: f64,
     label: Option<f64>,
     is_past: bool,
-    on_move: &Callback<Move>,
+    on_move: &Callback<Control>,
 ) -> Html {
     let position = mark.position;
     let on_move = on_move.clone();
     let on_press = move |event: PointerEvent| {
         event.stop_propagation();
-        on_move.emit(Move::ShowEvent(position));
+        on_move.emit(Control::ShowEvent(position));
     };
     html! {
         <g class={classes!("moment", tone(mark.moment), (!is_past).then_some("ahead"))}
@@ -156,23 +158,23 @@ fn moment(
 }
 
 /// The CSS class for the colour of a mark.
-pub fn tone(moment: Moment) -> &'static str {
+pub fn tone(moment: Milestone) -> &'static str {
     match moment {
-        Moment::Step | Moment::Scheduled => "tone-plain",
-        Moment::Pfail | Moment::Sdown | Moment::Refused | Moment::Stale => "tone-warn",
-        Moment::Handover | Moment::Election => "tone-accent",
-        Moment::Up | Moment::Won => "tone-good",
-        Moment::Fail
-        | Moment::Odown
-        | Moment::Down
-        | Moment::Lost
-        | Moment::TwoMasters
-        | Moment::LockedTwice => "tone-bad",
+        Milestone::Step | Milestone::Scheduled => "tone-plain",
+        Milestone::Pfail | Milestone::Sdown | Milestone::Refused | Milestone::Stale => "tone-warn",
+        Milestone::Handover | Milestone::Election => "tone-accent",
+        Milestone::Up | Milestone::Won => "tone-good",
+        Milestone::Fail
+        | Milestone::Odown
+        | Milestone::Down
+        | Milestone::Lost
+        | Milestone::TwoMasters
+        | Milestone::LockedTwice => "tone-bad",
     }
 }
 
 /// The slider's key handler: arrow keys step by event, Page Up and Page Down by key event.
-fn on_key(on_move: &Callback<Move>) -> Callback<KeyboardEvent> {
+fn on_key(on_move: &Callback<Control>) -> Callback<KeyboardEvent> {
     let on_move = on_move.clone();
     Callback::from(move |event: KeyboardEvent| {
         let (direction, filter) = match event.key().as_str() {
@@ -183,21 +185,21 @@ fn on_key(on_move: &Callback<Move>) -> Callback<KeyboardEvent> {
             _ => return,
         };
         event.prevent_default();
-        on_move.emit(Move::Step(direction, filter));
+        on_move.emit(Control::Step(direction, filter));
     })
 }
 
 /// The piecewise linear mapping between simulated time and position on the bar.
 #[derive(Clone)]
-struct Places {
+struct TimeScale {
     /// The position of each mark, in percent.
     marks: Vec<f64>,
     /// The (time, position) pairs of the start, the marks and the end, in order.
     knots: Vec<(u64, f64)>,
 }
 
-impl Places {
-    fn of(shown: &Shown, marks: &[&Mark], gap: f64) -> Places {
+impl TimeScale {
+    fn of(shown: &ViewState, marks: &[&Mark], gap: f64) -> TimeScale {
         let times: Vec<u64> = marks.iter().map(|mark| mark.elapsed.micros()).collect();
         let present = shown.present.micros();
         let begin = shown.begins.micros();
@@ -205,12 +207,12 @@ impl Places {
         let mut knots = vec![(begin, BEGIN)];
         knots.extend(times.into_iter().zip(marks.iter().copied()));
         knots.push((present, END));
-        Places { marks, knots }
+        TimeScale { marks, knots }
     }
 
     /// The cursor's position: on the mark of the shown event, or else at the shown time.
-    fn cursor(&self, shown: &Shown, marks: &[&Mark]) -> f64 {
-        let position = shown.now.as_ref().map(|told| told.position);
+    fn cursor(&self, shown: &ViewState, marks: &[&Mark]) -> f64 {
+        let position = shown.now.as_ref().map(|entry| entry.position);
         let mut marks = marks.iter().zip(&self.marks);
         match marks
             .find(|(mark, _)| Some(mark.position) == position && mark.elapsed == shown.elapsed)
@@ -232,16 +234,16 @@ impl Places {
         }
     }
 
-    fn time_at(&self, x: f64) -> Span {
+    fn time_at(&self, x: f64) -> SimDuration {
         let after = self.knots.partition_point(|&(_, place)| place <= x);
         let Some(&(t0, x0)) = after.checked_sub(1).and_then(|at| self.knots.get(at)) else {
-            return Span::from_micros(0);
+            return SimDuration::from_micros(0);
         };
         let micros = match self.knots.get(after) {
             Some(&(t1, x1)) => t0 + ((t1 - t0) as f64 * (x - x0) / (x1 - x0)) as u64,
             None => t0,
         };
-        Span::from_micros(micros)
+        SimDuration::from_micros(micros)
     }
 }
 
@@ -287,7 +289,7 @@ mod tests {
     #[test]
     fn a_place_on_the_bar_is_a_time_and_back() {
         let knots = vec![(0, BEGIN), (10, 20.0), (10, 25.0), (500, 80.0), (1000, END)];
-        let places = Places { marks: Vec::new(), knots };
+        let places = TimeScale { marks: Vec::new(), knots };
         for time in [0, 3, 10, 77, 500, 999, 1000] {
             let back = places.time_at(places.place_of(time)).micros();
             assert!(back.abs_diff(time) <= 1, "{time} became {back}");

@@ -3,10 +3,10 @@
 use hashslot_core::lesson::{Exchange, Lab};
 use yew::prelude::*;
 
-use crate::lab::Exchanged;
+use crate::lab::StepRecord;
 
 /// Renders a `lab` block. If `is_playing`, the first step that is not done is marked as playing.
-pub fn transcript(lab: &Lab, done: &[Exchanged], is_playing: bool) -> Html {
+pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
     let find = |exchange: &Exchange| done.iter().find(|done| done.line == exchange.line);
     let current = lab.exchanges.iter().position(|it| find(it).is_none()).filter(|_| is_playing);
     let step = |(index, exchange): (usize, &Exchange)| {

@@ -2,24 +2,24 @@
 
 use gloo::utils::document;
 use hashslot_core::analysis::export::Format;
-use hashslot_core::analysis::{Job, Once, Outcome};
+use hashslot_core::analysis::{Job, Outcome, SingleJob};
 use yew::prelude::*;
 
 use super::picture;
-use super::sheet::OfRun;
-use super::work::use_work;
+use super::sheet::RunProps;
+use super::work::use_study;
 use crate::files;
 
 const PICTURES: [(&str, &str); 3] =
     [("#stage", "Stage"), ("#track", "Timeline"), (".slot-map", "Map of slots")];
 
 #[component]
-pub fn Export(props: &OfRun) -> Html {
-    let work = use_work::<Once, _>(props.run.clone());
+pub fn Export(props: &RunProps) -> Html {
+    let work = use_study::<SingleJob, _>(props.run.clone());
     let done = work.clone();
     use_effect_with(work.is_complete(), move |_| {
         if let Some(Outcome::Exported(format, text)) =
-            done.study().as_deref().and_then(Once::outcome)
+            done.study().as_deref().and_then(SingleJob::outcome)
         {
             files::save(format.file(), text);
         }
@@ -38,7 +38,7 @@ pub fn Export(props: &OfRun) -> Html {
     ];
     let files = formats.map(|(format, name, about)| {
         let (work, run) = (work.clone(), props.run.clone());
-        let onclick = move |_| work.begin(Ok(Once::new(Job::Export(run.clone(), format))));
+        let onclick = move |_| work.begin(Ok(SingleJob::new(Job::Export(run.clone(), format))));
         html! {
             <li><button type="button" name={format.file()} {onclick}>{ name }</button>{ about }</li>
         }

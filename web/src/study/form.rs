@@ -2,13 +2,13 @@
 
 use std::str::FromStr;
 
-use hashslot_core::analysis::{Study, Terrain};
-use hashslot_core::base::Span;
+use hashslot_core::analysis::{ClusterSpec, Study};
+use hashslot_core::base::SimDuration;
 use hashslot_core::node::Version;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::work::Work;
+use super::work::StudyHandle;
 
 /// The suggested settings: those that matter most in a failure. Any other can be typed.
 pub const SETTINGS: [&str; 6] = [
@@ -21,19 +21,19 @@ pub const SETTINGS: [&str; 6] = [
 ];
 
 /// A submitted form, whose fields are looked up by label.
-pub struct Filled(Element);
+pub struct FormValues(Element);
 
 /// Renders a form with a submit button. `read` builds the study from the submitted fields.
 pub fn form<S: Study + 'static>(
-    work: &Work<S>,
+    work: &StudyHandle<S>,
     fields: impl IntoIterator<Item = Html>,
     verb: &'static str,
-    read: impl Fn(&Filled) -> Result<S, String> + 'static,
+    read: impl Fn(&FormValues) -> Result<S, String> + 'static,
 ) -> Html {
     let work = work.clone();
     let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();
-        work.begin(read(&Filled(event.target_unchecked_into())));
+        work.begin(read(&FormValues(event.target_unchecked_into())));
     };
     html! {
         <form class="fields" {onsubmit}>
@@ -43,18 +43,18 @@ pub fn form<S: Study + 'static>(
     }
 }
 
-pub fn field(label: &'static str, usual: &'static str) -> Html {
-    suggesting(label, usual, &[])
+pub fn field(label: &'static str, initial: &'static str) -> Html {
+    suggesting(label, initial, &[])
 }
 
 /// Renders a text field with a list of suggestions.
-pub fn suggesting(label: &'static str, usual: &'static str, offers: &[&'static str]) -> Html {
+pub fn suggesting(label: &'static str, initial: &'static str, offers: &[&'static str]) -> Html {
     let list = (!offers.is_empty()).then(|| format!("offers-{}", label.replace(' ', "-")));
-    let size = offers.iter().fold(usual.len(), |most, offer| most.max(offer.len())) + 3;
+    let size = offers.iter().fold(initial.len(), |most, offer| most.max(offer.len())) + 3;
     html! {
         <label>
             { label }
-            <input type="text" name={label} ~defaultValue={usual} size={size.to_string()}
+            <input type="text" name={label} ~defaultValue={initial} size={size.to_string()}
                 list={list.clone()} autocapitalize="off" spellcheck="false" />
             <datalist id={list}>
                 { for offers.iter().map(|&value| html! { <option {value} /> }) }
@@ -75,8 +75,8 @@ pub fn choice(
     html! { <label>{ label }<select name={label}>{ for options }</select></label> }
 }
 
-/// The fields that [`Filled::terrain`] reads.
-pub fn terrain_fields() -> [Html; 4] {
+/// The fields that [`FormValues::cluster_spec`] reads.
+pub fn cluster_fields() -> [Html; 4] {
     [
         field("Masters", "3"),
         field("Replicas each", "1"),
@@ -85,7 +85,7 @@ pub fn terrain_fields() -> [Html; 4] {
     ]
 }
 
-impl Filled {
+impl FormValues {
     pub fn text(&self, label: &str) -> String {
         let field = self.0.query_selector(&format!("[name='{label}']")).ok().flatten();
         let value =
@@ -97,13 +97,13 @@ impl Filled {
         self.text(label).parse().map_err(|_| format!("{label}: write a whole number"))
     }
 
-    pub fn span(&self, label: &str) -> Result<Span, String> {
+    pub fn span(&self, label: &str) -> Result<SimDuration, String> {
         let text = self.text(label).replace(char::is_whitespace, "");
         text.parse().map_err(|error| format!("{label}: {error}"))
     }
 
-    pub fn terrain(&self) -> Result<Terrain, String> {
-        Ok(Terrain {
+    pub fn cluster_spec(&self) -> Result<ClusterSpec, String> {
+        Ok(ClusterSpec {
             masters: self.number("Masters")?,
             replicas: self.number("Replicas each")?,
             node_timeout: self.span("Node timeout")?,

@@ -19,8 +19,8 @@ use std::cell::RefCell;
 
 use gloo::events::EventListener;
 use gloo::utils::{body, document};
-use hashslot_core::analysis::{Job, Run};
-use hashslot_core::base::Span;
+use hashslot_core::analysis::{Job, SavedRun};
+use hashslot_core::base::SimDuration;
 use wasm_bindgen::prelude::*;
 use yew::{AppHandle, Callback};
 
@@ -33,7 +33,7 @@ thread_local! {
 
 /// Opens the dialog for a run, or with the error that explains why there is none. `on_show` seeks
 /// the stage.
-pub fn open(run: Result<Run, String>, elapsed: Span, on_show: Callback<Span>) {
+pub fn open(run: Result<SavedRun, String>, elapsed: SimDuration, on_show: Callback<SimDuration>) {
     let props = Props { run, elapsed, on_show };
     SHEET.with_borrow_mut(|sheet| {
         if let Some(sheet) = sheet {

@@ -1,12 +1,12 @@
 //! The tab "Point of no return": how likely the failure of this run was at each moment.
 
-use hashslot_core::analysis::{Odds, OddsReport, Point};
+use hashslot_core::analysis::{Odds, OddsPoint, OddsReport};
 use yew::prelude::*;
 
-use super::form::{Filled, choice, form};
+use super::form::{FormValues, choice, form};
 use super::picture;
-use super::sheet::OfRun;
-use super::work::use_work;
+use super::sheet::RunProps;
+use super::work::use_study;
 use crate::files;
 
 /// The bounds of the plot area, in a 420 by 270 view box.
@@ -16,10 +16,10 @@ const BOTTOM: f64 = 225.0;
 const HEIGHT: f64 = 175.0;
 
 #[component]
-pub fn OddsPanel(props: &OfRun) -> Html {
-    let work = use_work::<Odds, _>(props.run.clone());
+pub fn OddsPanel(props: &RunProps) -> Html {
+    let work = use_study::<Odds, _>(props.run.clone());
     let run = props.run.clone();
-    let read = move |filled: &Filled| Ok(Odds::new(run.clone(), filled.number("Tries")?));
+    let read = move |values: &FormValues| Ok(Odds::new(run.clone(), values.number("Tries")?));
     let tries = choice("Tries", ["20", "100", "500"].map(|count| (count, count)));
     let report = work.study().map(|odds| odds.report().clone()).filter(|it| !it.points.is_empty());
     let csv = report.as_ref().map(OddsReport::csv).unwrap_or_default();
@@ -84,8 +84,9 @@ fn plot(report: &OddsReport) -> Html {
 }
 
 /// Draws a curve with its confidence band, and its legend entry at y coordinate `key`.
-fn curve(report: &OddsReport, share: fn(&Point) -> f64, (key, name): (u8, &str)) -> Html {
-    let place = |point: &Point, share| format!("{:.1},{:.1} ", x(report, point.at_ms), y(share));
+fn curve(report: &OddsReport, share: fn(&OddsPoint) -> f64, (key, name): (u8, &str)) -> Html {
+    let place =
+        |point: &OddsPoint, share| format!("{:.1},{:.1} ", x(report, point.at_ms), y(share));
     let edge =
         |end: usize| report.points.iter().map(move |it| place(it, report.interval(share(it))[end]));
     let line: String = report.points.iter().map(|it| place(it, share(it))).collect();

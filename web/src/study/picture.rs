@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use crate::files;
 
-const LOOKS: [&str; 15] = [
+const STYLE_PROPERTIES: [&str; 15] = [
     "fill",
     "fill-opacity",
     "stroke",
@@ -33,7 +33,7 @@ const LOOKS: [&str; 15] = [
 ];
 /// The scale factor of an exported PNG; reduced if a side would exceed `PIXELS_MAX`, which browsers
 /// cannot paint.
-const SHARPNESS: f64 = 2.0;
+const PNG_SCALE: f64 = 2.0;
 const PIXELS_MAX: f64 = 8_192.0;
 
 /// Renders the SVG and PNG buttons that save the drawing matched by `selector`.
@@ -69,13 +69,13 @@ async fn save(selector: &str, file: &str) -> Result<(), JsValue> {
     image.set_src(&format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&text)));
     JsFuture::from(image.decode()).await?;
     let (width, height) = (f64::from(image.width()), f64::from(image.height()));
-    let scale = SHARPNESS.min(PIXELS_MAX / width.max(height));
+    let scale = PNG_SCALE.min(PIXELS_MAX / width.max(height));
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
     canvas.set_width((width * scale) as u32);
     canvas.set_height((height * scale) as u32);
-    let pen: CanvasRenderingContext2d =
+    let context: CanvasRenderingContext2d =
         canvas.get_context("2d")?.ok_or("no canvas")?.unchecked_into();
-    pen.draw_image_with_html_image_element_and_dw_and_dh(
+    context.draw_image_with_html_image_element_and_dw_and_dh(
         &image,
         0.0,
         0.0,
@@ -91,16 +91,17 @@ fn standalone(drawing: &Element) -> Result<String, JsValue> {
     let (parts, copies) = (drawing.query_selector_all("*")?, copy.query_selector_all("*")?);
     for (part, copy) in (0..parts.length()).filter_map(|at| parts.get(at).zip(copies.get(at))) {
         let style = window().get_computed_style(part.unchecked_ref())?.ok_or("no style")?;
-        for name in LOOKS {
+        for name in STYLE_PROPERTIES {
             copy.unchecked_ref::<Element>()
                 .set_attribute(name, &style.get_property_value(name)?)?;
         }
     }
-    let ground = document().create_element_ns(drawing.namespace_uri().as_deref(), "rect")?;
-    for (name, value) in [("width", "100%"), ("height", "100%"), ("fill", &ground_of(drawing))] {
-        ground.set_attribute(name, value)?;
+    let background = document().create_element_ns(drawing.namespace_uri().as_deref(), "rect")?;
+    for (name, value) in [("width", "100%"), ("height", "100%"), ("fill", &background_of(drawing))]
+    {
+        background.set_attribute(name, value)?;
     }
-    copy.prepend_with_node_1(&ground)?;
+    copy.prepend_with_node_1(&background)?;
     let size = drawing.get_bounding_client_rect();
     copy.set_attribute("width", &size.width().round().to_string())?;
     copy.set_attribute("height", &size.height().round().to_string())?;
@@ -109,7 +110,7 @@ fn standalone(drawing: &Element) -> Result<String, JsValue> {
 }
 
 /// The background colour of the nearest opaque ancestor of a drawing; white if there is none.
-fn ground_of(drawing: &Element) -> String {
+fn background_of(drawing: &Element) -> String {
     let around = std::iter::successors(Some(drawing.clone()), |it| it.parent_element());
     let mut colours = around.filter_map(|it| {
         window().get_computed_style(&it).ok()??.get_property_value("background-color").ok()

@@ -12,92 +12,92 @@ use wasm_bindgen::JsCast;
 use web_sys::{ErrorEvent, MessageEvent, Worker};
 use yew::Callback;
 
-use crate::transport::worker_of;
+use crate::transport::spawn_worker;
 use crate::{crash, wire};
 
 const WORKERS_MAX: usize = 8;
 const NO_WORKER: &str = "the browser cannot start a worker: check the network, and open the lab in \
                          a tab of its own";
 
-pub struct Crew {
-    me: Weak<RefCell<Crew>>,
+pub struct WorkerPool {
+    me: Weak<RefCell<WorkerPool>>,
     study: Rc<RefCell<dyn Study>>,
-    hands: Vec<Hand>,
+    workers: Vec<PoolWorker>,
     waiting: VecDeque<Job>,
     /// The number of jobs dispatched to workers. `taken` counts the outcomes delivered to the
     /// study.
-    given: usize,
-    taken: usize,
+    dispatched: usize,
+    delivered: usize,
     /// Outcomes that arrived out of order, by job number.
-    early: BTreeMap<usize, Outcome>,
+    out_of_order: BTreeMap<usize, Outcome>,
     on_end: Callback<Result<(), String>>,
 }
 
-struct Hand {
+struct PoolWorker {
     worker: Worker,
     /// The number of the running job; `None` if the worker is idle.
     job: Option<usize>,
     _listeners: [EventListener; 2],
 }
 
-impl Crew {
+impl WorkerPool {
     /// Starts the study. `on_end` is called when it completes or fails.
     pub fn start(
         study: Rc<RefCell<dyn Study>>,
         on_end: Callback<Result<(), String>>,
-    ) -> Rc<RefCell<Crew>> {
-        let crew = Rc::new_cyclic(|me| {
-            RefCell::new(Crew {
+    ) -> Rc<RefCell<WorkerPool>> {
+        let pool = Rc::new_cyclic(|me| {
+            RefCell::new(WorkerPool {
                 me: me.clone(),
                 study,
-                hands: Vec::new(),
+                workers: Vec::new(),
                 waiting: VecDeque::new(),
-                given: 0,
-                taken: 0,
-                early: BTreeMap::new(),
+                dispatched: 0,
+                delivered: 0,
+                out_of_order: BTreeMap::new(),
                 on_end,
             })
         });
-        crew.borrow_mut().go_on(Ok(()));
-        crew
+        pool.borrow_mut().advance(Ok(()));
+        pool
     }
 
-    fn go_on(&mut self, so_far: Result<(), String>) {
-        let so_far = so_far.and_then(|()| self.hand_out());
-        if so_far.is_err() || self.taken == self.given {
-            self.hands.clear();
-            self.on_end.emit(so_far);
+    fn advance(&mut self, result: Result<(), String>) {
+        let result = result.and_then(|()| self.dispatch_jobs());
+        if result.is_err() || self.delivered == self.dispatched {
+            self.workers.clear();
+            self.on_end.emit(result);
         }
     }
 
-    fn hand_out(&mut self) -> Result<(), String> {
-        if self.waiting.is_empty() && self.taken == self.given {
+    fn dispatch_jobs(&mut self) -> Result<(), String> {
+        if self.waiting.is_empty() && self.delivered == self.dispatched {
             self.waiting = self.study.borrow_mut().round().into();
         }
         // Leave one core for the UI.
         let processors = window().navigator().hardware_concurrency() as usize;
         let wanted = processors.saturating_sub(1).clamp(1, WORKERS_MAX).min(self.waiting.len());
-        for place in self.hands.len()..wanted {
-            self.hands.push(self.hire(place).ok_or(NO_WORKER)?);
+        for index in self.workers.len()..wanted {
+            self.workers.push(self.spawn(index).ok_or(NO_WORKER)?);
         }
-        for hand in self.hands.iter_mut().filter(|hand| hand.job.is_none()) {
+        for slot in self.workers.iter_mut().filter(|slot| slot.job.is_none()) {
             let Some(job) = self.waiting.pop_front() else { break };
-            hand.worker.post_message(&wire::encode(&job)).map_err(|_| NO_WORKER)?;
-            hand.job = Some(self.given);
-            self.given += 1;
+            slot.worker.post_message(&wire::encode(&job)).map_err(|_| NO_WORKER)?;
+            slot.job = Some(self.dispatched);
+            self.dispatched += 1;
         }
         Ok(())
     }
 
-    fn hire(&self, place: usize) -> Option<Hand> {
-        let worker = worker_of("study.js")?;
+    fn spawn(&self, index: usize) -> Option<PoolWorker> {
+        let worker = spawn_worker("study.js")?;
         let listen = |kind: &'static str, read: fn(&web_sys::Event) -> Result<Outcome, String>| {
             let me = self.me.clone();
             EventListener::new(&worker, kind, move |event| {
-                let Some(crew) = me.upgrade() else { return };
-                let mut crew = crew.borrow_mut();
-                let so_far = read(event).map(|outcome| crew.take(place, outcome));
-                crew.go_on(so_far);
+                let Some(pool) = me.upgrade() else { return };
+                let mut pool = pool.borrow_mut();
+                let result = read(event).map(|outcome| pool.on_outcome(index, outcome));
+                pool.advance(result);
             })
         };
         let _listeners = [
@@ -112,19 +112,19 @@ impl Crew {
                 })
             }),
         ];
-        Some(Hand { worker, job: None, _listeners })
+        Some(PoolWorker { worker, job: None, _listeners })
     }
 
-    fn take(&mut self, place: usize, outcome: Outcome) {
-        self.early.extend(self.hands[place].job.take().map(|number| (number, outcome)));
-        while let Some(outcome) = self.early.remove(&self.taken) {
-            self.taken += 1;
+    fn on_outcome(&mut self, index: usize, outcome: Outcome) {
+        self.out_of_order.extend(self.workers[index].job.take().map(|number| (number, outcome)));
+        while let Some(outcome) = self.out_of_order.remove(&self.delivered) {
+            self.delivered += 1;
             self.study.borrow_mut().take(outcome);
         }
     }
 }
 
-impl Drop for Hand {
+impl Drop for PoolWorker {
     fn drop(&mut self) {
         self.worker.terminate();
     }

@@ -1,7 +1,7 @@
 //! The Experiments dialog and its tabs. A hidden tab keeps its state and keeps computing.
 
-use hashslot_core::analysis::Run;
-use hashslot_core::base::Span;
+use hashslot_core::analysis::SavedRun;
+use hashslot_core::base::SimDuration;
 use web_sys::{Element, HtmlDialogElement};
 use yew::prelude::*;
 
@@ -11,25 +11,25 @@ use super::messages::Messages;
 use super::odds::OddsPanel;
 use super::search::SearchPanel;
 use super::sweep::SweepPanel;
-use super::work::trouble;
+use super::work::error_view;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     /// The shown run, or the error that explains why there is none.
-    pub run: Result<Run, String>,
-    pub elapsed: Span,
+    pub run: Result<SavedRun, String>,
+    pub elapsed: SimDuration,
     /// Seeks the stage to a time. Each request to open the dialog passes a new callback, which
     /// reopens it.
-    pub on_show: Callback<Span>,
+    pub on_show: Callback<SimDuration>,
 }
 
 /// The properties of a tab that studies the shown run.
 #[derive(Clone, Properties, PartialEq)]
-pub struct OfRun {
-    pub run: Run,
+pub struct RunProps {
+    pub run: SavedRun,
     /// The simulated time shown on the stage.
-    pub elapsed: Span,
-    pub on_show: Callback<Span>,
+    pub elapsed: SimDuration,
+    pub on_show: Callback<SimDuration>,
 }
 
 #[component]
@@ -49,11 +49,11 @@ pub fn StudySheet(props: &Props) -> Html {
             close(dialog);
         }
     });
-    let of_run = |panel: fn(OfRun) -> Html| match &props.run {
+    let of_run = |panel: fn(RunProps) -> Html| match &props.run {
         Ok(run) => {
-            panel(OfRun { run: run.clone(), elapsed: props.elapsed, on_show: on_show.clone() })
+            panel(RunProps { run: run.clone(), elapsed: props.elapsed, on_show: on_show.clone() })
         }
-        Err(why) => trouble(why),
+        Err(why) => error_view(why),
     };
     let tabs = [
         ("messages", "Messages", of_run(|it| html! { <Messages ..it /> })),

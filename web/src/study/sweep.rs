@@ -1,11 +1,11 @@
 //! The tab "Many runs": the same failure in many clusters, as histograms for each value.
 
-use hashslot_core::analysis::{Experiment, QUANTITIES, Quantity, Series, Spread, Sweep, histogram};
+use hashslot_core::analysis::{Experiment, METRICS, Metric, Series, Spread, Sweep, histogram};
 use yew::prelude::*;
 
-use super::form::{Filled, SETTINGS, field, form, suggesting, terrain_fields};
+use super::form::{FormValues, SETTINGS, cluster_fields, field, form, suggesting};
 use super::picture;
-use super::work::use_work;
+use super::work::use_study;
 use crate::files;
 
 const RATE_PER_SECOND: u32 = 100;
@@ -23,7 +23,7 @@ const ROW: usize = 58;
 
 #[component]
 pub fn SweepPanel() -> Html {
-    let work = use_work::<Sweep, _>(());
+    let work = use_study::<Sweep, _>(());
     let settings = [&SETTINGS[..], &["masters", "replicas", "latency"]].concat();
     let fields = [
         suggesting("What differs", SETTINGS[0], &settings),
@@ -40,10 +40,10 @@ pub fn SweepPanel() -> Html {
                 { "One run shows what can happen. Many runs show what you can expect. In each \
                    cluster, clients send 100 commands a second." }
             </p>
-            { form(&work, fields.into_iter().chain(terrain_fields()), "Measure", read) }
+            { form(&work, fields.into_iter().chain(cluster_fields()), "Measure", read) }
             { work.status() }
             if let Some(sweep) = work.study().filter(|it| !it.series()[0].costs.is_empty()) {
-                <div class="tiles">{ for (0..QUANTITIES.len()).map(|at| tile(&sweep, at)) }</div>
+                <div class="tiles">{ for (0..METRICS.len()).map(|at| tile(&sweep, at)) }</div>
                 <p class="saves">
                     <button class="csv" type="button" {onclick}>{ "All runs as CSV" }</button>
                     <span class="dim">
@@ -56,7 +56,7 @@ pub fn SweepPanel() -> Html {
     }
 }
 
-fn read(filled: &Filled) -> Result<Sweep, String> {
+fn read(filled: &FormValues) -> Result<Sweep, String> {
     let list = |label, is_between: fn(char) -> bool| -> Vec<String> {
         filled
             .text(label)
@@ -67,7 +67,7 @@ fn read(filled: &Filled) -> Result<Sweep, String> {
             .collect()
     };
     let experiment = Experiment {
-        terrain: filled.terrain()?,
+        terrain: filled.cluster_spec()?,
         setting: filled.text("What differs"),
         steps: list("Steps", |c| c == ';'),
         rate_per_second: RATE_PER_SECOND,
@@ -82,7 +82,7 @@ fn read(filled: &Filled) -> Result<Sweep, String> {
 
 /// Renders the histograms of one quantity on a shared axis.
 fn tile(sweep: &Sweep, place: usize) -> Html {
-    let (quantity, all, id) = (&QUANTITIES[place], sweep.series(), format!("histogram-{place}"));
+    let (quantity, all, id) = (&METRICS[place], sweep.series(), format!("histogram-{place}"));
     let greatest = Series::range(all, quantity).map_or(1.0, |(_, most)| most.ceil().max(1.0));
     let rows = all.iter().enumerate().map(|(index, series)| {
         let transform = format!("translate(0 {})", HEAD + index * ROW);
@@ -105,7 +105,7 @@ fn tile(sweep: &Sweep, place: usize) -> Html {
     }
 }
 
-fn row(quantity: &Quantity, series: &Series, greatest: f64) -> Html {
+fn row(quantity: &Metric, series: &Series, greatest: f64) -> Html {
     let values = quantity.of(&series.costs);
     let counts = histogram::<BARS>(&values, 0.0, greatest);
     let most = counts.into_iter().max().unwrap_or(1);
@@ -113,14 +113,14 @@ fn row(quantity: &Quantity, series: &Series, greatest: f64) -> Html {
         let (left, height) = (LEFT + at as f64 * WIDTH / BARS as f64, (28 * count).div_ceil(most));
         format!("M{left} 48v-{height}h7v{height}z")
     });
-    let (spread, said) = (Spread::of(values), quantity.expected(&series.costs));
+    let (spread, expected) = (Spread::of(values), quantity.expected(&series.costs));
     let x = |value: f64| LEFT + WIDTH * value / greatest;
     let mark = spread
         .map(|it| format!("M{} 52H{}M{} 48v8", x(it.median_from), x(it.median_to), x(it.median)));
     html! {
         <>
             <text class="heading" x="10" y="15">{ &series.value }</text>
-            <text x="330" y="15" text-anchor="end">{ said }</text>
+            <text x="330" y="15" text-anchor="end">{ expected }</text>
             <path class="grid" d={format!("M{LEFT} 48h{WIDTH}")} />
             <path class="counts" d={bars.collect::<String>()} />
             <path class="median" d={mark} />

@@ -7,10 +7,10 @@ use gloo::timers::callback::Interval;
 use hashslot_core::analysis::Study;
 use yew::prelude::*;
 
-use super::pool::Crew;
+use super::pool::WorkerPool;
 
 /// The interval at which a running study is rendered again, in ms.
-const DRAWN_EVERY_MS: u32 = 250;
+const REDRAW_MS: u32 = 250;
 
 #[derive(Clone, PartialEq)]
 enum Phase {
@@ -22,35 +22,34 @@ enum Phase {
 }
 
 /// A component's handle to its study. Clones share it.
-pub struct Work<S> {
+pub struct StudyHandle<S> {
     study: UseStateHandle<Option<Rc<RefCell<S>>>>,
     phase: UseStateHandle<Phase>,
-    crew: Rc<RefCell<Option<Rc<RefCell<Crew>>>>>,
+    pool: Rc<RefCell<Option<Rc<RefCell<WorkerPool>>>>>,
 }
 
 /// Hook: a study handle, initially idle. The study is cancelled when `about` changes.
 #[hook]
-pub fn use_work<S: Study + 'static, T: PartialEq + 'static>(about: T) -> Work<S> {
-    let (study, phase, crew) =
+pub fn use_study<S: Study + 'static, T: PartialEq + 'static>(about: T) -> StudyHandle<S> {
+    let (study, phase, pool) =
         (use_state(|| None), use_state(|| Phase::Idle), use_mut_ref(|| None));
-    let work = Work { study, phase, crew };
+    let work = StudyHandle { study, phase, pool };
     let draw = use_force_update();
     use_effect_with(work.is_working(), move |is_working| {
-        let interval =
-            is_working.then(|| Interval::new(DRAWN_EVERY_MS, move || draw.force_update()));
+        let interval = is_working.then(|| Interval::new(REDRAW_MS, move || draw.force_update()));
         move || drop(interval)
     });
     let old = work.clone();
-    use_effect_with(about, move |_| move || old.give_up(Phase::Idle));
+    use_effect_with(about, move |_| move || old.cancel(Phase::Idle));
     work
 }
 
-impl<S: Study + 'static> Work<S> {
+impl<S: Study + 'static> StudyHandle<S> {
     /// Starts a study, replacing the previous one, or shows the error.
     pub fn begin(&self, study: Result<S, String>) {
         let study = match study {
             Ok(study) => Rc::new(RefCell::new(study)),
-            Err(why) => return self.give_up(Phase::Failed(why)),
+            Err(why) => return self.cancel(Phase::Failed(why)),
         };
         self.study.set(Some(study.clone()));
         self.phase.set(Phase::Working);
@@ -58,7 +57,7 @@ impl<S: Study + 'static> Work<S> {
         let on_end = move |end: Result<(), String>| {
             phase.set(end.map_or_else(Phase::Failed, |()| Phase::Complete))
         };
-        self.crew.replace(Some(Crew::start(study, on_end.into())));
+        self.pool.replace(Some(WorkerPool::start(study, on_end.into())));
     }
 
     pub fn study(&self) -> Option<Ref<'_, S>> {
@@ -78,14 +77,14 @@ impl<S: Study + 'static> Work<S> {
         let progress = self.study().map(|study| study.progress()).unwrap_or_default();
         let (word, class) = match &*self.phase {
             Phase::Idle => return Html::default(),
-            Phase::Failed(why) => return trouble(why),
+            Phase::Failed(why) => return error_view(why),
             Phase::Working => ("Working", "working"),
             Phase::Stopped => ("Stopped", "stopped"),
             Phase::Complete => ("Done", "complete"),
         };
         let work = self.clone();
         let onclick = move |_| {
-            work.crew.take();
+            work.pool.take();
             work.phase.set(Phase::Stopped);
         };
         html! {
@@ -98,19 +97,23 @@ impl<S: Study + 'static> Work<S> {
         }
     }
 
-    fn give_up(&self, phase: Phase) {
-        self.crew.take();
+    fn cancel(&self, phase: Phase) {
+        self.pool.take();
         self.study.set(None);
         self.phase.set(phase);
     }
 }
 
-impl<S> Clone for Work<S> {
-    fn clone(&self) -> Work<S> {
-        Work { study: self.study.clone(), phase: self.phase.clone(), crew: self.crew.clone() }
+impl<S> Clone for StudyHandle<S> {
+    fn clone(&self) -> StudyHandle<S> {
+        StudyHandle {
+            study: self.study.clone(),
+            phase: self.phase.clone(),
+            pool: self.pool.clone(),
+        }
     }
 }
 
-pub fn trouble(why: &str) -> Html {
+pub fn error_view(why: &str) -> Html {
     html! { <p class="trouble" role="alert">{ why }</p> }
 }

@@ -7,39 +7,39 @@ use std::rc::Rc;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsValue;
 
-use super::Behind;
+use super::WeakConnection;
 use crate::lab::{Lab, Request};
 use crate::texts;
 use crate::wire;
 
-pub struct PageEnd {
+pub struct MainThreadEndpoint {
     lab: Rc<RefCell<Lab>>,
-    line: Behind,
+    connection: WeakConnection,
 }
 
-impl PageEnd {
+impl MainThreadEndpoint {
     /// Creates a lab, and reports it ready in a later turn of the event loop.
-    pub fn start(line: &Behind) -> PageEnd {
-        let behind = line.clone();
+    pub fn start(connection: &WeakConnection) -> MainThreadEndpoint {
+        let weak = connection.clone();
         Timeout::new(0, move || {
-            if let Some(line) = behind.upgrade() {
-                line.on_ready();
+            if let Some(connection) = weak.upgrade() {
+                connection.on_ready();
             }
         })
         .forget();
         let lab = Lab::with_texts_from(texts::fetch);
-        PageEnd { lab: Rc::new(RefCell::new(lab)), line: line.clone() }
+        MainThreadEndpoint { lab: Rc::new(RefCell::new(lab)), connection: connection.clone() }
     }
 
     /// Handles the request asynchronously, like a worker, so that the browser can render in
     /// between.
     pub fn post(&self, bytes: &JsValue) {
         let request: Request = wire::decode(bytes);
-        let (lab, line) = (self.lab.clone(), self.line.clone());
+        let (lab, connection) = (self.lab.clone(), self.connection.clone());
         Timeout::new(0, move || {
             let answers = lab.borrow_mut().handle(request);
-            if let Some(line) = line.upgrade() {
-                answers.into_iter().for_each(|answer| line.on_answer(answer));
+            if let Some(connection) = connection.upgrade() {
+                answers.into_iter().for_each(|answer| connection.on_response(answer));
             }
         })
         .forget();

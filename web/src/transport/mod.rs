@@ -23,51 +23,52 @@ use std::rc::{Rc, Weak};
 
 use wasm_bindgen::JsValue;
 
-use crate::lab::{Answer, Ask, Request, Response};
+use crate::lab::{Request, RequestKind, Response, ResponseKind};
 use crate::{crash, wire};
-use main_thread::PageEnd;
-use socket::SocketEnd;
-use worker::WorkerEnd;
-pub use worker::worker_of;
+use main_thread::MainThreadEndpoint;
+use socket::SocketEndpoint;
+use worker::WorkerEndpoint;
+pub use worker::spawn_worker;
 
 /// The error message for requests made while the server is unreachable.
-const AWAY: &str = "The server does not answer, so nothing was done. The page keeps trying.";
+const SERVER_UNREACHABLE: &str =
+    "The server does not answer, so nothing was done. The page keeps trying.";
 
 /// A connection to a lab. Clones share it.
 #[derive(Clone)]
-pub struct Carrier(Rc<Line>);
+pub struct Transport(Rc<Connection>);
 
 /// The state of the connection, as reported to the owner of the transport.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Fate {
+pub enum ConnectionState {
     /// The endpoint accepts requests.
-    Up,
+    Connected,
     /// The endpoint is busy until a cluster has formed; the text describes the progress.
     Forming(String),
     /// The server is unreachable; the next attempt is in `retry_s` seconds.
-    Away { retry_s: u32 },
+    Disconnected { retry_s: u32 },
     /// The worker crashed, or a response could not be decoded.
-    Broken,
+    Crashed,
 }
 
-struct Line {
-    far_end: RefCell<FarEnd>,
+struct Connection {
+    endpoint: RefCell<Endpoint>,
     state: RefCell<State>,
-    on_fate: Box<dyn Fn(Fate)>,
+    on_state: Box<dyn Fn(ConnectionState)>,
 }
 
-enum FarEnd {
+enum Endpoint {
     /// Not started or connected yet.
     None,
-    Worker(WorkerEnd),
-    Page(PageEnd),
-    Socket(SocketEnd),
+    Worker(WorkerEndpoint),
+    Page(MainThreadEndpoint),
+    Socket(SocketEndpoint),
 }
 
 struct State {
     last_id: u64,
     readiness: Readiness,
-    awaited: BTreeMap<u64, Awaited>,
+    pending: BTreeMap<u64, PendingRequest>,
 }
 
 enum Readiness {
@@ -75,114 +76,116 @@ enum Readiness {
     Starting(Vec<JsValue>),
     Ready,
     /// Not connected; requests are rejected.
-    Away,
+    Disconnected,
 }
 
 /// A pending request: its callback, and when it was sent, in ms.
-struct Awaited {
-    on_answer: Box<dyn FnOnce(Answer)>,
+struct PendingRequest {
+    on_answer: Box<dyn FnOnce(ResponseKind)>,
     since: f64,
 }
 
-impl Carrier {
-    /// Starts a worker. `on_fate` is called when the connection state changes.
-    pub fn to_worker(on_fate: impl Fn(Fate) + 'static) -> Carrier {
-        let carrier = Carrier::new(Readiness::Starting(Vec::new()), on_fate);
-        carrier.restart();
-        carrier
+impl Transport {
+    /// Starts a worker. `on_state` is called when the connection state changes.
+    pub fn to_worker(on_state: impl Fn(ConnectionState) + 'static) -> Transport {
+        let transport = Transport::new(Readiness::Starting(Vec::new()), on_state);
+        transport.restart();
+        transport
     }
 
     /// Creates a transport to the server that served the app, without connecting yet.
-    pub fn to_server(on_fate: impl Fn(Fate) + 'static) -> Carrier {
-        Carrier::new(Readiness::Away, on_fate)
+    pub fn to_server(on_state: impl Fn(ConnectionState) + 'static) -> Transport {
+        Transport::new(Readiness::Disconnected, on_state)
     }
 
-    fn new(readiness: Readiness, on_fate: impl Fn(Fate) + 'static) -> Carrier {
-        let state = State { last_id: 0, readiness, awaited: BTreeMap::default() };
-        Carrier(Rc::new(Line {
-            far_end: RefCell::new(FarEnd::None),
+    fn new(readiness: Readiness, on_state: impl Fn(ConnectionState) + 'static) -> Transport {
+        let state = State { last_id: 0, readiness, pending: BTreeMap::default() };
+        Transport(Rc::new(Connection {
+            endpoint: RefCell::new(Endpoint::None),
             state: RefCell::new(state),
-            on_fate: Box::new(on_fate),
+            on_state: Box::new(on_state),
         }))
     }
 
     /// Sends a request; the response goes to `on_answer`.
-    pub fn send(&self, ask: Ask, on_answer: impl FnOnce(Answer) + 'static) {
+    pub fn send(&self, ask: RequestKind, on_answer: impl FnOnce(ResponseKind) + 'static) {
         let mut state = self.0.state.borrow_mut();
-        if matches!(state.readiness, Readiness::Away) {
+        if matches!(state.readiness, Readiness::Disconnected) {
             drop(state);
-            return on_answer(Answer::Refused { hint: AWAY.to_owned() });
+            return on_answer(ResponseKind::Refused { hint: SERVER_UNREACHABLE.to_owned() });
         }
         state.last_id += 1;
         let id = state.last_id;
         let bytes = wire::encode(&Request { id, ask });
         let (on_answer, since) = (Box::new(on_answer), js_sys::Date::now());
-        state.awaited.insert(id, Awaited { on_answer, since });
+        state.pending.insert(id, PendingRequest { on_answer, since });
         match &mut state.readiness {
             Readiness::Starting(waiting) => waiting.push(bytes),
-            Readiness::Ready | Readiness::Away => self.0.post(&bytes),
+            Readiness::Ready | Readiness::Disconnected => self.0.post(&bytes),
         }
     }
 
     /// Whether any request is pending.
     pub fn is_waiting(&self) -> bool {
-        !self.0.state.borrow().awaited.is_empty()
+        !self.0.state.borrow().pending.is_empty()
     }
 
     /// The age of the oldest pending request, in ms; 0 if there is none.
-    pub fn silence(&self) -> f64 {
+    pub fn pending_ms(&self) -> f64 {
         let state = self.0.state.borrow();
-        let oldest = state.awaited.values().next();
-        oldest.map_or(0.0, |awaited| js_sys::Date::now() - awaited.since)
+        let oldest = state.pending.values().next();
+        oldest.map_or(0.0, |pending| js_sys::Date::now() - pending.since)
     }
 
     /// Terminates the worker, drops the pending requests and starts a new worker.
     pub fn restart(&self) {
         let mut state = self.0.state.borrow_mut();
         state.readiness = Readiness::Starting(Vec::new());
-        state.awaited.clear();
+        state.pending.clear();
         drop(state);
         self.0.start_worker();
     }
 
     /// Connects to the server. Later calls do nothing.
     pub fn connect(&self) {
-        if matches!(*self.0.far_end.borrow(), FarEnd::None) {
+        if matches!(*self.0.endpoint.borrow(), Endpoint::None) {
             self.0.connect(0);
         }
     }
 }
 
-impl PartialEq for Carrier {
-    fn eq(&self, other: &Carrier) -> bool {
+impl PartialEq for Transport {
+    fn eq(&self, other: &Transport) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Line {
+impl Connection {
     fn post(&self, bytes: &JsValue) {
-        match &*self.far_end.borrow() {
-            FarEnd::Worker(worker) => worker.post(bytes),
-            FarEnd::Page(page) => page.post(bytes),
-            FarEnd::Socket(socket) => socket.post(bytes),
-            FarEnd::None => {}
+        match &*self.endpoint.borrow() {
+            Endpoint::Worker(worker) => worker.post(bytes),
+            Endpoint::Page(page) => page.post(bytes),
+            Endpoint::Socket(socket) => socket.post(bytes),
+            Endpoint::None => {}
         }
     }
 
     fn connect(self: &Rc<Self>, failures: u32) {
-        *self.far_end.borrow_mut() =
-            FarEnd::Socket(SocketEnd::open(&Rc::downgrade(self), failures));
+        *self.endpoint.borrow_mut() =
+            Endpoint::Socket(SocketEndpoint::open(&Rc::downgrade(self), failures));
     }
 
     fn start_worker(self: &Rc<Self>) {
-        let line = Rc::downgrade(self);
-        let worker = WorkerEnd::start(&line).map(FarEnd::Worker);
-        *self.far_end.borrow_mut() = worker.unwrap_or_else(|| FarEnd::Page(PageEnd::start(&line)));
+        let connection = Rc::downgrade(self);
+        let worker = WorkerEndpoint::start(&connection).map(Endpoint::Worker);
+        *self.endpoint.borrow_mut() =
+            worker.unwrap_or_else(|| Endpoint::Page(MainThreadEndpoint::start(&connection)));
     }
 
     /// Falls back to running the lab on the main thread.
-    fn do_without_worker(self: &Rc<Self>) {
-        *self.far_end.borrow_mut() = FarEnd::Page(PageEnd::start(&Rc::downgrade(self)));
+    fn fall_back_to_main_thread(self: &Rc<Self>) {
+        *self.endpoint.borrow_mut() =
+            Endpoint::Page(MainThreadEndpoint::start(&Rc::downgrade(self)));
     }
 
     fn on_ready(&self) {
@@ -190,42 +193,42 @@ impl Line {
         if let Readiness::Starting(waiting) = before {
             waiting.iter().for_each(|bytes| self.post(bytes));
         }
-        (self.on_fate)(Fate::Up);
+        (self.on_state)(ConnectionState::Connected);
     }
 
-    fn on_forming(&self, how_far: String) {
-        (self.on_fate)(Fate::Forming(how_far));
+    fn on_forming(&self, progress: String) {
+        (self.on_state)(ConnectionState::Forming(progress));
     }
 
-    fn on_answer(&self, response: Response) {
-        let awaited = self.state.borrow_mut().awaited.remove(&response.id);
-        if let Some(awaited) = awaited {
-            (awaited.on_answer)(response.answer);
+    fn on_response(&self, response: Response) {
+        let pending = self.state.borrow_mut().pending.remove(&response.id);
+        if let Some(pending) = pending {
+            (pending.on_answer)(response.answer);
         }
     }
 
     /// The server disconnected: rejects the pending requests.
-    fn on_away(&self, retry_s: u32) {
+    fn on_disconnect(&self, retry_s: u32) {
         let mut state = self.state.borrow_mut();
-        state.readiness = Readiness::Away;
-        let awaited = std::mem::take(&mut state.awaited);
+        state.readiness = Readiness::Disconnected;
+        let pending = std::mem::take(&mut state.pending);
         drop(state);
-        (self.on_fate)(Fate::Away { retry_s });
-        for awaited in awaited.into_values() {
-            (awaited.on_answer)(Answer::Refused { hint: AWAY.to_owned() });
+        (self.on_state)(ConnectionState::Disconnected { retry_s });
+        for pending in pending.into_values() {
+            (pending.on_answer)(ResponseKind::Refused { hint: SERVER_UNREACHABLE.to_owned() });
         }
     }
 
     /// The worker crashed: drops the pending requests and reports the error.
-    fn on_broken(&self, why: &str) {
-        if let FarEnd::Worker(worker) = &*self.far_end.borrow() {
-            worker.end();
+    fn on_crash(&self, why: &str) {
+        if let Endpoint::Worker(worker) = &*self.endpoint.borrow() {
+            worker.terminate();
         }
-        self.state.borrow_mut().awaited.clear();
+        self.state.borrow_mut().pending.clear();
         crash::report(why);
-        (self.on_fate)(Fate::Broken);
+        (self.on_state)(ConnectionState::Crashed);
     }
 }
 
 /// An endpoint's back reference to its connection.
-type Behind = Weak<Line>;
+type WeakConnection = Weak<Connection>;

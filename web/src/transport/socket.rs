@@ -13,32 +13,32 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{BinaryType, MessageEvent, Url, WebSocket};
 
-use super::Behind;
+use super::WeakConnection;
 use crate::wire;
 
 /// The relative URLs of the WebSocket and of the server's list of available worlds.
-const ADDRESS: &str = "live";
-const OFFER: &str = "worlds.json";
+const SOCKET_PATH: &str = "live";
+const WORLDS_PATH: &str = "worlds.json";
 /// The maximum reconnection delay, in seconds.
 const RETRY_MAX_S: u32 = 8;
 
 /// The WebSocket and its event listeners; `None` if the browser rejected the URL.
-pub struct SocketEnd(Option<(WebSocket, [EventListener; 3])>);
+pub struct SocketEndpoint(Option<(WebSocket, [EventListener; 3])>);
 
-impl SocketEnd {
+impl SocketEndpoint {
     /// Connects. `failures` is the number of consecutive failed attempts so far.
-    pub fn open(line: &Behind, failures: u32) -> SocketEnd {
+    pub fn open(connection: &WeakConnection, failures: u32) -> SocketEndpoint {
         let socket = address().and_then(|address| WebSocket::new(&address).ok());
         if socket.is_none() {
-            retry(line, failures);
+            retry(connection, failures);
         }
-        SocketEnd(socket.map(|socket| {
+        SocketEndpoint(socket.map(|socket| {
             socket.set_binary_type(BinaryType::Arraybuffer);
             let failures = Rc::new(Cell::new(failures));
             let listeners = [
-                hear_opening(&socket, line, &failures),
-                hear_messages(&socket, line),
-                hear_closing(&socket, line, &failures),
+                open_listener(&socket, connection, &failures),
+                message_listener(&socket, connection),
+                close_listener(&socket, connection, &failures),
             ];
             (socket, listeners)
         }))
@@ -54,54 +54,62 @@ impl SocketEnd {
 
 /// The WebSocket's URL: resolved against the document, with the scheme `ws` or `wss`.
 fn address() -> Option<String> {
-    let url = Url::new_with_base(ADDRESS, &document().base_uri().ok()??).ok()?;
+    let url = Url::new_with_base(SOCKET_PATH, &document().base_uri().ok()??).ok()?;
     url.set_protocol(if url.protocol() == "https:" { "wss:" } else { "ws:" });
     url.set_hash("");
     Some(url.href())
 }
 
-fn hear_opening(socket: &WebSocket, line: &Behind, failures: &Rc<Cell<u32>>) -> EventListener {
-    let (line, failures) = (line.clone(), failures.clone());
+fn open_listener(
+    socket: &WebSocket,
+    connection: &WeakConnection,
+    failures: &Rc<Cell<u32>>,
+) -> EventListener {
+    let (connection, failures) = (connection.clone(), failures.clone());
     EventListener::new(socket, "open", move |_| {
         failures.set(0);
-        if let Some(line) = line.upgrade() {
-            line.on_ready();
+        if let Some(connection) = connection.upgrade() {
+            connection.on_ready();
         }
     })
 }
 
-fn hear_messages(socket: &WebSocket, line: &Behind) -> EventListener {
-    let line = line.clone();
+fn message_listener(socket: &WebSocket, connection: &WeakConnection) -> EventListener {
+    let connection = connection.clone();
     EventListener::new(socket, "message", move |event| {
         let event: &MessageEvent = event.unchecked_ref();
-        let Some(line) = line.upgrade() else { return };
-        match wire::read(&event.data()) {
-            Ok(response) => line.on_answer(response),
-            Err(error) => line.on_broken(&format!("the page cannot read the answer: {error}")),
+        let Some(connection) = connection.upgrade() else { return };
+        match wire::try_decode(&event.data()) {
+            Ok(response) => connection.on_response(response),
+            Err(error) => connection.on_crash(&format!("the page cannot read the answer: {error}")),
         }
     })
 }
 
-fn hear_closing(socket: &WebSocket, line: &Behind, failures: &Rc<Cell<u32>>) -> EventListener {
-    let (line, failures) = (line.clone(), failures.clone());
-    EventListener::new(socket, "close", move |_| retry(&line, failures.get()))
+fn close_listener(
+    socket: &WebSocket,
+    connection: &WeakConnection,
+    failures: &Rc<Cell<u32>>,
+) -> EventListener {
+    let (connection, failures) = (connection.clone(), failures.clone());
+    EventListener::new(socket, "close", move |_| retry(&connection, failures.get()))
 }
 
 /// Reports the disconnection and schedules a reconnection attempt.
-fn retry(line: &Behind, failures: u32) {
-    let seconds = wait_s(failures);
-    let again = line.clone();
+fn retry(connection: &WeakConnection, failures: u32) {
+    let seconds = backoff_s(failures);
+    let again = connection.clone();
     Timeout::new(seconds * 1000, move || {
         spawn_local(async move {
             renew_ticket().await;
-            if let Some(line) = again.upgrade() {
-                line.connect(failures + 1);
+            if let Some(connection) = again.upgrade() {
+                connection.connect(failures + 1);
             }
         });
     })
     .forget();
-    if let Some(line) = line.upgrade() {
-        line.on_away(seconds);
+    if let Some(connection) = connection.upgrade() {
+        connection.on_disconnect(seconds);
     }
 }
 
@@ -109,10 +117,10 @@ fn retry(line: &Behind, failures: u32) {
 /// with a WebSocket.
 async fn renew_ticket() {
     // If this fails, the connection attempt that follows fails too, and is retried.
-    JsFuture::from(window().fetch_with_str(OFFER)).await.ok();
+    JsFuture::from(window().fetch_with_str(WORLDS_PATH)).await.ok();
 }
 
-fn wait_s(failures: u32) -> u32 {
+fn backoff_s(failures: u32) -> u32 {
     1_u32.checked_shl(failures).unwrap_or(RETRY_MAX_S).min(RETRY_MAX_S)
 }
 
@@ -122,7 +130,7 @@ mod tests {
 
     #[test]
     fn each_wait_is_longer_up_to_a_limit() {
-        let waits: Vec<u32> = [0, 1, 2, 3, 4, 40].map(wait_s).to_vec();
+        let waits: Vec<u32> = [0, 1, 2, 3, 4, 40].map(backoff_s).to_vec();
         assert_eq!(waits, [1, 2, 4, 8, 8, 8]);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hashslot::real::Row;
+use hashslot::real::NodeEntry;
 use hashslot_core::base::NodeId;
 
 use super::layout::{Layout, handshakes, open_slots, port};
@@ -127,7 +127,7 @@ fn properties(view: &View, ids: &[NodeId]) -> Vec<Property> {
 }
 
 /// Joins a node's flags with commas: `myself` first, then the role, then the rest.
-fn flags(row: &Row) -> String {
+fn flags(row: &NodeEntry) -> String {
     let mut flags: Vec<&str> = row.flags.iter().map(String::as_str).collect();
     flags.sort_by_key(|flag| (*flag != "myself", !["master", "slave"].contains(flag)));
     flags.join(",")

@@ -1,17 +1,17 @@
 //! The mapping from a real cluster's `CLUSTER NODES` entries to the ports of the lesson.
 
 use hashslot::failure::Failure;
-use hashslot::real::{Row, Topology};
-use hashslot_core::analysis::deploy::topology::{Known, Shape, seats};
+use hashslot::real::{NodeEntry, Topology};
+use hashslot_core::analysis::deploy::topology::{ClusterShape, KnownNode, canonical_order};
 use hashslot_core::base::NodeId;
 use hashslot_core::lesson::Stage;
 
 use super::snapshot::Snapshot;
 
 pub struct Layout<'a> {
-    pub shape: Shape,
+    pub shape: ClusterShape,
     /// The `CLUSTER NODES` entries in the order of `shape.nodes`, excluding nodes in handshake.
-    pub rows: Vec<&'a Row>,
+    pub rows: Vec<&'a NodeEntry>,
     /// The index in `rows` of the queried node.
     pub myself: usize,
 }
@@ -19,7 +19,8 @@ pub struct Layout<'a> {
 impl<'a> Layout<'a> {
     pub fn new(snapshot: &'a Snapshot) -> Result<Layout<'a>, Failure> {
         let table = &snapshot.view.table;
-        let members: Vec<&Row> = table.rows.iter().filter(|row| !row.has("handshake")).collect();
+        let members: Vec<&NodeEntry> =
+            table.rows.iter().filter(|row| !row.has("handshake")).collect();
         if members.len() > Stage::NODES_MAX as usize {
             return Err(Failure::usage(format!(
                 "this cluster has {} nodes, and a lesson at most {}",
@@ -27,17 +28,18 @@ impl<'a> Layout<'a> {
                 Stage::NODES_MAX
             )));
         }
-        let known = |row: &&Row| Known {
+        let known = |row: &&NodeEntry| KnownNode {
             id: row.id,
             master: row.master,
             slots: row.slots.clone(),
             has_failed: row.has("fail"),
         };
-        let known: Vec<Known> = members.iter().map(known).collect();
-        let rows: Vec<&Row> = seats(&known).iter().map(|seat| members[seat.known]).collect();
+        let known: Vec<KnownNode> = members.iter().map(known).collect();
+        let rows: Vec<&NodeEntry> =
+            canonical_order(&known).iter().map(|seat| members[seat.known]).collect();
         let version = snapshot.release.clone().unwrap_or_default().nearest();
         Ok(Layout {
-            shape: Shape::new(version, snapshot.node_timeout, &known),
+            shape: ClusterShape::new(version, snapshot.node_timeout, &known),
             myself: rows.iter().position(|row| row.has("myself")).unwrap_or(0),
             rows,
         })
@@ -48,7 +50,7 @@ impl<'a> Layout<'a> {
     }
 
     /// The indices of the rows that satisfy `filter`.
-    pub fn select(&self, filter: impl Fn(&Row) -> bool) -> Vec<usize> {
+    pub fn select(&self, filter: impl Fn(&NodeEntry) -> bool) -> Vec<usize> {
         (0..self.rows.len()).filter(|&index| filter(self.rows[index])).collect()
     }
 
@@ -72,7 +74,7 @@ pub fn port(index: usize) -> usize {
 }
 
 /// Returns the entries of nodes that are in handshake.
-pub fn handshakes(table: &Topology) -> impl Iterator<Item = &Row> {
+pub fn handshakes(table: &Topology) -> impl Iterator<Item = &NodeEntry> {
     table.rows.iter().filter(|row| row.has("handshake"))
 }
 
@@ -85,7 +87,7 @@ pub struct OpenSlot {
 }
 
 /// Parses the entries `[93->-ID]` and `[93-<-ID]` of a row.
-pub fn open_slots(row: &Row) -> impl Iterator<Item = OpenSlot> {
+pub fn open_slots(row: &NodeEntry) -> impl Iterator<Item = OpenSlot> {
     row.moving.iter().filter_map(|text| {
         let text = text.strip_prefix('[')?.strip_suffix(']')?;
         let (arrow, state) =

@@ -2,8 +2,8 @@
 
 use hashslot::failure::Failure;
 use hashslot::lessons::with_output;
-use hashslot::real::{Endpoint, Row, Topology};
-use hashslot_core::analysis::deploy::topology::Shape;
+use hashslot::real::{Endpoint, NodeEntry, Topology};
+use hashslot_core::analysis::deploy::topology::ClusterShape;
 use hashslot_core::base::NodeId;
 use hashslot_core::lab::setup_of;
 use hashslot_core::lesson::FrontMatter;
@@ -35,8 +35,8 @@ pub fn write(snapshot: &Snapshot) -> Result<(String, Report), Failure> {
     Ok((format!("{head}{}{blocks}", introduction(snapshot, &layout, &report)), report))
 }
 
-fn front_matter(shape: &Shape) -> String {
-    let nodes = match shape.evenly() {
+fn front_matter(shape: &ClusterShape) -> String {
+    let nodes = match shape.as_uniform() {
         Some((masters, replicas)) => format!("masters: {masters}, replicas: {replicas}"),
         None => format!("empty: {}", shape.nodes.len()),
     };
@@ -125,7 +125,7 @@ fn introduction(snapshot: &Snapshot, layout: &Layout, report: &Report) -> String
 }
 
 /// Formats the client address of a node, with its TLS port if it has one.
-fn address(row: &Row, tls_port: Option<u16>) -> String {
+fn address(row: &NodeEntry, tls_port: Option<u16>) -> String {
     if row.has("noaddr") {
         return "no address".to_owned();
     }

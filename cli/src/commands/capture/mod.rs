@@ -18,7 +18,7 @@ use std::path::PathBuf;
 use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 use hashslot::{output, progress};
 
 use crate::errln;
@@ -56,7 +56,7 @@ pub struct CaptureArgs {
 }
 
 pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
-    let unable = |trouble: hashslot::real::Trouble| Failure::usage(trouble.to_string());
+    let unable = |trouble: hashslot::real::LiveError| Failure::usage(trouble.to_string());
     let mut line = args.remote.resolve().and_then(|remote| remote.open()).map_err(unable)?;
     let snapshot = Snapshot::read(&mut line).map_err(Failure::usage)?;
     progress::set("playing the lesson");
@@ -68,7 +68,7 @@ pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
         output::stdout().write_all(text.as_bytes())?;
         return Ok(());
     };
-    let shown = harmless(&path.display().to_string());
+    let shown = sanitize(&path.display().to_string());
     file::write(path, text.as_bytes(), Mode::New)?;
     errln!("wrote  {shown}\n\nOpen it in the browser:  hashslot serve {shown}");
     Ok(())
@@ -76,5 +76,5 @@ pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
 
 /// Formats server-supplied text as a Markdown code span that is safe in a table and in a terminal.
 fn quoted(text: &str) -> String {
-    format!("`{}`", harmless(text).replace(['`', '|'], "?"))
+    format!("`{}`", sanitize(text).replace(['`', '|'], "?"))
 }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use hashslot::real::{Row, Topology};
-use hashslot_core::base::Span;
+use hashslot::real::{NodeEntry, Topology};
+use hashslot_core::base::SimDuration;
 
 use crate::release::Release;
-use crate::remote::Line;
+use crate::remote::NodeConnection;
 
 /// Redis's default `cluster-node-timeout`.
-const DEFAULT_NODE_TIMEOUT: Span = Span::from_secs(15);
+const DEFAULT_NODE_TIMEOUT: SimDuration = SimDuration::from_secs(15);
 /// Maximum number of reads if `CLUSTER NODES` keeps changing while the state is read.
 const READS_MAX: usize = 5;
 
@@ -31,13 +31,13 @@ pub trait Source {
     fn list(&mut self, command: &[&str]) -> Result<Vec<String>, String>;
 }
 
-impl Source for Line {
+impl Source for NodeConnection {
     fn text(&mut self, command: &[&str]) -> Result<String, String> {
-        Line::text(self, command).map_err(|error| error.to_string())
+        NodeConnection::text(self, command).map_err(|error| error.to_string())
     }
 
     fn list(&mut self, command: &[&str]) -> Result<Vec<String>, String> {
-        Line::list(self, command).map_err(|error| error.to_string())
+        NodeConnection::list(self, command).map_err(|error| error.to_string())
     }
 }
 
@@ -53,7 +53,7 @@ pub struct View {
 pub struct Snapshot {
     pub view: View,
     pub release: Option<Release>,
-    pub node_timeout: Span,
+    pub node_timeout: SimDuration,
     /// The copied settings that differ from their defaults.
     pub settings: Vec<(&'static str, String)>,
     pub tls_port: Option<u16>,
@@ -126,7 +126,7 @@ impl Snapshot {
             config.as_ref().ok()?.get(name).filter(is_plain)
         };
         match value(NODE_TIMEOUT).and_then(|value| value.parse::<u32>().ok()) {
-            Some(millis) => self.node_timeout = Span::from_millis(millis.into()),
+            Some(millis) => self.node_timeout = SimDuration::from_millis(millis.into()),
             None => self.unchecked.push(format!(
                 "the node timeout. The lesson has {DEFAULT_NODE_TIMEOUT}. Write yours after \
                  `node-timeout` at the top of the file. {}",
@@ -153,7 +153,7 @@ impl Snapshot {
 
     fn is_up_without_coverage(&self) -> bool {
         let View { table, state, .. } = &self.view;
-        let is_failed_owner = |row: &Row| row.has("fail") && !row.slots.is_empty();
+        let is_failed_owner = |row: &NodeEntry| row.has("fail") && !row.slots.is_empty();
         state.as_deref() == Some("ok")
             && (unassigned_slots(table) > 0 || table.rows.iter().any(is_failed_owner))
     }
@@ -190,9 +190,9 @@ fn read_config(
     Ok(words.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect())
 }
 
-fn without_times(table: &Topology) -> BTreeMap<String, Row> {
-    let entry = |row: &Row| {
-        (row.id.to_string(), Row { ping_sent_ms: 0, pong_received_ms: 0, ..row.clone() })
+fn without_times(table: &Topology) -> BTreeMap<String, NodeEntry> {
+    let entry = |row: &NodeEntry| {
+        (row.id.to_string(), NodeEntry { ping_sent_ms: 0, pong_received_ms: 0, ..row.clone() })
     };
     table.rows.iter().map(entry).collect()
 }

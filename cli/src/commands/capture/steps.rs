@@ -8,18 +8,18 @@
 //! 3. Make the PFAIL nodes unreachable.
 //! 4. Add the faults that need no node timeout: `noaddr`, closed links and handshakes.
 
-use hashslot::real::Row;
-use hashslot_core::base::Span;
+use hashslot::real::NodeEntry;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::Setup;
 
 use super::layout::{Layout, handshakes, open_slots, port};
 use super::snapshot::{FULL_COVERAGE, Snapshot, VALIDITY_FACTOR, unassigned_slots};
 
 /// The longest wait that a step may have.
-const WAIT_MAX: Span = Span::from_secs(3_600);
+const WAIT_MAX: SimDuration = SimDuration::from_secs(3_600);
 /// Long enough for every node to reconnect, which it attempts every 100 ms. The wait ends between
 /// two attempts, because a link counts as connected during an attempt.
-const RECONNECT: Span = Span::from_millis(250);
+const RECONNECT: SimDuration = SimDuration::from_millis(250);
 
 /// How a node becomes PFAIL without becoming FAIL.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -32,12 +32,13 @@ enum Pfail {
 
 /// Returns candidate step sequences, the most promising first.
 pub fn candidates(snapshot: &Snapshot, layout: &Layout) -> Vec<Vec<String>> {
-    let is_down = |row: &Row| row.has("fail") || row.has("fail?");
+    let is_down = |row: &NodeEntry| row.has("fail") || row.has("fail?");
     let live = layout.select(|row| reports_failures(layout, row) && !is_down(row)).len();
     let [first, second] =
         if live < majority(layout) { [Pfail::Stop, Pfail::Cut] } else { [Pfail::Cut, Pfail::Stop] };
     // A silent link is closed for one tick in every node timeout; a longer wait ends after it.
-    let attempts = [(first, RECONNECT), (first, Span::from_millis(450)), (second, RECONNECT)];
+    let attempts =
+        [(first, RECONNECT), (first, SimDuration::from_millis(450)), (second, RECONNECT)];
     let mut lists = Vec::new();
     for (pfail, last_wait) in attempts {
         let mut script = Script { snapshot, layout, steps: Vec::new() };
@@ -59,7 +60,7 @@ fn majority(layout: &Layout) -> usize {
 }
 
 /// Whether the failure reports of this node count.
-fn reports_failures(layout: &Layout, row: &Row) -> bool {
+fn reports_failures(layout: &Layout, row: &NodeEntry) -> bool {
     let profile = Setup::default().with_version(layout.shape.version).profile;
     !row.slots.is_empty() || row.has("master") && profile.empty_masters_judge
 }
@@ -85,7 +86,7 @@ impl Script<'_> {
 
     /// Adds a `run until` step whose timeout is long enough for gossip to reach all nodes.
     fn wait_until(&mut self, condition: &str) {
-        let limit = (self.snapshot.node_timeout * 3).clamp(Span::from_secs(60), WAIT_MAX);
+        let limit = (self.snapshot.node_timeout * 3).clamp(SimDuration::from_secs(60), WAIT_MAX);
         self.steps.push(format!("$ run until {condition} within {limit}"));
     }
 
@@ -96,7 +97,7 @@ impl Script<'_> {
 
     fn build(&mut self) {
         let shape = &self.layout.shape;
-        if shape.evenly().is_some() {
+        if shape.as_uniform().is_some() {
             return;
         }
         for (index, node) in shape.nodes.iter().enumerate() {
@@ -134,7 +135,7 @@ impl Script<'_> {
         let table = &snapshot.view.table;
         let can_be_up = unassigned_slots(table) == 0
             || table.slot_count() > 0 && snapshot.setting(FULL_COVERAGE).is_some();
-        if layout.shape.evenly().is_none() && can_be_up {
+        if layout.shape.as_uniform().is_none() && can_be_up {
             self.steps.push(format!("$ run until {myself} cluster ok"));
         }
         let no_failover = layout.select(|row| row.has("nofailover"));
@@ -143,7 +144,7 @@ impl Script<'_> {
         }
         if !no_failover.is_empty() {
             // Heartbeats carry the flag.
-            let wait = snapshot.node_timeout.clamp(Span::from_secs(2), WAIT_MAX);
+            let wait = snapshot.node_timeout.clamp(SimDuration::from_secs(2), WAIT_MAX);
             self.steps.push(format!("$ run {wait}"));
         }
         for open in open_slots(layout.rows[layout.myself]) {
@@ -211,9 +212,9 @@ impl Script<'_> {
         }
     }
 
-    fn finish(&mut self, last_wait: Span) {
+    fn finish(&mut self, last_wait: SimDuration) {
         let (snapshot, layout, myself) = (self.snapshot, self.layout, self.myself());
-        let is_marked = |row: &Row| row.has("fail") || row.has("fail?");
+        let is_marked = |row: &NodeEntry| row.has("fail") || row.has("fail?");
         for node in layout.select(|row| !row.is_connected && !is_marked(row)) {
             self.verb("kill", node);
         }
@@ -223,7 +224,8 @@ impl Script<'_> {
             self.steps.push(format!("$ restart {} without nodes.conf", port(node)));
         }
         // A FAIL master that answers pings again keeps the flag for two node timeouts.
-        let is_back = |row: &Row| row.has("fail") && row.is_connected && row.ping_sent_ms == 0;
+        let is_back =
+            |row: &NodeEntry| row.has("fail") && row.is_connected && row.ping_sent_ms == 0;
         for node in layout.select(|row| is_back(row) && !row.slots.is_empty()) {
             self.verb("resume", node);
         }

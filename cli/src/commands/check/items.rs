@@ -26,17 +26,17 @@ pub const ITEMS: &[Item] = &[
     Item {
         title: "Replicas have a password for their master.",
         remedy: "CONFIG SET masterauth PASSWORD, on all nodes; with users, masteruser too",
-        open: |node| is(node.setting("masterauth")?.is_empty(), "masterauth is empty"),
+        open: |node| open_if(node.setting("masterauth")?.is_empty(), "masterauth is empty"),
     },
     Item {
         title: "Connections of clients are encrypted.",
         remedy: "set tls-port, a certificate and a key, and then port 0",
         open: |node| match (node.setting("tls-port"), node.setting("port")) {
-            (Ok("0"), _) => is(true, "tls-port is 0"),
-            (Err(_), _) | (_, Err(_)) if node.is_plain => is(true, "it answers without TLS"),
+            (Ok("0"), _) => open_if(true, "tls-port is 0"),
+            (Err(_), _) | (_, Err(_)) if node.is_plain => open_if(true, "it answers without TLS"),
             (_, port) => {
                 let port = port?;
-                is(port != "0", &format!("port {port} takes connections without TLS"))
+                open_if(port != "0", &format!("port {port} takes connections without TLS"))
             }
         },
     },
@@ -52,24 +52,24 @@ pub const ITEMS: &[Item] = &[
             for name in needed {
                 off.extend((!has_tls || !node.is_on(name)?).then_some(name));
             }
-            is(!off.is_empty(), &format!("no {}", off.join(", no ")))
+            open_if(!off.is_empty(), &format!("no {}", off.join(", no ")))
         },
     },
     Item {
         title: "Each program has its own user with rules.",
         remedy: "ACL SETUSER NAME on >PASSWORD ~KEYS +COMMANDS",
         open: |node| {
-            let is_limited = |user: &User| user.name != "default" && !user.may_all;
+            let is_limited = |user: &User| user.name != "default" && !user.is_unrestricted;
             let has_own = node.users.as_ref()?.iter().any(is_limited);
-            is(!has_own, "there is no user with rules")
+            open_if(!has_own, "there is no user with rules")
         },
     },
     Item {
         title: "The user default has only a few rights, or is off.",
         remedy: "ACL SETUSER default off; first give the replicas a user",
         open: |node| {
-            let is_free = |user: &User| user.name == "default" && user.may_all;
-            is(node.users.as_ref()?.iter().any(is_free), "default may do everything")
+            let is_free = |user: &User| user.name == "default" && user.is_unrestricted;
+            open_if(node.users.as_ref()?.iter().any(is_free), "default may do everything")
         },
     },
     Item {
@@ -78,37 +78,37 @@ pub const ITEMS: &[Item] = &[
         open: |node| {
             // The logged-in user is taken to be the administrator and is exempt, unless it is
             // `default`.
-            let asker = node.asker.as_ref()?;
+            let asker = node.current_user.as_ref()?;
             let is_ordinary = |user: &&User| user.name == "default" || user.name != *asker;
-            let mut told = Vec::new();
+            let mut reasons = Vec::new();
             for user in node.users.as_ref()?.iter().filter(is_ordinary) {
                 let commands = user.dangerous.as_ref()?.join(", ");
-                told.extend(is(
+                reasons.extend(open_if(
                     !commands.is_empty(),
                     &format!("{} can send {commands}", user.name),
                 )?);
             }
-            is(!told.is_empty(), &told.join("; "))
+            open_if(!reasons.is_empty(), &reasons.join("; "))
         },
     },
     Item {
         title: "Nodes listen only on private addresses.",
         remedy: "bind, with the private address of the machine",
         open: |node| {
-            Ok(open_places(node.setting("bind")?).map(|places| format!("bind is {places}")))
+            Ok(public_addresses(node.setting("bind")?).map(|places| format!("bind is {places}")))
         },
     },
     Item {
         title: "Protected mode is on.",
         remedy: "protected-mode yes",
-        open: |node| is(!node.is_on("protected-mode")?, "protected-mode is no"),
+        open: |node| open_if(!node.is_on("protected-mode")?, "protected-mode is no"),
     },
     Item {
         title: "Only nodes reach the bus ports.",
         remedy: "bind, with a private address; and a firewall that lets only the nodes in",
         open: |node| {
             let has_bus = node.is_on("cluster-enabled")?;
-            let places = open_places(node.setting("bind")?).filter(|_| has_bus);
+            let places = public_addresses(node.setting("bind")?).filter(|_| has_bus);
             Ok(places.map(|places| format!("port {} listens on {places}, too", bus_port(node))))
         },
     },
@@ -121,12 +121,12 @@ pub const ITEMS: &[Item] = &[
             let mut on = Vec::new();
             for name in SETTINGS {
                 let Ok(value) = node.setting(name) else { continue };
-                on.extend(is(value != "no", &format!("{name} is {value}"))?);
+                on.extend(open_if(value != "no", &format!("{name} is {value}"))?);
             }
             if on.is_empty() {
                 SETTINGS.into_iter().try_for_each(|name| node.setting(name).map(drop))?;
             }
-            is(!on.is_empty(), &on.join(", "))
+            open_if(!on.is_empty(), &on.join(", "))
         },
     },
     Item {
@@ -136,7 +136,7 @@ pub const ITEMS: &[Item] = &[
     },
 ];
 
-fn is(open: bool, why: &str) -> Known<Option<String>> {
+fn open_if(open: bool, why: &str) -> Known<Option<String>> {
     Ok(open.then(|| why.to_owned()))
 }
 
@@ -146,7 +146,7 @@ fn names<'a>(users: impl Iterator<Item = &'a User>, do_what: &str) -> Option<Str
 }
 
 /// Returns the non-private addresses in a `bind` setting, or `None` if all are private.
-fn open_places(bind: &str) -> Option<String> {
+fn public_addresses(bind: &str) -> Option<String> {
     if bind.trim().is_empty() {
         return Some("all addresses".to_owned());
     }
@@ -178,11 +178,14 @@ mod tests {
     use super::*;
 
     fn node() -> Node {
-        Node { asker: Ok("admin".to_owned()), ..Node::unreached(String::new(), "no".to_owned()) }
+        Node {
+            current_user: Ok("admin".to_owned()),
+            ..Node::unreachable(String::new(), "no".to_owned())
+        }
     }
 
     #[test]
-    fn nothing_is_closed_on_a_node_that_tells_nothing() {
+    fn no_item_passes_on_an_unreachable_node() {
         assert!(ITEMS.iter().all(|item| (item.open)(&node()).is_err()));
     }
 
@@ -203,26 +206,30 @@ mod tests {
             ("0.0.0.0", Some("0.0.0.0")),
             ("", Some("all addresses")),
         ] {
-            assert_eq!(open_places(bind).as_deref(), open, "{bind}");
+            assert_eq!(public_addresses(bind).as_deref(), open, "{bind}");
         }
     }
 
     #[test]
-    fn who_looks_after_the_cluster_may_do_so() {
+    fn the_admin_user_may_run_dangerous_commands() {
         let ordinary = ITEMS.iter().find(|item| item.title.starts_with("Ordinary")).unwrap();
         let user = |name: &str, dangerous: &[&'static str]| User {
             name: name.to_owned(),
             needs_password: true,
-            may_all: !dangerous.is_empty(),
+            is_unrestricted: !dangerous.is_empty(),
             dangerous: Ok(dangerous.to_vec()),
         };
         let verdict = |asker: &str, users| {
-            (ordinary.open)(&Node { asker: Ok(asker.to_owned()), users: Ok(users), ..node() })
+            (ordinary.open)(&Node {
+                current_user: Ok(asker.to_owned()),
+                users: Ok(users),
+                ..node()
+            })
         };
         assert_eq!(verdict("admin", vec![user("admin", &["KEYS"]), user("app", &[])]), Ok(None));
         let shop = verdict("admin", vec![user("shop", &["KEYS", "DEBUG"])]);
-        assert_eq!(shop, is(true, "shop can send KEYS, DEBUG"));
+        assert_eq!(shop, open_if(true, "shop can send KEYS, DEBUG"));
         let default = verdict("default", vec![user("default", &["KEYS"])]);
-        assert_eq!(default, is(true, "default can send KEYS"));
+        assert_eq!(default, open_if(true, "default can send KEYS"));
     }
 }

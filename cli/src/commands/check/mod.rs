@@ -10,8 +10,8 @@ use std::io::Write;
 use clap::Parser;
 use hashslot::failure::Failure;
 use hashslot::output;
-use hashslot::real::{Endpoint, Row, Topology, Trouble};
-use hashslot::terminal::{Ink, Terminal, harmless};
+use hashslot::real::{Endpoint, LiveError, NodeEntry, Topology};
+use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::store::Reply;
 use hashslot_core::view::counted;
 use serde::Serialize;
@@ -52,17 +52,17 @@ pub struct CheckArgs {
 
 /// The result of one checklist item, with the nodes that fail it.
 #[derive(Debug, Serialize)]
-struct Found {
+struct ItemResult {
     item: usize,
     title: &'static str,
-    open: Vec<Open>,
+    open: Vec<NodeFinding>,
     /// The nodes on which the item could not be checked.
-    unchecked: Vec<Open>,
+    unchecked: Vec<NodeFinding>,
     remedy: &'static str,
 }
 
 #[derive(Debug, Serialize)]
-struct Open {
+struct NodeFinding {
     node: String,
     why: String,
 }
@@ -70,12 +70,12 @@ struct Open {
 #[derive(Debug, Serialize)]
 struct Report {
     nodes: Vec<String>,
-    items: Vec<Found>,
+    items: Vec<ItemResult>,
 }
 
 pub fn run(args: &CheckArgs) -> Result<(), Failure> {
-    let nodes = args.remote.resolve().and_then(|remote| ask_all(&remote));
-    let nodes = nodes.map_err(|trouble| Failure::usage(harmless(&trouble.to_string())))?;
+    let nodes = args.remote.resolve().and_then(|remote| query_all(&remote));
+    let nodes = nodes.map_err(|err| Failure::usage(sanitize(&err.to_string())))?;
     let report = Report::of(&nodes);
     match args.json {
         true => writeln!(output::stdout(), "{}", serde_json::to_string(&report)?)?,
@@ -90,33 +90,33 @@ pub fn run(args: &CheckArgs) -> Result<(), Failure> {
 }
 
 /// Queries every node of the cluster, or only the given server if cluster mode is disabled.
-fn ask_all(remote: &Remote) -> Result<Vec<Node>, Trouble> {
+fn query_all(remote: &Remote) -> Result<Vec<Node>, LiveError> {
     let mut line = remote.open()?;
-    let mut nodes = vec![Node::ask(&mut line)?];
-    let view = match line.say(&["CLUSTER", "NODES"])? {
+    let mut nodes = vec![Node::query(&mut line)?];
+    let view = match line.send(&["CLUSTER", "NODES"])? {
         Reply::Error(error) if error.contains("cluster support disabled") => return Ok(nodes),
         Reply::Bulk(table) => Topology::parse(&String::from_utf8_lossy(&table)),
         _ => None,
     };
     let Some(view) = view else {
         let why = "CLUSTER NODES cannot be read".to_owned();
-        nodes.push(Node::unreached("the other nodes".to_owned(), why));
+        nodes.push(Node::unreachable("the other nodes".to_owned(), why));
         return Ok(nodes);
     };
     let peers = view.rows.iter().filter(|row| !row.has("myself") && !row.has("handshake"));
-    nodes.extend(peers.map(|row| ask_peer(remote, row)));
+    nodes.extend(peers.map(|row| query_peer(remote, row)));
     nodes.sort_by(|one, other| one.address.cmp(&other.address));
     Ok(nodes)
 }
 
-fn ask_peer(remote: &Remote, row: &Row) -> Node {
+fn query_peer(remote: &Remote, row: &NodeEntry) -> Node {
     let Some(endpoint) = Endpoint::parse(&row.address).filter(|it| it.port != 0) else {
-        return Node::unreached(row.id.to_string(), "its address is not known".to_owned());
+        return Node::unreachable(row.id.to_string(), "its address is not known".to_owned());
     };
     let address = format!("{}:{}", endpoint.host, endpoint.port);
     hashslot::progress::set(&*address);
-    let asked = remote.open_peer(&endpoint).and_then(|mut line| Node::ask(&mut line));
-    asked.unwrap_or_else(|trouble| Node::unreached(address, trouble.to_string()))
+    let asked = remote.open_peer(&endpoint).and_then(|mut line| Node::query(&mut line));
+    asked.unwrap_or_else(|err| Node::unreachable(address, err.to_string()))
 }
 
 impl Report {
@@ -124,13 +124,13 @@ impl Report {
         let found = ITEMS.iter().zip(1..).map(|(item, number)| {
             let (mut open, mut unchecked) = (Vec::new(), Vec::new());
             for node in nodes {
-                let at = |why| Open { node: node.address.clone(), why };
+                let at = |why| NodeFinding { node: node.address.clone(), why };
                 match (item.open)(node) {
                     Ok(why) => open.extend(why.map(at)),
                     Err(why) => unchecked.push(at(why)),
                 }
             }
-            Found { item: number, title: item.title, open, unchecked, remedy: item.remedy }
+            ItemResult { item: number, title: item.title, open, unchecked, remedy: item.remedy }
         });
         Report {
             nodes: nodes.iter().map(|it| it.address.clone()).collect(),
@@ -147,7 +147,7 @@ impl Report {
 
     fn show(&self, terminal: &Terminal) -> std::io::Result<()> {
         let (all, (open, unchecked), mut out) = (self.items.len(), self.counts(), output::stdout());
-        let ink = if open + unchecked == 0 { Ink::Good } else { Ink::Bad };
+        let ink = if open + unchecked == 0 { Style::Good } else { Style::Bad };
         let verdict = terminal.paint(ink, &format!("{open} of {all} items are open"));
         write!(out, "{verdict} on {}.", counted(self.nodes.len() as u64, "node"))?;
         match unchecked {
@@ -155,13 +155,13 @@ impl Report {
             _ => writeln!(out, " {} could not be checked.", counted(unchecked as u64, "item"))?,
         }
         for found in self.items.iter().filter(|found| found.is_notable()) {
-            writeln!(out, "\n{:2}  {}", found.item, terminal.paint(Ink::Strong, found.title))?;
+            writeln!(out, "\n{:2}  {}", found.item, terminal.paint(Style::Strong, found.title))?;
             for (state, list) in [("open", &found.open), ("could not be checked", &found.unchecked)]
             {
                 for (why, nodes) in by_reason(list) {
                     let is_all = nodes.len() == self.nodes.len();
                     let place = if is_all { "all nodes".to_owned() } else { nodes.join(", ") };
-                    writeln!(out, "    {state}: {}", harmless(&format!("{why} ({place})")))?;
+                    writeln!(out, "    {state}: {}", sanitize(&format!("{why} ({place})")))?;
                 }
             }
             if !found.open.is_empty() {
@@ -175,14 +175,14 @@ impl Report {
     }
 }
 
-impl Found {
+impl ItemResult {
     fn is_notable(&self) -> bool {
         !self.open.is_empty() || !self.unchecked.is_empty()
     }
 }
 
 /// Groups node addresses by reason.
-fn by_reason(list: &[Open]) -> Vec<(&str, Vec<&str>)> {
+fn by_reason(list: &[NodeFinding]) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
     for open in list {
         match reasons.iter_mut().find(|(why, _)| *why == open.why) {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use hashslot::real::Trouble;
+use hashslot::real::LiveError;
 use hashslot_core::store::Reply;
 
 use crate::release::Release;
-use crate::remote::Line;
+use crate::remote::NodeConnection;
 
 /// A value, or why it could not be read.
 pub type Known<T> = Result<T, String>;
@@ -31,7 +31,7 @@ pub struct Node {
     pub settings: Known<BTreeMap<String, String>>,
     pub users: Known<Vec<User>>,
     /// The logged-in user (`ACL WHOAMI`).
-    pub asker: Known<String>,
+    pub current_user: Known<String>,
     pub release: Known<Release>,
 }
 
@@ -41,39 +41,39 @@ pub struct User {
     pub name: String,
     pub needs_password: bool,
     /// Whether the user may run all commands on all keys.
-    pub may_all: bool,
+    pub is_unrestricted: bool,
     /// The dangerous commands that this user may run.
     pub dangerous: Known<Vec<&'static str>>,
 }
 
 impl Node {
-    pub fn ask(line: &mut Line) -> Result<Node, Trouble> {
-        let settings = texts(line, &["CONFIG", "GET", "*"])?.map(|texts| {
+    pub fn query(line: &mut NodeConnection) -> Result<Node, LiveError> {
+        let settings = query_strings(line, &["CONFIG", "GET", "*"])?.map(|texts| {
             texts.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect()
         });
-        let mut users: Known<Vec<User>> = texts(line, &["ACL", "LIST"])?
+        let mut users: Known<Vec<User>> = query_strings(line, &["ACL", "LIST"])?
             .map(|rules| rules.iter().filter_map(|rules| User::read(rules)).collect());
         for user in users.iter_mut().flatten() {
             user.dangerous = dangerous(line, &user.name)?;
         }
-        let asker = texts(line, &["ACL", "WHOAMI"])?.map(|texts| texts.concat());
-        let release = texts(line, &["INFO", "server"])?.and_then(|texts| {
+        let current_user = query_strings(line, &["ACL", "WHOAMI"])?.map(|texts| texts.concat());
+        let release = query_strings(line, &["INFO", "server"])?.and_then(|texts| {
             let release = Some(Release::read(&texts.concat())).filter(|it| !it.version.is_empty());
             release.ok_or_else(|| "INFO names no version".to_owned())
         });
         let (address, is_plain) = (line.address.clone(), !line.is_tls);
-        Ok(Node { address, is_reached: true, is_plain, settings, users, asker, release })
+        Ok(Node { address, is_reached: true, is_plain, settings, users, current_user, release })
     }
 
     /// Creates the entry for an unreachable node: every field is unknown, with the reason `why`.
-    pub fn unreached(address: String, why: String) -> Node {
+    pub fn unreachable(address: String, why: String) -> Node {
         Node {
             address,
             is_reached: false,
             is_plain: false,
             settings: Err(why.clone()),
             users: Err(why.clone()),
-            asker: Err(why.clone()),
+            current_user: Err(why.clone()),
             release: Err(why),
         }
     }
@@ -90,7 +90,10 @@ impl Node {
 
 /// Sends a command and returns the strings of its reply. The outer error (no reply, or not
 /// authenticated) aborts the check.
-fn texts(line: &mut Line, words: &[&str]) -> Result<Known<Vec<String>>, Trouble> {
+fn query_strings(
+    line: &mut NodeConnection,
+    words: &[&str],
+) -> Result<Known<Vec<String>>, LiveError> {
     fn flatten(reply: Reply) -> Vec<String> {
         match reply {
             Reply::Array(parts) => parts.into_iter().flat_map(flatten).collect(),
@@ -99,9 +102,9 @@ fn texts(line: &mut Line, words: &[&str]) -> Result<Known<Vec<String>>, Trouble>
             _ => vec![String::new()],
         }
     }
-    match line.say(words)? {
+    match line.send(words)? {
         Reply::Error(error) if error.starts_with("NOAUTH") || error.starts_with("DENIED") => {
-            Err(Trouble::new(format!(
+            Err(LiveError::new(format!(
                 "{} lets nobody in without a password: set HASHSLOT_PASSWORD (and HASHSLOT_USER), \
                  or name a file with --password-file",
                 line.address
@@ -118,14 +121,14 @@ fn texts(line: &mut Line, words: &[&str]) -> Result<Known<Vec<String>>, Trouble>
     }
 }
 
-fn dangerous(line: &mut Line, user: &str) -> Result<Known<Vec<&'static str>>, Trouble> {
+fn dangerous(line: &mut NodeConnection, user: &str) -> Result<Known<Vec<&'static str>>, LiveError> {
     // A renamed command also gives an error, so first probe with PING whether DRYRUN works.
-    if let Err(why) = texts(line, &["ACL", "DRYRUN", user, "PING"])? {
+    if let Err(why) = query_strings(line, &["ACL", "DRYRUN", user, "PING"])? {
         return Ok(Err(why));
     }
     let mut allowed = Vec::new();
     for command in DANGEROUS {
-        let answer = texts(line, &[&["ACL", "DRYRUN", user], command].concat())?;
+        let answer = query_strings(line, &[&["ACL", "DRYRUN", user], command].concat())?;
         allowed.extend(answer.is_ok_and(|texts| texts == ["OK"]).then_some(command[0]));
     }
     Ok(Ok(allowed))
@@ -140,7 +143,7 @@ impl User {
         has("on").then(|| User {
             name: words.get(1).copied().unwrap_or_default().to_owned(),
             needs_password: !has("nopass"),
-            may_all: has("~*") && has("+@all") && !limits,
+            is_unrestricted: has("~*") && has("+@all") && !limits,
             dangerous: Ok(Vec::new()),
         })
     }
@@ -154,10 +157,12 @@ mod tests {
     fn a_user_is_read_as_the_server_writes_it() {
         let default = User::read("user default on nopass ~* &* +@all").unwrap();
         assert_eq!((default.name.as_str(), default.needs_password), ("default", false));
-        assert!(default.may_all);
+        assert!(default.is_unrestricted);
         let app = User::read("user app on #2d7116 ~cart:* resetchannels -@all +@read").unwrap();
-        assert!(app.needs_password && !app.may_all);
-        assert!(!User::read("user app on #2d7116 ~* &* +@all -@dangerous").unwrap().may_all);
+        assert!(app.needs_password && !app.is_unrestricted);
+        assert!(
+            !User::read("user app on #2d7116 ~* &* +@all -@dangerous").unwrap().is_unrestricted
+        );
         assert_eq!(User::read("user default off nopass ~* &* +@all"), None);
     }
 }

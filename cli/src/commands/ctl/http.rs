@@ -12,21 +12,21 @@ use ureq::http::Response;
 use ureq::{Agent, Body, Error};
 
 /// The response size limit; high because a saved run may be large.
-const ANSWER_BYTES_MAX: u64 = 1 << 30;
-const PATIENCE: Duration = Duration::from_secs(60);
+const RESPONSE_BYTES_MAX: u64 = 1 << 30;
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A client for the HTTP API of `hashslot serve --redis`.
-pub struct Server {
+pub struct ApiClient {
     agent: Agent,
     url: String,
     login: Option<String>,
 }
 
-impl Server {
-    pub fn new(url: &str, secret: Option<String>) -> Server {
+impl ApiClient {
+    pub fn new(url: &str, secret: Option<String>) -> ApiClient {
         let config = Agent::config_builder()
             .http_status_as_error(false)
-            .timeout_global(Some(PATIENCE))
+            .timeout_global(Some(REQUEST_TIMEOUT))
             .proxy(None)
             .build();
         let credentials = url.split_once("://").and_then(|(_, rest)| rest.rsplit_once('@'));
@@ -35,7 +35,7 @@ impl Server {
         let url = format!("{}/", without_credentials(url).trim_end_matches('/'));
         let login =
             secret.map(|secret| format!("Basic {}", STANDARD.encode(format!("default:{secret}"))));
-        Server { agent: config.into(), url, login }
+        ApiClient { agent: config.into(), url, login }
     }
 
     pub fn get(&self, path: &str) -> Result<Value, Failure> {
@@ -60,29 +60,29 @@ impl Server {
     }
 
     fn json(&self, text: &str) -> Result<Value, Failure> {
-        serde_json::from_str(text).map_err(|_| self.is_another())
+        serde_json::from_str(text).map_err(|_| self.wrong_server())
     }
 
-    fn read(&self, answer: Result<Response<Body>, Error>) -> Result<String, Failure> {
-        let mut answer = answer.map_err(|error| {
+    fn read(&self, response: Result<Response<Body>, Error>) -> Result<String, Failure> {
+        let mut response = response.map_err(|error| {
             Failure::new(format!(
                 "no served cluster answers at {} ({error}): start one with `hashslot serve \
                  --redis`, or give its address with --at URL",
                 self.url
             ))
         })?;
-        let is_fine = answer.status().is_success();
-        let body = answer.body_mut().with_config().limit(ANSWER_BYTES_MAX);
-        let text = body.read_to_string().map_err(|_| self.is_another())?;
+        let is_fine = response.status().is_success();
+        let body = response.body_mut().with_config().limit(RESPONSE_BYTES_MAX);
+        let text = body.read_to_string().map_err(|_| self.wrong_server())?;
         if is_fine {
             return Ok(text);
         }
-        let problem: Value = serde_json::from_str(&text).map_err(|_| self.is_another())?;
+        let problem: Value = serde_json::from_str(&text).map_err(|_| self.wrong_server())?;
         let word = |name: &str| problem[name].as_str().unwrap_or_default().to_owned();
         Err(Failure::new(format!("{}: {}", word("error"), word("help"))))
     }
 
-    fn is_another(&self) -> Failure {
+    fn wrong_server(&self) -> Failure {
         Failure::new(format!(
             "the server at {} serves no cluster: start one with `hashslot serve --redis`, or give \
              its address with --at URL",

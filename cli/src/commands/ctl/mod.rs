@@ -12,11 +12,11 @@ use hashslot::failure::Failure;
 use hashslot::file::{first_line, save_run};
 use hashslot::overwritten;
 use hashslot::serve::resp::speed_percent;
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 use hashslot_core::sim::step::VERBS;
 use serde_json::{Value, json};
 
-use http::Server;
+use http::ApiClient;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -43,12 +43,12 @@ pub struct CtlArgs {
     #[command(subcommand)]
     verb: Verb,
     #[command(flatten)]
-    to: To,
+    to: ConnectionArgs,
 }
 
 /// To whom, and how it is shown.
 #[derive(Debug, Args)]
-struct To {
+struct ConnectionArgs {
     /// Where the page of the served cluster is
     #[arg(long, global = true, value_name = "URL", default_value = "http://127.0.0.1:7878/")]
     #[arg(value_hint = ValueHint::Url)]
@@ -108,8 +108,8 @@ pub fn run(args: &CtlArgs) -> Result<(), Failure> {
         let password_file = ("--password-file", args.to.password_file.as_deref());
         overwritten::refuse(("save FILE", Some(file)), password_file)?;
     }
-    let server = Server::new(&args.to.at, args.to.secret()?);
-    let (answer, lines): (Value, fn(&Value) -> Vec<String>) = match &args.verb {
+    let server = ApiClient::new(&args.to.at, args.to.secret()?);
+    let (response, lines): (Value, fn(&Value) -> Vec<String>) = match &args.verb {
         Verb::Status => (server.get("api/status")?, show::status),
         Verb::Do { line } => (server.post("api/do", &json!({ "line": line }))?, show::printed),
         Verb::Pause => (server.post("api/clock", &json!({ "paused": true }))?, show::clock),
@@ -132,11 +132,11 @@ pub fn run(args: &CtlArgs) -> Result<(), Failure> {
         Verb::Other(words) => return Err(unknown(words)),
     };
     match args.to.json {
-        true => show::print(&[serde_json::to_string(&answer)?])?,
-        false if show::refusal(&answer).is_none() => show::print(&lines(&answer))?,
+        true => show::print(&[serde_json::to_string(&response)?])?,
+        false if show::refusal(&response).is_none() => show::print(&lines(&response))?,
         false => {}
     }
-    match show::refusal(&answer) {
+    match show::refusal(&response) {
         Some(reason) => Err(Failure::new(reason)),
         None => Ok(()),
     }
@@ -145,16 +145,16 @@ pub fn run(args: &CtlArgs) -> Result<(), Failure> {
 /// Returns the usage error for an unknown subcommand, suggesting `ctl do`, since it is most likely
 /// a script line.
 fn unknown(words: &[String]) -> Failure {
-    let line = harmless(&words.join(" "));
+    let line = sanitize(&words.join(" "));
     let is_verb = VERBS.iter().any(|verb| words.first().is_some_and(|word| word == verb.name));
     let prompt = if is_verb { "$ " } else { "" };
     Failure::usage(format!(
         "ctl has no command {}; to run a line, write: hashslot ctl do '{prompt}{line}'",
-        words.first().map(|word| harmless(word)).unwrap_or_default()
+        words.first().map(|word| sanitize(word)).unwrap_or_default()
     ))
 }
 
-impl To {
+impl ConnectionArgs {
     fn secret(&self) -> Result<Option<String>, Failure> {
         let Some(path) = &self.password_file else {
             return Ok(std::env::var("HASHSLOT_PASSWORD").ok());

@@ -14,11 +14,11 @@ pub fn print(lines: &[String]) -> Result<(), Failure> {
     Ok(out.flush()?)
 }
 
-pub fn status(answer: &Value) -> Vec<String> {
-    let mut lines = clock(answer);
-    let clients = &answer["clients"];
+pub fn status(response: &Value) -> Vec<String> {
+    let mut lines = clock(response);
+    let clients = &response["clients"];
     lines.push(format!("clients: {} connected", clients["connected"]));
-    for node in list(&answer["nodes"]) {
+    for node in list(&response["nodes"]) {
         if node["truth"] == "Gone" {
             lines.push(format!("{}: gone", node["port"]));
             continue;
@@ -32,13 +32,13 @@ pub fn status(answer: &Value) -> Vec<String> {
         let (port, slots, keys) = (&node["port"], &node["slots"], &node["keys"]);
         lines.push(format!("{port}: {truth}, {role}, state {state}, {slots} slots, {keys} keys"));
     }
-    let troubles = list(&answer["troubles"]).iter().map(|trouble| format!("! {}", text(trouble)));
+    let troubles = list(&response["troubles"]).iter().map(|trouble| format!("! {}", text(trouble)));
     lines.extend(troubles);
     lines
 }
 
-pub fn clock(answer: &Value) -> Vec<String> {
-    let clock = &answer["clock"];
+pub fn clock(response: &Value) -> Vec<String> {
+    let clock = &response["clock"];
     let flow = match clock["paused"].as_bool() {
         Some(true) => "paused".to_owned(),
         Some(false) | None => format!("{} times real time", clock["speed"]),
@@ -52,40 +52,40 @@ pub fn clock(answer: &Value) -> Vec<String> {
     vec![line]
 }
 
-pub fn printed(answer: &Value) -> Vec<String> {
-    list(&answer["printed"]).iter().map(|line| text(line).to_owned()).collect()
+pub fn printed(response: &Value) -> Vec<String> {
+    list(&response["printed"]).iter().map(|line| text(line).to_owned()).collect()
 }
 
 /// Returns the reason if a line was valid but the cluster refused it.
-pub fn refusal(answer: &Value) -> Option<&str> {
-    let first = answer["printed"].get(0)?.as_str()?;
+pub fn refusal(response: &Value) -> Option<&str> {
+    let first = response["printed"].get(0)?.as_str()?;
     first.strip_prefix("(refused) ")
 }
 
-pub fn events(answer: &Value) -> Vec<String> {
-    list(&answer["events"])
+pub fn events(response: &Value) -> Vec<String> {
+    list(&response["events"])
         .iter()
-        .map(|event| format!("{}  {}", event["position"], told(event)))
+        .map(|event| format!("{}  {}", event["position"], format_event(event)))
         .collect()
 }
 
-pub fn why(answer: &Value) -> Vec<String> {
+pub fn why(response: &Value) -> Vec<String> {
     let mut lines = Vec::new();
-    for reason in list(&answer["why"]) {
+    for reason in list(&response["why"]) {
         let lead = if lines.is_empty() { "" } else { "because: " };
-        lines.push(format!("{lead}{}", told(&reason["told"])));
+        lines.push(format!("{lead}{}", format_event(&reason["told"])));
         let also = list(&reason["also"]).iter();
-        lines.extend(also.map(|also| format!("    with: {}", told(also))));
+        lines.extend(also.map(|also| format!("    with: {}", format_event(also))));
     }
     lines
 }
 
-pub fn saved(answer: &Value) -> Vec<String> {
-    vec![format!("{} bytes are in {}", answer["bytes"], text(&answer["file"]))]
+pub fn saved(response: &Value) -> Vec<String> {
+    vec![format!("{} bytes are in {}", response["bytes"], text(&response["file"]))]
 }
 
 /// Formats an event, as in `+6.310 s 7000 marks 7001 PFAIL`.
-fn told(event: &Value) -> String {
+fn format_event(event: &Value) -> String {
     let micros = event["elapsed"].as_u64().unwrap_or_default();
     format!("+{}.{:03} s {}", micros / 1_000_000, micros / 1_000 % 1_000, text(&event["text"]))
 }

@@ -13,7 +13,7 @@ use clap::{Parser, ValueEnum, ValueHint};
 use hashslot::archive::{self, zipped};
 use hashslot::failure::Failure;
 use hashslot::output;
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 use serde_json::{Value, json};
 
 const EXAMPLES: &str = "\
@@ -62,7 +62,7 @@ pub fn run(args: &EditorArgs) -> Result<(), Failure> {
         Some(Part::Schema) => write!(out, "{SCHEMA}")?,
         None => {
             archive::write(&args.file, &extension())?;
-            writeln!(out, "wrote  {}", harmless(&args.file.display().to_string()))?;
+            writeln!(out, "wrote  {}", sanitize(&args.file.display().to_string()))?;
         }
     }
     Ok(())

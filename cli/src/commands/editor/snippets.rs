@@ -20,24 +20,24 @@ pub fn snippets() -> Value {
             json!({
                 "prefix": [format!("{FENCE}{kind}"), kind],
                 "description": "A block for a lesson of hashslot, with an example",
-                "body": body.lines().map(plain).collect::<Vec<_>>(),
+                "body": body.lines().map(escape).collect::<Vec<_>>(),
             }),
         );
         rest = after;
     }
-    all.extend(VERBS.iter().map(|verb| (format!("verb {}", verb.name), offer(verb))));
+    all.extend(VERBS.iter().map(|verb| (format!("verb {}", verb.name), verb_snippet(verb))));
     Value::Object(all)
 }
 
 /// Builds a verb's snippet from its example, with a tab stop at each number.
-fn offer(verb: &Verb) -> Value {
+fn verb_snippet(verb: &Verb) -> Value {
     let mut stops = 0;
     let mut word = |word: &str| {
         if !word.starts_with(|c: char| c.is_ascii_digit()) {
-            return plain(word);
+            return escape(word);
         }
         stops += 1;
-        format!("${{{stops}:{}}}", plain(word))
+        format!("${{{stops}:{}}}", escape(word))
     };
     let example = verb.example.trim_start_matches("$ ");
     json!({
@@ -48,7 +48,7 @@ fn offer(verb: &Verb) -> Value {
 }
 
 /// Escapes the characters that are special in snippet syntax.
-fn plain(text: &str) -> String {
+fn escape(text: &str) -> String {
     text.replace('\\', "\\\\").replace('$', "\\$").replace('}', "\\}")
 }
 

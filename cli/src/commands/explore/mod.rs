@@ -13,12 +13,12 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::profile;
-use hashslot_core::analysis::{Quarry, Search, Story, Tactic, Terrain};
-use hashslot_core::base::Span;
+use hashslot_core::analysis::{ClusterSpec, LessonText, Property, Search, SearchStrategy};
+use hashslot_core::base::SimDuration;
 use hashslot_core::node::{BrokenRule, Version};
 use hashslot_core::sim::condition::Condition;
 
-use crate::analysis_runner::{complete, pursue};
+use crate::analysis_runner::{complete, run_with};
 use report::{Report, best_of};
 use shard::Shard;
 
@@ -49,13 +49,13 @@ Exit codes:
 #[command(after_help = EXAMPLES)]
 pub struct ExploreArgs {
     /// What to look for; without it, every hazard
-    #[arg(long, value_name = "TROUBLE", value_parser = troubles())]
-    find: Vec<Quarry>,
+    #[arg(long, value_name = "TROUBLE", value_parser = property_parser())]
+    find: Vec<Property>,
     /// Look for a run in which a condition holds, as in '7004 is master'
     #[arg(long, value_name = "CONDITION", value_parser = Condition::parse)]
     until: Vec<Condition>,
     /// Break a rule on purpose, and look for a broken invariant
-    #[arg(long = "break", value_name = "RULE", value_parser = rules())]
+    #[arg(long = "break", value_name = "RULE", value_parser = rule_parser())]
     broken_rule: Option<BrokenRule>,
     /// Instead of random faults, try every order of messages in which at most N are late
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=2))]
@@ -72,7 +72,7 @@ pub struct ExploreArgs {
     link: Option<String>,
     /// Give up after this time
     #[arg(long, value_name = "SPAN", default_value = "60s")]
-    within: Span,
+    within: SimDuration,
     /// Give up after so many seeds, whatever time they take
     #[arg(long, value_name = "N", conflicts_with = "within")]
     runs: Option<u64>,
@@ -92,7 +92,7 @@ pub struct ExploreArgs {
     replicas: Option<u16>,
     /// cluster-node-timeout of every node, as in 5s or 1500ms
     #[arg(long, value_name = "SPAN", default_value = "2s")]
-    node_timeout: Span,
+    node_timeout: SimDuration,
     /// Whose rules the nodes follow
     #[arg(long, value_name = "SERVER", default_value = "redis-7.0")]
     #[arg(value_parser = profile::parser())]
@@ -102,13 +102,13 @@ pub struct ExploreArgs {
     json: bool,
 }
 
-fn troubles() -> impl TypedValueParser<Value = Quarry> {
-    let all = Quarry::HAZARDS.into_iter().chain([Quarry::Invariant]);
-    let all = all.map(|one| PossibleValue::new(one.name()).help(Story::of(one).about));
-    PossibleValuesParser::new(all).try_map(|name| name.parse::<Quarry>())
+fn property_parser() -> impl TypedValueParser<Value = Property> {
+    let all = Property::HAZARDS.into_iter().chain([Property::Invariant]);
+    let all = all.map(|one| PossibleValue::new(one.name()).help(LessonText::of(one).about));
+    PossibleValuesParser::new(all).try_map(|name| name.parse::<Property>())
 }
 
-fn rules() -> impl TypedValueParser<Value = BrokenRule> {
+fn rule_parser() -> impl TypedValueParser<Value = BrokenRule> {
     PossibleValuesParser::new(BrokenRule::ALL.map(|(name, _)| name))
         .try_map(|name| BrokenRule::named(&name).ok_or("there is no such rule"))
 }
@@ -116,14 +116,14 @@ fn rules() -> impl TypedValueParser<Value = BrokenRule> {
 pub fn run(args: &ExploreArgs) -> Result<(), Failure> {
     let mut report = Report::new(args)?;
     if !args.merge.is_empty() {
-        return report.tell(&best_of(&args.merge)?);
+        return report.print_new(&best_of(&args.merge)?);
     }
     let mut search = args.search().map_err(Failure::usage)?;
-    let (begun, is_interrupted) = (Instant::now(), hear_ctrl_c()?);
+    let (begun, is_interrupted) = (Instant::now(), install_ctrl_c_handler()?);
     let within = Duration::from_micros(args.within.micros());
     let mut played = 0;
-    pursue(&mut search, |search| {
-        report.tell(search.settled())?;
+    run_with(&mut search, |search| {
+        report.print_new(search.settled())?;
         let is_over = is_interrupted.load(Ordering::Relaxed)
             || args.runs.is_none() && begun.elapsed() >= within;
         // A run that is being shrunk is already a result, so stop only between seeds.
@@ -132,7 +132,7 @@ pub fn run(args: &ExploreArgs) -> Result<(), Failure> {
     })?;
     search.wind_up();
     complete(&mut search)?;
-    report.tell(search.found())?;
+    report.print_new(search.found())?;
     let missing: Vec<String> = search.missing().map(String::from).collect();
     if missing.is_empty() {
         return Ok(());
@@ -149,15 +149,15 @@ impl ExploreArgs {
         let ExploreArgs { masters, node_timeout, broken_rule, .. } = *self;
         // Election rules matter only when replicas compete.
         let (replicas, usual) = match broken_rule {
-            Some(_) => (2, &[Quarry::Invariant][..]),
-            None => (1, &Quarry::HAZARDS[..]),
+            Some(_) => (2, &[Property::Invariant][..]),
+            None => (1, &Property::HAZARDS[..]),
         };
         let replicas = self.replicas.unwrap_or(replicas);
         let terrain =
-            Terrain { masters, replicas, node_timeout, version: self.profile, broken_rule };
+            ClusterSpec { masters, replicas, node_timeout, version: self.profile, broken_rule };
         let mut named = self.find.clone();
-        named.extend(self.until.iter().copied().map(Quarry::Condition));
-        let tactic = self.orders.map_or(Tactic::Random, Tactic::Orders);
+        named.extend(self.until.iter().copied().map(Property::Condition));
+        let tactic = self.orders.map_or(SearchStrategy::Random, SearchStrategy::Orders);
         let seeds = self.shard.seeds(self.seed, self.runs.unwrap_or(u64::MAX));
         Search::new(terrain, tactic, seeds, if named.is_empty() { usual } else { &named })
     }
@@ -165,7 +165,7 @@ impl ExploreArgs {
 
 /// Installs a Ctrl-C handler and returns the flag it sets. A second Ctrl-C exits the process
 /// immediately.
-fn hear_ctrl_c() -> Result<Arc<AtomicBool>, Failure> {
+fn install_ctrl_c_handler() -> Result<Arc<AtomicBool>, Failure> {
     let is_pressed = Arc::new(AtomicBool::new(false));
     let heard = is_pressed.clone();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;

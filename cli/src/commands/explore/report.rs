@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use hashslot::failure::Failure;
 use hashslot::output;
-use hashslot::terminal::{Ink, Terminal, harmless};
-use hashslot_core::analysis::{Found, Quarry};
+use hashslot::terminal::{Style, Terminal, sanitize};
+use hashslot_core::analysis::{Property, SearchFinding};
 use serde::Serialize;
 
 use super::ExploreArgs;
@@ -17,34 +17,41 @@ use crate::commands::variant::{self, page_of};
 pub struct Report<'a> {
     args: &'a ExploreArgs,
     page: Option<&'a str>,
-    told: Vec<Quarry>,
+    reported: Vec<Property>,
 }
 
 #[derive(Serialize)]
 struct Line<'a> {
     #[serde(flatten)]
-    found: &'a Found,
+    found: &'a SearchFinding,
     #[serde(skip_serializing_if = "Option::is_none")]
     link: Option<String>,
 }
 
 impl<'a> Report<'a> {
     pub fn new(args: &'a ExploreArgs) -> Result<Report<'a>, Failure> {
-        Ok(Report { args, page: args.link.as_deref().map(page_of).transpose()?, told: Vec::new() })
+        Ok(Report {
+            args,
+            page: args.link.as_deref().map(page_of).transpose()?,
+            reported: Vec::new(),
+        })
     }
 
     /// Prints the results not yet reported, and writes their lessons if `--out` is given.
-    pub fn tell<'f>(&mut self, all: impl IntoIterator<Item = &'f Found>) -> Result<(), Failure> {
+    pub fn print_new<'f>(
+        &mut self,
+        all: impl IntoIterator<Item = &'f SearchFinding>,
+    ) -> Result<(), Failure> {
         for found in all {
-            if !self.told.contains(&found.trouble) {
-                self.told.push(found.trouble);
-                self.tell_one(found)?;
+            if !self.reported.contains(&found.trouble) {
+                self.reported.push(found.trouble);
+                self.print_one(found)?;
             }
         }
         Ok(())
     }
 
-    fn tell_one(&self, found: &Found) -> Result<(), Failure> {
+    fn print_one(&self, found: &SearchFinding) -> Result<(), Failure> {
         let name = found.trouble.to_string();
         let keep = |folder: &PathBuf| variant::write(folder, &name, &found.lesson);
         let path = self.args.out.as_ref().map(keep).transpose()?;
@@ -53,10 +60,10 @@ impl<'a> Report<'a> {
         if self.args.json {
             return Ok(writeln!(out, "{}", serde_json::to_string(&Line { found, link })?)?);
         }
-        writeln!(out, "{}, seed {}", Terminal::stdout().paint(Ink::Title, &name), found.seed)?;
+        writeln!(out, "{}, seed {}", Terminal::stdout().paint(Style::Title, &name), found.seed)?;
         let written = path.map(|path| format!("written to {}", path.display()));
         for line in found.steps.iter().chain(&written).chain(&link) {
-            writeln!(out, "  {}", harmless(line))?;
+            writeln!(out, "  {}", sanitize(line))?;
         }
         Ok(writeln!(out)?)
     }
@@ -64,7 +71,7 @@ impl<'a> Report<'a> {
 
 /// Reads `explore --json` output and returns the best result for each property, regardless of file
 /// order.
-pub fn best_of(files: &[PathBuf]) -> Result<Vec<Found>, Failure> {
+pub fn best_of(files: &[PathBuf]) -> Result<Vec<SearchFinding>, Failure> {
     let mut best = Vec::new();
     for path in files {
         // Skip non-JSON lines: a container log also holds human-readable messages.
@@ -75,7 +82,7 @@ pub fn best_of(files: &[PathBuf]) -> Result<Vec<Found>, Failure> {
             let wrong = |_| {
                 unreadable(path, &format!("line {number} is not a whole find of `explore --json`"))
             };
-            serde_json::from_str::<Found>(line).map_err(wrong)?.keep_best(&mut best);
+            serde_json::from_str::<SearchFinding>(line).map_err(wrong)?.keep_best(&mut best);
         }
     }
     if best.is_empty() {

@@ -13,11 +13,11 @@ use clap::{Args, Parser, Subcommand, ValueEnum, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
 use hashslot::lessons::{LessonParser, read_lesson};
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 use hashslot::{output, profile};
 use hashslot_core::analysis::deploy::secrets::Secrets;
-use hashslot_core::analysis::deploy::topology::Shape;
-use hashslot_core::analysis::deploy::{NODES_MAX, Plan, compose, kubernetes, script};
+use hashslot_core::analysis::deploy::topology::ClusterShape;
+use hashslot_core::analysis::deploy::{DeployPlan, NODES_MAX, compose, kubernetes, script};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::Stage;
 use hashslot_core::node::Version;
@@ -55,7 +55,7 @@ enum Kind {
     /// A file for Docker Compose, for a cluster on this machine
     Compose {
         #[command(flatten)]
-        what: What,
+        what: ClusterArgs,
         #[command(flatten)]
         image: Image,
         #[command(flatten)]
@@ -67,7 +67,7 @@ enum Kind {
     /// Resources for Kubernetes, for clients in the same Kubernetes cluster
     Kubernetes {
         #[command(flatten)]
-        what: What,
+        what: ClusterArgs,
         #[command(flatten)]
         image: Image,
         /// The namespace of the resources; with --secure, clients in other namespaces need it
@@ -78,7 +78,7 @@ enum Kind {
     /// A shell script that starts redis-server on this machine
     Script {
         #[command(flatten)]
-        what: What,
+        what: ClusterArgs,
         #[command(flatten)]
         ports: Ports,
     },
@@ -130,7 +130,7 @@ enum Clients {
 
 /// Which cluster, and where to.
 #[derive(Debug, Args)]
-struct What {
+struct ClusterArgs {
     /// A lesson, by its number, its name or its file [default: a cluster as the options say]
     #[arg(value_name = "LESSON", value_parser = LessonParser, hide_possible_values = true)]
     lesson: Option<OsString>,
@@ -160,8 +160,8 @@ pub fn run(args: &ExportArgs) -> Result<(), Failure> {
             let names = |count| compose::names(count, ports.first_port);
             let plan = what.plan(ports.first_port, image.image.as_deref(), names)?;
             let clients = match clients {
-                Clients::Host => compose::Clients::Host,
-                Clients::Services => compose::Clients::Services,
+                Clients::Host => compose::ClientLocation::Host,
+                Clients::Services => compose::ClientLocation::Services,
             };
             what.save(&compose::write(&plan, clients))
         }
@@ -186,15 +186,15 @@ fn check_size(nodes: usize) -> Result<(), Failure> {
     }
 }
 
-impl What {
+impl ClusterArgs {
     /// Builds the deployment plan. `names` maps a node count to the host names for the certificate.
     fn plan(
         &self,
         first_port: u16,
         image: Option<&str>,
         names: impl Fn(usize) -> Vec<String>,
-    ) -> Result<Plan, Failure> {
-        self.make_room()?;
+    ) -> Result<DeployPlan, Failure> {
+        self.prepare_output()?;
         let world = match &self.lesson {
             None => {
                 let (masters, replicas) = (self.masters, self.replicas);
@@ -204,7 +204,7 @@ impl What {
             }
             Some(name) => world_of(name)?,
         };
-        let mut shape = Shape::of(&world).ok_or_else(|| {
+        let mut shape = ClusterShape::of(&world).ok_or_else(|| {
             Failure::usage("this lesson has no cluster: name another one, or use --masters")
         })?;
         shape.version = self.profile.unwrap_or(shape.version);
@@ -212,7 +212,7 @@ impl What {
         check_size(count)?;
         let secrets = self.secure.then(|| self.make_secrets(&names(count), shape.version));
         let secrets = secrets.transpose()?;
-        Ok(Plan::new(shape, first_port, image, secrets))
+        Ok(DeployPlan::new(shape, first_port, image, secrets))
     }
 
     /// Generates certificates and passwords, and writes them to `secrets` next to the output file.
@@ -222,7 +222,7 @@ impl What {
         let made = secrets::make(names, version)
             .and_then(|made| secrets::save(&made, &folder).map(|()| made));
         made.map_err(|error| {
-            let shown = harmless(&folder.display().to_string());
+            let shown = sanitize(&folder.display().to_string());
             match error.kind() {
                 ErrorKind::AlreadyExists => Failure::usage(format!(
                     "{shown} has secrets already: write this cluster into another folder"
@@ -244,9 +244,9 @@ impl What {
     }
 
     /// Creates the output file's directory. Fails if the file already exists.
-    fn make_room(&self) -> Result<(), Failure> {
+    fn prepare_output(&self) -> Result<(), Failure> {
         let Some(path) = &self.out else { return Ok(()) };
-        let shown = harmless(&path.display().to_string());
+        let shown = sanitize(&path.display().to_string());
         file::check(path, Mode::New)?;
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
         folder

@@ -7,7 +7,7 @@ use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
 use hashslot::output;
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -38,7 +38,7 @@ pub fn run(args: &NewArgs) -> Result<(), Failure> {
     if path.extension().is_none() {
         path.set_extension("md");
     }
-    let shown = harmless(&path.display().to_string());
+    let shown = sanitize(&path.display().to_string());
     file::write(&path, LESSON.replace(TITLE, &title_of(&path)).as_bytes(), Mode::New)?;
     let mut out = output::stdout();
     let named = quoted(&shown);

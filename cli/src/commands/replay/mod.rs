@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use clap::{Parser, ValueEnum, ValueHint};
 use hashslot::failure::Failure;
-use hashslot::lessons::{self, Found, LessonParser};
+use hashslot::lessons::{self, LessonParser, LessonSource};
 use hashslot::overwritten;
 use hashslot::real::diff::{Outcome, Pace, Report};
 use hashslot::real::{Fault, TargetKind};
@@ -23,7 +23,7 @@ use hashslot_core::lesson::{Lesson, render_all};
 
 use output::Output;
 use progress::Progress;
-pub use target::On;
+pub use target::ReplayTarget;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -62,7 +62,7 @@ pub struct ReplayArgs {
     lessons: Vec<OsString>,
     /// Where to play: `processes`, `docker`, or HOST:PORT of a node of a cluster that exists
     #[arg(long, value_name = "TARGET", default_value = "processes")]
-    on: On,
+    on: ReplayTarget,
     /// Play with a node-timeout of two seconds, on both sides; not on HOST:PORT
     #[arg(long)]
     fast: bool,
@@ -84,7 +84,7 @@ pub struct ReplayArgs {
     password_file: Option<PathBuf>,
     /// How to report
     #[arg(long, value_enum, default_value = "text", value_name = "FORM")]
-    report: Form,
+    report: ReportFormat,
     /// Write the report to this file
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     output: Option<PathBuf>,
@@ -92,7 +92,7 @@ pub struct ReplayArgs {
 
 /// How a report is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Form {
+pub enum ReportFormat {
     /// For a person
     Text,
     /// For programs: one JSON object for each lesson, each on its own line
@@ -102,7 +102,7 @@ pub enum Form {
 }
 
 pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
-    refuse_what_has_no_effect(args)?;
+    reject_unused_options(args)?;
     let mut found = Vec::new();
     for name in &args.lessons {
         found.extend(lessons::find_all(name)?);
@@ -132,9 +132,9 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
 }
 
 /// Rejects options that would have no effect on the chosen target.
-fn refuse_what_has_no_effect(args: &ReplayArgs) -> Result<(), Failure> {
-    let is_existing = matches!(args.on, On::Existing(_));
-    let is_docker = args.on == On::Stage(TargetKind::Docker);
+fn reject_unused_options(args: &ReplayArgs) -> Result<(), Failure> {
+    let is_existing = matches!(args.on, ReplayTarget::Existing(_));
+    let is_docker = args.on == ReplayTarget::Stage(TargetKind::Docker);
     let (own, existing) = ("nodes that hashslot starts", "a cluster that exists, --on HOST:PORT");
     let options = [
         (args.fast && is_existing, "--fast", own),
@@ -156,7 +156,7 @@ fn refuse_what_has_no_effect(args: &ReplayArgs) -> Result<(), Failure> {
     }
 }
 
-fn read(found: &Found) -> Result<Arc<Lesson>, Failure> {
+fn read(found: &LessonSource) -> Result<Arc<Lesson>, Failure> {
     let lesson = Lesson::parse_bytes(&found.name, &found.bytes);
     lesson.map(Arc::new).map_err(|mistakes| {
         hashslot::output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));

@@ -8,9 +8,9 @@ use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
 use hashslot::output;
 use hashslot::real::diff::{Paint, Report, page};
-use hashslot::terminal::{Ink, Terminal};
+use hashslot::terminal::{Style, Terminal};
 
-use super::Form;
+use super::ReportFormat;
 
 const REPORT: Mode = Mode::Replace("a report of `replay`", &is_report);
 
@@ -23,14 +23,14 @@ fn is_report(bytes: &[u8]) -> bool {
 }
 
 pub struct Output {
-    form: Form,
+    form: ReportFormat,
     file: Option<PathBuf>,
     reports: Vec<Report>,
 }
 
 impl Output {
     /// Checks that the file can be written before anything is started.
-    pub fn open(form: Form, file: Option<&Path>) -> Result<Output, Failure> {
+    pub fn open(form: ReportFormat, file: Option<&Path>) -> Result<Output, Failure> {
         if let Some(path) = file {
             file::check(path, REPORT)?;
             let is_new = !path.exists();
@@ -46,10 +46,10 @@ impl Output {
     pub fn add(&mut self, report: Report) -> Result<(), Failure> {
         if self.file.is_none() {
             match self.form {
-                Form::Text => print(&painted(&report, Terminal::stdout()))?,
-                Form::Json => print(&json(&report)?)?,
+                ReportFormat::Text => print(&painted(&report, Terminal::stdout()))?,
+                ReportFormat::Json => print(&json(&report)?)?,
                 // The HTML page is written only when all reports are complete.
-                Form::Html => {}
+                ReportFormat::Html => {}
             }
         }
         self.reports.push(report);
@@ -59,8 +59,8 @@ impl Output {
     pub fn end(self) -> Result<(), Failure> {
         let Some(path) = &self.file else {
             return match self.form {
-                Form::Html => print(&self.whole()?),
-                Form::Text | Form::Json => Ok(()),
+                ReportFormat::Html => print(&self.whole()?),
+                ReportFormat::Text | ReportFormat::Json => Ok(()),
             };
         };
         let written = file::write(path, self.whole()?.as_bytes(), REPORT);
@@ -75,9 +75,9 @@ impl Output {
 
     fn whole(&self) -> Result<String, Failure> {
         match self.form {
-            Form::Text => Ok(self.reports.iter().map(Report::plain).collect()),
-            Form::Json => self.reports.iter().map(json).collect(),
-            Form::Html => Ok(page(&self.reports)),
+            ReportFormat::Text => Ok(self.reports.iter().map(Report::plain).collect()),
+            ReportFormat::Json => self.reports.iter().map(json).collect(),
+            ReportFormat::Html => Ok(page(&self.reports)),
         }
     }
 }
@@ -93,10 +93,10 @@ fn json(report: &Report) -> Result<String, Failure> {
 
 fn painted(report: &Report, terminal: Terminal) -> String {
     report.text(&Paint {
-        good: &|text| terminal.paint(Ink::Good, text),
-        bad: &|text| terminal.paint(Ink::Bad, text),
-        strong: &|text| terminal.paint(Ink::Strong, text),
-        dim: &|text| terminal.paint(Ink::Dim, text),
+        good: &|text| terminal.paint(Style::Good, text),
+        bad: &|text| terminal.paint(Style::Bad, text),
+        strong: &|text| terminal.paint(Style::Strong, text),
+        dim: &|text| terminal.paint(Style::Dim, text),
     })
 }
 

@@ -5,15 +5,17 @@ use std::sync::Arc;
 use std::thread;
 
 use hashslot::failure::Failure;
-use hashslot::real::diff::{Against, Pace, Plan, Report, Stopped, compare, lines_of, simulate_all};
+use hashslot::real::diff::{
+    Pace, Plan, Report, Stopped, TargetInfo, compare, lines_of, simulate_all,
+};
 use hashslot::real::docker::{DEFAULT_IMAGE, Docker, leave_first_interrupt};
 use hashslot::real::{
-    Address, Afterwards, Captured, Cluster, Existing, Login, Options, Program, Target, TargetKind,
-    Trouble, look_up, stop,
+    Address, CapturedCluster, CleanupPolicy, Cluster, ExistingCluster, LiveError, Login, Options,
+    ServerBinary, Target, TargetKind, look_up, stop,
 };
 use hashslot::terminal::without_credentials;
 use hashslot_core::base::quote_arg;
-use hashslot_core::lab::{SHELF, setup_of};
+use hashslot_core::lab::{BUILTIN_LESSONS, setup_of};
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::Profile;
 use hashslot_core::sim::World;
@@ -23,38 +25,38 @@ use crate::errln;
 
 /// The target of a replay, from `--on`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum On {
+pub enum ReplayTarget {
     /// Nodes that hashslot starts itself.
     Stage(TargetKind),
     /// The existing cluster that contains the node at this address.
     Existing(String),
 }
 
-impl std::str::FromStr for On {
+impl std::str::FromStr for ReplayTarget {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<On, String> {
+    fn from_str(text: &str) -> Result<ReplayTarget, String> {
         match text.parse() {
-            Ok(kind) => Ok(On::Stage(kind)),
-            Err(_) if text.contains([':', '@']) => Ok(On::Existing(text.to_owned())),
+            Ok(kind) => Ok(ReplayTarget::Stage(kind)),
+            Err(_) if text.contains([':', '@']) => Ok(ReplayTarget::Existing(text.to_owned())),
             Err(error) => Err(format!("{error}, or HOST:PORT of a node of a cluster")),
         }
     }
 }
 
-impl std::fmt::Display for On {
+impl std::fmt::Display for ReplayTarget {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            On::Stage(kind) => kind.fmt(f),
-            On::Existing(place) => f.write_str(&without_credentials(place)),
+            ReplayTarget::Stage(kind) => kind.fmt(f),
+            ReplayTarget::Existing(place) => f.write_str(&without_credentials(place)),
         }
     }
 }
 
 /// Installs the Ctrl-C handler: the first press cancels gracefully, the second exits at once. With
 /// containers, their own signal handler removes them and exits on the second press.
-pub fn end_on_ctrl_c(on: &On) -> Result<(), Failure> {
-    let has_containers = *on == On::Stage(TargetKind::Docker);
+pub fn end_on_ctrl_c(on: &ReplayTarget) -> Result<(), Failure> {
+    let has_containers = *on == ReplayTarget::Stage(TargetKind::Docker);
     leave_first_interrupt();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     thread::spawn(move || {
@@ -82,8 +84,8 @@ pub fn replay(
 ) -> Result<Report, Failure> {
     hashslot::lessons::refuse_config(lesson)?;
     match &args.on {
-        On::Stage(kind) => on_stage(lesson, *kind, pace, args, progress),
-        On::Existing(place) => on_existing(lesson, place, args, progress),
+        ReplayTarget::Stage(kind) => on_stage(lesson, *kind, pace, args, progress),
+        ReplayTarget::Existing(place) => on_existing(lesson, place, args, progress),
     }
 }
 
@@ -95,26 +97,28 @@ fn on_stage(
     progress: &mut Progress,
 ) -> Result<Report, Failure> {
     let target = match kind {
-        TargetKind::Processes => Target::Processes(Program::find_any().map_err(unable)?),
+        TargetKind::Processes => {
+            Target::Processes(ServerBinary::find_any().map_err(target_failure)?)
+        }
         TargetKind::Docker => {
             let image = args.image.as_deref().unwrap_or(DEFAULT_IMAGE);
-            Target::Docker(Docker::find(image).map_err(unable)?)
+            Target::Docker(Docker::find(image).map_err(target_failure)?)
         }
     };
     let setup = pace.stage(setup_of(&lesson.front));
     let mut options = Options { is_confined: !args.allow_outside, ..Options::default() };
     if args.keep {
-        options.afterwards = Afterwards::Leave;
+        options.afterwards = CleanupPolicy::Leave;
     }
     let mut plan = Plan {
         lesson,
         pace,
-        against: Against {
+        against: TargetInfo {
             target: args.on.to_string(),
             version: String::new(),
             warnings: Vec::new(),
         },
-        again: again(lesson, args),
+        again: rerun_command(lesson, args),
         leaves_out: &[],
         setup: setup.clone(),
         form: &World::try_formed,
@@ -125,16 +129,16 @@ fn on_stage(
         let cluster = Cluster::on(&target, &setup, options);
         (simulating.join().expect("the simulator does not panic"), cluster)
     });
-    let mut cluster = cluster.map_err(unable)?;
+    let mut cluster = cluster.map_err(target_failure)?;
     let simulated = simulated.map_err(stopped)?;
     plan.against.version = version_of(&mut cluster);
-    plan.against.warnings.extend(not_compared(&plan.against.version, &setup.profile));
+    plan.against.warnings.extend(version_warning(&plan.against.version, &setup.profile));
     let report =
         compare(plan, &simulated, &mut cluster, |line, action| progress.line(line, action));
     let report = report.map_err(stopped)?;
     if args.keep {
         progress.end();
-        say_what_is_kept(&cluster);
+        print_kept_nodes(&cluster);
     }
     Ok(report)
 }
@@ -150,7 +154,7 @@ fn version_of(cluster: &mut Cluster) -> String {
 
 /// View parts that the other users of an existing cluster influence, and that are therefore not
 /// compared.
-const NOT_OURS: &[&str] = &["db0", "connected_slaves"];
+const EXTERNAL_PARTS: &[&str] = &["db0", "connected_slaves"];
 
 fn on_existing(
     lesson: &Arc<Lesson>,
@@ -164,10 +168,11 @@ fn on_existing(
         return Err(Failure::usage(hint));
     }
     let pace = Pace::as_written(lesson.front.cluster.node_timeout);
-    let address: Address = place.parse().map_err(unable)?;
-    let login = Login::of(args.password_file.as_deref(), &address).map_err(unable)?;
-    let captured = Captured::of(resolve(&address)?, login.as_ref()).map_err(unable)?;
-    captured.must_have(&lesson.front.cluster).map_err(unable)?;
+    let address: Address = place.parse().map_err(target_failure)?;
+    let login = Login::of(args.password_file.as_deref(), &address).map_err(target_failure)?;
+    let captured =
+        CapturedCluster::of(resolve(&address)?, login.as_ref()).map_err(target_failure)?;
+    captured.must_have(&lesson.front.cluster).map_err(target_failure)?;
     let setup = setup_of(&lesson.front);
     let twin = captured.twin(setup.clone()).ok_or_else(|| {
         Failure::usage("hashslot cannot simulate a cluster of this shape: play on processes")
@@ -175,32 +180,32 @@ fn on_existing(
     let lines = lines_of(lesson, pace);
     let warnings = warnings(&captured, &twin);
     let leaves_out: Vec<&str> = match twin_epoch(&twin) == Some(captured.current_epoch) {
-        true => NOT_OURS.to_vec(),
-        false => [NOT_OURS, &["cluster_current_epoch"]].concat(),
+        true => EXTERNAL_PARTS.to_vec(),
+        false => [EXTERNAL_PARTS, &["cluster_current_epoch"]].concat(),
     };
     let version = captured.version.clone();
     let plan = Plan {
         lesson,
         pace,
-        against: Against { target: args.on.to_string(), version, warnings },
-        again: again(lesson, args),
+        against: TargetInfo { target: args.on.to_string(), version, warnings },
+        again: rerun_command(lesson, args),
         leaves_out: &leaves_out,
         setup,
         form: &|setup| captured.twin(setup),
     };
     let simulated = simulate_all(&plan).map_err(stopped)?;
-    let opened = Existing::open(captured.clone(), login, &lines, &args.allow_faults, &twin);
-    let mut existing = opened.map_err(unable)?;
+    let opened = ExistingCluster::open(captured.clone(), login, &lines, &args.allow_faults, &twin);
+    let mut existing = opened.map_err(target_failure)?;
     compare(plan, &simulated, &mut existing, |line, action| progress.line(line, action))
         .map_err(stopped)
 }
 
-fn warnings(captured: &Captured, twin: &World) -> Vec<String> {
+fn warnings(captured: &CapturedCluster, twin: &World) -> Vec<String> {
     let mut warnings = vec![format!(
         "the node-timeout of this cluster is not known; the simulator has {} ms",
         twin.setup().config.node_timeout_ms
     )];
-    warnings.extend(not_compared(&captured.version, &twin.setup().profile));
+    warnings.extend(version_warning(&captured.version, &twin.setup().profile));
     warnings
 }
 
@@ -218,31 +223,31 @@ fn resolve(address: &Address) -> Result<SocketAddr, Failure> {
 }
 
 /// Returns a warning if the real release is not the simulated one.
-fn not_compared(release: &str, simulated: &Profile) -> Option<String> {
-    (!simulated.says(release)).then(|| {
+fn version_warning(release: &str, simulated: &Profile) -> Option<String> {
+    (!simulated.matches_release(release)).then(|| {
         let simulated = simulated.version.title();
         format!("{release} is not {simulated}, which is simulated: this can cause differences, too")
     })
 }
 
-fn say_what_is_kept(cluster: &Cluster) {
+fn print_kept_nodes(cluster: &Cluster) {
     let ports = cluster.nodes().ports().into_iter();
-    let doors = ports.filter_map(|port| cluster.nodes().door(port));
-    let doors: Vec<String> = doors.map(|door| door.to_string()).collect();
-    let (what, places) = (cluster.nodes().describe(), doors.join(", "));
+    let addrs = ports.filter_map(|port| cluster.nodes().door(port));
+    let addrs: Vec<String> = addrs.map(|addr| addr.to_string()).collect();
+    let (what, places) = (cluster.nodes().describe(), addrs.join(", "));
     errln!("Left running: {what}, at {places}. `hashslot clean` ends them.");
 }
 
 /// Converts an error in opening the target. After Ctrl-C, reports the interruption instead.
-fn unable(trouble: Trouble) -> Failure {
-    match stop::is_wanted() {
+fn target_failure(err: LiveError) -> Failure {
+    match stop::is_requested() {
         true => Failure::Interrupted,
-        false => Failure::usage(trouble.to_string()),
+        false => Failure::usage(err.to_string()),
     }
 }
 
 fn stopped(_: Stopped) -> Failure {
-    match stop::is_wanted() {
+    match stop::is_requested() {
         true => Failure::Interrupted,
         false => {
             Failure::usage("the simulated cluster does not form: check the lesson's `cluster:`")
@@ -251,9 +256,9 @@ fn stopped(_: Stopped) -> Failure {
 }
 
 /// Returns the command line that repeats this replay.
-fn again(lesson: &Lesson, args: &ReplayArgs) -> String {
-    let shelved = SHELF.iter().find(|shelved| shelved.file == lesson.file);
-    let name = shelved.map_or(&lesson.file[..], |shelved| shelved.id);
+fn rerun_command(lesson: &Lesson, args: &ReplayArgs) -> String {
+    let builtin = BUILTIN_LESSONS.iter().find(|builtin| builtin.file == lesson.file);
+    let name = builtin.map_or(&lesson.file[..], |builtin| builtin.id);
     let fast = if args.fast { " --fast" } else { "" };
     let outside = if args.allow_outside { " --allow-outside" } else { "" };
     let allowed: Vec<&str> = args.allow_faults.iter().map(|fault| fault.name()).collect();

@@ -23,7 +23,7 @@ const BYTES_MAX: u64 = 8 << 20;
 const TEACHERS: [&str; 5] = ["csv", "json", "jsonl", "md", "xlsx"];
 
 /// A student's submission, not yet replayed.
-pub struct Found {
+pub struct Submission {
     /// The student's name, derived from the file's path within the directory or archive.
     pub student: String,
     /// The saved lab, or the reason why the file is not one.
@@ -34,14 +34,14 @@ pub struct Found {
 type Entry = (PathBuf, Result<String, String>);
 
 /// Collects the submissions in a file, a directory or a ZIP archive.
-pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
+pub fn find(path: &Path) -> Result<Vec<Submission>, Failure> {
     let unreadable = |error| Failure::usage(format!("{} cannot be read: {error}", shown(path)));
     let mut entries = Vec::new();
     if has_extension(path, &["zip"]) && path.is_file() {
         entries = unzip(path).map_err(unreadable)?;
     } else if path.is_file() {
         let name = Path::new(path.file_name().unwrap_or_default());
-        return Ok(vec![Found { student: name_of(name), text: read(path) }]);
+        return Ok(vec![Submission { student: name_of(name), text: read(path) }]);
     } else {
         walk(path, Path::new(""), &mut entries).map_err(unreadable)?;
     }
@@ -67,7 +67,10 @@ pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
         }
         !is_skipped
     });
-    Ok(entries.into_iter().map(|(name, text)| Found { student: name_of(&name), text }).collect())
+    Ok(entries
+        .into_iter()
+        .map(|(name, text)| Submission { student: name_of(&name), text })
+        .collect())
 }
 
 fn walk(root: &Path, folder: &Path, entries: &mut Vec<Entry>) -> io::Result<()> {

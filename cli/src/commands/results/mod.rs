@@ -10,7 +10,7 @@ use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::output;
 
-use files::Found;
+use files::Submission;
 use table::Row;
 
 pub use table::cell;
@@ -63,7 +63,7 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     }
 }
 
-fn read(found: Found) -> Row {
+fn read(found: Submission) -> Row {
     let work = found.text.and_then(|text| work::read(&found.student, text));
     Row { student: found.student, work }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
-use hashslot::terminal::harmless;
+use hashslot::terminal::sanitize;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
@@ -54,7 +54,7 @@ pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
                 let finished = if work.is_finished { "yes" } else { "no" };
                 vec![
                     student,
-                    harmless(&work.lesson),
+                    sanitize(&work.lesson),
                     format!("{} of {}", totals.answered, totals.questions),
                     totals.right.to_string(),
                     format!("{} of {}", totals.reached, totals.goals),
@@ -62,7 +62,7 @@ pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
                     finished.to_owned(),
                 ]
             }
-            Err(why) => vec![student, harmless(why)],
+            Err(why) => vec![student, sanitize(why)],
         });
     }
     let width = |column: usize| {
@@ -82,7 +82,7 @@ pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     }
     for row in rows {
         if let Ok(Work { remark: Some(remark), .. }) = &row.work {
-            writeln!(out, "\n{}: {}", row.student, harmless(remark))?;
+            writeln!(out, "\n{}: {}", row.student, sanitize(remark))?;
         }
     }
     write_hard(rows, out)
@@ -90,7 +90,7 @@ pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
 
 /// The class's results for one question.
 #[derive(Default)]
-struct Tried<'a> {
+struct QuestionStats<'a> {
     right: usize,
     count: usize,
     /// The wordings of the question, which differ if students have variants.
@@ -99,7 +99,7 @@ struct Tried<'a> {
 
 /// Writes each lesson's questions and goals, the hardest first.
 fn write_hard(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
-    let mut lessons: BTreeMap<&str, BTreeMap<usize, Tried>> = BTreeMap::new();
+    let mut lessons: BTreeMap<&str, BTreeMap<usize, QuestionStats>> = BTreeMap::new();
     for work in rows.iter().filter_map(|row| row.work.as_ref().ok()) {
         let tasks = lessons.entry(&work.lesson).or_default();
         for task in work.tasks.iter().filter(|task| task.is_right.is_some()) {
@@ -110,11 +110,11 @@ fn write_hard(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
         }
     }
     for (lesson, tasks) in lessons.iter().filter(|(_, tasks)| !tasks.is_empty()) {
-        writeln!(out, "\n{}, the hardest questions first:", harmless(lesson))?;
+        writeln!(out, "\n{}, the hardest questions first:", sanitize(lesson))?;
         let mut tasks: Vec<_> = tasks.iter().collect();
         tasks.sort_by_key(|(_, it)| (it.right * 1000 / it.count, std::cmp::Reverse(it.count)));
-        for (line, Tried { right, count, texts }) in tasks {
-            let text = texts.first().map_or_else(String::new, |text| harmless(text));
+        for (line, QuestionStats { right, count, texts }) in tasks {
+            let text = texts.first().map_or_else(String::new, |text| sanitize(text));
             let others = if texts.len() > 1 { " (and variants)" } else { "" };
             writeln!(out, "  {right} of {count} right  line {line}: {text}{others}")?;
         }
@@ -145,7 +145,7 @@ pub fn write_csv(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
 
 /// Escapes a CSV cell. Text that starts like a formula is prefixed with an apostrophe.
 pub fn cell(text: &str) -> String {
-    let text = harmless(text);
+    let text = sanitize(text);
     let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '\t']);
     let lead = if is_formula { "'" } else { "" };
     match text.contains([',', '"', ';']) || is_formula {

@@ -1,7 +1,7 @@
 //! Replays one student's saved lab, and extracts the result of each question and goal.
 
-use hashslot_core::lab::{Answer, Ask, Lab, Pause, Request};
-use hashslot_core::lesson::{Block, RunnerAsk};
+use hashslot_core::lab::{Lab, Pause, Request, RequestKind, ResponseKind};
+use hashslot_core::lesson::{Block, RunnerRequest};
 use serde::Serialize;
 
 /// What a student did in a lesson.
@@ -29,31 +29,31 @@ pub struct Task {
 
 /// Replays a saved lab to the point where it was saved.
 pub fn read(student: &str, text: String) -> Result<Work, String> {
-    let ask = Ask::OpenText { file: student.to_owned(), source: text };
+    let ask = RequestKind::OpenText { file: student.to_owned(), source: text };
     let answer = Lab::new().handle(Request { id: 0, ask }).pop().map(|response| response.answer);
     match answer {
-        Some(Answer::Opened { lesson, shown, note, .. }) => {
+        Some(ResponseKind::Opened { lesson, shown, note, .. }) => {
             let state = &shown.lesson;
             let task = |(number, block)| task_of(block, state.verdicts.get(&number));
             Ok(Work {
                 lesson: lesson.front.title.clone(),
-                is_finished: state.pause == Pause::Over || state.ask == RunnerAsk::Done,
+                is_finished: state.pause == Pause::Over || state.ask == RunnerRequest::Done,
                 tasks: lesson.blocks.iter().enumerate().filter_map(task).collect(),
                 remark: note,
             })
         }
-        Some(Answer::Refused { hint }) => {
+        Some(ResponseKind::Refused { hint }) => {
             // The hint is worded for the web app, where labs arrive as links.
             let why = hint.split(';').next().unwrap_or_default().replace("this link", "this one");
             Err(format!("ask the student to save the file again: {why}"))
         }
-        Some(Answer::Broken { .. }) => Err("its lesson has mistakes".to_owned()),
+        Some(ResponseKind::Broken { .. }) => Err("its lesson has mistakes".to_owned()),
         _ => Err("it does not open as a lab".to_owned()),
     }
 }
 
 /// Converts a question or goal block and its verdict to a task; `None` for other blocks.
-fn task_of(block: &Block, verdict: Option<&RunnerAsk>) -> Option<Task> {
+fn task_of(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> {
     let (text, is_goal) = match block {
         Block::Predict(predict) => (&predict.ask, false),
         Block::Quiz(quiz) => (&quiz.question, false),
@@ -61,9 +61,11 @@ fn task_of(block: &Block, verdict: Option<&RunnerAsk>) -> Option<Task> {
         Block::Prose(_) | Block::Lab(_) | Block::Look(_) => return None,
     };
     let (is_right, stars) = match (verdict, block) {
-        (Some(RunnerAsk::Verdict { chosen, right, .. }), _) => (Some(Some(*chosen) == *right), 0),
-        (Some(RunnerAsk::QuizVerdict { is_right, .. }), _) => (Some(*is_right), 0),
-        (Some(RunnerAsk::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
+        (Some(RunnerRequest::Verdict { chosen, right, .. }), _) => {
+            (Some(Some(*chosen) == *right), 0)
+        }
+        (Some(RunnerRequest::QuizVerdict { is_right, .. }), _) => (Some(*is_right), 0),
+        (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
             (Some(spent.is_some()), spent.map_or(0, |spent| goal.stars(spent)))
         }
         _ => (None, 0),

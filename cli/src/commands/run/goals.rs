@@ -3,10 +3,10 @@
 //! In non-interactive mode, the solution is shown.
 
 use hashslot::failure::Failure;
-use hashslot_core::lesson::{Goal, Observation, RunnerAsk};
+use hashslot_core::lesson::{Goal, Observation, RunnerRequest};
 
 use super::item::{GoalVerdict, Item, Prose, Task};
-use super::learner::Typed;
+use super::learner::UserInput;
 use super::play::Play;
 
 impl Play {
@@ -19,29 +19,29 @@ impl Play {
             budget: goal.budget.most,
             hints: goal.hints.iter().cloned().map(Prose).collect(),
         }))?;
-        if !self.learner.is_there() {
-            return self.seen();
+        if !self.learner.is_interactive() {
+            return self.acknowledge();
         }
         self.screen.say(
             "Type your steps, as in $ run 5s. `hint` helps, `again` begins again, Enter gives up.",
         )?;
         let mut hints = goal.hints.iter();
-        while matches!(self.player.next(), RunnerAsk::Goal { .. }) {
+        while matches!(self.player.next(), RunnerRequest::Goal { .. }) {
             let (spent, all) = (self.player.state().spent, goal.budget);
             let prompt = format!("{spent} of {}:", all.unit.counted(all.most));
             self.screen.prompt(&prompt)?;
             match self.learner.read()? {
-                Typed::Enter => return self.seen(),
-                Typed::Text(text) if text == "hint" => {
+                UserInput::Enter => return self.acknowledge(),
+                UserInput::Text(text) if text == "hint" => {
                     let hint = hints.next().map(|hint| hint.plain_text());
                     self.screen.say(&hint.unwrap_or("There are no more hints.".to_owned()))?;
                 }
-                Typed::Text(text) if text == "again" => {
+                UserInput::Text(text) if text == "again" => {
                     self.player.back_to_lesson();
                     self.screen.say("The goal begins again.")?;
                 }
-                Typed::Text(text) => self.do_line(&text)?,
-                Typed::Numbers(_) => self.screen.say("Type a step, as in $ run 5s")?,
+                UserInput::Text(text) => self.do_line(&text)?,
+                UserInput::Numbers(_) => self.screen.say("Type a step, as in $ run 5s")?,
             }
         }
         Ok(())
@@ -53,7 +53,7 @@ impl Play {
         let stars = spent.map(|spent| goal.stars(spent));
         let (mut solution, mut events) = (Vec::new(), Vec::new());
         if stars != Some(3) {
-            self.tell(Observation::WhatIf(0))?;
+            self.respond(Observation::WhatIf(0))?;
             solution = goal.solution.iter().map(|counter| counter.step.to_string()).collect();
             events = self.events_of(self.player.session().branch());
             events.retain(|event| event.is_moment);
@@ -63,6 +63,6 @@ impl Play {
         let spent = spent.map(|spent| goal.budget.unit.counted(spent));
         self.screen.show(&Item::GoalVerdict(GoalVerdict { spent, stars, solution, events }))?;
         self.wait("Press Enter to continue:")?;
-        self.seen()
+        self.acknowledge()
     }
 }

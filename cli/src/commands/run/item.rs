@@ -1,7 +1,7 @@
 //! The output items of `hashslot run`, rendered as text or as one JSON line each.
 
 use hashslot_core::lesson::{Diagnostic, Markdown};
-use hashslot_core::view::Told;
+use hashslot_core::view::EventDescription;
 use serde::{Serialize, Serializer};
 
 /// One item of lesson output. In JSON, `kind` is the variant name in snake case.
@@ -55,7 +55,7 @@ pub struct Event {
 }
 
 impl Event {
-    pub fn of(told: &Told) -> Event {
+    pub fn of(told: &EventDescription) -> Event {
         Event {
             elapsed_us: told.elapsed.micros(),
             node: told.node.clone(),
@@ -82,12 +82,12 @@ pub struct Verdict {
     pub right: Option<usize>,
     pub got: Vec<String>,
     /// The wrong options, each with its explanation.
-    pub others: Vec<Other>,
+    pub others: Vec<WrongOption>,
 }
 
 /// A wrong option of a prediction.
 #[derive(Clone, Debug, Serialize)]
-pub struct Other {
+pub struct WrongOption {
     pub option: usize,
     /// The rule that makes this option impossible.
     pub never: Option<Prose>,

@@ -6,13 +6,13 @@ use hashslot::failure::Failure;
 
 /// The source of answers: a user's input stream, or none in non-interactive mode.
 pub enum Learner {
-    Nobody,
-    Person(Box<dyn BufRead>),
+    NonInteractive,
+    Interactive(Box<dyn BufRead>),
 }
 
 /// A parsed line of user input.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Typed {
+pub enum UserInput {
     /// An empty line.
     Enter,
     Numbers(Vec<usize>),
@@ -21,36 +21,36 @@ pub enum Typed {
 
 impl Learner {
     pub fn at_terminal() -> Learner {
-        Learner::Person(Box::new(io::stdin().lock()))
+        Learner::Interactive(Box::new(io::stdin().lock()))
     }
 
-    pub fn is_there(&self) -> bool {
-        matches!(self, Learner::Person(_))
+    pub fn is_interactive(&self) -> bool {
+        matches!(self, Learner::Interactive(_))
     }
 
     /// Reads one line of input. Returns `Failure::Left` on end of input or `q`.
-    pub fn read(&mut self) -> Result<Typed, Failure> {
-        let Learner::Person(input) = self else { return Ok(Typed::Enter) };
+    pub fn read(&mut self) -> Result<UserInput, Failure> {
+        let Learner::Interactive(input) = self else { return Ok(UserInput::Enter) };
         let mut line = String::new();
         let unreadable = |error| Failure::new(format!("the input could not be read: {error}"));
         if hashslot::progress::waiting(|| input.read_line(&mut line)).map_err(unreadable)? == 0 {
             return Err(Failure::Left);
         }
         match line.trim() {
-            "" => Ok(Typed::Enter),
+            "" => Ok(UserInput::Enter),
             "q" | "quit" | "exit" => Err(Failure::Left),
-            text => Ok(understand(text)),
+            text => Ok(parse_input(text)),
         }
     }
 }
 
 /// Parses numbers separated by spaces or commas; anything else is text.
-fn understand(text: &str) -> Typed {
+fn parse_input(text: &str) -> UserInput {
     let words = text.split([' ', ',']).filter(|word| !word.is_empty());
     let numbers: Result<Vec<usize>, _> = words.map(str::parse).collect();
     match numbers {
-        Ok(numbers) => Typed::Numbers(numbers),
-        Err(_) => Typed::Text(text.to_owned()),
+        Ok(numbers) => UserInput::Numbers(numbers),
+        Err(_) => UserInput::Text(text.to_owned()),
     }
 }
 
@@ -59,12 +59,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_told_from_lines() {
-        let mut learner = Learner::Person(Box::new(io::Cursor::new("\n2\n1, 3\n$ beliefs\nq\n")));
-        assert_eq!(learner.read().unwrap(), Typed::Enter);
-        assert_eq!(learner.read().unwrap(), Typed::Numbers(vec![2]));
-        assert_eq!(learner.read().unwrap(), Typed::Numbers(vec![1, 3]));
-        assert_eq!(learner.read().unwrap(), Typed::Text("$ beliefs".to_owned()));
+    fn numbers_are_distinguished_from_text() {
+        let mut learner =
+            Learner::Interactive(Box::new(io::Cursor::new("\n2\n1, 3\n$ beliefs\nq\n")));
+        assert_eq!(learner.read().unwrap(), UserInput::Enter);
+        assert_eq!(learner.read().unwrap(), UserInput::Numbers(vec![2]));
+        assert_eq!(learner.read().unwrap(), UserInput::Numbers(vec![1, 3]));
+        assert_eq!(learner.read().unwrap(), UserInput::Text("$ beliefs".to_owned()));
         assert!(matches!(learner.read(), Err(Failure::Left)));
     }
 }

@@ -72,7 +72,7 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
     let found = lessons::find(lesson)?;
     let name = &found.name;
     let document = Document::read(&found.bytes)
-        .map_err(|unreadable| shown(&[Diagnostic::of_file(name, unreadable)]))?;
+        .map_err(|unreadable| print_diagnostics(&[Diagnostic::of_file(name, unreadable)]))?;
     if document.text.trim_start().starts_with(LINK_LEAD) {
         return Err(Failure::usage(format!(
             "{name} is a lab that was saved on the page: drop it there, or save the run there for \
@@ -80,10 +80,12 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
         )));
     }
     if document.text.starts_with(RUN_LEAD) {
-        let form = if args.json { recorded::Form::Json } else { recorded::Form::Text };
+        let form =
+            if args.json { recorded::ReportFormat::Json } else { recorded::ReportFormat::Text };
         return recorded::play(name, &document.text, form);
     }
-    let mut lesson = Lesson::parse(name, &document.text).map_err(|mistakes| shown(&mistakes))?;
+    let mut lesson =
+        Lesson::parse(name, &document.text).map_err(|mistakes| print_diagnostics(&mistakes))?;
     lesson.front.version = args.profile.unwrap_or(lesson.front.version);
     hashslot::lessons::note_config(&lesson);
     let screen = match args.json {
@@ -91,12 +93,12 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
         false => Screen::text(Terminal::stdout()),
     };
     let is_alone = args.no_input || args.json || !io::stdin().is_terminal();
-    let learner = if is_alone { Learner::Nobody } else { Learner::at_terminal() };
+    let learner = if is_alone { Learner::NonInteractive } else { Learner::at_terminal() };
     Play::new(Arc::new(lesson), learner, screen).play()
 }
 
 /// Prints diagnostics to standard error and returns `Failure::Shown`.
-fn shown(mistakes: &[Diagnostic]) -> Failure {
+fn print_diagnostics(mistakes: &[Diagnostic]) -> Failure {
     output::to_stderr(&render_all(mistakes, Terminal::stderr().colour));
     Failure::Shown
 }

@@ -8,13 +8,15 @@
 use std::sync::Arc;
 
 use hashslot::failure::Failure;
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::lab::{Player, inspect};
-use hashslot_core::lesson::{Block, Lesson, Look, Observation, Prose as Text, RunnerAsk, Sight};
-use hashslot_core::sim::step::{Ask, Line};
+use hashslot_core::lesson::{
+    Block, Lesson, Look, LookTarget, Observation, Prose as Text, RunnerRequest,
+};
+use hashslot_core::sim::step::{Line, Query};
 
 use super::item::{Event, Item, Prose};
-use super::learner::{Learner, Typed};
+use super::learner::{Learner, UserInput};
 use super::screen::Screen;
 use crate::event_text;
 
@@ -29,7 +31,7 @@ pub struct Play {
     /// The lines of the lesson, for diagnostics.
     lines: Vec<String>,
     /// The number of findings already processed.
-    told: usize,
+    findings_seen: usize,
     /// The branch whose counter-run was shown last.
     pub(super) counters_shown: usize,
 }
@@ -38,7 +40,7 @@ impl Play {
     pub fn new(lesson: Arc<Lesson>, learner: Learner, screen: Screen) -> Play {
         let player = Player::new(Arc::clone(&lesson));
         let lines = lesson.source.lines().map(str::to_owned).collect();
-        Play { player, lesson, learner, screen, lines, told: 0, counters_shown: 0 }
+        Play { player, lesson, learner, screen, lines, findings_seen: 0, counters_shown: 0 }
     }
 
     pub fn play(mut self) -> Result<(), Failure> {
@@ -53,19 +55,21 @@ impl Play {
             self.player.play_to_pause();
             self.show_findings()?;
             match self.player.next() {
-                RunnerAsk::Done => return self.end(),
+                RunnerRequest::Done => return self.end(),
                 ask => self.answer(ask)?,
             }
         }
     }
 
     /// Handles one request of the player, and responds to it.
-    fn answer(&mut self, ask: RunnerAsk) -> Result<(), Failure> {
+    fn answer(&mut self, ask: RunnerRequest) -> Result<(), Failure> {
         let lesson = Arc::clone(&self.lesson);
         match ask {
-            RunnerAsk::Perform { line, action } => self.step(line, action.to_string()),
-            RunnerAsk::Verdict { block, chosen, right, got, counter } => {
-                let Block::Predict(predict) = &lesson.blocks[block] else { return self.seen() };
+            RunnerRequest::Perform { line, action } => self.step(line, action.to_string()),
+            RunnerRequest::Verdict { block, chosen, right, got, counter } => {
+                let Block::Predict(predict) = &lesson.blocks[block] else {
+                    return self.acknowledge();
+                };
                 match counter {
                     Some(counter) if self.has_new_branch() => {
                         self.counter_run(predict, counter)?;
@@ -74,54 +78,54 @@ impl Play {
                 }
                 self.offer_counter_runs(predict)
             }
-            RunnerAsk::QuizVerdict { block, chosen, .. } => {
-                let Block::Quiz(quiz) = &lesson.blocks[block] else { return self.seen() };
+            RunnerRequest::QuizVerdict { block, chosen, .. } => {
+                let Block::Quiz(quiz) = &lesson.blocks[block] else { return self.acknowledge() };
                 self.quiz_verdict(quiz, &chosen)
             }
-            RunnerAsk::GoalVerdict { block, spent } => {
-                let Block::Goal(goal) = &lesson.blocks[block] else { return self.seen() };
+            RunnerRequest::GoalVerdict { block, spent } => {
+                let Block::Goal(goal) = &lesson.blocks[block] else { return self.acknowledge() };
                 self.goal_verdict(goal, spent)
             }
-            RunnerAsk::Show { block }
-            | RunnerAsk::Look { block }
-            | RunnerAsk::Predict { block }
-            | RunnerAsk::Goal { block }
-            | RunnerAsk::Quiz { block } => match &lesson.blocks[block] {
+            RunnerRequest::Show { block }
+            | RunnerRequest::Look { block }
+            | RunnerRequest::Predict { block }
+            | RunnerRequest::Goal { block }
+            | RunnerRequest::Quiz { block } => match &lesson.blocks[block] {
                 Block::Prose(prose) => self.prose(prose, lesson.blocks.get(block + 1)),
                 Block::Look(look) => self.look(look),
                 Block::Predict(predict) => self.predict(predict),
                 Block::Quiz(quiz) => self.quiz(quiz),
                 Block::Goal(goal) => self.goal(goal),
-                Block::Lab(_) => self.seen(),
+                Block::Lab(_) => self.acknowledge(),
             },
-            RunnerAsk::Mark
-            | RunnerAsk::Fork { .. }
-            | RunnerAsk::Back
-            | RunnerAsk::Finding(_)
-            | RunnerAsk::Done => self.seen(),
+            RunnerRequest::Mark
+            | RunnerRequest::Fork { .. }
+            | RunnerRequest::Back
+            | RunnerRequest::Finding(_)
+            | RunnerRequest::Done => self.acknowledge(),
         }
     }
 
-    pub(super) fn seen(&mut self) -> Result<(), Failure> {
-        self.tell(Observation::Seen)
+    pub(super) fn acknowledge(&mut self) -> Result<(), Failure> {
+        self.respond(Observation::Seen)
     }
 
-    pub(super) fn tell(&mut self, observation: Observation) -> Result<(), Failure> {
+    pub(super) fn respond(&mut self, observation: Observation) -> Result<(), Failure> {
         let refused = |hint| Failure::new(format!("the lesson cannot continue: {hint}"));
-        self.player.tell(observation).map_err(refused)
+        self.player.observe(observation).map_err(refused)
     }
 
     fn prose(&mut self, prose: &Text, next: Option<&Block>) -> Result<(), Failure> {
         // The block may hold only a comment, which is not shown.
         if prose.text.nodes.is_empty() {
-            return self.seen();
+            return self.acknowledge();
         }
         let (line, text) = (prose.line, Prose(prose.text.clone()));
         self.screen.show(&Item::Prose { line, text })?;
         if next.is_some() {
             self.wait("Press Enter to continue:")?;
         }
-        self.seen()
+        self.acknowledge()
     }
 
     fn look(&mut self, look: &Look) -> Result<(), Failure> {
@@ -130,7 +134,7 @@ impl Play {
             let lines = ask.map(|ask| inspect(self.player.session(), &ask)).unwrap_or_default();
             self.screen.show(&Item::Look { line: look.line, sight, lines })?;
         }
-        self.seen()
+        self.acknowledge()
     }
 
     /// Runs one step of a `lab` block and shows its output.
@@ -138,8 +142,8 @@ impl Play {
         let elapsed_us = self.elapsed().micros();
         self.screen.show(&Item::Step { line, elapsed_us, text })?;
         let from = self.player.session().position();
-        self.seen()?;
-        self.show_news(from)?;
+        self.acknowledge()?;
+        self.show_events(from)?;
         if let Some(done) = self.player.done().last() {
             self.screen.show(&Item::Printed { lines: done.printed.clone() })?;
         }
@@ -147,7 +151,7 @@ impl Play {
     }
 
     /// Shows the notable events from trace position `from` on.
-    pub(super) fn show_news(&mut self, from: usize) -> Result<(), Failure> {
+    pub(super) fn show_events(&mut self, from: usize) -> Result<(), Failure> {
         for told in event_text::since(self.player.session(), from) {
             self.screen.show(&Item::Event(Event::of(&told)))?;
         }
@@ -156,24 +160,24 @@ impl Play {
 
     /// Waits for Enter, running any script lines that the user types meanwhile.
     pub(super) fn wait(&mut self, prompt: &str) -> Result<(), Failure> {
-        while self.read(prompt)? != Typed::Enter {
+        while self.read(prompt)? != UserInput::Enter {
             self.screen.say("Enter continues, q quits; or type a step, as in $ beliefs 7000")?;
         }
         Ok(())
     }
 
     /// Reads an answer, running any script lines that the user types before it.
-    pub(super) fn read(&mut self, prompt: &str) -> Result<Typed, Failure> {
+    pub(super) fn read(&mut self, prompt: &str) -> Result<UserInput, Failure> {
         loop {
-            if !self.learner.is_there() {
-                return Ok(Typed::Enter);
+            if !self.learner.is_interactive() {
+                return Ok(UserInput::Enter);
             }
             self.screen.prompt(prompt)?;
             match self.learner.read()? {
-                Typed::Text(text) => self.do_line(&text)?,
-                Typed::Enter if self.player.branch().is_some() => self.come_back()?,
+                UserInput::Text(text) => self.do_line(&text)?,
+                UserInput::Enter if self.player.branch().is_some() => self.leave_branch()?,
                 typed => {
-                    self.come_back()?;
+                    self.leave_branch()?;
                     return Ok(typed);
                 }
             }
@@ -191,12 +195,12 @@ impl Play {
             Ok(lines) => lines,
             Err(error) => vec![format!("(refused) {}; {}", error.message, error.help)],
         };
-        self.show_news(from)?;
+        self.show_events(from)?;
         Ok(self.screen.show(&Item::Printed { lines })?)
     }
 
     /// Returns to the lesson's branch, if the user is on a branch of their own.
-    fn come_back(&mut self) -> Result<(), Failure> {
+    fn leave_branch(&mut self) -> Result<(), Failure> {
         let Some(branch) = self.player.branch() else { return Ok(()) };
         self.player.back_to_lesson();
         self.counters_shown = self.player.session().branches().len();
@@ -205,11 +209,13 @@ impl Play {
     }
 
     fn show_findings(&mut self) -> Result<(), Failure> {
-        for finding in self.player.findings()[self.told..].iter().filter(|it| !it.is_wording()) {
+        for finding in
+            self.player.findings()[self.findings_seen..].iter().filter(|it| !it.is_wording())
+        {
             let diagnostic = finding.diagnostic_in(&self.lesson.file, &self.lines);
             self.screen.show(&Item::Finding(diagnostic))?;
         }
-        self.told = self.player.findings().len();
+        self.findings_seen = self.player.findings().len();
         Ok(())
     }
 
@@ -220,21 +226,21 @@ impl Play {
         Ok(self.screen.show(&Item::End { elapsed_us, digest, findings })?)
     }
 
-    fn elapsed(&self) -> Span {
+    fn elapsed(&self) -> SimDuration {
         self.player.session().world().elapsed()
     }
 }
 
 /// Returns the label of a `look` target, and the query that shows it as text, if there is one.
-fn described(sight: Sight) -> (String, Option<Ask>) {
+fn described(sight: LookTarget) -> (String, Option<Query>) {
     match sight {
-        Sight::Beliefs(node) => (format!("beliefs {node}"), Some(Ask::Beliefs(Some(node)))),
-        Sight::Why(node) => (format!("why {node}"), Some(Ask::Why(node))),
-        Sight::Events => {
-            ("events".to_owned(), Some(Ask::Events { node: None, last: EVENTS_SHOWN }))
+        LookTarget::Beliefs(node) => (format!("beliefs {node}"), Some(Query::Beliefs(Some(node)))),
+        LookTarget::Why(node) => (format!("why {node}"), Some(Query::Why(node))),
+        LookTarget::Events => {
+            ("events".to_owned(), Some(Query::Events { node: None, last: EVENTS_SHOWN }))
         }
-        Sight::Node(node) => (format!("node {node}"), None),
-        Sight::Link(one, other) => (format!("link {one}-{other}"), None),
-        Sight::Timeline => ("timeline".to_owned(), None),
+        LookTarget::Node(node) => (format!("node {node}"), None),
+        LookTarget::Link(one, other) => (format!("link {one}-{other}"), None),
+        LookTarget::Timeline => ("timeline".to_owned(), None),
     }
 }

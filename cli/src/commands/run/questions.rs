@@ -4,14 +4,14 @@
 //! from the run for a prediction.
 
 use hashslot::failure::Failure;
-use hashslot_core::base::{Span, Time};
+use hashslot_core::base::{SimDuration, Time};
 use hashslot_core::lesson::{self, Choice, Marks, Observation, Predict, Quiz};
 use hashslot_core::sim::session::Branch;
 
 use super::item::{
-    CounterRun, Event, Item, Other, Prediction, Prose, Question, QuizVerdict, Verdict,
+    CounterRun, Event, Item, Prediction, Prose, Question, QuizVerdict, Verdict, WrongOption,
 };
-use super::learner::Typed;
+use super::learner::UserInput;
 use super::play::Play;
 use crate::event_text;
 
@@ -25,21 +25,21 @@ impl Play {
             options: self.options_of(predict),
         }))?;
         let count = predict.options.len();
-        let chosen = match self.learner.is_there() {
+        let chosen = match self.learner.is_interactive() {
             true => self.choose(&format!("Your prediction, 1 to {count}:"), count)?,
             false => 1,
         };
         let from = self.player.session().position();
-        self.tell(Observation::Chosen(chosen - 1))?;
+        self.respond(Observation::Chosen(chosen - 1))?;
         self.player.play_to_pause();
-        self.show_news(from)
+        self.show_events(from)
     }
 
     /// Returns the text of each option: without wildcards for a user, verbatim in non-interactive
     /// mode.
     fn options_of(&self, predict: &Predict) -> Vec<Vec<String>> {
         let options = 0..predict.options.len();
-        match self.learner.is_there() {
+        match self.learner.is_interactive() {
             true => options.map(|option| predict.shown(option)).collect(),
             false => predict.options.iter().map(texts).collect(),
         }
@@ -49,7 +49,7 @@ impl Play {
     fn choose(&mut self, prompt: &str, count: usize) -> Result<usize, Failure> {
         loop {
             match self.read(prompt)? {
-                Typed::Numbers(numbers) if is_one_of(&numbers, count) => return Ok(numbers[0]),
+                UserInput::Numbers(numbers) if is_one_of(&numbers, count) => return Ok(numbers[0]),
                 _ => self.screen.say(&format!("Type one number from 1 to {count}, or q."))?,
             }
         }
@@ -63,13 +63,13 @@ impl Play {
         got: Vec<String>,
     ) -> Result<(), Failure> {
         let wrong = predict.options.iter().enumerate().filter(|(index, _)| Some(*index) != right);
-        let others = wrong.map(|(index, option)| Other {
+        let others = wrong.map(|(index, option)| WrongOption {
             option: index + 1,
             never: option.never.clone().map(Prose),
             counter: option.counters.iter().map(|counter| counter.step.to_string()).collect(),
         });
         let verdict = Verdict {
-            chosen: self.learner.is_there().then_some(chosen + 1),
+            chosen: self.learner.is_interactive().then_some(chosen + 1),
             right: right.map(|index| index + 1),
             got,
             others: others.collect(),
@@ -86,16 +86,18 @@ impl Play {
             .collect();
         if offered.is_empty() {
             self.wait("Press Enter to continue:")?;
-            return self.seen();
+            return self.acknowledge();
         }
         let spoken: Vec<String> = offered.iter().map(usize::to_string).collect();
         let prompt = format!("What if? {} shows it, Enter continues:", spoken.join(" or "));
         loop {
             match self.read(&prompt)? {
-                Typed::Enter => return self.seen(),
-                Typed::Numbers(numbers) if numbers.len() == 1 && offered.contains(&numbers[0]) => {
+                UserInput::Enter => return self.acknowledge(),
+                UserInput::Numbers(numbers)
+                    if numbers.len() == 1 && offered.contains(&numbers[0]) =>
+                {
                     self.counters_shown = self.player.session().branches().len();
-                    return self.tell(Observation::WhatIf(numbers[0] - 1));
+                    return self.respond(Observation::WhatIf(numbers[0] - 1));
                 }
                 _ => self.screen.say("There is no counter-run for that.")?,
             }
@@ -129,7 +131,7 @@ impl Play {
     /// Returns the notable events of a branch since it was forked.
     pub(super) fn events_of(&self, branch: &Branch) -> Vec<Event> {
         let forked_at = branch.from().map_or(Time::ZERO, |(_, at)| at);
-        let after = forked_at + Span::from_micros(1);
+        let after = forked_at + SimDuration::from_micros(1);
         let trace = branch.trace();
         let told = event_text::between(self.player.session(), trace, trace.at(after), trace.len());
         told.iter().map(Event::of).collect()
@@ -142,11 +144,11 @@ impl Play {
             several: quiz.marks == Marks::Several,
             options: quiz.options.iter().map(|option| Prose(option.text.clone())).collect(),
         }))?;
-        let chosen = match self.learner.is_there() {
+        let chosen = match self.learner.is_interactive() {
             true => self.choose_of(quiz)?,
             false => right_of(quiz),
         };
-        self.tell(Observation::ChosenAll(chosen.iter().map(|number| number - 1).collect()))
+        self.respond(Observation::ChosenAll(chosen.iter().map(|number| number - 1).collect()))
     }
 
     fn choose_of(&mut self, quiz: &Quiz) -> Result<Vec<usize>, Failure> {
@@ -157,7 +159,7 @@ impl Play {
         }
         loop {
             match self.read(&format!("Your answers, numbers from 1 to {count}:"))? {
-                Typed::Numbers(numbers) if numbers.iter().all(|n| (1..=count).contains(n)) => {
+                UserInput::Numbers(numbers) if numbers.iter().all(|n| (1..=count).contains(n)) => {
                     return Ok(numbers);
                 }
                 _ => self.screen.say(&format!("Type numbers from 1 to {count}, as in: 1 3"))?,
@@ -168,14 +170,14 @@ impl Play {
     pub(super) fn quiz_verdict(&mut self, quiz: &Quiz, chosen: &[usize]) -> Result<(), Failure> {
         let said = chosen.iter().filter_map(|&index| quiz.options[index].feedback.clone());
         self.screen.show(&Item::QuizVerdict(QuizVerdict {
-            chosen: self.learner.is_there().then(|| chosen.iter().map(|i| i + 1).collect()),
+            chosen: self.learner.is_interactive().then(|| chosen.iter().map(|i| i + 1).collect()),
             right: right_of(quiz),
             is_right: quiz.is_right(chosen),
             feedback: said.map(Prose).collect(),
             explanation: Prose(quiz.explanation.clone()),
         }))?;
         self.wait("Press Enter to continue:")?;
-        self.seen()
+        self.acknowledge()
     }
 }
 

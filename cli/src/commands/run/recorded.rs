@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use hashslot::failure::Failure;
 use hashslot::output;
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::Level;
 use hashslot_core::sim::session::{Budget, Ending, Loader, Progress, Session};
 use serde::Serialize;
@@ -13,11 +13,11 @@ use serde::Serialize;
 /// Maximum size of a run file.
 const BYTES_MAX: usize = 1 << 30;
 /// The CLI's limit on a run's simulated time, as a multiple of the web app's.
-const PATIENCE: u64 = 100;
+const TIME_LIMIT_FACTOR: u64 = 100;
 
 /// The output format of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum ReportFormat {
     Text,
     Json,
 }
@@ -45,7 +45,7 @@ enum Verdict {
 
 /// Replays the run in `text` and prints a report. `name` is its file name. Fails if the digests
 /// differ.
-pub fn play(name: &str, text: &str, form: Form) -> Result<(), Failure> {
+pub fn play(name: &str, text: &str, form: ReportFormat) -> Result<(), Failure> {
     if text.len() > BYTES_MAX {
         return Err(Failure::usage(format!("{name} has more than 1 GiB: record a shorter run")));
     }
@@ -54,8 +54,8 @@ pub fn play(name: &str, text: &str, form: Form) -> Result<(), Failure> {
     let report = report(name, &session, ending);
     let mut out = output::stdout();
     match form {
-        Form::Json => writeln!(out, "{}", serde_json::to_string(&report)?)?,
-        Form::Text => tell(&report, ending, &mut out)?,
+        ReportFormat::Json => writeln!(out, "{}", serde_json::to_string(&report)?)?,
+        ReportFormat::Text => write_text(&report, ending, &mut out)?,
     }
     match report.verdict {
         Verdict::Same | Verdict::Unfinished => Ok(()),
@@ -64,7 +64,7 @@ pub fn play(name: &str, text: &str, form: Form) -> Result<(), Failure> {
 }
 
 fn play_to_end(text: &str) -> Result<(Session, Ending), String> {
-    let time_max = |nodes| Session::node_time_max(nodes) * PATIENCE;
+    let time_max = |nodes| Session::node_time_max(nodes) * TIME_LIMIT_FACTOR;
     let mut loader = Loader::new(text, Level::Off, Budget::default(), time_max)
         .map_err(|error| error.to_string())?;
     loop {
@@ -92,9 +92,9 @@ fn report<'a>(file: &'a str, session: &Session, ending: Ending) -> Report<'a> {
     Report { file, elapsed_us, inputs, digest, digest_in_file, verdict }
 }
 
-fn tell(report: &Report<'_>, ending: Ending, out: &mut impl Write) -> io::Result<()> {
+fn write_text(report: &Report<'_>, ending: Ending, out: &mut impl Write) -> io::Result<()> {
     let Report { file, inputs, digest, .. } = report;
-    let length = short(Span::from_micros(report.elapsed_us));
+    let length = short(SimDuration::from_micros(report.elapsed_us));
     let entries = if *inputs == 1 { "entry" } else { "entries" };
     writeln!(out, "{file}: {length} of virtual time, {inputs} {entries}, digest {digest}")?;
     let remark = ending.remark();
@@ -102,7 +102,7 @@ fn tell(report: &Report<'_>, ending: Ending, out: &mut impl Write) -> io::Result
 }
 
 /// Formats a duration, as in `1.5 s` or `2 min 3 s`.
-fn short(span: Span) -> String {
+fn short(span: SimDuration) -> String {
     let tenths = span.millis() / 100;
     match tenths {
         ..600 => format!("{}.{} s", tenths / 10, tenths % 10),

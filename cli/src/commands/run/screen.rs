@@ -3,13 +3,13 @@
 use std::io::{self, Write};
 
 use hashslot::output;
-use hashslot::terminal::{Ink, Terminal, harmless};
-use hashslot_core::base::Span;
+use hashslot::terminal::{Style, Terminal, sanitize};
+use hashslot_core::base::SimDuration;
 use hashslot_core::view::counted;
 
 use super::item::{
-    CounterRun, Event, GoalVerdict, Item, Other, Prediction, Prose, Question, QuizVerdict, Task,
-    Verdict,
+    CounterRun, Event, GoalVerdict, Item, Prediction, Prose, Question, QuizVerdict, Task, Verdict,
+    WrongOption,
 };
 use crate::{event_text, prose};
 
@@ -51,7 +51,7 @@ impl Screen {
     pub fn prompt(&self, text: &str) -> io::Result<()> {
         let Screen::Text { terminal, .. } = self else { return Ok(()) };
         let mut out = output::stdout();
-        write!(out, "{} ", terminal.paint(Ink::Emphasis, text))?;
+        write!(out, "{} ", terminal.paint(Style::Emphasis, text))?;
         out.flush()
     }
 
@@ -75,7 +75,7 @@ impl Text<'_> {
     fn lines(&self, item: &Item) -> Vec<String> {
         match item {
             Item::Lesson { title, about, minutes, .. } => self.title(title, about, *minutes),
-            Item::Prose { text, .. } => ended(prose::lines(&text.0, self.terminal)),
+            Item::Prose { text, .. } => with_blank_line(prose::lines(&text.0, self.terminal)),
             Item::Step { text, .. } => vec![self.step(text)],
             Item::Printed { lines } => self.printed(lines),
             Item::Event(event) => self.event(event),
@@ -87,7 +87,7 @@ impl Text<'_> {
             Item::QuizVerdict(verdict) => self.quiz_verdict(verdict),
             Item::Goal(task) => self.goal(task),
             Item::GoalVerdict(verdict) => self.goal_verdict(verdict),
-            Item::Finding(found) => ended(vec![found.render(self.terminal.colour)]),
+            Item::Finding(found) => with_blank_line(vec![found.render(self.terminal.colour)]),
             Item::End { elapsed_us, digest, findings } => self.end(*elapsed_us, digest, *findings),
         }
     }
@@ -95,23 +95,23 @@ impl Text<'_> {
     fn title(&self, title: &str, about: &str, minutes: u32) -> Vec<String> {
         let terminal = self.terminal;
         let length = format!("About {}.", counted(minutes.into(), "minute"));
-        let mut lines = vec![terminal.paint(Ink::Dim, &format!("Lesson: {}", harmless(title)))];
+        let mut lines = vec![terminal.paint(Style::Dim, &format!("Lesson: {}", sanitize(title)))];
         let about = prose::sentence(&format!("{about} {length}"), terminal, "");
-        lines.extend(about.iter().map(|line| terminal.paint(Ink::Dim, line)));
-        ended(lines)
+        lines.extend(about.iter().map(|line| terminal.paint(Style::Dim, line)));
+        with_blank_line(lines)
     }
 
     fn step(&self, text: &str) -> String {
-        format!("    {}", self.terminal.paint(Ink::Strong, &harmless(text)))
+        format!("    {}", self.terminal.paint(Style::Strong, &sanitize(text)))
     }
 
     fn printed(&self, lines: &[String]) -> Vec<String> {
-        lines.iter().map(|line| format!("    {}", harmless(line))).collect()
+        lines.iter().map(|line| format!("    {}", sanitize(line))).collect()
     }
 
     fn event(&self, event: &Event) -> Vec<String> {
-        let clock = event_text::clock(Span::from_micros(event.elapsed_us));
-        let ink = if event.is_moment { Ink::Plain } else { Ink::Dim };
+        let clock = event_text::clock(SimDuration::from_micros(event.elapsed_us));
+        let ink = if event.is_moment { Style::Plain } else { Style::Dim };
         let first = format!("      {clock}  ");
         let other = " ".repeat(first.len());
         let lines = prose::hanging(&event.text, self.terminal, &first, &other);
@@ -123,11 +123,11 @@ impl Text<'_> {
         if lines.is_empty() {
             return Vec::new();
         }
-        let mut shown = vec![self.terminal.paint(Ink::Dim, &format!("    look: {sight}"))];
+        let mut shown = vec![self.terminal.paint(Style::Dim, &format!("    look: {sight}"))];
         for line in lines {
             shown.extend(prose::hanging(line, self.terminal, "      ", "        "));
         }
-        ended(shown)
+        with_blank_line(shown)
     }
 
     fn prediction(&self, prediction: &Prediction) -> Vec<String> {
@@ -135,11 +135,11 @@ impl Text<'_> {
         lines.extend([String::new(), self.step(&prediction.step), String::new()]);
         for (index, option) in prediction.options.iter().enumerate() {
             lines.extend(option.iter().enumerate().map(|(row, text)| match row {
-                0 => format!("  {}  {}", index + 1, harmless(text)),
-                _ => format!("     {}", harmless(text)),
+                0 => format!("  {}  {}", index + 1, sanitize(text)),
+                _ => format!("     {}", sanitize(text)),
             }));
         }
-        ended(lines)
+        with_blank_line(lines)
     }
 
     fn verdict(&self, verdict: &Verdict) -> Vec<String> {
@@ -147,23 +147,23 @@ impl Text<'_> {
         lines.push(String::new());
         lines.push(match (verdict.chosen, verdict.right) {
             (_, None) => {
-                self.terminal.paint(Ink::Bad, "  No option matches: a mistake in the lesson.")
+                self.terminal.paint(Style::Bad, "  No option matches: a mistake in the lesson.")
             }
             (None, Some(right)) => format!("  The answer is {right}."),
             (Some(chosen), Some(right)) if chosen == right => {
-                self.terminal.paint(Ink::Good, &format!("  Yes, {right} is right."))
+                self.terminal.paint(Style::Good, &format!("  Yes, {right} is right."))
             }
             (Some(chosen), Some(right)) => {
-                self.terminal.paint(Ink::Bad, &format!("  Not {chosen}: it is {right}."))
+                self.terminal.paint(Style::Bad, &format!("  Not {chosen}: it is {right}."))
             }
         });
         for other in &verdict.others {
             lines.extend(self.other(other));
         }
-        ended(lines)
+        with_blank_line(lines)
     }
 
-    fn other(&self, other: &Other) -> Vec<String> {
+    fn other(&self, other: &WrongOption) -> Vec<String> {
         let first = format!("  {}  ", other.option);
         let mut lines = Vec::new();
         if let Some(never) = &other.never {
@@ -189,13 +189,13 @@ impl Text<'_> {
         lines.push(String::new());
         lines.push(match counter.came_true {
             true => {
-                self.terminal.paint(Ink::Good, &format!("  Here, {} is right.", counter.option))
+                self.terminal.paint(Style::Good, &format!("  Here, {} is right.", counter.option))
             }
             false => {
-                self.terminal.paint(Ink::Bad, "  It is still wrong: a mistake in this lesson.")
+                self.terminal.paint(Style::Bad, "  It is still wrong: a mistake in this lesson.")
             }
         });
-        ended(lines)
+        with_blank_line(lines)
     }
 
     fn quiz(&self, question: &Question) -> Vec<String> {
@@ -205,7 +205,7 @@ impl Text<'_> {
             let first = format!("  {}  ", index + 1);
             lines.extend(prose::paragraph(option, self.terminal, &first, "     "));
         }
-        ended(lines)
+        with_blank_line(lines)
     }
 
     fn quiz_verdict(&self, verdict: &QuizVerdict) -> Vec<String> {
@@ -213,52 +213,52 @@ impl Text<'_> {
         let right = right.join(" and ");
         let mut lines = vec![match (&verdict.chosen, verdict.is_right) {
             (None, _) => format!("  The answer is {right}."),
-            (Some(_), true) => self.terminal.paint(Ink::Good, &format!("  Yes: {right}.")),
-            (Some(_), false) => self.terminal.paint(Ink::Bad, &format!("  No: it is {right}.")),
+            (Some(_), true) => self.terminal.paint(Style::Good, &format!("  Yes: {right}.")),
+            (Some(_), false) => self.terminal.paint(Style::Bad, &format!("  No: it is {right}.")),
         }];
         let texts = verdict.feedback.iter().chain([&verdict.explanation]);
         for Prose(text) in texts.filter(|text| !text.0.nodes.is_empty()) {
             lines.extend(prose::paragraph(text, self.terminal, "  ", "  "));
         }
-        ended(lines)
+        with_blank_line(lines)
     }
 
     fn goal(&self, task: &Task) -> Vec<String> {
         let mut lines = prose::paragraph(&task.task.0, self.terminal, "Goal: ", "      ");
         let times = counted(task.budget.into(), "time");
         let tools = format!("      with {}, at most {times}", task.tools.join(", "));
-        lines.push(self.terminal.paint(Ink::Dim, &harmless(&tools)));
-        ended(lines)
+        lines.push(self.terminal.paint(Style::Dim, &sanitize(&tools)));
+        with_blank_line(lines)
     }
 
     fn goal_verdict(&self, verdict: &GoalVerdict) -> Vec<String> {
         let mut lines = Vec::new();
         if let (Some(spent), Some(stars)) = (&verdict.spent, verdict.stars) {
             let text = format!("  Reached with {spent}: {stars} of 3 stars.");
-            lines.push(self.terminal.paint(Ink::Good, &text));
+            lines.push(self.terminal.paint(Style::Good, &text));
         }
         if !verdict.solution.is_empty() {
             lines.push("  This is a solution:".to_owned());
             lines.extend(verdict.solution.iter().map(|step| self.step(step)));
             lines.extend(verdict.events.iter().flat_map(|event| self.event(event)));
         }
-        ended(lines)
+        with_blank_line(lines)
     }
 
     fn end(&self, elapsed_us: u64, digest: &str, findings: usize) -> Vec<String> {
-        let clock = event_text::clock(Span::from_micros(elapsed_us));
+        let clock = event_text::clock(SimDuration::from_micros(elapsed_us));
         let text = format!("The end, at {clock} of simulated time; digest {digest}.");
-        let mut lines = vec![self.terminal.paint(Ink::Dim, &text)];
+        let mut lines = vec![self.terminal.paint(Style::Dim, &text)];
         if findings > 0 {
             let places = counted(findings as u64, "place");
             let text = format!("The run and the lesson disagree in {places}.");
-            lines.push(self.terminal.paint(Ink::Bad, &text));
+            lines.push(self.terminal.paint(Style::Bad, &text));
         }
         lines
     }
 }
 
-fn ended(mut lines: Vec<String>) -> Vec<String> {
+fn with_blank_line(mut lines: Vec<String>) -> Vec<String> {
     lines.push(String::new());
     lines
 }

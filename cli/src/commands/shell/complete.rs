@@ -11,10 +11,10 @@ use rustyline::hint::{Hint, Hinter};
 use rustyline::validate::Validator;
 use rustyline::{Context, Helper};
 
-use super::builtins::{self, WORDS};
+use super::builtins::{self, BUILTINS};
 
 /// The rustyline helper that provides completion and hints.
-pub struct Assistant {
+pub struct ShellHelper {
     colour: Colour,
     ports: Vec<u16>,
     clients: Vec<String>,
@@ -35,38 +35,38 @@ impl Hint for Usage {
 }
 
 /// The kind of line being typed, judging by its complete words.
-enum Begun<'a> {
+enum LinePrefix<'a> {
     /// No complete word yet.
     Nothing,
     /// A client prompt, followed by these complete arguments.
     Command(Vec<&'a str>),
     /// A script verb, or `None` for `$` alone or an unknown word.
     Verb(Option<&'static Verb>),
-    Word(&'a str),
+    Builtin(&'a str),
 }
 
-impl<'a> Begun<'a> {
+impl<'a> LinePrefix<'a> {
     /// Classifies the text before the word being typed.
-    fn of(before: &'a str) -> Begun<'a> {
+    fn of(before: &'a str) -> LinePrefix<'a> {
         let mut words = before.split_whitespace();
         match words.next() {
-            None => Begun::Nothing,
-            Some("$") => Begun::Verb(words.next().and_then(typing::verb)),
-            Some(prompt) if prompt.ends_with('>') => Begun::Command(words.collect()),
-            Some(name) if builtins::names().any(|word| word == name) => Begun::Word(name),
-            Some(name) => Begun::Verb(typing::verb(name)),
+            None => LinePrefix::Nothing,
+            Some("$") => LinePrefix::Verb(words.next().and_then(typing::verb)),
+            Some(prompt) if prompt.ends_with('>') => LinePrefix::Command(words.collect()),
+            Some(name) if builtins::names().any(|word| word == name) => LinePrefix::Builtin(name),
+            Some(name) => LinePrefix::Verb(typing::verb(name)),
         }
     }
 }
 
-impl Assistant {
-    pub fn new(colour: Colour) -> Assistant {
+impl ShellHelper {
+    pub fn new(colour: Colour) -> ShellHelper {
         let files = FilenameCompleter::new();
-        Assistant { colour, ports: Vec::new(), clients: Vec::new(), files }
+        ShellHelper { colour, ports: Vec::new(), clients: Vec::new(), files }
     }
 
     /// Updates the node ports and client names offered for completion.
-    pub fn learn(&mut self, ports: Vec<u16>, clients: Vec<String>) {
+    pub fn set_names(&mut self, ports: Vec<u16>, clients: Vec<String>) {
         self.ports = ports;
         self.clients = clients;
     }
@@ -75,23 +75,23 @@ impl Assistant {
     fn candidates(&self, before: &str) -> Vec<String> {
         let owned = |name: &str| name.to_owned();
         let verbs = || VERBS.iter().map(|verb| owned(verb.name));
-        match Begun::of(before) {
-            Begun::Nothing => {
+        match LinePrefix::of(before) {
+            LinePrefix::Nothing => {
                 let prompts = self.ports.iter().map(|port| format!("{port}>"));
                 let clients = self.clients.iter().map(|name| format!("{name}>"));
                 verbs().chain(builtins::names().map(owned)).chain(prompts).chain(clients).collect()
             }
-            Begun::Command(words) => typing::command_words(&words),
-            Begun::Verb(None) if before.trim() == "$" => verbs().collect(),
-            Begun::Verb(None) => Vec::new(),
-            Begun::Verb(Some(verb)) => typing::verb_words(verb, &self.ports),
-            Begun::Word("help") => verbs().chain(builtins::names().map(owned)).collect(),
-            Begun::Word(_) => Vec::new(),
+            LinePrefix::Command(words) => typing::command_words(&words),
+            LinePrefix::Verb(None) if before.trim() == "$" => verbs().collect(),
+            LinePrefix::Verb(None) => Vec::new(),
+            LinePrefix::Verb(Some(verb)) => typing::verb_words(verb, &self.ports),
+            LinePrefix::Builtin("help") => verbs().chain(builtins::names().map(owned)).collect(),
+            LinePrefix::Builtin(_) => Vec::new(),
         }
     }
 }
 
-impl Completer for Assistant {
+impl Completer for ShellHelper {
     type Candidate = Pair;
 
     fn complete(
@@ -103,16 +103,16 @@ impl Completer for Assistant {
         let head = &line[..pos];
         let start = head.rfind(' ').map_or(0, |space| space + 1);
         let (before, typed) = head.split_at(start);
-        if matches!(Begun::of(before), Begun::Word("save" | "load")) {
+        if matches!(LinePrefix::of(before), LinePrefix::Builtin("save" | "load")) {
             return self.files.complete(line, pos, context);
         }
         let candidates = self.candidates(before);
         let pair = |word: &String| Pair { replacement: format!("{word} "), display: word.clone() };
-        Ok((start, typing::beginning(&candidates, typed).map(pair).collect()))
+        Ok((start, typing::with_prefix(&candidates, typed).map(pair).collect()))
     }
 }
 
-impl Hinter for Assistant {
+impl Hinter for ShellHelper {
     type Hint = Usage;
 
     fn hint(&self, line: &str, pos: usize, _: &Context<'_>) -> Option<Usage> {
@@ -136,13 +136,13 @@ fn usage_after(before: &str) -> Option<String> {
         }
         _ => return None,
     };
-    if let Some(word) = WORDS.iter().find(|word| word.name == name) {
+    if let Some(word) = BUILTINS.iter().find(|word| word.name == name) {
         return word.usage.strip_prefix(name).map(|rest| rest.trim().to_owned());
     }
     typing::verb_usage(name).map(str::to_owned)
 }
 
-impl Highlighter for Assistant {
+impl Highlighter for ShellHelper {
     fn highlight_hint<'h>(&self, hint: &'h str) -> Cow<'h, str> {
         match self.colour {
             Colour::Plain => Cow::Borrowed(hint),
@@ -158,18 +158,18 @@ impl Highlighter for Assistant {
     }
 }
 
-impl Validator for Assistant {}
+impl Validator for ShellHelper {}
 
-impl Helper for Assistant {}
+impl Helper for ShellHelper {}
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn candidates(before: &str) -> Vec<String> {
-        let mut assistant = Assistant::new(Colour::Plain);
-        assistant.learn(vec![7000, 7001], vec!["app".to_owned()]);
-        assistant.candidates(before)
+        let mut helper = ShellHelper::new(Colour::Plain);
+        helper.set_names(vec![7000, 7001], vec!["app".to_owned()]);
+        helper.candidates(before)
     }
 
     #[test]

@@ -3,15 +3,15 @@
 use hashslot_core::sim::step::VERBS;
 use hashslot_core::view::typing;
 
-use super::builtins::WORDS;
-use super::repl::Reply;
+use super::builtins::BUILTINS;
+use super::repl::LineOutput;
 
 /// The width of the usage column. A longer usage moves its description to the next line.
 const USAGE_WIDTH: usize = 34;
 
-pub fn help(name: &str) -> Reply {
+pub fn help(name: &str) -> LineOutput {
     match name.trim_start_matches("$ ").trim() {
-        "" => Reply::of(everything()),
+        "" => LineOutput::of(everything()),
         name => one(name),
     }
 }
@@ -24,7 +24,7 @@ fn everything() -> Vec<String> {
     lines.push("or a verb (with or without `$ `):".to_owned());
     lines.extend(VERBS.iter().map(|verb| row(bare(verb.usage), verb.about)));
     lines.push("or a word of this shell:".to_owned());
-    lines.extend(WORDS.iter().map(|word| row(word.usage, word.about)));
+    lines.extend(BUILTINS.iter().map(|word| row(word.usage, word.about)));
     lines.push("`help NAME` explains one of them, or a Redis command.".to_owned());
     lines
 }
@@ -40,15 +40,15 @@ fn bare(usage: &str) -> &str {
     usage.strip_prefix("$ ").unwrap_or(usage)
 }
 
-fn one(name: &str) -> Reply {
+fn one(name: &str) -> LineOutput {
     if let Some(lines) = typing::verb_help(name) {
-        return Reply::of(lines);
+        return LineOutput::of(lines);
     }
-    if let Some(word) = WORDS.iter().find(|word| word.name == name) {
-        return Reply::of(vec![format!("{}: {}", word.usage, word.about)]);
+    if let Some(word) = BUILTINS.iter().find(|word| word.name == name) {
+        return LineOutput::of(vec![format!("{}: {}", word.usage, word.about)]);
     }
     match typing::command_help(name) {
-        Some(lines) => Reply::of(lines),
-        None => Reply::wrong(&format!("there is no `{name}`; `help` lists verbs and words")),
+        Some(lines) => LineOutput::of(lines),
+        None => LineOutput::error(&format!("there is no `{name}`; `help` lists verbs and words")),
     }
 }

@@ -7,16 +7,16 @@ use std::io::{self, BufRead, Read as _, Write};
 
 use hashslot::failure::Failure;
 use hashslot::output;
-use hashslot::terminal::{Terminal, harmless};
+use hashslot::terminal::{Terminal, sanitize};
 use hashslot_core::base::Document;
 use rustyline::error::ReadlineError;
 use rustyline::history::MemHistory;
 use rustyline::{CompletionType, Config, Editor};
 
-use super::complete::Assistant;
-use super::repl::{Reply, Sitting, Then};
+use super::complete::ShellHelper;
+use super::repl::{LineOutput, LineStatus, Repl};
 
-type LineEditor = Editor<Assistant, MemHistory>;
+type LineEditor = Editor<ShellHelper, MemHistory>;
 
 pub enum Input {
     Terminal(Box<LineEditor>),
@@ -37,7 +37,7 @@ pub struct Pipe {
 pub enum Read {
     Line(String),
     /// The user cancelled the line with Ctrl-C.
-    Nothing,
+    Cancelled,
     End,
 }
 
@@ -45,7 +45,7 @@ impl Input {
     pub fn terminal() -> Result<Input, Failure> {
         let config = Config::builder().completion_type(CompletionType::List).build();
         let mut editor = Editor::with_history(config, MemHistory::new()).map_err(unreadable)?;
-        editor.set_helper(Some(Assistant::new(Terminal::stdout().colour)));
+        editor.set_helper(Some(ShellHelper::new(Terminal::stdout().colour)));
         Ok(Input::Terminal(Box::new(editor)))
     }
 
@@ -57,17 +57,17 @@ impl Input {
         matches!(self, Input::Terminal(_))
     }
 
-    pub fn read(&mut self, sitting: &Sitting) -> Result<Read, Failure> {
+    pub fn read(&mut self, repl: &Repl) -> Result<Read, Failure> {
         match self {
-            Input::Terminal(editor) => read_terminal(editor, sitting),
-            Input::Pipe(pipe) => pipe.read(&sitting.prompt()),
+            Input::Terminal(editor) => read_terminal(editor, repl),
+            Input::Pipe(pipe) => pipe.read(&repl.prompt()),
         }
     }
 
     /// Records the result of a line, counting failures of piped input.
-    pub fn note(&mut self, reply: &Reply) {
+    pub fn note(&mut self, reply: &LineOutput) {
         match self {
-            Input::Pipe(pipe) if reply.then == Then::Mend => pipe.wrong += 1,
+            Input::Pipe(pipe) if reply.status == LineStatus::Failed => pipe.wrong += 1,
             Input::Pipe(_) | Input::Terminal(_) => {}
         }
     }
@@ -84,17 +84,17 @@ impl Input {
     }
 }
 
-fn read_terminal(editor: &mut LineEditor, sitting: &Sitting) -> Result<Read, Failure> {
-    if let Some(assistant) = editor.helper_mut() {
-        assistant.learn(sitting.ports(), sitting.clients());
+fn read_terminal(editor: &mut LineEditor, repl: &Repl) -> Result<Read, Failure> {
+    if let Some(helper) = editor.helper_mut() {
+        helper.set_names(repl.ports(), repl.clients());
     }
-    match editor.readline(&sitting.prompt()) {
+    match editor.readline(&repl.prompt()) {
         Ok(line) => {
             // A full history or a duplicate line is not an error.
             let _ = editor.add_history_entry(line.as_str());
             Ok(Read::Line(line))
         }
-        Err(ReadlineError::Interrupted) => Ok(Read::Nothing),
+        Err(ReadlineError::Interrupted) => Ok(Read::Cancelled),
         Err(ReadlineError::Eof) => Ok(Read::End),
         Err(error) => Err(unreadable(error)),
     }
@@ -111,7 +111,7 @@ impl Pipe {
         }
         let Some(line) = self.ready.pop_front() else { return Ok(Read::End) };
         let line = line.trim();
-        writeln!(output::stdout(), "{}", format!("{prompt}{}", harmless(line)).trim_end())?;
+        writeln!(output::stdout(), "{}", format!("{prompt}{}", sanitize(line)).trim_end())?;
         Ok(Read::Line(line.to_owned()))
     }
 

@@ -17,13 +17,13 @@ use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::node_settings::NodeSettings;
 use hashslot::{output, profile};
-use hashslot_core::base::{Document, Span};
+use hashslot_core::base::{Document, SimDuration};
 use hashslot_core::node::Version;
 use hashslot_core::sim::bootstrap::Setup;
 use hashslot_core::sim::session::Session;
 
 use input::{Input, Read};
-use repl::{Sitting, Then};
+use repl::{LineStatus, Repl};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -49,7 +49,7 @@ Exit codes:
 
 /// Maximum number of nodes in the cluster.
 const NODES_MAX: u32 = 1000;
-const NODE_TIMEOUT: Span = Span::from_secs(5);
+const NODE_TIMEOUT: SimDuration = SimDuration::from_secs(5);
 
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
@@ -64,7 +64,7 @@ pub struct ShellArgs {
     replicas: u16,
     /// cluster-node-timeout of every node, as in 5s or 1500ms [default: 5s]
     #[arg(long, value_name = "SPAN")]
-    node_timeout: Option<Span>,
+    node_timeout: Option<SimDuration>,
     #[command(flatten)]
     node: NodeSettings,
     /// The seed for everything random; the same seed gives the same run
@@ -86,24 +86,24 @@ pub struct ShellArgs {
 }
 
 pub fn run(args: &ShellArgs) -> Result<(), Failure> {
-    let mut sitting = Sitting::new(open(args)?);
+    let mut repl = Repl::new(open(args)?);
     let mut input = match io::stdin().is_terminal() && io::stdout().is_terminal() {
         true => Input::terminal()?,
         false => Input::pipe(),
     };
     if input.is_terminal() {
-        greet(&sitting)?;
+        greet(&repl)?;
     }
     loop {
-        let line = match hashslot::progress::waiting(|| input.read(&sitting))? {
+        let line = match hashslot::progress::waiting(|| input.read(&repl))? {
             Read::Line(line) => line,
-            Read::Nothing => continue,
+            Read::Cancelled => continue,
             Read::End => break,
         };
-        let reply = sitting.do_line(&line);
+        let reply = repl.do_line(&line);
         write_lines(&reply.lines)?;
         input.note(&reply);
-        if reply.then == Then::Leave || output::is_closed() {
+        if reply.status == LineStatus::Quit || output::is_closed() {
             break;
         }
     }
@@ -148,8 +148,8 @@ fn load(path: &Path) -> Result<(Session, Option<String>), String> {
     opened.map(|(session, ending)| (session, ending.remark()))
 }
 
-fn greet(sitting: &Sitting) -> Result<(), Failure> {
-    let ports = sitting.ports();
+fn greet(repl: &Repl) -> Result<(), Failure> {
+    let ports = repl.ports();
     let ends = ports.first().zip(ports.last());
     let range = ends.map(|(first, last)| format!(", {first} to {last}")).unwrap_or_default();
     let count = ports.len();

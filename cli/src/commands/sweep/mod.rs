@@ -9,8 +9,8 @@ use std::path::PathBuf;
 use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::{output, profile};
-use hashslot_core::analysis::{Experiment, Figures, Sweep, Terrain};
-use hashslot_core::base::Span;
+use hashslot_core::analysis::{ClusterSpec, Experiment, SeriesStats, Sweep};
+use hashslot_core::base::SimDuration;
 use hashslot_core::node::Version;
 use serde::Serialize;
 
@@ -50,14 +50,14 @@ pub struct SweepArgs {
     runs: u64,
     /// How long each is watched afterwards
     #[arg(long, value_name = "SPAN", default_value = "30s")]
-    watch: Span,
+    watch: SimDuration,
     /// How many commands clients send in a second
     #[arg(long, value_name = "N", default_value_t = 100)]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=1000))]
     rate: u32,
     /// cluster-node-timeout of every node, if it is not what differs
     #[arg(long, value_name = "SPAN", default_value = "5s")]
-    node_timeout: Span,
+    node_timeout: SimDuration,
     /// Whose rules the nodes follow
     #[arg(long, value_name = "SERVER", default_value = "redis-7.0")]
     #[arg(value_parser = profile::parser())]
@@ -76,15 +76,15 @@ struct Row<'a> {
     setting: &'a str,
     value: &'a str,
     #[serde(flatten)]
-    figures: Figures,
+    figures: SeriesStats,
 }
 
 pub fn run(args: &SweepArgs) -> Result<(), Failure> {
     let experiment = Experiment {
-        terrain: Terrain {
+        terrain: ClusterSpec {
             node_timeout: args.node_timeout,
             version: args.profile,
-            ..Terrain::default()
+            ..ClusterSpec::default()
         },
         setting: args.setting.clone(),
         steps: args.steps.clone(),
@@ -100,7 +100,7 @@ pub fn run(args: &SweepArgs) -> Result<(), Failure> {
             let row = Row {
                 setting: &args.setting,
                 value: &series.value,
-                figures: Figures::of(&series.costs),
+                figures: SeriesStats::of(&series.costs),
             };
             writeln!(out, "{}", serde_json::to_string(&row)?)?;
         }

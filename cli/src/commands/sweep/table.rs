@@ -1,16 +1,16 @@
 //! The text report of a sweep: a block for each quantity, with a line for each value.
 
-use hashslot::terminal::harmless;
-use hashslot_core::analysis::{QUANTITIES, Quantity, Series, histogram};
+use hashslot::terminal::sanitize;
+use hashslot_core::analysis::{METRICS, Metric, Series, histogram};
 
 const BARS: usize = 24;
 /// The minimum width of the column of medians.
-const ROOM_LEAST: usize = 24;
+const MEDIAN_WIDTH_MIN: usize = 24;
 /// The glyphs of a histogram bar, from empty to full.
-const SIGNS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+const GLYPHS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 pub fn table(setting: &str, all: &[Series]) -> String {
-    let blocks: String = QUANTITIES.iter().map(|quantity| block(quantity, setting, all)).collect();
+    let blocks: String = METRICS.iter().map(|quantity| block(quantity, setting, all)).collect();
     let runs = all.first().map_or(0, |series| series.costs.len());
     format!(
         "{blocks}Each line is the median of {runs} runs. In brackets: where the true median is, \
@@ -19,17 +19,17 @@ pub fn table(setting: &str, all: &[Series]) -> String {
     )
 }
 
-fn block(quantity: &Quantity, setting: &str, all: &[Series]) -> String {
+fn block(quantity: &Metric, setting: &str, all: &[Series]) -> String {
     let (title, digits) = (quantity.title, quantity.digits);
     let Some((least, greatest)) = Series::range(all, quantity) else {
         return format!("{title}: none\n\n");
     };
     let width = all.iter().map(|series| series.value.len()).max().unwrap_or(0);
     let expected = |series: &Series| quantity.expected(&series.costs);
-    let room = all.iter().map(|series| expected(series).len()).fold(ROOM_LEAST, usize::max);
+    let room = all.iter().map(|series| expected(series).len()).fold(MEDIAN_WIDTH_MIN, usize::max);
     let line = |series: &Series| {
-        let bars = picture(histogram(&quantity.of(&series.costs), least, greatest));
-        let (value, expected) = (harmless(&series.value), expected(series));
+        let bars = sparkline(histogram(&quantity.of(&series.costs), least, greatest));
+        let (value, expected) = (sanitize(&series.value), expected(series));
         format!("  {setting} {value:<width$}  {expected:<room$} |{bars}|\n")
     };
     format!(
@@ -38,7 +38,7 @@ fn block(quantity: &Quantity, setting: &str, all: &[Series]) -> String {
     )
 }
 
-fn picture(counts: [usize; BARS]) -> String {
+fn sparkline(counts: [usize; BARS]) -> String {
     let most = counts.into_iter().max().unwrap_or(1).max(1);
-    counts.iter().map(|count| SIGNS[(count * (SIGNS.len() - 1)).div_ceil(most)]).collect()
+    counts.iter().map(|count| GLYPHS[(count * (GLYPHS.len() - 1)).div_ceil(most)]).collect()
 }

@@ -8,13 +8,13 @@ use similar::{Algorithm, capture_diff_slices};
 pub struct Change {
     /// The one-based line number: in the old file if removed, in the new file if added.
     pub line: usize,
-    pub way: Way,
+    pub way: ChangeKind,
     pub text: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Way {
+pub enum ChangeKind {
     Went,
     Came,
 }
@@ -28,8 +28,8 @@ impl Change {
         changes
             .filter_map(|change| {
                 let (index, way) = match (change.old_index(), change.new_index()) {
-                    (Some(index), None) => (index, Way::Went),
-                    (None, Some(index)) => (index, Way::Came),
+                    (Some(index), None) => (index, ChangeKind::Went),
+                    (None, Some(index)) => (index, ChangeKind::Came),
                     _ => return None,
                 };
                 Some(Change { line: index + 1, way, text: change.value().to_owned() })
@@ -45,7 +45,7 @@ mod tests {
     fn shown(old: &str, new: &str) -> String {
         let changes = Change::between(old, new);
         let line = |change: &Change| {
-            let sign = if change.way == Way::Went { '-' } else { '+' };
+            let sign = if change.way == ChangeKind::Went { '-' } else { '+' };
             format!("{}{sign}{}", change.line, change.text)
         };
         changes.iter().map(line).collect::<Vec<_>>().join(" ")

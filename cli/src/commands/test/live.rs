@@ -15,15 +15,15 @@ pub fn play_on(
     lesson: &Arc<Lesson>,
 ) -> Result<Vec<Finding>, Failure> {
     use hashslot::real::docker::{DEFAULT_IMAGE, Docker};
-    use hashslot::real::{Cluster, Options, Program, Target, TargetKind, play};
+    use hashslot::real::{Cluster, Options, ServerBinary, Target, TargetKind, play};
     use hashslot_core::lab::setup_of;
     use hashslot_core::node::Version;
 
-    let cannot = |trouble: hashslot::real::Trouble| Failure::usage(trouble.to_string());
+    let cannot = |trouble: hashslot::real::LiveError| Failure::usage(trouble.to_string());
     hashslot::lessons::refuse_config(lesson)?;
     let version = lesson.front.version;
     let target = match target.parse().map_err(cannot)? {
-        TargetKind::Processes => Target::Processes(Program::find(version).map_err(cannot)?),
+        TargetKind::Processes => Target::Processes(ServerBinary::find(version).map_err(cannot)?),
         TargetKind::Docker if image.is_none() && version != Version::default() => {
             return Err(Failure::usage(format!(
                 "this lesson follows {}: name an image with that server, with --image",

@@ -19,8 +19,8 @@ use std::sync::Arc;
 use clap::{Parser, ValueEnum, ValueHint};
 use hashslot::course::{Course, Folder, Text, broken_references};
 use hashslot::failure::Failure;
-use hashslot::lessons::{self, Found};
-use hashslot::terminal::harmless;
+use hashslot::lessons::{self, LessonSource};
+use hashslot::terminal::sanitize;
 use hashslot::{file, profile};
 use hashslot_core::base::Document;
 use hashslot_core::lab::Player;
@@ -28,7 +28,7 @@ use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version, update};
 
 use crate::errln;
 use diff::Change;
-use report::{Form, Outcome, Report};
+use report::{Outcome, Report, ReportFormat};
 
 /// Maximum number of runs that `--search` tries for each goal.
 const TRIES_MAX: usize = 20_000;
@@ -73,7 +73,7 @@ pub struct TestArgs {
     strict: bool,
     /// Where the lessons are played
     #[arg(long, value_enum, default_value = "simulator", conflicts_with = "update")]
-    on: On,
+    on: TestTarget,
     /// With --on docker: an image with redis-server 7.0 or newer, for the containers; else
     /// redis:7.0.15
     #[arg(long, value_name = "IMAGE")]
@@ -102,7 +102,7 @@ pub struct TestArgs {
 
 /// What may play a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum On {
+enum TestTarget {
     /// The simulated cluster
     Simulator,
     /// Real redis-server processes on this machine, at real speed
@@ -111,28 +111,29 @@ enum On {
     Docker,
 }
 
-impl On {
+impl TestTarget {
     /// Returns the name of the real target; `None` for the simulator.
     fn real(self) -> Option<&'static str> {
         match self {
-            On::Simulator => None,
-            On::Processes => Some("processes"),
-            On::Docker => Some("docker"),
+            TestTarget::Simulator => None,
+            TestTarget::Processes => Some("processes"),
+            TestTarget::Docker => Some("docker"),
         }
     }
 }
 
 pub fn run(args: &TestArgs) -> Result<(), Failure> {
-    if args.image.is_some() && args.on != On::Docker {
+    if args.image.is_some() && args.on != TestTarget::Docker {
         return Err(Failure::usage("--image is for containers: use it with --on docker"));
     }
     let seed = args.seed.map(|_| "--seed").or(args.seeds.map(|_| "--seeds"));
     if let (Some(seed), Some(real)) = (seed, args.on.real()) {
-        let said = format!("{seed} is for the simulator: --on {real} plays on nodes without seeds");
-        return Err(Failure::usage(said));
+        let message =
+            format!("{seed} is for the simulator: --on {real} plays on nodes without seeds");
+        return Err(Failure::usage(message));
     }
     let lessons = find(args)?;
-    let form = if args.json { Form::Json } else { Form::Text };
+    let form = if args.json { ReportFormat::Json } else { ReportFormat::Text };
     let codes = if args.accept { ErrorCodes::Accept } else { ErrorCodes::Keep };
     let mut report = Report::new(form, lessons.len());
     for found in &lessons {
@@ -165,14 +166,14 @@ fn check_needs(path: &Path) {
     let folder = Folder::new(path);
     let texts: Result<Vec<Text>, String> =
         folder.files().iter().map(|file| folder.read(file)).collect();
-    if let Err(said) = texts.and_then(|texts| Course::of_folder(folder.title(), &texts)) {
-        errln!("note: {}", harmless(&said));
+    if let Err(message) = texts.and_then(|texts| Course::of_folder(folder.title(), &texts)) {
+        errln!("note: {}", sanitize(&message));
     }
 }
 
-fn find(args: &TestArgs) -> Result<Vec<Found>, Failure> {
+fn find(args: &TestArgs) -> Result<Vec<LessonSource>, Failure> {
     if args.files.is_empty() {
-        return Ok(lessons::shelf());
+        return Ok(lessons::built_in());
     }
     let mut found = Vec::new();
     for name in &args.files {
@@ -188,7 +189,7 @@ fn find(args: &TestArgs) -> Result<Vec<Found>, Failure> {
 }
 
 /// Parses a lesson, overriding its server profile if `profile` is given.
-fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diagnostic>> {
+fn read(found: &LessonSource, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diagnostic>> {
     let mut lesson = Lesson::parse_bytes(&found.name, &found.bytes)?;
     lesson.front.version = profile.unwrap_or(lesson.front.version);
     lessons::note_config(&lesson);
@@ -196,7 +197,7 @@ fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diag
 }
 
 /// Parses a lesson and tests it on the chosen target.
-fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
+fn check(found: &LessonSource, args: &TestArgs) -> Result<Outcome, Failure> {
     let lesson = match read(found, args.profile) {
         Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
         Ok(lesson) => lesson,
@@ -217,7 +218,7 @@ fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
 }
 
 /// Parses a lesson and tests it with the seeds from `--seed` or `--seeds`.
-fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
+fn with_seeds(found: &LessonSource, args: &TestArgs) -> Outcome {
     let lesson = match read(found, args.profile) {
         Err(mistakes) => return Outcome::Broken(mistakes),
         Ok(lesson) => lesson,
@@ -230,7 +231,7 @@ fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
 }
 
 /// Parses and tests a lesson, and searches for cheaper solutions to its goals.
-fn with_search(found: &Found, args: &TestArgs) -> Outcome {
+fn with_search(found: &LessonSource, args: &TestArgs) -> Outcome {
     let lesson = match read(found, args.profile) {
         Err(mistakes) => return Outcome::Broken(mistakes),
         Ok(lesson) => lesson,
@@ -241,7 +242,7 @@ fn with_search(found: &Found, args: &TestArgs) -> Outcome {
 }
 
 /// Runs a lesson and rewrites the expected output in its file, keeping the file's encoding.
-fn rewrite(found: &Found, path: &Path, codes: ErrorCodes) -> Result<Outcome, Failure> {
+fn rewrite(found: &LessonSource, path: &Path, codes: ErrorCodes) -> Result<Outcome, Failure> {
     let document = match Document::read(&found.bytes) {
         Ok(document) => document,
         Err(why) => return Ok(Outcome::Broken(vec![Diagnostic::of_file(&found.name, why)])),

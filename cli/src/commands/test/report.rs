@@ -6,13 +6,13 @@ use std::io::Write;
 
 use hashslot::failure::Failure;
 use hashslot::output;
-use hashslot::terminal::{Ink, Terminal, harmless};
+use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Finding, Lesson, render_all};
 use hashslot_core::view::counted;
 use serde::Serialize;
 
-use super::diff::{Change, Way};
+use super::diff::{Change, ChangeKind};
 use crate::errln;
 
 /// The result of testing one lesson.
@@ -28,13 +28,13 @@ pub enum Outcome {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Form {
+pub enum ReportFormat {
     Text,
     Json,
 }
 
 pub struct Report {
-    form: Form,
+    form: ReportFormat,
     out: Terminal,
     err: Terminal,
     /// The total number of lessons; the next fields count those started, passed and rewritten.
@@ -118,7 +118,7 @@ impl Outcome {
 }
 
 impl Report {
-    pub fn new(form: Form, all: usize) -> Report {
+    pub fn new(form: ReportFormat, all: usize) -> Report {
         let (out, err) = (Terminal::stdout(), Terminal::stderr());
         Report { form, out, err, all, begun: 0, passed: 0, updated: 0 }
     }
@@ -133,28 +133,28 @@ impl Report {
         self.passed += usize::from(outcome.findings().is_empty());
         self.updated += usize::from(!outcome.changes().is_empty());
         match self.form {
-            Form::Json => write_row(&Row::Lesson {
+            ReportFormat::Json => write_row(&Row::Lesson {
                 file: name,
                 result: outcome.name(),
                 findings: outcome.findings(),
                 notes: outcome.notes(),
                 changes: outcome.changes(),
             }),
-            Form::Text => self.write_text(name, &outcome),
+            ReportFormat::Text => self.write_text(name, &outcome),
         }
     }
 
     fn write_text(&self, name: &str, outcome: &Outcome) -> Result<(), Failure> {
         let is_right = outcome.findings().is_empty();
-        let ink = if is_right { Ink::Good } else { Ink::Bad };
+        let ink = if is_right { Style::Good } else { Style::Bad };
         let mut out = output::stdout();
-        writeln!(out, "{}  {}", self.out.paint(ink, outcome.name()), harmless(name))?;
+        writeln!(out, "{}  {}", self.out.paint(ink, outcome.name()), sanitize(name))?;
         for change in outcome.changes() {
             let (sign, ink) = match change.way {
-                Way::Went => ('-', Ink::Bad),
-                Way::Came => ('+', Ink::Good),
+                ChangeKind::Went => ('-', Style::Bad),
+                ChangeKind::Came => ('+', Style::Good),
             };
-            let text = format!("{:>5} {sign} {}", change.line, harmless(&change.text));
+            let text = format!("{:>5} {sign} {}", change.line, sanitize(&change.text));
             writeln!(out, "{}", self.out.paint(ink, &text))?;
         }
         out.flush()?;
@@ -171,14 +171,14 @@ impl Report {
     pub fn end(self) -> Result<(), Failure> {
         let failed = self.all - self.passed;
         match self.form {
-            Form::Json => write_row(&Row::End {
+            ReportFormat::Json => write_row(&Row::End {
                 lessons: self.all,
                 passed: self.passed,
                 failed,
                 updated: self.updated,
             })?,
-            Form::Text => {
-                let ink = if failed == 0 { Ink::Good } else { Ink::Bad };
+            ReportFormat::Text => {
+                let ink = if failed == 0 { Style::Good } else { Style::Bad };
                 let verb = if self.passed == 1 || self.all == 1 { "is" } else { "are" };
                 let all = counted(self.all as u64, "lesson");
                 let text = format!("{} of {all} {verb} right", self.passed);

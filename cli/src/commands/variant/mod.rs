@@ -15,7 +15,7 @@ use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
 use hashslot::lessons::{self, LessonParser};
 use hashslot::output;
-use hashslot::terminal::{Terminal, harmless};
+use hashslot::terminal::{Terminal, sanitize};
 use hashslot_core::analysis::link_to;
 use hashslot_core::lesson::{Lesson, render_all};
 use hashslot_core::view::counted;
@@ -71,7 +71,7 @@ pub fn run(args: &VariantArgs) -> Result<(), Failure> {
             for student in &students {
                 let text = text_for(student);
                 let path = write(folder, &student.name, &text)?;
-                writeln!(out, "wrote  {}", harmless(&path.display().to_string()))?;
+                writeln!(out, "wrote  {}", sanitize(&path.display().to_string()))?;
                 versions.insert(text);
             }
             let counted = |count: usize, noun| counted(count as u64, noun);
@@ -138,7 +138,7 @@ fn students(args: &VariantArgs) -> Result<Vec<Student>, Failure> {
 
 fn path_of(folder: &Path, name: &str) -> Result<PathBuf, Failure> {
     is_file_name(name).then(|| folder.join(format!("{name}.md"))).ok_or_else(|| {
-        Failure::usage(format!("`{}` cannot be the name of a file: change it", harmless(name)))
+        Failure::usage(format!("`{}` cannot be the name of a file: change it", sanitize(name)))
     })
 }
 

@@ -6,7 +6,7 @@
 use hashslot_core::node::Profile;
 
 /// Returns a description of the allowed range if a number in the log line is outside it.
-pub fn broken(line: &str, profile: &Profile) -> Option<String> {
+pub fn violation(line: &str, profile: &Profile) -> Option<String> {
     election_delay(line, profile)
 }
 
@@ -36,7 +36,7 @@ mod tests {
         let line = |delay: u64, rank: u64| {
             format!("Start of election delayed for {delay} milliseconds (rank #{rank}, offset 5).")
         };
-        let judge = |delay, rank| broken(&line(delay, rank), &Profile::REDIS_7_0);
+        let judge = |delay, rank| violation(&line(delay, rank), &Profile::REDIS_7_0);
         assert_eq!(judge(500, 0), None);
         assert_eq!(judge(999, 0), None);
         assert_eq!(judge(0, 0), None);
@@ -44,6 +44,6 @@ mod tests {
         assert!(judge(499, 0).is_some());
         assert!(judge(1_000, 0).is_some());
         assert!(judge(700, 1).is_some());
-        assert_eq!(broken("Ready to accept connections", &Profile::REDIS_7_0), None);
+        assert_eq!(violation("Ready to accept connections", &Profile::REDIS_7_0), None);
     }
 }

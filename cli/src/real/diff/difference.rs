@@ -16,23 +16,23 @@
 
 use std::collections::BTreeSet;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::node::Profile;
 use hashslot_core::sim::step::{Line, Step};
 use serde::Serialize;
 
 use super::bounds;
-use super::recording::{END, Recording, Taken};
-use super::rules::{Rule, explained_by, likely};
-use super::snapshot::{Look, Place};
+use super::recording::{FINAL_WAIT, RecordedStep, Recording};
+use super::rules::{Rule, explained_by, likely_rule};
+use super::snapshot::{ViewKey, ViewSnapshot};
 
 /// How much longer or shorter a step may take on a real machine.
-const SLACK: Span = Span::from_millis(500);
+const SLACK: SimDuration = SimDuration::from_millis(500);
 /// A wait shorter than this counts as instant: polling all real nodes can take this long even if
 /// the condition already holds.
-const NO_TIME: Span = Span::from_millis(200);
+const POLL_LATENCY: SimDuration = SimDuration::from_millis(200);
 /// How long a view must stay different to count, to allow for messages in flight.
-const UNDER_WAY: Span = Span::from_millis(900);
+const SETTLE_TIME: SimDuration = SimDuration::from_millis(900);
 /// Maximum number of steps between a kill and the step that reads the log lines it caused.
 const KILLS_BEFORE: usize = 2;
 /// Maximum number of distinct simulator results shown for one difference.
@@ -71,8 +71,8 @@ pub struct Difference {
 }
 
 /// A difference with its context, before a rule is assigned to it.
-pub(super) struct Found<'a> {
-    pub taken: &'a Taken,
+pub(super) struct Mismatch<'a> {
+    pub taken: &'a RecordedStep,
     pub kind: Kind,
     pub place: String,
     pub expected: Vec<String>,
@@ -83,7 +83,7 @@ pub(super) struct Found<'a> {
     /// Whether a node was killed since time last passed.
     pub is_after_kill: bool,
     /// The adjacent real steps whose logs are compared together with this one.
-    pub beside: Vec<&'a Taken>,
+    pub beside: Vec<&'a RecordedStep>,
 }
 
 /// Compares the real recording with the simulated ones and returns all differences in step order.
@@ -91,22 +91,22 @@ pub fn differences(
     real: &Recording,
     simulated: &[Recording],
     profile: &Profile,
-    leaves_out: &[&str],
+    ignored: &[&str],
 ) -> Vec<Difference> {
-    let sides = Sides { real, simulated, profile, leaves_out };
+    let sides = Comparison { real, simulated, profile, ignored };
     let mut all = Vec::new();
     let mut half_cut = false;
     for (index, taken) in real.steps.iter().enumerate() {
-        half_cut = is_half_cut(half_cut, &taken.action);
+        half_cut = is_one_way_partition(half_cut, &taken.action);
         if taken.came.not_done.is_some() {
             continue;
         }
         let mut found = Vec::new();
-        found.extend(sides.said(index));
-        found.extend(sides.timing(index));
-        found.extend(sides.logged(index));
-        found.extend(sides.bounds(index));
-        found.extend(sides.seen(index));
+        found.extend(sides.check_reply(index));
+        found.extend(sides.check_timing(index));
+        found.extend(sides.check_logs(index));
+        found.extend(sides.check_bounds(index));
+        found.extend(sides.check_views(index));
         for mut one in found {
             one.is_half_cut = half_cut;
             one.is_after_kill = sides.is_after_kill(index);
@@ -116,11 +116,11 @@ pub fn differences(
                 line: taken.line,
                 action: taken.action.to_string(),
                 kind: one.kind,
-                rule: explained.unwrap_or_else(|| likely(&one)),
+                rule: explained.unwrap_or_else(|| likely_rule(&one)),
                 is_explained: explained.is_some(),
-                place: tame(&one.place),
-                expected: one.expected.iter().map(|text| tame(text)).collect(),
-                observed: tame(&one.observed),
+                place: sanitize(&one.place),
+                expected: one.expected.iter().map(|text| sanitize(text)).collect(),
+                observed: sanitize(&one.observed),
                 at_ms: one.at_ms,
             });
         }
@@ -128,26 +128,26 @@ pub fn differences(
     all
 }
 
-fn is_half_cut(was: bool, action: &Line) -> bool {
-    use hashslot_core::sim::step::Way;
+fn is_one_way_partition(was: bool, action: &Line) -> bool {
+    use hashslot_core::sim::step::PathDirection;
     match action {
-        Line::Step(Step::Cut { way: Way::OneWay, .. }) => true,
+        Line::Step(Step::Cut { way: PathDirection::OneWay, .. }) => true,
         Line::Step(Step::Heal(_)) => false,
         _ => was,
     }
 }
 
-struct Sides<'a> {
+struct Comparison<'a> {
     real: &'a Recording,
     simulated: &'a [Recording],
     profile: &'a Profile,
     /// Parts of node views that are excluded from the comparison.
-    leaves_out: &'a [&'a str],
+    ignored: &'a [&'a str],
 }
 
-impl<'a> Sides<'a> {
-    fn found(&self, index: usize, kind: Kind, place: &str) -> Found<'a> {
-        Found {
+impl<'a> Comparison<'a> {
+    fn mismatch(&self, index: usize, kind: Kind, place: &str) -> Mismatch<'a> {
+        Mismatch {
             taken: &self.real.steps[index],
             kind,
             place: place.to_owned(),
@@ -156,79 +156,85 @@ impl<'a> Sides<'a> {
             at_ms: None,
             is_half_cut: false,
             is_after_kill: false,
-            beside: self.beside(index).into_iter().map(|at| &self.real.steps[at]).collect(),
+            beside: self.adjacent_steps(index).into_iter().map(|at| &self.real.steps[at]).collect(),
         }
     }
 
     /// Returns step `index` of every simulated recording.
-    fn peers(&self, index: usize) -> impl Iterator<Item = &'a Taken> + use<'a> {
+    fn simulated_steps(&self, index: usize) -> impl Iterator<Item = &'a RecordedStep> + use<'a> {
         self.simulated.iter().filter_map(move |recording| recording.steps.get(index))
     }
 
-    fn said(&self, index: usize) -> Option<Found<'a>> {
+    fn check_reply(&self, index: usize) -> Option<Mismatch<'a>> {
         let real = self.real.steps[index].came.said.first()?;
-        let is_known = self.peers(index).any(|taken| taken.came.said.contains(real));
-        let first = |taken: &Taken| taken.came.said.first().map(|said| shown(said));
-        (!is_known).then(|| Found {
-            expected: counted(self.peers(index).filter_map(first)),
+        let is_known = self.simulated_steps(index).any(|taken| taken.came.said.contains(real));
+        let first = |taken: &RecordedStep| taken.came.said.first().map(|said| shown(said));
+        (!is_known).then(|| Mismatch {
+            expected: tally(self.simulated_steps(index).filter_map(first)),
             observed: shown(real),
-            ..self.found(index, Kind::Reply, "the answer")
+            ..self.mismatch(index, Kind::Reply, "the answer")
         })
     }
 
-    fn timing(&self, index: usize) -> Option<Found<'a>> {
+    fn check_timing(&self, index: usize) -> Option<Mismatch<'a>> {
         let taken = &self.real.steps[index];
         let Line::Step(Step::RunUntil { .. }) = &taken.action else { return None };
-        let in_vain = |taken: &Taken| taken.came.said.first().is_some_and(|said| !said.is_empty());
+        let timed_out =
+            |taken: &RecordedStep| taken.came.said.first().is_some_and(|said| !said.is_empty());
         let spans: Vec<u64> = self
-            .peers(index)
-            .filter(|taken| !in_vain(taken))
+            .simulated_steps(index)
+            .filter(|taken| !timed_out(taken))
             .map(|taken| taken.came.took.micros())
             .collect();
         let (low, high) = (*spans.iter().min()?, *spans.iter().max()?);
         let slack = (high - low) / 2 + SLACK.micros();
         let took = taken.came.took.micros();
         let fits = (low.saturating_sub(slack)..=high + slack).contains(&took);
-        (!fits && !in_vain(taken)).then(|| Found {
+        (!fits && !timed_out(taken)).then(|| Mismatch {
             expected: vec![format!("{} to {} ms", low / 1_000, high / 1_000)],
             observed: format!("{} ms", took / 1_000),
-            ..self.found(index, Kind::Timing, "how long it took")
+            ..self.mismatch(index, Kind::Timing, "how long it took")
         })
     }
 
-    fn logged(&self, index: usize) -> Vec<Found<'a>> {
+    fn check_logs(&self, index: usize) -> Vec<Mismatch<'a>> {
         let taken = &self.real.steps[index];
         if !taken.lets_time_pass() || !taken.came.has_logs {
             return Vec::new();
         }
-        let beside = self.beside(index);
-        let expected: BTreeSet<&str> =
-            beside.iter().flat_map(|&at| self.peers(at)).flat_map(Taken::kinds).collect();
+        let beside = self.adjacent_steps(index);
+        let expected: BTreeSet<&str> = beside
+            .iter()
+            .flat_map(|&at| self.simulated_steps(at))
+            .flat_map(RecordedStep::kinds)
+            .collect();
         let mut found = Vec::new();
-        let mut told = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         // A simulated node may write the same line just after its recording ends.
         let is_last = index + 1 == self.real.steps.len();
-        let judged_ms = if is_last { (END.millis() - SLACK.millis()) as i64 } else { i64::MAX };
+        let judged_ms =
+            if is_last { (FINAL_WAIT.millis() - SLACK.millis()) as i64 } else { i64::MAX };
         for logged in taken.came.logged.iter().filter(|logged| logged.at_ms < judged_ms) {
-            if !expected.contains(&logged.kind[..]) && told.insert((logged.node, &logged.kind)) {
-                found.push(Found {
+            if !expected.contains(&logged.kind[..]) && reported.insert((logged.node, &logged.kind))
+            {
+                found.push(Mismatch {
                     expected: vec!["no such line".to_owned()],
                     observed: logged.text.clone(),
                     at_ms: Some(logged.at_ms),
-                    ..self.found(index, Kind::Log, &format!("the log of {}", logged.node))
+                    ..self.mismatch(index, Kind::Log, &format!("the log of {}", logged.node))
                 });
             }
         }
-        let mut always = self.peers(index).map(Taken::kinds);
+        let mut always = self.simulated_steps(index).map(RecordedStep::kinds);
         let first = always.next().unwrap_or_default();
         let always = always.fold(first, |all, one| &all & &one);
         let is_logged =
             |one: &&str| beside.iter().any(|&at| self.real.steps[at].kinds().contains(one));
         for kind in always.into_iter().filter(|one| !is_logged(one)) {
-            found.push(Found {
+            found.push(Mismatch {
                 expected: vec![kind.to_owned()],
                 observed: "no such line".to_owned(),
-                ..self.found(index, Kind::Log, "the logs")
+                ..self.mismatch(index, Kind::Log, "the logs")
             });
         }
         found
@@ -237,7 +243,8 @@ impl<'a> Sides<'a> {
     /// Whether a node was killed between the last two steps that let time pass, or just before.
     fn is_after_kill(&self, index: usize) -> bool {
         // The first step that lets time pass reads the logs of all steps before it.
-        let from = self.beside(index).first().copied().filter(|&at| at < index).unwrap_or(0);
+        let from =
+            self.adjacent_steps(index).first().copied().filter(|&at| at < index).unwrap_or(0);
         let steps = &self.real.steps[from.saturating_sub(KILLS_BEFORE)..=index];
         steps.iter().any(|taken| matches!(taken.action, Line::Step(Step::Kill(_))))
     }
@@ -245,14 +252,14 @@ impl<'a> Sides<'a> {
     /// Returns step `index` and the adjacent steps that let time pass. Several conditions can
     /// become true between two polls of real nodes, so a step that took no time extends the window
     /// to the next one.
-    fn beside(&self, index: usize) -> Vec<usize> {
+    fn adjacent_steps(&self, index: usize) -> Vec<usize> {
         let taken = |at: &usize| &self.real.steps[*at];
         let timed = |at: &usize| taken(at).lets_time_pass();
         let until_time_passed = |all: &mut dyn Iterator<Item = usize>| {
             let mut near = Vec::new();
             for at in all.filter(timed) {
                 near.push(at);
-                if taken(&at).came.took >= NO_TIME {
+                if taken(&at).came.took >= POLL_LATENCY {
                     break;
                 }
             }
@@ -265,66 +272,67 @@ impl<'a> Sides<'a> {
         near
     }
 
-    fn bounds(&self, index: usize) -> Vec<Found<'a>> {
+    fn check_bounds(&self, index: usize) -> Vec<Mismatch<'a>> {
         let lines = self.real.steps[index].came.logged.iter();
         let beyond = lines.filter_map(|logged| {
-            let wanted = bounds::broken(&logged.text, self.profile)?;
-            Some(Found {
+            let wanted = bounds::violation(&logged.text, self.profile)?;
+            Some(Mismatch {
                 expected: vec![wanted],
                 observed: logged.text.clone(),
                 at_ms: Some(logged.at_ms),
-                ..self.found(index, Kind::Log, &format!("the log of {}", logged.node))
+                ..self.mismatch(index, Kind::Log, &format!("the log of {}", logged.node))
             })
         });
         beyond.collect()
     }
 
-    fn seen(&self, index: usize) -> Vec<Found<'a>> {
+    fn check_views(&self, index: usize) -> Vec<Mismatch<'a>> {
         let Some(look) = self.real.steps[index].came.looks.first() else { return Vec::new() };
-        if !self.is_looked_at(index) {
+        if !self.compares_views(index) {
             return Vec::new();
         }
-        let before = (0..index).rev().find(|at| self.is_looked_at(*at));
-        let mut places: BTreeSet<&Place> = look.keys().collect();
+        let before = (0..index).rev().find(|at| self.compares_views(*at));
+        let mut places: BTreeSet<&ViewKey> = look.keys().collect();
         places.extend(self.always_shown(index));
-        places.retain(|place| !self.leaves_out.contains(&&place.about[..]));
-        let is_new = |place: &Place| before.is_none_or(|at| !self.is_odd(at, place));
-        let stays = |place: &Place| self.until_time_passed(index).all(|at| self.is_odd(at, place));
+        places.retain(|place| !self.ignored.contains(&&place.about[..]));
+        let is_new = |place: &ViewKey| before.is_none_or(|at| !self.differs(at, place));
+        let stays =
+            |place: &ViewKey| self.until_time_passed(index).all(|at| self.differs(at, place));
         let odd = places.into_iter().filter(|place| is_new(place) && stays(place));
-        odd.map(|place| Found {
-            expected: counted(self.peers(index).filter_map(|taken| {
+        odd.map(|place| Mismatch {
+            expected: tally(self.simulated_steps(index).filter_map(|taken| {
                 let look = taken.came.looks.first()?;
                 Some(look.get(place).cloned().unwrap_or_else(|| NOTHING.to_owned()))
             })),
             observed: look.get(place).cloned().unwrap_or_else(|| NOTHING.to_owned()),
-            ..self.found(index, Kind::View, &place.to_string())
+            ..self.mismatch(index, Kind::View, &place.to_string())
         })
         .collect()
     }
 
     /// Whether node views are compared after this step.
-    fn is_looked_at(&self, index: usize) -> bool {
+    fn compares_views(&self, index: usize) -> bool {
         let taken = &self.real.steps[index];
         taken.lets_time_pass() || matches!(taken.action, Line::Step(Step::Command { .. }))
     }
 
     /// Returns the view keys present in every snapshot of every simulated run at this step.
-    fn always_shown(&self, index: usize) -> BTreeSet<&'a Place> {
-        let mut looks = self.peers(index).flat_map(|taken| &taken.came.looks);
+    fn always_shown(&self, index: usize) -> BTreeSet<&'a ViewKey> {
+        let mut looks = self.simulated_steps(index).flat_map(|taken| &taken.came.looks);
         let Some(first) = looks.next() else { return BTreeSet::new() };
-        let mut always: BTreeSet<&Place> = first.keys().collect();
+        let mut always: BTreeSet<&ViewKey> = first.keys().collect();
         for look in looks {
             always.retain(|place| look.contains_key(place));
         }
         always
     }
 
-    /// Returns the steps from `index` until [`UNDER_WAY`] has elapsed, or to the last step.
+    /// Returns the steps from `index` until [`SETTLE_TIME`] has elapsed, or to the last step.
     fn until_time_passed(&self, index: usize) -> impl Iterator<Item = usize> {
         let steps = &self.real.steps;
-        let mut passed = Span::ZERO;
+        let mut passed = SimDuration::ZERO;
         let mut end = index;
-        while passed < UNDER_WAY && end + 1 < steps.len() {
+        while passed < SETTLE_TIME && end + 1 < steps.len() {
             end += 1;
             if steps[end].lets_time_pass() {
                 passed = passed + steps[end].came.took;
@@ -334,12 +342,12 @@ impl<'a> Sides<'a> {
     }
 
     /// Whether the real value at `place` matches no simulated run at this step or the previous one.
-    fn is_odd(&self, index: usize, place: &Place) -> bool {
+    fn differs(&self, index: usize, place: &ViewKey) -> bool {
         let Some(look) = self.real.steps[index].came.looks.first() else { return false };
         let real = look.get(place);
-        let before = index.checked_sub(1).into_iter().flat_map(|at| self.peers(at));
-        let shows = |look: &Look| look.get(place) == real;
-        let mut known = self.peers(index).chain(before);
+        let before = index.checked_sub(1).into_iter().flat_map(|at| self.simulated_steps(at));
+        let shows = |look: &ViewSnapshot| look.get(place) == real;
+        let mut known = self.simulated_steps(index).chain(before);
         !known.any(|taken| taken.came.looks.iter().any(shows))
     }
 }
@@ -347,7 +355,7 @@ impl<'a> Sides<'a> {
 const NOTHING: &str = "nothing";
 
 /// Replaces control characters other than newline, so the text is safe to print to a terminal.
-fn tame(text: &str) -> String {
+fn sanitize(text: &str) -> String {
     let shown = |c: char| if c.is_control() && c != '\n' { '\u{fffd}' } else { c };
     text.chars().map(shown).collect()
 }
@@ -360,7 +368,7 @@ fn shown(said: &[String]) -> String {
 }
 
 /// Returns the most frequent distinct values, each with the number of seeds that gave it.
-fn counted(answers: impl Iterator<Item = String>) -> Vec<String> {
+fn tally(answers: impl Iterator<Item = String>) -> Vec<String> {
     let mut counts: Vec<(String, usize)> = Vec::new();
     let mut all = 0;
     for answer in answers {
@@ -381,17 +389,17 @@ fn counted(answers: impl Iterator<Item = String>) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::real::diff::recording::Came;
+    use crate::real::diff::recording::StepResult;
 
     /// Whether the logs of the last step count as following a kill.
     fn ends_after_kill(lines: &[&str]) -> bool {
         let step = |line: &&str| {
-            let came = Came { took: Span::from_secs(1), ..Came::default() };
-            Taken { line: 1, action: Line::parse(line).unwrap(), came }
+            let came = StepResult { took: SimDuration::from_secs(1), ..StepResult::default() };
+            RecordedStep { line: 1, action: Line::parse(line).unwrap(), came }
         };
         let real = Recording { steps: lines.iter().map(step).collect(), findings: Vec::new() };
         let profile = &Profile::REDIS_7_0;
-        let sides = Sides { real: &real, simulated: &[], profile, leaves_out: &[] };
+        let sides = Comparison { real: &real, simulated: &[], profile, ignored: &[] };
         sides.is_after_kill(lines.len() - 1)
     }
 

@@ -1,7 +1,7 @@
 //! Normalizes log lines by removing the parts that differ between runs.
 
 /// Prefixes of log lines unrelated to the cluster: client connections, startup and persistence.
-const HOUSEKEEPING: &[&str] = &[
+const IGNORED_PREFIXES: &[&str] = &[
     "Accepted ",
     "Accepting ",
     "Client closed connection",
@@ -30,7 +30,7 @@ const BEFORE_DATE: &str = "Next failover delay: I will not start a failover befo
 /// Replaces the numbers, IDs and dates in a log line with tokens. Returns `None` for a line that is
 /// unrelated to the cluster.
 pub fn kind_of(text: &str) -> Option<String> {
-    if HOUSEKEEPING.iter().any(|lead| text.starts_with(lead)) {
+    if IGNORED_PREFIXES.iter().any(|lead| text.starts_with(lead)) {
         return None;
     }
     if text.starts_with(BEFORE_DATE) {

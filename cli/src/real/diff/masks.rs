@@ -16,48 +16,48 @@ pub fn masked(call: &[Bytes], reply: Reply) -> Reply {
         .map(|word| String::from_utf8_lossy(word).to_ascii_lowercase())
         .collect();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let Some(row) = ROWS.iter().find(|row| words.starts_with(row.0)) else { return reply };
+    let Some(row) = MASKS.iter().find(|row| words.starts_with(row.0)) else { return reply };
     if reply.is_error() { reply } else { (row.1)(reply) }
 }
 
 type Mask = fn(Reply) -> Reply;
 
 /// The mask for each command, by lowercase command prefix. The first match applies.
-const ROWS: &[(&[&str], Mask)] = &[
+const MASKS: &[(&[&str], Mask)] = &[
     (&["cluster", "nodes"], |reply| text(reply, nodes)),
-    (&["cluster", "replicas"], |reply| list_of(reply, |item| text(item, nodes))),
-    (&["cluster", "slaves"], |reply| list_of(reply, |item| text(item, nodes))),
+    (&["cluster", "replicas"], |reply| sorted_list(reply, |item| text(item, nodes))),
+    (&["cluster", "slaves"], |reply| sorted_list(reply, |item| text(item, nodes))),
     (&["cluster", "info"], |reply| text(reply, cluster_info)),
-    (&["cluster", "slots"], |reply| list_of(reply, sort_replicas)),
-    (&["cluster", "shards"], |reply| list_of(reply, shard)),
-    (&["cluster", "myshardid"], present),
-    (&["cluster", "getslotmigrations"], |reply| list_of(reply, slot_migration)),
-    (&["cluster", "links"], |reply| list_of(reply, link)),
-    (&["config", "get"], settings),
-    (&["pubsub", "channels"], |reply| list_of(reply, |item| item)),
-    (&["pubsub", "shardchannels"], |reply| list_of(reply, |item| item)),
+    (&["cluster", "slots"], |reply| sorted_list(reply, sort_replicas)),
+    (&["cluster", "shards"], |reply| sorted_list(reply, shard)),
+    (&["cluster", "myshardid"], mask_value),
+    (&["cluster", "getslotmigrations"], |reply| sorted_list(reply, slot_migration)),
+    (&["cluster", "links"], |reply| sorted_list(reply, link)),
+    (&["config", "get"], sort_pairs),
+    (&["pubsub", "channels"], |reply| sorted_list(reply, |item| item)),
+    (&["pubsub", "shardchannels"], |reply| sorted_list(reply, |item| item)),
     (&["role"], role),
     (&["sentinel", "master"], instance),
-    (&["sentinel", "masters"], |reply| list_of(reply, instance)),
-    (&["sentinel", "replicas"], |reply| list_of(reply, instance)),
-    (&["sentinel", "slaves"], |reply| list_of(reply, instance)),
-    (&["sentinel", "sentinels"], |reply| list_of(reply, instance)),
-    (&["hello"], |reply| fields(reply, &["id"])),
+    (&["sentinel", "masters"], |reply| sorted_list(reply, instance)),
+    (&["sentinel", "replicas"], |reply| sorted_list(reply, instance)),
+    (&["sentinel", "slaves"], |reply| sorted_list(reply, instance)),
+    (&["sentinel", "sentinels"], |reply| sorted_list(reply, instance)),
+    (&["hello"], |reply| zero_fields(reply, &["id"])),
     (&["info"], |reply| text(reply, info)),
-    (&["keys"], |reply| list_of(reply, |item| item)),
-    (&["smembers"], |reply| list_of(reply, |item| item)),
-    (&["sinter"], |reply| list_of(reply, |item| item)),
-    (&["sunion"], |reply| list_of(reply, |item| item)),
-    (&["sdiff"], |reply| list_of(reply, |item| item)),
-    (&["hkeys"], |reply| list_of(reply, |item| item)),
-    (&["hvals"], |reply| list_of(reply, |item| item)),
-    (&["hgetall"], settings),
+    (&["keys"], |reply| sorted_list(reply, |item| item)),
+    (&["smembers"], |reply| sorted_list(reply, |item| item)),
+    (&["sinter"], |reply| sorted_list(reply, |item| item)),
+    (&["sunion"], |reply| sorted_list(reply, |item| item)),
+    (&["sdiff"], |reply| sorted_list(reply, |item| item)),
+    (&["hkeys"], |reply| sorted_list(reply, |item| item)),
+    (&["hvals"], |reply| sorted_list(reply, |item| item)),
+    (&["hgetall"], sort_pairs),
     (&["srandmember"], size),
     (&["hrandfield"], size),
     (&["zrandmember"], size),
     (&["spop"], size),
     // Stream entry IDs and pending times depend on the clock.
-    (&["xadd"], present),
+    (&["xadd"], mask_value),
     (&["xrange"], without_times),
     (&["xrevrange"], without_times),
     (&["xread"], without_times),
@@ -66,20 +66,20 @@ const ROWS: &[(&[&str], Mask)] = &[
     (&["xautoclaim"], without_times),
     (&["xpending"], without_times),
     (&["xinfo"], without_times),
-    (&["randomkey"], present),
+    (&["randomkey"], mask_value),
     (&["time"], |_| Reply::simple("a time")),
-    (&["client", "id"], present),
+    (&["client", "id"], mask_value),
     (&["client", "list"], |reply| text(reply, client_list)),
     (&["client", "info"], |reply| text(reply, client_list)),
     (&["scan"], |_| Reply::simple("a page")),
-    (&["dump"], present),
-    (&["lastsave"], present),
-    (&["wait"], present),
-    (&["object", "idletime"], present),
+    (&["dump"], mask_value),
+    (&["lastsave"], mask_value),
+    (&["wait"], mask_value),
+    (&["object", "idletime"], mask_value),
     // These depend on how the value was built.
-    (&["object", "encoding"], present),
-    (&["object", "refcount"], present),
-    (&["memory", "usage"], present),
+    (&["object", "encoding"], mask_value),
+    (&["object", "refcount"], mask_value),
+    (&["memory", "usage"], mask_value),
     // The simulator implements fewer commands.
     (&["command", "getkeys"], |reply| reply),
     (&["command", "getkeysandflags"], |reply| reply),
@@ -87,7 +87,7 @@ const ROWS: &[(&[&str], Mask)] = &[
     (&["command"], |_| Reply::simple("commands")),
     (&["acl", "cat"], |_| Reply::simple("categories, or commands")),
     (&["slowlog", "get"], |_| Reply::simple("slow calls")),
-    (&["slowlog", "len"], present),
+    (&["slowlog", "len"], mask_value),
     (&["latency", "latest"], |_| Reply::simple("what took long")),
     (&["latency", "history"], |_| Reply::simple("when it took long")),
 ];
@@ -99,7 +99,7 @@ fn client_list(text: &str) -> String {
     names.collect::<Vec<_>>().join(" ")
 }
 
-fn present(reply: Reply) -> Reply {
+fn mask_value(reply: Reply) -> Reply {
     match reply {
         Reply::Bulk(_) | Reply::Integer(_) => Reply::simple("something"),
         other => other,
@@ -110,7 +110,7 @@ fn present(reply: Reply) -> Reply {
 fn size(reply: Reply) -> Reply {
     match reply {
         Reply::Array(items) | Reply::Set(items) => Reply::Integer(items.len() as i64),
-        other => present(other),
+        other => mask_value(other),
     }
 }
 
@@ -132,10 +132,10 @@ fn without_times(reply: Reply) -> Reply {
             {
                 Reply::Array(all(vec![items[0].clone(), items[1].clone(), items[3].clone()]))
             }
-            _ => fields(Reply::Array(all(items)), &["idle", "seen-time"]),
+            _ => zero_fields(Reply::Array(all(items)), &["idle", "seen-time"]),
         },
         Reply::Map(pairs) => {
-            fields(Reply::Map(pairs.into_iter().map(both).collect()), &["idle", "seen-time"])
+            zero_fields(Reply::Map(pairs.into_iter().map(both).collect()), &["idle", "seen-time"])
         }
         other => other,
     }
@@ -151,7 +151,7 @@ fn text(reply: Reply, mask: fn(&str) -> String) -> Reply {
 }
 
 /// Applies `mask` to each element of an array or set reply, and sorts the elements.
-fn list_of(reply: Reply, mask: Mask) -> Reply {
+fn sorted_list(reply: Reply, mask: Mask) -> Reply {
     let sorted = |items: Vec<Reply>| {
         let mut items: Vec<Reply> = items.into_iter().map(mask).collect();
         items.sort_by_key(|item| format!("{item:?}"));
@@ -165,7 +165,7 @@ fn list_of(reply: Reply, mask: Mask) -> Reply {
 }
 
 /// Sorts the pairs of a flat key/value reply (`CONFIG GET`, `HGETALL`).
-fn settings(reply: Reply) -> Reply {
+fn sort_pairs(reply: Reply) -> Reply {
     let Reply::Array(items) = reply else { return reply };
     let mut pairs: Vec<&[Reply]> = items.chunks(2).collect();
     pairs.sort_by_key(|pair| format!("{pair:?}"));
@@ -215,25 +215,26 @@ fn sort_replicas(run: Reply) -> Reply {
 /// Masks the ages, offsets and run ID in a Sentinel's description of an instance.
 fn instance(instance: Reply) -> Reply {
     #[rustfmt::skip]
-    const PASSING: &[&str] = &[
+    const VOLATILE: &[&str] = &[
         "runid", "link-pending-commands", "last-ping-sent", "last-ok-ping-reply", "last-ping-reply",
         "s-down-time", "o-down-time", "info-refresh", "role-reported-time", "last-hello-message",
         "master-link-down-time", "slave-repl-offset",
     ];
-    fields(instance, PASSING)
+    zero_fields(instance, VOLATILE)
 }
 
 /// Masks the random name, timestamps and sizes of a slot migration job.
 fn slot_migration(job: Reply) -> Reply {
     let times = ["create_time", "last_update_time", "last_ack_time"];
-    fields(fields(job, &times), &["name", "cow_size", "remaining_repl_size"])
+    zero_fields(zero_fields(job, &times), &["name", "cow_size", "remaining_repl_size"])
 }
 
 /// Masks the random ID and the replication offsets of a `CLUSTER SHARDS` entry, and sorts its
 /// nodes.
 fn shard(shard: Reply) -> Reply {
-    let shard = fields(shard, &["id"]);
-    let nodes = |nodes: Reply| list_of(nodes, |node| fields(node, &["replication-offset"]));
+    let shard = zero_fields(shard, &["id"]);
+    let nodes =
+        |nodes: Reply| sorted_list(nodes, |node| zero_fields(node, &["replication-offset"]));
     match shard {
         Reply::Array(parts) => Reply::Array(
             parts
@@ -256,11 +257,11 @@ fn shard(shard: Reply) -> Reply {
 /// Masks the transient fields of a `CLUSTER LINKS` entry: creation time, events and send buffer
 /// sizes.
 fn link(link: Reply) -> Reply {
-    fields(link, &["create-time", "events", "send-buffer-allocated", "send-buffer-used"])
+    zero_fields(link, &["create-time", "events", "send-buffer-allocated", "send-buffer-used"])
 }
 
 /// Sets the named fields to 0 in a map reply or a flat key/value array.
-fn fields(reply: Reply, names: &[&str]) -> Reply {
+fn zero_fields(reply: Reply, names: &[&str]) -> Reply {
     let is_named =
         |name: &Reply| names.iter().any(|known| *name == Reply::bulk((*known).to_owned()));
     match reply {

@@ -37,14 +37,14 @@ pub use difference::{Difference, Kind, differences};
 pub use log_lines::kind_of;
 pub use masks::{masked, nodes};
 pub use pace::Pace;
-pub use recording::{Recording, Stopped, Taken, lines_of};
-pub use report::{Against, NotDone, Outcome, Paint, Report, page};
+pub use recording::{RecordedStep, Recording, Stopped, lines_of};
+pub use report::{Outcome, Paint, Report, SkippedStep, TargetInfo, page};
 pub use rules::{Rule, all as all_rules};
-pub use step_output::{Said, call_of, simulate};
+pub use step_output::{StepOutput, command_of, simulate};
 pub use target::{Stage, real as play_on};
 
 use crate::real::stop;
-use simulated::Gait;
+use simulated::TimingVariation;
 
 /// The number of seeds with which a lesson is simulated.
 pub const SEEDS: u64 = 24;
@@ -54,7 +54,7 @@ pub struct Plan<'a> {
     pub lesson: &'a Arc<Lesson>,
     pub pace: Pace,
     /// A description of the real target, for the report.
-    pub against: Against,
+    pub against: TargetInfo,
     /// The command that repeats the comparison.
     pub again: String,
     /// Parts of node views to exclude from the comparison, because they depend on outside
@@ -74,26 +74,27 @@ pub struct Simulated {
 
 /// Runs a lesson on simulated clusters, each with its own seed and timing.
 pub fn simulate_all(plan: &Plan) -> Result<Simulated, Stopped> {
-    let namesakes = (plan.form)(plan.setup.clone()).ok_or(Stopped)?;
-    let gaits = (0..SEEDS).map(|index| Gait::of(index, SEEDS));
-    let worlds = gaits.filter_map(|gait| Some((gait, (plan.form)(gait.setup(&plan.setup))?)));
-    let play = |(gait, world)| {
-        let worlds = (world, namesakes.clone());
-        simulated::simulated(plan.lesson, plan.pace, worlds, gait, stop::is_wanted)
+    let reference = (plan.form)(plan.setup.clone()).ok_or(Stopped)?;
+    let timings = (0..SEEDS).map(|index| TimingVariation::of(index, SEEDS));
+    let worlds =
+        timings.filter_map(|timing| Some((timing, (plan.form)(timing.setup(&plan.setup))?)));
+    let play = |(timing, world)| {
+        let worlds = (world, reference.clone());
+        simulated::simulated(plan.lesson, plan.pace, worlds, timing, stop::is_requested)
     };
     let recordings = worlds.map(play).collect::<Result<_, _>>()?;
     Ok(Simulated { recordings, profile: plan.setup.profile })
 }
 
-/// Runs a lesson on a real target and compares it with the simulated runs. `tell` is called before
+/// Runs a lesson on a real target and compares it with the simulated runs. `on_line` is called before
 /// each line.
 pub fn compare(
     plan: Plan,
     simulated: &Simulated,
     target: &mut impl Stage,
-    tell: impl FnMut(usize, &Line),
+    on_line: impl FnMut(usize, &Line),
 ) -> Result<Report, Stopped> {
-    let real = play_on(target, plan.lesson, plan.pace, tell)?;
+    let real = play_on(target, plan.lesson, plan.pace, on_line)?;
     Ok(report(plan, &real, simulated))
 }
 

@@ -8,14 +8,14 @@
 //! sides must still behave the same.
 
 use bytes::Bytes;
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::{Line, Step};
 
 /// The node timeout of a fast run.
-const FAST: Span = Span::from_secs(2);
+const FAST: SimDuration = SimDuration::from_secs(2);
 /// Scaling never reduces a `run until` limit below this.
-const LIMIT_MIN: Span = Span::from_secs(10);
+const LIMIT_MIN: SimDuration = SimDuration::from_secs(10);
 const NODE_TIMEOUT: &str = "cluster-node-timeout";
 /// The argument index of the timeout in `MIGRATE host port key db timeout`.
 const MIGRATE_TIMEOUT: usize = 5;
@@ -23,18 +23,18 @@ const MIGRATE_TIMEOUT: usize = 5;
 /// A time scale: the ratio between the lesson's node timeout and the one actually used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    written: Span,
-    played: Span,
+    written: SimDuration,
+    played: SimDuration,
 }
 
 impl Pace {
     /// Returns the pace that runs a lesson with this node timeout unscaled.
-    pub fn as_written(node_timeout: Span) -> Pace {
+    pub fn as_written(node_timeout: SimDuration) -> Pace {
         Pace { written: node_timeout, played: node_timeout }
     }
 
     /// Returns the fastest pace at which real nodes do not falsely detect failures.
-    pub fn fast(node_timeout: Span) -> Pace {
+    pub fn fast(node_timeout: SimDuration) -> Pace {
         Pace { written: node_timeout, played: node_timeout.min(FAST) }
     }
 
@@ -43,7 +43,7 @@ impl Pace {
         self.played < self.written
     }
 
-    pub fn node_timeout(self) -> Span {
+    pub fn node_timeout(self) -> SimDuration {
         self.played
     }
 
@@ -51,8 +51,8 @@ impl Pace {
     pub fn stage(self, mut setup: Setup) -> Setup {
         if self.is_fast() {
             setup.config.node_timeout_ms = self.played.millis();
-            setup.patience = self.span(setup.patience);
-            let ping_period = self.span(Span::from_secs(setup.config.repl_ping_period_s));
+            setup.patience = self.scale(setup.patience);
+            let ping_period = self.scale(SimDuration::from_secs(setup.config.repl_ping_period_s));
             setup.config.repl_ping_period_s = ping_period.millis().div_ceil(1_000);
         }
         setup
@@ -68,9 +68,9 @@ impl Pace {
 
     fn step(self, step: &Step) -> Step {
         match step {
-            Step::Run(span) => Step::Run(self.span(*span)),
+            Step::Run(span) => Step::Run(self.scale(*span)),
             Step::RunUntil { condition, within } => {
-                let within = self.span(*within).max(LIMIT_MIN).min(*within);
+                let within = self.scale(*within).max(LIMIT_MIN).min(*within);
                 Step::RunUntil { condition: *condition, within }
             }
             Step::Config { node, name, value } if name.as_str() == NODE_TIMEOUT => {
@@ -78,13 +78,13 @@ impl Pace {
             }
             Step::Command { client, args, ids } => {
                 let (client, ids) = (client.clone(), ids.clone());
-                Step::Command { client, args: self.call(args), ids }
+                Step::Command { client, args: self.command(args), ids }
             }
             other => other.clone(),
         }
     }
 
-    fn call(self, args: &[Bytes]) -> Vec<Bytes> {
+    fn command(self, args: &[Bytes]) -> Vec<Bytes> {
         let mut args = args.to_vec();
         let is_migrate = args.first().is_some_and(|name| name.eq_ignore_ascii_case(b"MIGRATE"));
         if let Some(timeout) = args.get_mut(MIGRATE_TIMEOUT).filter(|_| is_migrate) {
@@ -109,13 +109,13 @@ impl Pace {
     /// Scales a number of milliseconds. Non-numeric text is returned unchanged.
     fn millis(self, text: &Bytes) -> Bytes {
         let millis = std::str::from_utf8(text).ok().and_then(|text| text.parse().ok());
-        let shorter = |ms| self.span(Span::from_millis(ms)).millis().to_string().into();
+        let shorter = |ms| self.scale(SimDuration::from_millis(ms)).millis().to_string().into();
         millis.map_or_else(|| text.clone(), shorter)
     }
 
-    fn span(self, span: Span) -> Span {
+    fn scale(self, span: SimDuration) -> SimDuration {
         let micros = u128::from(span.micros()) * u128::from(self.played.micros());
-        Span::from_micros((micros / u128::from(self.written.micros().max(1))) as u64)
+        SimDuration::from_micros((micros / u128::from(self.written.micros().max(1))) as u64)
     }
 }
 
@@ -125,7 +125,7 @@ mod tests {
 
     fn fast(line: &str) -> String {
         let line: Line = Line::parse(line).unwrap();
-        let pace = Pace { written: Span::from_secs(5), played: Span::from_secs(1) };
+        let pace = Pace { written: SimDuration::from_secs(5), played: SimDuration::from_secs(1) };
         pace.line(&line).to_string()
     }
 
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn a_short_timeout_stays_as_it_is() {
-        let pace = Pace::fast(Span::from_millis(800));
+        let pace = Pace::fast(SimDuration::from_millis(800));
         assert!(!pace.is_fast());
         let line: Line = Line::parse("$ run 4s").unwrap();
         assert_eq!(pace.line(&line), line);

@@ -3,37 +3,37 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use hashslot_core::base::Span;
-use hashslot_core::lesson::{Finding, Lesson, Mode, Observation, Runner, RunnerAsk, Target};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lesson::{Finding, Lesson, Mode, Observation, Runner, RunnerRequest, Target};
 use hashslot_core::sim::step::{Line, Port, Step};
 
 use super::pace::Pace;
-use super::snapshot::Look;
+use super::snapshot::ViewSnapshot;
 
 /// How long both sides keep running after the last step, before the final snapshot.
-pub(super) const END: Span = Span::from_secs(1);
+pub(super) const FINAL_WAIT: SimDuration = SimDuration::from_secs(1);
 
 /// The record of a lesson's run on one real or simulated cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Recording {
-    pub steps: Vec<Taken>,
+    pub steps: Vec<RecordedStep>,
     /// Deviations from the lesson's expected output.
     pub findings: Vec<Finding>,
 }
 
 /// An executed step and its result.
 #[derive(Clone, Debug)]
-pub struct Taken {
+pub struct RecordedStep {
     /// The step's one-based line in the lesson file; 0 for the final wait.
     pub line: usize,
     /// The step as executed, scaled to the pace of the run.
     pub action: Line,
-    pub came: Came,
+    pub came: StepResult,
 }
 
 /// The observed result of a step.
 #[derive(Clone, Debug, Default)]
-pub struct Came {
+pub struct StepResult {
     /// The masked replies. On a simulated cluster, followed by the replies if the step had run
     /// slightly later.
     pub said: Vec<Vec<String>>,
@@ -41,12 +41,12 @@ pub struct Came {
     pub printed: Vec<String>,
     /// The node views at the end of the step. On a simulated cluster, followed by slightly later
     /// ones.
-    pub looks: Vec<Look>,
+    pub looks: Vec<ViewSnapshot>,
     /// The log lines collected, if the step let time pass.
     pub logged: Vec<Logged>,
     /// Whether the target's logs are readable.
     pub has_logs: bool,
-    pub took: Span,
+    pub took: SimDuration,
     /// The reason, if the target could not execute the step.
     pub not_done: Option<String>,
 }
@@ -62,7 +62,7 @@ pub struct Logged {
     pub at_ms: i64,
 }
 
-impl Taken {
+impl RecordedStep {
     /// Whether the step is a `run` or `run until`.
     pub fn lets_time_pass(&self) -> bool {
         lets_time_pass(&self.action)
@@ -87,34 +87,34 @@ pub struct Stopped;
 pub fn record(
     lesson: &Arc<Lesson>,
     pace: Pace,
-    mut perform: impl FnMut(usize, &Line) -> Result<Came, Stopped>,
+    mut perform: impl FnMut(usize, &Line) -> Result<StepResult, Stopped>,
 ) -> Result<Recording, Stopped> {
     let mut runner = Runner::new(Arc::clone(lesson), Mode::Test, Target::Live);
     let mut steps = Vec::new();
     loop {
         let observation = match runner.next() {
-            RunnerAsk::Done => break,
-            RunnerAsk::Perform { line, action } => {
+            RunnerRequest::Done => break,
+            RunnerRequest::Perform { line, action } => {
                 let action = pace.line(&action);
                 let came = perform(line, &action)?;
                 let printed = came.printed.clone();
-                steps.push(Taken { line, action, came });
+                steps.push(RecordedStep { line, action, came });
                 Observation::Printed(printed)
             }
-            RunnerAsk::Mark | RunnerAsk::Fork { .. } => Observation::Impossible,
+            RunnerRequest::Mark | RunnerRequest::Fork { .. } => Observation::Impossible,
             _ => Observation::Seen,
         };
         runner.answer(observation).expect("it is what was asked, and a test waits for nobody");
     }
-    let action = Line::Step(Step::Run(END));
+    let action = Line::Step(Step::Run(FINAL_WAIT));
     let came = perform(0, &action)?;
-    steps.push(Taken { line: 0, action, came });
+    steps.push(RecordedStep { line: 0, action, came });
     Ok(Recording { steps, findings: runner.findings().to_vec() })
 }
 
 /// Returns the lines that a target would execute for a lesson, with their line numbers.
 pub fn lines_of(lesson: &Arc<Lesson>, pace: Pace) -> Vec<(usize, Line)> {
-    let nothing = |_: usize, _: &Line| Ok(Came::default());
+    let nothing = |_: usize, _: &Line| Ok(StepResult::default());
     let recording = record(lesson, pace, nothing).unwrap_or_default();
     recording.steps.into_iter().map(|taken| (taken.line, taken.action)).collect()
 }

@@ -7,7 +7,7 @@ use hashslot_core::sim::condition::{Condition, Opinion};
 use hashslot_core::sim::step::{Line, Step};
 use serde::Serialize;
 
-use super::difference::{Found, Kind};
+use super::difference::{Kind, Mismatch};
 
 /// A row of a table in `docs/FIDELITY.md`.
 #[derive(Debug, PartialEq, Eq, Serialize)]
@@ -32,7 +32,7 @@ const REPLICATION: &str = "Replication";
 const PUBSUB: &str = "Pub/sub";
 const DISK: &str = "Restart and disk";
 const COMMANDS: &str = "Commands and replies";
-const ALONE: &str = "Without a cluster";
+const STANDALONE: &str = "Without a cluster";
 const NETWORK: &str = "The network";
 
 static LINKS: Rule = rule(BUS, "Each node opens one link to every node that it knows");
@@ -43,8 +43,8 @@ static PFAIL: Rule = rule(PINGS, "PFAIL: a ping is pending");
 static FAIL: Rule = rule(PINGS, "PFAIL becomes FAIL when a majority of the masters agrees");
 static FAIL_MESSAGE: Rule = rule(PINGS, "A node accepts a FAIL message from any known node");
 static FAIL_ENDS: Rule = rule(PINGS, "FAIL ends when the failed node answers again");
-static SDOWN: Rule = rule(ALONE, "SDOWN: a ping has no good reply");
-static ODOWN: Rule = rule(ALONE, "ODOWN: a quorum of Sentinels");
+static SDOWN: Rule = rule(STANDALONE, "SDOWN: a ping has no good reply");
+static ODOWN: Rule = rule(STANDALONE, "ODOWN: a quorum of Sentinels");
 static EPOCH: Rule = rule(EPOCHS, "The current epoch is the greatest epoch");
 static COLLISION: Rule = rule(EPOCHS, "If two masters have the same config epoch");
 static CLAIM: Rule = rule(EPOCHS, "A slot moves to the master that claims it");
@@ -54,7 +54,7 @@ static ASSIGN: Rule = rule(EPOCHS, "ADDSLOTS, ADDSLOTSRANGE, SET-CONFIG-EPOCH, R
 static SETSLOT: Rule = rule(MOVING, "SETSLOT opens a slot");
 static ASK: Rule = rule(MOVING, "ASK for keys that are gone from a migrating slot");
 static MIGRATE: Rule = rule(MOVING, "MIGRATE with all its options");
-static STANDS: Rule = rule(ELECTIONS, "A replica starts an election if its master is FAIL");
+static ELECTION_START: Rule = rule(ELECTIONS, "A replica starts an election if its master is FAIL");
 static DELAY: Rule = rule(ELECTIONS, "The replica waits 500 ms, a random time below 500 ms");
 static WON: Rule = rule(ELECTIONS, "A replica with the votes of a majority becomes master");
 static VOTE: Rule = rule(ELECTIONS, "The six conditions of a vote");
@@ -81,9 +81,9 @@ static VIEWS: Rule = rule(COMMANDS, "CLUSTER NODES, SLOTS, SHARDS, INFO: fields"
 static ROLE: Rule = rule(COMMANDS, "ROLE, HELLO");
 static CONFIG: Rule = rule(COMMANDS, "CONFIG GET, SET, REWRITE, HELP");
 static INFO: Rule = rule(COMMANDS, "INFO: its sections");
-static DEATH: Rule = rule(NETWORK, "The end of a killed process takes a moment");
-static BIRTH: Rule = rule(NETWORK, "The start of a process takes a moment");
-static SWALLOWED: Rule = rule(NETWORK, "Data that does not arrive is sent again after 200 ms");
+static SLOW_EXIT: Rule = rule(NETWORK, "The end of a killed process takes a moment");
+static SLOW_START: Rule = rule(NETWORK, "The start of a process takes a moment");
+static RETRANSMIT: Rule = rule(NETWORK, "Data that does not arrive is sent again after 200 ms");
 
 /// Returns every rule, so a test can check that the fidelity document has them all.
 pub fn all() -> Vec<&'static Rule> {
@@ -107,7 +107,7 @@ pub fn all() -> Vec<&'static Rule> {
         &SETSLOT,
         &ASK,
         &MIGRATE,
-        &STANDS,
+        &ELECTION_START,
         &DELAY,
         &WON,
         &VOTE,
@@ -134,16 +134,16 @@ pub fn all() -> Vec<&'static Rule> {
         &ROLE,
         &CONFIG,
         &INFO,
-        &DEATH,
-        &BIRTH,
-        &SWALLOWED,
+        &SLOW_EXIT,
+        &SLOW_START,
+        &RETRANSMIT,
     ]
 }
 
-type Rows = &'static [(&'static str, &'static Rule)];
+type RuleTable = &'static [(&'static str, &'static Rule)];
 
 /// Rules by error prefix in a real node's reply.
-const ERRORS: Rows = &[
+const BY_ERROR: RuleTable = &[
     ("MOVED ", &ROUTING),
     ("CROSSSLOT ", &ROUTING),
     ("ASK ", &ASK),
@@ -153,7 +153,7 @@ const ERRORS: Rows = &[
 ];
 
 /// Rules by command prefix.
-const CALLS: Rows = &[
+const BY_COMMAND: RuleTable = &[
     ("CLUSTER KEYSLOT", &HASH),
     ("CLUSTER MEET", &MEET),
     ("CLUSTER FORGET", &FORGET),
@@ -186,13 +186,13 @@ const CALLS: Rows = &[
 ];
 
 /// Rules by substring of a log line.
-const LINES: Rows = &[
+const BY_LOG_LINE: RuleTable = &[
     ("Start of election", &DELAY),
     ("a delay of ", &DELAY),
     ("Starting a failover election", &DELAY),
     ("Failover election won", &WON),
     ("Failover auth", &VOTE),
-    ("Currently unable to failover", &STANDS),
+    ("Currently unable to failover", &ELECTION_START),
     ("sending an UPDATE message", &UPDATE),
     ("Marking node", &FAIL),
     ("FAIL message received", &FAIL_MESSAGE),
@@ -210,7 +210,7 @@ const LINES: Rows = &[
 ];
 
 /// Rules by substring of a view key.
-const PLACES: Rows = &[
+const BY_VIEW_KEY: RuleTable = &[
     ("_epoch", &EPOCH),
     ("CLUSTER INFO", &COVERAGE),
     ("ROLE", &ROLE),
@@ -221,20 +221,20 @@ const PLACES: Rows = &[
 ];
 
 /// Returns the rule that a difference probably concerns.
-pub(super) fn likely(found: &Found) -> &'static Rule {
+pub(super) fn likely_rule(found: &Mismatch) -> &'static Rule {
     match (found.kind, &found.taken.action) {
         (Kind::Log, _) => by_log(found),
-        (Kind::View, _) if found.is_half_cut => &SWALLOWED,
-        (Kind::View, _) => within(PLACES, &found.place),
+        (Kind::View, _) if found.is_half_cut => &RETRANSMIT,
+        (Kind::View, _) => lookup(BY_VIEW_KEY, &found.place),
         (Kind::Reply | Kind::Timing, Line::Step(Step::RunUntil { condition, .. })) => {
-            if found.is_half_cut { &SWALLOWED } else { of_condition(condition) }
+            if found.is_half_cut { &RETRANSMIT } else { of_condition(condition) }
         }
         (Kind::Reply | Kind::Timing, Line::Step(Step::Command { args, .. })) => {
-            let error = ERRORS.iter().find(|(word, _)| found.observed.contains(word));
+            let error = BY_ERROR.iter().find(|(word, _)| found.observed.contains(word));
             match error {
                 Some((_, rule)) => rule,
-                None if found.is_half_cut => &SWALLOWED,
-                None => of_call(args),
+                None if found.is_half_cut => &RETRANSMIT,
+                None => of_command(args),
             }
         }
         (Kind::Reply | Kind::Timing, _) => &ORDER,
@@ -243,7 +243,7 @@ pub(super) fn likely(found: &Found) -> &'static Rule {
 
 /// Prefixes of log lines about forked children, their files and closing clients, none of which are
 /// simulated.
-const LEFT_OUT: &[&str] = &[
+const NOT_SIMULATED: &[&str] = &[
     "Fork CoW for ",
     "Creating AOF ",
     "Background append only file rewriting",
@@ -280,7 +280,7 @@ const BACK_AS_REPLICA: &str = "replica is reachable again.";
 const RESET_LINK: &str = "failed: Connection reset by peer";
 
 /// Returns the rule that documents this difference as expected, if there is one.
-pub(super) fn explained_by(found: &Found) -> Option<&'static Rule> {
+pub(super) fn explained_by(found: &Mismatch) -> Option<&'static Rule> {
     let begins = |leads: &[&str]| leads.iter().any(|lead| found.observed.starts_with(lead));
     // A bus link reset by a dying node. A refused connection is simulated, so it is not excused.
     let is_reset_link = begins(&["Connection with Node "]) && found.observed.ends_with(RESET_LINK);
@@ -299,32 +299,32 @@ pub(super) fn explained_by(found: &Found) -> Option<&'static Rule> {
             && logged.any(|one| one.text.ends_with(BACK_AS_REPLICA))
     };
     match found.kind {
-        Kind::Log if is_slow_start() => Some(&BIRTH),
-        Kind::Log if begins(LEFT_OUT) || is_next_round() => Some(&LOG),
-        Kind::Log if (begins(DYING) || is_reset_link) && found.is_after_kill => Some(&DEATH),
+        Kind::Log if is_slow_start() => Some(&SLOW_START),
+        Kind::Log if begins(NOT_SIMULATED) || is_next_round() => Some(&LOG),
+        Kind::Log if (begins(DYING) || is_reset_link) && found.is_after_kill => Some(&SLOW_EXIT),
         Kind::Log if is_odown_race => Some(&ODOWN),
         Kind::Log | Kind::Reply | Kind::Timing | Kind::View => None,
     }
 }
 
-fn by_log(found: &Found) -> &'static Rule {
+fn by_log(found: &Mismatch) -> &'static Rule {
     let all = format!("{}\n{}", found.expected.join("\n"), found.observed);
-    match within(LINES, &all) {
-        rule if *rule == LOG && found.is_half_cut => &SWALLOWED,
+    match lookup(BY_LOG_LINE, &all) {
+        rule if *rule == LOG && found.is_half_cut => &RETRANSMIT,
         rule => rule,
     }
 }
 
-fn within(rows: Rows, text: &str) -> &'static Rule {
+fn lookup(rows: RuleTable, text: &str) -> &'static Rule {
     let row = rows.iter().find(|(word, _)| text.contains(word));
     row.map_or(&LOG, |(_, rule)| rule)
 }
 
-fn of_call(args: &[bytes::Bytes]) -> &'static Rule {
+fn of_command(args: &[bytes::Bytes]) -> &'static Rule {
     let words: Vec<String> =
         args.iter().map(|arg| String::from_utf8_lossy(arg).to_ascii_uppercase()).collect();
     let call = words.join(" ");
-    let row = CALLS.iter().find(|(lead, _)| call.starts_with(lead));
+    let row = BY_COMMAND.iter().find(|(lead, _)| call.starts_with(lead));
     row.map_or(&STRINGS, |(_, rule)| rule)
 }
 
@@ -348,7 +348,7 @@ fn of_condition(condition: &Condition) -> &'static Rule {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::real::diff::recording::{Came, Logged, Taken};
+    use crate::real::diff::recording::{Logged, RecordedStep, StepResult};
 
     /// Returns the rule that explains a missing `Clear FAIL state` line, given that the real log
     /// has the line `real`.
@@ -356,8 +356,9 @@ mod tests {
         let node = hashslot_core::sim::step::Port::new(7000).unwrap();
         let logged = vec![Logged { node, kind: real.to_owned(), text: real.to_owned(), at_ms: 0 }];
         let action = Line::parse("$ run 1s").unwrap();
-        let taken = Taken { line: 1, action, came: Came { logged, ..Came::default() } };
-        explained_by(&Found {
+        let taken =
+            RecordedStep { line: 1, action, came: StepResult { logged, ..StepResult::default() } };
+        explained_by(&Mismatch {
             taken: &taken,
             kind: Kind::Log,
             place: "the logs".to_owned(),
@@ -373,7 +374,7 @@ mod tests {
     #[test]
     fn a_slow_start_explains_the_other_reason_but_not_a_fail_that_stays() {
         let cleared = "Clear FAIL state for node 1: replica is reachable again.";
-        assert_eq!(explanation(cleared), Some(&BIRTH));
+        assert_eq!(explanation(cleared), Some(&SLOW_START));
         assert_eq!(explanation("Cluster state changed: ok"), None);
     }
 }

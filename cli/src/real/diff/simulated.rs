@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::lab::printed;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::sim::step::{Line, Port, Step};
@@ -16,22 +16,25 @@ use hashslot_core::view::log_of;
 
 use super::log_lines::kind_of;
 use super::pace::Pace;
-use super::recording::{Came, Logged, Recording, Stopped, Taken, lets_time_pass, record};
-use super::snapshot::{Look, look};
-use super::step_output::{Said, call_of, simulate};
-use crate::real::{LogLine, Names, Stamp};
+use super::recording::{
+    Logged, RecordedStep, Recording, StepResult, Stopped, lets_time_pass, record,
+};
+use super::snapshot::{ViewSnapshot, take_snapshot};
+use super::step_output::{StepOutput, command_of, simulate};
+use crate::real::{LogLine, NameMap, Stamp};
 
 /// Extra delays after which a snapshot or a command is repeated, to allow for the latency of real
 /// nodes.
-const LATER: [Span; 2] = [Span::from_millis(60), Span::from_millis(400)];
+const EXTRA_DELAYS: [SimDuration; 2] =
+    [SimDuration::from_millis(60), SimDuration::from_millis(400)];
 const DAY_MS: u64 = 86_400_000;
 
-struct Side {
+struct SimRun {
     world: World,
     /// Maps this world's node IDs to those of the lesson; they differ because the seed does.
-    names: Names,
+    names: NameMap,
     /// A reference world whose nodes have the lesson's IDs.
-    namesakes: World,
+    reference: World,
     trace: Trace,
     /// The end of each step that lets time pass, as time of day on the nodes' clocks.
     ends: Vec<Stamp>,
@@ -39,72 +42,77 @@ struct Side {
 
 /// The unpredictable timing of a real run, varied across the simulated clusters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gait {
+pub struct TimingVariation {
     index: u64,
     /// How long the nodes have been up when the lesson begins.
-    before: Span,
+    uptime: SimDuration,
     /// The pause after each step, modelling the latency of a real machine.
-    between: Span,
+    step_pause: SimDuration,
     /// Extra message jitter, modelling load on a real machine.
-    late: Span,
+    extra_jitter: SimDuration,
 }
 
-impl Gait {
+impl TimingVariation {
     /// Returns variation number `index` out of `all`.
-    pub fn of(index: u64, all: u64) -> Gait {
+    pub fn of(index: u64, all: u64) -> TimingVariation {
         let moments = [0, 15, 40, 100, 250];
         let delays = [0, 2, 10];
-        let one_of = |spans: &[u64]| Span::from_millis(spans[index as usize % spans.len()]);
-        let before = Span::from_micros(ROUND.micros() * index / all.max(1));
-        Gait { index, before, between: one_of(&moments), late: one_of(&delays) }
+        let one_of = |spans: &[u64]| SimDuration::from_millis(spans[index as usize % spans.len()]);
+        let uptime = SimDuration::from_micros(LONGEST_PERIOD.micros() * index / all.max(1));
+        TimingVariation {
+            index,
+            uptime,
+            step_pause: one_of(&moments),
+            extra_jitter: one_of(&delays),
+        }
     }
 
     /// Returns `setup` with this variation's seed and jitter.
     pub fn setup(self, setup: &Setup) -> Setup {
         let mut setup = setup.clone();
         setup.seed += self.index;
-        setup.delay.jitter = setup.delay.jitter + self.late;
+        setup.delay.jitter = setup.delay.jitter + self.extra_jitter;
         setup
     }
 }
 
 /// The longest period of any recurring node activity: the PING in the replication stream.
-const ROUND: Span = Span::from_secs(10);
+const LONGEST_PERIOD: SimDuration = SimDuration::from_secs(10);
 
-/// Runs a lesson in `world`, translating node IDs to those of `namesakes`. Returns `Stopped` as
+/// Runs a lesson in `world`, translating node IDs to those of `reference`. Returns `Stopped` as
 /// soon as `stop` returns true.
 pub fn simulated(
     lesson: &Arc<Lesson>,
     pace: Pace,
-    (world, namesakes): (World, World),
-    gait: Gait,
+    (world, reference): (World, World),
+    timing: TimingVariation,
     stop: impl Fn() -> bool,
 ) -> Result<Recording, Stopped> {
-    let mut side = Side {
+    let mut side = SimRun {
         world,
-        names: Names::default(),
-        namesakes,
+        names: NameMap::default(),
+        reference,
         trace: Trace::new(Level::Full),
         ends: Vec::new(),
     };
-    side.world.run_for(gait.before, &mut side.trace);
+    side.world.run_for(timing.uptime, &mut side.trace);
     side.learn_ids();
     let mut recording = record(lesson, pace, |_, action| match stop() {
         true => Err(Stopped),
-        false => Ok(side.perform(action, gait)),
+        false => Ok(side.perform(action, timing)),
     })?;
-    side.file_logs(&mut recording.steps);
+    side.assign_logs(&mut recording.steps);
     Ok(recording)
 }
 
-impl Side {
-    fn perform(&mut self, action: &Line, gait: Gait) -> Came {
-        let Line::Step(step) = action else { return Came::default() };
+impl SimRun {
+    fn perform(&mut self, action: &Line, timing: TimingVariation) -> StepResult {
+        let Line::Step(step) = action else { return StepResult::default() };
         let step = &self.with_own_ids(step);
         let begun = self.world.now();
         let mut said = Vec::new();
         if matches!(step, Step::Command { .. }) {
-            for later in LATER {
+            for later in EXTRA_DELAYS {
                 let (mut world, mut trace) = (self.world.clone(), Trace::new(Level::Facts));
                 world.run_for(later, &mut trace);
                 said.push(self.shown(step, simulate(&mut world, &mut trace, step)));
@@ -120,18 +128,18 @@ impl Side {
             self.ends.push(Stamp::of_day((millis % DAY_MS) as u32));
         }
         let took = self.world.now().since(begun);
-        let looks = self.looks();
+        let looks = self.snapshots();
         if !lets_time_pass(action) {
-            self.world.run_for(gait.between, &mut self.trace);
+            self.world.run_for(timing.step_pause, &mut self.trace);
         }
-        Came { said, printed, looks, took, ..Came::default() }
+        StepResult { said, printed, looks, took, ..StepResult::default() }
     }
 
-    fn shown(&self, step: &Step, said: Vec<Said>) -> Vec<String> {
-        let call = call_of(step);
+    fn shown(&self, step: &Step, said: Vec<StepOutput>) -> Vec<String> {
+        let call = command_of(step);
         let named = said.into_iter().map(|one| match one {
-            Said::Answered { client, reply } => {
-                Said::Answered { client, reply: self.names.reply_to_script(reply) }
+            StepOutput::Answered { client, reply } => {
+                StepOutput::Answered { client, reply: self.names.reply_to_script(reply) }
             }
             other => other,
         });
@@ -139,7 +147,7 @@ impl Side {
     }
 
     fn with_own_ids(&self, step: &Step) -> Step {
-        match self.namesakes.with_ids(step).as_deref() {
+        match self.reference.with_ids(step).as_deref() {
             Ok(Step::Command { client, args, .. }) => {
                 Step::command(client.clone(), self.names.call_to_real(args))
             }
@@ -150,7 +158,7 @@ impl Side {
 
     fn learn_ids(&mut self) {
         for (_, port, server) in self.world.servers() {
-            if let Some(namesake) = self.namesakes.node(port) {
+            if let Some(namesake) = self.reference.node(port) {
                 self.names.add_id(server.node.id(), namesake.id());
             }
         }
@@ -161,25 +169,25 @@ impl Side {
         let mut trace = Trace::new(Level::Off);
         match step {
             Step::Restart { node, .. } => {
-                self.namesakes.begin(&Step::Kill(*node), &mut trace);
-                self.namesakes.begin(step, &mut trace);
+                self.reference.begin(&Step::Kill(*node), &mut trace);
+                self.reference.begin(step, &mut trace);
             }
             Step::AddNode(_) => {
-                self.namesakes.begin(step, &mut trace);
+                self.reference.begin(step, &mut trace);
             }
             _ => return,
         }
         self.learn_ids();
     }
 
-    /// Takes view snapshots now and after each of the [`LATER`] delays.
-    fn looks(&self) -> Vec<Look> {
-        let look_at = |world: &World| look_at(world, &self.names);
+    /// Takes view snapshots now and after each of the [`EXTRA_DELAYS`] delays.
+    fn snapshots(&self) -> Vec<ViewSnapshot> {
+        let look_at = |world: &World| snapshot_of(world, &self.names);
         let mut world = self.world.clone();
         let mut looks = vec![look_at(&world)];
-        let mut after = Span::ZERO;
-        for later in LATER {
-            world.run_for(later.less(after), &mut Trace::new(Level::Off));
+        let mut after = SimDuration::ZERO;
+        for later in EXTRA_DELAYS {
+            world.run_for(later.saturating_sub(after), &mut Trace::new(Level::Off));
             after = later;
             looks.push(look_at(&world));
         }
@@ -187,7 +195,7 @@ impl Side {
     }
 
     /// Assigns each log line to the step during which it was written.
-    fn file_logs(&self, steps: &mut [Taken]) {
+    fn assign_logs(&self, steps: &mut [RecordedStep]) {
         let mut filed: Vec<Vec<(Stamp, Logged)>> = vec![Vec::new(); self.ends.len()];
         for (owner, node, _) in self.world.servers() {
             let lines = log_of(&self.world, &self.trace, owner, node.number());
@@ -203,13 +211,13 @@ impl Side {
         }
         let timed = steps.iter_mut().filter(|taken| taken.lets_time_pass());
         for (taken, filed) in timed.zip(filed) {
-            taken.came.logged = since_the_first(filed);
+            taken.came.logged = with_relative_times(filed);
         }
     }
 }
 
 /// Sorts log lines by time and sets each one's `at_ms` relative to the earliest.
-pub fn since_the_first(mut lines: Vec<(Stamp, Logged)>) -> Vec<Logged> {
+pub fn with_relative_times(mut lines: Vec<(Stamp, Logged)>) -> Vec<Logged> {
     let Some((first, _)) = lines.first().cloned() else { return Vec::new() };
     for (stamp, logged) in &mut lines {
         logged.at_ms = stamp.millis_since(first);
@@ -222,11 +230,11 @@ pub fn since_the_first(mut lines: Vec<(Stamp, Logged)>) -> Vec<Logged> {
 }
 
 /// Takes a snapshot of the node views on a clone of `world`.
-fn look_at(world: &World, names: &Names) -> Look {
+fn snapshot_of(world: &World, names: &NameMap) -> ViewSnapshot {
     let mut world = world.clone();
     let ports: Vec<Port> = world.servers().map(|(_, port, _)| port).collect();
     let mut trace = Trace::new(Level::Off);
-    look(&ports, |port, words| {
+    take_snapshot(&ports, |port, words| {
         let node = world.find(port)?;
         let words: Vec<&[u8]> = words.iter().map(|word| word.as_bytes()).collect();
         match world.command(node, &words, &mut trace) {

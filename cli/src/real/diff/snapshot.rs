@@ -12,7 +12,7 @@ use super::masks::masked;
 
 /// Identifies one comparable part of a node's view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct ViewKey {
     pub node: Port,
     pub aspect: Aspect,
     /// The part of the reply: a node's address, a field name, or the slots of a shard.
@@ -34,33 +34,33 @@ pub enum Aspect {
 pub const SHARD_IDS: &str = "ids of shards";
 
 /// The views of all nodes at one instant.
-pub type Look = BTreeMap<Place, String>;
+pub type ViewSnapshot = BTreeMap<ViewKey, String>;
 
 /// A command to send to each node, and the function that splits its reply into parts.
-struct Row {
+struct Probe {
     aspect: Aspect,
-    words: &'static [&'static str],
+    args: &'static [&'static str],
     parts: fn(&Reply) -> Vec<(String, String)>,
 }
 
-const ROWS: &[Row] = &[
-    Row {
+const PROBES: &[Probe] = &[
+    Probe {
         aspect: Aspect::State,
-        words: &["CLUSTER", "INFO"],
+        args: &["CLUSTER", "INFO"],
         parts: |reply| fields(reply, STATE_FIELDS),
     },
-    Row { aspect: Aspect::Role, words: &["ROLE"], parts: |reply| vec![whole(reply)] },
-    Row { aspect: Aspect::Nodes, words: &["CLUSTER", "NODES"], parts: lines_by_address },
-    Row { aspect: Aspect::Slots, words: &["CLUSTER", "SLOTS"], parts: items },
-    Row { aspect: Aspect::Shards, words: &["CLUSTER", "SHARDS"], parts: shards },
-    Row {
+    Probe { aspect: Aspect::Role, args: &["ROLE"], parts: |reply| vec![whole(reply)] },
+    Probe { aspect: Aspect::Nodes, args: &["CLUSTER", "NODES"], parts: lines_by_address },
+    Probe { aspect: Aspect::Slots, args: &["CLUSTER", "SLOTS"], parts: items },
+    Probe { aspect: Aspect::Shards, args: &["CLUSTER", "SHARDS"], parts: shards },
+    Probe {
         aspect: Aspect::Info,
-        words: &["INFO", "replication"],
+        args: &["INFO", "replication"],
         parts: |reply| fields(reply, INFO_FIELDS),
     },
-    Row {
+    Probe {
         aspect: Aspect::Info,
-        words: &["INFO", "keyspace"],
+        args: &["INFO", "keyspace"],
         parts: |reply| fields(reply, &["db0"]),
     },
 ];
@@ -94,7 +94,7 @@ impl Aspect {
     }
 }
 
-impl std::fmt::Display for Place {
+impl std::fmt::Display for ViewKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let (node, aspect) = (self.node, self.aspect.name());
         match self.about.is_empty() {
@@ -106,15 +106,18 @@ impl std::fmt::Display for Place {
 
 /// Takes a snapshot of the nodes at `ports`. `ask` sends a command to a node and returns its reply,
 /// or `None` if the node is down.
-pub fn look(ports: &[Port], mut ask: impl FnMut(Port, &[&str]) -> Option<Reply>) -> Look {
-    let mut look = Look::new();
+pub fn take_snapshot(
+    ports: &[Port],
+    mut ask: impl FnMut(Port, &[&str]) -> Option<Reply>,
+) -> ViewSnapshot {
+    let mut look = ViewSnapshot::new();
     for &node in ports {
-        for row in ROWS {
-            let Some(reply) = ask(node, row.words) else { break };
+        for row in PROBES {
+            let Some(reply) = ask(node, row.args) else { break };
             let call: Vec<bytes::Bytes> =
-                row.words.iter().map(|word| (*word).to_owned().into()).collect();
+                row.args.iter().map(|word| (*word).to_owned().into()).collect();
             for (about, value) in (row.parts)(&masked(&call, reply)) {
-                let place = Place { node, aspect: row.aspect, about };
+                let place = ViewKey { node, aspect: row.aspect, about };
                 let seen = look.entry(place).or_default();
                 if !seen.is_empty() {
                     seen.push_str(" | ");
@@ -228,7 +231,7 @@ mod tests {
     fn a_reply_falls_into_parts_that_are_compared_by_themselves() {
         let node = Port::new(7000).unwrap();
         let id = "a".repeat(40);
-        let seen = look(&[node], |_, words| {
+        let seen = take_snapshot(&[node], |_, words| {
             Some(match words {
                 ["CLUSTER", "INFO"] => Reply::bulk("cluster_state:ok\r\ncluster_stats_x:1\r\n"),
                 ["CLUSTER", "NODES"] => Reply::bulk(format!(
@@ -248,6 +251,6 @@ mod tests {
 
     #[test]
     fn a_node_that_does_not_run_shows_nothing() {
-        assert_eq!(look(&[Port::new(7000).unwrap()], |_, _| None), Look::new());
+        assert_eq!(take_snapshot(&[Port::new(7000).unwrap()], |_, _| None), ViewSnapshot::new());
     }
 }

@@ -11,7 +11,7 @@ use super::masks::masked;
 
 /// One piece of a step's output: a client event, or a refusal.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Said {
+pub enum StepOutput {
     Answered {
         client: ClientName,
         reply: Reply,
@@ -35,19 +35,21 @@ pub enum Said {
     Refused(String),
 }
 
-impl Said {
+impl StepOutput {
     /// Converts a client event. Returns `None` for events that are not compared.
-    pub fn of(client: ClientName, note: &ClientNote) -> Option<Said> {
+    pub fn of(client: ClientName, note: &ClientNote) -> Option<StepOutput> {
         match note {
             ClientNote::Answered { reply, .. } => {
-                Some(Said::Answered { client, reply: reply.clone() })
+                Some(StepOutput::Answered { client, reply: reply.clone() })
             }
-            ClientNote::Pushed { news, .. } => Some(Said::Heard { client, news: news.clone() }),
+            ClientNote::Pushed { news, .. } => {
+                Some(StepOutput::Heard { client, news: news.clone() })
+            }
             ClientNote::Redirected { to, .. } => {
-                Some(Said::Redirected { client, to: to.to_string() })
+                Some(StepOutput::Redirected { client, to: to.to_string() })
             }
-            ClientNote::Waiting { .. } => Some(Said::Waiting { client }),
-            ClientNote::Failed { how, .. } => Some(Said::Failed { client, how: *how }),
+            ClientNote::Waiting { .. } => Some(StepOutput::Waiting { client }),
+            ClientNote::Failed { how, .. } => Some(StepOutput::Failed { client, how: *how }),
             _ => None,
         }
     }
@@ -55,16 +57,20 @@ impl Said {
     /// Formats the output as one line. A reply is masked and shown as escaped RESP3.
     pub fn shown(self, call: &[Bytes]) -> String {
         match self {
-            Said::Answered { client, reply } => {
-                format!("{}< {}", called(&client), on_the_wire(&masked(call, reply)))
+            StepOutput::Answered { client, reply } => {
+                format!("{}< {}", client_label(&client), on_the_wire(&masked(call, reply)))
             }
-            Said::Heard { client, news } => {
-                format!("{} receives {}", called(&client), on_the_wire(&news))
+            StepOutput::Heard { client, news } => {
+                format!("{} receives {}", client_label(&client), on_the_wire(&news))
             }
-            Said::Redirected { client, to } => format!("{} goes to {to}", called(&client)),
-            Said::Waiting { client } => format!("{} waits", called(&client)),
-            Said::Failed { client, how } => format!("{} fails: {how:?}", called(&client)),
-            Said::Refused(_) => "(refused)".to_owned(),
+            StepOutput::Redirected { client, to } => {
+                format!("{} goes to {to}", client_label(&client))
+            }
+            StepOutput::Waiting { client } => format!("{} waits", client_label(&client)),
+            StepOutput::Failed { client, how } => {
+                format!("{} fails: {how:?}", client_label(&client))
+            }
+            StepOutput::Refused(_) => "(refused)".to_owned(),
         }
     }
 }
@@ -75,7 +81,7 @@ fn on_the_wire(reply: &Reply) -> String {
     bytes.escape_ascii().to_string()
 }
 
-fn called(client: &ClientName) -> String {
+fn client_label(client: &ClientName) -> String {
     match client {
         ClientName::Cli => String::new(),
         ClientName::Node(port) => port.to_string(),
@@ -84,7 +90,7 @@ fn called(client: &ClientName) -> String {
 }
 
 /// Returns the arguments of the command that a step sends; empty for other steps.
-pub fn call_of(step: &Step) -> &[Bytes] {
+pub fn command_of(step: &Step) -> &[Bytes] {
     match step {
         Step::Command { args, .. } => args,
         _ => &[],
@@ -92,16 +98,16 @@ pub fn call_of(step: &Step) -> &[Bytes] {
 }
 
 /// Applies a step to a simulated cluster and returns its output.
-pub fn simulate(world: &mut World, trace: &mut Trace, step: &Step) -> Vec<Said> {
+pub fn simulate(world: &mut World, trace: &mut Trace, step: &Step) -> Vec<StepOutput> {
     let from = trace.len();
     world.apply(step, trace);
     let mut said = Vec::new();
     for event in trace.from(from) {
         match &event.kind {
-            EventKind::Refused(hint) => said.push(Said::Refused(hint.to_string())),
+            EventKind::Refused(hint) => said.push(StepOutput::Refused(hint.to_string())),
             EventKind::Client(note) => {
                 let owner = world.clients().iter().find(|(_, actor)| *actor == event.id.owner);
-                said.extend(owner.and_then(|(name, _)| Said::of(name.clone(), note)));
+                said.extend(owner.and_then(|(name, _)| StepOutput::of(name.clone(), note)));
             }
             _ => {}
         }

@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::{Lesson, Version};
 use hashslot_core::sim::step::{ClientName, Line, Port, Step};
 use hashslot_core::store::Reply;
 
 use super::log_lines::kind_of;
 use super::pace::Pace;
-use super::recording::{Came, Logged, Recording, Stopped, lets_time_pass, record};
-use super::simulated::since_the_first;
-use super::snapshot::look;
-use super::step_output::{Said, call_of};
-use crate::real::{Cluster, LogLine, Noted, Stamp, Trouble, stop};
+use super::recording::{Logged, Recording, StepResult, Stopped, lets_time_pass, record};
+use super::simulated::with_relative_times;
+use super::snapshot::take_snapshot;
+use super::step_output::{StepOutput, command_of};
+use crate::real::{Cluster, LiveError, LogLine, ObservedNote, Stamp, stop};
 
 /// The operations that a comparison needs from a real cluster. Ports, addresses and IDs are those
 /// of the lesson.
@@ -23,7 +23,7 @@ pub trait Stage {
     /// Returns the lesson ports of all nodes.
     fn ports(&self) -> Vec<Port>;
     /// Executes a step. Returns the client events, and an error if the step could not be executed.
-    fn apply(&mut self, step: &Step) -> (Vec<Noted>, Result<(), Trouble>);
+    fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, Result<(), LiveError>);
     /// Sends a command outside the lesson's clients. Returns `None` if the node is down or busy.
     fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply>;
     /// Returns a node's log, or `None` if this target cannot read it.
@@ -35,12 +35,12 @@ impl Stage for Cluster {
         self.nodes().ports()
     }
 
-    fn apply(&mut self, step: &Step) -> (Vec<Noted>, Result<(), Trouble>) {
+    fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, Result<(), LiveError>) {
         Cluster::apply(self, step)
     }
 
     fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply> {
-        let reply = self.glance(node, words)?;
+        let reply = self.probe(node, words)?;
         Some(self.names().reply_to_script(reply))
     }
 
@@ -53,52 +53,52 @@ impl Stage for Cluster {
     }
 }
 
-/// Runs a lesson on a real target. `tell` is called before each line.
+/// Runs a lesson on a real target. `on_line` is called before each line.
 pub fn real(
     target: &mut impl Stage,
     lesson: &Arc<Lesson>,
     pace: Pace,
-    mut tell: impl FnMut(usize, &Line),
+    mut on_line: impl FnMut(usize, &Line),
 ) -> Result<Recording, Stopped> {
     // The simulated nodes use the log messages of Redis 7.0.
     let reads_logs = lesson.front.version == Version::default();
-    let mut side = Side { seen: BTreeMap::new(), reads_logs, target };
+    let mut side = RealRun { seen: BTreeMap::new(), reads_logs, target };
     side.skip_logs();
     record(lesson, pace, |line, action| {
-        tell(line, action);
+        on_line(line, action);
         let came = side.perform(action);
-        if stop::is_wanted() { Err(Stopped) } else { Ok(came) }
+        if stop::is_requested() { Err(Stopped) } else { Ok(came) }
     })
 }
 
-struct Side<'a, T> {
+struct RealRun<'a, T> {
     target: &'a mut T,
     /// The number of lines already consumed from each node's log.
     seen: BTreeMap<Port, usize>,
     reads_logs: bool,
 }
 
-impl<T: Stage> Side<'_, T> {
-    fn perform(&mut self, action: &Line) -> Came {
-        let Line::Step(step) = action else { return Came::default() };
+impl<T: Stage> RealRun<'_, T> {
+    fn perform(&mut self, action: &Line) -> StepResult {
+        let Line::Step(step) = action else { return StepResult::default() };
         let begun = Instant::now();
         let (noted, verdict) = self.target.apply(step);
-        let took = Span::from_micros(begun.elapsed().as_micros() as u64);
-        let mut came = Came { took, ..Came::default() };
+        let took = SimDuration::from_micros(begun.elapsed().as_micros() as u64);
+        let mut came = StepResult { took, ..StepResult::default() };
         let mut said = Vec::new();
-        for Noted { client, kind, note } in noted {
+        for ObservedNote { client, kind, note } in noted {
             came.printed.extend(note.lines(&prompt_name(&client), kind));
-            said.extend(Said::of(client, &note).map(|one| one.shown(call_of(step))));
+            said.extend(StepOutput::of(client, &note).map(|one| one.shown(command_of(step))));
         }
-        if let Err(trouble) = verdict {
-            came.printed.push(format!("(refused) {trouble}"));
-            said.push(Said::Refused(trouble.to_string()).shown(&[]));
+        if let Err(err) = verdict {
+            came.printed.push(format!("(refused) {err}"));
+            said.push(StepOutput::Refused(err.to_string()).shown(&[]));
             let is_in_vain = matches!(step, Step::RunUntil { .. });
-            came.not_done = (!is_in_vain).then(|| trouble.to_string());
+            came.not_done = (!is_in_vain).then(|| err.to_string());
         }
         came.said.push(said);
         let (ports, target) = (self.target.ports(), &mut *self.target);
-        came.looks.push(look(&ports, |port, words| target.ask(port, words)));
+        came.looks.push(take_snapshot(&ports, |port, words| target.ask(port, words)));
         if self.reads_logs && lets_time_pass(action) {
             let logged = self.new_lines();
             came.has_logs = logged.is_some();
@@ -125,7 +125,7 @@ impl<T: Stage> Side<'_, T> {
                 lines.push((line.stamp, Logged { node, kind, text: line.text, at_ms: 0 }));
             }
         }
-        Some(since_the_first(lines))
+        Some(with_relative_times(lines))
     }
 }
 

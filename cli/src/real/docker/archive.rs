@@ -9,8 +9,8 @@ use bollard::{Docker, body_full};
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt;
 
-use super::engine::said;
-use crate::real::Trouble;
+use super::engine::error_message;
+use crate::real::LiveError;
 
 /// A node's data directory inside its container.
 pub const FOLDER: &str = "/data";
@@ -29,12 +29,12 @@ pub async fn fetch(api: &Docker, container: &str, name: &str) -> Option<Bytes> {
 }
 
 /// Extracts a tar archive into a node's data directory.
-pub async fn hand_in(api: &Docker, container: &str, archive: Bytes) -> Result<(), Trouble> {
+pub async fn upload(api: &Docker, container: &str, archive: Bytes) -> Result<(), LiveError> {
     let options = UploadToContainerOptionsBuilder::default().path(FOLDER).build();
     let done = api.upload_to_container(container, Some(options), body_full(archive)).await;
     done.map_err(|error| {
-        let why = said(&error);
-        Trouble::new(format!(
+        let why = error_message(&error);
+        LiveError::new(format!(
             "the engine cannot write to {container}: {why}; is its disk full (docker system df)?"
         ))
     })
@@ -61,7 +61,7 @@ async fn logged(api: &Docker, container: &str, follow: bool) -> String {
 }
 
 /// Builds a tar archive with a single file.
-pub fn of_one(name: &str, text: &str) -> io::Result<Bytes> {
+pub fn single_file(name: &str, text: &str) -> io::Result<Bytes> {
     let mut builder = tar::Builder::new(Vec::new());
     let mut header = tar::Header::new_gnu();
     header.set_size(text.len() as u64);
@@ -84,7 +84,7 @@ mod tests {
 
     #[test]
     fn what_is_put_into_an_archive_comes_out_of_it() {
-        let archive = of_one("redis.conf", "port 7000\n").unwrap();
+        let archive = single_file("redis.conf", "port 7000\n").unwrap();
         assert_eq!(text_of(&archive).as_deref(), Some("port 7000\n"));
         assert_eq!(text_of(b"no archive"), None);
     }

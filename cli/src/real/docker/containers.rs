@@ -13,41 +13,41 @@ use std::time::{Duration, Instant};
 use bollard::query_parameters::{
     InspectContainerOptions, KillContainerOptionsBuilder, RemoveContainerOptionsBuilder,
 };
-use hashslot_core::base::Span;
-use hashslot_core::sim::step::{Data, MessageKind, Port};
+use hashslot_core::base::SimDuration;
+use hashslot_core::sim::step::{DiskState, MessageKind, Port};
 use hashslot_core::store::Reply;
 use tokio::task::JoinSet;
 
-use super::engine::{Docker, said};
+use super::engine::{Docker, error_message};
 use super::network::{NODES_MAX, Network};
-use super::pair::{Pair, SETTINGS, Start, Yard};
+use super::pair::{ContainerFactory, ContainerPair, SETTINGS, StartConfig};
 use super::sweep::remove_run;
 use super::{archive, interrupt, namespace};
 use crate::errln;
 use crate::real::connection::Connection;
 use crate::real::faults::firewall::Firewall;
-use crate::real::faults::links::{Detours, End, Paths};
-use crate::real::nodes::{Afterwards, NODES_CONF, Nodes, Options, Verdict};
+use crate::real::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
+use crate::real::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options};
 use crate::real::server_binary::must_form_a_stage;
-use crate::real::{Roll, Standing, Trouble, owner, settings};
+use crate::real::{LiveError, NodeRegistry, ProcessState, owner, settings};
 
 /// How long a server may take to start.
-const PATIENCE: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL: Duration = Duration::from_millis(10);
 /// How long a server may take to exit after it has closed its client connections.
-const LAST_MOMENT: Duration = Duration::from_secs(1);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The nodes of one cluster, running in Docker containers.
 pub struct Containers {
     docker: Docker,
-    yard: Yard,
+    factory: ContainerFactory,
     options: Options,
-    roll: Roll,
-    pairs: BTreeMap<Port, Pair>,
+    roll: NodeRegistry,
+    pairs: BTreeMap<Port, ContainerPair>,
     /// The logs of containers that have been replaced.
     past_logs: BTreeMap<Port, String>,
     cuts: BTreeSet<(Port, Port)>,
-    paths: Paths,
+    paths: ProxiedLinks,
     /// The firewall in each node's network namespace.
     firewalls: BTreeMap<Port, Firewall>,
     version: String,
@@ -60,46 +60,44 @@ impl Containers {
         first_port: u16,
         count: u16,
         options: Options,
-    ) -> Result<Containers, Trouble> {
+    ) -> Result<Containers, LiveError> {
         if count > NODES_MAX {
             let hint =
                 format!("{count} nodes are too many: a network has room for only {NODES_MAX}");
-            return Err(Trouble::new(hint));
+            return Err(LiveError::new(hint));
         }
         let run = owner::new_run();
-        interrupt::begun(&run, docker.api());
+        interrupt::register(&run, docker.api());
         let network = docker.run(Network::make(docker.api(), &run));
-        let network = network.inspect_err(|_| interrupt::ended(&run))?;
+        let network = network.inspect_err(|_| interrupt::unregister(&run))?;
         let mut containers = Containers {
             docker: docker.clone(),
-            yard: Yard::new(docker, network, run),
+            factory: ContainerFactory::new(docker, network, run),
             options,
-            roll: Roll::default(),
+            roll: NodeRegistry::default(),
             pairs: BTreeMap::new(),
             past_logs: BTreeMap::new(),
             cuts: BTreeSet::new(),
-            paths: Paths::default(),
+            paths: ProxiedLinks::default(),
             firewalls: BTreeMap::new(),
             version: String::new(),
         };
         let ports: Vec<Port> = (first_port..first_port + count).filter_map(Port::new).collect();
-        let raised = containers.must_be_new_enough().and_then(|()| containers.raise(&ports));
-        if let Err(trouble) = raised {
-            containers.options.afterwards = Afterwards::Remove;
-            return Err(trouble);
+        let started = containers.check_version().and_then(|()| containers.start_nodes(&ports));
+        if let Err(err) = started {
+            containers.options.afterwards = CleanupPolicy::Remove;
+            return Err(err);
         }
         Ok(containers)
     }
 
     /// Checks the image's server version, because a server that is too old exits immediately
     /// without explanation.
-    fn must_be_new_enough(&self) -> Verdict {
-        match self.docker.run(self.yard.version())? {
-            Some(version) => must_form_a_stage(&version).map_err(|trouble| {
+    fn check_version(&self) -> LiveResult {
+        match self.docker.run(self.factory.version())? {
+            Some(version) => must_form_a_stage(&version).map_err(|err| {
                 let image = self.docker.image();
-                Trouble::new(format!(
-                    "the image {image}: {trouble}, and name its image with --image"
-                ))
+                LiveError::new(format!("the image {image}: {err}, and name its image with --image"))
             }),
             None => Ok(()),
         }
@@ -107,31 +105,31 @@ impl Containers {
 
     /// Returns the name of this run, which labels all its containers and its network.
     pub fn run_name(&self) -> &str {
-        &self.yard.run
+        &self.factory.run
     }
 
     /// Creates and starts nodes concurrently, and waits until they reply.
-    fn raise(&mut self, ports: &[Port]) -> Verdict {
+    fn start_nodes(&mut self, ports: &[Port]) -> LiveResult {
         let first = self.roll.len() as u16;
         let mut tasks = JoinSet::new();
         for (index, &port) in ports.iter().enumerate() {
-            let ip = self.yard.network.ip(first + index as u16);
-            let raised = self.yard.clone().raise(port, ip, self.settings(port)?);
-            self.docker.spawn(&mut tasks, raised);
+            let ip = self.factory.network.ip(first + index as u16);
+            let started = self.factory.clone().start_pair(port, ip, self.settings(port)?);
+            self.docker.spawn(&mut tasks, started);
         }
-        let raised: Result<Vec<Pair>, Trouble> =
+        let started: Result<Vec<ContainerPair>, LiveError> =
             self.docker.run(tasks.join_all()).into_iter().collect();
-        let mut raised = raised?;
-        raised.sort_unstable_by_key(|pair| pair.port);
-        for pair in raised {
-            self.roll.admit(pair.port, pair.ip);
+        let mut started = started?;
+        started.sort_unstable_by_key(|pair| pair.port);
+        for pair in started {
+            self.roll.register(pair.port, pair.ip);
             let port = pair.port;
             self.pairs.insert(port, pair);
         }
         ports.iter().try_for_each(|&port| self.await_node(port))
     }
 
-    fn await_node(&mut self, port: Port) -> Verdict {
+    fn await_node(&mut self, port: Port) -> LiveResult {
         let pair = self.pair(port)?;
         let begun = Instant::now();
         loop {
@@ -139,11 +137,11 @@ impl Containers {
                 self.version = version;
                 return Ok(());
             }
-            let has_ended = begun.elapsed() > Duration::from_millis(500) && !self.runs(pair);
-            if has_ended || begun.elapsed() > PATIENCE {
+            let has_ended = begun.elapsed() > Duration::from_millis(500) && !self.is_running(pair);
+            if has_ended || begun.elapsed() > START_TIMEOUT {
                 let log = self.log_text(port);
                 let last = log.trim_end().lines().last().unwrap_or("nothing").to_owned();
-                return Err(Trouble::new(format!(
+                return Err(LiveError::new(format!(
                     "redis-server of {} does not answer at {} as node {port}; it said: {last}",
                     self.docker.image(),
                     pair.door
@@ -153,122 +151,125 @@ impl Containers {
         }
     }
 
-    fn runs(&self, pair: &Pair) -> bool {
-        let asked = self.yard.api.inspect_container(&pair.node, None::<InspectContainerOptions>);
+    fn is_running(&self, pair: &ContainerPair) -> bool {
+        let asked = self.factory.api.inspect_container(&pair.node, None::<InspectContainerOptions>);
         let seen = self.docker.run(asked);
         seen.is_ok_and(|seen| seen.state.and_then(|state| state.running) == Some(true))
     }
 
-    /// Whether the node's server exits on its own within [`LAST_MOMENT`], as after SHUTDOWN.
-    fn is_ending(&self, port: Port) -> Result<bool, Trouble> {
+    /// Whether the node's server exits on its own within [`EXIT_TIMEOUT`], as after SHUTDOWN.
+    fn is_ending(&self, port: Port) -> Result<bool, LiveError> {
         let begun = Instant::now();
         loop {
-            let seen = self.yard.api.inspect_container(&self.pair(port)?.node, None);
-            let seen = self.docker.run(seen).map_err(|error| Trouble::new(said(&error)))?;
+            let seen = self.factory.api.inspect_container(&self.pair(port)?.node, None);
+            let seen =
+                self.docker.run(seen).map_err(|error| LiveError::new(error_message(&error)))?;
             let runs = seen.state.and_then(|state| state.running) != Some(false);
-            if !runs || begun.elapsed() > LAST_MOMENT {
+            if !runs || begun.elapsed() > EXIT_TIMEOUT {
                 return Ok(!runs);
             }
             thread::sleep(POLL);
         }
     }
 
-    fn settings(&self, port: Port) -> Result<Start, Trouble> {
+    fn settings(&self, port: Port) -> Result<StartConfig, LiveError> {
         let all = settings::of_a_node(port, &self.options).into_iter();
         let text: String = all.map(|(name, value)| format!("{name} {value}\n")).collect();
-        archive::of_one(SETTINGS, &text)
-            .map(|files| Start { files, flags: settings::flags(port, &self.options) })
-            .map_err(|error| Trouble::new(format!("redis.conf cannot be packed: {error}")))
+        archive::single_file(SETTINGS, &text)
+            .map(|files| StartConfig { files, flags: settings::flags(port, &self.options) })
+            .map_err(|error| LiveError::new(format!("redis.conf cannot be packed: {error}")))
     }
 
-    fn pair(&self, port: Port) -> Result<&Pair, Trouble> {
+    fn pair(&self, port: Port) -> Result<&ContainerPair, LiveError> {
         self.roll.ip(port)?;
-        self.pairs.get(&port).ok_or_else(|| Trouble::new(format!("{port} has no container")))
+        self.pairs.get(&port).ok_or_else(|| LiveError::new(format!("{port} has no container")))
     }
 
     /// Sends SIGKILL to the node's container, even a paused one, and records the new state.
-    fn end(&mut self, port: Port, standing: Standing) -> Verdict {
+    fn end(&mut self, port: Port, standing: ProcessState) -> LiveResult {
         let pair = self.pair(port)?;
         let options = KillContainerOptionsBuilder::default().signal("SIGKILL").build();
-        let done = self.docker.run(self.yard.api.kill_container(&pair.node, Some(options)));
-        done.map_err(|error| Trouble::new(format!("{port} cannot be killed: {}", said(&error))))?;
-        self.roll.note(port, standing);
+        let done = self.docker.run(self.factory.api.kill_container(&pair.node, Some(options)));
+        done.map_err(|error| {
+            LiveError::new(format!("{port} cannot be killed: {}", error_message(&error)))
+        })?;
+        self.roll.set_state(port, standing);
         Ok(())
     }
 
     /// Simulates a dead machine: drops its packets if the firewall works, or else disconnects it
     /// from the network.
-    fn silence(&mut self, port: Port, ip: Ipv4Addr) -> Verdict {
+    fn silence(&mut self, port: Port, ip: Ipv4Addr) -> LiveResult {
         if self.firewall(port).and_then(|firewall| firewall.silence(ip)).is_ok() {
             return Ok(());
         }
         let holder = self.pair(port)?.holder.clone();
-        self.docker.run(self.yard.unplug(&holder))
+        self.docker.run(self.factory.disconnect(&holder))
     }
 
-    fn unsilence(&mut self, port: Port, ip: Ipv4Addr) -> Verdict {
+    fn unsilence(&mut self, port: Port, ip: Ipv4Addr) -> LiveResult {
         if self.firewalls.get(&port).is_some_and(|firewall| firewall.table().is_some()) {
             return self.firewall(port)?.unsilence(ip);
         }
         let holder = self.pair(port)?.holder.clone();
-        self.docker.run(self.yard.plug_in(&holder, ip))?;
-        let door = self.docker.run(self.yard.door(&holder, port, ip))?;
+        self.docker.run(self.factory.reconnect(&holder, ip))?;
+        let addr = self.docker.run(self.factory.client_addr(&holder, port, ip))?;
         if let Some(pair) = self.pairs.get_mut(&port) {
-            pair.door = door;
+            pair.door = addr;
         }
         Ok(())
     }
 
     /// Replaces a node's container with a new one, keeping nodes.conf unless `data` loses it.
-    fn replace(&mut self, port: Port, data: Data) -> Verdict {
+    fn replace(&mut self, port: Port, data: DiskState) -> LiveResult {
         let pair = self.pair(port)?.clone();
         let log = self.log_text(port);
         self.past_logs.insert(port, log);
         let table = match data {
-            Data::LostConfig => None,
-            _ => self.docker.run(archive::fetch(&self.yard.api, &pair.node, NODES_CONF)),
+            DiskState::LostConfig => None,
+            _ => self.docker.run(archive::fetch(&self.factory.api, &pair.node, NODES_CONF)),
         };
         let settings = self.settings(port)?;
-        let (api, yard) = (&self.yard.api, &self.yard);
+        let (api, factory) = (&self.factory.api, &self.factory);
         let node = self.docker.run(async {
             let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
             let removed = api.remove_container(&pair.node, Some(options)).await;
-            removed.map_err(|error| Trouble::new(said(&error)))?;
-            let node = yard.make_node(port, &pair.holder, settings).await?;
+            removed.map_err(|error| LiveError::new(error_message(&error)))?;
+            let node = factory.make_node(port, &pair.holder, settings).await?;
             if let Some(table) = table {
-                archive::hand_in(api, &node, table).await?;
+                archive::upload(api, &node, table).await?;
             }
-            Ok::<String, Trouble>(node)
+            Ok::<String, LiveError>(node)
         })?;
-        self.pairs.insert(port, Pair { node, ..pair });
+        self.pairs.insert(port, ContainerPair { node, ..pair });
         Ok(())
     }
 }
 
-impl Detours for Containers {
-    fn end(&mut self, port: Port) -> Result<End, Trouble> {
+impl LinkFaults for Containers {
+    fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
         let namespace = self.firewall(port)?.namespace().map(Path::to_owned);
-        Ok(End { port, ip: self.roll.ip(port)?, namespace })
+        Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace })
     }
 
     /// Returns the node's firewall, looking up its network namespace on first use.
-    fn firewall(&mut self, port: Port) -> Result<&mut Firewall, Trouble> {
+    fn firewall(&mut self, port: Port) -> Result<&mut Firewall, LiveError> {
         if !self.firewalls.contains_key(&port) {
             let holder = self.pair(port)?.holder.clone();
-            let found = namespace::of(&self.yard.api, self.docker.reach(), &holder);
+            let found = namespace::of(&self.factory.api, self.docker.reach(), &holder);
             let namespace = self.docker.run(found)?;
             self.firewalls.insert(port, Firewall::inside(namespace));
         }
         Ok(self.firewalls.get_mut(&port).expect("it was put there if it was not"))
     }
 
-    fn paths(&mut self) -> &mut Paths {
+    fn paths(&mut self) -> &mut ProxiedLinks {
         &mut self.paths
     }
 }
 
 impl Nodes for Containers {
-    fn roll(&self) -> &Roll {
+    fn roll(&self) -> &NodeRegistry {
         &self.roll
     }
 
@@ -287,75 +288,81 @@ impl Nodes for Containers {
 
     fn file(&self, port: Port, name: &str) -> String {
         let Ok(pair) = self.pair(port) else { return String::new() };
-        let archive = self.docker.run(archive::fetch(&self.yard.api, &pair.node, name));
+        let archive = self.docker.run(archive::fetch(&self.factory.api, &pair.node, name));
         archive.and_then(|archive| archive::text_of(&archive)).unwrap_or_default()
     }
 
     fn log_text(&self, port: Port) -> String {
         let mut text = self.past_logs.get(&port).cloned().unwrap_or_default();
         let Ok(pair) = self.pair(port) else { return text };
-        text.push_str(&self.docker.run(archive::log(&self.yard.api, &pair.node)));
+        text.push_str(&self.docker.run(archive::log(&self.factory.api, &pair.node)));
         text
     }
 
-    fn add(&mut self, port: Port) -> Verdict {
+    fn add(&mut self, port: Port) -> LiveResult {
         self.roll.may_add(port)?;
-        self.raise(&[port])
+        self.start_nodes(&[port])
     }
 
-    fn kill(&mut self, port: Port) -> Verdict {
+    fn kill(&mut self, port: Port) -> LiveResult {
         self.roll.may_kill(port)?;
-        self.end(port, Standing::Ended)
+        self.end(port, ProcessState::Ended)
     }
 
     /// Silences the machine before killing the process, so that peers see no connection reset.
-    fn crash(&mut self, port: Port) -> Verdict {
+    fn crash(&mut self, port: Port) -> LiveResult {
         self.roll.may_crash(port)?;
         self.silence(port, self.roll.ip(port)?)?;
-        match self.roll.standing(port) {
-            Some(Standing::Running | Standing::Paused) => self.end(port, Standing::Crashed),
+        match self.roll.state(port) {
+            Some(ProcessState::Running | ProcessState::Paused) => {
+                self.end(port, ProcessState::Crashed)
+            }
             _ => {
-                self.roll.note(port, Standing::Crashed);
+                self.roll.set_state(port, ProcessState::Crashed);
                 Ok(())
             }
         }
     }
 
-    fn restart(&mut self, port: Port, data: Data) -> Verdict {
-        if self.roll.standing(port) == Some(Standing::Running) && self.is_ending(port)? {
-            self.roll.note(port, Standing::Ended);
+    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
+        if self.roll.state(port) == Some(ProcessState::Running) && self.is_ending(port)? {
+            self.roll.set_state(port, ProcessState::Ended);
         }
         self.roll.may_restart(port, data)?;
-        if data != Data::Keep {
+        if data != DiskState::Keep {
             self.replace(port, data)?;
         }
-        if self.roll.standing(port) == Some(Standing::Crashed) {
+        if self.roll.state(port) == Some(ProcessState::Crashed) {
             self.unsilence(port, self.roll.ip(port)?)?;
-            self.roll.note(port, Standing::Ended);
+            self.roll.set_state(port, ProcessState::Ended);
         }
         let node = self.pair(port)?.node.clone();
-        self.docker.run(self.yard.start(&node))?;
-        self.roll.note(port, Standing::Running);
+        self.docker.run(self.factory.start(&node))?;
+        self.roll.set_state(port, ProcessState::Running);
         self.await_node(port)
     }
 
-    fn pause(&mut self, port: Port) -> Verdict {
+    fn pause(&mut self, port: Port) -> LiveResult {
         self.roll.may_pause(port)?;
-        let done = self.docker.run(self.yard.api.pause_container(&self.pair(port)?.node));
-        done.map_err(|error| Trouble::new(format!("{port} cannot be paused: {}", said(&error))))?;
-        self.roll.note(port, Standing::Paused);
+        let done = self.docker.run(self.factory.api.pause_container(&self.pair(port)?.node));
+        done.map_err(|error| {
+            LiveError::new(format!("{port} cannot be paused: {}", error_message(&error)))
+        })?;
+        self.roll.set_state(port, ProcessState::Paused);
         Ok(())
     }
 
-    fn resume(&mut self, port: Port) -> Verdict {
+    fn resume(&mut self, port: Port) -> LiveResult {
         self.roll.may_resume(port)?;
-        let done = self.docker.run(self.yard.api.unpause_container(&self.pair(port)?.node));
-        done.map_err(|error| Trouble::new(format!("{port} cannot resume: {}", said(&error))))?;
-        self.roll.note(port, Standing::Running);
+        let done = self.docker.run(self.factory.api.unpause_container(&self.pair(port)?.node));
+        done.map_err(|error| {
+            LiveError::new(format!("{port} cannot resume: {}", error_message(&error)))
+        })?;
+        self.roll.set_state(port, ProcessState::Running);
         Ok(())
     }
 
-    fn cut(&mut self, from: Port, to: Port) -> Verdict {
+    fn cut(&mut self, from: Port, to: Port) -> LiveResult {
         let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
         if !self.cuts.contains(&(from, to)) {
             self.firewall(to)?.cut(source, sink)?;
@@ -364,7 +371,7 @@ impl Nodes for Containers {
         Ok(())
     }
 
-    fn heal(&mut self, from: Port, to: Port) -> Verdict {
+    fn heal(&mut self, from: Port, to: Port) -> LiveResult {
         let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
         self.paths.heal(from, to);
         if self.cuts.contains(&(from, to)) {
@@ -374,7 +381,7 @@ impl Nodes for Containers {
         Ok(())
     }
 
-    fn heal_all(&mut self) -> Verdict {
+    fn heal_all(&mut self) -> LiveResult {
         self.paths.heal_all();
         for (from, to) in self.cuts.clone() {
             self.heal(from, to)?;
@@ -382,24 +389,30 @@ impl Nodes for Containers {
         Ok(())
     }
 
-    fn slow(&mut self, from: Port, to: Port, latency: Span, jitter: Span) -> Verdict {
+    fn slow(
+        &mut self,
+        from: Port,
+        to: Port,
+        latency: SimDuration,
+        jitter: SimDuration,
+    ) -> LiveResult {
         self.slow_down(from, to, latency, jitter)
     }
 
-    fn lose(&mut self, from: Port, to: Port, percent: u8) -> Verdict {
+    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
         self.lose_some(from, to, percent)
     }
 
-    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> Verdict {
+    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
         self.drop_some(kind, from, to)
     }
 
-    fn drop_none(&mut self) -> Verdict {
+    fn drop_none(&mut self) -> LiveResult {
         self.paths.drop_none();
         Ok(())
     }
 
-    fn sever(&mut self, one: Port, other: Port) -> Verdict {
+    fn sever(&mut self, one: Port, other: Port) -> LiveResult {
         self.break_connections(one, other)
     }
 }
@@ -408,21 +421,21 @@ impl Drop for Containers {
     fn drop(&mut self) {
         // A firewall table disappears with its network namespace.
         self.firewalls.values_mut().for_each(Firewall::leave);
-        if self.options.afterwards == Afterwards::Remove {
-            let removed = self.docker.run(remove_run(&self.yard.api, &self.yard.run));
-            if let Err(trouble) = removed {
-                errln!("{trouble}; run `hashslot clean`");
+        if self.options.afterwards == CleanupPolicy::Remove {
+            let removed = self.docker.run(remove_run(&self.factory.api, &self.factory.run));
+            if let Err(err) = removed {
+                errln!("{err}; run `hashslot clean`");
             }
         }
-        interrupt::ended(&self.yard.run);
+        interrupt::unregister(&self.factory.run);
     }
 }
 
-/// Returns the version of the server at `door`, or `None` until it replies and has loaded its data.
-fn version_at(door: SocketAddrV4) -> Option<String> {
-    let mut connection = Connection::open(door, Duration::from_secs(1)).ok()?;
-    let Reply::Bulk(info) = connection.say(&["INFO", "server"]).ok()? else { return None };
-    if connection.say(&["PING"]).ok()?.is_error() {
+/// Returns the version of the server at `addr`, or `None` until it replies and has loaded its data.
+fn version_at(addr: SocketAddrV4) -> Option<String> {
+    let mut connection = Connection::open(addr, Duration::from_secs(1)).ok()?;
+    let Reply::Bulk(info) = connection.send(&["INFO", "server"]).ok()? else { return None };
+    if connection.send(&["PING"]).ok()?.is_error() {
         return None;
     }
     let info = String::from_utf8_lossy(&info).into_owned();

@@ -16,12 +16,12 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinSet;
 
 use super::{host, image};
-use crate::real::Trouble;
+use crate::real::LiveError;
 
 /// The timeout for every Docker API request except pulling an image.
-const PATIENCE: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// The environment variable with the Docker daemon's address.
-const VARIABLE: &str = "DOCKER_HOST";
+const HOST_VAR: &str = "DOCKER_HOST";
 
 /// A connection to a Docker daemon, and the image to run nodes from.
 #[derive(Clone)]
@@ -45,7 +45,7 @@ pub enum Reach {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Init {
-    There,
+    Available,
     Missing,
 }
 
@@ -58,23 +58,23 @@ impl std::fmt::Debug for Docker {
 impl Docker {
     /// Connects to the daemon that the `docker` command would use, and pulls `image` if it is
     /// missing.
-    pub fn find(image: &str) -> Result<Docker, Trouble> {
+    pub fn find(image: &str) -> Result<Docker, LiveError> {
         let docker = Docker::connect(image)?;
         docker.run(image::ensure(&docker.api, image))?;
         Ok(docker)
     }
 
     /// Connects to the daemon that the `docker` command would use, without checking for `image`.
-    pub fn connect(image: &str) -> Result<Docker, Trouble> {
+    pub fn connect(image: &str) -> Result<Docker, LiveError> {
         Docker::at(&host::find(|name| env::var(name).ok())?, image)
     }
 
     /// Connects to the Docker daemon at `host`.
-    pub fn at(host: &str, image: &str) -> Result<Docker, Trouble> {
+    pub fn at(host: &str, image: &str) -> Result<Docker, LiveError> {
         let runtime = Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|error| Trouble::new(format!("no runtime: {error}")))?;
+        let runtime = runtime.map_err(|error| LiveError::new(format!("no runtime: {error}")))?;
         let reached = runtime.block_on(async {
-            let api = bollard::Docker::connect_with_host(host)?.with_timeout(PATIENCE);
+            let api = bollard::Docker::connect_with_host(host)?.with_timeout(REQUEST_TIMEOUT);
             let api = api.negotiate_version().await?;
             let info = api.info().await?;
             Ok((api, info))
@@ -82,7 +82,7 @@ impl Docker {
         let (api, info) = reached.map_err(|error: Error| unreachable(host, &error))?;
         let init = match info.init_binary.as_deref() {
             Some("") | None => Init::Missing,
-            Some(_) => Init::There,
+            Some(_) => Init::Available,
         };
         let reach = reach_of(host, &info);
         Ok(Docker { api, runtime: Arc::new(runtime), image: image.to_owned(), reach, init })
@@ -95,12 +95,12 @@ impl Docker {
     }
 
     /// Whether the daemon has the image locally.
-    pub fn has_image(&self) -> Result<bool, Trouble> {
-        self.run(image::is_there(&self.api, &self.image))
+    pub fn has_image(&self) -> Result<bool, LiveError> {
+        self.run(image::exists(&self.api, &self.image))
     }
 
     /// Creates the image from a tar archive of its file system.
-    pub fn import(&self, files: Bytes) -> Result<(), Trouble> {
+    pub fn import(&self, files: Bytes) -> Result<(), LiveError> {
         self.run(image::import(&self.api, &self.image, files))
     }
 
@@ -114,7 +114,7 @@ impl Docker {
 
     /// Whether containers can run an init process as PID 1.
     pub(super) fn has_init(&self) -> bool {
-        self.init == Init::There
+        self.init == Init::Available
     }
 
     pub(super) fn api(&self) -> &bollard::Docker {
@@ -131,8 +131,8 @@ impl Docker {
     }
 
     /// Blocks on a future using this client's runtime.
-    pub(super) fn run<T>(&self, asked: impl Future<Output = T>) -> T {
-        self.runtime.block_on(asked)
+    pub(super) fn run<T>(&self, future: impl Future<Output = T>) -> T {
+        self.runtime.block_on(future)
     }
 }
 
@@ -158,14 +158,14 @@ fn reach_of(host: &str, info: &SystemInfo) -> Reach {
 }
 
 /// Builds the error for an unreachable daemon, with a remedy.
-fn unreachable(host: &str, error: &Error) -> Trouble {
+fn unreachable(host: &str, error: &Error) -> LiveError {
     let path = host.strip_prefix("unix://").unwrap_or(host);
     let denied = || std::os::unix::net::UnixStream::connect(path).err();
     let is_denied =
         denied().is_some_and(|error| error.kind() == std::io::ErrorKind::PermissionDenied);
-    Trouble::new(match error {
+    LiveError::new(match error {
         Error::UnsupportedURISchemeError { .. } => format!(
-            "hashslot cannot use the Docker address {host}: set {VARIABLE} to an \
+            "hashslot cannot use the Docker address {host}: set {HOST_VAR} to an \
              address with unix:// or tcp://; for an engine behind ssh, forward its socket with \
              `ssh -L`"
         ),
@@ -175,14 +175,14 @@ fn unreachable(host: &str, error: &Error) -> Trouble {
         ),
         _ => format!(
             "no Docker engine answers at {host} ({error}): start it (on Debian: sudo apt-get \
-             install docker.io; sudo systemctl start docker), set {VARIABLE} to where it listens, \
+             install docker.io; sudo systemctl start docker), set {HOST_VAR} to where it listens, \
              or use the target `processes`, which needs none"
         ),
     })
 }
 
 /// The error message of the Docker daemon.
-pub(super) fn said(error: &Error) -> String {
+pub(super) fn error_message(error: &Error) -> String {
     match error {
         Error::DockerResponseServerError { message, .. } => message.trim().to_owned(),
         Error::RequestTimeoutError => "it did not answer in time".to_owned(),

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::real::Trouble;
+use crate::real::LiveError;
 
 /// The default address of the Docker daemon.
 const SOCKET: &str = "unix:///var/run/docker.sock";
@@ -25,22 +25,23 @@ const DEFAULT: &str = "default";
 
 /// Returns the daemon's address, such as `unix:///var/run/docker.sock`. `variable` looks up an
 /// environment variable.
-pub fn find(variable: impl Fn(&str) -> Option<String>) -> Result<String, Trouble> {
-    let said = |name| variable(name).filter(|value| !value.trim().is_empty());
-    if let Some(host) = said("DOCKER_HOST") {
-        let tls = ["DOCKER_TLS_VERIFY", "DOCKER_TLS"].into_iter().find(|name| said(name).is_some());
+pub fn find(variable: impl Fn(&str) -> Option<String>) -> Result<String, LiveError> {
+    let non_empty = |name| variable(name).filter(|value| !value.trim().is_empty());
+    if let Some(host) = non_empty("DOCKER_HOST") {
+        let tls =
+            ["DOCKER_TLS_VERIFY", "DOCKER_TLS"].into_iter().find(|name| non_empty(name).is_some());
         let host = with_scheme(host.trim());
         return match tls.filter(|_| host.starts_with("tcp://")) {
             Some(variable) => Err(no_tls(&format!("{variable} is set"), &host)),
             None => Ok(host),
         };
     }
-    let home = said("HOME").map(|home| Path::new(&home).join(".docker"));
-    let Some(folder) = said("DOCKER_CONFIG").map(PathBuf::from).or(home) else {
+    let home = non_empty("HOME").map(|home| Path::new(&home).join(".docker"));
+    let Some(folder) = non_empty("DOCKER_CONFIG").map(PathBuf::from).or(home) else {
         return Ok(SOCKET.to_owned());
     };
-    match said("DOCKER_CONTEXT").or_else(|| current_context(&folder)) {
-        Some(name) if name != DEFAULT => place_of(&name, &folder),
+    match non_empty("DOCKER_CONTEXT").or_else(|| current_context(&folder)) {
+        Some(name) if name != DEFAULT => context_host(&name, &folder),
         Some(_) | None => Ok(SOCKET.to_owned()),
     }
 }
@@ -58,7 +59,7 @@ fn current_context(folder: &Path) -> Option<String> {
 }
 
 /// Returns the daemon address of a context.
-fn place_of(name: &str, folder: &Path) -> Result<String, Trouble> {
+fn context_host(name: &str, folder: &Path) -> Result<String, LiveError> {
     let contexts = folder.join("contexts");
     let folders = fs::read_dir(contexts.join("meta")).into_iter().flatten().flatten();
     let mut found = folders.filter_map(|one| {
@@ -66,7 +67,7 @@ fn place_of(name: &str, folder: &Path) -> Result<String, Trouble> {
         (context.get("Name")?.as_str()? == name).then(|| (one.file_name(), context))
     });
     let Some((key, context)) = found.next() else {
-        return Err(Trouble::new(format!(
+        return Err(LiveError::new(format!(
             "there is no Docker context `{name}` in {}: choose one of `docker context ls` with \
              `docker context use`, or set DOCKER_HOST",
             contexts.display()
@@ -84,8 +85,8 @@ fn place_of(name: &str, folder: &Path) -> Result<String, Trouble> {
     }
 }
 
-fn no_tls(why: &str, host: &str) -> Trouble {
-    Trouble::new(format!(
+fn no_tls(why: &str, host: &str) -> LiveError {
+    LiveError::new(format!(
         "{why}, so the Docker engine at {host} needs TLS, which hashslot does not have. Forward \
          the engine's socket (ssh -L \"$HOME\"/docker.sock:/var/run/docker.sock HOST) and set \
          DOCKER_HOST=unix://$HOME/docker.sock, or use an engine of this machine"
@@ -106,7 +107,7 @@ mod tests {
             let mut all = variables.iter().filter_map(|one| one.split_once('='));
             all.find(|(known, _)| *known == name).map(|(_, value)| value.to_owned())
         };
-        find(variable).map_err(|trouble| trouble.to_string())
+        find(variable).map_err(|err| err.to_string())
     }
 
     /// Creates a Docker config directory with one socket context and one TLS context.
@@ -153,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn an_engine_that_wants_tls_is_told_with_the_remedy() {
+    fn a_tls_daemon_is_reported_with_a_remedy() {
         let tls = found(&["DOCKER_HOST=tcp://10.0.0.5:2376", "DOCKER_TLS_VERIFY=1"]).unwrap_err();
         assert!(tls.contains("DOCKER_TLS_VERIFY is set") && tls.contains("ssh -L"), "{tls}");
         let socket = found(&["DOCKER_HOST=unix:///run/own.sock", "DOCKER_TLS_VERIFY=1"]);

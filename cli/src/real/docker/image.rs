@@ -7,22 +7,22 @@ use bollard::{Docker, body_full};
 use bytes::Bytes;
 use futures_util::StreamExt;
 
-use super::engine::{said, status};
-use crate::real::Trouble;
+use super::engine::{error_message, status};
+use crate::real::LiveError;
 
 /// The official image of the simulated Redis version.
 pub const DEFAULT_IMAGE: &str = "redis:7.0.15";
 /// The timeout for pulling an image.
-const FETCHING_MAX: Duration = Duration::from_secs(600);
+const PULL_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Whether the daemon has the image locally.
-pub async fn is_there(api: &Docker, image: &str) -> Result<bool, Trouble> {
+pub async fn exists(api: &Docker, image: &str) -> Result<bool, LiveError> {
     match api.inspect_image(image).await {
         Ok(_) => Ok(true),
         Err(error) if status(&error) == Some(404) => Ok(false),
         Err(error) => {
-            let why = said(&error);
-            Err(Trouble::new(format!(
+            let why = error_message(&error);
+            Err(LiveError::new(format!(
                 "the engine cannot look up the image {image}: {why}; check `docker image ls`"
             )))
         }
@@ -30,17 +30,17 @@ pub async fn is_there(api: &Docker, image: &str) -> Result<bool, Trouble> {
 }
 
 /// Pulls the image if it is missing.
-pub async fn ensure(api: &Docker, image: &str) -> Result<(), Trouble> {
-    if is_there(api, image).await? {
+pub async fn ensure(api: &Docker, image: &str) -> Result<(), LiveError> {
+    if exists(api, image).await? {
         return Ok(());
     }
-    let fetched = tokio::time::timeout(FETCHING_MAX, fetch(api, image)).await;
+    let fetched = tokio::time::timeout(PULL_TIMEOUT, pull(api, image)).await;
     let why = match fetched {
         Ok(Ok(())) => return Ok(()),
         Ok(Err(why)) => why,
-        Err(_) => format!("it took more than {} s", FETCHING_MAX.as_secs()),
+        Err(_) => format!("it took more than {} s", PULL_TIMEOUT.as_secs()),
     };
-    Err(Trouble::new(format!(
+    Err(LiveError::new(format!(
         "there is no image {image}, and it cannot be fetched ({why}): fetch it where there is a \
          network (docker pull {image}; docker save, docker load), or name one that is there with \
          --image: every image with redis-server 7.0 or newer works"
@@ -48,28 +48,28 @@ pub async fn ensure(api: &Docker, image: &str) -> Result<(), Trouble> {
 }
 
 /// Creates an image from a tar archive of its file system, replacing any image of that name.
-pub async fn import(api: &Docker, image: &str, files: Bytes) -> Result<(), Trouble> {
+pub async fn import(api: &Docker, image: &str, files: Bytes) -> Result<(), LiveError> {
     let (name, tag) = image.rsplit_once(':').unwrap_or((image, "latest"));
     let options = CreateImageOptionsBuilder::default().from_src("-").repo(name).tag(tag).build();
-    let mut news = api.create_image(Some(options), Some(body_full(files)), None);
-    while let Some(news) = news.next().await {
-        news.map_err(|error| {
-            let why = said(&error);
-            Trouble::new(format!("the engine cannot make the image {image}: {why}"))
+    let mut progress = api.create_image(Some(options), Some(body_full(files)), None);
+    while let Some(progress) = progress.next().await {
+        progress.map_err(|error| {
+            let why = error_message(&error);
+            LiveError::new(format!("the engine cannot make the image {image}: {why}"))
         })?;
     }
     Ok(())
 }
 
-async fn fetch(api: &Docker, image: &str) -> Result<(), String> {
+async fn pull(api: &Docker, image: &str) -> Result<(), String> {
     let tagged = match image.rsplit('/').next().is_some_and(|name| name.contains([':', '@'])) {
         true => image.to_owned(),
         false => format!("{image}:latest"),
     };
     let options = CreateImageOptionsBuilder::default().from_image(&tagged).build();
-    let mut news = api.create_image(Some(options), None, None);
-    while let Some(news) = news.next().await {
-        news.map_err(|error| said(&error))?;
+    let mut progress = api.create_image(Some(options), None, None);
+    while let Some(progress) = progress.next().await {
+        progress.map_err(|error| error_message(&error))?;
     }
     Ok(())
 }

@@ -22,15 +22,15 @@ static RUNS: Mutex<BTreeMap<String, Docker>> = Mutex::new(BTreeMap::new());
 static WATCH: Once = Once::new();
 
 /// Whether the caller handles the first Ctrl-C itself.
-static ORDERLY: AtomicBool = AtomicBool::new(false);
+static GRACEFUL: AtomicBool = AtomicBool::new(false);
 
 /// Leaves the first Ctrl-C to the caller, which must then drop its clusters promptly.
 pub fn leave_first_interrupt() {
-    ORDERLY.store(true, Ordering::Relaxed);
+    GRACEFUL.store(true, Ordering::Relaxed);
 }
 
 /// Registers a run for removal if the process is interrupted.
-pub fn begun(run: &str, api: &Docker) {
+pub fn register(run: &str, api: &Docker) {
     runs().insert(run.to_owned(), api.clone());
     WATCH.call_once(|| {
         // If the thread cannot start, a signal ends the process and `hashslot clean` removes the
@@ -40,7 +40,7 @@ pub fn begun(run: &str, api: &Docker) {
 }
 
 /// Unregisters a run that has ended.
-pub fn ended(run: &str) {
+pub fn unregister(run: &str) {
     runs().remove(run);
 }
 
@@ -57,13 +57,13 @@ fn watch() {
         };
         let mut number = first(&mut interrupt, &mut terminate, &mut hangup).await;
         let is_left = number == SignalKind::interrupt().as_raw_value();
-        if is_left && ORDERLY.load(Ordering::Relaxed) {
+        if is_left && GRACEFUL.load(Ordering::Relaxed) {
             number = first(&mut interrupt, &mut terminate, &mut hangup).await;
         }
         let all = runs().clone();
         for (run, api) in all {
-            if let Err(trouble) = remove_run(&api, &run).await {
-                errln!("{trouble}; run `hashslot clean`");
+            if let Err(err) = remove_run(&api, &run).await {
+                errln!("{err}; run `hashslot clean`");
             }
         }
         // The shell convention for termination by a signal.

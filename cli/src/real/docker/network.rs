@@ -6,17 +6,17 @@ use std::net::Ipv4Addr;
 use bollard::Docker;
 use bollard::models::{Ipam, IpamConfig, NetworkCreateRequest};
 
-use super::engine::{said, status};
-use crate::real::{Trouble, owner};
+use super::engine::{error_message, status};
+use crate::real::{LiveError, owner};
 
 /// The first two octets of the candidate subnets, 10.201.0.0/24 to 10.201.255.0/24.
-const LEAD: [u8; 2] = [10, 201];
+const PREFIX: [u8; 2] = [10, 201];
 const NETWORKS: u32 = 256;
 /// The host number of the first node; the bridge has number 1.
 const FIRST_HOST: u16 = 2;
 /// The netmask of a cluster's subnet.
-const OWN: u32 = 0xffff_ff00;
-const WIDE: u32 = 0xffff_0000;
+const SUBNET_MASK: u32 = 0xffff_ff00;
+const MIN_ROUTE_MASK: u32 = 0xffff_0000;
 pub const NODES_MAX: u16 = 250;
 
 /// The Docker bridge network of one cluster.
@@ -28,7 +28,7 @@ pub struct Network {
 
 impl Network {
     /// Creates a network on an unused subnet.
-    pub async fn make(api: &Docker, run: &str) -> Result<Network, Trouble> {
+    pub async fn make(api: &Docker, run: &str) -> Result<Network, LiveError> {
         let name = format!("hashslot-{run}");
         let start = std::process::id().wrapping_mul(7);
         let mut why = "all of them are in use".to_owned();
@@ -42,15 +42,15 @@ impl Network {
                 Ok(_) => return Ok(network),
                 // Another Docker network already uses this subnet.
                 Err(error) if matches!(status(&error), Some(400 | 403 | 409)) => {
-                    why = said(&error);
+                    why = error_message(&error);
                 }
                 Err(error) => {
-                    why = said(&error);
+                    why = error_message(&error);
                     break;
                 }
             }
         }
-        Err(Trouble::new(format!(
+        Err(LiveError::new(format!(
             "the engine cannot make a network 10.201.X.0/24 ({why}): remove unused networks \
              (docker network prune), and what hashslot left behind (hashslot clean)"
         )))
@@ -68,7 +68,7 @@ impl Network {
     }
 
     fn host(&self, last: u8) -> Ipv4Addr {
-        Ipv4Addr::new(LEAD[0], LEAD[1], self.third, last)
+        Ipv4Addr::new(PREFIX[0], PREFIX[1], self.third, last)
     }
 
     fn request(&self, run: &str) -> NetworkCreateRequest {
@@ -97,7 +97,9 @@ impl Network {
             let (to, mask) = (number(words.next()), number(words.nth(5)));
             // Ignore broad routes, such as one to a corporate network: a /24 bridge does not break
             // them.
-            let overlaps = |to: u32, mask: u32| mask >= WIDE && (wanted ^ to) & mask & OWN == 0;
+            let overlaps = |to: u32, mask: u32| {
+                mask >= MIN_ROUTE_MASK && (wanted ^ to) & mask & SUBNET_MASK == 0
+            };
             matches!((to, mask), (Some(to), Some(mask)) if overlaps(to, mask))
         })
     }

@@ -19,18 +19,18 @@ use bytes::Bytes;
 use hashslot_core::sim::step::Port;
 
 use super::archive::{self, FOLDER};
-use super::engine::{Docker as Engine, Reach, said, status};
+use super::engine::{Docker as Engine, Reach, error_message, status};
 use super::network::Network;
 use crate::real::server_binary::version_in;
-use crate::real::{Trouble, owner};
+use crate::real::{LiveError, owner};
 
 const SERVER: &str = "redis-server";
 /// The timeout for `redis-server --version`.
-const PATIENCE: Duration = Duration::from_secs(10);
+const VERSION_TIMEOUT: Duration = Duration::from_secs(10);
 pub const SETTINGS: &str = "redis.conf";
 
 /// The configuration file and command-line flags of a server.
-pub struct Start {
+pub struct StartConfig {
     /// A tar archive that contains redis.conf.
     pub files: Bytes,
     pub flags: &'static [&'static str],
@@ -38,7 +38,7 @@ pub struct Start {
 
 /// Creates the containers of one cluster's nodes.
 #[derive(Clone)]
-pub struct Yard {
+pub struct ContainerFactory {
     pub api: Docker,
     pub network: Network,
     pub run: String,
@@ -49,7 +49,7 @@ pub struct Yard {
 
 /// The two containers of a node: the address holder and the server.
 #[derive(Clone, Debug)]
-pub struct Pair {
+pub struct ContainerPair {
     pub port: Port,
     pub ip: Ipv4Addr,
     /// The address at which this machine reaches the node.
@@ -58,9 +58,9 @@ pub struct Pair {
     pub node: String,
 }
 
-impl Yard {
-    pub fn new(engine: &Engine, network: Network, run: String) -> Yard {
-        Yard {
+impl ContainerFactory {
+    pub fn new(engine: &Engine, network: Network, run: String) -> ContainerFactory {
+        ContainerFactory {
             api: engine.api().clone(),
             network,
             run,
@@ -72,24 +72,30 @@ impl Yard {
 
     /// Runs `redis-server --version` in a temporary container. Returns `None` if it prints no
     /// version.
-    pub async fn version(&self) -> Result<Option<String>, Trouble> {
+    pub async fn version(&self) -> Result<Option<String>, LiveError> {
         let body = ContainerCreateBody { cmd: Some(vec!["--version".to_owned()]), ..self.body() };
         let asked = self.create(&format!("redis-version-{}", self.run), body).await?;
         self.start(&asked).await?;
-        let said = tokio::time::timeout(PATIENCE, archive::log_to_the_end(&self.api, &asked)).await;
+        let output =
+            tokio::time::timeout(VERSION_TIMEOUT, archive::log_to_the_end(&self.api, &asked)).await;
         let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
         // If this fails, the container is removed with the run.
         let _ = self.api.remove_container(&asked, Some(options)).await;
-        Ok(said.ok().and_then(|said| version_in(&said)))
+        Ok(output.ok().and_then(|output| version_in(&output)))
     }
 
     /// Creates and starts both containers of a node.
-    pub async fn raise(self, port: Port, ip: Ipv4Addr, start: Start) -> Result<Pair, Trouble> {
+    pub async fn start_pair(
+        self,
+        port: Port,
+        ip: Ipv4Addr,
+        start: StartConfig,
+    ) -> Result<ContainerPair, LiveError> {
         let holder = self.create(&format!("redis-{port}-address"), self.holder(port, ip)).await?;
         self.start(&holder).await?;
-        let door = match self.door(&holder, port, ip).await {
+        let door = match self.client_addr(&holder, port, ip).await {
             Ok(door) => door,
-            Err(trouble) => return Err(self.reason(&holder, trouble).await),
+            Err(err) => return Err(self.diagnose(&holder, err).await),
         };
         let started = async {
             let node = self.make_node(port, &holder, start).await?;
@@ -97,8 +103,8 @@ impl Yard {
             Ok(node)
         };
         match started.await {
-            Ok(node) => Ok(Pair { port, ip, door, holder, node }),
-            Err(trouble) => Err(self.reason(&holder, trouble).await),
+            Ok(node) => Ok(ContainerPair { port, ip, door, holder, node }),
+            Err(err) => Err(self.diagnose(&holder, err).await),
         }
     }
 
@@ -107,18 +113,18 @@ impl Yard {
         &self,
         port: Port,
         holder: &str,
-        start: Start,
-    ) -> Result<String, Trouble> {
+        start: StartConfig,
+    ) -> Result<String, LiveError> {
         let node = self.create(&format!("redis-{port}"), self.node(holder, start.flags)).await?;
-        archive::hand_in(&self.api, &node, start.files).await?;
+        archive::upload(&self.api, &node, start.files).await?;
         Ok(node)
     }
 
-    pub async fn start(&self, container: &str) -> Result<(), Trouble> {
+    pub async fn start(&self, container: &str) -> Result<(), LiveError> {
         let started = self.api.start_container(container, None).await;
         started.map_err(|error| {
-            let (why, image) = (said(&error), &self.image);
-            Trouble::new(match why.contains("executable file") || why.contains("no such file") {
+            let (why, image) = (error_message(&error), &self.image);
+            LiveError::new(match why.contains("executable file") || why.contains("no such file") {
                 true => no_server(image, &why),
                 false => format!(
                     "a container of {image} does not start: {why}; for the reason, look at \
@@ -130,51 +136,55 @@ impl Yard {
 
     /// Refines a startup error: if the holder has exited, taking its network with it, its last log
     /// line is the real cause.
-    async fn reason(&self, holder: &str, trouble: Trouble) -> Trouble {
+    async fn diagnose(&self, holder: &str, err: LiveError) -> LiveError {
         let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
-        let Some(state) = seen.ok().and_then(|seen| seen.state) else { return trouble };
+        let Some(state) = seen.ok().and_then(|seen| seen.state) else { return err };
         if state.running == Some(true) {
-            return trouble;
+            return err;
         }
         let log = archive::log(&self.api, holder).await;
         match log.trim_end().lines().last() {
-            Some(last) => Trouble::new(no_server(&self.image, last)),
+            Some(last) => LiveError::new(no_server(&self.image, last)),
             // No log: the server never ran, or the container is being removed.
-            None => trouble,
+            None => err,
         }
     }
 
     /// Disconnects the holder from the network, which isolates the node in both directions.
-    pub async fn unplug(&self, holder: &str) -> Result<(), Trouble> {
+    pub async fn disconnect(&self, holder: &str) -> Result<(), LiveError> {
         let request = NetworkDisconnectRequest { container: holder.to_owned(), force: Some(true) };
         let done = self.api.disconnect_network(&self.network.name, request).await;
-        done.map_err(|error| Trouble::new(format!("cannot disconnect it: {}", said(&error))))
+        done.map_err(|error| {
+            LiveError::new(format!("cannot disconnect it: {}", error_message(&error)))
+        })
     }
 
     /// Reconnects the holder to the network at address `ip`.
-    pub async fn plug_in(&self, holder: &str, ip: Ipv4Addr) -> Result<(), Trouble> {
+    pub async fn reconnect(&self, holder: &str, ip: Ipv4Addr) -> Result<(), LiveError> {
         let request = NetworkConnectRequest {
             container: holder.to_owned(),
             endpoint_config: Some(endpoint(ip)),
         };
         let done = self.api.connect_network(&self.network.name, request).await;
-        done.map_err(|error| Trouble::new(format!("cannot connect it: {}", said(&error))))
+        done.map_err(|error| {
+            LiveError::new(format!("cannot connect it: {}", error_message(&error)))
+        })
     }
 
     /// Returns the address at which this machine reaches a node. It is valid while the holder runs.
-    pub async fn door(
+    pub async fn client_addr(
         &self,
         holder: &str,
         port: Port,
         ip: Ipv4Addr,
-    ) -> Result<SocketAddrV4, Trouble> {
+    ) -> Result<SocketAddrV4, LiveError> {
         let Reach::Published(at) = self.reach else {
             return Ok(SocketAddrV4::new(ip, port.number()));
         };
         let unknown =
-            || Trouble::new(format!("the engine does not report where it publishes {port}"));
+            || LiveError::new(format!("the engine does not report where it publishes {port}"));
         let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
-        let seen = seen.map_err(|error| Trouble::new(said(&error)))?;
+        let seen = seen.map_err(|error| LiveError::new(error_message(&error)))?;
         let ports = seen.network_settings.and_then(|settings| settings.ports);
         let bindings = ports.and_then(|mut ports| ports.remove(&exposed(port))).flatten();
         let numbers = bindings.unwrap_or_default().into_iter();
@@ -233,7 +243,7 @@ impl Yard {
     }
 
     /// Creates a container and returns its ID. If the name is taken, appends the name of the run.
-    async fn create(&self, name: &str, body: ContainerCreateBody) -> Result<String, Trouble> {
+    async fn create(&self, name: &str, body: ContainerCreateBody) -> Result<String, LiveError> {
         let named = |name: &str| Some(CreateContainerOptionsBuilder::default().name(name).build());
         let mut made = self.api.create_container(named(name), body.clone()).await;
         if made.as_ref().is_err_and(|error| status(error) == Some(409)) {
@@ -241,8 +251,8 @@ impl Yard {
             made = self.api.create_container(named(&longer), body).await;
         }
         made.map(|made| made.id).map_err(|error| {
-            let why = said(&error);
-            Trouble::new(format!("the engine cannot make the container {name}: {why}"))
+            let why = error_message(&error);
+            LiveError::new(format!("the engine cannot make the container {name}: {why}"))
         })
     }
 }

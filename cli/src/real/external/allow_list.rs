@@ -10,7 +10,7 @@ use hashslot_core::base::nearest;
 use hashslot_core::node::specs;
 use hashslot_core::sim::step::{Line, Step};
 
-use crate::real::Trouble;
+use crate::real::LiveError;
 
 /// A category of cluster changes that the user can permit with `--allow-faults`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,7 +52,7 @@ impl std::str::FromStr for Fault {
 }
 
 /// Commands that are always allowed.
-const FREE: &[&str] = &[
+const ALWAYS_ALLOWED: &[&str] = &[
     "append",
     "asking",
     "cluster|count-failure-reports",
@@ -112,7 +112,7 @@ const FREE: &[&str] = &[
 ];
 
 /// Commands that need permission, each with its category.
-const ALLOWED: &[(&str, Fault)] = &[
+const NEEDS_PERMISSION: &[(&str, Fault)] = &[
     ("cluster|failover", Fault::Failover),
     ("cluster|setslot", Fault::Slots),
     ("cluster|addslots", Fault::Slots),
@@ -129,34 +129,34 @@ const ALLOWED: &[(&str, Fault)] = &[
 ];
 
 /// Checks whether a line may run. The error gives the reason and the remedy.
-pub fn check(line: &Line, allowed: &[Fault]) -> Result<(), Trouble> {
+pub fn check(line: &Line, allowed: &[Fault]) -> Result<(), LiveError> {
     match line {
-        Line::Step(Step::Command { args, .. }) => check_call(args, allowed),
+        Line::Step(Step::Command { args, .. }) => check_command(args, allowed),
         Line::Step(Step::Client { .. } | Step::Run(_) | Step::RunUntil { .. }) => Ok(()),
-        Line::Step(_) => Err(Trouble::new(
+        Line::Step(_) => Err(LiveError::new(
             "this needs more than a connection to the cluster that exists: play the lesson on \
              processes",
         )),
-        Line::Ask(_) => Err(Trouble::new(
+        Line::Ask(_) => Err(LiveError::new(
             "only the machine of the node can show this: play the lesson on processes",
         )),
     }
 }
 
-fn check_call(args: &[Bytes], allowed: &[Fault]) -> Result<(), Trouble> {
+fn check_command(args: &[Bytes], allowed: &[Fault]) -> Result<(), LiveError> {
     let name = name_of(args);
-    if FREE.contains(&&name[..]) {
+    if ALWAYS_ALLOWED.contains(&&name[..]) {
         return Ok(());
     }
     let shown = name.replace('|', " ").to_uppercase();
-    match ALLOWED.iter().find(|(known, _)| *known == name) {
+    match NEEDS_PERMISSION.iter().find(|(known, _)| *known == name) {
         Some((_, fault)) if allowed.contains(fault) => Ok(()),
         Some((_, fault)) => {
             let fault = fault.name();
             let hint = format!("{shown} changes the cluster: allow it with --allow-faults {fault}");
-            Err(Trouble::new(hint))
+            Err(LiveError::new(hint))
         }
-        None => Err(Trouble::new(format!(
+        None => Err(LiveError::new(format!(
             "{shown} is not sent to a cluster that exists already: play the lesson on processes"
         ))),
     }
@@ -179,15 +179,15 @@ pub fn name_of(args: &[Bytes]) -> String {
 mod tests {
     use super::*;
 
-    fn judge(line: &str, allowed: &[Fault]) -> String {
+    fn check_line(line: &str, allowed: &[Fault]) -> String {
         let line: Line = Line::parse(line).unwrap();
-        check(&line, allowed).map_or_else(|trouble| trouble.to_string(), |()| "sent".to_owned())
+        check(&line, allowed).map_or_else(|err| err.to_string(), |()| "sent".to_owned())
     }
 
     #[test]
     fn what_reaches_beyond_its_own_keys_is_not_sent() {
         for call in ["GET k", "cluster nodes", "MSET a 1 b 2", "WAIT 1 0"] {
-            assert_eq!(judge(&format!("7000> {call}"), &[]), "sent", "{call}");
+            assert_eq!(check_line(&format!("7000> {call}"), &[]), "sent", "{call}");
         }
         let never = [
             "FLUSHALL",
@@ -213,26 +213,26 @@ mod tests {
             "INFO",
         ];
         for call in never {
-            let said = judge(&format!("7000> {call}"), &Fault::ALL);
+            let said = check_line(&format!("7000> {call}"), &Fault::ALL);
             assert!(said.contains("is not sent to a cluster"), "{call}: {said}");
         }
-        assert!(judge("$ kill 7000", &Fault::ALL).contains("play the lesson on processes"));
-        assert_eq!(judge("$ run 1s", &[]), "sent");
+        assert!(check_line("$ kill 7000", &Fault::ALL).contains("play the lesson on processes"));
+        assert_eq!(check_line("$ run 1s", &[]), "sent");
     }
 
     #[test]
-    fn what_changes_the_cluster_needs_leave_of_its_kind() {
-        let said = judge("7003> CLUSTER FAILOVER", &[Fault::Slots]);
+    fn cluster_changes_need_permission_by_category() {
+        let said = check_line("7003> CLUSTER FAILOVER", &[Fault::Slots]);
         assert_eq!(
             said,
             "CLUSTER FAILOVER changes the cluster: allow it with --allow-faults failover"
         );
-        assert_eq!(judge("7003> CLUSTER FAILOVER", &[Fault::Failover]), "sent");
+        assert_eq!(check_line("7003> CLUSTER FAILOVER", &[Fault::Failover]), "sent");
     }
 
     #[test]
     fn every_command_of_the_lists_is_one() {
-        let names = FREE.iter().chain(ALLOWED.iter().map(|(name, _)| name));
+        let names = ALWAYS_ALLOWED.iter().chain(NEEDS_PERMISSION.iter().map(|(name, _)| name));
         for name in names {
             assert!(specs().any(|spec| spec.name == *name), "{name} is no command");
         }

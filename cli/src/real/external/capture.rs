@@ -10,7 +10,7 @@ use std::fmt::Display;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use hashslot_core::analysis::deploy::topology::{Known, seats};
+use hashslot_core::analysis::deploy::topology::{KnownNode, canonical_order};
 use hashslot_core::base::{NodeId, SlotRange};
 use hashslot_core::lesson::Stage;
 use hashslot_core::sim::step::Port;
@@ -19,16 +19,16 @@ use hashslot_core::store::Reply;
 use super::login::Login;
 use super::warm_up::wait_until_listed;
 use crate::real::connection::Connection;
-use crate::real::{Endpoint, Row, Topology, Trouble};
+use crate::real::{Endpoint, LiveError, NodeEntry, Topology};
 
 /// The timeout for connecting to a node and for each reply.
-pub const PATIENCE: Duration = Duration::from_secs(2);
+pub const REPLY_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The topology of an existing cluster.
 #[derive(Clone, Debug)]
-pub struct Captured {
+pub struct CapturedCluster {
     /// The nodes, in the order of their lesson ports.
-    pub members: Vec<Member>,
+    pub members: Vec<CapturedNode>,
     pub current_epoch: u64,
     /// The Redis version, such as `7.0.15`.
     pub version: String,
@@ -36,7 +36,7 @@ pub struct Captured {
 
 /// One node of an existing cluster.
 #[derive(Clone, Debug)]
-pub struct Member {
+pub struct CapturedNode {
     pub port: Port,
     /// The address at which this machine reaches the node.
     pub place: SocketAddr,
@@ -50,9 +50,9 @@ pub struct Member {
 }
 
 /// Connects to a node, and authenticates if `login` is given.
-pub fn connect(to: SocketAddr, login: Option<&Login>) -> Result<Connection, Trouble> {
-    let mut connection = Connection::open(to, PATIENCE).map_err(|error| {
-        Trouble::new(format!(
+pub fn connect(to: SocketAddr, login: Option<&Login>) -> Result<Connection, LiveError> {
+    let mut connection = Connection::open(to, REPLY_TIMEOUT).map_err(|error| {
+        LiveError::new(format!(
             "{to} cannot be reached: {error}; check that a node runs there, and that this machine \
              may connect to it"
         ))
@@ -66,21 +66,21 @@ pub fn log_in(
     connection: &mut Connection,
     to: &dyn Display,
     login: Option<&Login>,
-) -> Result<(), Trouble> {
+) -> Result<(), LiveError> {
     let Some(login) = login else { return Ok(()) };
-    match connection.say(&login.words()) {
+    match connection.send(&login.auth_args()) {
         Ok(reply) if login.is_accepted(&reply) => Ok(()),
         Ok(Reply::Error(error)) => Err(refused(to, &error)),
         Ok(_) | Err(_) => {
-            Err(Trouble::new(format!("{to} does not answer AUTH; does it want TLS?")))
+            Err(LiveError::new(format!("{to} does not answer AUTH; does it want TLS?")))
         }
     }
 }
 
 /// Converts a node's error reply into an error with a remedy. The reply contains no secrets.
-fn refused(at: &dyn Display, error: &str) -> Trouble {
+fn refused(at: &dyn Display, error: &str) -> LiveError {
     let code = error.split(' ').next().unwrap_or_default();
-    Trouble::new(match code {
+    LiveError::new(match code {
         "WRONGPASS" => format!(
             "{at} does not accept this password: check HASHSLOT_USER and HASHSLOT_PASSWORD, or the \
              file of --password-file"
@@ -99,21 +99,23 @@ fn refused(at: &dyn Display, error: &str) -> Trouble {
 }
 
 /// Sends a command whose reply is a string.
-fn text(connection: &mut Connection, at: SocketAddr, words: &[&str]) -> Result<String, Trouble> {
-    match connection.say(words) {
+fn text(connection: &mut Connection, at: SocketAddr, words: &[&str]) -> Result<String, LiveError> {
+    match connection.send(words) {
         Ok(Reply::Bulk(text) | Reply::Verbatim { text, .. }) => {
             Ok(String::from_utf8_lossy(&text).into_owned())
         }
         Ok(Reply::Error(error)) => Err(refused(&at, &error)),
-        Ok(_) => Err(Trouble::new(format!("{at} is not a Redis server: name a node of a cluster"))),
-        Err(error) => Err(Trouble::new(format!("{at} does not answer: {error}; is it a node?"))),
+        Ok(_) => {
+            Err(LiveError::new(format!("{at} is not a Redis server: name a node of a cluster")))
+        }
+        Err(error) => Err(LiveError::new(format!("{at} does not answer: {error}; is it a node?"))),
     }
 }
 
-impl Captured {
+impl CapturedCluster {
     /// Reads the topology from the node at `at`. Fails unless the cluster is healthy and has no
     /// open slots.
-    pub fn of(at: SocketAddr, login: Option<&Login>) -> Result<Captured, Trouble> {
+    pub fn of(at: SocketAddr, login: Option<&Login>) -> Result<CapturedCluster, LiveError> {
         let mut connection = connect(at, login)?;
         let info = text(&mut connection, at, &["CLUSTER", "INFO"])?;
         let field = |name: &str| {
@@ -121,7 +123,7 @@ impl Captured {
             lines.find(|(known, _)| *known == name).map(|(_, value)| value.to_owned())
         };
         if field("cluster_state").as_deref() != Some("ok") {
-            return Err(Trouble::new(format!(
+            return Err(LiveError::new(format!(
                 "the cluster of {at} is in the state fail: fix it first; redis-cli --cluster \
                  check {at} says what is wrong"
             )));
@@ -131,20 +133,20 @@ impl Captured {
         let version = server.lines().find_map(|line| line.strip_prefix("redis_version:"));
         let version = version.unwrap_or("unknown").trim().to_owned();
         let view = Topology::parse(&nodes);
-        let view = view.ok_or_else(|| Trouble::new(format!("{at} has no CLUSTER NODES")))?;
-        let slots = connection.say(&["CLUSTER", "SLOTS"]).unwrap_or(Reply::Null);
-        let members = members(at, view, Prefers::read(&slots))?;
+        let view = view.ok_or_else(|| LiveError::new(format!("{at} has no CLUSTER NODES")))?;
+        let slots = connection.send(&["CLUSTER", "SLOTS"]).unwrap_or(Reply::Null);
+        let members = members(at, view, EndpointType::read(&slots))?;
         let nodes = members.iter().map(|member| connect(member.place, login));
-        let mut nodes: Vec<Connection> = nodes.collect::<Result<_, Trouble>>()?;
-        let serve = |member: &&Member| !member.slots.is_empty() || member.master.is_some();
+        let mut nodes: Vec<Connection> = nodes.collect::<Result<_, LiveError>>()?;
+        let serve = |member: &&CapturedNode| !member.slots.is_empty() || member.master.is_some();
         wait_until_listed(&mut nodes, members.iter().filter(serve).count());
         let current_epoch = field("cluster_current_epoch").and_then(|text| text.parse().ok());
-        Ok(Captured { members, current_epoch: current_epoch.unwrap_or(0), version })
+        Ok(CapturedCluster { members, current_epoch: current_epoch.unwrap_or(0), version })
     }
 
     /// Checks that the cluster fits a lesson's stage: the same number of masters, each with at
     /// least as many replicas.
-    pub fn must_have(&self, stage: &Stage) -> Result<(), Trouble> {
+    pub fn must_have(&self, stage: &Stage) -> Result<(), LiveError> {
         let masters: Vec<usize> = (0..self.members.len())
             .filter(|&index| !self.members[index].slots.is_empty())
             .collect();
@@ -165,7 +167,7 @@ impl Captured {
         let remedy = "name another cluster, or play the lesson on processes";
         match fits {
             true => Ok(()),
-            false => Err(Trouble::new(format!(
+            false => Err(LiveError::new(format!(
                 "the lesson begins with {wanted}, and this cluster has {found} masters with \
                  {fewest} replicas at least: {remedy}"
             ))),
@@ -173,29 +175,34 @@ impl Captured {
     }
 }
 
-fn members(at: SocketAddr, view: Topology, prefers: Prefers) -> Result<Vec<Member>, Trouble> {
-    let ill = |row: &&Row| ["fail", "fail?", "handshake", "noaddr"].iter().any(|f| row.has(f));
+fn members(
+    at: SocketAddr,
+    view: Topology,
+    prefers: EndpointType,
+) -> Result<Vec<CapturedNode>, LiveError> {
+    let ill =
+        |row: &&NodeEntry| ["fail", "fail?", "handshake", "noaddr"].iter().any(|f| row.has(f));
     if let Some(row) = view.rows.iter().find(ill) {
         let what = row.flags.iter().cloned().collect::<Vec<_>>().join(",");
-        return Err(Trouble::new(format!(
+        return Err(LiveError::new(format!(
             "{at} has marked {} as {what}: fix the cluster first, or use CLUSTER FORGET",
             row.address
         )));
     }
     if let Some(row) = view.rows.iter().find(|row| !row.moving.is_empty()) {
-        return Err(Trouble::new(format!(
+        return Err(LiveError::new(format!(
             "{} has an open slot: finish or fix the migration first (redis-cli --cluster fix {at})",
             row.address
         )));
     }
-    let known = |row: &Row| Known {
+    let known = |row: &NodeEntry| KnownNode {
         id: row.id,
         master: row.master,
         slots: row.slots.clone(),
         has_failed: false,
     };
-    let known: Vec<Known> = view.rows.iter().map(known).collect();
-    let seats = seats(&known).into_iter().enumerate();
+    let known: Vec<KnownNode> = view.rows.iter().map(known).collect();
+    let seats = canonical_order(&known).into_iter().enumerate();
     seats
         .map(|(index, seat)| member(index, &view.rows[seat.known], seat.master, (at.ip(), prefers)))
         .collect()
@@ -203,53 +210,53 @@ fn members(at: SocketAddr, view: Topology, prefers: Prefers) -> Result<Vec<Membe
 
 fn member(
     index: usize,
-    row: &Row,
+    row: &NodeEntry,
     master: Option<usize>,
-    (asked, prefers): (IpAddr, Prefers),
-) -> Result<Member, Trouble> {
+    (asked, prefers): (IpAddr, EndpointType),
+) -> Result<CapturedNode, LiveError> {
     let port = u16::try_from(index).ok().and_then(|index| Stage::FIRST_PORT.checked_add(index));
     let (Some(endpoint), Some(port)) = (Endpoint::parse(&row.address), port.and_then(Port::new))
     else {
-        return Err(Trouble::new(format!(
+        return Err(LiveError::new(format!(
             "the address `{}` of a node cannot be read: it should be HOST:PORT@BUS-PORT",
             row.address
         )));
     };
     let hosts = vec![endpoint.host.clone(), endpoint.hostname.clone()];
     let place = prefers.choose(endpoint).resolve(asked).map_err(|error| {
-        Trouble::new(format!(
+        LiveError::new(format!(
             "the node `{}` cannot be found: {error}; this machine must know the name",
             row.address
         ))
     })?;
     let (config_epoch, slots) = (row.config_epoch, row.slots.clone());
-    Ok(Member { port, place, hosts, id: row.id, master, config_epoch, slots })
+    Ok(CapturedNode { port, place, hosts, id: row.id, master, config_epoch, slots })
 }
 
 /// The endpoint type that a cluster advertises to clients (`cluster-preferred-endpoint-type`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Prefers {
+enum EndpointType {
     Ip,
     Hostname,
     /// `unknown-endpoint`: only ports are advertised, and clients keep the host they connected to.
-    AskedHost,
+    Unknown,
 }
 
-impl Prefers {
+impl EndpointType {
     /// Infers the endpoint type from the first node in a CLUSTER SLOTS reply.
-    fn read(slots: &Reply) -> Prefers {
+    fn read(slots: &Reply) -> EndpointType {
         let first = |reply: &Reply, index: usize| match reply {
             Reply::Array(items) => items.get(index).cloned(),
             _ => None,
         };
         let node = first(slots, 0).and_then(|run| first(&run, 2));
         match node.and_then(|node| first(&node, 0)) {
-            Some(Reply::Null | Reply::NullArray) => Prefers::AskedHost,
+            Some(Reply::Null | Reply::NullArray) => EndpointType::Unknown,
             Some(Reply::Bulk(host)) => match std::str::from_utf8(&host) {
-                Ok(host) if host.is_empty() || host.parse::<IpAddr>().is_ok() => Prefers::Ip,
-                Ok(_) | Err(_) => Prefers::Hostname,
+                Ok(host) if host.is_empty() || host.parse::<IpAddr>().is_ok() => EndpointType::Ip,
+                Ok(_) | Err(_) => EndpointType::Hostname,
             },
-            Some(_) | None => Prefers::Ip,
+            Some(_) | None => EndpointType::Ip,
         }
     }
 
@@ -257,9 +264,9 @@ impl Prefers {
     /// is no hostname.
     fn choose(self, endpoint: Endpoint) -> Endpoint {
         let host = match self {
-            Prefers::Hostname if !endpoint.hostname.is_empty() => endpoint.hostname.clone(),
-            Prefers::Ip | Prefers::Hostname => endpoint.host.clone(),
-            Prefers::AskedHost => String::new(),
+            EndpointType::Hostname if !endpoint.hostname.is_empty() => endpoint.hostname.clone(),
+            EndpointType::Ip | EndpointType::Hostname => endpoint.host.clone(),
+            EndpointType::Unknown => String::new(),
         };
         Endpoint { host, ..endpoint }
     }
@@ -275,9 +282,9 @@ mod tests {
         format!("{id} 10.0.0.1:{port}@1{port} {flags} {master} 0 1 1 connected {slots}\n")
     }
 
-    fn found(lines: &[String]) -> Result<Vec<Member>, Trouble> {
+    fn found(lines: &[String]) -> Result<Vec<CapturedNode>, LiveError> {
         let at = "10.0.0.1:6379".parse().unwrap();
-        members(at, Topology::parse(&lines.concat()).unwrap(), Prefers::Ip)
+        members(at, Topology::parse(&lines.concat()).unwrap(), EndpointType::Ip)
     }
 
     #[test]
@@ -313,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_lets_nobody_in_is_told_with_its_remedy() {
+    fn an_auth_error_is_reported_with_a_remedy() {
         let at: SocketAddr = "10.0.0.1:6379".parse().unwrap();
         let said = |error: &str| refused(&at, error).to_string();
         assert!(said("NOAUTH Authentication required.").contains("set HASHSLOT_PASSWORD"));
@@ -329,7 +336,7 @@ mod tests {
             let text = format!("{id} {address} myself,master - 0 1 1 connected 0-16383\n");
             let node = Reply::Array(vec![endpoint, Reply::Integer(6379)]);
             let run = Reply::Array(vec![Reply::Integer(0), Reply::Integer(16383), node]);
-            let prefers = Prefers::read(&Reply::Array(vec![run]));
+            let prefers = EndpointType::read(&Reply::Array(vec![run]));
             let at = "10.0.0.9:6379".parse().unwrap();
             let found = members(at, Topology::parse(&text).unwrap(), prefers).unwrap();
             found[0].place.to_string()

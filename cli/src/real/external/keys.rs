@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use hashslot_core::base::{quote_arg, slot_of_key};
 
-use crate::real::Trouble;
+use crate::real::LiveError;
 
 /// The prefix of every key that a lesson uses on the cluster.
-const LEAD: &[u8] = b"hs:";
+const PREFIX: &[u8] = b"hs:";
 
 /// The two-way mapping between a lesson's keys and their names on the cluster.
 #[derive(Clone, Debug, Default)]
@@ -24,20 +24,20 @@ pub struct Keys {
 impl Keys {
     /// Registers a lesson key. Fails if no renaming keeps its slot, or if the new name collides
     /// with another key's.
-    pub fn add(&mut self, key: &Bytes) -> Result<(), Trouble> {
+    pub fn add(&mut self, key: &Bytes) -> Result<(), LiveError> {
         if self.to_real.contains_key(key) {
             return Ok(());
         }
         let shown = quote_arg(key);
         let Some(real) = renamed(key) else {
-            return Err(Trouble::new(format!(
+            return Err(LiveError::new(format!(
                 "the key {shown} has no other name of the same slot: use another key, or play the \
                  lesson on processes"
             )));
         };
         if let Some(other) = self.to_lesson.get(&real) {
             let other = quote_arg(other);
-            return Err(Trouble::new(format!(
+            return Err(LiveError::new(format!(
                 "the keys {other} and {shown} would both be called {}: use another key, or play \
                  the lesson on processes",
                 quote_arg(&real)
@@ -68,8 +68,8 @@ impl Keys {
 fn renamed(key: &[u8]) -> Option<Bytes> {
     let has_tag = hashslot_core::base::hash_tag(key).len() < key.len();
     let real = match has_tag {
-        true => [LEAD, key].concat(),
-        false => [LEAD, b"{", key, b"}"].concat(),
+        true => [PREFIX, key].concat(),
+        false => [PREFIX, b"{", key, b"}"].concat(),
     };
     (slot_of_key(&real) == slot_of_key(key)).then(|| real.into())
 }

@@ -6,10 +6,10 @@ use std::net::TcpStream;
 use std::path::Path;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::store::{Reply, decode_reply, encode_call};
+use hashslot_core::store::{Reply, decode_reply, encode_command};
 
 use crate::file::first_line;
-use crate::real::{Address, Trouble};
+use crate::real::{Address, LiveError};
 
 const USER: &str = "HASHSLOT_USER";
 const PASSWORD: &str = "HASHSLOT_PASSWORD";
@@ -27,13 +27,13 @@ pub struct Login {
 impl Login {
     /// Reads the password from `file`, or else from the environment. Returns `None` if neither has
     /// one, and fails if only a user is set.
-    pub fn find(file: Option<&Path>) -> Result<Option<Login>, Trouble> {
+    pub fn find(file: Option<&Path>) -> Result<Option<Login>, LiveError> {
         Login::resolve(file, None, None)
     }
 
     /// Like [`Login::find`], but credentials in the server's URL take precedence over the
     /// environment.
-    pub fn of(file: Option<&Path>, address: &Address) -> Result<Option<Login>, Trouble> {
+    pub fn of(file: Option<&Path>, address: &Address) -> Result<Option<Login>, LiveError> {
         Login::resolve(file, address.user.clone(), address.password.clone())
     }
 
@@ -41,15 +41,15 @@ impl Login {
         file: Option<&Path>,
         user: Option<String>,
         password: Option<String>,
-    ) -> Result<Option<Login>, Trouble> {
+    ) -> Result<Option<Login>, LiveError> {
         let variable = |name| env::var(name).ok().filter(|value| !value.is_empty());
-        let read = file.map(first_line).transpose().map_err(|it| Trouble::new(it.to_string()))?;
+        let read = file.map(first_line).transpose().map_err(|it| LiveError::new(it.to_string()))?;
         let password = read.or(password).or_else(|| variable(PASSWORD));
         let (user, is_ambient) = (user.or_else(|| variable(USER)), password.is_none());
         match (password.or_else(|| variable(REDIS_CLI)), &user) {
             (Some(password), _) => Ok(Some(Login { user, password, is_ambient })),
             (None, None) => Ok(None),
-            (None, Some(_)) => Err(Trouble::new(format!(
+            (None, Some(_)) => Err(LiveError::new(format!(
                 "there is a user ({USER}), but no password: set {PASSWORD}, or name a file with \
                  --password-file"
             ))),
@@ -63,10 +63,10 @@ impl Login {
     }
 
     /// Authenticates a new connection, reading no further than the reply to AUTH.
-    pub fn enter(&self, stream: &mut TcpStream) -> io::Result<()> {
+    pub fn authenticate(&self, stream: &mut TcpStream) -> io::Result<()> {
         let words: Vec<Bytes> =
-            self.words().iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect();
-        stream.write_all(&encode_call(&words))?;
+            self.auth_args().iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect();
+        stream.write_all(&encode_command(&words))?;
         let mut buffer = BytesMut::new();
         loop {
             match decode_reply(&mut buffer).map_err(io::Error::other)? {
@@ -81,7 +81,7 @@ impl Login {
     }
 
     /// Returns the arguments of the AUTH command.
-    pub fn words(&self) -> Vec<&str> {
+    pub fn auth_args(&self) -> Vec<&str> {
         let user = self.user.as_deref();
         ["AUTH"].into_iter().chain(user).chain([&self.password[..]]).collect()
     }

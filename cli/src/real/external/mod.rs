@@ -9,7 +9,7 @@
 mod allow_list;
 mod capture;
 mod keys;
-mod login;
+pub(crate) mod login;
 mod translator;
 mod twin;
 mod warm_up;
@@ -20,24 +20,24 @@ use std::net::SocketAddrV4;
 use std::time::Duration;
 
 use bytes::Bytes;
-use hashslot_core::base::{NodeId, Span, quote_arg};
+use hashslot_core::base::{NodeId, SimDuration, quote_arg};
 use hashslot_core::node::specs;
 use hashslot_core::sim::World;
-use hashslot_core::sim::client::PATIENCE;
+use hashslot_core::sim::client::WAITING_AFTER;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::{ClientKind, ClientName, Line, Port, Step};
 use hashslot_core::store::Reply;
 
-use super::address_translator::Tongue;
-use super::clients::{Clients, Noted};
-use super::condition::{Witness, wait_for};
+use super::address_translator::AddressTranslator;
+use super::clients::{Clients, ObservedNote};
+use super::condition::{ClusterProbe, wait_for};
 use super::connection::Connection;
 use super::guard::{self, Scope};
-use super::{Endpoint, LogLine, Trouble};
+use super::{Endpoint, LiveError, LogLine};
 use crate::errln;
 use crate::real::diff::Stage;
 pub use allow_list::Fault;
-pub use capture::{Captured, Member, connect, log_in};
+pub use capture::{CapturedCluster, CapturedNode, connect, log_in};
 use keys::Keys;
 pub use login::Login;
 use translator::Translator;
@@ -46,37 +46,37 @@ use translator::Translator;
 const REDIRECTS_MAX: usize = 5;
 
 /// An existing cluster on which a lesson runs. Dropping it deletes the lesson's keys.
-pub struct Existing {
-    captured: Captured,
+pub struct ExistingCluster {
+    captured: CapturedCluster,
     translator: Translator,
     clients: Clients,
     login: Option<Login>,
-    asked: BTreeMap<Port, Connection>,
+    connections: BTreeMap<Port, Connection>,
     ids: BTreeMap<Port, NodeId>,
     /// Whether a command was sent that may have written a key.
     may_have_written: bool,
 }
 
-impl Existing {
+impl ExistingCluster {
     /// Checks that `lines` may run on the cluster, and that the keys they use are free. `allowed`
-    /// lists the permitted kinds of cluster change. The nodes of `namesakes` supply the lesson's
+    /// lists the permitted kinds of cluster change. The nodes of `reference` supply the lesson's
     /// node IDs.
     pub fn open(
-        captured: Captured,
+        captured: CapturedCluster,
         login: Option<Login>,
         lines: &[(usize, Line)],
         allowed: &[Fault],
-        namesakes: &World,
-    ) -> Result<Existing, Trouble> {
+        reference: &World,
+    ) -> Result<ExistingCluster, LiveError> {
         let mut keys = Keys::default();
         for (number, line) in lines {
-            let here = |trouble: Trouble| Trouble::new(format!("line {number}: {line}: {trouble}"));
+            let here = |err: LiveError| LiveError::new(format!("line {number}: {line}: {err}"));
             allow_list::check(line, allowed).map_err(here)?;
             let Line::Step(step) = line else { continue };
             let is_node = |port| captured.members.iter().any(|member| member.port == port);
             let scope = Scope { is_node: &is_node, ip_of: &|_| None, has_sentinels: false };
-            guard::check(step, &scope).map_err(|why| here(Trouble::new(why)))?;
-            let step = namesakes.with_ids(step).map_err(|hint| here(Trouble::new(hint)))?;
+            guard::check(step, &scope).map_err(|why| here(LiveError::new(why)))?;
+            let step = reference.with_ids(step).map_err(|hint| here(LiveError::new(hint)))?;
             let Step::Command { args, .. } = &*step else { continue };
             for key in keys_of(args) {
                 keys.add(&key).map_err(here)?;
@@ -84,33 +84,33 @@ impl Existing {
         }
         let mut translator = Translator::new(keys);
         let mut ids = BTreeMap::new();
-        for Member { port, place, hosts, id, .. } in &captured.members {
-            let namesake = namesakes.node(*port).map(|node| node.id());
-            let namesake = namesake.ok_or_else(|| Trouble::new("the twin lacks a node"))?;
-            translator.add(*port, (*place, hosts), *id, namesake);
-            ids.insert(*port, namesake);
+        for CapturedNode { port, place, hosts, id, .. } in &captured.members {
+            let lesson_id = reference.node(*port).map(|node| node.id());
+            let lesson_id = lesson_id.ok_or_else(|| LiveError::new("the twin lacks a node"))?;
+            translator.add(*port, (*place, hosts), *id, lesson_id);
+            ids.insert(*port, lesson_id);
         }
-        let mut existing = Existing {
+        let mut existing = ExistingCluster {
             captured,
             translator,
-            clients: Clients::new(PATIENCE, login.clone()),
+            clients: Clients::new(WAITING_AFTER, login.clone()),
             login,
-            asked: BTreeMap::new(),
+            connections: BTreeMap::new(),
             ids,
             may_have_written: false,
         };
-        existing.must_be_free()?;
+        existing.check_keys_free()?;
         Ok(existing)
     }
 
     /// Fails if any of the lesson's renamed keys already exists.
-    fn must_be_free(&mut self) -> Result<(), Trouble> {
+    fn check_keys_free(&mut self) -> Result<(), LiveError> {
         let keys: Vec<Bytes> = self.translator.keys().all_real().cloned().collect();
         for key in keys {
-            let exists = self.about_key("EXISTS", &key);
+            let exists = self.key_command("EXISTS", &key);
             if exists != Some(Reply::Integer(0)) {
                 let shown = quote_arg(&key);
-                return Err(Trouble::new(match exists {
+                return Err(LiveError::new(match exists {
                     Some(Reply::Integer(_)) => format!(
                         "there is a key {shown} already, perhaps of a replay that was killed: \
                          remove it (DEL {shown}), then replay again"
@@ -126,13 +126,13 @@ impl Existing {
     }
 
     /// Sends a single-key command to the node that serves the key, following MOVED and ASK.
-    fn about_key(&mut self, command: &str, key: &Bytes) -> Option<Reply> {
+    fn key_command(&mut self, command: &str, key: &Bytes) -> Option<Reply> {
         let mut at = self.captured.members.first()?.place;
         let mut asking = false;
         for _ in 0..=REDIRECTS_MAX {
             let mut connection = capture::connect(at, self.login.as_ref()).ok()?;
             if asking {
-                connection.say(&["ASKING"]).ok()?;
+                connection.send(&["ASKING"]).ok()?;
             }
             let call = [Bytes::copy_from_slice(command.as_bytes()), key.clone()];
             let reply = connection.call(&call).ok()?.reply;
@@ -145,19 +145,19 @@ impl Existing {
             };
             let to = Endpoint::parse(words.nth(1)?)?;
             at = match self.translator.node_at(&to.host, to.port) {
-                Some(node) => self.translator.place(node)?,
+                Some(node) => self.translator.addr(node)?,
                 None => to.resolve(at.ip()).ok()?,
             };
         }
         None
     }
 
-    fn command(&mut self, name: &ClientName, args: &[Bytes]) -> Result<(), Trouble> {
+    fn command(&mut self, name: &ClientName, args: &[Bytes]) -> Result<(), LiveError> {
         if !self.clients.has(name) {
             match name {
                 ClientName::Cli => {
                     let lowest = self.translator.ports().min();
-                    let via = lowest.ok_or_else(|| Trouble::new("the cluster has no node"))?;
+                    let via = lowest.ok_or_else(|| LiveError::new("the cluster has no node"))?;
                     self.add_client(name.clone(), ClientKind::Follow, via)?;
                 }
                 ClientName::Node(port) => {
@@ -165,42 +165,47 @@ impl Existing {
                 }
                 ClientName::Named(client) => {
                     let client = client.as_str();
-                    return Err(Trouble::new(format!("there is no client {client}")));
+                    return Err(LiveError::new(format!("there is no client {client}")));
                 }
             }
         }
         self.may_have_written = true;
-        self.clients.ask_and_wait(name, args, &self.translator);
+        self.clients.send_and_wait(name, args, &self.translator);
         Ok(())
     }
 
-    fn add_client(&mut self, name: ClientName, kind: ClientKind, via: Port) -> Result<(), Trouble> {
-        if self.translator.place(via).is_none() {
-            return Err(Trouble::new(format!("there is no node {via}")));
+    fn add_client(
+        &mut self,
+        name: ClientName,
+        kind: ClientKind,
+        via: Port,
+    ) -> Result<(), LiveError> {
+        if self.translator.addr(via).is_none() {
+            return Err(LiveError::new(format!("there is no node {via}")));
         }
         let place = SocketAddrV4::new(std::net::Ipv4Addr::LOCALHOST, via.number());
         self.clients.add(name, kind, place);
         Ok(())
     }
 
-    fn run_until(&mut self, condition: &Condition, within: Span) -> Result<(), Trouble> {
+    fn run_until(&mut self, condition: &Condition, within: SimDuration) -> Result<(), LiveError> {
         wait_for(self, condition, within, |existing, until| {
-            existing.clients.live_a_little(until, &existing.translator);
+            existing.clients.poll(until, &existing.translator);
         })
     }
 }
 
-impl Stage for Existing {
+impl Stage for ExistingCluster {
     fn ports(&self) -> Vec<Port> {
         self.translator.ports().collect()
     }
 
-    fn apply(&mut self, step: &Step) -> (Vec<Noted>, Result<(), Trouble>) {
+    fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, Result<(), LiveError>) {
         let with_ids = step.with_ids(|port| self.ids.get(&port).copied());
         let Ok(step) = with_ids.map(Cow::into_owned) else {
             return (
                 Vec::new(),
-                Err(Trouble::new("there is no such node: name one of the lesson")),
+                Err(LiveError::new("there is no such node: name one of the lesson")),
             );
         };
         let verdict = match &step {
@@ -209,25 +214,25 @@ impl Stage for Existing {
                 self.add_client(ClientName::Named(name.clone()), *kind, *via)
             }
             Step::Run(span) => {
-                self.clients.live_for(Duration::from_micros(span.micros()), &self.translator);
+                self.clients.run_for(Duration::from_micros(span.micros()), &self.translator);
                 Ok(())
             }
             Step::RunUntil { condition, within } => self.run_until(condition, *within),
-            _ => Err(Trouble::new("this is not possible on a cluster that exists already")),
+            _ => Err(LiveError::new("this is not possible on a cluster that exists already")),
         };
         (self.clients.take_notes(), verdict)
     }
 
     fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply> {
-        let place = self.translator.place(node)?;
-        let known = self.asked.get_mut(&node).and_then(|known| known.say(words).ok());
+        let place = self.translator.addr(node)?;
+        let known = self.connections.get_mut(&node).and_then(|known| known.send(words).ok());
         let reply = match known {
             Some(reply) => reply,
             None => {
-                self.asked.remove(&node);
+                self.connections.remove(&node);
                 let mut connection = capture::connect(place, self.login.as_ref()).ok()?;
-                let reply = connection.say(words).ok()?;
-                self.asked.insert(node, connection);
+                let reply = connection.send(words).ok()?;
+                self.connections.insert(node, connection);
                 reply
             }
         };
@@ -239,7 +244,7 @@ impl Stage for Existing {
     }
 }
 
-impl Witness for Existing {
+impl ClusterProbe for ExistingCluster {
     fn running(&self) -> Vec<Port> {
         self.ports()
     }
@@ -253,14 +258,14 @@ impl Witness for Existing {
     }
 }
 
-impl Drop for Existing {
+impl Drop for ExistingCluster {
     fn drop(&mut self) {
         if !self.may_have_written {
             return;
         }
         let keys: Vec<Bytes> = self.translator.keys().all_real().cloned().collect();
         for key in keys {
-            if !matches!(self.about_key("DEL", &key), Some(Reply::Integer(_))) {
+            if !matches!(self.key_command("DEL", &key), Some(Reply::Integer(_))) {
                 errln!("hashslot: the key {} may still exist: DEL it", quote_arg(&key));
             }
         }

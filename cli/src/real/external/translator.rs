@@ -17,20 +17,20 @@ use hashslot_core::store::Reply;
 
 use super::allow_list::name_of;
 use super::keys::Keys;
-use crate::real::address_translator::Tongue;
-use crate::real::{Endpoint, Names};
+use crate::real::address_translator::AddressTranslator;
+use crate::real::{Endpoint, NameMap};
 
 /// The mapping of nodes and keys between an existing cluster and the lesson.
 #[derive(Default)]
 pub struct Translator {
-    nodes: BTreeMap<Port, Known>,
-    ids: Names,
+    nodes: BTreeMap<Port, RealNode>,
+    ids: NameMap,
     keys: Keys,
 }
 
 /// A node's real address, and the hosts by which the cluster refers to it.
-struct Known {
-    place: SocketAddr,
+struct RealNode {
+    addr: SocketAddr,
     hosts: Vec<String>,
 }
 
@@ -42,14 +42,14 @@ impl Translator {
     pub fn add(
         &mut self,
         port: Port,
-        (place, hosts): (SocketAddr, &[String]),
+        (addr, hosts): (SocketAddr, &[String]),
         real: NodeId,
         in_lesson: NodeId,
     ) {
         let mut hosts = hosts.to_vec();
-        hosts.push(place.ip().to_string());
+        hosts.push(addr.ip().to_string());
         hosts.retain(|host| !host.is_empty());
-        self.nodes.insert(port, Known { place, hosts });
+        self.nodes.insert(port, RealNode { addr, hosts });
         self.ids.add_id(real, in_lesson);
     }
 
@@ -57,8 +57,8 @@ impl Translator {
         &self.keys
     }
 
-    pub fn place(&self, port: Port) -> Option<SocketAddr> {
-        self.nodes.get(&port).map(|known| known.place)
+    pub fn addr(&self, port: Port) -> Option<SocketAddr> {
+        self.nodes.get(&port).map(|known| known.addr)
     }
 
     pub fn ports(&self) -> impl Iterator<Item = Port> + '_ {
@@ -68,8 +68,8 @@ impl Translator {
     /// Returns the lesson port of the only node that matches `host` and `port`. An empty host
     /// matches any.
     pub fn node_at(&self, host: &str, port: u16) -> Option<Port> {
-        let is_meant = |known: &Known| {
-            known.place.port() == port
+        let is_meant = |known: &RealNode| {
+            known.addr.port() == port
                 && (host.is_empty() || known.hosts.iter().any(|one| one.eq_ignore_ascii_case(host)))
         };
         let mut found = self.nodes.iter().filter(|(_, known)| is_meant(known));
@@ -139,18 +139,19 @@ impl Translator {
 
     fn list(&self, items: Vec<Reply>) -> Vec<Reply> {
         let mut items = items;
-        self.places_in(&mut items);
+        self.rewrite_addrs(&mut items);
         items.into_iter().map(|item| self.reply_to_script(item)).collect()
     }
 
     /// Rewrites the host and port pairs in an array reply, whether adjacent elements or named
     /// fields.
-    fn places_in(&self, items: &mut Vec<Reply>) {
+    fn rewrite_addrs(&self, items: &mut Vec<Reply>) {
         for index in 1..items.len() {
             let (host, port) = (text_of(&items[index - 1]), text_of(&items[index]));
             if let Some(port) = self.port_of(&host, &port) {
-                items[index - 1] = like(&items[index - 1], &Ipv4Addr::LOCALHOST.to_string());
-                items[index] = like(&items[index], &port.to_string());
+                items[index - 1] =
+                    same_type_as(&items[index - 1], &Ipv4Addr::LOCALHOST.to_string());
+                items[index] = same_type_as(&items[index], &port.to_string());
             }
         }
         self.node_of_slots(items);
@@ -188,7 +189,7 @@ impl Translator {
         let known = number.parse().ok().and_then(|number| self.node_at(&host, number));
         let Some(known) = known else { return };
         let (endpoint, hostname) = (at("endpoint"), at("hostname"));
-        items[port + 1] = like(&items[port + 1], &known.to_string());
+        items[port + 1] = same_type_as(&items[port + 1], &known.to_string());
         if host.is_empty() {
             return;
         }
@@ -203,9 +204,9 @@ impl Translator {
     }
 }
 
-impl Tongue for Translator {
+impl AddressTranslator for Translator {
     fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr> {
-        Some(Port::new(of.port()).and_then(|port| self.place(port)).unwrap_or(of.into()))
+        Some(Port::new(of.port()).and_then(|port| self.addr(port)).unwrap_or(of.into()))
     }
 
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {
@@ -222,11 +223,10 @@ impl Tongue for Translator {
             }
             let port = |next: &Bytes| Port::parse(std::str::from_utf8(next).ok()?);
             if &arg[..] == b"127.0.0.1"
-                && let Some(place) =
-                    args.get(index + 1).and_then(port).and_then(|at| self.place(at))
+                && let Some(addr) = args.get(index + 1).and_then(port).and_then(|at| self.addr(at))
             {
-                real[index] = place.ip().to_string().into();
-                real[index + 1] = place.port().to_string().into();
+                real[index] = addr.ip().to_string().into();
+                real[index + 1] = addr.port().to_string().into();
             }
         }
         real
@@ -255,7 +255,7 @@ fn text_of(reply: &Reply) -> String {
 }
 
 /// Converts `text` to an integer reply if `reply` is one, and to a bulk string otherwise.
-fn like(reply: &Reply, text: &str) -> Reply {
+fn same_type_as(reply: &Reply, text: &str) -> Reply {
     match reply {
         Reply::Integer(_) => Reply::Integer(text.parse().unwrap_or(0)),
         _ => Reply::bulk(text.to_owned()),
@@ -271,10 +271,10 @@ mod tests {
         keys.add(&Bytes::from("x")).unwrap();
         let mut translator = Translator::new(keys);
         let id = |digit: char| NodeId::parse(digit.to_string().repeat(40).as_bytes()).unwrap();
-        let place = |port| SocketAddr::new(Ipv4Addr::new(10, 0, 0, 5).into(), port);
+        let addr = |port| SocketAddr::new(Ipv4Addr::new(10, 0, 0, 5).into(), port);
         let hosts = ["172.17.0.2".to_owned(), "a.example".to_owned()];
-        translator.add(Port::new(7000).unwrap(), (place(6379), &hosts), id('a'), id('1'));
-        translator.add(Port::new(7001).unwrap(), (place(6380), &hosts), id('b'), id('2'));
+        translator.add(Port::new(7000).unwrap(), (addr(6379), &hosts), id('a'), id('1'));
+        translator.add(Port::new(7001).unwrap(), (addr(6380), &hosts), id('b'), id('2'));
         translator
     }
 

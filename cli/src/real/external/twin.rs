@@ -2,46 +2,47 @@
 //!
 //! It is formed with the usual commands: slots, epochs, MEET, REPLICATE.
 
-use hashslot_core::base::{ActorId, Span};
-use hashslot_core::node::{Belief, Linked, Opinion, Role};
+use hashslot_core::base::{ActorId, SimDuration};
+use hashslot_core::node::{Linked, Opinion, PeerView, Role};
 use hashslot_core::sim::actor::Server;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::Step;
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 
-use super::capture::{Captured, Member};
+use super::capture::{CapturedCluster, CapturedNode};
 
 /// The timeout for each phase of forming the cluster, in simulated time.
-const WITHIN: Span = Span::from_secs(300);
-const POLL: Span = Span::from_millis(100);
+const FORMATION_TIMEOUT: SimDuration = SimDuration::from_secs(300);
+const POLL: SimDuration = SimDuration::from_millis(100);
 /// How long it takes until the replication offsets of all replicas are known to all nodes.
-const OFFSETS: Span = Span::from_secs(25);
+const OFFSET_GOSSIP_TIME: SimDuration = SimDuration::from_secs(25);
 
-impl Captured {
+impl CapturedCluster {
     /// Builds a simulated cluster with this topology from `setup`. Returns `None` if it does not
     /// form.
     pub fn twin(&self, setup: Setup) -> Option<World> {
         let nodes = u16::try_from(self.members.len()).ok()?;
         let setup = Setup { masters: 0, replicas: 0, empty: nodes, ..setup };
-        let mut form = Form { world: World::new(setup), trace: Trace::new(Level::Off), joined: 0 };
-        let (masters, followers): (Vec<usize>, Vec<usize>) =
+        let mut builder =
+            TwinBuilder { world: World::new(setup), trace: Trace::new(Level::Off), joined: 0 };
+        let (masters, replicas): (Vec<usize>, Vec<usize>) =
             (0..self.members.len()).partition(|&index| self.members[index].master.is_none());
         for &index in &masters {
-            form.join(index, &self.members[index], self.epoch_of(index), masters[0])?;
+            builder.join(index, &self.members[index], self.epoch_of(index), masters[0])?;
         }
-        form.wait(Form::is_one)?;
+        builder.wait(TwinBuilder::is_fully_meshed)?;
         // Join them one at a time: two nodes without a config epoch would cause an epoch collision.
-        for (count, &index) in followers.iter().enumerate() {
+        for (count, &index) in replicas.iter().enumerate() {
             let member = &self.members[index];
-            form.join(index, member, self.epoch_of(index), masters[0])?;
-            form.wait(Form::is_one)?;
-            let id = form.world.server(node(member.master?))?.node.id().to_string();
-            form.order(node(index), &["CLUSTER", "REPLICATE", &id])?;
-            form.wait(|form| form.has_replicas(count + 1))?;
+            builder.join(index, member, self.epoch_of(index), masters[0])?;
+            builder.wait(TwinBuilder::is_fully_meshed)?;
+            let id = builder.world.server(node(member.master?))?.node.id().to_string();
+            builder.command(node(index), &["CLUSTER", "REPLICATE", &id])?;
+            builder.wait(|builder| builder.has_replicas(count + 1))?;
         }
-        form.world.run_for(OFFSETS, &mut form.trace);
-        form.is_settled().then_some(form.world)
+        builder.world.run_for(OFFSET_GOSSIP_TIME, &mut builder.trace);
+        builder.is_settled().then_some(builder.world)
     }
 
     /// Returns a node's initial config epoch. A master keeps its own; the first replica gets the
@@ -64,41 +65,41 @@ fn node(index: usize) -> ActorId {
     ActorId(index as u16)
 }
 
-struct Form {
+struct TwinBuilder {
     world: World,
     trace: Trace,
     /// The number of nodes that have joined the cluster so far.
     joined: usize,
 }
 
-impl Form {
+impl TwinBuilder {
     /// Assigns a node its slots and epoch, and makes it MEET node `first`.
     fn join(
         &mut self,
         index: usize,
-        member: &Member,
+        member: &CapturedNode,
         epoch: Option<u64>,
         first: usize,
     ) -> Option<()> {
         for range in &member.slots {
             let (first, last) = (range.first.to_string(), range.last.to_string());
-            self.order(node(index), &["CLUSTER", "ADDSLOTSRANGE", &first, &last])?;
+            self.command(node(index), &["CLUSTER", "ADDSLOTSRANGE", &first, &last])?;
         }
         if let Some(epoch) = epoch {
-            self.order(node(index), &["CLUSTER", "SET-CONFIG-EPOCH", &epoch.to_string()])?;
+            self.command(node(index), &["CLUSTER", "SET-CONFIG-EPOCH", &epoch.to_string()])?;
         }
         self.joined += 1;
         if index == first {
             return Some(());
         }
         let port = self.world.servers().find(|(actor, ..)| *actor == node(first))?.1.to_string();
-        self.order(node(index), &["CLUSTER", "MEET", "127.0.0.1", &port])
+        self.command(node(index), &["CLUSTER", "MEET", "127.0.0.1", &port])
     }
 
     /// Whether all joined nodes know each other and are connected.
-    fn is_one(&self) -> bool {
+    fn is_fully_meshed(&self) -> bool {
         let knows_all = |server: &&Server| {
-            let beliefs = || server.node.beliefs();
+            let beliefs = || server.node.peer_views();
             beliefs().count() == self.joined
                 && beliefs().all(|one| one.opinion == Opinion::Ok && one.linked == Linked::Yes)
         };
@@ -108,23 +109,23 @@ impl Form {
 
     /// Whether all joined nodes know `count` replicas, and these are connected to their masters.
     fn has_replicas(&self, count: usize) -> bool {
-        let is_replica = |one: &Belief| one.role != Role::Master;
-        let knows = |server: &Server| server.node.beliefs().filter(is_replica).count() == count;
+        let is_replica = |one: &PeerView| one.role != Role::Master;
+        let knows = |server: &Server| server.node.peer_views().filter(is_replica).count() == count;
         let servers = || self.world.servers().map(|(_, _, server)| server);
-        let followers = servers().filter(|server| !server.node.is_master());
+        let replicas = servers().filter(|server| !server.node.is_master());
         servers().filter(|server| knows(server)).count() == self.joined
-            && followers.filter(|server| server.node.replication().is_connected()).count() == count
+            && replicas.filter(|server| server.node.replication().is_connected()).count() == count
     }
 
-    fn order(&mut self, node: ActorId, words: &[&str]) -> Option<()> {
+    fn command(&mut self, node: ActorId, words: &[&str]) -> Option<()> {
         let words: Vec<&[u8]> = words.iter().map(|word| word.as_bytes()).collect();
         let reply = self.world.command(node, &words, &mut self.trace);
         (reply == Reply::ok()).then_some(())
     }
 
-    fn wait(&mut self, is_so: impl Fn(&Form) -> bool) -> Option<()> {
-        let limit = self.world.now() + WITHIN;
-        while !is_so(self) {
+    fn wait(&mut self, condition: impl Fn(&TwinBuilder) -> bool) -> Option<()> {
+        let limit = self.world.now() + FORMATION_TIMEOUT;
+        while !condition(self) {
             if self.world.now() > limit {
                 return None;
             }
@@ -134,10 +135,10 @@ impl Form {
     }
 
     fn is_settled(&mut self) -> bool {
-        let step = Step::RunUntil { condition: Condition::Settled, within: WITHIN };
+        let step = Step::RunUntil { condition: Condition::Settled, within: FORMATION_TIMEOUT };
         let before = self.world.now();
         self.world.apply(&step, &mut self.trace);
-        self.world.now().since(before) < WITHIN
+        self.world.now().since(before) < FORMATION_TIMEOUT
     }
 }
 
@@ -153,11 +154,11 @@ mod tests {
         master: Option<usize>,
         config_epoch: u64,
         slots: &[(u16, u16)],
-    ) -> Member {
+    ) -> CapturedNode {
         let slot = |number: u16| Slot::new(u64::from(number)).unwrap();
         let range =
             |&(first, last): &(u16, u16)| SlotRange { first: slot(first), last: slot(last) };
-        Member {
+        CapturedNode {
             port: Port::new(7000 + index).unwrap(),
             place: "10.0.0.1:6379".parse().unwrap(),
             hosts: Vec::new(),
@@ -170,7 +171,7 @@ mod tests {
 
     #[test]
     fn a_twin_has_the_shape_and_the_epochs_of_the_original() {
-        let captured = Captured {
+        let captured = CapturedCluster {
             members: vec![
                 member(0, None, 9, &[(0, 99), (9_000, 16_383)]),
                 member(1, None, 2, &[(100, 8_999)]),
@@ -187,8 +188,8 @@ mod tests {
         }
         let first = world.server(ActorId(0)).unwrap();
         let slots: Vec<u32> =
-            first.node.beliefs().map(|belief| u32::from(belief.slots.len())).collect();
+            first.node.peer_views().map(|belief| u32::from(belief.slots.len())).collect();
         assert_eq!(slots.iter().sum::<u32>(), 16_384);
-        assert_eq!(first.node.beliefs().filter(|one| one.role != Role::Master).count(), 3);
+        assert_eq!(first.node.peer_views().filter(|one| one.role != Role::Master).count(), 3);
     }
 }

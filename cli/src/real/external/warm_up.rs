@@ -13,17 +13,17 @@ use hashslot_core::store::Reply;
 use crate::real::connection::Connection;
 
 /// How long to wait. A node that is still unlisted then shows up as a difference in the comparison.
-const PATIENCE: Duration = Duration::from_secs(25);
+const LISTING_TIMEOUT: Duration = Duration::from_secs(25);
 const POLL: Duration = Duration::from_millis(100);
 
 /// Waits until every node lists at least `count` nodes in CLUSTER SLOTS, or until the timeout.
 pub fn wait_until_listed(nodes: &mut [Connection], count: usize) {
     let begun = Instant::now();
-    let mut lists_all = |node: &mut Connection| match node.say(&["CLUSTER", "SLOTS"]) {
+    let mut lists_all = |node: &mut Connection| match node.send(&["CLUSTER", "SLOTS"]) {
         Ok(reply) => listed(&reply) >= count,
         Err(_) => true,
     };
-    while !nodes.iter_mut().all(&mut lists_all) && begun.elapsed() < PATIENCE {
+    while !nodes.iter_mut().all(&mut lists_all) && begun.elapsed() < LISTING_TIMEOUT {
         thread::sleep(POLL);
     }
 }

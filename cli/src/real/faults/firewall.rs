@@ -13,8 +13,8 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use super::links::OWN_PORTS;
-use crate::real::Trouble;
+use super::links::PROXY_PORTS;
+use crate::real::LiveError;
 
 /// The name, or name prefix, of hashslot's nftables tables.
 pub const TABLE: &str = "hashslot";
@@ -67,7 +67,7 @@ impl Firewall {
     }
 
     /// Creates the table with empty sets, unless it already exists.
-    pub fn open(&mut self) -> Result<(), Trouble> {
+    pub fn open(&mut self) -> Result<(), LiveError> {
         match self.state {
             State::Untouched => self.make(),
             State::Made => Ok(()),
@@ -75,12 +75,12 @@ impl Firewall {
     }
 
     /// Redirects new connections from `from` to `to` so that they reach `instead` (DNAT).
-    pub fn detour(
+    pub fn redirect(
         &mut self,
         from: Ipv4Addr,
         to: SocketAddrV4,
         instead: SocketAddrV4,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), LiveError> {
         let (to, port) = (to.ip(), to.port());
         let (instead, at) = (instead.ip(), instead.port());
         let element = format!("{from} . {to} . {port} : {instead} . {at}");
@@ -88,30 +88,34 @@ impl Firewall {
     }
 
     /// Resets the connection from `from` to `to` on its next packet.
-    pub fn break_off(&mut self, from: SocketAddrV4, to: SocketAddrV4) -> Result<(), Trouble> {
+    pub fn reset_connection(
+        &mut self,
+        from: SocketAddrV4,
+        to: SocketAddrV4,
+    ) -> Result<(), LiveError> {
         let [from_ip, to_ip] = [from.ip(), to.ip()];
         let element = format!("{from_ip} . {} . {to_ip} . {}", from.port(), to.port());
         self.change("add", "broken", &element)
     }
 
-    pub fn cut(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), Trouble> {
+    pub fn cut(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), LiveError> {
         self.change("add", "cuts", &format!("{from} . {to}"))
     }
 
-    pub fn heal(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), Trouble> {
+    pub fn heal(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), LiveError> {
         self.change("delete", "cuts", &format!("{from} . {to}"))
     }
 
     /// Drops all packets to and from `host`.
-    pub fn silence(&mut self, host: Ipv4Addr) -> Result<(), Trouble> {
+    pub fn silence(&mut self, host: Ipv4Addr) -> Result<(), LiveError> {
         self.change("add", "silent", &host.to_string())
     }
 
-    pub fn unsilence(&mut self, host: Ipv4Addr) -> Result<(), Trouble> {
+    pub fn unsilence(&mut self, host: Ipv4Addr) -> Result<(), LiveError> {
         self.change("delete", "silent", &host.to_string())
     }
 
-    fn change(&mut self, verb: &str, set: &str, element: &str) -> Result<(), Trouble> {
+    fn change(&mut self, verb: &str, set: &str, element: &str) -> Result<(), LiveError> {
         if self.state == State::Untouched {
             if verb == "delete" {
                 return Ok(());
@@ -121,7 +125,7 @@ impl Firewall {
         self.run(&format!("{verb} element ip {} {set} {{ {element} }}\n", self.table))
     }
 
-    fn make(&mut self) -> Result<(), Trouble> {
+    fn make(&mut self) -> Result<(), LiveError> {
         let table = &self.table;
         self.run(&format!(
             "table ip {table}\ndelete table ip {table}\ntable ip {table} {{\n\
@@ -138,7 +142,7 @@ impl Firewall {
              ip saddr @silent drop\nip daddr @silent drop\n\
              tcp flags & rst == 0 ip saddr . tcp sport . ip daddr . tcp dport @broken \
              reject with tcp reset\n}}\n}}\n",
-            own = OWN_PORTS.start
+            own = PROXY_PORTS.start
         ))?;
         if self.namespace.is_some() {
             self.run(&format!(
@@ -151,7 +155,7 @@ impl Firewall {
         Ok(())
     }
 
-    fn run(&self, script: &str) -> Result<(), Trouble> {
+    fn run(&self, script: &str) -> Result<(), LiveError> {
         run(self.namespace.as_deref(), script)
     }
 }
@@ -178,14 +182,14 @@ pub fn tables() -> Vec<(String, u8)> {
 }
 
 /// Removes a table.
-pub fn remove(table: &str) -> Result<(), Trouble> {
+pub fn remove(table: &str) -> Result<(), LiveError> {
     run(None, &format!("delete table ip {table}\n"))
 }
 
 /// Runs a script with `nft -f`, which applies it atomically.
-fn run(namespace: Option<&Path>, script: &str) -> Result<(), Trouble> {
-    let trouble = |why: &str| {
-        Trouble::new(format!(
+fn run(namespace: Option<&Path>, script: &str) -> Result<(), LiveError> {
+    let nft_error = |why: &str| {
+        LiveError::new(format!(
             "paths between nodes are cut by nftables, which does not work here ({why}): install \
              nftables, and run this as root"
         ))
@@ -196,16 +200,16 @@ fn run(namespace: Option<&Path>, script: &str) -> Result<(), Trouble> {
         .stdout(Stdio::null())
         .stderr(Stdio::piped())
         .spawn()
-        .map_err(|error| trouble(&error.to_string()))?;
-    let mut input = nft.stdin.take().ok_or_else(|| trouble("it takes no script"))?;
-    input.write_all(script.as_bytes()).map_err(|error| trouble(&error.to_string()))?;
+        .map_err(|error| nft_error(&error.to_string()))?;
+    let mut input = nft.stdin.take().ok_or_else(|| nft_error("it takes no script"))?;
+    input.write_all(script.as_bytes()).map_err(|error| nft_error(&error.to_string()))?;
     drop(input);
-    let output = nft.wait_with_output().map_err(|error| trouble(&error.to_string()))?;
+    let output = nft.wait_with_output().map_err(|error| nft_error(&error.to_string()))?;
     match output.status.success() {
         true => Ok(()),
         false => {
-            let said = String::from_utf8_lossy(&output.stderr);
-            Err(trouble(said.lines().next().unwrap_or("it failed")))
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            Err(nft_error(stderr.lines().next().unwrap_or("it failed")))
         }
     }
 }

@@ -9,7 +9,7 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::process;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use crate::real::Trouble;
+use crate::real::LiveError;
 
 /// The host number of the listener that locks a subnet.
 const MARK_HOST: u8 = 255;
@@ -17,7 +17,7 @@ const MARK_PORT: u16 = 6_999;
 /// The number of candidate subnets: 127.0.1.0 to 127.0.250.0.
 const NETWORKS: u32 = 250;
 /// The offset of the bus port from the client port.
-const BUS_PORT_DISTANCE: u16 = 10_000;
+const BUS_PORT_OFFSET: u16 = 10_000;
 
 /// Whether a running cluster holds the subnet `127.0.network.0/24`.
 pub fn is_taken(network: u8) -> bool {
@@ -25,18 +25,18 @@ pub fn is_taken(network: u8) -> bool {
 }
 
 /// A loopback subnet reserved for one cluster.
-pub struct Ground {
+pub struct LoopbackSubnet {
     network: u8,
     _mark: TcpListener,
 }
 
-impl Ground {
+impl LoopbackSubnet {
     /// Maximum number of nodes in a subnet.
     pub const NODES_MAX: u16 = 250;
 
     /// Reserves a subnet in which the client and bus ports of `nodes` nodes, from `first_port` on,
     /// are free.
-    pub fn take(first_port: u16, nodes: u16) -> Result<Ground, Trouble> {
+    pub fn reserve(first_port: u16, nodes: u16) -> Result<LoopbackSubnet, LiveError> {
         static TAKEN: AtomicU32 = AtomicU32::new(0);
         let start = process::id().wrapping_mul(7) + TAKEN.fetch_add(1, Ordering::Relaxed);
         let mut why = None;
@@ -45,7 +45,7 @@ impl Ground {
             let mark = TcpListener::bind((Ipv4Addr::new(127, 0, network, MARK_HOST), MARK_PORT));
             match mark {
                 Ok(mark) => {
-                    let ground = Ground { network, _mark: mark };
+                    let ground = LoopbackSubnet { network, _mark: mark };
                     if ground.is_free(first_port, nodes) {
                         return Ok(ground);
                     }
@@ -54,7 +54,7 @@ impl Ground {
             }
         }
         let why = why.map(|error| format!(" ({error})")).unwrap_or_default();
-        Err(Trouble::new(format!(
+        Err(LiveError::new(format!(
             "no loopback network is free for ports {first_port} to {}{why}: end the programs that \
              listen there; where 127.0.1.1 is not this machine (macOS), add it with `sudo ifconfig \
              lo0 alias 127.0.1.1`, and so on for each node",
@@ -64,7 +64,7 @@ impl Ground {
 
     /// Returns the address of the node with this zero-based index.
     pub fn ip(&self, index: u16) -> Ipv4Addr {
-        assert!(index < Ground::NODES_MAX, "a cluster of processes has at most 250 nodes");
+        assert!(index < LoopbackSubnet::NODES_MAX, "a cluster of processes has at most 250 nodes");
         Ipv4Addr::new(127, 0, self.network, index as u8 + 1)
     }
 
@@ -75,9 +75,7 @@ impl Ground {
     fn is_free(&self, first_port: u16, nodes: u16) -> bool {
         (0..nodes).all(|index| {
             let (ip, port) = (self.ip(index), first_port + index);
-            [port, port + BUS_PORT_DISTANCE]
-                .iter()
-                .all(|&port| TcpListener::bind((ip, port)).is_ok())
+            [port, port + BUS_PORT_OFFSET].iter().all(|&port| TcpListener::bind((ip, port)).is_ok())
         })
     }
 }

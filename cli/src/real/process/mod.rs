@@ -14,61 +14,61 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use std::{fs, mem};
 
-use hashslot_core::base::Span;
-use hashslot_core::sim::step::{Data, MessageKind, Port};
+use hashslot_core::base::SimDuration;
+use hashslot_core::sim::step::{DiskState, MessageKind, Port};
 
 use super::faults::firewall::Firewall;
-use super::faults::links::{Detours, End, Paths};
-use super::nodes::{Afterwards, NODES_CONF, Nodes, Options, Verdict};
-use super::{Program, Roll, Standing, Trouble, settings};
-use loopback::Ground;
+use super::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
+use super::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options};
+use super::{LiveError, NodeRegistry, ProcessState, ServerBinary, settings};
+use loopback::LoopbackSubnet;
 use reaper::Reaper;
 use redis_server::{LOG, Process};
-use run_dir::Folder;
+use run_dir::RunDir;
 
 /// The nodes of one cluster, running as child processes.
 pub struct Processes {
-    roll: Roll,
+    roll: NodeRegistry,
     running: BTreeMap<Port, Process>,
     cuts: BTreeSet<(Port, Port)>,
-    paths: Paths,
-    ground: Ground,
-    program: Program,
+    paths: ProxiedLinks,
+    subnet: LoopbackSubnet,
+    program: ServerBinary,
     options: Options,
     /// The order of this field and the next two is their drop order.
     firewall: Firewall,
-    folder: Folder,
+    folder: RunDir,
     reaper: Reaper,
 }
 
 impl Processes {
     /// Starts `count` empty, unconnected nodes on consecutive ports from `first_port`.
     pub fn start(
-        program: &Program,
+        program: &ServerBinary,
         first_port: u16,
         count: u16,
         options: Options,
-    ) -> Result<Processes, Trouble> {
-        if count > Ground::NODES_MAX {
-            return Err(Trouble::new(format!(
+    ) -> Result<Processes, LiveError> {
+        if count > LoopbackSubnet::NODES_MAX {
+            return Err(LiveError::new(format!(
                 "{count} nodes are too many: this machine runs at most {}",
-                Ground::NODES_MAX
+                LoopbackSubnet::NODES_MAX
             )));
         }
         program.must_form_a_stage()?;
-        let ground = Ground::take(first_port, count)?;
-        let folder = Folder::make()?;
+        let subnet = LoopbackSubnet::reserve(first_port, count)?;
+        let folder = RunDir::make()?;
         let reaper = Reaper::start(folder.path())
-            .map_err(|error| Trouble::new(format!("no shell `sh` can be started: {error}")))?;
+            .map_err(|error| LiveError::new(format!("no shell `sh` can be started: {error}")))?;
         let mut processes = Processes {
-            roll: Roll::default(),
+            roll: NodeRegistry::default(),
             running: BTreeMap::new(),
-            firewall: Firewall::new(ground.network()),
+            firewall: Firewall::new(subnet.network()),
             cuts: BTreeSet::new(),
-            paths: Paths::default(),
+            paths: ProxiedLinks::default(),
             folder,
             reaper,
-            ground,
+            subnet,
             program: program.clone(),
             options,
         };
@@ -86,29 +86,29 @@ impl Processes {
         self.folder.path().join(port.to_string())
     }
 
-    fn tell_of_table(&mut self) {
+    fn track_table(&mut self) {
         if let Some(table) = self.firewall.table() {
             self.reaper.table(table);
         }
     }
 
-    fn launch(&mut self, port: Port) -> Verdict {
-        let ip = self.ground.ip(self.roll.len() as u16);
+    fn launch(&mut self, port: Port) -> LiveResult {
+        let ip = self.subnet.ip(self.roll.len() as u16);
         self.spawn(port, ip)?;
-        self.roll.admit(port, ip);
+        self.roll.register(port, ip);
         Ok(())
     }
 
-    fn spawn(&mut self, port: Port, ip: Ipv4Addr) -> Verdict {
+    fn spawn(&mut self, port: Port, ip: Ipv4Addr) -> LiveResult {
         let folder = self.node_folder(port);
         let flags = settings::flags(port, &self.options);
         let process = Process::spawn(&self.program, &folder, &self.settings(port, ip), flags)?;
-        self.reaper.begun(process.pid());
+        self.reaper.track(process.pid());
         self.running.insert(port, process);
         Ok(())
     }
 
-    fn await_node(&mut self, port: Port) -> Verdict {
+    fn await_node(&mut self, port: Port) -> LiveResult {
         let folder = self.node_folder(port);
         let place = SocketAddrV4::new(self.roll.ip(port)?, port.number());
         if let Some(process) = self.running.remove(&port) {
@@ -117,12 +117,12 @@ impl Processes {
         Ok(())
     }
 
-    fn end(&mut self, port: Port, standing: Standing) {
-        self.roll.note(port, standing);
+    fn end(&mut self, port: Port, standing: ProcessState) {
+        self.roll.set_state(port, standing);
         if let Some(process) = self.running.remove(&port) {
             let pid = process.pid();
             drop(process);
-            self.reaper.ended(pid);
+            self.reaper.untrack(pid);
         }
     }
 
@@ -134,22 +134,22 @@ impl Processes {
     }
 }
 
-impl Detours for Processes {
-    fn end(&mut self, port: Port) -> Result<End, Trouble> {
-        Ok(End { port, ip: self.roll.ip(port)?, namespace: None })
+impl LinkFaults for Processes {
+    fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
+        Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace: None })
     }
 
-    fn firewall(&mut self, _: Port) -> Result<&mut Firewall, Trouble> {
+    fn firewall(&mut self, _: Port) -> Result<&mut Firewall, LiveError> {
         Ok(&mut self.firewall)
     }
 
-    fn paths(&mut self) -> &mut Paths {
+    fn paths(&mut self) -> &mut ProxiedLinks {
         &mut self.paths
     }
 }
 
 impl Nodes for Processes {
-    fn roll(&self) -> &Roll {
+    fn roll(&self) -> &NodeRegistry {
         &self.roll
     }
 
@@ -174,74 +174,74 @@ impl Nodes for Processes {
         self.file(port, LOG)
     }
 
-    fn add(&mut self, port: Port) -> Verdict {
+    fn add(&mut self, port: Port) -> LiveResult {
         self.roll.may_add(port)?;
         self.launch(port)?;
         self.await_node(port)
     }
 
-    fn kill(&mut self, port: Port) -> Verdict {
+    fn kill(&mut self, port: Port) -> LiveResult {
         self.roll.may_kill(port)?;
-        self.end(port, Standing::Ended);
+        self.end(port, ProcessState::Ended);
         Ok(())
     }
 
     /// Drops the node's packets before killing it, so that peers see no connection reset.
-    fn crash(&mut self, port: Port) -> Verdict {
+    fn crash(&mut self, port: Port) -> LiveResult {
         self.roll.may_crash(port)?;
         self.firewall.silence(self.roll.ip(port)?)?;
-        self.tell_of_table();
-        self.end(port, Standing::Crashed);
+        self.track_table();
+        self.end(port, ProcessState::Crashed);
         Ok(())
     }
 
-    fn restart(&mut self, port: Port, data: Data) -> Verdict {
+    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
         if self.running.get_mut(&port).is_some_and(Process::is_ending) {
-            self.end(port, Standing::Ended);
+            self.end(port, ProcessState::Ended);
         }
         self.roll.may_restart(port, data)?;
         let ip = self.roll.ip(port)?;
         let folder = self.node_folder(port);
-        if data != Data::Keep {
+        if data != DiskState::Keep {
             remove(&folder.join("appendonlydir"))?;
             remove(&folder.join("dump.rdb"))?;
         }
-        if data == Data::LostConfig {
+        if data == DiskState::LostConfig {
             remove(&folder.join(NODES_CONF))?;
         }
-        if self.roll.standing(port) == Some(Standing::Crashed) {
+        if self.roll.state(port) == Some(ProcessState::Crashed) {
             self.firewall.unsilence(ip)?;
         }
         self.spawn(port, ip)?;
         self.await_node(port)?;
-        self.roll.note(port, Standing::Running);
+        self.roll.set_state(port, ProcessState::Running);
         Ok(())
     }
 
-    fn pause(&mut self, port: Port) -> Verdict {
+    fn pause(&mut self, port: Port) -> LiveResult {
         self.roll.may_pause(port)?;
         self.running.get(&port).map_or(Ok(()), Process::pause)?;
-        self.roll.note(port, Standing::Paused);
+        self.roll.set_state(port, ProcessState::Paused);
         Ok(())
     }
 
-    fn resume(&mut self, port: Port) -> Verdict {
+    fn resume(&mut self, port: Port) -> LiveResult {
         self.roll.may_resume(port)?;
         self.running.get(&port).map_or(Ok(()), Process::resume)?;
-        self.roll.note(port, Standing::Running);
+        self.roll.set_state(port, ProcessState::Running);
         Ok(())
     }
 
-    fn cut(&mut self, from: Port, to: Port) -> Verdict {
+    fn cut(&mut self, from: Port, to: Port) -> LiveResult {
         let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
         if self.cuts.insert((from, to)) {
             self.firewall.cut(source, sink)?;
-            self.tell_of_table();
+            self.track_table();
         }
         Ok(())
     }
 
-    fn heal(&mut self, from: Port, to: Port) -> Verdict {
+    fn heal(&mut self, from: Port, to: Port) -> LiveResult {
         let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
         self.paths.heal(from, to);
         match self.cuts.remove(&(from, to)) {
@@ -250,7 +250,7 @@ impl Nodes for Processes {
         }
     }
 
-    fn heal_all(&mut self) -> Verdict {
+    fn heal_all(&mut self) -> LiveResult {
         self.paths.heal_all();
         for (from, to) in self.cuts.clone() {
             self.heal(from, to)?;
@@ -258,39 +258,45 @@ impl Nodes for Processes {
         Ok(())
     }
 
-    fn slow(&mut self, from: Port, to: Port, latency: Span, jitter: Span) -> Verdict {
+    fn slow(
+        &mut self,
+        from: Port,
+        to: Port,
+        latency: SimDuration,
+        jitter: SimDuration,
+    ) -> LiveResult {
         let done = self.slow_down(from, to, latency, jitter);
-        self.tell_of_table();
+        self.track_table();
         done
     }
 
-    fn lose(&mut self, from: Port, to: Port, percent: u8) -> Verdict {
+    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
         let done = self.lose_some(from, to, percent);
-        self.tell_of_table();
+        self.track_table();
         done
     }
 
-    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> Verdict {
+    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
         let done = self.drop_some(kind, from, to);
-        self.tell_of_table();
+        self.track_table();
         done
     }
 
-    fn drop_none(&mut self) -> Verdict {
+    fn drop_none(&mut self) -> LiveResult {
         self.paths.drop_none();
         Ok(())
     }
 
-    fn sever(&mut self, one: Port, other: Port) -> Verdict {
+    fn sever(&mut self, one: Port, other: Port) -> LiveResult {
         let done = self.break_connections(one, other);
-        self.tell_of_table();
+        self.track_table();
         done
     }
 }
 
 impl Drop for Processes {
     fn drop(&mut self) {
-        if self.options.afterwards == Afterwards::Leave {
+        if self.options.afterwards == CleanupPolicy::Leave {
             mem::take(&mut self.running).into_values().for_each(Process::leave);
             self.firewall.leave();
             self.folder.leave();
@@ -299,11 +305,12 @@ impl Drop for Processes {
 }
 
 /// Removes a file or directory, if it exists.
-fn remove(path: &Path) -> Result<(), Trouble> {
+fn remove(path: &Path) -> Result<(), LiveError> {
     let removed = match path.is_dir() {
         true => fs::remove_dir_all(path),
         false if path.exists() => fs::remove_file(path),
         false => Ok(()),
     };
-    removed.map_err(|error| Trouble::new(format!("{} cannot be removed: {error}", path.display())))
+    removed
+        .map_err(|error| LiveError::new(format!("{} cannot be removed: {error}", path.display())))
 }

@@ -51,21 +51,21 @@ impl Reaper {
     }
 
     /// Registers a process to kill if hashslot dies.
-    pub fn begun(&mut self, pid: u32) {
-        self.say(&format!("begun {pid}"));
+    pub fn track(&mut self, pid: u32) {
+        self.send(&format!("begun {pid}"));
     }
 
     /// Unregisters a process that has exited, since its PID may be reused.
-    pub fn ended(&mut self, pid: u32) {
-        self.say(&format!("ended {pid}"));
+    pub fn untrack(&mut self, pid: u32) {
+        self.send(&format!("ended {pid}"));
     }
 
     /// Registers a firewall table to delete if hashslot dies.
     pub fn table(&mut self, name: &str) {
-        self.say(&format!("table {name}"));
+        self.send(&format!("table {name}"));
     }
 
-    fn say(&mut self, line: &str) {
+    fn send(&mut self, line: &str) {
         if let Some(pipe) = &mut self.pipe {
             // If the shell is gone, there is no fallback.
             let _ = writeln!(pipe, "{line}");
@@ -75,7 +75,7 @@ impl Reaper {
 
 impl Drop for Reaper {
     fn drop(&mut self) {
-        self.say("done");
+        self.send("done");
         self.pipe = None;
         let _ = self.shell.wait();
     }

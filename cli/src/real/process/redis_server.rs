@@ -11,13 +11,13 @@ use hashslot_core::store::Reply;
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::real::connection::Connection;
-use crate::real::{Program, Trouble};
+use crate::real::{LiveError, ServerBinary};
 
 /// How long a server may take to start.
-const PATIENCE: Duration = Duration::from_secs(20);
+const START_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL: Duration = Duration::from_millis(5);
 /// How long a server may take to exit after it has closed its client connections.
-const LAST_MOMENT: Duration = Duration::from_millis(100);
+const EXIT_TIMEOUT: Duration = Duration::from_millis(100);
 /// The name of the log file in a node's directory.
 pub const LOG: &str = "redis.log";
 const SETTINGS: &str = "redis.conf";
@@ -31,11 +31,11 @@ impl Process {
     /// Spawns a server in `folder` without waiting for it to be ready. `settings` is written to
     /// redis.conf unless that exists.
     pub fn spawn(
-        program: &Program,
+        program: &ServerBinary,
         folder: &Path,
         settings: &str,
         flags: &[&str],
-    ) -> Result<Process, Trouble> {
+    ) -> Result<Process, LiveError> {
         let launch = || -> io::Result<Child> {
             fs::create_dir_all(folder)?;
             // Keep an existing file, so that changes from CONFIG REWRITE survive a restart.
@@ -56,28 +56,32 @@ impl Process {
         };
         let child = launch().map_err(|error| {
             let (path, shown) = (program.path().display(), folder.display());
-            Trouble::new(format!("{path} cannot be started in {shown}: {error}"))
+            LiveError::new(format!("{path} cannot be started in {shown}: {error}"))
         })?;
         Ok(Process { child })
     }
 
-    /// Waits until this process, and not another on the same port, replies at `place`. Fails if it
+    /// Waits until this process, and not another on the same port, replies at `addr`. Fails if it
     /// exits or times out.
-    pub fn wait_until_up(mut self, folder: &Path, place: SocketAddrV4) -> Result<Process, Trouble> {
+    pub fn wait_until_up(
+        mut self,
+        folder: &Path,
+        addr: SocketAddrV4,
+    ) -> Result<Process, LiveError> {
         let begun = Instant::now();
         let ours = format!("process_id:{}\r", self.child.id());
         loop {
-            if answers_with(place, &ours) {
+            if is_ready(addr, &ours) {
                 return Ok(self);
             }
             if self.has_ended() {
-                return Err(Trouble::new(format!(
-                    "the server at {place} ended at once; it said: {}",
+                return Err(LiveError::new(format!(
+                    "the server at {addr} ended at once; it said: {}",
                     last_line(&folder.join(LOG))
                 )));
             }
-            if begun.elapsed() > PATIENCE {
-                return Err(Trouble::new(format!("the server at {place} does not answer")));
+            if begun.elapsed() > START_TIMEOUT {
+                return Err(LiveError::new(format!("the server at {addr} does not answer")));
             }
             thread::sleep(POLL);
         }
@@ -92,7 +96,7 @@ impl Process {
     pub fn is_ending(&mut self) -> bool {
         let begun = Instant::now();
         while !self.has_ended() {
-            if begun.elapsed() > LAST_MOMENT {
+            if begun.elapsed() > EXIT_TIMEOUT {
                 return false;
             }
             thread::sleep(POLL);
@@ -105,12 +109,12 @@ impl Process {
     }
 
     /// Suspends the process with SIGSTOP.
-    pub fn pause(&self) -> Result<(), Trouble> {
+    pub fn pause(&self) -> Result<(), LiveError> {
         self.signal(Signal::STOP)
     }
 
     /// Resumes the process with SIGCONT.
-    pub fn resume(&self) -> Result<(), Trouble> {
+    pub fn resume(&self) -> Result<(), LiveError> {
         self.signal(Signal::CONT)
     }
 
@@ -119,9 +123,11 @@ impl Process {
         mem::forget(self);
     }
 
-    fn signal(&self, signal: Signal) -> Result<(), Trouble> {
+    fn signal(&self, signal: Signal) -> Result<(), LiveError> {
         let sent = kill_process(Pid::from_child(&self.child), signal);
-        sent.map_err(|error| Trouble::new(format!("process {} is not there: {error}", self.pid())))
+        sent.map_err(|error| {
+            LiveError::new(format!("process {} is not there: {error}", self.pid()))
+        })
     }
 }
 
@@ -133,12 +139,12 @@ impl Drop for Process {
     }
 }
 
-/// Whether the server at `place` has the `process_id` line `ours` in its INFO, and has loaded its
+/// Whether the server at `addr` has the `process_id` line `ours` in its INFO, and has loaded its
 /// data.
-fn answers_with(place: SocketAddrV4, ours: &str) -> bool {
+fn is_ready(addr: SocketAddrV4, ours: &str) -> bool {
     let ask = || -> io::Result<(Reply, Reply)> {
-        let mut connection = Connection::open(place, Duration::from_secs(1))?;
-        Ok((connection.say(&["INFO", "server"])?, connection.say(&["PING"])?))
+        let mut connection = Connection::open(addr, Duration::from_secs(1))?;
+        Ok((connection.send(&["INFO", "server"])?, connection.send(&["PING"])?))
     };
     match ask() {
         Ok((Reply::Bulk(text), pong)) => {

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::{env, io};
 
-use crate::real::nodes::Afterwards;
-use crate::real::{Trouble, owner};
+use crate::real::nodes::CleanupPolicy;
+use crate::real::{LiveError, owner};
 
 /// The name prefix of these directories.
 const NAME: &str = "hashslot-live-";
@@ -15,24 +15,24 @@ const NAME: &str = "hashslot-live-";
 const OWNER: &str = "owner";
 
 /// A temporary directory that is removed on drop.
-pub struct Folder {
+pub struct RunDir {
     path: PathBuf,
-    afterwards: Afterwards,
+    afterwards: CleanupPolicy,
 }
 
-impl Folder {
-    pub fn make() -> Result<Folder, Trouble> {
+impl RunDir {
+    pub fn make() -> Result<RunDir, LiveError> {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let count = COUNT.fetch_add(1, Ordering::Relaxed);
         let path = env::temp_dir().join(format!("{NAME}{}-{count}", std::process::id()));
-        let make = || -> io::Result<Folder> {
+        let make = || -> io::Result<RunDir> {
             DirBuilder::new().mode(0o700).create(&path)?;
-            let folder = Folder { path: path.clone(), afterwards: Afterwards::Remove };
-            fs::write(path.join(OWNER), owner::myself())?;
+            let folder = RunDir { path: path.clone(), afterwards: CleanupPolicy::Remove };
+            fs::write(path.join(OWNER), owner::own_label())?;
             Ok(folder)
         };
         make().map_err(|error| {
-            Trouble::new(format!(
+            LiveError::new(format!(
                 "{} cannot be made: {error}; set TMPDIR to a folder with room, and run `hashslot \
                  clean` if earlier runs have left something there",
                 path.display()
@@ -60,13 +60,13 @@ impl Folder {
 
     /// Keeps the directory after drop.
     pub fn leave(&mut self) {
-        self.afterwards = Afterwards::Leave;
+        self.afterwards = CleanupPolicy::Leave;
     }
 }
 
-impl Drop for Folder {
+impl Drop for RunDir {
     fn drop(&mut self) {
-        if self.afterwards == Afterwards::Remove {
+        if self.afterwards == CleanupPolicy::Remove {
             // The directory may already be gone.
             let _ = fs::remove_dir_all(&self.path);
         }

@@ -7,36 +7,38 @@ use axum::body::Bytes;
 use axum::extract::{Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::session::Session;
-use hashslot_core::view::{self, Names, Stage, Told, is_news, rule_of, tell};
+use hashslot_core::view::{
+    self, EventDescription, Names, Stage, describe_event, is_notable, rule_of,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::World;
-use super::error::Problem;
+use super::AppState;
+use super::error::ApiError;
 use super::metrics::slots_of;
-use crate::serve::resp::clock::{Flow, speed_percent};
+use crate::serve::resp::clock::{ClockState, speed_percent};
 use crate::serve::resp::control::{ClockChange, Snapshot};
 
 const EVENTS_DEFAULT: usize = 100;
 const EVENTS_MAX: usize = 10_000;
 
-type Answer = Result<Json<Value>, Problem>;
+type ApiResult = Result<Json<Value>, ApiError>;
 
-pub async fn status(State(world): State<World>) -> Answer {
-    Ok(Json(status_of(&world.control.look().await?)))
+pub async fn status(State(world): State<AppState>) -> ApiResult {
+    Ok(Json(status_of(&world.control.snapshot().await?)))
 }
 
-pub async fn stage(State(world): State<World>) -> Result<Json<Stage>, Problem> {
-    let snapshot = world.control.look().await?;
+pub async fn stage(State(world): State<AppState>) -> Result<Json<Stage>, ApiError> {
+    let snapshot = world.control.snapshot().await?;
     Ok(Json(view::stage(snapshot.session.world())))
 }
 
 /// The query of `/api/events`: events from trace position `since`, or else the most recent ones.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct EventsAsked {
+pub struct EventsQuery {
     since: Option<usize>,
     limit: Option<usize>,
     /// Whether to include routine events, such as every message.
@@ -50,29 +52,30 @@ struct Events {
     next: usize,
     /// The oldest position still in the trace.
     first: usize,
-    events: Vec<Told>,
+    events: Vec<EventDescription>,
 }
 
 pub async fn events(
-    State(world): State<World>,
-    asked: Result<Query<EventsAsked>, axum::extract::rejection::QueryRejection>,
-) -> Result<Response, Problem> {
-    let Query(asked) = asked.map_err(|error| {
-        Problem::bad(error.body_text(), "write /api/events?since=POSITION&limit=N&all=true")
+    State(world): State<AppState>,
+    request: Result<Query<EventsQuery>, axum::extract::rejection::QueryRejection>,
+) -> Result<Response, ApiError> {
+    let Query(request) = request.map_err(|error| {
+        ApiError::bad(error.body_text(), "write /api/events?since=POSITION&limit=N&all=true")
     })?;
-    let snapshot = world.control.look().await?;
-    Ok(Json(events_of(&snapshot.session, &asked)).into_response())
+    let snapshot = world.control.snapshot().await?;
+    Ok(Json(events_of(&snapshot.session, &request)).into_response())
 }
 
-fn events_of(session: &Session, asked: &EventsAsked) -> Events {
+fn events_of(session: &Session, request: &EventsQuery) -> Events {
     let (world, trace) = (session.world(), session.trace());
     let (names, origin) = (Names::of(world), world.origin());
-    let limit = asked.limit.unwrap_or(EVENTS_DEFAULT).min(EVENTS_MAX);
-    let is_wanted =
-        |position: &usize| trace.get(*position).is_some_and(|event| asked.all || is_news(event));
-    let told = |position| tell(trace, position, origin, &names);
+    let limit = request.limit.unwrap_or(EVENTS_DEFAULT).min(EVENTS_MAX);
+    let is_wanted = |position: &usize| {
+        trace.get(*position).is_some_and(|event| request.all || is_notable(event))
+    };
+    let told = |position| describe_event(trace, position, origin, &names);
     let (first, end) = (trace.start(), trace.len());
-    let Some(since) = asked.since else {
+    let Some(since) = request.since else {
         let mut last: Vec<usize> = (first..end).rev().filter(is_wanted).take(limit).collect();
         last.reverse();
         return Events { next: end, first, events: last.into_iter().filter_map(told).collect() };
@@ -87,32 +90,33 @@ fn events_of(session: &Session, asked: &EventsAsked) -> Events {
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct WhyAsked {
+pub struct WhyQuery {
     position: usize,
 }
 
 /// `GET /api/why`: returns the causal chain of an event, starting with the event itself.
 pub async fn why(
-    State(world): State<World>,
-    asked: Result<Query<WhyAsked>, axum::extract::rejection::QueryRejection>,
-) -> Answer {
-    let Query(asked) = asked.map_err(|error| {
-        Problem::bad(error.body_text(), "write /api/why?position=N, with N from /api/events")
+    State(world): State<AppState>,
+    request: Result<Query<WhyQuery>, axum::extract::rejection::QueryRejection>,
+) -> ApiResult {
+    let Query(request) = request.map_err(|error| {
+        ApiError::bad(error.body_text(), "write /api/why?position=N, with N from /api/events")
     })?;
-    let session = world.control.look().await?.session;
+    let session = world.control.snapshot().await?.session;
     let (world, trace) = (session.world(), session.trace());
-    if trace.get(asked.position).is_none() {
-        let error = format!("there is no event at position {}", asked.position);
+    if trace.get(request.position).is_none() {
+        let error = format!("there is no event at position {}", request.position);
         let help = format!("positions go from {} to {}", trace.start(), trace.len());
-        return Err(Problem::new(StatusCode::NOT_FOUND, error, help));
+        return Err(ApiError::new(StatusCode::NOT_FOUND, error, help));
     }
     let (names, origin) = (Names::of(world), world.origin());
-    let tell = |position| tell(trace, position, origin, &names);
-    let chain = view::why(trace, &names, asked.position);
+    let tell = |position| describe_event(trace, position, origin, &names);
+    let chain = view::why(trace, &names, request.position);
     let reasons: Vec<Value> = chain
         .iter()
         .map(|because| {
-            let also: Vec<Told> = because.also.iter().filter_map(|&also| tell(also)).collect();
+            let also: Vec<EventDescription> =
+                because.also.iter().filter_map(|&also| tell(also)).collect();
             let rule = trace.get(because.position).and_then(rule_of);
             json!({ "told": tell(because.position), "rule": rule, "also": also })
         })
@@ -127,7 +131,7 @@ struct Line {
 }
 
 /// `POST /api/do`: runs a script line, as at the shell prompt.
-pub async fn perform(State(world): State<World>, body: Bytes) -> Answer {
+pub async fn perform(State(world): State<AppState>, body: Bytes) -> ApiResult {
     let Line { line } = read(&body, "send JSON such as {\"line\": \"$ kill 7000\"}")?;
     let printed = world.control.perform(line).await??;
     let is_refused = printed.first().is_some_and(|line| line.starts_with("(refused) "));
@@ -136,31 +140,33 @@ pub async fn perform(State(world): State<World>, body: Bytes) -> Answer {
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct ClockAsked {
+struct ClockRequest {
     paused: Option<bool>,
     speed: Option<f64>,
 }
 
 /// `POST /api/clock`: pauses or resumes the clock, or sets its speed.
-pub async fn clock(State(world): State<World>, body: Bytes) -> Answer {
-    let asked: ClockAsked = read(&body, "send JSON such as {\"paused\": true, \"speed\": 2.0}")?;
-    let percent = |times| speed_percent(times).map_err(|help| Problem::bad("no such speed", help));
-    let speed_percent = asked.speed.map(percent).transpose()?;
-    let flow = asked.paused.map(|paused| if paused { Flow::Paused } else { Flow::Running });
+pub async fn clock(State(world): State<AppState>, body: Bytes) -> ApiResult {
+    let request: ClockRequest =
+        read(&body, "send JSON such as {\"paused\": true, \"speed\": 2.0}")?;
+    let percent = |times| speed_percent(times).map_err(|help| ApiError::bad("no such speed", help));
+    let speed_percent = request.speed.map(percent).transpose()?;
+    let flow =
+        request.paused.map(|paused| if paused { ClockState::Paused } else { ClockState::Running });
     world.control.set_clock(ClockChange { flow, speed_percent }).await?;
-    Ok(Json(status_of(&world.control.look().await?)))
+    Ok(Json(status_of(&world.control.snapshot().await?)))
 }
 
-fn read<T: for<'de> Deserialize<'de>>(body: &[u8], help: &str) -> Result<T, Problem> {
-    serde_json::from_slice(body).map_err(|error| Problem::bad(error.to_string(), help))
+fn read<T: for<'de> Deserialize<'de>>(body: &[u8], help: &str) -> Result<T, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::bad(error.to_string(), help))
 }
 
 /// `GET /api/run`: returns the run so far, in the format that `hashslot run` replays.
-pub async fn run(State(world): State<World>) -> Result<Response, Problem> {
-    let session = world.control.look().await?.session;
+pub async fn run(State(world): State<AppState>) -> Result<Response, ApiError> {
+    let session = world.control.snapshot().await?.session;
     let text = session.save().map_err(|error| {
         let help = "start the server with --record FILE, which keeps everything";
-        Problem::new(StatusCode::CONFLICT, error.to_string(), help)
+        ApiError::new(StatusCode::CONFLICT, error.to_string(), help)
     })?;
     let name = "attachment; filename=\"served.session\"";
     let kind = "text/plain; charset=utf-8";
@@ -168,16 +174,16 @@ pub async fn run(State(world): State<World>) -> Result<Response, Problem> {
 }
 
 /// The 404 handler for unknown paths.
-pub async fn nothing() -> Problem {
-    Problem::new(
+pub async fn not_found() -> ApiError {
+    ApiError::new(
         StatusCode::NOT_FOUND,
         "there is nothing here",
         "the interface has /api/status, stage, events, why, do, clock and run; /metrics; /healthz",
     )
 }
 
-pub async fn wrong_method() -> Problem {
-    Problem::new(
+pub async fn wrong_method() -> ApiError {
+    ApiError::new(
         StatusCode::METHOD_NOT_ALLOWED,
         "this method does not work here",
         "use POST for /api/do and /api/clock, and GET for everything else",
@@ -202,7 +208,7 @@ fn status_of(snapshot: &Snapshot) -> Value {
         "seed": session.setup().seed,
         "nodes": nodes,
         "clock": {
-            "paused": status.flow == Flow::Paused,
+            "paused": status.flow == ClockState::Paused,
             "speed": f64::from(status.speed_percent) / 100.0,
             "elapsed_seconds": seconds(session.world().elapsed()),
             "behind_seconds": seconds(status.behind),
@@ -224,6 +230,6 @@ fn status_of(snapshot: &Snapshot) -> Value {
     })
 }
 
-pub(super) fn seconds(span: Span) -> f64 {
+pub(super) fn seconds(span: SimDuration) -> f64 {
     span.micros() as f64 / 1e6
 }

@@ -19,9 +19,9 @@ use axum::response::{IntoResponse, Response};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 
-use super::error::Problem;
+use super::error::ApiError;
 use super::ticket::Tickets;
-use super::{POLICY, World};
+use super::{AppState, POLICY};
 
 /// The access policy of the HTTP server: allowed host names and the password.
 #[derive(Clone, Debug, Default)]
@@ -33,18 +33,18 @@ pub struct Guard {
 
 /// Middleware that rejects unauthorized requests, issues tickets, and adds security headers to
 /// every response.
-pub async fn guard(State(world): State<World>, request: Request, next: Next) -> Response {
-    let door = Door::of(request.uri().path());
-    let checked = world.guard.check(request.headers(), door);
-    let ticket = match (&checked, door) {
-        (Ok(()), Door::Offer) => world.guard.ticket(request.headers()),
+pub async fn guard(State(world): State<AppState>, request: Request, next: Next) -> Response {
+    let class = PathClass::of(request.uri().path());
+    let checked = world.guard.check(request.headers(), class);
+    let ticket = match (&checked, class) {
+        (Ok(()), PathClass::Worlds) => world.guard.ticket(request.headers()),
         _ => None,
     };
-    let mut answer = match checked {
+    let mut response = match checked {
         Ok(()) => next.run(request).await,
         Err(problem) => problem.into_response(),
     };
-    let headers = answer.headers_mut();
+    let headers = response.headers_mut();
     if let Some(ticket) = ticket {
         headers.insert(header::SET_COOKIE, ticket);
     }
@@ -59,28 +59,28 @@ pub async fn guard(State(world): State<World>, request: Request, next: Next) -> 
         headers.insert(name, HeaderValue::from_static(value));
     }
     headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
-    answer
+    response
 }
 
 /// The class of a request path for access control.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Door {
+enum PathClass {
     /// `/healthz`, which needs no password.
     Health,
     /// `/live`, the web app's WebSocket, which also accepts a ticket.
     Live,
     /// `/worlds.json`, whose response issues a ticket.
-    Offer,
+    Worlds,
     Other,
 }
 
-impl Door {
-    fn of(path: &str) -> Door {
+impl PathClass {
+    fn of(path: &str) -> PathClass {
         match path {
-            "/healthz" => Door::Health,
-            "/live" => Door::Live,
-            "/worlds.json" => Door::Offer,
-            _ => Door::Other,
+            "/healthz" => PathClass::Health,
+            "/live" => PathClass::Live,
+            "/worlds.json" => PathClass::Worlds,
+            _ => PathClass::Other,
         }
     }
 }
@@ -108,24 +108,24 @@ impl Guard {
     }
 
     /// Checks the Host, Origin and Authorization headers of an ordinary request.
-    pub fn allow(&self, headers: &HeaderMap) -> Result<(), Problem> {
-        self.check(headers, Door::Other)
+    pub fn allow(&self, headers: &HeaderMap) -> Result<(), ApiError> {
+        self.check(headers, PathClass::Other)
     }
 
-    fn check(&self, headers: &HeaderMap, door: Door) -> Result<(), Problem> {
+    fn check(&self, headers: &HeaderMap, class: PathClass) -> Result<(), ApiError> {
         let text = |name| text(headers, name);
         let host = text(header::HOST).unwrap_or("");
-        if !self.is_ours(host) {
-            return Err(Problem::new(
+        if !self.is_allowed_host(host) {
+            return Err(ApiError::new(
                 StatusCode::FORBIDDEN,
                 format!("`{host}` is not a name of this server"),
                 "use its address, as in http://127.0.0.1:7878/, or start it with --allow-host NAME",
             ));
         }
         if let Some(origin) = text(header::ORIGIN)
-            && !is_same(origin, host)
+            && !is_same_origin(origin, host)
         {
-            return Err(Problem::new(
+            return Err(ApiError::new(
                 StatusCode::FORBIDDEN,
                 format!("a page of {origin} may not use this server"),
                 "use the page of this server, or a program that sends no Origin",
@@ -133,13 +133,13 @@ impl Guard {
         }
         match &self.secret {
             None => Ok(()),
-            Some(_) if door == Door::Health => Ok(()),
-            Some(_) if door == Door::Live && self.has_ticket(headers, host) => Ok(()),
+            Some(_) if class == PathClass::Health => Ok(()),
+            Some(_) if class == PathClass::Live && self.has_ticket(headers, host) => Ok(()),
             Some(secret) => authorize(text(header::AUTHORIZATION), secret),
         }
     }
 
-    fn is_ours(&self, host: &str) -> bool {
+    fn is_allowed_host(&self, host: &str) -> bool {
         let name = name_of(host);
         let is_address = name.parse::<std::net::IpAddr>().is_ok();
         let lower = name.to_ascii_lowercase();
@@ -159,19 +159,19 @@ fn name_of(host: &str) -> &str {
 }
 
 /// Whether an Origin header names exactly this host and port.
-fn is_same(origin: &str, host: &str) -> bool {
+fn is_same_origin(origin: &str, host: &str) -> bool {
     let scheme = ["http://", "https://"].iter().find_map(|scheme| origin.strip_prefix(scheme));
     scheme.is_some_and(|origin| origin.eq_ignore_ascii_case(host))
 }
 
-fn authorize(given: Option<&str>, secret: &str) -> Result<(), Problem> {
+fn authorize(given: Option<&str>, secret: &str) -> Result<(), ApiError> {
     let encoded = given.and_then(|given| given.strip_prefix("Basic ")).unwrap_or("");
     let decoded = STANDARD.decode(encoded.trim()).unwrap_or_default();
     let colon = decoded.iter().position(|&byte| byte == b':');
     let password = colon.map_or(&[][..], |at| &decoded[at + 1..]);
-    match is_equal(password, secret.as_bytes()) {
+    match constant_time_eq(password, secret.as_bytes()) {
         true => Ok(()),
-        false => Err(Problem::new(
+        false => Err(ApiError::new(
             StatusCode::UNAUTHORIZED,
             "this server needs the password of the nodes",
             "send it as the password of any user; hashslot ctl takes --password-file FILE",
@@ -180,7 +180,7 @@ fn authorize(given: Option<&str>, secret: &str) -> Result<(), Problem> {
 }
 
 /// Compares two byte strings in constant time; only their length can leak.
-pub fn is_equal(one: &[u8], other: &[u8]) -> bool {
+pub fn constant_time_eq(one: &[u8], other: &[u8]) -> bool {
     let differences = one.iter().zip(other).fold(0, |all, (a, b)| all | (a ^ b));
     one.len() == other.len() && differences == 0
 }
@@ -189,30 +189,35 @@ pub fn is_equal(one: &[u8], other: &[u8]) -> bool {
 mod tests {
     use super::*;
 
-    fn said(guard: &Guard, headers: &[(&str, &str)]) -> Result<(), StatusCode> {
+    fn check_headers(guard: &Guard, headers: &[(&str, &str)]) -> Result<(), StatusCode> {
         let mut map = HeaderMap::new();
         for (name, value) in headers {
             let name: header::HeaderName = name.parse().unwrap();
             map.insert(name, value.parse().unwrap());
         }
-        guard.check(&map, Door::Other).map_err(|problem| problem.status)
+        guard.check(&map, PathClass::Other).map_err(|problem| problem.status)
     }
 
     #[test]
     fn a_name_that_was_not_given_to_us_is_refused() {
         let guard = Guard::new(vec!["lab.example".to_owned()], None);
         for host in ["127.0.0.1:7878", "localhost", "[::1]:80", "a.localhost:1", "LAB.example:80"] {
-            assert_eq!(said(&guard, &[("host", host)]), Ok(()), "{host}");
+            assert_eq!(check_headers(&guard, &[("host", host)]), Ok(()), "{host}");
         }
         for host in ["evil.example", "evil.example:7878", "", "localhost.evil.example", "[x"] {
-            assert_eq!(said(&guard, &[("host", host)]), Err(StatusCode::FORBIDDEN), "{host}");
+            assert_eq!(
+                check_headers(&guard, &[("host", host)]),
+                Err(StatusCode::FORBIDDEN),
+                "{host}"
+            );
         }
     }
 
     #[test]
     fn a_page_from_elsewhere_is_refused() {
         let guard = Guard::default();
-        let from = |origin| said(&guard, &[("host", "127.0.0.1:7878"), ("origin", origin)]);
+        let from =
+            |origin| check_headers(&guard, &[("host", "127.0.0.1:7878"), ("origin", origin)]);
         assert_eq!(from("http://127.0.0.1:7878"), Ok(()));
         for origin in ["http://evil.example", "null", "http://127.0.0.1:1", "http://127.0.0.1"] {
             assert_eq!(from(origin), Err(StatusCode::FORBIDDEN), "{origin}");
@@ -224,13 +229,13 @@ mod tests {
         let guard = Guard::new(Vec::new(), Some("se:cret".to_owned()));
         let with = |given: &str| {
             let given = format!("Basic {}", STANDARD.encode(given));
-            said(&guard, &[("host", "localhost"), ("authorization", &given)])
+            check_headers(&guard, &[("host", "localhost"), ("authorization", &given)])
         };
         assert_eq!(with("default:se:cret"), Ok(()));
         assert_eq!(with(":se:cret"), Ok(()));
         for wrong in ["default:secret", "se:cret", "", ":"] {
             assert_eq!(with(wrong), Err(StatusCode::UNAUTHORIZED), "{wrong}");
         }
-        assert_eq!(said(&guard, &[("host", "localhost")]), Err(StatusCode::UNAUTHORIZED));
+        assert_eq!(check_headers(&guard, &[("host", "localhost")]), Err(StatusCode::UNAUTHORIZED));
     }
 }

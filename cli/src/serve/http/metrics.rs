@@ -9,22 +9,22 @@ use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use hashslot_core::node::Health;
-use hashslot_core::view::{self, NodeOnStage, RoleOnStage, Truth};
+use hashslot_core::view::{self, NodeOnStage, ProcessStatus, RoleOnStage};
 
-use super::World;
+use super::AppState;
 use super::api::seconds;
-use super::error::Problem;
-use crate::serve::resp::clock::Flow;
+use super::error::ApiError;
+use crate::serve::resp::clock::ClockState;
 use crate::serve::resp::control::Snapshot;
 
-struct OfServer {
+struct ServerMetric {
     name: &'static str,
     kind: &'static str,
     help: &'static str,
     read: fn(&Snapshot) -> f64,
 }
 
-struct OfNode {
+struct NodeMetric {
     name: &'static str,
     kind: &'static str,
     help: &'static str,
@@ -32,87 +32,87 @@ struct OfNode {
 }
 
 #[rustfmt::skip]
-const SERVER: &[OfServer] = &[
-    OfServer { name: "hashslot_clients", kind: "gauge",
+const SERVER: &[ServerMetric] = &[
+    ServerMetric { name: "hashslot_clients", kind: "gauge",
         help: "Connections of real clients.",
         read: |now| now.status.clients as f64 },
-    OfServer { name: "hashslot_connections_total", kind: "counter",
+    ServerMetric { name: "hashslot_connections_total", kind: "counter",
         help: "Connections of real clients, ever.",
         read: |now| now.status.opened as f64 },
-    OfServer { name: "hashslot_connections_refused_total", kind: "counter",
+    ServerMetric { name: "hashslot_connections_refused_total", kind: "counter",
         help: "Connections for which there was no room.",
         read: |now| now.status.refused as f64 },
-    OfServer { name: "hashslot_closed_for_output_total", kind: "counter",
+    ServerMetric { name: "hashslot_closed_for_output_total", kind: "counter",
         help: "Connections closed because too much waited to be read.",
         read: |now| now.status.closed_for_output as f64 },
-    OfServer { name: "hashslot_closed_for_input_total", kind: "counter",
+    ServerMetric { name: "hashslot_closed_for_input_total", kind: "counter",
         help: "Connections closed because too much was sent and not used.",
         read: |now| now.status.closed_for_input as f64 },
-    OfServer { name: "hashslot_output_bytes", kind: "gauge",
+    ServerMetric { name: "hashslot_output_bytes", kind: "gauge",
         help: "Bytes that clients have not read yet.",
         read: |now| now.status.output_bytes as f64 },
-    OfServer { name: "hashslot_virtual_seconds_total", kind: "counter",
+    ServerMetric { name: "hashslot_virtual_seconds_total", kind: "counter",
         help: "The cluster's time since it was formed.",
         read: |now| seconds(now.session.world().elapsed()) },
-    OfServer { name: "hashslot_behind_seconds", kind: "gauge",
+    ServerMetric { name: "hashslot_behind_seconds", kind: "gauge",
         help: "How far the cluster is behind its clock.",
         read: |now| seconds(now.status.behind) },
-    OfServer { name: "hashslot_given_up_seconds_total", kind: "counter",
+    ServerMetric { name: "hashslot_given_up_seconds_total", kind: "counter",
         help: "Time that the clock skipped because the cluster was too slow.",
         read: |now| seconds(now.status.given_up) },
-    OfServer { name: "hashslot_clock_speed", kind: "gauge",
+    ServerMetric { name: "hashslot_clock_speed", kind: "gauge",
         help: "How fast time passes; 0 while it is paused.",
         read: |now| match now.status.flow {
-            Flow::Paused => 0.0,
-            Flow::Running => f64::from(now.status.speed_percent) / 100.0,
+            ClockState::Paused => 0.0,
+            ClockState::Running => f64::from(now.status.speed_percent) / 100.0,
         } },
-    OfServer { name: "hashslot_trace_bytes", kind: "gauge",
+    ServerMetric { name: "hashslot_trace_bytes", kind: "gauge",
         help: "Bytes of all events that are kept.",
         read: |now| now.session.trace().bytes() as f64 },
-    OfServer { name: "hashslot_script_bytes", kind: "gauge",
+    ServerMetric { name: "hashslot_script_bytes", kind: "gauge",
         help: "Bytes of all inputs that are kept.",
         read: |now| now.session.branch().script().bytes() as f64 },
-    OfServer { name: "hashslot_record_bytes_total", kind: "counter",
+    ServerMetric { name: "hashslot_record_bytes_total", kind: "counter",
         help: "Bytes written to the record.",
         read: |now| now.status.record.as_ref().map_or(0.0, |record| record.bytes as f64) },
 ];
 
 #[rustfmt::skip]
-const NODE: &[OfNode] = &[
-    OfNode { name: "hashslot_node_up", kind: "gauge",
+const NODE: &[NodeMetric] = &[
+    NodeMetric { name: "hashslot_node_up", kind: "gauge",
         help: "1 if the process runs.",
-        read: |node| is(node.truth == Truth::Running) },
-    OfNode { name: "hashslot_node_master", kind: "gauge",
+        read: |node| flag(node.truth == ProcessStatus::Running) },
+    NodeMetric { name: "hashslot_node_master", kind: "gauge",
         help: "1 if it believes that it is a master.",
-        read: |node| is(node.role == RoleOnStage::Master) },
-    OfNode { name: "hashslot_node_serves", kind: "gauge",
+        read: |node| flag(node.role == RoleOnStage::Master) },
+    NodeMetric { name: "hashslot_node_serves", kind: "gauge",
         help: "1 if its cluster state is ok.",
-        read: |node| is(node.health == Health::Ok) },
-    OfNode { name: "hashslot_node_slots", kind: "gauge",
+        read: |node| flag(node.health == Health::Ok) },
+    NodeMetric { name: "hashslot_node_slots", kind: "gauge",
         help: "Slots that it believes it owns.",
         read: |node| f64::from(slots_of(node)) },
-    OfNode { name: "hashslot_node_keys", kind: "gauge",
+    NodeMetric { name: "hashslot_node_keys", kind: "gauge",
         help: "Keys that it has.",
         read: |node| node.keys as f64 },
-    OfNode { name: "hashslot_node_current_epoch", kind: "gauge",
+    NodeMetric { name: "hashslot_node_current_epoch", kind: "gauge",
         help: "The greatest epoch that it has seen.",
         read: |node| node.current_epoch as f64 },
-    OfNode { name: "hashslot_node_config_epoch", kind: "gauge",
+    NodeMetric { name: "hashslot_node_config_epoch", kind: "gauge",
         help: "The epoch of its claim to its slots.",
         read: |node| node.config_epoch as f64 },
-    OfNode { name: "hashslot_node_replication_offset", kind: "gauge",
+    NodeMetric { name: "hashslot_node_replication_offset", kind: "gauge",
         help: "Its place in the replication stream.",
         read: |node| node.offset as f64 },
 ];
 
-pub async fn metrics(State(world): State<World>) -> Result<Response, Problem> {
-    let text = text_of(&world.control.look().await?);
+pub async fn metrics(State(world): State<AppState>) -> Result<Response, ApiError> {
+    let text = text_of(&world.control.snapshot().await?);
     Ok(([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response())
 }
 
 /// `GET /healthz`: succeeds if the simulation thread responds.
-pub async fn healthz(State(world): State<World>) -> Result<&'static str, Problem> {
-    world.control.look().await?;
+pub async fn healthz(State(world): State<AppState>) -> Result<&'static str, ApiError> {
+    world.control.snapshot().await?;
     Ok("ok\n")
 }
 
@@ -149,7 +149,7 @@ fn line(out: &mut String, name: &str, port: Option<u16>, value: f64) {
     };
 }
 
-fn is(claim: bool) -> f64 {
+fn flag(claim: bool) -> f64 {
     f64::from(u8::from(claim))
 }
 

@@ -12,6 +12,9 @@ mod metrics;
 mod ticket;
 mod watcher;
 
+#[doc(hidden)]
+pub use crate::compat::in_serve_http::*;
+
 use std::sync::Arc;
 
 use axum::Json;
@@ -34,7 +37,7 @@ const WATCHERS_MAX: usize = 32;
 
 /// The state shared by all request handlers.
 #[derive(Clone, Debug)]
-pub struct World {
+pub struct AppState {
     control: Control,
     guard: Arc<Guard>,
     watchers: Arc<Semaphore>,
@@ -50,7 +53,7 @@ pub enum Page {
 /// Builds the HTTP router for a served cluster.
 pub fn router(control: Control, guard: Guard, page: Page) -> Router {
     let watchers = Arc::new(Semaphore::new(WATCHERS_MAX));
-    let world = World { control, guard: Arc::new(guard), watchers };
+    let state = AppState { control, guard: Arc::new(guard), watchers };
     let routes = Router::new()
         .route("/live", get(live::live))
         .route("/worlds.json", get(|| async { Json(json!({ "served": true })) }))
@@ -63,14 +66,14 @@ pub fn router(control: Control, guard: Guard, page: Page) -> Router {
         .route("/api/run", get(api::run))
         .route("/api/do", post(api::perform))
         .route("/api/clock", post(api::clock))
-        .route("/api/{*rest}", any(api::nothing))
+        .route("/api/{*rest}", any(api::not_found))
         .method_not_allowed_fallback(api::wrong_method);
     let routes = match page {
         Page::Served => routes.fallback_service(static_files::router()),
-        Page::None => routes.fallback(api::nothing),
+        Page::None => routes.fallback(api::not_found),
     };
     routes
         .layer(DefaultBodyLimit::max(BODY_BYTES_MAX))
-        .layer(from_fn_with_state(world.clone(), guard::guard))
-        .with_state(world)
+        .layer(from_fn_with_state(state.clone(), guard::guard))
+        .with_state(state)
 }

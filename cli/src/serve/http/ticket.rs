@@ -16,7 +16,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
 /// How long a ticket is issued. It is accepted for twice as long.
-const LIFE: Duration = Duration::from_secs(600);
+const ROTATION_PERIOD: Duration = Duration::from_secs(600);
 const BYTES: usize = 32;
 
 /// The tickets that are currently accepted. The newest is the one being issued.
@@ -33,8 +33,8 @@ impl Tickets {
     /// Returns the `Set-Cookie` value that issues a ticket for `host`; `None` if the OS random
     /// source fails.
     pub fn cookie(&self, host: &str, now: Instant) -> Option<String> {
-        let (name, seconds) = (name_for(host), LIFE.as_secs());
-        let ticket = self.hand_out(now)?;
+        let (name, seconds) = (name_for(host), ROTATION_PERIOD.as_secs());
+        let ticket = self.issue(now)?;
         Some(format!("{name}={ticket}; Max-Age={seconds}; HttpOnly; SameSite=Strict"))
     }
 
@@ -42,14 +42,16 @@ impl Tickets {
     pub fn admit(&self, cookies: &str, host: &str, now: Instant) -> bool {
         let name = name_for(host);
         let mut given = cookies.split(';').filter_map(|one| one.trim().split_once('='));
-        given.any(|(known, ticket)| known == name && self.takes(ticket, now))
+        given.any(|(known, ticket)| known == name && self.is_valid(ticket, now))
     }
 
-    fn hand_out(&self, now: Instant) -> Option<String> {
+    fn issue(&self, now: Instant) -> Option<String> {
         let mut tickets = self.0.lock().ok()?;
-        tickets.retain(|ticket| now.duration_since(ticket.made) < 2 * LIFE);
+        tickets.retain(|ticket| now.duration_since(ticket.made) < 2 * ROTATION_PERIOD);
         match tickets.last() {
-            Some(ticket) if now.duration_since(ticket.made) < LIFE => Some(ticket.text.clone()),
+            Some(ticket) if now.duration_since(ticket.made) < ROTATION_PERIOD => {
+                Some(ticket.text.clone())
+            }
             Some(_) | None => {
                 let mut bytes = [0; BYTES];
                 getrandom::fill(&mut bytes).ok()?;
@@ -60,10 +62,10 @@ impl Tickets {
         }
     }
 
-    fn takes(&self, given: &str, now: Instant) -> bool {
+    fn is_valid(&self, given: &str, now: Instant) -> bool {
         let is_good = |ticket: &Ticket| {
-            now.duration_since(ticket.made) < 2 * LIFE
-                && super::guard::is_equal(ticket.text.as_bytes(), given.as_bytes())
+            now.duration_since(ticket.made) < 2 * ROTATION_PERIOD
+                && super::guard::constant_time_eq(ticket.text.as_bytes(), given.as_bytes())
         };
         self.0.lock().is_ok_and(|tickets| tickets.iter().any(is_good))
     }
@@ -94,8 +96,8 @@ mod tests {
         let ticket = given(&cookie);
         let admits = |cookies: &str, after| tickets.admit(cookies, HOST, begun + after);
         assert!(admits(ticket, Duration::ZERO));
-        assert!(admits(&format!("theme=dark; {ticket}; a=b"), LIFE));
-        assert!(!admits(ticket, 2 * LIFE), "it is old");
+        assert!(admits(&format!("theme=dark; {ticket}; a=b"), ROTATION_PERIOD));
+        assert!(!admits(ticket, 2 * ROTATION_PERIOD), "it is old");
         assert!(!tickets.admit(ticket, "127.0.0.1:7879", begun), "it is another server's");
         assert!(!Tickets::default().admit(ticket, HOST, begun), "the server was started again");
         for wrong in ["", "hashslot-7878=", "hashslot-7878", "hashslot-7878=AAAA", &ticket[1..]] {
@@ -107,11 +109,15 @@ mod tests {
     fn the_next_ticket_comes_before_the_last_one_is_refused() {
         let (tickets, begun) = (Tickets::default(), Instant::now());
         let first = tickets.cookie(HOST, begun).unwrap();
-        assert_eq!(tickets.cookie(HOST, begun + LIFE / 2), Some(first.clone()));
-        let next = tickets.cookie(HOST, begun + LIFE).unwrap();
+        assert_eq!(tickets.cookie(HOST, begun + ROTATION_PERIOD / 2), Some(first.clone()));
+        let next = tickets.cookie(HOST, begun + ROTATION_PERIOD).unwrap();
         assert_ne!(next, first);
         for cookie in [&first, &next] {
-            assert!(tickets.admit(given(cookie), HOST, begun + LIFE + LIFE / 2));
+            assert!(tickets.admit(
+                given(cookie),
+                HOST,
+                begun + ROTATION_PERIOD + ROTATION_PERIOD / 2
+            ));
         }
     }
 }

@@ -1,9 +1,9 @@
 //! The server-side lab of one web app instance that watches the served cluster.
 
-use hashslot_core::lab::{Answer, Ask, Clock, Lab, Request, Response, Served};
+use hashslot_core::lab::{Clock, Lab, Request, RequestKind, Response, ResponseKind, ServedStatus};
 
-use crate::serve::resp::clock::{Flow, is_speed};
-use crate::serve::resp::control::{ClockChange, Control, Gone, Snapshot};
+use crate::serve::resp::clock::{ClockState, is_speed};
+use crate::serve::resp::control::{ClockChange, Control, Snapshot, ThreadEnded};
 
 /// The lab of one WebSocket client, and its handle to the served cluster.
 pub struct Watcher {
@@ -17,57 +17,61 @@ impl Watcher {
     }
 
     /// Handles one WebSocket request; responses use its encoding (JSON or postcard).
-    pub async fn answer(&mut self, asked: Words) -> Vec<Words> {
-        let request = match asked.read() {
+    pub async fn handle(&mut self, message: WireMessage) -> Vec<WireMessage> {
+        let request = match message.decode() {
             Ok(request) => request,
             Err(why) => {
                 let hint = format!("this is not a request: {why}");
-                return vec![asked.like(&Response { id: 0, answer: Answer::Refused { hint } })];
+                return vec![
+                    message
+                        .encode_like(&Response { id: 0, answer: ResponseKind::Refused { hint } }),
+                ];
             }
         };
         let id = request.id;
-        let answers = match self.respond(request).await {
-            Ok(answers) => answers,
-            Err(Gone) => {
+        let responses = match self.respond(request).await {
+            Ok(responses) => responses,
+            Err(ThreadEnded) => {
                 let hint = "the cluster is not served any more: start it again".to_owned();
-                vec![Response { id, answer: Answer::Refused { hint } }]
+                vec![Response { id, answer: ResponseKind::Refused { hint } }]
             }
         };
-        answers.iter().map(|answer| asked.like(answer)).collect()
+        responses.iter().map(|answer| message.encode_like(answer)).collect()
     }
 
-    async fn respond(&mut self, request: Request) -> Result<Vec<Response>, Gone> {
+    async fn respond(&mut self, request: Request) -> Result<Vec<Response>, ThreadEnded> {
         let mut lab = match self.lab.take() {
             Some(lab) => lab,
             None => {
-                let now = self.control.look().await?;
+                let now = self.control.snapshot().await?;
                 let served = served(&now);
                 Lab::watching(now.session, served)
             }
         };
-        let answers = if lab.is_for_served(&request.ask) {
-            let done = self.pass_on(&request.ask).await?;
+        let responses = if lab.is_for_served(&request.ask) {
+            let done = self.forward(&request.ask).await?;
             self.refresh(&mut lab).await?;
-            vec![lab.did(request.id, &request.ask, done)]
+            vec![lab.served_response(request.id, &request.ask, done)]
         } else {
             if lab.wants_snapshot(&request.ask) {
                 self.refresh(&mut lab).await?;
             }
             let work = move || {
-                let answers = lab.handle(request);
-                (answers, lab)
+                let responses = lab.handle(request);
+                (responses, lab)
             };
             // Rewinding far is slow, so run it off the async executor.
-            let (answers, again) = tokio::task::spawn_blocking(work).await.map_err(|_| Gone)?;
+            let (responses, again) =
+                tokio::task::spawn_blocking(work).await.map_err(|_| ThreadEnded)?;
             lab = again;
-            answers
+            responses
         };
         self.lab = Some(lab);
-        Ok(answers)
+        Ok(responses)
     }
 
-    async fn refresh(&self, lab: &mut Lab) -> Result<(), Gone> {
-        let now = self.control.look().await?;
+    async fn refresh(&self, lab: &mut Lab) -> Result<(), ThreadEnded> {
+        let now = self.control.snapshot().await?;
         let served = served(&now);
         lab.refresh(now.session, served);
         Ok(())
@@ -75,17 +79,18 @@ impl Watcher {
 
     /// Forwards a request to the served cluster. The inner result holds the output or the reason
     /// for a refusal.
-    async fn pass_on(&self, ask: &Ask) -> Result<Result<Vec<String>, String>, Gone> {
+    async fn forward(&self, ask: &RequestKind) -> Result<Result<Vec<String>, String>, ThreadEnded> {
         match ask {
-            Ask::Do { line } => {
+            RequestKind::Do { line } => {
                 let done = self.control.perform(line.clone()).await?;
                 Ok(done.map_err(|refused| format!("{}; {}", refused.error, refused.help)))
             }
-            Ask::Clock { speed_percent, paused } => {
+            RequestKind::Clock { speed_percent, paused } => {
                 if speed_percent.is_some_and(|percent| !is_speed(percent)) {
                     return Ok(Err("choose a speed from 0.1 to 1000".to_owned()));
                 }
-                let flow = paused.map(|paused| if paused { Flow::Paused } else { Flow::Running });
+                let flow = paused
+                    .map(|paused| if paused { ClockState::Paused } else { ClockState::Running });
                 let change = ClockChange { flow, speed_percent: *speed_percent };
                 self.control.set_clock(change).await?;
                 Ok(Ok(Vec::new()))
@@ -95,11 +100,11 @@ impl Watcher {
     }
 }
 
-fn served(now: &Snapshot) -> Served {
-    Served {
+fn served(now: &Snapshot) -> ServedStatus {
+    ServedStatus {
         clock: match now.status.flow {
-            Flow::Running => Clock::Running,
-            Flow::Paused => Clock::Paused,
+            ClockState::Running => Clock::Running,
+            ClockState::Paused => Clock::Paused,
         },
         speed_percent: now.status.speed_percent,
         clients: u32::try_from(now.status.clients).unwrap_or(u32::MAX),
@@ -108,25 +113,31 @@ fn served(now: &Snapshot) -> Served {
 
 /// An encoded request or response: JSON for third-party clients, or postcard for the web app, which
 /// is of the same build.
-pub enum Words {
+pub enum WireMessage {
     Json(String),
     Bytes(Vec<u8>),
 }
 
-impl Words {
-    fn read(&self) -> Result<Request, String> {
+impl WireMessage {
+    fn decode(&self) -> Result<Request, String> {
         match self {
-            Words::Json(text) => serde_json::from_str(text).map_err(|error| error.to_string()),
-            Words::Bytes(bytes) => postcard::from_bytes(bytes).map_err(|error| error.to_string()),
+            WireMessage::Json(text) => {
+                serde_json::from_str(text).map_err(|error| error.to_string())
+            }
+            WireMessage::Bytes(bytes) => {
+                postcard::from_bytes(bytes).map_err(|error| error.to_string())
+            }
         }
     }
 
     /// Encodes a response in the same format as `self`.
-    fn like(&self, answer: &Response) -> Words {
+    fn encode_like(&self, answer: &Response) -> WireMessage {
         const PLAIN: &str = "a response is plain data";
         match self {
-            Words::Json(_) => Words::Json(serde_json::to_string(answer).expect(PLAIN)),
-            Words::Bytes(_) => Words::Bytes(postcard::to_allocvec(answer).expect(PLAIN)),
+            WireMessage::Json(_) => WireMessage::Json(serde_json::to_string(answer).expect(PLAIN)),
+            WireMessage::Bytes(_) => {
+                WireMessage::Bytes(postcard::to_allocvec(answer).expect(PLAIN))
+            }
         }
     }
 }

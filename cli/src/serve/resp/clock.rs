@@ -8,10 +8,10 @@
 
 use std::time::{Duration, Instant};
 
-use hashslot_core::base::{Span, Time};
+use hashslot_core::base::{SimDuration, Time};
 
 /// The lag, in wall-clock time, beyond which the clock is set back.
-const BEHIND_MAX: Duration = Duration::from_secs(60);
+const LAG_MAX: Duration = Duration::from_secs(60);
 /// The range of non-zero speeds, in percent of real time.
 pub const SPEED_PERCENT: std::ops::RangeInclusive<u32> = 10..=100_000;
 
@@ -30,7 +30,7 @@ pub fn speed_percent(times: f64) -> Result<u32, &'static str> {
 
 /// Whether the clock is running or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Flow {
+pub enum ClockState {
     Running,
     Paused,
 }
@@ -41,17 +41,17 @@ pub struct Clock {
     wall: Instant,
     world: Time,
     speed_percent: u32,
-    flow: Flow,
-    given_up: Span,
+    flow: ClockState,
+    given_up: SimDuration,
 }
 
 impl Clock {
     /// A running clock that shows `world` at `wall`.
     pub fn new(wall: Instant, world: Time, speed_percent: u32) -> Clock {
-        Clock { wall, world, speed_percent, flow: Flow::Running, given_up: Span::ZERO }
+        Clock { wall, world, speed_percent, flow: ClockState::Running, given_up: SimDuration::ZERO }
     }
 
-    pub fn flow(&self) -> Flow {
+    pub fn flow(&self) -> ClockState {
         self.flow
     }
 
@@ -60,15 +60,17 @@ impl Clock {
     }
 
     /// Returns the total simulated time skipped because the simulation could not keep up.
-    pub fn given_up(&self) -> Span {
+    pub fn given_up(&self) -> SimDuration {
         self.given_up
     }
 
     /// Returns the simulated time at the wall-clock instant `wall`.
     pub fn at(&self, wall: Instant) -> Time {
         match self.flow {
-            Flow::Paused => self.world,
-            Flow::Running => self.world + self.span(wall.saturating_duration_since(self.wall)),
+            ClockState::Paused => self.world,
+            ClockState::Running => {
+                self.world + self.to_simulated(wall.saturating_duration_since(self.wall))
+            }
         }
     }
 
@@ -76,12 +78,12 @@ impl Clock {
     /// speed 0.
     pub fn when(&self, world: Time) -> Option<Instant> {
         match (self.flow, self.speed_percent) {
-            (Flow::Paused, _) | (_, 0) => None,
-            (Flow::Running, _) => Some(self.wall + self.duration(world.since(self.world))),
+            (ClockState::Paused, _) | (_, 0) => None,
+            (ClockState::Running, _) => Some(self.wall + self.to_wall(world.since(self.world))),
         }
     }
 
-    pub fn set_flow(&mut self, wall: Instant, flow: Flow) {
+    pub fn set_flow(&mut self, wall: Instant, flow: ClockState) {
         self.anchor(wall, self.at(wall));
         self.flow = flow;
     }
@@ -108,20 +110,20 @@ impl Clock {
     /// time.
     pub fn give_up(&mut self, wall: Instant, world: Time) {
         let behind = self.at(wall).since(world);
-        if self.duration(behind) > BEHIND_MAX {
+        if self.to_wall(behind) > LAG_MAX {
             self.given_up = self.given_up + behind;
             self.anchor(wall, world);
         }
     }
 
     /// Converts a wall-clock duration to simulated time at the current speed.
-    fn span(&self, wall: Duration) -> Span {
+    fn to_simulated(&self, wall: Duration) -> SimDuration {
         let micros = wall.as_micros() * u128::from(self.speed_percent) / 100;
-        Span::from_micros(u64::try_from(micros).unwrap_or(u64::MAX))
+        SimDuration::from_micros(u64::try_from(micros).unwrap_or(u64::MAX))
     }
 
     /// Converts a simulated duration to wall-clock time, rounding up; zero at speed 0.
-    fn duration(&self, world: Span) -> Duration {
+    fn to_wall(&self, world: SimDuration) -> Duration {
         if self.speed_percent == 0 {
             return Duration::ZERO;
         }
@@ -160,10 +162,10 @@ mod tests {
     fn a_paused_clock_stands_and_goes_on_from_there() {
         let wall = Instant::now();
         let mut clock = Clock::new(wall, START, 100);
-        clock.set_flow(after(wall, 100), Flow::Paused);
+        clock.set_flow(after(wall, 100), ClockState::Paused);
         assert_eq!(clock.at(after(wall, 9_000)), Time::from_millis(5_100));
         assert_eq!(clock.when(Time::from_millis(6_000)), None);
-        clock.set_flow(after(wall, 9_000), Flow::Running);
+        clock.set_flow(after(wall, 9_000), ClockState::Running);
         assert_eq!(clock.at(after(wall, 9_001)), Time::from_millis(5_101));
     }
 
@@ -176,7 +178,7 @@ mod tests {
         clock.leap(after(wall, 9_000), Time::from_millis(6_000));
         clock.give_up(after(wall, 99_000), Time::from_millis(6_000));
         assert_eq!(clock.at(after(wall, 99_000)), Time::from_millis(6_000));
-        assert_eq!(clock.given_up(), Span::ZERO);
+        assert_eq!(clock.given_up(), SimDuration::ZERO);
     }
 
     #[test]
@@ -198,13 +200,13 @@ mod tests {
     }
 
     #[test]
-    fn who_is_too_far_behind_gives_it_up() {
+    fn excess_lag_is_skipped() {
         let wall = Instant::now();
         let mut clock = Clock::new(wall, START, 100);
         clock.give_up(after(wall, 59_000), START);
-        assert_eq!(clock.given_up(), Span::ZERO);
+        assert_eq!(clock.given_up(), SimDuration::ZERO);
         clock.give_up(after(wall, 61_000), START);
-        assert_eq!(clock.given_up(), Span::from_secs(61));
+        assert_eq!(clock.given_up(), SimDuration::from_secs(61));
         assert_eq!(clock.at(after(wall, 61_000)), START);
     }
 }

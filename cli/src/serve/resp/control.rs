@@ -7,11 +7,11 @@
 use hashslot_core::sim::session::Session;
 use tokio::sync::{mpsc, oneshot};
 
-use super::clock::Flow;
+use super::clock::ClockState;
 use super::status::{Refused, Status};
 
 /// The capacity of the command queue.
-const WAITING_MAX: usize = 64;
+const QUEUE_CAPACITY: usize = 64;
 
 /// A command to the simulation thread, with the channel for its response.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub enum Command {
 /// A change to the clock. A `None` field is left unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockChange {
-    pub flow: Option<Flow>,
+    pub flow: Option<ClockState>,
     pub speed_percent: Option<u32>,
 }
 
@@ -38,7 +38,7 @@ pub struct Snapshot {
 
 /// The error returned when the simulation thread has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gone;
+pub struct ThreadEnded;
 
 /// A handle to the simulation thread.
 #[derive(Clone, Debug)]
@@ -48,21 +48,21 @@ pub struct Control {
 
 impl Control {
     pub fn new() -> (Control, mpsc::Receiver<Command>) {
-        let (sender, receiver) = mpsc::channel(WAITING_MAX);
+        let (sender, receiver) = mpsc::channel(QUEUE_CAPACITY);
         (Control { sender }, receiver)
     }
 
-    pub async fn look(&self) -> Result<Snapshot, Gone> {
-        self.ask(Command::Look).await
+    pub async fn snapshot(&self) -> Result<Snapshot, ThreadEnded> {
+        self.request(Command::Look).await
     }
 
     /// Runs a script line on the served cluster and returns its output.
-    pub async fn perform(&self, line: String) -> Result<Result<Vec<String>, Refused>, Gone> {
-        self.ask(|answer| Command::Do(line, answer)).await
+    pub async fn perform(&self, line: String) -> Result<Result<Vec<String>, Refused>, ThreadEnded> {
+        self.request(|answer| Command::Do(line, answer)).await
     }
 
-    pub async fn set_clock(&self, change: ClockChange) -> Result<(), Gone> {
-        self.ask(|answer| Command::SetClock(change, answer)).await
+    pub async fn set_clock(&self, change: ClockChange) -> Result<(), ThreadEnded> {
+        self.request(|answer| Command::SetClock(change, answer)).await
     }
 
     /// Requests that the thread stop. Does nothing if it has already ended.
@@ -75,9 +75,12 @@ impl Control {
         self.sender.closed().await;
     }
 
-    async fn ask<T>(&self, command: impl FnOnce(oneshot::Sender<T>) -> Command) -> Result<T, Gone> {
+    async fn request<T>(
+        &self,
+        command: impl FnOnce(oneshot::Sender<T>) -> Command,
+    ) -> Result<T, ThreadEnded> {
         let (sender, receiver) = oneshot::channel();
-        self.sender.send(command(sender)).await.map_err(|_| Gone)?;
-        receiver.await.map_err(|_| Gone)
+        self.sender.send(command(sender)).await.map_err(|_| ThreadEnded)?;
+        receiver.await.map_err(|_| ThreadEnded)
     }
 }

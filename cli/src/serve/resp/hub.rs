@@ -14,33 +14,33 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use hashslot_core::base::{ConnId, Span, Time};
+use hashslot_core::base::{ConnId, SimDuration, Time};
 use hashslot_core::lab::perform;
 use hashslot_core::sim::session::Session;
 use hashslot_core::sim::step::{Line as StepLine, Port};
-use hashslot_core::sim::{News, Outside};
+use hashslot_core::sim::{ExternalInput, ExternalOutput};
 use tokio::sync::Notify;
 
-use super::clock::{Clock, Flow};
-use super::limits::{INPUT_BYTES_MAX, OUTPUT_BYTES_MAX, PEER_INPUT_BYTES_MAX, UNDER_WAY_BYTES_MAX};
-use super::mailbox::{Line, Mailbox, Reading};
+use super::clock::{Clock, ClockState};
+use super::limits::{IN_FLIGHT_BYTES_MAX, INPUT_BYTES_MAX, OUTPUT_BYTES_MAX, PEER_INPUT_BYTES_MAX};
+use super::mailbox::{ConnState, Mailbox, ReadState};
 use super::record::Record;
 use super::status::{Refused, Status};
 
 /// The simulated time that the world advances per slice while catching up.
-const SLICE: Span = Span::from_millis(20);
-const SLICES_WITHIN: Duration = Duration::from_millis(3);
+const SLICE: SimDuration = SimDuration::from_millis(20);
+const CATCH_UP_BUDGET: Duration = Duration::from_millis(3);
 /// Maximum simulated time that one script line may take.
-const LINE_TIME_MAX: Span = Span::from_secs(60);
+const LINE_TIME_MAX: SimDuration = SimDuration::from_secs(60);
 /// How long after a command the hub busy-polls for its reply, since timers fire about a millisecond
 /// late.
-const EAGER_FOR: Duration = Duration::from_millis(5);
+const BUSY_POLL_WINDOW: Duration = Duration::from_millis(5);
 /// An event due within this time is polled for instead of setting a timer.
-const EAGER_WITHIN: Duration = Duration::from_millis(1);
+const BUSY_POLL_HORIZON: Duration = Duration::from_millis(1);
 
 /// When the hub must next advance the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Next {
+pub enum NextWake {
     /// Immediately, after yielding to the client tasks.
     Now,
     At(Instant),
@@ -65,16 +65,16 @@ pub struct Hub {
     /// The number of accepted sockets.
     admitted: usize,
     waiting: Vec<Rc<Mailbox>>,
-    news: Vec<News>,
+    outputs: Vec<ExternalOutput>,
     record: Option<Record>,
     /// The total bytes queued in all mailboxes.
     output_bytes: usize,
     input_bytes: u64,
     /// Connections whose reads are suspended because too much of their input is in flight.
-    held: Vec<ConnId>,
+    throttled: Vec<ConnId>,
     /// The number of clients waiting for a reply.
-    asking: usize,
-    asked_at: Instant,
+    awaiting_reply: usize,
+    last_command_at: Instant,
     refused: u64,
     closed_for_output: u64,
     closed_for_input: u64,
@@ -107,13 +107,13 @@ impl Hub {
             conns_opened: 0,
             admitted: 0,
             waiting: Vec::new(),
-            news: Vec::new(),
+            outputs: Vec::new(),
             record,
             output_bytes: 0,
             input_bytes: 0,
-            held: Vec::new(),
-            asking: 0,
-            asked_at: Instant::now(),
+            throttled: Vec::new(),
+            awaiting_reply: 0,
+            last_command_at: Instant::now(),
             refused: 0,
             closed_for_output: 0,
             closed_for_input: 0,
@@ -132,8 +132,8 @@ impl Hub {
         self.admitted
     }
 
-    pub fn is_flowing(&self) -> bool {
-        self.clock.flow() == Flow::Running
+    pub fn is_running(&self) -> bool {
+        self.clock.flow() == ClockState::Running
     }
 
     pub fn is_sound(&self) -> bool {
@@ -155,13 +155,13 @@ impl Hub {
         self.waiting.push(mailbox);
     }
 
-    /// Opens the simulated connection for a socket; `host` is as in [`Outside::Open`]. Connection
+    /// Opens the simulated connection for a socket; `host` is as in [`ExternalInput::Open`]. Connection
     /// IDs are never reused.
     pub fn open(&mut self, mailbox: Rc<Mailbox>, to: Port, host: Option<IpAddr>) -> ConnId {
         let conn = ConnId(self.conns_opened);
         self.conns_opened += 1;
         self.peers.insert(conn, Peer { mailbox, unanswered: 0 });
-        self.bring(Outside::Open { conn, to, host });
+        self.inject(ExternalInput::Open { conn, to, host });
         conn
     }
 
@@ -169,14 +169,14 @@ impl Hub {
     pub fn send(&mut self, conn: ConnId, bytes: Bytes) {
         let Some(peer) = self.peers.get_mut(&conn) else { return };
         if peer.unanswered == 0 {
-            self.asking += 1;
+            self.awaiting_reply += 1;
         }
         peer.unanswered += bytes.len() as u64;
         self.input_bytes += bytes.len() as u64;
-        let is_much = peer.unanswered > UNDER_WAY_BYTES_MAX || self.input_bytes > INPUT_BYTES_MAX;
-        self.bring(Outside::Send { conn, bytes });
+        let is_much = peer.unanswered > IN_FLIGHT_BYTES_MAX || self.input_bytes > INPUT_BYTES_MAX;
+        self.inject(ExternalInput::Send { conn, bytes });
         if is_much {
-            self.measure(conn);
+            self.apply_backpressure(conn);
         }
     }
 
@@ -186,10 +186,11 @@ impl Hub {
         let Some((conn, peer)) = conn.and_then(|conn| self.peers.remove_entry(&conn)) else {
             return;
         };
-        self.settle_account(peer.unanswered);
+        self.mark_answered(peer.unanswered);
         self.output_bytes -= peer.mailbox.bytes();
-        if matches!(peer.mailbox.line(), Line::Up | Line::Opening | Line::Overflown) {
-            self.bring(Outside::Close { conn });
+        if matches!(peer.mailbox.state(), ConnState::Up | ConnState::Opening | ConnState::Overflown)
+        {
+            self.inject(ExternalInput::Close { conn });
         }
     }
 
@@ -200,7 +201,7 @@ impl Hub {
 
     /// Advances the world to the clock's time, or until its wall-clock budget is spent. Returns
     /// when to run next.
-    pub fn catch_up(&mut self) -> Next {
+    pub fn catch_up(&mut self) -> NextWake {
         let began = Instant::now();
         let mut wall = began;
         loop {
@@ -211,22 +212,22 @@ impl Hub {
             }
             self.pass_to(clock.min(now + SLICE));
             wall = Instant::now();
-            if wall.duration_since(began) > SLICES_WITHIN {
+            if wall.duration_since(began) > CATCH_UP_BUDGET {
                 self.clock.give_up(wall, self.session.now());
                 self.pace = Pace::Late;
-                return Next::Now;
+                return NextWake::Now;
             }
         }
     }
 
-    fn next(&self, wall: Instant) -> Next {
+    fn next(&self, wall: Instant) -> NextWake {
         let Some(at) = self.session.world().next_at().and_then(|next| self.clock.when(next)) else {
-            return Next::Never;
+            return NextWake::Never;
         };
-        let is_eager = self.asking > 0
-            && wall.saturating_duration_since(self.asked_at) < EAGER_FOR
-            && at.saturating_duration_since(wall) < EAGER_WITHIN;
-        if is_eager { Next::Now } else { Next::At(at) }
+        let is_eager = self.awaiting_reply > 0
+            && wall.saturating_duration_since(self.last_command_at) < BUSY_POLL_WINDOW
+            && at.saturating_duration_since(wall) < BUSY_POLL_HORIZON;
+        if is_eager { NextWake::Now } else { NextWake::At(at) }
     }
 
     /// Runs a script line and returns its output. Fails if the line does not parse or would take
@@ -242,17 +243,17 @@ impl Hub {
                 let help = "the clients would wait meanwhile: write at most 60s, or set the speed";
                 return Err(Refused::new(error, help.to_owned()));
             }
-            self.reach(self.moment(Instant::now()));
+            self.reach(self.input_time(Instant::now()));
         }
         let printed = self.busy(|session| perform(session, &line));
-        self.take_news();
+        self.drain_output();
         self.clock.leap(Instant::now(), self.session.now());
         self.changed.notify_one();
         Ok(printed)
     }
 
-    pub fn set_flow(&mut self, flow: Flow) {
-        self.reach(self.moment(Instant::now()));
+    pub fn set_flow(&mut self, flow: ClockState) {
+        self.reach(self.input_time(Instant::now()));
         self.clock.set_flow(Instant::now(), flow);
         self.wake_all();
     }
@@ -263,7 +264,7 @@ impl Hub {
     }
 
     /// Returns a clone of the session for observers.
-    pub fn copy(&self) -> Session {
+    pub fn snapshot(&self) -> Session {
         self.session.clone()
     }
 
@@ -294,7 +295,7 @@ impl Hub {
     }
 
     /// Appends the new inputs to the record.
-    pub fn keep_record(&mut self) {
+    pub fn flush_record(&mut self) {
         if let Some(record) = &mut self.record {
             record.catch_up(&self.session);
         }
@@ -302,28 +303,28 @@ impl Hub {
 
     /// Returns the simulated time for an input arriving now: the clock's time, but at most one
     /// slice ahead of the world.
-    fn moment(&self, wall: Instant) -> Time {
+    fn input_time(&self, wall: Instant) -> Time {
         let now = self.session.now();
         self.clock.at(wall).clamp(now, now + SLICE)
     }
 
     /// Injects an external input, first catching up if the world has been idle.
-    fn bring(&mut self, input: Outside) {
+    fn inject(&mut self, input: ExternalInput) {
         let wall = Instant::now();
         if self.pace == Pace::Kept && self.clock.at(wall) > self.session.now() + SLICE {
             self.catch_up();
         }
-        let at = self.moment(wall);
-        if matches!(input, Outside::Send { .. }) {
-            self.asked_at = wall;
+        let at = self.input_time(wall);
+        if matches!(input, ExternalInput::Send { .. }) {
+            self.last_command_at = wall;
         }
-        self.busy(|session| session.outside(at, input));
-        self.take_news();
+        self.busy(|session| session.apply_external(at, input));
+        self.drain_output();
     }
 
     fn pass_to(&mut self, at: Time) {
         self.busy(|session| session.pass_to(at));
-        self.take_news();
+        self.drain_output();
     }
 
     fn reach(&mut self, at: Time) {
@@ -340,54 +341,54 @@ impl Hub {
     }
 
     /// Moves the world's output for clients into their mailboxes.
-    fn take_news(&mut self) {
-        let mut news = std::mem::take(&mut self.news);
-        self.session.drain_news(&mut news);
+    fn drain_output(&mut self) {
+        let mut news = std::mem::take(&mut self.outputs);
+        self.session.drain_external_output(&mut news);
         for one in news.drain(..) {
             self.deliver(one);
         }
-        self.news = news;
+        self.outputs = news;
     }
 
-    fn deliver(&mut self, news: News) {
-        let (News::Up { conn }
-        | News::Refused { conn }
-        | News::Received { conn, .. }
-        | News::Closed { conn }) = news;
+    fn deliver(&mut self, news: ExternalOutput) {
+        let (ExternalOutput::Up { conn }
+        | ExternalOutput::Refused { conn }
+        | ExternalOutput::Received { conn, .. }
+        | ExternalOutput::Closed { conn }) = news;
         let Some(peer) = self.peers.get_mut(&conn) else { return };
         let mailbox = &peer.mailbox;
         match news {
-            News::Up { .. } => mailbox.set_line(Line::Up),
-            News::Refused { .. } => mailbox.set_line(Line::Refused),
-            News::Closed { .. } if mailbox.line() == Line::Overflown => {}
-            News::Closed { .. } => mailbox.set_line(Line::Closed),
-            News::Received { bytes, .. } => {
+            ExternalOutput::Up { .. } => mailbox.set_state(ConnState::Up),
+            ExternalOutput::Refused { .. } => mailbox.set_state(ConnState::Refused),
+            ExternalOutput::Closed { .. } if mailbox.state() == ConnState::Overflown => {}
+            ExternalOutput::Closed { .. } => mailbox.set_state(ConnState::Closed),
+            ExternalOutput::Received { bytes, .. } => {
                 let before = mailbox.bytes();
                 mailbox.put(bytes);
                 let answered = std::mem::take(&mut peer.unanswered);
                 if self.output_bytes - before + mailbox.bytes() > OUTPUT_BYTES_MAX {
-                    mailbox.give_up();
+                    mailbox.overflow();
                 }
                 self.output_bytes = self.output_bytes - before + mailbox.bytes();
-                if mailbox.line() == Line::Overflown {
+                if mailbox.state() == ConnState::Overflown {
                     self.closed_for_output += 1;
                 }
-                self.settle_account(answered);
+                self.mark_answered(answered);
             }
         }
     }
 
-    fn settle_account(&mut self, unanswered: u64) {
+    fn mark_answered(&mut self, unanswered: u64) {
         if unanswered > 0 {
-            self.asking -= 1;
+            self.awaiting_reply -= 1;
             self.input_bytes -= unanswered;
         }
     }
 
     /// Applies input backpressure to a client with much unanswered input: suspends reading while
     /// much is in flight, and closes it if one command, or all input together, is too large.
-    fn measure(&mut self, conn: ConnId) {
-        let held = self.session.world().held_of_outside(conn);
+    fn apply_backpressure(&mut self, conn: ConnId) {
+        let held = self.session.world().input_backlog(conn);
         let Some(peer) = self.peers.get_mut(&conn) else { return };
         if peer.unanswered == 0 {
             return;
@@ -398,20 +399,20 @@ impl Hub {
         if held.unused > PEER_INPUT_BYTES_MAX || self.input_bytes > INPUT_BYTES_MAX {
             self.closed_for_input += 1;
             self.output_bytes -= peer.mailbox.bytes();
-            peer.mailbox.give_up();
-        } else if held.under_way > UNDER_WAY_BYTES_MAX {
-            peer.mailbox.set_reading(Reading::Held);
-            self.held.push(conn);
+            peer.mailbox.overflow();
+        } else if held.under_way > IN_FLIGHT_BYTES_MAX {
+            peer.mailbox.set_reading(ReadState::Held);
+            self.throttled.push(conn);
         }
     }
 
     /// Resumes reading from the clients whose input is no longer in flight.
     pub fn release(&mut self) {
-        for conn in std::mem::take(&mut self.held) {
+        for conn in std::mem::take(&mut self.throttled) {
             if let Some(peer) = self.peers.get(&conn) {
-                peer.mailbox.set_reading(Reading::Freely);
+                peer.mailbox.set_reading(ReadState::Freely);
             }
-            self.measure(conn);
+            self.apply_backpressure(conn);
         }
     }
 
@@ -430,10 +431,10 @@ mod tests {
 
     /// Tries several times, because the test may not be scheduled in time.
     #[test]
-    fn what_comes_finds_a_world_that_slept_in_the_present() {
+    fn input_first_catches_up_an_idle_world() {
         const SLEPT: Duration = Duration::from_millis(80);
         let session = Session::new(Setup { masters: 1, replicas: 0, ..Setup::default() });
-        let slept = session.now() + Span::from_micros(SLEPT.as_micros() as u64);
+        let slept = session.now() + SimDuration::from_micros(SLEPT.as_micros() as u64);
         let port = Port::new(7000).expect("it is a port");
         let is_present = |_| {
             let clock = Clock::new(Instant::now() - SLEPT, session.now(), 100);

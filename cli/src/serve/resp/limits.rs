@@ -14,7 +14,7 @@ pub const OUTPUT_BYTES_MAX: usize = 256 << 20;
 /// Maximum size of one client's unfinished command; beyond it, the connection is closed.
 pub const PEER_INPUT_BYTES_MAX: u64 = 64 << 20;
 /// Maximum input of one client in flight to its node; beyond it, reading is suspended.
-pub const UNDER_WAY_BYTES_MAX: u64 = 4 << 20;
+pub const IN_FLIGHT_BYTES_MAX: u64 = 4 << 20;
 /// Maximum unprocessed input of all clients; beyond it, a client that sends more is closed.
 pub const INPUT_BYTES_MAX: u64 = 256 << 20;
 /// The size of one socket read, which becomes one input of the world.

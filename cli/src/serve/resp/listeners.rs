@@ -25,22 +25,22 @@ use tokio_rustls::TlsAcceptor;
 use super::hub::Hub;
 use super::limits::{BACKLOG, KEEPALIVE_SECONDS, TOO_MANY, peers_max};
 use super::peer::{Buffer, Peer};
-use super::transport::Wire;
+use super::transport::ClientTransport;
 
 /// The pause after a failed `accept`, which usually means that file descriptors are exhausted.
-const REST: Duration = Duration::from_millis(50);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 /// The state of a node's listener.
-enum Door {
+enum ListenerState {
     Open(JoinHandle<()>),
-    Shut,
+    Closed,
     /// The listener should be open, but binding failed with this error.
-    Lost(String),
+    BindFailed(String),
 }
 
 /// The addresses and TLS settings of the node listeners.
 #[derive(Clone)]
-pub struct Whereabouts {
+pub struct ListenConfig {
     /// The address that the listeners bind to.
     pub bind: IpAddr,
     /// The node address announced to all clients, if one was configured.
@@ -49,7 +49,7 @@ pub struct Whereabouts {
     pub tls: Option<TlsAcceptor>,
 }
 
-impl Whereabouts {
+impl ListenConfig {
     /// Returns the host to announce to this client in node addresses; `None` if it is the nodes'
     /// own 127.0.0.1.
     fn host_for(&self, socket: &TcpStream) -> Option<IpAddr> {
@@ -59,76 +59,84 @@ impl Whereabouts {
 }
 
 /// The listeners of all nodes.
-pub struct Doors {
-    place: Whereabouts,
+pub struct Listeners {
+    config: ListenConfig,
     hub: Rc<RefCell<Hub>>,
     buffer: Buffer,
-    doors: BTreeMap<u16, Door>,
+    by_port: BTreeMap<u16, ListenerState>,
 }
 
-impl Doors {
+impl Listeners {
     /// Starts accepting on the already bound listeners of a new cluster.
     pub fn new(
-        place: Whereabouts,
+        config: ListenConfig,
         hub: Rc<RefCell<Hub>>,
         buffer: Buffer,
         listeners: Vec<(Port, TcpListener)>,
-    ) -> io::Result<Doors> {
-        let mut doors = Doors { place, hub, buffer, doors: BTreeMap::new() };
+    ) -> io::Result<Listeners> {
+        let mut this = Listeners { config, hub, buffer, by_port: BTreeMap::new() };
         for (port, listener) in listeners {
-            let door = doors.open(port, listener)?;
-            doors.doors.insert(port.number(), door);
+            let state = this.open(port, listener)?;
+            this.by_port.insert(port.number(), state);
         }
-        Ok(doors)
+        Ok(this)
     }
 
     /// Opens and closes listeners to match the process state of each node.
-    pub fn tend(&mut self) {
-        let wanted = self.wanted();
+    pub fn reconcile(&mut self) {
+        let wanted = self.pending_changes();
         for (port, is_open) in wanted {
-            let door = self.doors.get(&port.number()).unwrap_or(&Door::Shut);
-            match (door, is_open) {
-                (Door::Open(_), true) | (Door::Shut, false) => {}
-                (Door::Open(task), false) => {
+            let state = self.by_port.get(&port.number()).unwrap_or(&ListenerState::Closed);
+            match (state, is_open) {
+                (ListenerState::Open(_), true) | (ListenerState::Closed, false) => {}
+                (ListenerState::Open(task), false) => {
                     task.abort();
-                    self.doors.insert(port.number(), Door::Shut);
+                    self.by_port.insert(port.number(), ListenerState::Closed);
                 }
-                (Door::Lost(_), false) => {
-                    self.doors.insert(port.number(), Door::Shut);
+                (ListenerState::BindFailed(_), false) => {
+                    self.by_port.insert(port.number(), ListenerState::Closed);
                 }
-                (Door::Shut | Door::Lost(_), true) => {
-                    let opened = listen(self.place.bind, port.number())
+                (ListenerState::Closed | ListenerState::BindFailed(_), true) => {
+                    let opened = listen(self.config.bind, port.number())
                         .and_then(|listener| self.open(port, listener))
-                        .unwrap_or_else(|error| Door::Lost(error.to_string()));
-                    self.doors.insert(port.number(), opened);
+                        .unwrap_or_else(|error| ListenerState::BindFailed(error.to_string()));
+                    self.by_port.insert(port.number(), opened);
                 }
             }
         }
     }
 
     /// Returns a message for each port that should be open but could not be bound.
-    pub fn troubles(&self) -> Vec<String> {
-        let lost = |(port, door): (&u16, &Door)| match door {
-            Door::Lost(why) => Some(format!("port {port} cannot be opened again: {why}")),
-            Door::Open(_) | Door::Shut => None,
+    pub fn errors(&self) -> Vec<String> {
+        let lost = |(port, state): (&u16, &ListenerState)| match state {
+            ListenerState::BindFailed(why) => {
+                Some(format!("port {port} cannot be opened again: {why}"))
+            }
+            ListenerState::Open(_) | ListenerState::Closed => None,
         };
-        self.doors.iter().filter_map(lost).collect()
+        self.by_port.iter().filter_map(lost).collect()
     }
 
-    fn wanted(&self) -> Vec<(Port, bool)> {
+    fn pending_changes(&self) -> Vec<(Port, bool)> {
         let hub = self.hub.borrow();
         let world = hub.session().world();
         let paths = world.network().paths();
         let has_process = |actor| paths.host(actor).state != HostState::NoProcess;
         let wanted = world.servers().map(|(actor, port, _)| (port, has_process(actor)));
-        let is_open = |port: Port| matches!(self.doors.get(&port.number()), Some(Door::Open(_)));
+        let is_open =
+            |port: Port| matches!(self.by_port.get(&port.number()), Some(ListenerState::Open(_)));
         wanted.filter(|&(port, wanted)| wanted != is_open(port)).collect()
     }
 
-    fn open(&self, port: Port, listener: TcpListener) -> io::Result<Door> {
+    fn open(&self, port: Port, listener: TcpListener) -> io::Result<ListenerState> {
         let listener = tokio::net::TcpListener::from_std(listener)?;
         let (hub, buffer) = (self.hub.clone(), self.buffer.clone());
-        Ok(Door::Open(spawn_local(accept(listener, (port, self.place.clone()), hub, buffer))))
+        Ok(ListenerState::Open(spawn_local(accept(
+            listener,
+            (port, self.config.clone()),
+            hub,
+            buffer,
+        ))))
     }
 }
 
@@ -151,7 +159,7 @@ pub fn listen(bind: IpAddr, port: u16) -> io::Result<TcpListener> {
 /// Accepts clients until the task is aborted.
 async fn accept(
     listener: tokio::net::TcpListener,
-    (port, place): (Port, Whereabouts),
+    (port, config): (Port, ListenConfig),
     hub: Rc<RefCell<Hub>>,
     buffer: Buffer,
 ) {
@@ -159,21 +167,21 @@ async fn accept(
         match listener.accept().await {
             Ok((socket, _)) if hub.borrow().admitted() >= peers_max() => {
                 hub.borrow_mut().count_refused();
-                turn_away(socket).await;
+                reject(socket).await;
             }
             Ok((socket, _)) => {
                 // Best effort: without TCP_NODELAY, replies are only slower.
                 let _ = socket.set_nodelay(true);
-                let host = place.host_for(&socket);
-                let wire = Wire::new(socket, place.tls.as_ref());
-                spawn_local(Peer::new(wire, (port, host), hub.clone(), buffer.clone()));
+                let host = config.host_for(&socket);
+                let transport = ClientTransport::new(socket, config.tls.as_ref());
+                spawn_local(Peer::new(transport, (port, host), hub.clone(), buffer.clone()));
             }
-            Err(_) => tokio::time::sleep(REST).await,
+            Err(_) => tokio::time::sleep(ACCEPT_BACKOFF).await,
         }
     }
 }
 
-async fn turn_away(mut socket: TcpStream) {
+async fn reject(mut socket: TcpStream) {
     // A new socket has buffer space for this; the client may already be gone.
     let _ = socket.write_all(TOO_MANY).await;
 }

@@ -17,7 +17,7 @@ const SLICES: usize = 64;
 
 /// The state of a client's simulated connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Line {
+pub enum ConnState {
     Opening,
     Up,
     Refused,
@@ -29,7 +29,7 @@ pub enum Line {
 
 /// Whether the socket is being read (input backpressure).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reading {
+pub enum ReadState {
     Freely,
     /// Reading is suspended, because much earlier input is still in flight.
     Held,
@@ -38,8 +38,8 @@ pub enum Reading {
 /// The output queue and connection state of one client.
 #[derive(Debug)]
 pub struct Mailbox {
-    line: Cell<Line>,
-    reading: Cell<Reading>,
+    state: Cell<ConnState>,
+    reading: Cell<ReadState>,
     queue: RefCell<VecDeque<Bytes>>,
     bytes: Cell<usize>,
     waker: RefCell<Option<Waker>>,
@@ -49,8 +49,8 @@ pub struct Mailbox {
 impl Mailbox {
     pub fn new() -> Mailbox {
         Mailbox {
-            line: Cell::new(Line::Opening),
-            reading: Cell::new(Reading::Freely),
+            state: Cell::new(ConnState::Opening),
+            reading: Cell::new(ReadState::Freely),
             queue: RefCell::default(),
             bytes: Cell::new(0),
             waker: RefCell::default(),
@@ -58,20 +58,20 @@ impl Mailbox {
         }
     }
 
-    pub fn line(&self) -> Line {
-        self.line.get()
+    pub fn state(&self) -> ConnState {
+        self.state.get()
     }
 
-    pub fn set_line(&self, line: Line) {
-        self.line.set(line);
+    pub fn set_state(&self, state: ConnState) {
+        self.state.set(state);
         self.wake();
     }
 
-    pub fn reading(&self) -> Reading {
+    pub fn reading(&self) -> ReadState {
         self.reading.get()
     }
 
-    pub fn set_reading(&self, reading: Reading) {
+    pub fn set_reading(&self, reading: ReadState) {
         self.reading.set(reading);
         self.wake();
     }
@@ -83,22 +83,22 @@ impl Mailbox {
 
     /// Queues a chunk. If that would exceed the client's output limit, discards the queue and marks
     /// the connection for closing.
-    pub fn put(&self, piece: Bytes) {
-        let bytes = self.bytes.get() + piece.len();
+    pub fn put(&self, chunk: Bytes) {
+        let bytes = self.bytes.get() + chunk.len();
         if bytes > PEER_OUTPUT_BYTES_MAX {
-            self.give_up();
+            self.overflow();
             return;
         }
         self.bytes.set(bytes);
-        self.queue.borrow_mut().push_back(piece);
+        self.queue.borrow_mut().push_back(chunk);
         self.wake();
     }
 
     /// Discards the queued output and marks the connection for closing.
-    pub fn give_up(&self) {
+    pub fn overflow(&self) {
         self.queue.borrow_mut().clear();
         self.bytes.set(0);
-        self.set_line(Line::Overflown);
+        self.set_state(ConnState::Overflown);
     }
 
     /// Writes queued output with one vectored call to `socket`. Returns the number of bytes
@@ -113,20 +113,20 @@ impl Mailbox {
         }
         let mut slices = [IoSlice::new(&[]); SLICES];
         let mut count = 0;
-        for (slice, piece) in slices.iter_mut().zip(queue.iter()) {
-            *slice = IoSlice::new(piece);
+        for (slice, chunk) in slices.iter_mut().zip(queue.iter()) {
+            *slice = IoSlice::new(chunk);
             count += 1;
         }
         let taken = socket(&slices[..count])?;
         self.bytes.set(self.bytes.get() - taken);
         let mut left = taken;
         while left > 0
-            && let Some(piece) = queue.front_mut()
+            && let Some(chunk) = queue.front_mut()
         {
-            let gone = left.min(piece.len());
+            let gone = left.min(chunk.len());
             left -= gone;
-            piece.advance(gone);
-            if piece.is_empty() {
+            chunk.advance(gone);
+            if chunk.is_empty() {
                 queue.pop_front();
             }
         }
@@ -139,12 +139,12 @@ impl Mailbox {
         queue: &mut VecDeque<Bytes>,
         mut socket: impl FnMut(&[IoSlice<'_>]) -> std::io::Result<usize>,
     ) -> std::io::Result<usize> {
-        let Some(piece) = queue.front_mut() else { return Ok(0) };
-        let taken = socket(&[IoSlice::new(piece)])?;
+        let Some(chunk) = queue.front_mut() else { return Ok(0) };
+        let taken = socket(&[IoSlice::new(chunk)])?;
         self.bytes.set(self.bytes.get() - taken);
-        match taken == piece.len() {
+        match taken == chunk.len() {
             true => drop(queue.pop_front()),
-            false => piece.advance(taken),
+            false => chunk.advance(taken),
         }
         Ok(taken)
     }
@@ -179,8 +179,8 @@ mod tests {
     #[test]
     fn pieces_leave_in_order_however_little_the_socket_takes() {
         let mailbox = Mailbox::new();
-        for piece in ["one", "two", "three"] {
-            mailbox.put(Bytes::from_static(piece.as_bytes()));
+        for chunk in ["one", "two", "three"] {
+            mailbox.put(Bytes::from_static(chunk.as_bytes()));
         }
         let mut left = Vec::new();
         while mailbox.bytes() > 0 {
@@ -196,13 +196,13 @@ mod tests {
     }
 
     #[test]
-    fn who_reads_too_slowly_is_given_up() {
+    fn a_slow_reader_is_disconnected() {
         let mailbox = Mailbox::new();
-        let piece = Bytes::from(vec![0; PEER_OUTPUT_BYTES_MAX / 2]);
-        mailbox.put(piece.clone());
-        mailbox.put(piece.clone());
-        assert_ne!(mailbox.line(), Line::Overflown);
-        mailbox.put(piece);
-        assert_eq!((mailbox.line(), mailbox.bytes()), (Line::Overflown, 0));
+        let chunk = Bytes::from(vec![0; PEER_OUTPUT_BYTES_MAX / 2]);
+        mailbox.put(chunk.clone());
+        mailbox.put(chunk.clone());
+        assert_ne!(mailbox.state(), ConnState::Overflown);
+        mailbox.put(chunk);
+        assert_eq!((mailbox.state(), mailbox.bytes()), (ConnState::Overflown, 0));
     }
 }

@@ -23,15 +23,15 @@ use hashslot_core::sim::step::Port;
 use tokio::io::ReadBuf;
 
 use super::hub::Hub;
-use super::mailbox::{Line, Mailbox, Reading};
-use super::transport::Wire;
+use super::mailbox::{ConnState, Mailbox, ReadState};
+use super::transport::ClientTransport;
 
 /// The read buffer shared by all clients.
 pub type Buffer = Rc<RefCell<Vec<u8>>>;
 
 /// The future that serves one client connection.
 pub struct Peer {
-    wire: Wire,
+    transport: ClientTransport,
     hub: Rc<RefCell<Hub>>,
     buffer: Buffer,
     mailbox: Rc<Mailbox>,
@@ -44,37 +44,37 @@ pub struct Peer {
 
 impl Peer {
     pub fn new(
-        wire: Wire,
+        transport: ClientTransport,
         (to, host): (Port, Option<IpAddr>),
         hub: Rc<RefCell<Hub>>,
         buffer: Buffer,
     ) -> Peer {
         hub.borrow_mut().admit();
         let mailbox = Rc::new(Mailbox::new());
-        Peer { wire, hub, buffer, mailbox, to, host, conn: None }
+        Peer { transport, hub, buffer, mailbox, to, host, conn: None }
     }
 
     /// Writes queued output and reads at most once. Ready when the connection has ended.
     fn turn(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        ready!(self.wire.greet(context))?;
+        ready!(self.transport.poll_handshake(context))?;
         loop {
             let is_sent = self.write(context)?.is_ready();
-            match self.mailbox.line() {
-                Line::Refused | Line::Overflown => return Poll::Ready(self.reset()),
-                Line::Closed if is_sent => return Poll::Ready(Ok(())),
-                Line::Closed => return Poll::Pending,
-                Line::Opening if self.conn.is_some() => return Poll::Pending,
-                Line::Opening => {
+            match self.mailbox.state() {
+                ConnState::Refused | ConnState::Overflown => return Poll::Ready(self.reset()),
+                ConnState::Closed if is_sent => return Poll::Ready(Ok(())),
+                ConnState::Closed => return Poll::Pending,
+                ConnState::Opening if self.conn.is_some() => return Poll::Pending,
+                ConnState::Opening => {
                     let mut hub = self.hub.borrow_mut();
-                    if !hub.is_flowing() {
+                    if !hub.is_running() {
                         hub.wait(self.mailbox.clone());
                         return Poll::Pending;
                     }
                     self.conn = Some(hub.open(self.mailbox.clone(), self.to, self.host));
                 }
-                Line::Up if self.mailbox.reading() == Reading::Held => return Poll::Pending,
-                Line::Up if !self.hub.borrow().is_flowing() => return Poll::Pending,
-                Line::Up => match self.read(context)? {
+                ConnState::Up if self.mailbox.reading() == ReadState::Held => return Poll::Pending,
+                ConnState::Up if !self.hub.borrow().is_running() => return Poll::Pending,
+                ConnState::Up => match self.read(context)? {
                     Poll::Ready(true) => break,
                     Poll::Ready(false) => return Poll::Ready(Ok(())),
                     Poll::Pending => return Poll::Pending,
@@ -90,7 +90,7 @@ impl Peer {
     fn read(&mut self, context: &mut Context<'_>) -> io::Result<Poll<bool>> {
         let mut buffer = self.buffer.borrow_mut();
         let mut into = ReadBuf::new(&mut buffer);
-        match self.wire.read(context, &mut into)? {
+        match self.transport.read(context, &mut into)? {
             Poll::Pending => Ok(Poll::Pending),
             Poll::Ready(()) if into.filled().is_empty() => Ok(Poll::Ready(false)),
             Poll::Ready(()) => {
@@ -106,8 +106,8 @@ impl Peer {
     /// Writes queued output until the socket would block. Ready when everything is flushed.
     fn write(&mut self, context: &mut Context<'_>) -> io::Result<Poll<()>> {
         while self.mailbox.bytes() > 0 {
-            let wire = &mut self.wire;
-            match self.mailbox.write(|slices| wire.write(context, slices)) {
+            let transport = &mut self.transport;
+            match self.mailbox.write(|slices| transport.write(context, slices)) {
                 Ok(0) => return Err(io::ErrorKind::WriteZero.into()),
                 Ok(taken) => self.hub.borrow_mut().sent(taken),
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
@@ -116,7 +116,7 @@ impl Peer {
                 Err(error) => return Err(error),
             }
         }
-        match self.wire.flush(context) {
+        match self.transport.flush(context) {
             Poll::Ready(flushed) => flushed.map(Poll::Ready),
             Poll::Pending => Ok(Poll::Pending),
         }
@@ -124,7 +124,7 @@ impl Peer {
 
     /// Makes closing the socket send a TCP reset, discarding unsent data.
     fn reset(&mut self) -> io::Result<()> {
-        match self.wire.socket() {
+        match self.transport.socket() {
             Some(socket) => socket2::SockRef::from(socket).set_linger(Some(Duration::ZERO)),
             None => Ok(()),
         }

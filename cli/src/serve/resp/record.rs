@@ -8,9 +8,9 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::Level;
-use hashslot_core::sim::session::{Budget, Loader, Progress, Scribe, Session};
+use hashslot_core::sim::session::{Budget, Loader, Progress, RunRecorder, Session};
 
 use super::redact::Redactor;
 use super::status::RecordStatus;
@@ -23,7 +23,7 @@ use crate::file::set_aside;
 pub struct Record {
     path: PathBuf,
     file: File,
-    scribe: Option<Scribe>,
+    writer: Option<RunRecorder>,
     /// The write buffer, reused between flushes.
     text: String,
     bytes: u64,
@@ -51,21 +51,21 @@ impl Record {
              password of the nodes is replaced; other secrets are not"
         );
         let (text, redactor) = (String::new(), Redactor::default());
-        let (scribe, failed) = (None, None);
-        Ok(Record { path, file, scribe, text, bytes: 0, redactor, is_redacted: false, failed })
+        let (writer, failed) = (None, None);
+        Ok(Record { path, file, writer, text, bytes: 0, redactor, is_redacted: false, failed })
     }
 
     /// Writes the header, before the first input.
     pub fn begin(&mut self, session: &Session) {
         self.redactor = Redactor::of(&session.setup().config);
-        self.scribe = Some(Scribe::new(session, &mut self.text));
+        self.writer = Some(RunRecorder::new(session, &mut self.text));
         self.write();
     }
 
     /// Appends the inputs since the last call.
     pub fn catch_up(&mut self, session: &Session) {
-        let Some(scribe) = &mut self.scribe else { return };
-        if let Err(forgotten) = scribe.catch_up(session, &mut self.text) {
+        let Some(writer) = &mut self.writer else { return };
+        if let Err(forgotten) = writer.catch_up(session, &mut self.text) {
             self.fail(forgotten.to_string());
         }
         self.write();
@@ -73,8 +73,8 @@ impl Record {
 
     /// Writes the last line, with the digest, and syncs the file.
     pub fn end(mut self, session: &Session) -> io::Result<()> {
-        let Some(scribe) = self.scribe.take() else { return Ok(()) };
-        if let Err(forgotten) = scribe.finish(session, &mut self.text) {
+        let Some(writer) = self.writer.take() else { return Ok(()) };
+        if let Err(forgotten) = writer.finish(session, &mut self.text) {
             self.fail(forgotten.to_string());
         }
         let last = self.text.split_off(self.text.rfind("end digest=").unwrap_or(self.text.len()));
@@ -109,7 +109,7 @@ impl Record {
 
     fn fail(&mut self, why: String) {
         self.failed.get_or_insert(why);
-        self.scribe = None;
+        self.writer = None;
     }
 }
 
@@ -127,7 +127,7 @@ fn open_private(path: &Path) -> io::Result<File> {
 /// Replays a record to compute its digest.
 fn digest_of(path: &Path) -> io::Result<u64> {
     let text = fs::read_to_string(path)?;
-    let loader = Loader::new(&text, Level::Off, Budget::default(), |_| Span::MAX);
+    let loader = Loader::new(&text, Level::Off, Budget::default(), |_| SimDuration::MAX);
     let mut loader = loader.map_err(io::Error::other)?;
     while let Progress::Left(_) = loader.play_some().map_err(io::Error::other)? {}
     Ok(loader.session().digest())

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args, ValueEnum, ValueHint};
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::node::{Switch, Version};
 use hashslot_core::sim::bootstrap::sentinels::COUNT_MAX;
 use hashslot_core::sim::network::paths::Delay;
@@ -23,12 +23,13 @@ use crate::node_settings::NodeSettings;
 use crate::{overwritten, profile};
 
 /// The packet delay between two processes on one machine.
-const LOOPBACK: Delay = Delay { latency: Span::from_micros(50), jitter: Span::from_micros(50) };
+const LOOPBACK: Delay =
+    Delay { latency: SimDuration::from_micros(50), jitter: SimDuration::from_micros(50) };
 /// Maximum number of nodes in a served cluster.
 const NODES_MAX: u32 = 1_000;
 const EMPTY_NODES: u16 = 6;
 const FIRST_PORT: u16 = 7000;
-const NODE_TIMEOUT: Span = Span::from_secs(5);
+const NODE_TIMEOUT: SimDuration = SimDuration::from_secs(5);
 
 /// The options that belong to `--redis`.
 #[derive(Clone, Debug, Args)]
@@ -77,7 +78,7 @@ pub struct RedisArgs {
     first_port: Option<u16>,
     /// cluster-node-timeout of every node, as in 5s or 1500ms [default: 5s]
     #[arg(long, value_name = "SPAN", requires = "redis")]
-    node_timeout: Option<Span>,
+    node_timeout: Option<SimDuration>,
     /// The seed for everything random [default: a new one each time, which is printed; with
     /// --ready-json always 1]
     #[arg(long, value_name = "N", requires = "redis")]
@@ -88,10 +89,10 @@ pub struct RedisArgs {
     pub speed: u32,
     /// How long packets take from real clients to nodes, and back
     #[arg(long, value_name = "SPAN", requires = "redis")]
-    latency: Option<Span>,
+    latency: Option<SimDuration>,
     /// A random extra delay, at most this long
     #[arg(long, value_name = "SPAN", requires = "latency")]
-    jitter: Option<Span>,
+    jitter: Option<SimDuration>,
     /// How much of what happens is kept for the page
     #[arg(long, value_enum, default_value_t = Trace::Full, requires = "redis")]
     trace: Trace,
@@ -148,7 +149,7 @@ impl RedisArgs {
     /// Returns the packet delay between real clients and nodes, if `--latency` is given.
     pub fn client_delay(&self) -> Option<Delay> {
         let latency = self.latency?;
-        Some(Delay { latency, jitter: self.jitter.unwrap_or(Span::ZERO) })
+        Some(Delay { latency, jitter: self.jitter.unwrap_or(SimDuration::ZERO) })
     }
 
     /// Rejects options that set the same setting twice, or that use one file as both input and
@@ -254,7 +255,7 @@ impl RedisArgs {
             masters,
             replicas,
             empty,
-            seed: self.seed.unwrap_or_else(|| if self.ready_json { 1 } else { any_seed() }),
+            seed: self.seed.unwrap_or_else(|| if self.ready_json { 1 } else { random_seed() }),
             delay: LOOPBACK,
             ..Setup::default()
         }
@@ -286,7 +287,7 @@ impl RedisArgs {
 }
 
 /// Returns a random seed that is short enough to retype.
-fn any_seed() -> u64 {
+fn random_seed() -> u64 {
     RandomState::new().build_hasher().finish() % 1_000_000
 }
 

@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::thread::JoinHandle;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
-use hashslot_core::base::{Span, Time};
+use hashslot_core::base::{SimDuration, Time};
 use hashslot_core::sim::session::{Budget, Session};
 use hashslot_core::sim::step::{Line, Port};
 use hashslot_core::sim::{Setup, World};
@@ -15,10 +15,10 @@ use hashslot_core::sim::{Setup, World};
 use super::clock::Clock;
 use super::control::Control;
 use super::limits;
-use super::listeners::{Whereabouts, listen};
+use super::listeners::{ListenConfig, listen};
 use super::record::Record;
 use super::settings::RedisArgs;
-use super::thread::{self, Plan};
+use super::thread::{self, ThreadInit};
 use crate::failure::Failure;
 
 /// The largest cluster that is formed an extra time to measure its formation time. The clocks of
@@ -62,10 +62,10 @@ pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     let shown = setup.epoch + session.now().since(Time::ZERO);
     let behind = wall_clock().since(shown);
     // At speed 0, ignore the wall clock, so that the same steps give the same run.
-    let ahead = if origin.is_some() && args.speed > 0 { behind } else { Span::ZERO };
+    let ahead = if origin.is_some() && args.speed > 0 { behind } else { SimDuration::ZERO };
     let clock = Clock::new(Instant::now(), session.now() + ahead, args.speed);
-    let place = Whereabouts { bind, announced: args.announced_ip(), tls };
-    let plan = Plan { session, clock, record, place, listeners };
+    let listen_config = ListenConfig { bind, announced: args.announced_ip(), tls };
+    let plan = ThreadInit { session, clock, record, place: listen_config, listeners };
     let (control, thread) = thread::start(plan)
         .map_err(|error| Failure::new(format!("the cluster cannot be served: {error}")))?;
     Ok(Served { control, thread, setup, secret })

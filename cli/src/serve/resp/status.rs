@@ -1,18 +1,18 @@
 //! Statistics of the server itself, which no view of the simulated world contains.
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 
-use super::clock::Flow;
+use super::clock::ClockState;
 
 /// The clock state and connection statistics of a served cluster.
 #[derive(Clone, Debug)]
 pub struct Status {
-    pub flow: Flow,
+    pub flow: ClockState,
     pub speed_percent: u32,
     /// How far the world lags behind the clock, in simulated time.
-    pub behind: Span,
+    pub behind: SimDuration,
     /// The total simulated time skipped because the simulation could not keep up.
-    pub given_up: Span,
+    pub given_up: SimDuration,
     /// The number of real clients that are currently connected.
     pub clients: usize,
     pub opened: u64,

@@ -15,66 +15,66 @@ use tokio::time::{sleep, sleep_until};
 
 use super::clock::Clock;
 use super::control::{Command, Control, Snapshot};
-use super::hub::{Hub, Next};
+use super::hub::{Hub, NextWake};
 use super::limits::READ_BYTES;
-use super::listeners::{Doors, Whereabouts};
+use super::listeners::{ListenConfig, Listeners};
 use super::record::Record;
 
 /// The interval at which the record is flushed and throttled clients are rechecked.
-const HOUSEKEEPING: Duration = Duration::from_millis(200);
+const MAINTENANCE_INTERVAL: Duration = Duration::from_millis(200);
 /// The longest sleep of the event loop, even if no event is scheduled.
-const LONGEST: Duration = Duration::from_secs(1);
+const SLEEP_MAX: Duration = Duration::from_secs(1);
 
 /// The initial state of the simulation thread.
-pub struct Plan {
+pub struct ThreadInit {
     pub session: Session,
     pub clock: Clock,
     pub record: Option<Record>,
-    pub place: Whereabouts,
+    pub place: ListenConfig,
     /// The bound, non-blocking listener of each node.
     pub listeners: Vec<(Port, TcpListener)>,
 }
 
 /// Spawns the simulation thread, which runs until it is stopped. The thread's result is an error if
 /// the simulator or the record failed.
-pub fn start(plan: Plan) -> io::Result<(Control, JoinHandle<io::Result<()>>)> {
+pub fn start(plan: ThreadInit) -> io::Result<(Control, JoinHandle<io::Result<()>>)> {
     let (control, commands) = Control::new();
     let work = move || {
         let runtime =
             Builder::new_current_thread().enable_all().build_local(LocalOptions::default())?;
-        runtime.block_on(live(plan, commands))
+        runtime.block_on(event_loop(plan, commands))
     };
     let thread = std::thread::Builder::new().name("world".to_owned()).spawn(work)?;
     Ok((control, thread))
 }
 
-async fn live(plan: Plan, mut commands: mpsc::Receiver<Command>) -> io::Result<()> {
+async fn event_loop(plan: ThreadInit, mut commands: mpsc::Receiver<Command>) -> io::Result<()> {
     let hub = Rc::new(RefCell::new(Hub::new(plan.session, plan.clock, plan.record)));
     let buffer = Rc::new(RefCell::new(vec![0; READ_BYTES]));
-    let mut doors = Doors::new(plan.place, hub.clone(), buffer, plan.listeners)?;
+    let mut listeners = Listeners::new(plan.place, hub.clone(), buffer, plan.listeners)?;
     let changed = hub.borrow().changed.clone();
-    let mut kept_house = Instant::now();
+    let mut last_maintenance = Instant::now();
     loop {
         let next = hub.borrow_mut().catch_up();
-        doors.tend();
-        if kept_house.elapsed() > HOUSEKEEPING {
-            kept_house = Instant::now();
+        listeners.reconcile();
+        if last_maintenance.elapsed() > MAINTENANCE_INTERVAL {
+            last_maintenance = Instant::now();
             let mut hub = hub.borrow_mut();
-            hub.keep_record();
+            hub.flush_record();
             hub.release();
         }
         let wait = async {
             match next {
-                Next::Now => tokio::task::yield_now().await,
-                Next::At(at) => sleep_until(at.min(Instant::now() + LONGEST).into()).await,
-                Next::Never => sleep(LONGEST).await,
+                NextWake::Now => tokio::task::yield_now().await,
+                NextWake::At(at) => sleep_until(at.min(Instant::now() + SLEEP_MAX).into()).await,
+                NextWake::Never => sleep(SLEEP_MAX).await,
             }
         };
         tokio::select! {
             biased;
             command = commands.recv() => match command {
                 None | Some(Command::Stop) => break,
-                Some(command) => obey(command, &hub, &mut doors).await,
+                Some(command) => handle_command(command, &hub, &mut listeners).await,
             },
             () = changed.notified() => {}
             () = wait => {}
@@ -86,23 +86,23 @@ async fn live(plan: Plan, mut commands: mpsc::Receiver<Command>) -> io::Result<(
     hub.borrow_mut().end_record()
 }
 
-async fn obey(command: Command, hub: &Rc<RefCell<Hub>>, doors: &mut Doors) {
+async fn handle_command(command: Command, hub: &Rc<RefCell<Hub>>, listeners: &mut Listeners) {
     // The requester may be gone, so send errors are ignored.
     match command {
-        Command::Look(answer) => {
+        Command::Look(responder) => {
             let hub = hub.borrow();
             let mut status = hub.status();
-            status.troubles.extend(doors.troubles());
-            let _ = answer.send(Snapshot { session: hub.copy(), status });
+            status.troubles.extend(listeners.errors());
+            let _ = responder.send(Snapshot { session: hub.snapshot(), status });
         }
-        Command::Do(line, answer) => {
+        Command::Do(line, responder) => {
             let printed = hub.borrow_mut().perform(&line);
             // Close the port and connections of a killed node before responding.
-            doors.tend();
+            listeners.reconcile();
             tokio::task::yield_now().await;
-            let _ = answer.send(printed);
+            let _ = responder.send(printed);
         }
-        Command::SetClock(change, answer) => {
+        Command::SetClock(change, responder) => {
             let mut hub = hub.borrow_mut();
             if let Some(percent) = change.speed_percent {
                 hub.set_speed(percent);
@@ -110,7 +110,7 @@ async fn obey(command: Command, hub: &Rc<RefCell<Hub>>, doors: &mut Doors) {
             if let Some(flow) = change.flow {
                 hub.set_flow(flow);
             }
-            let _ = answer.send(());
+            let _ = responder.send(());
         }
         Command::Stop => {}
     }

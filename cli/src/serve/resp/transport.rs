@@ -31,26 +31,26 @@ pub fn acceptor(folder: &Path) -> io::Result<TlsAcceptor> {
     Ok(TlsAcceptor::from(Arc::new(config)))
 }
 
-pub enum Wire {
+pub enum ClientTransport {
     Plain(TcpStream),
     /// The TLS handshake is in progress.
     Greeting(Box<Accept<TcpStream>>),
     Secure(Box<TlsStream<TcpStream>>),
 }
 
-impl Wire {
-    pub fn new(socket: TcpStream, tls: Option<&TlsAcceptor>) -> Wire {
+impl ClientTransport {
+    pub fn new(socket: TcpStream, tls: Option<&TlsAcceptor>) -> ClientTransport {
         match tls {
-            None => Wire::Plain(socket),
-            Some(acceptor) => Wire::Greeting(Box::new(acceptor.accept(socket))),
+            None => ClientTransport::Plain(socket),
+            Some(acceptor) => ClientTransport::Greeting(Box::new(acceptor.accept(socket))),
         }
     }
 
     /// Drives the TLS handshake, if any. Ready when the transport can carry data.
-    pub fn greet(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        if let Wire::Greeting(accept) = self {
+    pub fn poll_handshake(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        if let ClientTransport::Greeting(accept) = self {
             let stream = ready!(Pin::new(accept.as_mut()).poll(context))?;
-            *self = Wire::Secure(Box::new(stream));
+            *self = ClientTransport::Secure(Box::new(stream));
         }
         Poll::Ready(Ok(()))
     }
@@ -61,9 +61,9 @@ impl Wire {
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         match self {
-            Wire::Plain(socket) => Pin::new(socket).poll_read(context, into),
-            Wire::Greeting(_) => Poll::Pending,
-            Wire::Secure(stream) => Pin::new(stream.as_mut()).poll_read(context, into),
+            ClientTransport::Plain(socket) => Pin::new(socket).poll_read(context, into),
+            ClientTransport::Greeting(_) => Poll::Pending,
+            ClientTransport::Secure(stream) => Pin::new(stream.as_mut()).poll_read(context, into),
         }
     }
 
@@ -75,9 +75,11 @@ impl Wire {
         slices: &[IoSlice<'_>],
     ) -> io::Result<usize> {
         let written = match self {
-            Wire::Plain(socket) => return write_plain(socket, context, slices),
-            Wire::Greeting(_) => Poll::Pending,
-            Wire::Secure(stream) => Pin::new(stream.as_mut()).poll_write_vectored(context, slices),
+            ClientTransport::Plain(socket) => return write_plain(socket, context, slices),
+            ClientTransport::Greeting(_) => Poll::Pending,
+            ClientTransport::Secure(stream) => {
+                Pin::new(stream.as_mut()).poll_write_vectored(context, slices)
+            }
         };
         match written {
             Poll::Ready(written) => written,
@@ -88,16 +90,16 @@ impl Wire {
     /// Flushes buffered TLS data. Ready when nothing is left.
     pub fn flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self {
-            Wire::Plain(_) | Wire::Greeting(_) => Poll::Ready(Ok(())),
-            Wire::Secure(stream) => Pin::new(stream.as_mut()).poll_flush(context),
+            ClientTransport::Plain(_) | ClientTransport::Greeting(_) => Poll::Ready(Ok(())),
+            ClientTransport::Secure(stream) => Pin::new(stream.as_mut()).poll_flush(context),
         }
     }
 
     pub fn socket(&self) -> Option<&TcpStream> {
         match self {
-            Wire::Plain(socket) => Some(socket),
-            Wire::Greeting(accept) => accept.get_ref(),
-            Wire::Secure(stream) => Some(stream.get_ref().0),
+            ClientTransport::Plain(socket) => Some(socket),
+            ClientTransport::Greeting(accept) => accept.get_ref(),
+            ClientTransport::Secure(stream) => Some(stream.get_ref().0),
         }
     }
 }

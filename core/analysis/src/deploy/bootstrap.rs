@@ -2,17 +2,17 @@
 
 use hashslot_base::SlotRange;
 
-use super::plan::Plan;
+use super::plan::DeployPlan;
 
 const SCRIPT: &str = include_str!("bootstrap.sh");
 
-/// [`Founding::resolve`] for hosts that are IP addresses.
+/// [`Bootstrap::resolve`] for hosts that are IP addresses.
 pub const IDENTITY: &str = "echo \"$1\"";
 
-pub struct Founding<'a> {
-    pub plan: &'a Plan,
+pub struct Bootstrap<'a> {
+    pub plan: &'a DeployPlan,
     /// The address of each node, as `HOST:PORT`.
-    pub places: Vec<String>,
+    pub addresses: Vec<String>,
     /// Shell code that prints the IP address of the host `$1`, since CLUSTER MEET does not accept
     /// hostnames.
     pub resolve: &'a str,
@@ -20,7 +20,7 @@ pub struct Founding<'a> {
     pub secrets: &'a str,
 }
 
-impl Founding<'_> {
+impl Bootstrap<'_> {
     pub fn script(&self) -> String {
         let login = match self.plan.secrets {
             Some(_) => format!(
@@ -29,22 +29,22 @@ impl Founding<'_> {
             ),
             None => String::new(),
         };
-        let all = self.places.join(" ");
+        let all = self.addresses.join(" ");
         let replicas = self.plan.shape.nodes.iter().filter(|node| node.master.is_some()).count();
         self.plan
             .fill(SCRIPT, self.secrets)
             .replace("LOGIN\n", &login)
             .replace("REPLICAS", &replicas.to_string())
-            .replace("COUNT", &self.places.len().to_string())
+            .replace("COUNT", &self.addresses.len().to_string())
             .replace("NODES", &all)
             .replace("RESOLVE", self.resolve)
-            .replace("ORDERS\n", &self.orders())
+            .replace("ORDERS\n", &self.commands())
     }
 
     /// Returns the script lines that form the cluster. A single node never knows a peer, so it runs
     /// them on every start, and may already have its slots and epoch.
-    fn orders(&self) -> String {
-        let nodes = || self.plan.shape.nodes.iter().zip(&self.places).enumerate();
+    fn commands(&self) -> String {
+        let nodes = || self.plan.shape.nodes.iter().zip(&self.addresses).enumerate();
         let mut lines = Vec::new();
         for (index, (node, place)) in nodes() {
             let ends = node.slots.iter().flat_map(|range| [range.first, range.last]);
@@ -59,15 +59,15 @@ impl Founding<'_> {
             let set = format!("order {place} cluster set-config-epoch {epoch}");
             lines.push(format!("says {place} my_epoch {epoch} || {set}"));
         }
-        for place in &self.places[1..] {
+        for place in &self.addresses[1..] {
             let (host, port) = place.rsplit_once(':').expect("a place has a port");
-            let first = &self.places[0];
+            let first = &self.addresses[0];
             lines.push(format!("order {first} cluster meet \"$(resolve {host})\" {port}"));
         }
         lines.push("for node in $nodes; do await knows_all \"$node\"; done".to_owned());
         for (_, (node, place)) in nodes() {
             if let Some(master) = node.master {
-                let master = &self.places[master];
+                let master = &self.addresses[master];
                 lines.push(format!(
                     "order {place} cluster replicate \"$(ask {master} cluster myid)\""
                 ));

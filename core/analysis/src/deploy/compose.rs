@@ -3,10 +3,10 @@
 //! Nodes reach each other by fixed IP addresses. Clients are given hostnames, because container
 //! addresses are not reachable on every system.
 
-use super::bootstrap::{self, Founding};
+use super::bootstrap::{self, Bootstrap};
 use super::indented;
-use super::plan::Plan;
-use super::secrets::{ADMIN, AUTHORITY, OF_NODES};
+use super::plan::DeployPlan;
+use super::secrets::{ADMIN, AUTHORITY, NODE_FILES};
 
 const FILE: &str = include_str!("compose.yaml");
 const NODE: &str = include_str!("compose_node.yaml");
@@ -16,7 +16,7 @@ const SECRETS: &str = "/run/secrets";
 
 /// The location of the clients, which determines the addresses that nodes announce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Clients {
+pub enum ClientLocation {
     /// Clients run on the Docker host.
     Host,
     /// Clients are other services in the same Compose file.
@@ -24,19 +24,21 @@ pub enum Clients {
 }
 
 /// Renders the Compose file for a plan.
-pub fn write(plan: &Plan, clients: Clients) -> String {
-    let places = plan.ports().enumerate();
-    let places = places.map(|(index, port)| format!("{}:{port}", address(index))).collect();
-    let founding = Founding { plan, places, resolve: bootstrap::IDENTITY, secrets: SECRETS };
+pub fn write(plan: &DeployPlan, clients: ClientLocation) -> String {
+    let addresses = plan.ports().enumerate();
+    let addresses = addresses.map(|(index, port)| format!("{}:{port}", address(index))).collect();
+    let bootstrap = Bootstrap { plan, addresses, resolve: bootstrap::IDENTITY, secrets: SECRETS };
     let first = plan.ports().next().unwrap_or_default();
     let reach = match clients {
-        Clients::Host => plan.reach(&format!(" -c -p {first}"), "secrets"),
-        Clients::Services => format!("other services of this file find it at node-{first}:{first}"),
+        ClientLocation::Host => plan.connect_command(&format!(" -c -p {first}"), "secrets"),
+        ClientLocation::Services => {
+            format!("other services of this file find it at node-{first}:{first}")
+        }
     };
     // Compose attaches every service without a `networks` key to the network `default`.
     let network = match clients {
-        Clients::Host => "nodes",
-        Clients::Services => "default",
+        ClientLocation::Host => "nodes",
+        ClientLocation::Services => "default",
     };
     let nodes = plan.ports().enumerate().map(|(index, port)| node(plan, clients, index, port));
     let volumes = plan.ports().map(|port| format!("  data-{port}:\n"));
@@ -47,15 +49,15 @@ pub fn write(plan: &Plan, clients: Clients) -> String {
         .replace("NETWORK", network)
         .replace("VOLUMES\n", &volumes.collect::<String>())
         // Compose interpolates a single `$`, so it is doubled.
-        .replace("FORM\n", &indented(&founding.script().replace('$', "$$"), 8));
+        .replace("FORM\n", &indented(&bootstrap.script().replace('$', "$$"), 8));
     file = plan.name_image(&file);
     if plan.secrets.is_none() {
         return file.replace("GIVEN\n", "");
     }
-    file = file.replace("\nGIVEN\n\n", &format!("\n  secrets: [{}]\n\n", OF_NODES.join(", ")));
+    file = file.replace("\nGIVEN\n\n", &format!("\n  secrets: [{}]\n\n", NODE_FILES.join(", ")));
     file = file.replace("GIVEN\n", &format!("    secrets: [{AUTHORITY}, {ADMIN}]\n"));
     file += "\nsecrets:\n";
-    for name in OF_NODES.into_iter().chain([ADMIN]) {
+    for name in NODE_FILES.into_iter().chain([ADMIN]) {
         file += &format!("  {name}: {{ file: ./secrets/{name} }}\n");
     }
     file
@@ -73,12 +75,12 @@ fn address(index: usize) -> String {
     format!("172.30.77.{}", 10 + index)
 }
 
-fn node(plan: &Plan, clients: Clients, index: usize, port: usize) -> String {
+fn node(plan: &DeployPlan, clients: ClientLocation, index: usize, port: usize) -> String {
     let (name, ports) = match clients {
-        Clients::Host => {
+        ClientLocation::Host => {
             ("localhost".to_owned(), format!("    ports: [\"127.0.0.1:{port}:{port}\"]\n"))
         }
-        Clients::Services => (format!("node-{port}"), String::new()),
+        ClientLocation::Services => (format!("node-{port}"), String::new()),
     };
     let node = plan
         .fill(NODE, SECRETS)

@@ -4,13 +4,13 @@
 //! reconnect. So each node has its own Service with a stable address, and announces that. A Service
 //! that is deleted and recreated gets a new address; the Job then reconnects the nodes.
 
-use super::bootstrap::Founding;
+use super::bootstrap::Bootstrap;
 use super::indented;
-use super::plan::Plan;
+use super::plan::DeployPlan;
 
 const RESOURCES: &str = include_str!("kubernetes.yaml");
 /// The template for the Service of one node.
-const PLACE: &str = include_str!("kubernetes_place.yaml");
+const NODE_SERVICE: &str = include_str!("kubernetes_place.yaml");
 
 /// The directory in which pods mount the secrets.
 const SECRETS: &str = "/secrets";
@@ -19,20 +19,20 @@ const SECRETS: &str = "/secrets";
 const DEFAULT_NAMESPACE: &str = "default";
 
 /// Renders the resources without a namespace.
-pub fn write(plan: &Plan) -> String {
+pub fn write(plan: &DeployPlan) -> String {
     write_in(plan, None)
 }
 
 /// Renders the resources in a namespace, which must be a DNS label.
-pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
+pub fn write_in(plan: &DeployPlan, namespace: Option<&str>) -> String {
     let count = plan.shape.nodes.len();
-    let founding = Founding {
+    let bootstrap = Bootstrap {
         plan,
-        places: (0..count).map(|index| format!("hashslot-node-{index}:6379")).collect(),
+        addresses: (0..count).map(|index| format!("hashslot-node-{index}:6379")).collect(),
         resolve: "getent hosts \"$1\" | cut -d ' ' -f 1",
         secrets: SECRETS,
     };
-    let places = (0..count).map(|index| PLACE.replace("INDEX", &index.to_string()));
+    let places = (0..count).map(|index| NODE_SERVICE.replace("INDEX", &index.to_string()));
     // Certificates contain hostnames, because the addresses are not known yet.
     let [announced, mounted, given] = match plan.secrets {
         None => [""; 3],
@@ -47,7 +47,7 @@ pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
         None => String::new(),
         Some(_) => indented(&choose_hostname(namespace.unwrap_or(DEFAULT_NAMESPACE)), 4),
     };
-    let reach = plan.reach(" -c", SECRETS);
+    let reach = plan.connect_command(" -c", SECRETS);
     let reach = if plan.secrets.is_some() { format!("sh -c '{reach}'") } else { reach };
     let resources = plan
         .fill(RESOURCES, SECRETS)
@@ -60,7 +60,7 @@ pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
         .replace(" ANNOUNCED", &format!(" {announced}"))
         .replace("BIND", "$(hostname -i) 127.0.0.1")
         .replace("PORT", "6379")
-        .replace("FORM\n", &indented(&founding.script(), 4));
+        .replace("FORM\n", &indented(&bootstrap.script(), 4));
     // Insert the secrets last, so that no template word is replaced inside a key.
     let resources = plan.name_image(&resources).replace("SECRET\n", &secret(plan));
     let Some(namespace) = namespace else { return resources };
@@ -99,7 +99,7 @@ pub fn names_in(count: usize, namespace: Option<&str>) -> Vec<String> {
     ["localhost", "127.0.0.1"].map(str::to_owned).into_iter().chain(own).collect()
 }
 
-fn secret(plan: &Plan) -> String {
+fn secret(plan: &DeployPlan) -> String {
     let Some(secrets) = &plan.secrets else { return String::new() };
     let files = secrets.files().map(|(name, text)| format!("  {name}: |\n{}", indented(text, 4)));
     format!(

@@ -6,12 +6,12 @@
 mod bootstrap;
 pub mod compose;
 pub mod kubernetes;
-mod plan;
+pub(crate) mod plan;
 pub mod script;
 pub mod secrets;
 pub mod topology;
 
-pub use plan::Plan;
+pub use plan::DeployPlan;
 
 /// The maximum number of nodes, limited by the addresses of one Docker Compose network.
 pub const NODES_MAX: usize = 200;

@@ -3,12 +3,12 @@
 use hashslot_node::Version;
 
 use super::secrets::Secrets;
-use super::topology::Shape;
+use super::topology::ClusterShape;
 
 /// A description of a real cluster to deploy: topology, binaries, image and secrets.
-pub struct Plan {
+pub struct DeployPlan {
     /// The topology of the cluster.
-    pub shape: Shape,
+    pub shape: ClusterShape,
     /// The command line of the server's CLI, with the TLS and user options that it needs.
     pub client: String,
     /// The TLS and ACL files; `None` for an unsecured cluster.
@@ -35,19 +35,19 @@ const SECURE: &str = "SECRETS/node.conf --port 0 --tls-port PORT --bind BIND \
                       --tls-ca-cert-file SECRETS/ca.crt --tls-cert-file SECRETS/node.crt \
                       --tls-key-file SECRETS/node.key --aclfile SECRETS/users.acl";
 
-impl Plan {
+impl DeployPlan {
     /// Creates a plan. `image` overrides the official image for the shape's server version.
     pub fn new(
-        shape: Shape,
+        shape: ClusterShape,
         first_port: u16,
         image: Option<&str>,
         secrets: Option<Secrets>,
-    ) -> Plan {
+    ) -> DeployPlan {
         let [server, client, official] = programs(shape.version);
         let login = " --tls --cacert SECRETS/ca.crt --user admin";
         let client = format!("{client}{}", if secrets.is_some() { login } else { "" });
         let image = image.unwrap_or(official).to_owned();
-        Plan { shape, client, secrets, server, image, first_port }
+        DeployPlan { shape, client, secrets, server, image, first_port }
     }
 
     /// Iterates over the nodes' ports, which also serve as their names.
@@ -56,7 +56,7 @@ impl Plan {
     }
 
     /// Returns the shell command that connects to the cluster, given the directory of the secrets.
-    pub fn reach(&self, options: &str, secrets: &str) -> String {
+    pub fn connect_command(&self, options: &str, secrets: &str) -> String {
         let login = "REDISCLI_AUTH=\"$(cat SECRETS/admin.password)\" ";
         let login = if self.secrets.is_some() { login } else { "" };
         format!("{login}{}{options}", self.client).replace("SECRETS", secrets)

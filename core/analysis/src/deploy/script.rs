@@ -1,8 +1,8 @@
 //! Export of a cluster as a shell script that starts the nodes as local processes.
 
-use super::bootstrap::{self, Founding};
+use super::bootstrap::{self, Bootstrap};
 use super::indented;
-use super::plan::Plan;
+use super::plan::DeployPlan;
 
 const SCRIPT: &str = include_str!("script.sh");
 
@@ -14,16 +14,16 @@ export REDISCLI_AUTH
 ";
 
 /// Renders the shell script for a plan.
-pub fn write(plan: &Plan) -> String {
+pub fn write(plan: &DeployPlan) -> String {
     let ports: Vec<String> = plan.ports().map(|port| port.to_string()).collect();
-    let places = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
-    let founding = Founding { plan, places, resolve: bootstrap::IDENTITY, secrets: SECRETS };
-    let reach = plan.reach(&format!(" -c -p {}", ports[0]), "secrets");
+    let addresses = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
+    let bootstrap = Bootstrap { plan, addresses, resolve: bootstrap::IDENTITY, secrets: SECRETS };
+    let reach = plan.connect_command(&format!(" -c -p {}", ports[0]), "secrets");
     plan.fill(SCRIPT, SECRETS)
         .replace("REACH", &reach)
         .replace("HERE\n", if plan.secrets.is_some() { HERE } else { "" })
         .replace("PORTS", &ports.join(" "))
         .replace("BIND", "127.0.0.1")
         .replace(" PORT ", " \"$port\" ")
-        .replace("FORM\n", &indented(&founding.script(), 4))
+        .replace("FORM\n", &indented(&bootstrap.script(), 4))
 }

@@ -13,7 +13,7 @@ pub const USERS: &str = "users.acl";
 /// The file name of the nodes' secret configuration.
 pub const SETTINGS: &str = "node.conf";
 /// The files that every node needs.
-pub const OF_NODES: [&str; 5] = [AUTHORITY, NODE, KEY, USERS, SETTINGS];
+pub const NODE_FILES: [&str; 5] = [AUTHORITY, NODE, KEY, USERS, SETTINGS];
 
 /// The contents of the secret files, by file name.
 pub struct Secrets(Vec<(&'static str, String)>);

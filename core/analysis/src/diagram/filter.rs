@@ -1,12 +1,12 @@
 //! Filtering of a diagram's rows by topic, lane and text.
 
-use hashslot_lab::view::is_news;
+use hashslot_lab::view::is_notable;
 use hashslot_node::Kind;
-use hashslot_sim::event::What;
+use hashslot_sim::event::PacketSummary;
 use hashslot_sim::{Event, EventKind, World};
 use serde::{Deserialize, Serialize};
 
-use super::{Diagram, Row};
+use super::{Diagram, DiagramRow};
 
 /// The category of an event in a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,16 +56,18 @@ impl Topic {
             EventKind::Client(_) => of_client(None),
             EventKind::Sent { what, to: peer, .. }
             | EventKind::Received { what, from: peer, .. } => match what {
-                What::Bus { kind: Kind::Ping | Kind::Pong, .. } => routine,
-                What::Bus { .. } | What::News(_) => Topic::News,
-                What::Replication { .. } => Topic::Replication,
-                What::Client { .. } if is_node(event.id.owner) && peer.is_some_and(is_node) => {
+                PacketSummary::Bus { kind: Kind::Ping | Kind::Pong, .. } => routine,
+                PacketSummary::Bus { .. } | PacketSummary::News(_) => Topic::News,
+                PacketSummary::Replication { .. } => Topic::Replication,
+                PacketSummary::Client { .. }
+                    if is_node(event.id.owner) && peer.is_some_and(is_node) =>
+                {
                     routine
                 }
-                What::Client { .. } => of_client(*peer),
-                What::End => Topic::Detail,
+                PacketSummary::Client { .. } => of_client(*peer),
+                PacketSummary::End => Topic::Detail,
             },
-            _ if is_news(event) => Topic::Decision,
+            _ if is_notable(event) => Topic::Decision,
             _ => Topic::Detail,
         }
     }
@@ -73,7 +75,7 @@ impl Topic {
 
 /// The filter that selects the visible rows of a diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sieve {
+pub struct DiagramFilter {
     /// The topics to show.
     pub topics: Vec<Topic>,
     /// If set, shows only this lane's events and the other ends of its messages.
@@ -82,23 +84,23 @@ pub struct Sieve {
     pub words: String,
 }
 
-impl Default for Sieve {
-    fn default() -> Sieve {
-        Sieve { topics: Topic::USUAL.to_vec(), lane: None, words: String::new() }
+impl Default for DiagramFilter {
+    fn default() -> DiagramFilter {
+        DiagramFilter { topics: Topic::USUAL.to_vec(), lane: None, words: String::new() }
     }
 }
 
-impl Sieve {
+impl DiagramFilter {
     /// Returns the indices of the matching rows. Both ends of a message match, or neither.
     pub fn rows(&self, diagram: &Diagram) -> Vec<u32> {
         let words = self.words.trim().to_ascii_lowercase();
         let has_words =
-            |said: &String| words.is_empty() || said.to_ascii_lowercase().contains(&words);
+            |text: &String| words.is_empty() || text.to_ascii_lowercase().contains(&words);
         let has_words: Vec<bool> = diagram.sentences.iter().map(has_words).collect();
-        let fits = |row: &Row| {
+        let fits = |row: &DiagramRow| {
             has_words[row.sentence as usize] && self.lane.is_none_or(|lane| lane == row.lane)
         };
-        let passes = |row: &Row| {
+        let passes = |row: &DiagramRow| {
             self.topics.contains(&row.topic)
                 && (fits(row)
                     || row.partner.is_some_and(|other| fits(&diagram.rows[other as usize])))

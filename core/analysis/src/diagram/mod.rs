@@ -11,12 +11,12 @@ mod filter;
 
 use std::collections::BTreeMap;
 
-use hashslot_base::{ActorId, Span};
+use hashslot_base::{ActorId, SimDuration};
 use hashslot_lab::view::{Names, sentence_of};
 use hashslot_sim::{EventKind, Session};
 use serde::{Deserialize, Serialize};
 
-pub use filter::{Sieve, Topic};
+pub use filter::{DiagramFilter, Topic};
 
 /// The maximum number of rows; a longer run shows only its end. Browsers cannot scroll much
 /// further.
@@ -28,16 +28,16 @@ const WORLD: u16 = 0;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Diagram {
     lanes: Vec<String>,
-    rows: Vec<Row>,
+    rows: Vec<DiagramRow>,
     sentences: Vec<String>,
     left_out: usize,
 }
 
 /// One event of a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Row {
+pub struct DiagramRow {
     /// The time since cluster formation.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The index of the event's lane.
     pub lane: u16,
     /// The event's category, for filtering.
@@ -51,7 +51,7 @@ pub struct Row {
 
 /// The happens-before relation of an event to the selected one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Order {
+pub enum CausalOrder {
     /// The event happens before the selected one.
     Before,
     /// The selected event itself.
@@ -73,9 +73,9 @@ impl Diagram {
         let (mut places, mut numbers) = (BTreeMap::new(), BTreeMap::new());
         for (place, event) in (0_u32..).zip(trace.from(left_out)) {
             places.insert(event.id, place);
-            let said = sentence_of(event, &names).english();
-            let sentence = *numbers.entry(said).or_insert_with_key(|said| {
-                diagram.sentences.push(said.clone());
+            let text = sentence_of(event, &names).english();
+            let sentence = *numbers.entry(text).or_insert_with_key(|text| {
+                diagram.sentences.push(text.clone());
                 diagram.sentences.len() as u32 - 1
             });
             let cause = event.cause.and_then(|cause| places.get(&cause).copied());
@@ -87,7 +87,7 @@ impl Diagram {
             }
             let lane = if event.id.owner == ActorId::WORLD { WORLD } else { event.id.owner.0 + 1 };
             let elapsed = event.at.since(world.origin());
-            diagram.rows.push(Row { elapsed, lane, topic, partner, cause, sentence });
+            diagram.rows.push(DiagramRow { elapsed, lane, topic, partner, cause, sentence });
         }
         diagram
     }
@@ -98,7 +98,7 @@ impl Diagram {
     }
 
     /// The rows, oldest first.
-    pub fn rows(&self) -> &[Row] {
+    pub fn rows(&self) -> &[DiagramRow] {
         &self.rows
     }
 
@@ -108,34 +108,35 @@ impl Diagram {
     }
 
     /// Returns the description of a row's event.
-    pub fn sentence(&self, row: &Row) -> &str {
+    pub fn sentence(&self, row: &DiagramRow) -> &str {
         &self.sentences[row.sentence as usize]
     }
 
     /// Returns each row's happens-before relation to the row `chosen`, taking filtered rows into
     /// account too.
-    pub fn orders(&self, chosen: usize) -> Vec<Order> {
-        let mut orders = vec![Order::Concurrent; self.rows.len()];
+    pub fn orders(&self, chosen: usize) -> Vec<CausalOrder> {
+        let mut orders = vec![CausalOrder::Concurrent; self.rows.len()];
         let mut is_reached = vec![false; self.lanes.len()];
-        orders[chosen] = Order::Before;
+        orders[chosen] = CausalOrder::Before;
         for (place, row) in self.rows[..=chosen].iter().enumerate().rev() {
-            if orders[place] == Order::Before || is_reached[usize::from(row.lane)] {
-                orders[place] = Order::Before;
+            if orders[place] == CausalOrder::Before || is_reached[usize::from(row.lane)] {
+                orders[place] = CausalOrder::Before;
                 is_reached[usize::from(row.lane)] = row.lane != WORLD;
                 if let Some(cause) = row.cause {
-                    orders[cause as usize] = Order::Before;
+                    orders[cause as usize] = CausalOrder::Before;
                 }
             }
         }
         is_reached.fill(false);
         for (place, row) in self.rows.iter().enumerate().skip(chosen) {
-            let follows = row.cause.is_some_and(|cause| orders[cause as usize] == Order::After);
+            let follows =
+                row.cause.is_some_and(|cause| orders[cause as usize] == CausalOrder::After);
             if place == chosen || follows || is_reached[usize::from(row.lane)] {
-                orders[place] = Order::After;
+                orders[place] = CausalOrder::After;
                 is_reached[usize::from(row.lane)] = row.lane != WORLD;
             }
         }
-        orders[chosen] = Order::Chosen;
+        orders[chosen] = CausalOrder::Chosen;
         orders
     }
 }

@@ -3,16 +3,16 @@
 //! The steps are first written without output. They are then played, and their output is inserted
 //! below them, as `hashslot test --update` does.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_lab::lesson::{ErrorCodes, FrontMatter, Lesson, update};
 use hashslot_lab::{Player, setup_of};
 use hashslot_sim::session::Entry;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Session, Setup, Trace, World};
 
-use crate::Story;
+use crate::LessonText;
 
-const OWN: Story = Story {
+const TEMPLATE: LessonText = LessonText {
     title: "My run",
     about: "Say in one sentence what this run shows.",
     misconception: "Say what people believe before they see it.",
@@ -21,10 +21,10 @@ const OWN: Story = Story {
 
 /// Plays a lesson and returns its text with the actual output of its steps. Fails if the text is
 /// not a valid lesson.
-pub fn played(text: &str) -> Result<String, String> {
-    let lesson = Lesson::parse("written.md", text).map_err(|mistakes| {
-        let said: Vec<&str> = mistakes.iter().map(|one| one.message.as_str()).collect();
-        format!("this cannot be a lesson: {}", said.join("; "))
+pub fn with_output(text: &str) -> Result<String, String> {
+    let lesson = Lesson::parse("written.md", text).map_err(|errors| {
+        let messages: Vec<&str> = errors.iter().map(|one| one.message.as_str()).collect();
+        format!("this cannot be a lesson: {}", messages.join("; "))
     })?;
     let player = Player::test(lesson.into());
     update(player.lesson(), player.findings(), ErrorCodes::Accept)
@@ -33,11 +33,12 @@ pub fn played(text: &str) -> Result<String, String> {
 
 /// Converts a run to a lesson skeleton, for an author to add the prose.
 pub(super) fn of_run(session: &Session) -> Result<String, String> {
-    let head = head(&OWN, session.setup());
+    let head = head(&TEMPLATE, session.setup());
     if FrontMatter::parse(&head).is_none_or(|front| setup_of(&front) != *session.setup()) {
         return Err("no lesson begins with such nodes: save the run under Share".to_owned());
     }
-    let (mut world, mut nobody) = (World::formed(session.setup().clone()), Trace::new(Level::Off));
+    let (mut world, mut no_trace) =
+        (World::formed(session.setup().clone()), Trace::new(Level::Off));
     let mut steps = String::new();
     let mut entries = session.branch().script().iter().peekable();
     while let Some(entry) = entries.next() {
@@ -51,18 +52,18 @@ pub(super) fn of_run(session: &Session) -> Result<String, String> {
             }
             Entry::Pass(_) | Entry::Break(_) | Entry::Outside(..) => continue,
         };
-        world.apply(&step, &mut nobody);
+        world.apply(&step, &mut no_trace);
         steps += &format!("{step}\n");
     }
     if steps.is_empty() {
         return Err("this run has no steps yet: do something first".to_owned());
     }
-    played(&format!("{head}{}\n\n```lab\n{steps}```\n", OWN.reason))
+    with_output(&format!("{head}{}\n\n```lab\n{steps}```\n", TEMPLATE.reason))
 }
 
 /// Formats a lesson's front matter and title.
-pub(crate) fn head(story: &Story, setup: &Setup) -> String {
-    let Story { title, about, misconception, .. } = story;
+pub(crate) fn head(story: &LessonText, setup: &Setup) -> String {
+    let LessonText { title, about, misconception, .. } = story;
     let (server, nodes) = (setup.profile.version.front_matter(), nodes(setup));
     let broken = setup.profile.broken.map(|rule| format!("broken-rule: {}\n", rule.name()));
     format!(
@@ -75,7 +76,7 @@ pub(crate) fn head(story: &Story, setup: &Setup) -> String {
 /// Formats the front matter line that describes the nodes.
 fn nodes(setup: &Setup) -> String {
     let Setup { masters, replicas, empty, sentinels, seed, delay, config, .. } = setup;
-    let timeout = Span::from_millis(config.node_timeout_ms);
+    let timeout = SimDuration::from_millis(config.node_timeout_ms);
     if *sentinels > 0 {
         let counts = format!("replicas: {replicas}, sentinels: {sentinels}");
         return format!("sentinel: {{ {counts}, down-after: {timeout}, seed: {seed} }}");

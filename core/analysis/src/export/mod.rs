@@ -4,18 +4,18 @@ mod escape;
 mod events;
 pub mod lesson;
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_lab::lesson::Stage;
 use hashslot_sim::Session;
 use serde::{Deserialize, Serialize};
 
-use crate::Run;
-use crate::deploy::compose::{self, Clients};
-use crate::deploy::topology::Shape;
-use crate::deploy::{NODES_MAX, Plan};
+use crate::SavedRun;
+use crate::deploy::compose::{self, ClientLocation};
+use crate::deploy::topology::ClusterShape;
+use crate::deploy::{DeployPlan, NODES_MAX};
 
 pub use escape::escape_lines;
-pub use events::{Detail, Events, TooOld};
+pub use events::{Detail, Events, EventsDiscarded};
 
 /// An export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +31,7 @@ pub enum Format {
     /// A ShiViz log with vector clocks.
     Shiviz,
     /// A Docker Compose file for the cluster as it is at this time of the run.
-    Compose(Span),
+    Compose(SimDuration),
 }
 
 impl Format {
@@ -47,22 +47,25 @@ impl Format {
         }
     }
 
-    pub(super) fn write(self, run: &Run) -> Result<String, String> {
+    pub(super) fn write(self, run: &SavedRun) -> Result<String, String> {
         Ok(match self {
-            Format::Lesson => lesson::of_run(&run.of_steps()?)?,
-            Format::Transcript => all(&run.of_steps()?, Detail::News)?.transcript(),
+            Format::Lesson => lesson::of_run(&run.with_all_steps()?)?,
+            Format::Transcript => all(&run.with_all_steps()?, Detail::News)?.transcript(),
             Format::Mermaid => all(&run.with_messages()?, Detail::News)?.mermaid(),
             Format::JsonLines => all(&run.with_messages()?, Detail::All)?.json(),
             Format::Shiviz => all(&run.with_messages()?, Detail::News)?.shiviz(),
             Format::Compose(elapsed) => {
                 let mut session = run.with_facts()?;
                 session.seek(session.world().origin() + elapsed);
-                let shape = Shape::of(session.world())
+                let shape = ClusterShape::of(session.world())
                     .ok_or("these nodes are not a cluster at this moment")?;
                 if shape.nodes.len() > NODES_MAX {
                     return Err(format!("at most {NODES_MAX} nodes can be exported"));
                 }
-                compose::write(&Plan::new(shape, Stage::FIRST_PORT, None, None), Clients::Host)
+                compose::write(
+                    &DeployPlan::new(shape, Stage::FIRST_PORT, None, None),
+                    ClientLocation::Host,
+                )
             }
         })
     }
@@ -70,7 +73,7 @@ impl Format {
 
 /// Selects the events of a whole run.
 fn all(session: &Session, detail: Detail) -> Result<Events<'_>, String> {
-    Events::of(session, Span::ZERO..=Span::MAX, detail).map_err(|error| {
+    Events::of(session, SimDuration::ZERO..=SimDuration::MAX, detail).map_err(|error| {
         format!("{error}: use a shorter run, or `hashslot events FILE --from {}`", error.kept_from)
     })
 }

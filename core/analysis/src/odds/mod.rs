@@ -6,25 +6,25 @@
 
 pub(crate) mod fork;
 
-use hashslot_base::Span;
-use hashslot_lab::view::{self, Fate};
+use hashslot_base::SimDuration;
+use hashslot_lab::view::{self, WriteStatus};
 use hashslot_sim::{Trace, World};
 use serde::{Deserialize, Serialize};
 
-use crate::{Course, Job, Outcome, Run, Study, Then};
+use crate::{Continuation, FailedRun, Job, Outcome, SavedRun, Study};
 
 /// The number of times sampled in the first pass. The interval before the point of no return is
 /// then refined into `FINE` parts.
-const MOMENTS: u64 = 20;
-const FINE: u64 = 8;
+const COARSE_SAMPLES: u64 = 20;
+const FINE_SAMPLES: u64 = 8;
 /// The probability from which a failure counts as certain.
 const SURE: f64 = 0.95;
 
 /// The study that estimates the probability of a run's failure over time.
 pub struct Odds {
-    run: Run,
+    run: SavedRun,
     rounds: u8,
-    asked: usize,
+    jobs_issued: usize,
     report: OddsReport,
 }
 
@@ -38,14 +38,14 @@ pub struct OddsReport {
     /// The number of replays from each sampled time.
     pub tries: u64,
     /// The sampled times with their probabilities, in ascending order.
-    pub points: Vec<Point>,
+    pub points: Vec<OddsPoint>,
     /// The time from which a repair is too late in at least 95 percent of the replays.
     pub no_return_ms: Option<u64>,
 }
 
 /// The estimated probability of the failure when replayed from one time.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Point {
+pub struct OddsPoint {
     /// The time after the first step, in milliseconds.
     pub at_ms: u64,
     /// The fraction of replays in which the failure occurs.
@@ -56,8 +56,13 @@ pub struct Point {
 
 impl Odds {
     /// Creates a study with `tries` replays from each sampled time.
-    pub fn new(run: Run, tries: u64) -> Odds {
-        Odds { run, rounds: 0, asked: 0, report: OddsReport { tries, ..OddsReport::default() } }
+    pub fn new(run: SavedRun, tries: u64) -> Odds {
+        Odds {
+            run,
+            rounds: 0,
+            jobs_issued: 0,
+            report: OddsReport { tries, ..OddsReport::default() },
+        }
     }
 
     /// The results so far.
@@ -66,16 +71,20 @@ impl Odds {
     }
 
     /// Returns jobs for `parts` evenly spaced times in a range, skipping those already sampled.
-    fn weigh(&mut self, from_ms: u64, to_ms: u64, parts: u64) -> Vec<Job> {
+    fn sample_jobs(&mut self, from_ms: u64, to_ms: u64, parts: u64) -> Vec<Job> {
         let mut moments: Vec<u64> =
             (0..parts).map(|part| from_ms + (to_ms - from_ms) * part / parts).collect();
         moments.dedup();
         moments.retain(|&at_ms| self.report.points.iter().all(|point| point.at_ms != at_ms));
-        self.asked += moments.len();
+        self.jobs_issued += moments.len();
         let tries = self.report.tries;
         moments
             .into_iter()
-            .map(|at_ms| Job::Weigh { run: self.run.clone(), at: Span::from_millis(at_ms), tries })
+            .map(|at_ms| Job::Weigh {
+                run: self.run.clone(),
+                at: SimDuration::from_millis(at_ms),
+                tries,
+            })
             .collect()
     }
 }
@@ -87,8 +96,10 @@ impl Study for Odds {
         let unsure = self.report.points.iter().rfind(|point| point.share_repaired < SURE);
         match (self.rounds, unsure) {
             (1, _) => vec![Job::Outline(self.run.clone())],
-            (2, _) => self.weigh(0, happened_at_ms, MOMENTS),
-            (3, Some(last)) => self.weigh(last.at_ms, no_return_ms.unwrap_or(happened_at_ms), FINE),
+            (2, _) => self.sample_jobs(0, happened_at_ms, COARSE_SAMPLES),
+            (3, Some(last)) => {
+                self.sample_jobs(last.at_ms, no_return_ms.unwrap_or(happened_at_ms), FINE_SAMPLES)
+            }
             _ => Vec::new(),
         }
     }
@@ -111,7 +122,7 @@ impl Study for Odds {
     }
 
     fn progress(&self) -> String {
-        match self.asked {
+        match self.jobs_issued {
             0 => "playing the run".to_owned(),
             asked => format!("{} of {asked} moments", self.report.points.len()),
         }
@@ -152,7 +163,7 @@ impl OddsReport {
 
     /// Formats the results as CSV, one line per sampled time.
     pub fn csv(&self) -> String {
-        let line = |it: &Point| {
+        let line = |it: &OddsPoint| {
             format!("{},{},{},{}\n", it.at_ms, self.tries, it.share, it.share_repaired)
         };
         "at_ms,tries,share,share_repaired\n".to_owned()
@@ -160,29 +171,29 @@ impl OddsReport {
     }
 }
 
-impl Point {
-    pub(super) fn of(course: &Course, at: Span, tries: u64) -> Point {
-        let fork = &course.forks(&[course.begins() + at])[0];
+impl OddsPoint {
+    pub(super) fn of(failed: &FailedRun, at: SimDuration, tries: u64) -> OddsPoint {
+        let fork = &failed.forks(&[failed.begins() + at])[0];
         let share = |then| {
-            (1..=tries).filter(|&fate| course.happens(fork, then, fate)).count() as f64
+            (1..=tries).filter(|&seed| failed.happens(fork, then, seed)).count() as f64
                 / tries as f64
         };
-        Point {
+        OddsPoint {
             at_ms: at.millis(),
-            share: share(Then::AsBefore),
-            share_repaired: share(Then::Repaired),
+            share: share(Continuation::AsBefore),
+            share_repaired: share(Continuation::Repaired),
         }
     }
 }
 
-pub(super) fn course(run: &Run) -> Result<Course, String> {
+pub(super) fn failed_run(run: &SavedRun) -> Result<FailedRun, String> {
     const NOTHING: &str = "nothing goes wrong in this run that hashslot names, such as a lost \
                            write: let hashslot find such a run first";
-    let session = run.of_steps()?;
+    let session = run.with_all_steps()?;
     let (begin, trace) = (World::formed(session.setup().clone()), session.trace());
-    Course::new(begin.clone(), trace)
+    FailedRun::new(begin.clone(), trace)
         .or_else(|| {
-            Course::checked(begin, (trace, session.ends_at()), "write lost", has_lost_write)
+            FailedRun::checked(begin, (trace, session.ends_at()), "write lost", has_lost_write)
         })
         .ok_or_else(|| NOTHING.to_owned())
 }
@@ -191,5 +202,5 @@ pub(super) fn course(run: &Run) -> Result<Course, String> {
 /// workload.
 fn has_lost_write(world: &World, trace: &Trace) -> bool {
     let writes = view::own_writes(world, trace, &view::stage(world), trace.len());
-    writes.iter().any(|write| matches!(write.fate, Fate::Lost { .. }))
+    writes.iter().any(|write| matches!(write.fate, WriteStatus::Lost { .. }))
 }

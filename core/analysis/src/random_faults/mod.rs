@@ -17,16 +17,16 @@ mod operator;
 mod report;
 pub(crate) mod schedule;
 
-use hashslot_base::{Slot, SlotSet, Span, Time};
+use hashslot_base::{SimDuration, Slot, SlotSet, Time};
 use hashslot_node::Fact;
 use hashslot_sim::checker::hazard::Hazard;
-use hashslot_sim::checker::invariant::Broken;
+use hashslot_sim::checker::invariant::Violation;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::{EventKind, Level, Setup, Trace, World};
 use hashslot_store::Reply;
 
-pub use report::{Run, Summary};
-pub use schedule::{FAULTS_FOR, Fault, HEAL_FOR, Timed, schedule};
+pub use report::{SeedReport, Summary};
+pub use schedule::{FAULT_PHASE, Fault, HEAL_PHASE, TimedStep, schedule};
 
 /// The violation name for a cluster that fails to converge after all faults have healed.
 pub const AGREEMENT: &str = "agreement-after-heal";
@@ -40,7 +40,7 @@ pub fn setup(seed: u64) -> Setup {
 }
 
 /// Generates and plays the fault schedule of the setup's seed.
-pub fn explore(setup: &Setup) -> Run {
+pub fn explore(setup: &Setup) -> SeedReport {
     play(setup, &schedule(setup))
 }
 
@@ -58,14 +58,14 @@ pub fn explore(setup: &Setup) -> Run {
 /// not its role. The node takes that epoch for the one of the old claims, and tells the slots'
 /// owner that they moved there. An owner that has other slots left stays a master and never
 /// reclaims them.
-pub fn play(setup: &Setup, steps: &[Timed]) -> Run {
+pub fn play(setup: &Setup, steps: &[TimedStep]) -> SeedReport {
     let mut world = World::formed(setup.clone());
     let mut trace = Trace::new(Level::Facts);
     let mut done = [0; Fault::COUNT];
     let mut given_up = Vec::new();
     let mut moved = SlotSet::default();
-    for Timed { at, step, deed } in steps {
-        let part = deed.and_then(|deed| deed.part);
+    for TimedStep { at, step, deed: action } in steps {
+        let part = action.and_then(|action| action.part);
         if part.is_some_and(|part| given_up.contains(&part.number)) {
             continue;
         }
@@ -75,17 +75,17 @@ pub fn play(setup: &Setup, steps: &[Timed]) -> Run {
         world.run_until(world.origin() + *at, &mut trace);
         let before = trace.len();
         world.apply(step, &mut trace);
-        let Some(deed) = deed else { continue };
+        let Some(action) = action else { continue };
         if succeeded(&trace, before) {
-            done[deed.fault as usize] += 1;
+            done[action.fault as usize] += 1;
         } else if let Some(part) = part {
             given_up.push(part.number);
         }
     }
-    let deadline = world.now() + HEAL_FOR;
+    let deadline = world.now() + HEAL_PHASE;
     let disagreement = agrees_by(&mut world, deadline, &moved, &mut trace).err();
     let mut run = count(setup.seed, &trace, done);
-    run.broken = world.broken().to_vec();
+    run.broken = world.violations().to_vec();
     if let Some(disagreement) = disagreement {
         let excused: SlotSet = moved.iter().chain(unclaimed(&world)).collect();
         run.has_lost_slots = world.agreement_but_for(&open_or(&excused, &world)).is_ok();
@@ -111,19 +111,19 @@ fn agrees_by(
     deadline: Time,
     moved: &SlotSet,
     trace: &mut Trace,
-) -> Result<(), Broken> {
-    const LOOK: Span = Span::from_secs(1);
+) -> Result<(), Violation> {
+    const POLL_INTERVAL: SimDuration = SimDuration::from_secs(1);
     loop {
         match world.agreement_but_for(&open_or(moved, world)) {
             Ok(()) => return Ok(()),
             Err(found) if world.now() >= deadline => {
-                return Err(Broken {
+                return Err(Violation {
                     name: AGREEMENT.to_owned(),
                     at: world.now(),
                     detail: found.to_string(),
                 });
             }
-            Err(_) => world.run_for(LOOK, trace),
+            Err(_) => world.run_for(POLL_INTERVAL, trace),
         }
     }
 }
@@ -144,9 +144,9 @@ fn unclaimed(world: &World) -> impl Iterator<Item = Slot> {
 }
 
 /// Counts the faults, failovers and hazards in a trace.
-fn count(seed: u64, trace: &Trace, faults: [u32; Fault::COUNT]) -> Run {
-    let hazards = Hazard::WAYS.iter().map(|&way| (way, 0)).collect();
-    let mut run = Run { seed, faults, hazards, ..Run::default() };
+fn count(seed: u64, trace: &Trace, faults: [u32; Fault::COUNT]) -> SeedReport {
+    let hazards = Hazard::CATEGORIES.iter().map(|&way| (way, 0)).collect();
+    let mut run = SeedReport { seed, faults, hazards, ..SeedReport::default() };
     for event in trace.from(0) {
         match &event.kind {
             EventKind::Step(step) => {
@@ -159,7 +159,7 @@ fn count(seed: u64, trace: &Trace, faults: [u32; Fault::COUNT]) -> Run {
                 run.failovers += 1;
             }
             EventKind::Hazard(hazard) => {
-                let way = hazard.way();
+                let way = hazard.category();
                 let known = run.hazards.iter_mut().filter(|(known, _)| *known == way);
                 known.for_each(|(_, count)| *count += 1);
             }

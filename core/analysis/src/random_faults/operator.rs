@@ -10,14 +10,14 @@
 //! show only when the schedule is played, so each step carries its migration's number. The operator
 //! also sends CLUSTER FAILOVER in all three forms.
 
-use hashslot_base::{Dice, NodeId, Slot, Span};
+use hashslot_base::{NodeId, SimDuration, SimRng, Slot};
 use hashslot_sim::bootstrap::slots_of;
 use hashslot_sim::checker::ledger::{key_name, key_slot};
 use hashslot_sim::client::KeyNumber;
 use hashslot_sim::step::{ClientName, Port, Step};
 use hashslot_sim::{Setup, World};
 
-use super::schedule::{FAULTS_FOR, Fault, Timed};
+use super::schedule::{FAULT_PHASE, Fault, TimedStep};
 
 /// The number of workload keys; only their slots are migrated.
 pub(super) const KEYS: u32 = 50;
@@ -26,21 +26,21 @@ const OPEN_MAX: usize = 3;
 
 /// The purpose of one of the operator's steps.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Deed {
+pub struct OperatorAction {
     pub fault: Fault,
     /// The migration that the step belongs to, if any.
-    pub part: Option<Part>,
+    pub part: Option<MigrationRef>,
 }
 
 /// The identity of a slot migration; after an error its remaining steps are skipped.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Part {
+pub struct MigrationRef {
     pub number: u32,
     pub slot: Slot,
 }
 
 /// A slot migration in progress.
-struct Move {
+struct OpenMigration {
     number: u32,
     key: KeyNumber,
     from: Node,
@@ -57,21 +57,21 @@ struct Node {
 
 /// The generator of the operator's random actions.
 struct Operator {
-    dice: Dice,
+    rng: SimRng,
     masters: usize,
     nodes: Vec<Node>,
-    open: Vec<Move>,
+    open: Vec<OpenMigration>,
     begun: u32,
 }
 
 /// Generates the operator's steps for the setup's seed.
-pub(super) fn operate(setup: &Setup) -> Vec<Timed> {
+pub(super) fn operate(setup: &Setup) -> Vec<TimedStep> {
     let mut operator = Operator::new(setup);
     let mut steps = Vec::new();
-    let mut at = Span::from_secs(1);
-    while at < FAULTS_FOR {
+    let mut at = SimDuration::from_secs(1);
+    while at < FAULT_PHASE {
         steps.extend(operator.act(setup, at));
-        at = at + Span::from_micros(50_000 + operator.dice.below(2_500_000));
+        at = at + SimDuration::from_micros(50_000 + operator.rng.range(2_500_000));
     }
     steps
 }
@@ -82,7 +82,7 @@ impl Operator {
         let world = World::new(setup.clone());
         let nodes = world.servers().map(|(_, port, server)| Node { port, id: server.node.id() });
         Operator {
-            dice: Dice::new(setup.seed, "operator", 0),
+            rng: SimRng::new(setup.seed, "operator", 0),
             masters: usize::from(setup.masters),
             nodes: nodes.collect(),
             open: Vec::new(),
@@ -90,38 +90,38 @@ impl Operator {
         }
     }
 
-    fn act(&mut self, setup: &Setup, at: Span) -> Vec<Timed> {
-        match self.dice.below(10) {
+    fn act(&mut self, setup: &Setup, at: SimDuration) -> Vec<TimedStep> {
+        match self.rng.range(10) {
             0 => self.fail_over("", Fault::Failover, at),
             1 => self.fail_over(" FORCE", Fault::FailoverForce, at),
-            2 if self.dice.below(2) == 0 => self.fail_over(" TAKEOVER", Fault::Takeover, at),
-            _ => self.move_on(setup, at),
+            2 if self.rng.range(2) == 0 => self.fail_over(" TAKEOVER", Fault::Takeover, at),
+            _ => self.advance_migration(setup, at),
         }
     }
 
-    fn fail_over(&mut self, how: &str, fault: Fault, at: Span) -> Vec<Timed> {
-        let node = self.nodes[self.dice.below(self.nodes.len() as u64) as usize];
+    fn fail_over(&mut self, how: &str, fault: Fault, at: SimDuration) -> Vec<TimedStep> {
+        let node = self.nodes[self.rng.range(self.nodes.len() as u64) as usize];
         let step = command(node, &format!("CLUSTER FAILOVER{how}"));
-        vec![Timed { at, step, deed: Some(Deed { fault, part: None }) }]
+        vec![TimedStep { at, step, deed: Some(OperatorAction { fault, part: None }) }]
     }
 
     /// Advances a random migration by one step, or by all its remaining steps.
-    fn move_on(&mut self, setup: &Setup, at: Span) -> Vec<Timed> {
-        if self.open.is_empty() || self.open.len() < OPEN_MAX && self.dice.below(4) == 0 {
+    fn advance_migration(&mut self, setup: &Setup, at: SimDuration) -> Vec<TimedStep> {
+        if self.open.is_empty() || self.open.len() < OPEN_MAX && self.rng.range(4) == 0 {
             let begun = self.begin(setup);
             self.open.push(begun);
         }
-        let place = self.dice.below(self.open.len() as u64) as usize;
-        let left = Move::STEPS - self.open[place].stage;
-        let count = if self.dice.below(3) == 0 { left } else { 1 };
+        let place = self.rng.range(self.open.len() as u64) as usize;
+        let left = OpenMigration::STEPS - self.open[place].stage;
+        let count = if self.rng.range(3) == 0 { left } else { 1 };
         let mut one = self.open.swap_remove(place);
-        let mut steps: Vec<Timed> = (0..count).map(|_| one.next(at)).collect();
-        if one.stage == Move::STEPS {
+        let mut steps: Vec<TimedStep> = (0..count).map(|_| one.next(at)).collect();
+        if one.stage == OpenMigration::STEPS {
             return steps;
         }
-        match self.dice.below(12) {
+        match self.rng.range(12) {
             0 => {}
-            1 => steps.extend(one.call_off(at)),
+            1 => steps.extend(one.cancel(at)),
             _ => self.open.push(one),
         }
         steps
@@ -129,40 +129,40 @@ impl Operator {
 
     /// Starts a migration of a random key's slot between its original shard and another, usually
     /// away from the original.
-    fn begin(&mut self, setup: &Setup) -> Move {
-        let key = self.dice.below(u64::from(KEYS)) as KeyNumber;
+    fn begin(&mut self, setup: &Setup) -> OpenMigration {
+        let key = self.rng.range(u64::from(KEYS)) as KeyNumber;
         let slot = u64::from(key_slot(key).number());
         let owns = |&master: &usize| {
             slots_of(master as u16, setup.masters)
                 .is_some_and(|(first, last)| (first..=last).contains(&slot))
         };
         let source = (0..self.masters).find(owns).unwrap_or(0);
-        let ahead = 1 + self.dice.below(self.masters.max(2) as u64 - 1) as usize;
+        let ahead = 1 + self.rng.range(self.masters.max(2) as u64 - 1) as usize;
         let mut ends = [source, (source + ahead) % self.masters];
-        if self.dice.below(3) == 0 {
+        if self.rng.range(3) == 0 {
             ends.reverse();
         }
-        let [from, to] = ends.map(|shard| self.member(shard));
+        let [from, to] = ends.map(|shard| self.pick_node(shard));
         self.begun += 1;
-        Move { number: self.begun, key, from, to, stage: 0 }
+        OpenMigration { number: self.begun, key, from, to, stage: 0 }
     }
 
     /// Picks a node of a shard: usually its original master, sometimes a replica.
-    fn member(&mut self, shard: usize) -> Node {
+    fn pick_node(&mut self, shard: usize) -> Node {
         let size = self.nodes.len() / self.masters;
-        let place = match self.dice.below(3) {
-            0 => self.dice.below(size as u64) as usize,
+        let place = match self.rng.range(3) {
+            0 => self.rng.range(size as u64) as usize,
             _ => 0,
         };
         self.nodes[shard + place * self.masters]
     }
 }
 
-impl Move {
+impl OpenMigration {
     const STEPS: usize = 5;
 
-    fn next(&mut self, at: Span) -> Timed {
-        let Move { from, to, .. } = *self;
+    fn next(&mut self, at: SimDuration) -> TimedStep {
+        let OpenMigration { from, to, .. } = *self;
         let (slot, key) = (key_slot(self.key), key_name(self.key));
         let key = String::from_utf8_lossy(&key).into_owned();
         let stage = self.stage;
@@ -177,14 +177,14 @@ impl Move {
             3 => (Fault::GiveSlot, to, format!("CLUSTER SETSLOT {slot} NODE {}", to.id)),
             _ => (Fault::GiveSlot, from, format!("CLUSTER SETSLOT {slot} NODE {}", to.id)),
         };
-        let part = Some(Part { number: self.number, slot });
-        Timed { at, step: command(node, &text), deed: Some(Deed { fault, part }) }
+        let part = Some(MigrationRef { number: self.number, slot });
+        TimedStep { at, step: command(node, &text), deed: Some(OperatorAction { fault, part }) }
     }
 
-    fn call_off(&self, at: Span) -> [Timed; 2] {
+    fn cancel(&self, at: SimDuration) -> [TimedStep; 2] {
         let text = format!("CLUSTER SETSLOT {} STABLE", key_slot(self.key));
-        let deed = Some(Deed { fault: Fault::CloseSlot, part: None });
-        [self.to, self.from].map(|node| Timed { at, step: command(node, &text), deed })
+        let deed = Some(OperatorAction { fault: Fault::CloseSlot, part: None });
+        [self.to, self.from].map(|node| TimedStep { at, step: command(node, &text), deed })
     }
 }
 

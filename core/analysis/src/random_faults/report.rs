@@ -1,18 +1,18 @@
-//! Exploration results: a [`Run`] for each seed, and a [`Summary`] table for all of them.
+//! Exploration results: a [`SeedReport`] for each seed, and a [`Summary`] table for all of them.
 
 use std::fmt;
 
-use hashslot_sim::checker::invariant::Broken;
+use hashslot_sim::checker::invariant::Violation;
 
 use super::schedule::Fault;
 
 /// The result of exploring one seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Run {
+pub struct SeedReport {
     /// The seed of the run.
     pub seed: u64,
     /// The invariant violations; empty in a correct run.
-    pub broken: Vec<Broken>,
+    pub broken: Vec<Violation>,
     /// The count of each fault, in the order of [`Fault::all`]. Failed operator commands are not
     /// counted.
     pub faults: [u32; Fault::COUNT],
@@ -24,7 +24,7 @@ pub struct Run {
     pub has_lost_slots: bool,
     /// The number of workload writes that were acknowledged.
     pub writes_acknowledged: u64,
-    /// The count of each hazard category, in the order of [`hashslot_sim::checker::hazard::Hazard::WAYS`].
+    /// The count of each hazard category, in the order of [`hashslot_sim::checker::hazard::Hazard::CATEGORIES`].
     pub hazards: Vec<(&'static str, u32)>,
     /// The digest of the run.
     pub digest: u64,
@@ -50,12 +50,12 @@ pub struct Summary {
     /// The total count of each hazard category.
     pub hazards: Vec<(&'static str, u64)>,
     /// All invariant violations, each with its seed.
-    pub broken: Vec<(u64, Broken)>,
+    pub broken: Vec<(u64, Violation)>,
 }
 
 impl Summary {
     /// Adds the result of one seed.
-    pub fn add(&mut self, run: &Run) {
+    pub fn add(&mut self, run: &SeedReport) {
         self.runs += 1;
         self.with_failover += u64::from(run.failovers > 0);
         self.failovers += u64::from(run.failovers);

@@ -2,33 +2,35 @@
 //!
 //! A schedule is a minute of faults generated from one seed. Each is an ordinary step, so a failing
 //! run is a playable script. The generator tracks the nodes' state (a dead node is not killed
-//! again), so that few steps are rejected. At most [`AWAY_MAX`] nodes are down at once, so that the
+//! again), so that few steps are rejected. At most [`DOWN_MAX`] nodes are down at once, so that the
 //! cluster usually has a majority and elections complete. Then all faults are healed, all nodes are
 //! restarted, and a quiet minute follows.
 
-use hashslot_base::{Dice, Span};
+use hashslot_base::{SimDuration, SimRng};
 use hashslot_sim::Setup;
-use hashslot_sim::step::{self, Data, MessageKind, Offset, Party, Port, Step, Way};
+use hashslot_sim::step::{
+    self, ClockOffset, DiskState, MessageKind, Party, PathDirection, Port, Step,
+};
 
 use super::lock_clients::share_a_lock;
-use super::operator::{self, Deed};
+use super::operator::{self, OperatorAction};
 
 /// The duration of the fault injection phase.
-pub const FAULTS_FOR: Span = Span::from_secs(60);
+pub const FAULT_PHASE: SimDuration = SimDuration::from_secs(60);
 /// The time allowed for the cluster to converge after the last fault has healed.
-pub const HEAL_FOR: Span = Span::from_secs(60);
+pub const HEAL_PHASE: SimDuration = SimDuration::from_secs(60);
 /// The maximum number of nodes killed, crashed or paused at once.
-const AWAY_MAX: usize = 2;
+const DOWN_MAX: usize = 2;
 
 /// A step of a schedule, with its time.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Timed {
+pub struct TimedStep {
     /// The time of the step, counted from cluster formation.
-    pub at: Span,
+    pub at: SimDuration,
     /// The step to apply.
     pub step: Step,
     /// The step's purpose, if it comes from the operator.
-    pub deed: Option<Deed>,
+    pub deed: Option<OperatorAction>,
 }
 
 /// The kinds of injected faults, repairs and operator actions, as counted in reports.
@@ -83,17 +85,17 @@ pub enum Fault {
 }
 
 /// A fault kind with its name, sampling weight and generator.
-type Row = (Fault, &'static str, u64, fn(&mut Draw) -> Option<Step>);
+type FaultSpec = (Fault, &'static str, u64, fn(&mut FaultGenerator) -> Option<Step>);
 
-const ROWS: &[Row] = &[
-    (Fault::Kill, "kill", 14, |draw| draw.victim().map(Step::Kill)),
-    (Fault::Crash, "crash", 8, |draw| draw.victim().map(Step::Crash)),
-    (Fault::RestartKeep, "restart", 16, |draw| draw.restart(Data::Keep)),
-    (Fault::RestartEmpty, "restart empty", 6, |draw| draw.restart(Data::Empty)),
-    (Fault::Pause, "pause", 8, |draw| draw.victim().map(Step::Pause)),
-    (Fault::Resume, "resume", 10, |draw| pick(&mut draw.dice, &draw.paused).map(Step::Resume)),
-    (Fault::CutOneWay, "cut one way", 5, |draw| draw.cut(Way::OneWay)),
-    (Fault::CutBothWays, "cut both ways", 5, |draw| draw.cut(Way::BothWays)),
+const FAULT_SPECS: &[FaultSpec] = &[
+    (Fault::Kill, "kill", 14, |faults| faults.victim().map(Step::Kill)),
+    (Fault::Crash, "crash", 8, |faults| faults.victim().map(Step::Crash)),
+    (Fault::RestartKeep, "restart", 16, |faults| faults.restart(DiskState::Keep)),
+    (Fault::RestartEmpty, "restart empty", 6, |faults| faults.restart(DiskState::Empty)),
+    (Fault::Pause, "pause", 8, |faults| faults.victim().map(Step::Pause)),
+    (Fault::Resume, "resume", 10, |faults| pick(&mut faults.rng, &faults.paused).map(Step::Resume)),
+    (Fault::CutOneWay, "cut one way", 5, |faults| faults.cut(PathDirection::OneWay)),
+    (Fault::CutBothWays, "cut both ways", 5, |faults| faults.cut(PathDirection::BothWays)),
     (Fault::Partition, "partition", 3, partition),
     (Fault::HealLink, "heal a link", 8, heal_link),
     (Fault::HealAll, "heal all", 8, |_| Some(Step::Heal(None))),
@@ -114,16 +116,16 @@ const ROWS: &[Row] = &[
 
 impl Fault {
     /// The number of fault kinds.
-    pub const COUNT: usize = ROWS.len();
+    pub const COUNT: usize = FAULT_SPECS.len();
 
     /// Iterates over all fault kinds, in report order.
     pub fn all() -> impl Iterator<Item = Fault> {
-        ROWS.iter().map(|&(fault, ..)| fault)
+        FAULT_SPECS.iter().map(|&(fault, ..)| fault)
     }
 
     /// The fault's name in reports.
     pub fn name(self) -> &'static str {
-        ROWS.iter().find(|(fault, ..)| *fault == self).map_or("", |&(_, name, ..)| name)
+        FAULT_SPECS.iter().find(|(fault, ..)| *fault == self).map_or("", |&(_, name, ..)| name)
     }
 
     /// Returns the fault kind of a step; `None` for other steps, including the operator's commands.
@@ -131,12 +133,12 @@ impl Fault {
         Some(match step {
             Step::Kill(_) => Fault::Kill,
             Step::Crash(_) => Fault::Crash,
-            Step::Restart { data: Data::Keep, .. } => Fault::RestartKeep,
+            Step::Restart { data: DiskState::Keep, .. } => Fault::RestartKeep,
             Step::Restart { .. } => Fault::RestartEmpty,
             Step::Pause(_) => Fault::Pause,
             Step::Resume(_) => Fault::Resume,
-            Step::Cut { way: Way::OneWay, .. } => Fault::CutOneWay,
-            Step::Cut { way: Way::BothWays, .. } => Fault::CutBothWays,
+            Step::Cut { way: PathDirection::OneWay, .. } => Fault::CutOneWay,
+            Step::Cut { way: PathDirection::BothWays, .. } => Fault::CutBothWays,
             Step::Partition(_) => Fault::Partition,
             Step::Heal(Some(_)) => Fault::HealLink,
             Step::Heal(None) => Fault::HealAll,
@@ -152,40 +154,44 @@ impl Fault {
 
 /// Generates the schedule of a seed: the workload, a minute of faults alongside the operator and
 /// the lock clients, and the final repairs.
-pub fn schedule(setup: &Setup) -> Vec<Timed> {
+pub fn schedule(setup: &Setup) -> Vec<TimedStep> {
     let workload = Step::Workload { rate_per_second: 20, keys: operator::KEYS };
-    let mut steps = vec![Timed { at: Span::ZERO, step: workload, deed: None }];
-    let mut draw = Draw::new(setup);
-    let mut at = Span::ZERO;
+    let mut steps = vec![TimedStep { at: SimDuration::ZERO, step: workload, deed: None }];
+    let mut faults = FaultGenerator::new(setup);
+    let mut at = SimDuration::ZERO;
     loop {
-        at = at + draw.pause_between();
-        if at >= FAULTS_FOR {
+        at = at + faults.pause_between();
+        if at >= FAULT_PHASE {
             break;
         }
-        if let Some(step) = draw.fault() {
-            draw.know(&step);
-            steps.push(Timed { at, step, deed: None });
+        if let Some(step) = faults.fault() {
+            faults.track(&step);
+            steps.push(TimedStep { at, step, deed: None });
         }
     }
     steps.extend(operator::operate(setup));
     steps.extend(share_a_lock(setup));
     steps.sort_by_key(|timed| timed.at);
-    let ends = draw.ends().into_iter();
-    steps.extend(ends.map(|step| Timed { at: FAULTS_FOR, step, deed: None }));
+    let ends = faults.repair_steps().into_iter();
+    steps.extend(ends.map(|step| TimedStep { at: FAULT_PHASE, step, deed: None }));
     steps
 }
 
 /// Generates `count` network faults on the paths between `nodes`.
-pub(crate) fn among(nodes: Vec<Port>, count: u64, dice: Dice) -> Vec<Step> {
-    const KINDS: [fn(&mut Draw) -> Option<Step>; 4] =
-        [|draw| draw.cut(Way::OneWay), |draw| draw.cut(Way::BothWays), slow, drop_kind];
-    let mut draw = Draw::on(nodes, dice);
-    (0..count).filter_map(|_| pick(&mut draw.dice, &KINDS)?(&mut draw)).collect()
+pub(crate) fn network_faults(nodes: Vec<Port>, count: u64, rng: SimRng) -> Vec<Step> {
+    const KINDS: [fn(&mut FaultGenerator) -> Option<Step>; 4] = [
+        |faults| faults.cut(PathDirection::OneWay),
+        |faults| faults.cut(PathDirection::BothWays),
+        slow,
+        drop_kind,
+    ];
+    let mut faults = FaultGenerator::on(nodes, rng);
+    (0..count).filter_map(|_| pick(&mut faults.rng, &KINDS)?(&mut faults)).collect()
 }
 
 /// The state of the fault generator: its RNG and the faults in effect.
-struct Draw {
-    dice: Dice,
+struct FaultGenerator {
+    rng: SimRng,
     nodes: Vec<Port>,
     dead: Vec<Port>,
     paused: Vec<Port>,
@@ -194,31 +200,38 @@ struct Draw {
     clocks: Vec<i64>,
 }
 
-impl Draw {
-    fn new(setup: &Setup) -> Draw {
+impl FaultGenerator {
+    fn new(setup: &Setup) -> FaultGenerator {
         let ports = setup.first_port..setup.first_port + setup.nodes();
         let nodes: Vec<Port> = ports.filter_map(Port::new).collect();
-        Draw::on(nodes, Dice::new(setup.seed, "schedule", 0))
+        FaultGenerator::on(nodes, SimRng::new(setup.seed, "schedule", 0))
     }
 
-    fn on(nodes: Vec<Port>, dice: Dice) -> Draw {
+    fn on(nodes: Vec<Port>, rng: SimRng) -> FaultGenerator {
         let clocks = vec![0; nodes.len()];
-        Draw { dice, nodes, dead: Vec::new(), paused: Vec::new(), cuts: Vec::new(), clocks }
+        FaultGenerator {
+            rng,
+            nodes,
+            dead: Vec::new(),
+            paused: Vec::new(),
+            cuts: Vec::new(),
+            clocks,
+        }
     }
 
     /// Samples the pause between two faults: usually seconds, so that failovers can complete, but
     /// sometimes very short.
-    fn pause_between(&mut self) -> Span {
-        match self.dice.below(4) {
-            0 => Span::from_micros(self.dice.below(300_000)),
-            _ => Span::from_micros(500_000 + self.dice.below(6_500_000)),
+    fn pause_between(&mut self) -> SimDuration {
+        match self.rng.range(4) {
+            0 => SimDuration::from_micros(self.rng.range(300_000)),
+            _ => SimDuration::from_micros(500_000 + self.rng.range(6_500_000)),
         }
     }
 
     fn fault(&mut self) -> Option<Step> {
-        let total = ROWS.iter().map(|&(_, _, weight, _)| weight).sum();
-        let mut rest = self.dice.below(total);
-        for &(_, _, weight, make) in ROWS {
+        let total = FAULT_SPECS.iter().map(|&(_, _, weight, _)| weight).sum();
+        let mut rest = self.rng.range(total);
+        for &(_, _, weight, make) in FAULT_SPECS {
             if rest < weight {
                 return make(self);
             }
@@ -228,7 +241,7 @@ impl Draw {
     }
 
     /// Updates the tracked faults for a generated step.
-    fn know(&mut self, step: &Step) {
+    fn track(&mut self, step: &Step) {
         match step {
             Step::Kill(node) | Step::Crash(node) => {
                 self.paused.retain(|other| other != node);
@@ -250,14 +263,12 @@ impl Draw {
     }
 
     /// Returns the steps that undo all faults still in effect.
-    fn ends(&self) -> Vec<Step> {
-        let restart = |&node: &Port| Step::Restart { node, data: Data::Keep };
-        let right = self
-            .nodes
-            .iter()
-            .zip(&self.clocks)
-            .filter(|&(_, &ahead)| ahead != 0)
-            .map(|(&node, &ahead)| Step::Clock { node, offset: Offset::from_micros(-ahead) });
+    fn repair_steps(&self) -> Vec<Step> {
+        let restart = |&node: &Port| Step::Restart { node, data: DiskState::Keep };
+        let right =
+            self.nodes.iter().zip(&self.clocks).filter(|&(_, &ahead)| ahead != 0).map(
+                |(&node, &ahead)| Step::Clock { node, offset: ClockOffset::from_micros(-ahead) },
+            );
         [Step::Heal(None), Step::Undrop]
             .into_iter()
             .chain(self.paused.iter().map(|&node| Step::Resume(node)))
@@ -268,26 +279,26 @@ impl Draw {
 
     /// Picks a running node; `None` if too many are already down.
     fn victim(&mut self) -> Option<Port> {
-        if self.dead.len() + self.paused.len() >= AWAY_MAX {
+        if self.dead.len() + self.paused.len() >= DOWN_MAX {
             return None;
         }
         let runs = |node: &Port| !self.dead.contains(node) && !self.paused.contains(node);
         let running: Vec<Port> = self.nodes.iter().copied().filter(runs).collect();
-        pick(&mut self.dice, &running)
+        pick(&mut self.rng, &running)
     }
 
-    fn restart(&mut self, data: Data) -> Option<Step> {
-        pick(&mut self.dice, &self.dead).map(|node| Step::Restart { node, data })
+    fn restart(&mut self, data: DiskState) -> Option<Step> {
+        pick(&mut self.rng, &self.dead).map(|node| Step::Restart { node, data })
     }
 
-    fn cut(&mut self, way: Way) -> Option<Step> {
+    fn cut(&mut self, way: PathDirection) -> Option<Step> {
         self.path().map(|(from, to)| Step::Cut { from, to, way })
     }
 
     fn pair(&mut self) -> Option<(Port, Port)> {
-        let from = pick(&mut self.dice, &self.nodes)?;
+        let from = pick(&mut self.rng, &self.nodes)?;
         let others: Vec<Port> = self.nodes.iter().copied().filter(|&node| node != from).collect();
-        Some((from, pick(&mut self.dice, &others)?))
+        Some((from, pick(&mut self.rng, &others)?))
     }
 
     /// Picks two distinct nodes as the ends of a path.
@@ -295,35 +306,35 @@ impl Draw {
         self.pair().map(|(from, to)| (from.into(), to.into()))
     }
 
-    fn span(&mut self, least_ms: u64, most_ms: u64) -> Span {
-        Span::from_millis(least_ms + self.dice.below(most_ms - least_ms))
+    fn span(&mut self, least_ms: u64, most_ms: u64) -> SimDuration {
+        SimDuration::from_millis(least_ms + self.rng.range(most_ms - least_ms))
     }
 }
 
-fn pick<T: Copy>(dice: &mut Dice, from: &[T]) -> Option<T> {
-    let place = dice.below(from.len() as u64) as usize;
+fn pick<T: Copy>(rng: &mut SimRng, from: &[T]) -> Option<T> {
+    let place = rng.range(from.len() as u64) as usize;
     from.get(place).copied()
 }
 
 /// Generates a partition that isolates one or two nodes.
-fn partition(draw: &mut Draw) -> Option<Step> {
-    let (one, other) = draw.pair()?;
-    let few = if draw.dice.below(2) == 0 { vec![one] } else { vec![one, other] };
-    let rest = draw.nodes.iter().copied().filter(|node| !few.contains(node)).collect();
+fn partition(faults: &mut FaultGenerator) -> Option<Step> {
+    let (one, other) = faults.pair()?;
+    let few = if faults.rng.range(2) == 0 { vec![one] } else { vec![one, other] };
+    let rest = faults.nodes.iter().copied().filter(|node| !few.contains(node)).collect();
     Some(Step::Partition(vec![few, rest]))
 }
 
-fn heal_link(draw: &mut Draw) -> Option<Step> {
-    pick(&mut draw.dice, &draw.cuts).map(|link| Step::Heal(Some(link)))
+fn heal_link(faults: &mut FaultGenerator) -> Option<Step> {
+    pick(&mut faults.rng, &faults.cuts).map(|link| Step::Heal(Some(link)))
 }
 
-fn slow(draw: &mut Draw) -> Option<Step> {
-    let (from, to) = draw.path()?;
-    let (latency, jitter) = (draw.span(5, 800), draw.span(1, 200));
-    Some(Step::Slow { from, to, way: Way::BothWays, latency, jitter })
+fn slow(faults: &mut FaultGenerator) -> Option<Step> {
+    let (from, to) = faults.path()?;
+    let (latency, jitter) = (faults.span(5, 800), faults.span(1, 200));
+    Some(Step::Slow { from, to, way: PathDirection::BothWays, latency, jitter })
 }
 
-fn drop_kind(draw: &mut Draw) -> Option<Step> {
+fn drop_kind(faults: &mut FaultGenerator) -> Option<Step> {
     const KINDS: [MessageKind; 7] = [
         MessageKind::Ping,
         MessageKind::Pong,
@@ -333,28 +344,28 @@ fn drop_kind(draw: &mut Draw) -> Option<Step> {
         MessageKind::AuthReq,
         MessageKind::AuthAck,
     ];
-    let (from, to) = draw.pair()?;
-    let kind = pick(&mut draw.dice, &KINDS)?;
-    Some(Step::Drop { kind, from, to, way: Way::OneWay })
+    let (from, to) = faults.pair()?;
+    let kind = pick(&mut faults.rng, &KINDS)?;
+    Some(Step::Drop { kind, from, to, way: PathDirection::OneWay })
 }
 
-fn clock(draw: &mut Draw) -> Option<Step> {
-    let node = pick(&mut draw.dice, &draw.nodes)?;
-    let micros = draw.dice.below(1_000_000) as i64 - 500_000;
-    Some(Step::Clock { node, offset: Offset::from_micros(micros) })
+fn clock(faults: &mut FaultGenerator) -> Option<Step> {
+    let node = pick(&mut faults.rng, &faults.nodes)?;
+    let micros = faults.rng.range(1_000_000) as i64 - 500_000;
+    Some(Step::Clock { node, offset: ClockOffset::from_micros(micros) })
 }
 
-fn roll(draw: &mut Draw) -> Option<Step> {
-    let node = pick(&mut draw.dice, &draw.nodes)?;
-    let value = draw.span(0, 3_000);
-    Some(Step::Roll { node, what: step::Draw::ElectionDelay, value })
+fn roll(faults: &mut FaultGenerator) -> Option<Step> {
+    let node = pick(&mut faults.rng, &faults.nodes)?;
+    let value = faults.span(0, 3_000);
+    Some(Step::Roll { node, what: step::ForcedSample::ElectionDelay, value })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn of_seed(seed: u64) -> Vec<Timed> {
+    fn of_seed(seed: u64) -> Vec<TimedStep> {
         schedule(&Setup { seed, ..Setup::default() })
     }
 
@@ -381,7 +392,7 @@ mod tests {
                 if let Some(fault) = timed.deed.map(|deed| deed.fault).or(Fault::of(&timed.step)) {
                     drawn[fault as usize] += 1;
                 }
-                assert!(away <= AWAY_MAX && timed.at <= FAULTS_FOR);
+                assert!(away <= DOWN_MAX && timed.at <= FAULT_PHASE);
             }
             assert_eq!(away, 0, "seed {seed} leaves nodes behind");
         }

@@ -5,7 +5,7 @@ use hashslot_node::BrokenRule;
 use hashslot_sim::step::Step;
 
 use super::*;
-use crate::{Course, Ground, Quarry, Tactic, Then, measure, shrink};
+use crate::{Continuation, FailedRun, Property, SearchStrategy, SeededCluster, measure, shrink};
 
 fn summary(seeds: std::ops::Range<u64>, rule: Option<BrokenRule>) -> Summary {
     let mut summary = Summary::default();
@@ -58,9 +58,13 @@ fn a_voter_that_forgets_its_vote_votes_twice() {
         "$ restart 7000",
         "$ heal",
     ];
-    let steps: Vec<Timed> = lines
+    let steps: Vec<TimedStep> = lines
         .iter()
-        .map(|line| Timed { at: Span::ZERO, step: Step::parse(line).unwrap(), deed: None })
+        .map(|line| TimedStep {
+            at: SimDuration::ZERO,
+            step: Step::parse(line).unwrap(),
+            deed: None,
+        })
         .collect();
     let play = |seed, rule| {
         let mut setup = Setup { replicas: 2, ..setup(seed) };
@@ -68,7 +72,7 @@ fn a_voter_that_forgets_its_vote_votes_twice() {
         play(&setup, &steps).broken
     };
     let forgets = |seed| play(seed, Some(BrokenRule::ForgetsVotes));
-    let twice = |broken: Vec<Broken>| broken.iter().any(|one| one.name == "one-vote-per-epoch");
+    let twice = |broken: Vec<Violation>| broken.iter().any(|one| one.name == "one-vote-per-epoch");
     assert!((0..10).any(|seed| twice(forgets(seed))));
     assert!((0..10).all(|seed| play(seed, None).is_empty()));
 }
@@ -89,12 +93,15 @@ fn a_shrunken_schedule_still_breaks() {
 fn without_a_replica_nobody_takes_over() {
     let setup = |replicas| Setup { replicas, ..setup(5) };
     let kill = [step("$ kill 7001")];
-    let watch = Span::from_secs(15);
+    let watch = SimDuration::from_secs(15);
     let alone = measure(&setup(0), 50, &kill, watch).expect("it forms");
     assert_eq!((alone.failover, alone.unserved), (None, watch));
     let cost = measure(&setup(1), 50, &kill, watch).expect("it forms");
     let failover = cost.failover.expect("a replica takes over");
-    assert!(failover > Span::from_secs(2) && failover < Span::from_secs(6), "{failover}");
+    assert!(
+        failover > SimDuration::from_secs(2) && failover < SimDuration::from_secs(6),
+        "{failover}"
+    );
     assert!(cost.unserved >= failover && cost.errors > 0, "{cost:?}");
 }
 
@@ -105,33 +112,35 @@ fn a_repair_helps_only_until_the_failover() {
     for line in ["$ workload 20/s keys 50", "$ partition 7001 | 7000 7002 7003 7004 7005"] {
         world.apply(&step(line), &mut trace);
     }
-    world.run_for(Span::from_secs(8), &mut trace);
-    let course = Course::new(begin, &trace).expect("a write is lost");
+    world.run_for(SimDuration::from_secs(8), &mut trace);
+    let course = FailedRun::new(begin, &trace).expect("a write is lost");
     let just_before = Time::from_micros(course.at.micros() - 1_000);
     let forks = course.forks(&[course.begins(), just_before]);
     let happens = |fork: usize, then| {
         (1..=10).filter(|&fate| course.happens(&forks[fork], then, fate)).count()
     };
-    assert_eq!(happens(0, Then::AsBefore), 10, "nobody ends the partition");
-    assert_eq!(happens(0, Then::Repaired), 0);
-    assert_eq!(happens(1, Then::Repaired), 10, "the replica has the votes already");
+    assert_eq!(happens(0, Continuation::AsBefore), 10, "nobody ends the partition");
+    assert_eq!(happens(0, Continuation::Repaired), 0);
+    assert_eq!(happens(1, Continuation::Repaired), 10, "the replica has the votes already");
 }
 
 #[test]
 fn a_cluster_that_is_down_fails_every_command() {
     let setup = Setup { replicas: 0, ..setup(5) };
-    let cost =
-        |seconds| measure(&setup, 50, &[step("$ kill 7001")], Span::from_secs(seconds)).unwrap();
+    let cost = |seconds| {
+        measure(&setup, 50, &[step("$ kill 7001")], SimDuration::from_secs(seconds)).unwrap()
+    };
     let in_ten_seconds = cost(20).errors - cost(10).errors;
     assert!((450..=550).contains(&in_ten_seconds), "{in_ten_seconds}");
     assert!(cost(20).bus_messages > cost(10).bus_messages);
 }
 
 #[test]
-fn the_hunt_finds_no_broken_invariant_where_all_rules_are_kept() {
+fn the_search_finds_no_violation_where_all_rules_are_kept() {
     for seed in 0..60 {
-        let scouted =
-            Ground::new(&setup(seed)).unwrap().scout(Tactic::Random, &[Quarry::Invariant]);
+        let scouted = SeededCluster::new(&setup(seed))
+            .unwrap()
+            .search(SearchStrategy::Random, &[Property::Invariant]);
         assert!(scouted.runs > 5 && scouted.leads.is_empty(), "seed {seed}: {:?}", scouted.leads);
     }
 }

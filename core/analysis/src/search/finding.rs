@@ -1,14 +1,14 @@
 //! A search result, written as a replayable lesson.
 
-use hashslot_base::Span;
-use hashslot_lab::view::is_news;
+use hashslot_base::SimDuration;
+use hashslot_lab::view::is_notable;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Setup, Trace, World};
 use serde::{Deserialize, Serialize};
 
-use super::Story;
-use crate::export::lesson::{head, played};
-use crate::{Act, Find, Quarry, link_to};
+use super::LessonText;
+use crate::export::lesson::{head, with_output};
+use crate::{DelayedStep, MinimalRun, Property, link_to};
 
 const COLUMNS: usize = 110;
 /// The minimum number of events shown for a hazard.
@@ -16,9 +16,9 @@ const EVENTS_MIN: usize = 3;
 
 /// A search result: a minimal run and its generated lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Found {
+pub struct SearchFinding {
     /// The property that the run exhibits.
-    pub trouble: Quarry,
+    pub trouble: Property,
     /// The seed of the run.
     pub seed: u64,
     /// The number of steps that are faults.
@@ -31,13 +31,13 @@ pub struct Found {
     pub fragment: String,
 }
 
-impl Found {
-    pub(super) fn of(setup: &Setup, find: &Find) -> Result<Found, String> {
-        let story = Story::of(find.quarry);
+impl SearchFinding {
+    pub(super) fn of(setup: &Setup, find: &MinimalRun) -> Result<SearchFinding, String> {
+        let story = LessonText::of(find.quarry);
         let steps = steps(find);
         let proof = match find.quarry {
-            Quarry::Invariant => "$ invariants".to_owned(),
-            Quarry::Condition(condition) => format!("$ run until {condition}\n$ events last 5"),
+            Property::Invariant => "$ invariants".to_owned(),
+            Property::Condition(condition) => format!("$ run until {condition}\n$ events last 5"),
             hazard => format!("$ events last {}", events_back_to(hazard, setup, &steps)),
         };
         let steps: Vec<String> = steps.iter().map(Step::to_string).collect();
@@ -45,14 +45,14 @@ impl Found {
             true => String::new(),
             false => format!("```lab\n{}\n```\n\n", steps.join("\n")),
         };
-        let lesson = played(&format!(
+        let lesson = with_output(&format!(
             "{}hashslot found this run.\n\n{block}Now it has happened.\n\n\
              ```lab\n{proof}\n```\n\n## Why?\n\n{}\n",
             head(story, setup),
-            filled(story.reason)
+            wrap(story.reason)
         ))?;
         let fragment = link_to(&format!("{}.md", find.quarry), &lesson)?;
-        Ok(Found {
+        Ok(SearchFinding {
             trouble: find.quarry,
             seed: setup.seed,
             faults: find.faults(),
@@ -64,8 +64,8 @@ impl Found {
 
     /// Merges this result into `best`, which keeps the simplest one per property: fewest faults,
     /// then fewest steps.
-    pub fn keep_best(self, best: &mut Vec<Found>) {
-        let effort = |found: &Found| (found.faults, found.steps.len(), found.seed);
+    pub fn keep_best(self, best: &mut Vec<SearchFinding>) {
+        let effort = |found: &SearchFinding| (found.faults, found.steps.len(), found.seed);
         match best.iter_mut().find(|known| known.trouble == self.trouble) {
             Some(known) if effort(&self) < effort(known) => *known = self,
             Some(_) => {}
@@ -75,25 +75,25 @@ impl Found {
 }
 
 /// Returns the steps of a run, with its pauses as `run` steps.
-fn steps(find: &Find) -> Vec<Step> {
-    let pause = |span: Span| (span > Span::ZERO).then_some(Step::Run(span));
-    let act = |act: &Act| pause(act.pause).into_iter().chain([act.step.clone()]);
+fn steps(find: &MinimalRun) -> Vec<Step> {
+    let pause = |span: SimDuration| (span > SimDuration::ZERO).then_some(Step::Run(span));
+    let act = |act: &DelayedStep| pause(act.pause).into_iter().chain([act.step.clone()]);
     find.acts.iter().flat_map(act).chain(pause(find.then)).collect()
 }
 
 /// Returns how many of the last events must be shown to include the hazard.
-fn events_back_to(hazard: Quarry, setup: &Setup, steps: &[Step]) -> usize {
+fn events_back_to(hazard: Property, setup: &Setup, steps: &[Step]) -> usize {
     let (mut world, mut trace) = (World::formed(setup.clone()), Trace::new(Level::Facts));
     for step in steps {
         world.apply(step, &mut trace);
     }
-    let mut news = trace.from(0).rev().filter(|event| is_news(event));
-    let later = news.position(|event| Quarry::of(&event.kind) == Some(hazard));
+    let mut news = trace.from(0).rev().filter(|event| is_notable(event));
+    let later = news.position(|event| Property::of(&event.kind) == Some(hazard));
     EVENTS_MIN.max(1 + later.expect("the same steps give the same run"))
 }
 
 /// Wraps text at `COLUMNS` columns.
-fn filled(text: &str) -> String {
+fn wrap(text: &str) -> String {
     let mut lines = vec![String::new()];
     for word in text.split(' ') {
         let line = lines.last_mut().expect("there is a first line");

@@ -1,9 +1,9 @@
 //! The prose of the lessons generated from search results.
 
-use crate::Quarry;
+use crate::Property;
 
 /// The prose of a generated lesson.
-pub struct Story {
+pub struct LessonText {
     /// The lesson's title.
     pub title: &'static str,
     /// The one-sentence summary for the front matter.
@@ -14,11 +14,11 @@ pub struct Story {
     pub reason: &'static str,
 }
 
-impl Story {
+impl LessonText {
     /// Returns the lesson text for a property.
-    pub fn of(quarry: Quarry) -> &'static Story {
-        match quarry {
-            Quarry::LostInFailover => &Story {
+    pub fn of(property: Property) -> &'static LessonText {
+        match property {
+            Property::LostInFailover => &LessonText {
                 title: "A write gets lost in a failover",
                 about: "A master answers OK and dies. Its replica takes over without the write.",
                 misconception: "After the answer OK, a write is safe.",
@@ -27,7 +27,7 @@ impl Story {
                          `WAIT` makes such a loss less likely. The lesson \
                          [Replication](05-replication.md) explains it.",
             },
-            Quarry::LostInMinority => &Story {
+            Property::LostInMinority => &LessonText {
                 title: "The old master still answers OK",
                 about: "A node has lost its place as master, does not know it yet, and accepts \
                         writes.",
@@ -37,7 +37,7 @@ impl Story {
                          Nobody keeps what it accepts in this time. The lesson [Split \
                          brain](12-split-brain.md) shows settings that help.",
             },
-            Quarry::EmptyMaster => &Story {
+            Property::EmptyMaster => &LessonText {
                 title: "An empty master deletes the copies",
                 about: "A master restarts without its data before anybody misses it.",
                 misconception: "A replica is a backup.",
@@ -46,7 +46,7 @@ impl Story {
                          replicas delete their keys, too. The lesson [Restart and \
                          persistence](14-restart-and-persistence.md) explains what to do.",
             },
-            Quarry::TwoMasters => &Story {
+            Property::TwoMasters => &LessonText {
                 title: "Two masters serve one slot",
                 about: "A replica has become master, and the old master does not know it yet.",
                 misconception: "Each slot has exactly one master at any time.",
@@ -55,7 +55,7 @@ impl Story {
                          config epoch wins, and the other node becomes a replica. The lesson \
                          [Split brain](12-split-brain.md) explains it.",
             },
-            Quarry::StaleRead => &Story {
+            Property::StaleRead => &LessonText {
                 title: "A client reads an old value",
                 about: "A write was acknowledged, and a later read does not see it.",
                 misconception: "A read always returns the newest acknowledged write.",
@@ -64,7 +64,7 @@ impl Story {
                          master that does not know its successor yet. The \
                          lesson [Split brain](12-split-brain.md) explains how long this can last.",
             },
-            Quarry::LockHeldTwice => &Story {
+            Property::LockHeldTwice => &LessonText {
                 title: "Two programs have the same lock",
                 about: "A lock gets lost in a failover, and a second program gets it.",
                 misconception: "Only one program can have a lock at a time.",
@@ -73,7 +73,7 @@ impl Story {
                          the next program that asks. The lesson [Locks](19-locks.md) shows what \
                          protects your data then.",
             },
-            Quarry::StaleReplica => &Story {
+            Property::StaleReplica => &LessonText {
                 title: "A replica answers with an old value",
                 about: "The master has acknowledged a write, and its replica does not have it yet.",
                 misconception: "A replica has the same data as its master.",
@@ -81,7 +81,7 @@ impl Story {
                          its master first. Read from the master if you need your own writes. The \
                          lesson [Replication](05-replication.md) explains it.",
             },
-            Quarry::Invariant => &Story {
+            Property::Invariant => &LessonText {
                 title: "A broken rule does harm",
                 about: "Something happens that must never happen, because a rule is broken.",
                 misconception: "The cluster would also work without this rule.",
@@ -89,7 +89,7 @@ impl Story {
                          purpose. A real cluster keeps this rule. Delete the line, and the same \
                          steps do no harm.",
             },
-            Quarry::Condition(_) => &Story {
+            Property::Condition(_) => &LessonText {
                 title: "A condition comes true",
                 about: "A few steps lead to the state that you asked for.",
                 misconception: "This cannot happen.",

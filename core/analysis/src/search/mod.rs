@@ -12,13 +12,13 @@ pub(crate) mod searcher;
 
 use hashslot_lab::view::counted;
 
-use crate::{Job, Outcome, Quarry, Study, Tactic, Terrain};
+use crate::{ClusterSpec, Job, Outcome, Property, SearchStrategy, Study};
 
-pub use finding::Found;
-pub use lesson_text::Story;
+pub use finding::SearchFinding;
+pub use lesson_text::LessonText;
 
 /// The number of seeds played before their runs are minimised.
-const SEEDS_AT_ONCE: u64 = 32;
+const SEEDS_PER_ROUND: u64 = 32;
 /// A result with more faults is hard to follow, so the search for a shorter one continues.
 const FAULTS_MAX: usize = 4;
 
@@ -35,65 +35,65 @@ pub struct Seeds {
 
 /// A search over seeds for minimal runs, with its results so far.
 pub struct Search {
-    terrain: Terrain,
-    tactic: Tactic,
+    spec: ClusterSpec,
+    tactic: SearchStrategy,
     seeds: Seeds,
-    wanted: Vec<Quarry>,
+    wanted: Vec<Property>,
     /// The number of seeds played; `runs` counts their runs.
     played: u64,
     runs: u64,
     /// The properties and seeds whose runs are waiting to be minimised.
-    leads: Vec<(Quarry, u64)>,
-    found: Vec<Found>,
+    candidates: Vec<(Property, u64)>,
+    found: Vec<SearchFinding>,
 }
 
 impl Search {
     /// Creates a search. Fails if the cluster specification is invalid or a condition names a
     /// missing node.
     pub fn new(
-        terrain: Terrain,
-        tactic: Tactic,
+        spec: ClusterSpec,
+        tactic: SearchStrategy,
         seeds: Seeds,
-        quarries: &[Quarry],
+        properties: &[Property],
     ) -> Result<Search, String> {
-        let setup = terrain.setup(seeds.first)?;
+        let setup = spec.setup(seeds.first)?;
         let (first, last) = (setup.first_port, setup.first_port + setup.nodes() - 1);
         let mut wanted = Vec::new();
-        for quarry in quarries {
-            if let Quarry::Condition(condition) = quarry
+        for property in properties {
+            if let Property::Condition(condition) = property
                 && let Some(port) =
                     condition.ports().iter().find(|port| !(first..=last).contains(&port.number()))
             {
                 return Err(format!("there is no node {port}: the nodes are {first} to {last}"));
             }
-            if !wanted.contains(quarry) {
-                wanted.push(*quarry);
+            if !wanted.contains(property) {
+                wanted.push(*property);
             }
         }
         Ok(Search {
-            terrain,
+            spec,
             tactic,
             seeds,
             wanted,
             played: 0,
             runs: 0,
-            leads: Vec::new(),
+            candidates: Vec::new(),
             found: Vec::new(),
         })
     }
 
     /// The best result so far for each property.
-    pub fn found(&self) -> &[Found] {
+    pub fn found(&self) -> &[SearchFinding] {
         &self.found
     }
 
     /// Iterates over the results that are short enough to be final.
-    pub fn settled(&self) -> impl Iterator<Item = &Found> {
+    pub fn settled(&self) -> impl Iterator<Item = &SearchFinding> {
         self.found.iter().filter(|found| found.faults <= FAULTS_MAX)
     }
 
     /// Iterates over the wanted properties that have no result yet.
-    pub fn missing(&self) -> impl Iterator<Item = Quarry> {
+    pub fn missing(&self) -> impl Iterator<Item = Property> {
         self.wanted.iter().copied().filter(|&one| self.found.iter().all(|it| it.trouble != one))
     }
 
@@ -110,21 +110,27 @@ impl Search {
 
 impl Study for Search {
     fn round(&mut self) -> Vec<Job> {
-        let (terrain, tactic, Seeds { first, stride, count }) =
-            (self.terrain, self.tactic, self.seeds);
-        if !self.leads.is_empty() {
+        let (spec, tactic, Seeds { first, stride, count }) = (self.spec, self.tactic, self.seeds);
+        if !self.candidates.is_empty() {
             return self
-                .leads
+                .candidates
                 .drain(..)
-                .map(|(quarry, seed)| Job::Shorten { terrain, seed, tactic, quarry })
+                .map(|(property, seed)| Job::Shorten {
+                    terrain: spec,
+                    seed,
+                    tactic,
+                    quarry: property,
+                })
                 .collect();
         }
         let mut wanted = self.wanted.clone();
         wanted.retain(|&one| self.settled().all(|found| found.trouble != one));
         let numbers =
-            (self.played..count.min(self.played + SEEDS_AT_ONCE)).filter(|_| !wanted.is_empty());
+            (self.played..count.min(self.played + SEEDS_PER_ROUND)).filter(|_| !wanted.is_empty());
         let seeds = numbers.map(|number| first.wrapping_add(number.wrapping_mul(stride)));
-        seeds.map(|seed| Job::Scout { terrain, seed, tactic, wanted: wanted.clone() }).collect()
+        seeds
+            .map(|seed| Job::Scout { terrain: spec, seed, tactic, wanted: wanted.clone() })
+            .collect()
     }
 
     fn take(&mut self, outcome: Outcome) {
@@ -132,8 +138,8 @@ impl Study for Search {
             Outcome::Scouted { seed, mut seen, runs } => {
                 self.played += 1;
                 self.runs += runs;
-                seen.retain(|&quarry| self.leads.iter().all(|lead| lead.0 != quarry));
-                self.leads.extend(seen.into_iter().map(|quarry| (quarry, seed)));
+                seen.retain(|&property| self.candidates.iter().all(|lead| lead.0 != property));
+                self.candidates.extend(seen.into_iter().map(|property| (property, seed)));
             }
             Outcome::Shortened(Some(found)) => found.keep_best(&mut self.found),
             _ => {}
@@ -148,13 +154,13 @@ impl Study for Search {
 
 /// Finds and minimises a seed's run that exhibits a property; `None` if there is none.
 pub(super) fn shorten(
-    terrain: &Terrain,
+    spec: &ClusterSpec,
     seed: u64,
-    tactic: Tactic,
-    quarry: Quarry,
-) -> Result<Option<Found>, String> {
-    let ground = terrain.ground(seed)?;
-    let lead = ground.scout(tactic, &[quarry]).leads.pop();
-    let find = lead.and_then(|(_, acts)| ground.shorten(quarry, &acts));
-    find.map(|find| Found::of(&terrain.setup(seed)?, &find)).transpose()
+    tactic: SearchStrategy,
+    property: Property,
+) -> Result<Option<SearchFinding>, String> {
+    let cluster = spec.form_cluster(seed)?;
+    let lead = cluster.search(tactic, &[property]).leads.pop();
+    let find = lead.and_then(|(_, acts)| cluster.shorten(property, &acts));
+    find.map(|find| SearchFinding::of(&spec.setup(seed)?, &find)).transpose()
 }

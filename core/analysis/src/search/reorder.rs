@@ -10,36 +10,46 @@
 //! when it would have arrived, because TCP may hold it until then. So every order is a playable
 //! script.
 
-use hashslot_base::{ActorId, Span};
-use hashslot_sim::step::{Port, Step, Way};
+use hashslot_base::{ActorId, SimDuration};
+use hashslot_sim::step::{PathDirection, Port, Step};
 use hashslot_sim::{EventKind, Level, Trace, World};
 
-use super::searcher::Act;
+use super::searcher::DelayedStep;
 
-const TICK: Span = Span::from_micros(1);
+const TICK: SimDuration = SimDuration::from_micros(1);
 
 /// Calls `visit` with the scenario and each variant with at most `bound` delayed messages, until it
 /// returns true. No step of the scenario may advance time.
-pub(super) fn each(begin: &World, plot: &[Act], bound: u8, mut visit: impl FnMut(&[Act]) -> bool) {
-    let mut orders = vec![(Span::ZERO, plot.to_vec())];
+pub(super) fn for_each_order(
+    begin: &World,
+    scenario: &[DelayedStep],
+    bound: u8,
+    mut visit: impl FnMut(&[DelayedStep]) -> bool,
+) {
+    let mut orders = vec![(SimDuration::ZERO, scenario.to_vec())];
     for delays in 0..=bound {
         if orders.iter().any(|(_, acts)| visit(acts)) || delays == bound {
             return;
         }
-        orders = orders.iter().flat_map(|(after, acts)| one_more(begin, acts, *after)).collect();
+        orders =
+            orders.iter().flat_map(|(after, acts)| delay_one_more(begin, acts, *after)).collect();
     }
 }
 
 /// Returns the variants that delay one more message, each with that message's send time.
-fn one_more(begin: &World, acts: &[Act], after: Span) -> Vec<(Span, Vec<Act>)> {
+fn delay_one_more(
+    begin: &World,
+    acts: &[DelayedStep],
+    after: SimDuration,
+) -> Vec<(SimDuration, Vec<DelayedStep>)> {
     let (usual, late) =
-        (begin.setup().delay, Span::from_millis(begin.setup().config.node_timeout_ms));
-    let later = news(begin, acts, late).into_iter().filter(|&(at, ..)| at >= after);
+        (begin.setup().delay, SimDuration::from_millis(begin.setup().config.node_timeout_ms));
+    let later = effective_messages(begin, acts, late).into_iter().filter(|&(at, ..)| at >= after);
     let delayed = later.map(|(at, from, to, arrives)| {
-        let (from, to, way, jitter) = (from.into(), to.into(), Way::OneWay, usual.jitter);
+        let (from, to, way, jitter) = (from.into(), to.into(), PathDirection::OneWay, usual.jitter);
         let slow = |latency| Step::Slow { from, to, way, latency, jitter };
         let mut acts = acts.to_vec();
-        insert(&mut acts, at.less(TICK), slow(late));
+        insert(&mut acts, at.saturating_sub(TICK), slow(late));
         insert(&mut acts, arrives, slow(usual.latency));
         (at, acts)
     });
@@ -48,9 +58,13 @@ fn one_more(begin: &World, acts: &[Act], after: Span) -> Vec<(Span, Vec<Act>)> {
 
 /// Returns the state-changing messages not yet delayed: send time, sender, receiver and arrival
 /// time.
-fn news(begin: &World, acts: &[Act], late: Span) -> Vec<(Span, Port, Port, Span)> {
+fn effective_messages(
+    begin: &World,
+    acts: &[DelayedStep],
+    late: SimDuration,
+) -> Vec<(SimDuration, Port, Port, SimDuration)> {
     let (mut world, mut trace) = (begin.clone(), Trace::new(Level::Full));
-    for Act { pause, step } in acts {
+    for DelayedStep { pause, step } in acts {
         world.run_for(*pause, &mut trace);
         world.apply(step, &mut trace);
     }
@@ -62,24 +76,24 @@ fn news(begin: &World, acts: &[Act], late: Span) -> Vec<(Span, Port, Port, Span)
         let sent = trace.find(event.cause?).filter(|sent| event.at.since(sent.at) < late)?;
         Some((sent.at.since(begin.now()), from, to, event.at.since(begin.now())))
     });
-    let mut news: Vec<_> = arrivals.collect();
-    news.sort();
-    news.dedup();
-    news
+    let mut messages: Vec<_> = arrivals.collect();
+    messages.sort();
+    messages.dedup();
+    messages
 }
 
 /// Inserts a step at the time `pause` from the start; the others keep their times.
-fn insert(acts: &mut Vec<Act>, mut pause: Span, step: Step) {
+fn insert(acts: &mut Vec<DelayedStep>, mut pause: SimDuration, step: Step) {
     let mut place = 0;
     while let Some(act) = acts.get_mut(place) {
         if act.pause > pause {
-            act.pause = act.pause.less(pause);
+            act.pause = act.pause.saturating_sub(pause);
             break;
         }
-        pause = pause.less(act.pause);
+        pause = pause.saturating_sub(act.pause);
         place += 1;
     }
-    acts.insert(place, Act { pause, step });
+    acts.insert(place, DelayedStep { pause, step });
 }
 
 #[cfg(test)]
@@ -87,17 +101,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_message_with_news_is_late_in_one_order() {
+    fn each_effective_message_is_late_in_one_order() {
         let begin = World::formed(crate::random_faults::setup(1));
-        let act = |seconds, line| Act {
-            pause: Span::from_secs(seconds),
+        let act = |seconds, line| DelayedStep {
+            pause: SimDuration::from_secs(seconds),
             step: Step::parse(line).unwrap(),
         };
-        let (plot, late) = ([act(1, "$ kill 7001"), act(5, "$ restart 7001")], Span::from_secs(2));
-        let in_time = news(&begin, &plot, late);
+        let (scenario, late) =
+            ([act(1, "$ kill 7001"), act(5, "$ restart 7001")], SimDuration::from_secs(2));
+        let in_time = effective_messages(&begin, &scenario, late);
         let mut orders = Vec::new();
-        each(&begin, &plot, 1, |acts| {
-            orders.push(news(&begin, acts, late));
+        for_each_order(&begin, &scenario, 1, |acts| {
+            orders.push(effective_messages(&begin, acts, late));
             false
         });
         assert!(in_time.len() > 20);

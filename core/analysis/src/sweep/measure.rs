@@ -1,23 +1,24 @@
 //! Measuring the cost of a scenario to clients, one seed at a time.
 
-use hashslot_base::{SLOT_COUNT, SlotSet, Span, Time};
+use hashslot_base::{SLOT_COUNT, SimDuration, SlotSet, Time};
 use hashslot_node::{Fact, Health};
 use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::client::ClientNote;
-use hashslot_sim::event::What;
+use hashslot_sim::event::PacketSummary;
 use hashslot_sim::step::Step;
-use hashslot_sim::{EventKind, Level, Setup, Trace, Waited, World};
+use hashslot_sim::{EventKind, Level, Setup, Trace, WaitOutcome, World};
 
 /// The intervals for sampling slot coverage: while all slots are served, and while some are not.
-const LOOKS: [Span; 2] = [Span::from_millis(100), Span::from_millis(10)];
+const POLL_INTERVALS: [SimDuration; 2] =
+    [SimDuration::from_millis(100), SimDuration::from_millis(10)];
 
 /// The measurements of one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Cost {
     /// The time from the first step to the first promotion; `None` if there was none.
-    pub failover: Option<Span>,
+    pub failover: Option<SimDuration>,
     /// The total time during which some slot had no master accepting writes.
-    pub unserved: Span,
+    pub unserved: SimDuration,
     /// The number of acknowledged writes that were lost.
     pub writes_lost: u32,
     /// The number of workload commands that failed or got no reply.
@@ -34,39 +35,39 @@ pub fn measure(
     setup: &Setup,
     rate_per_second: u32,
     steps: &[Step],
-    watch: Span,
+    watch: SimDuration,
 ) -> Result<Cost, String> {
     /// The warm-up time of the workload, so that replicas have a stream to lag behind.
-    const BEFORE: Span = Span::from_secs(3);
+    const WARM_UP: SimDuration = SimDuration::from_secs(3);
     const KEYS: u32 = 100;
     let mut world = World::try_formed(setup.clone()).ok_or("no cluster forms")?;
     let mut trace = Trace::new(Level::Full);
     world.apply(&Step::Workload { rate_per_second, keys: KEYS }, &mut trace);
-    world.run_for(BEFORE, &mut trace);
-    let (begun, known) = (world.now(), trace.len());
-    let mut watched = Watched { world, trace, begun, known, cost: Cost::default() };
+    world.run_for(WARM_UP, &mut trace);
+    let (begun, counted) = (world.now(), trace.len());
+    let mut measurement = Measurement { world, trace, begun, counted, cost: Cost::default() };
     for step in steps {
-        watched.follow(step)?;
+        measurement.apply(step)?;
     }
-    watched.follow(&Step::Run((begun + watch).since(watched.world.now())))?;
-    Ok(watched.cost)
+    measurement.apply(&Step::Run((begun + watch).since(measurement.world.now())))?;
+    Ok(measurement.cost)
 }
 
 /// A cluster under measurement, and its cost since the first step.
-struct Watched {
+struct Measurement {
     world: World,
     trace: Trace,
     begun: Time,
     /// The number of trace events already counted.
-    known: usize,
+    counted: usize,
     cost: Cost,
 }
 
-impl Watched {
+impl Measurement {
     /// Applies a step and measures the cluster until the step completes.
-    fn follow(&mut self, step: &Step) -> Result<(), String> {
+    fn apply(&mut self, step: &Step) -> Result<(), String> {
         let step = self.world.begin(step, &mut self.trace);
-        let [seldom, often] = LOOKS;
+        let [seldom, often] = POLL_INTERVALS;
         loop {
             let (from, is_served) = (self.world.now(), is_served(&self.world));
             let stop = from + if is_served { seldom } else { often };
@@ -75,20 +76,20 @@ impl Watched {
                 self.cost.unserved = self.cost.unserved + self.world.now().since(from);
             }
             self.count_events()?;
-            if waited == Waited::ToTheEnd {
+            if waited == WaitOutcome::ToTheEnd {
                 return Ok(());
             }
         }
     }
 
     fn count_events(&mut self) -> Result<(), String> {
-        for event in self.trace.from(self.known) {
+        for event in self.trace.from(self.counted) {
             if let EventKind::Refused(hint) = &event.kind {
                 return Err(hint.to_string());
             }
             self.cost.count(self.begun, event.at, &event.kind);
         }
-        self.known = self.trace.len();
+        self.counted = self.trace.len();
         self.trace.fit(0);
         Ok(())
     }
@@ -103,9 +104,9 @@ impl Cost {
             EventKind::Hazard(hazard) if matches!(**hazard, Hazard::WriteLost { .. }) => {
                 self.writes_lost += 1;
             }
-            EventKind::Sent { what: What::Bus { .. } | What::News(_), .. } => {
-                self.bus_messages += 1
-            }
+            EventKind::Sent {
+                what: PacketSummary::Bus { .. } | PacketSummary::News(_), ..
+            } => self.bus_messages += 1,
             EventKind::Client(note) => match &**note {
                 ClientNote::Redirected { .. } => self.redirects += 1,
                 ClientNote::NotAcknowledged { .. } => self.errors += 1,

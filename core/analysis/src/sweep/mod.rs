@@ -6,22 +6,22 @@
 pub(crate) mod measure;
 mod statistics;
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_sim::Setup;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::{Cost, Job, Outcome, Study, Terrain, measure};
+use crate::{ClusterSpec, Cost, Job, Outcome, Study, measure};
 
-pub use statistics::{Figures, QUANTITIES, Quantity, Spread, histogram};
+pub use statistics::{METRICS, Metric, SeriesStats, Spread, histogram};
 
-const RUNS_AT_ONCE: u64 = 128;
+const RUNS_PER_ROUND: u64 = 128;
 
 /// The definition of a sweep's runs: cluster, scenario, load and varied setting.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Experiment {
     /// The cluster on which the runs are played.
-    pub terrain: Terrain,
+    pub terrain: ClusterSpec,
     /// The varied parameter: a redis.conf setting, `masters`, `replicas` or `latency`.
     pub setting: String,
     /// The steps of the scenario, as text.
@@ -29,7 +29,7 @@ pub struct Experiment {
     /// The workload's rate, in commands per second.
     pub rate_per_second: u32,
     /// The duration of the measurement, from the first step.
-    pub watch: Span,
+    pub watch: SimDuration,
 }
 
 /// The results for one value of the varied setting.
@@ -97,7 +97,7 @@ impl Sweep {
     }
 
     /// Returns the series index and the seed of run `number`.
-    fn place(&self, number: u64) -> (usize, u64) {
+    fn series_and_seed(&self, number: u64) -> (usize, u64) {
         let count = self.series.len() as u64;
         ((number % count) as usize, 1 + number / count)
     }
@@ -106,19 +106,19 @@ impl Sweep {
 impl Study for Sweep {
     fn round(&mut self) -> Vec<Job> {
         let job = |number| {
-            let (series, seed) = self.place(number);
+            let (series, seed) = self.series_and_seed(number);
             Job::Measure {
                 experiment: self.experiment.clone(),
                 value: self.series[series].value.clone(),
                 seed,
             }
         };
-        (self.done..self.all.min(self.done + RUNS_AT_ONCE)).map(job).collect()
+        (self.done..self.all.min(self.done + RUNS_PER_ROUND)).map(job).collect()
     }
 
     fn take(&mut self, outcome: Outcome) {
         let Outcome::Measured(cost) = outcome else { return };
-        let (series, _) = self.place(self.done);
+        let (series, _) = self.series_and_seed(self.done);
         self.series[series].costs.push(cost);
         self.done += 1;
     }
@@ -130,7 +130,7 @@ impl Study for Sweep {
 
 impl Series {
     /// Returns the minimum and maximum of a metric across all series; `None` if it has no values.
-    pub fn range(all: &[Series], quantity: &Quantity) -> Option<(f64, f64)> {
+    pub fn range(all: &[Series], quantity: &Metric) -> Option<(f64, f64)> {
         let values = || all.iter().flat_map(|series| quantity.of(&series.costs));
         values().reduce(f64::min).zip(values().reduce(f64::max))
     }
@@ -147,8 +147,8 @@ impl Experiment {
         let number = || value.parse().map_err(|_| wrong("a number"));
         let mut setup = self.terrain.setup(seed)?;
         match self.setting.to_ascii_lowercase().as_str() {
-            "masters" => return Terrain { masters: number()?, ..self.terrain }.setup(seed),
-            "replicas" => return Terrain { replicas: number()?, ..self.terrain }.setup(seed),
+            "masters" => return ClusterSpec { masters: number()?, ..self.terrain }.setup(seed),
+            "replicas" => return ClusterSpec { replicas: number()?, ..self.terrain }.setup(seed),
             "latency" => {
                 setup.delay.latency = value.parse().map_err(|_| wrong("a time like 5ms"))?
             }

@@ -1,6 +1,6 @@
 //! Summary statistics over the runs of a sweep.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use serde::Serialize;
 
 use crate::Cost;
@@ -25,7 +25,7 @@ pub struct Spread {
 const BARS: usize = 12;
 
 /// A metric that is measured in each run.
-pub struct Quantity {
+pub struct Metric {
     /// The display name, including the unit.
     pub title: &'static str,
     /// The number of decimal places to display.
@@ -34,28 +34,24 @@ pub struct Quantity {
 }
 
 /// All metrics of a sweep.
-pub const QUANTITIES: [Quantity; 6] = [
-    Quantity { title: "Failover, in seconds", digits: 2, read: |cost| cost.failover.map(seconds) },
-    Quantity {
+pub const METRICS: [Metric; 6] = [
+    Metric { title: "Failover, in seconds", digits: 2, read: |cost| cost.failover.map(seconds) },
+    Metric {
         title: "Slots without a master, in seconds",
         digits: 2,
         read: |cost| Some(seconds(cost.unserved)),
     },
-    Quantity { title: "Lost writes", digits: 0, read: |cost| Some(cost.writes_lost.into()) },
-    Quantity { title: "Failed commands", digits: 0, read: |cost| Some(cost.errors.into()) },
-    Quantity { title: "Redirects", digits: 0, read: |cost| Some(cost.redirects.into()) },
-    Quantity {
-        title: "Messages on the bus",
-        digits: 0,
-        read: |cost| Some(cost.bus_messages.into()),
-    },
+    Metric { title: "Lost writes", digits: 0, read: |cost| Some(cost.writes_lost.into()) },
+    Metric { title: "Failed commands", digits: 0, read: |cost| Some(cost.errors.into()) },
+    Metric { title: "Redirects", digits: 0, read: |cost| Some(cost.redirects.into()) },
+    Metric { title: "Messages on the bus", digits: 0, read: |cost| Some(cost.bus_messages.into()) },
 ];
 
-fn seconds(span: Span) -> f64 {
+fn seconds(span: SimDuration) -> f64 {
     span.millis() as f64 / 1_000.0
 }
 
-impl Quantity {
+impl Metric {
     /// Returns the metric's values, skipping runs that have none.
     pub fn of(&self, costs: &[Cost]) -> Vec<f64> {
         costs.iter().filter_map(self.read).collect()
@@ -76,7 +72,7 @@ impl Quantity {
 
 /// The summary statistics of a series of runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Figures {
+pub struct SeriesStats {
     /// The number of runs.
     pub runs: usize,
     /// The failover time in seconds, over the runs that had a failover.
@@ -101,16 +97,16 @@ pub struct Figures {
     pub bus_messages: Option<Spread>,
 }
 
-impl Figures {
+impl SeriesStats {
     /// Computes the statistics of a series of runs.
-    pub fn of(costs: &[Cost]) -> Figures {
+    pub fn of(costs: &[Cost]) -> SeriesStats {
         let [failover, unserved, writes_lost, errors, redirects, bus_messages] =
-            QUANTITIES.map(|quantity| Spread::of(quantity.of(costs)));
+            METRICS.map(|quantity| Spread::of(quantity.of(costs)));
         let runs = costs.len();
         let mean = |count: fn(&Cost) -> u32| {
             costs.iter().map(|cost| f64::from(count(cost))).sum::<f64>() / runs.max(1) as f64
         };
-        Figures {
+        SeriesStats {
             runs,
             without_failover: costs.iter().filter(|cost| cost.failover.is_none()).count(),
             failover,

@@ -3,6 +3,8 @@
 
 #![allow(deprecated, missing_docs)]
 
+mod methods;
+
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 

@@ -3,6 +3,8 @@
 
 #![allow(deprecated, missing_docs)]
 
+mod methods;
+
 use std::ops::Deref;
 use std::sync::LazyLock;
 
@@ -49,3 +51,5 @@ pub static TEMPLATES: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
     all.sort_unstable();
     all
 });
+
+pub use crate::view::typing::with_prefix as beginning;

@@ -6,7 +6,7 @@
 //! question contains such a line. Everything else is compared like expected output.
 //!
 //! If two options differ only after the error code (`(error) ERR a`, `(error) ERR b`), they are
-//! compared verbatim: see [`right_options`].
+//! compared verbatim: see [`matching_options`].
 
 use hashslot_sim::step::ClientName;
 
@@ -15,73 +15,74 @@ use super::predict::Choice;
 
 /// Returns the indices of the options that match `output`. If several errors match by code, only
 /// verbatim matches are returned.
-pub(super) fn right_options(options: &[Choice], output: &[String], ids: &Ids) -> Vec<usize> {
-    let output = &heard_in(options, output);
-    let is_right = |option: &Choice| is_same(&option.output, output, &mut ids.clone());
+pub(super) fn matching_options(options: &[Choice], output: &[String], ids: &Ids) -> Vec<usize> {
+    let output = &filter_async(options, output);
+    let is_right = |option: &Choice| is_loose_match(&option.output, output, &mut ids.clone());
     let right: Vec<usize> = (0..options.len()).filter(|&index| is_right(&options[index])).collect();
     if right.len() < 2 || !right.iter().all(|&index| is_error(&options[index].output)) {
         return right;
     }
-    let says_all = |index: &usize| is_whole(&options[*index].output, output, &mut ids.clone());
-    right.into_iter().filter(says_all).collect()
+    let is_exact =
+        |index: &usize| is_exact_match(&options[*index].output, output, &mut ids.clone());
+    right.into_iter().filter(is_exact).collect()
 }
 
 /// Whether option `index` matches `output`, the result of a counter-run. A match by error code
 /// alone counts unless another option matches verbatim.
-pub(super) fn is_right_option(
+pub(super) fn option_matches(
     options: &[Choice],
     index: usize,
     output: &[String],
     ids: &Ids,
 ) -> bool {
-    let output = &heard_in(options, output);
-    let says_all = |option: &Choice| is_whole(&option.output, output, &mut ids.clone());
+    let output = &filter_async(options, output);
+    let is_exact = |option: &Choice| is_exact_match(&option.output, output, &mut ids.clone());
     let own = &options[index];
-    let is_taken = || options.iter().any(says_all);
-    is_same(&own.output, output, &mut ids.clone()) && (says_all(own) || !is_taken())
+    let is_taken = || options.iter().any(is_exact);
+    is_loose_match(&own.output, output, &mut ids.clone()) && (is_exact(own) || !is_taken())
 }
 
 /// Returns `output` without the asynchronous output of other clients, unless an option contains
 /// such a line.
-fn heard_in(options: &[Choice], output: &[String]) -> Vec<String> {
-    let says_late = options.iter().any(|option| has_late(&option.output));
-    output.iter().filter(|line| says_late || !is_late(line)).cloned().collect()
+fn filter_async(options: &[Choice], output: &[String]) -> Vec<String> {
+    let keep_async = options.iter().any(|option| has_async(&option.output));
+    output.iter().filter(|line| keep_async || !is_async(line)).cloned().collect()
 }
 
-fn has_late(option: &[ExpectedLine]) -> bool {
-    option.iter().any(|line| is_late(&line.text))
+fn has_async(option: &[ExpectedLine]) -> bool {
+    option.iter().any(|line| is_async(&line.text))
 }
 
 fn is_error(option: &[ExpectedLine]) -> bool {
-    matches!(option, [line] if error(&line.text).is_some())
+    matches!(option, [line] if parse_error(&line.text).is_some())
 }
 
 /// Whether `option` matches a step's `output`, without regard to any other options.
 pub fn is_answer(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
-    let is_heard = |line: &&String| has_late(option) || !is_late(line);
-    let output: Vec<String> = output.iter().filter(is_heard).cloned().collect();
-    is_same(option, &output, ids)
+    let is_relevant = |line: &&String| has_async(option) || !is_async(line);
+    let output: Vec<String> = output.iter().filter(is_relevant).cloned().collect();
+    is_loose_match(option, &output, ids)
 }
 
-fn is_same(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
-    is_whole(option, output, ids) || is_same_error(option, &compared(option, output))
+fn is_loose_match(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
+    is_exact_match(option, output, ids) || is_same_error(option, &comparable_output(option, output))
 }
 
 /// Whether `option` matches `output` in full, not just by error code.
-fn is_whole(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
-    matches(option, &compared(option, output), Order::Ordered, ids)
+fn is_exact_match(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
+    matches(option, &comparable_output(option, output), Order::Ordered, ids)
 }
 
 /// Trims `output`, and drops its redirect notes unless `option` contains one.
-fn compared(option: &[ExpectedLine], output: &[String]) -> Vec<String> {
-    let says_redirect = option.iter().any(|line| is_redirect_note(&line.text));
-    let counts = |line: &&String| says_redirect || !is_redirect_note(line);
+fn comparable_output(option: &[ExpectedLine], output: &[String]) -> Vec<String> {
+    let has_redirect = option.iter().any(|line| is_redirect_note(&line.text));
+    let counts = |line: &&String| has_redirect || !is_redirect_note(line);
     trimmed(output).iter().filter(counts).cloned().collect()
 }
 
 /// Whether `line` is asynchronous output, received by a client outside its own step:
 /// `app< "world"`.
-fn is_late(line: &str) -> bool {
+fn is_async(line: &str) -> bool {
     line.split_once("< ").is_some_and(|(name, _)| ClientName::parse(name).is_some())
 }
 
@@ -92,11 +93,11 @@ pub(super) fn is_redirect_note(line: &str) -> bool {
 
 fn is_same_error(option: &[ExpectedLine], output: &[String]) -> bool {
     let ([option], [output]) = (option, output) else { return false };
-    error(&option.text).is_some_and(|expected| error(output) == Some(expected))
+    parse_error(&option.text).is_some_and(|expected| parse_error(output) == Some(expected))
 }
 
 /// Parses an error line into its code and, for MOVED and ASK, the target address.
-fn error(line: &str) -> Option<(&str, Option<&str>)> {
+fn parse_error(line: &str) -> Option<(&str, Option<&str>)> {
     let mut words = line.strip_prefix("(error) ")?.split(' ');
     let code = words.next()?;
     match code {
@@ -114,7 +115,7 @@ pub(super) fn has_other_slot(option: &[ExpectedLine], output: &[String]) -> bool
         words.next()?.parse::<u16>().ok()
     };
     let ([option], [output]) = (option, output) else { return false };
-    slot(&option.text).zip(slot(output)).is_some_and(|(said, printed)| said != printed)
+    slot(&option.text).zip(slot(output)).is_some_and(|(written, printed)| written != printed)
 }
 
 /// Returns the error code of an `(error) ...` output line.
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_count_by_code_and_redirects_by_whom_they_name() {
+    fn errors_match_by_code_and_redirects_by_target() {
         assert!(check(
             "(error) CLUSTERDOWN The cluster is down",
             "(error) CLUSTERDOWN Hash slot not served"
@@ -166,7 +167,7 @@ mod tests {
         };
         let right = |options: &[&str], output: &str| {
             let options: Vec<Choice> = options.iter().map(choice).collect();
-            right_options(&options, &[output.to_owned()], &Ids::default())
+            matching_options(&options, &[output.to_owned()], &Ids::default())
         };
         let both = ["(error) ERR a", "(error) ERR b", "(nil)"];
         assert_eq!(right(&both, "(error) ERR a"), [0]);
@@ -179,14 +180,14 @@ mod tests {
         assert_eq!(right(&["<any>", "(nil)"], "(nil)"), [0, 1]);
         let options: Vec<Choice> = both.iter().map(choice).collect();
         let comes_true = |index, output: &str| {
-            is_right_option(&options, index, &[output.to_owned()], &Ids::default())
+            option_matches(&options, index, &[output.to_owned()], &Ids::default())
         };
         assert!(comes_true(1, "(error) ERR b") && comes_true(1, "(error) ERR c"));
         assert!(!comes_true(1, "(error) ERR a"));
     }
 
     #[test]
-    fn a_redirect_on_the_way_counts_if_it_is_said() {
+    fn redirect_note_counts_if_the_option_has_one() {
         let output = "-> Redirected to slot [1] located at 127.0.0.1:7001\n\"x\"";
         assert!(check("\"x\"", output));
         assert!(check(output, output));
@@ -194,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_hear_counts_if_it_is_said() {
+    fn async_output_counts_if_the_option_has_some() {
         let output = "sub< 1) \"message\"\n7001< \"x\"\n(integer) 1";
         assert!(check("(integer) 1", output) && check(output, output));
         assert!(!check("(integer) 0", output) && !check(output, "(integer) 1"));
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_hear_counts_if_a_question_is_about_it() {
+    fn async_output_counts_if_any_option_has_some() {
         let choice = |text: &&str| Choice {
             line: 1,
             output: text.lines().map(|text| ExpectedLine::parse(1, text)).collect(),
@@ -212,7 +213,7 @@ mod tests {
         let right = |options: &[&str], output: &str| {
             let options: Vec<Choice> = options.iter().map(choice).collect();
             let output: Vec<String> = output.lines().map(str::to_owned).collect();
-            right_options(&options, &output, &Ids::default())
+            matching_options(&options, &output, &Ids::default())
         };
         assert_eq!(right(&["OK", "app< \"x\"\nOK"], "app< \"x\"\nOK"), [1]);
         assert_eq!(right(&["OK", "app< \"x\"\nOK"], "OK"), [0]);

@@ -6,7 +6,7 @@
 
 use pulldown_cmark::{Event, Parser, Tag};
 
-use super::markdown::{PICTURES, extensions};
+use super::markdown::{IMAGE_TYPES, extensions};
 
 /// Returns `source` with its relative image URLs replaced by `data:` URLs. `read` maps a URL, as
 /// written, to the image's MIME subtype (such as `png`) and its base64 content; `None` leaves the
@@ -19,7 +19,7 @@ pub fn with_pictures(
         Tag::Image { dest_url, .. } => Some(dest_url.into_string()),
         _ => None,
     };
-    with_addresses(source, address, |address| {
+    rewrite_urls(source, address, |address| {
         read(address).map(|(kind, base64)| format!("data:image/{kind};base64,{base64}"))
     })
 }
@@ -31,12 +31,12 @@ pub fn with_links(source: &str, find: impl FnMut(&str) -> Option<String>) -> Str
         Tag::Link { dest_url, .. } => Some(dest_url.into_string()),
         _ => None,
     };
-    with_addresses(source, address, find)
+    rewrite_urls(source, address, find)
 }
 
 /// Replaces each relative URL selected by `address_of` with the result of `find`, unless that is
 /// `None`.
-fn with_addresses(
+fn rewrite_urls(
     source: &str,
     address_of: fn(Tag) -> Option<String>,
     mut find: impl FnMut(&str) -> Option<String>,
@@ -67,7 +67,7 @@ pub fn kind_of_picture(name: &str) -> Option<&'static str> {
     let kind = match &*ending.to_ascii_lowercase() {
         "jpg" => "jpeg",
         "svg" => "svg+xml",
-        other => PICTURES.iter().find(|kind| **kind == other)?,
+        other => IMAGE_TYPES.iter().find(|kind| **kind == other)?,
     };
     Some(kind)
 }
@@ -77,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pictures_that_are_found_stand_in_the_text() {
+    fn found_images_are_inlined() {
         let source = "---\ntitle: a.png\n---\n![a.png](a.png) and ![b](<sub/b c.JPG> \"b\")\n\n\
             - [![x](a.png)](a.png)\n\n![no](lost.png) ![far](https://example.org/a.png)\n\n\
             ```lab\n> SET a ![a](a.png)\n```\n";

@@ -6,7 +6,7 @@ use hashslot_base::TextError;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde::{Deserialize, Serialize};
 
-use super::diagnostic::Findings;
+use super::diagnostic::Diagnostics;
 use super::markdown::{Markdown, extensions};
 use super::names::Names;
 use super::{Block, Prose, goal, lab, look, normalize, predict, quiz};
@@ -16,7 +16,7 @@ pub(super) struct Fence<'a> {
     /// The 1-based line number of the opening fence.
     pub line: usize,
     /// The targets on which the block can run.
-    pub place: Where,
+    pub place: BlockTarget,
     /// Whether the info string has the word `setup`.
     pub is_setup: bool,
     /// The lines between the fences; the first is line `line + 1` of the file.
@@ -25,22 +25,22 @@ pub(super) struct Fence<'a> {
 
 /// A line of an interactive block, with its 1-based line number in the file.
 #[derive(Clone, Copy)]
-pub(super) struct Row<'a> {
+pub(super) struct SourceLine<'a> {
     pub number: usize,
     pub text: &'a str,
 }
 
 impl<'a> Fence<'a> {
-    pub fn rows(&self) -> impl Iterator<Item = Row<'a>> + '_ {
+    pub fn rows(&self) -> impl Iterator<Item = SourceLine<'a>> + '_ {
         let first = self.line + 1;
         let lines = self.lines.iter().enumerate();
-        lines.map(move |(index, &text)| Row { number: first + index, text })
+        lines.map(move |(index, &text)| SourceLine { number: first + index, text })
     }
 }
 
 /// The targets on which a `lab` block can run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Where {
+pub enum BlockTarget {
     /// The simulator or a real cluster.
     Anywhere,
     /// `on=simulator`: a real cluster cannot reproduce the block.
@@ -50,7 +50,7 @@ pub enum Where {
 /// Info-string attribute of a `lab` block that runs automatically.
 const SETUP: &str = "setup";
 
-type Read = fn(&Fence, &mut Findings, &mut Names) -> Option<Block>;
+type Read = fn(&Fence, &mut Diagnostics, &mut Names) -> Option<Block>;
 
 /// The interactive block kinds: the first word of the info string, and the block's parser.
 const KINDS: &[(&str, Read)] = &[
@@ -62,25 +62,25 @@ const KINDS: &[(&str, Read)] = &[
 ];
 
 /// Parses the lesson body, which starts at the 0-based line `body`.
-pub(super) fn read(body: usize, findings: &mut Findings, names: &mut Names) -> Vec<Block> {
-    let source = markdown(findings.lines().iter().skip(body).copied());
+pub(super) fn read(body: usize, diagnostics: &mut Diagnostics, names: &mut Names) -> Vec<Block> {
+    let source = markdown(diagnostics.lines().iter().skip(body).copied());
     let line_ends: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
     let line_at = |byte: usize| body + line_ends.partition_point(|&end| end < byte) + 1;
     let mut blocks = Vec::new();
     let mut prose_from = 0;
     for found in fences(&source) {
         let line = line_at(found.range.start);
-        let Some((kind, read)) = kind_of(&found, line, findings) else {
+        let Some((kind, read)) = kind_of(&found, line, diagnostics) else {
             continue;
         };
         blocks.extend(prose(&source, prose_from..found.range.start, line_at));
         prose_from = found.range.end;
-        let Some(fence) = open(&found, line, findings) else {
+        let Some(fence) = open(&found, line, diagnostics) else {
             continue;
         };
         let lines = normalize::live_lines(kind, &fence.lines);
         let fence = Fence { lines: lines.iter().map(String::as_str).collect(), ..fence };
-        blocks.extend(read(&fence, findings, names));
+        blocks.extend(read(&fence, diagnostics, names));
     }
     blocks.extend(prose(&source, prose_from..source.len(), line_at));
     blocks
@@ -92,7 +92,7 @@ fn markdown<'a>(lines: impl Iterator<Item = &'a str>) -> String {
 }
 
 /// A fenced code block found by the Markdown parser.
-struct Found {
+struct RawFence {
     /// The block's byte range, including its fences.
     range: Range<usize>,
     info: String,
@@ -100,14 +100,14 @@ struct Found {
     depth: usize,
 }
 
-fn fences(source: &str) -> Vec<Found> {
+fn fences(source: &str) -> Vec<RawFence> {
     let mut found = Vec::new();
     let mut depth = 0usize;
     for (event, range) in Parser::new_ext(source, extensions()).into_offset_iter() {
         match event {
             Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) => {
                 let info = info.into_string();
-                found.push(Found { range, info, depth });
+                found.push(RawFence { range, info, depth });
                 depth += 1;
             }
             Event::Start(_) => depth += 1,
@@ -120,15 +120,19 @@ fn fences(source: &str) -> Vec<Found> {
 
 /// Returns the name and parser of an interactive block. Returns `None` for other blocks, and
 /// reports one that is nested in a list or quote.
-fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<(&'static str, Read)> {
+fn kind_of(
+    found: &RawFence,
+    line: usize,
+    diagnostics: &mut Diagnostics,
+) -> Option<(&'static str, Read)> {
     let word = found.info.split_whitespace().next()?;
     let Some((name, read)) = KINDS.iter().find(|(name, _)| *name == word) else {
-        warn_if_nearly(word, line, findings);
+        report_near_miss(word, line, diagnostics);
         return None;
     };
     if found.depth > 0 {
         let message = format!("a `{name}` block cannot be in a list or a quote");
-        findings.add_line(line, message, "put its fences at the left margin");
+        diagnostics.add_line(line, message, "put its fences at the left margin");
         return None;
     }
     Some((name, *read))
@@ -136,15 +140,15 @@ fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<(&'sta
 
 /// Reports near misses such as `Lab` or `labs`, which would otherwise silently be plain code
 /// blocks.
-fn warn_if_nearly(word: &str, line: usize, findings: &mut Findings) {
+fn report_near_miss(word: &str, line: usize, diagnostics: &mut Diagnostics) {
     let lower = word.to_ascii_lowercase();
     let singular = lower.strip_suffix('s').unwrap_or(&lower);
     if KINDS.iter().any(|(name, _)| *name == singular || *name == lower) {
         let message = format!("`{word}` is not a live block");
         let length = word.chars().count();
-        let column = column_of(findings.lines()[line - 1], word);
+        let column = column_of(diagnostics.lines()[line - 1], word);
         let help = format!("did you mean `{singular}`?");
-        findings.add(line, TextError::new(column, length, message, help));
+        diagnostics.add(line, TextError::new(column, length, message, help));
     }
 }
 
@@ -155,8 +159,8 @@ fn column_of(text: &str, word: &str) -> usize {
 
 /// Extracts an interactive block's lines and attributes. Reports an error and returns `None` if the
 /// block is unclosed or an attribute is unknown.
-fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<Fence<'a>> {
-    let opening = findings.lines()[line - 1];
+fn open<'a>(found: &RawFence, line: usize, diagnostics: &mut Diagnostics<'a>) -> Option<Fence<'a>> {
+    let opening = diagnostics.lines()[line - 1];
     let indent = opening.len() - opening.trim_start().len();
     let mark = opening.trim_start().chars().next().unwrap_or('`');
     let width = opening.trim_start().chars().take_while(|&c| c == mark).count();
@@ -164,7 +168,7 @@ fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<F
         let text = text.trim();
         text.len() >= width && text.chars().all(|c| c == mark)
     };
-    let rest = &findings.lines()[line..];
+    let rest = &diagnostics.lines()[line..];
     let end = rest.iter().position(|text| is_closing(text) || opens_block(text, mark, width));
     let Some(count) = end.filter(|&count| is_closing(rest[count])) else {
         let fence = mark.to_string().repeat(width);
@@ -177,7 +181,7 @@ fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<F
                 format!("end it with a line {fence}; if that line is output, write \\ before it"),
             ),
         };
-        findings.add_line(line, message, help);
+        diagnostics.add_line(line, message, help);
         return None;
     };
     let is_blank = |c: char| c == ' ';
@@ -186,7 +190,7 @@ fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<F
         &text[indent.min(blanks)..]
     });
     let lines = lines.collect();
-    let place = place_of(found, line, findings)?;
+    let place = parse_target(found, line, diagnostics)?;
     let is_setup = found.info.split_whitespace().any(|word| word == SETUP);
     Some(Fence { line, place, is_setup, lines })
 }
@@ -216,17 +220,21 @@ pub(super) fn unclosed(source: &str) -> Option<usize> {
 }
 
 /// Parses the `on=` attribute of the info string. Reports an unknown attribute and returns `None`.
-fn place_of(found: &Found, line: usize, findings: &mut Findings) -> Option<Where> {
+fn parse_target(
+    found: &RawFence,
+    line: usize,
+    diagnostics: &mut Diagnostics,
+) -> Option<BlockTarget> {
     let is_lab = found.info.split_whitespace().next() == Some("lab");
     let mut words = found.info.split_whitespace().filter(|&word| !(is_lab && word == SETUP));
     match words.nth(1) {
-        None => Some(Where::Anywhere),
-        Some("on=simulator") if is_lab => Some(Where::Simulator),
+        None => Some(BlockTarget::Anywhere),
+        Some("on=simulator") if is_lab => Some(BlockTarget::Simulator),
         Some(other) => {
-            let column = column_of(findings.lines()[line - 1], other);
+            let column = column_of(diagnostics.lines()[line - 1], other);
             let message = format!("`{other}` means nothing here");
             let help = "only `lab` takes more words: `setup`, `on=simulator`";
-            findings.add(line, TextError::new(column, other.chars().count(), message, help));
+            diagnostics.add(line, TextError::new(column, other.chars().count(), message, help));
             None
         }
     }

@@ -1,27 +1,27 @@
 //! The front matter key `config`: a redis.conf for every node.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_node::{Config, Switch};
 
-use super::diagnostic::Findings;
+use super::diagnostic::Diagnostics;
 use super::front_matter::{FrontMatter, Stage};
-use super::settings::Placed;
+use super::settings::Located;
 
 /// Validates the `config` text, applies its `cluster-node-timeout` to `stage`, and returns the
 /// text.
 pub(super) fn read(
-    text: Option<Placed<String>>,
+    text: Option<Located<String>>,
     stage: Option<&mut Stage>,
-    findings: &mut Findings,
+    diagnostics: &mut Diagnostics,
 ) -> String {
     let Some((text, stage)) = text.zip(stage) else { return String::new() };
     let mut config = Config { node_timeout_ms: stage.node_timeout.millis(), ..Config::default() };
     match config.load(&text.value) {
-        Ok(_) => stage.node_timeout = Span::from_millis(config.node_timeout_ms),
+        Ok(_) => stage.node_timeout = SimDuration::from_millis(config.node_timeout_ms),
         Err(error) => {
-            let key = findings.lines().iter().position(|line| line.starts_with("config"));
+            let key = diagnostics.lines().iter().position(|line| line.starts_with("config"));
             let line = key.unwrap_or_default() + 1 + error.line;
-            findings.add_line(line, "this line of `config` cannot be used", &error.message);
+            diagnostics.add_line(line, "this line of `config` cannot be used", &error.message);
         }
     }
     text.value

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use hashslot_base::{TextError, Unreadable, is_cjk};
+use hashslot_base::{DecodeError, TextError, is_cjk};
 use serde::{Deserialize, Serialize};
 
 /// An error at a position in a file.
@@ -38,8 +38,8 @@ const SHOWN_MAX: usize = 120;
 
 impl Diagnostic {
     /// Creates the diagnostic for a file that cannot be read as text.
-    pub fn of_file(file: &str, unreadable: Unreadable) -> Diagnostic {
-        let Unreadable { line, error, text } = unreadable;
+    pub fn of_file(file: &str, unreadable: DecodeError) -> Diagnostic {
+        let DecodeError { line, error, text } = unreadable;
         diagnostic(file, &text, line, error)
     }
 
@@ -112,18 +112,18 @@ pub fn render_all(diagnostics: &[Diagnostic], colour: Colour) -> String {
 }
 
 /// Collects the diagnostics of one file.
-pub(super) struct Findings<'a> {
+pub(super) struct Diagnostics<'a> {
     file: &'a str,
     lines: Vec<&'a str>,
     found: Vec<Diagnostic>,
 }
 
 /// The maximum number of diagnostics collected per file.
-const FOUND_MAX: usize = 50;
+const DIAGNOSTICS_MAX: usize = 50;
 
-impl<'a> Findings<'a> {
-    pub fn new(file: &'a str, source: &'a str) -> Findings<'a> {
-        Findings { file, lines: lines_of(source), found: Vec::new() }
+impl<'a> Diagnostics<'a> {
+    pub fn new(file: &'a str, source: &'a str) -> Diagnostics<'a> {
+        Diagnostics { file, lines: lines_of(source), found: Vec::new() }
     }
 
     pub fn lines(&self) -> &[&'a str] {
@@ -132,7 +132,7 @@ impl<'a> Findings<'a> {
 
     /// Reports an error on the 1-based `line`.
     pub fn add(&mut self, line: usize, error: TextError) {
-        if self.found.len() < FOUND_MAX {
+        if self.found.len() < DIAGNOSTICS_MAX {
             let text = self.lines.get(line.wrapping_sub(1)).copied().unwrap_or("");
             self.found.push(diagnostic(self.file, text, line, error));
         }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_base::Typed;
+use hashslot_base::LineKind;
 use hashslot_sim::step::{Line, Port};
 use serde::{Deserialize, Serialize};
 
@@ -60,7 +60,7 @@ pub type Ids = BTreeMap<Port, String>;
 
 impl ExpectedLine {
     pub(super) fn parse(line: usize, text: &str) -> ExpectedLine {
-        let typed = Typed::Output.line(text.trim_end());
+        let typed = LineKind::Output.normalize(text.trim_end());
         let pattern = match typed.strip_prefix('\\') {
             Some(plain) => Pattern::Pieces(vec![Piece::Text(plain.to_owned())]),
             None if typed == "..." => Pattern::Lines,
@@ -211,7 +211,7 @@ fn without_literals(
         }
     }
     output.retain(|line| {
-        let count = missing.get_mut(&*Typed::Output.line(line.trim_end()));
+        let count = missing.get_mut(&*LineKind::Output.normalize(line.trim_end()));
         count.filter(|count| **count > 0).map(|count| *count -= 1).is_none()
     });
     missing.values().all(|&count| count == 0).then_some((patterns, output))
@@ -268,7 +268,7 @@ fn unnumbered(line: &str) -> &str {
 
 /// Matches `text` against `pieces`; on a match, returns the updated id bindings.
 fn match_line(pieces: &[Piece], text: &str, ids: &Ids) -> Option<Ids> {
-    let text = &*Typed::Output.line(text.trim_end());
+    let text = &*LineKind::Output.normalize(text.trim_end());
     // The offsets at which the pieces so far can end, each with the ids of one such match.
     let mut ends: BTreeMap<usize, Ids> = BTreeMap::default();
     ends.insert(0, ids.clone());
@@ -305,7 +305,7 @@ fn piece_ends(piece: &Piece, text: &str, start: usize, ids: &Ids) -> Vec<(usize,
         Piece::Int => digits(usize::from(rest.starts_with('-'))),
         Piece::Ms => digits(0),
         Piece::Id(port) => {
-            id_end(*port, rest, ids).map(|ids| (start + ID_LENGTH, ids)).into_iter().collect()
+            match_id(*port, rest, ids).map(|ids| (start + ID_LENGTH, ids)).into_iter().collect()
         }
     }
 }
@@ -314,7 +314,7 @@ const ID_LENGTH: usize = 40;
 
 /// Matches the id of node `port` at the start of `rest`; on a match, returns the updated id
 /// bindings.
-fn id_end(port: Port, rest: &str, ids: &Ids) -> Option<Ids> {
+fn match_id(port: Port, rest: &str, ids: &Ids) -> Option<Ids> {
     let is_hex = |byte: &u8| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     let id = rest.get(..ID_LENGTH)?;
     if !id.as_bytes().iter().all(is_hex) {
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn wildcards_stand_for_what_they_say() {
+    fn wildcards_match() {
         let ordered = |expected, output| check(expected, output, Order::Ordered);
         assert!(ordered("(integer) <int>", "(integer) -42"));
         assert!(!ordered("(integer) <int>", "(integer) "));
@@ -357,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn one_id_is_one_id() {
+    fn node_ids_bind_consistently() {
         let (a, b) = ("a".repeat(40), "b".repeat(40));
         let twice = "<id 7000>\n<id 7000>";
         assert!(check(twice, &format!("{a}\n{a}"), Order::Ordered));
@@ -376,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_escaped_expects_itself() {
+    fn escaped_output_matches_itself() {
         for output in ["OK", "> x", "$ x", "...", "<any>", "\\x", "unordered", "7000 > x", ""] {
             assert!(check(&escape(output), output, Order::Ordered), "{output}");
         }

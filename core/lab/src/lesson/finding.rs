@@ -1,7 +1,7 @@
 //! Findings: errors in a lesson that are detected by running it.
 
 use hashslot_base::TextError;
-use hashslot_sim::step::{Ask, Line, Port, Step};
+use hashslot_sim::step::{Line, Port, Query, Step};
 use serde::{Deserialize, Serialize};
 
 use super::diagnostic::{Diagnostic, diagnostic};
@@ -51,7 +51,7 @@ pub enum Flaw {
 
 impl Flaw {
     /// Returns the diagnostic's message and help text.
-    fn words(&self) -> (&'static str, String) {
+    fn message_and_help(&self) -> (&'static str, String) {
         match self {
             Flaw::Idle => {
                 let help = "add a condition that is not true by itself";
@@ -113,7 +113,7 @@ impl Mismatch {
     }
 
     /// Returns the line to report: the first expected line that differs, or else the step's line.
-    fn place(&self) -> usize {
+    fn first_difference(&self) -> usize {
         for (index, expected) in self.expected.iter().enumerate() {
             if expected.pattern == Pattern::Lines {
                 return self.line;
@@ -135,7 +135,7 @@ impl Finding {
         let Finding::Output(Mismatch { action: Line::Ask(ask), got, .. }) = self else {
             return false;
         };
-        matches!(ask, Ask::Why(_) | Ask::Events { .. } | Ask::Facts(_))
+        matches!(ask, Query::Why(_) | Query::Events { .. } | Query::Facts(_))
             && !got.iter().any(|line| line.starts_with("(refused) "))
     }
 
@@ -149,36 +149,36 @@ impl Finding {
     pub fn diagnostic_in(&self, file: &str, lines: &[impl AsRef<str>]) -> Diagnostic {
         let (line, message, help) = match self {
             Finding::Output(mismatch) => (
-                mismatch.place(),
+                mismatch.first_difference(),
                 format!("`{}` printed something else", mismatch.action),
-                shown(&mismatch.got),
+                quote_output(&mismatch.got),
             ),
             Finding::NoOption { line, got } => {
-                (*line, "no option matches what this step printed".to_owned(), shown(got))
+                (*line, "no option matches what this step printed".to_owned(), quote_output(got))
             }
             Finding::TwoOptions { first, second, got } => (
                 *second,
                 format!("this option matches the run, and so does the one in line {first}"),
-                format!("exactly one may match\n{}", shown(got)),
+                format!("exactly one may match\n{}", quote_output(got)),
             ),
             Finding::Forbidden { option, got } => (
                 *option,
                 "the run shows what this option's `never:` forbids".to_owned(),
-                shown(got),
+                quote_output(got),
             ),
             Finding::OtherSlot { option, got } => {
-                (*option, "this redirect names another slot".to_owned(), shown(got))
+                (*option, "this redirect names another slot".to_owned(), quote_output(got))
             }
             Finding::Counter { line, got } => (
                 *line,
                 "this counter-run does not make its option right".to_owned(),
-                format!("after it, the option above should be right\n{}", shown(got)),
+                format!("after it, the option above should be right\n{}", quote_output(got)),
             ),
             Finding::CounterError { line, error } => {
                 (*line, "this step of the counter-run failed".to_owned(), error.clone())
             }
             Finding::Goal { line, flaw } => {
-                let (message, help) = flaw.words();
+                let (message, help) = flaw.message_and_help();
                 (*line, message.to_owned(), help)
             }
         };
@@ -208,7 +208,7 @@ pub(crate) fn error_of(step: &Step, printed: &[String]) -> Option<String> {
 /// The maximum number of output lines quoted in a diagnostic.
 const SHOWN_LINES_MAX: usize = 12;
 
-fn shown(got: &[String]) -> String {
+fn quote_output(got: &[String]) -> String {
     if got.is_empty() {
         return "it printed nothing".to_owned();
     }

@@ -3,15 +3,15 @@
 //! The settings are written between two `---` lines. Unknown keys are errors. Values such as
 //! durations are validated after the structure is parsed, and each error has a position.
 
-use hashslot_base::{ParseSpanError, Span, TextError};
+use hashslot_base::{ParseDurationError, SimDuration, TextError};
 use hashslot_node::{BrokenRule, Version};
 use hashslot_sim::bootstrap::sentinels::COUNT_MAX;
 use hashslot_sim::step::Port;
 use serde::{Deserialize, Serialize};
 
-use super::diagnostic::Findings;
+use super::diagnostic::Diagnostics;
 use super::preprocess::as_yaml;
-use super::settings::{self, Keys, Mistake, Placed, Settings};
+use super::settings::{self, Keys, Located, Settings, SettingsError};
 use super::staging::{self, Staging};
 use super::{config, normalize};
 
@@ -69,11 +69,11 @@ pub struct Stage {
     #[serde(default)]
     pub sentinels: u16,
     /// `cluster-node-timeout`, or `down-after-milliseconds` on a stage with Sentinels.
-    pub node_timeout: Span,
+    pub node_timeout: SimDuration,
     /// The world's RNG seed.
     pub seed: u64,
     /// The one-way latency between nodes, if the lesson sets it.
-    pub latency: Option<Span>,
+    pub latency: Option<SimDuration>,
 }
 
 impl Stage {
@@ -103,14 +103,14 @@ impl FrontMatter {
 
     /// Parses the front matter at the start of `text`; `None` if it is missing or unusable.
     pub fn parse(text: &str) -> Option<FrontMatter> {
-        let mut findings = Findings::new("", text);
-        let (yaml, _) = find(&mut findings)?;
-        read(yaml, &mut findings)
+        let mut diagnostics = Diagnostics::new("", text);
+        let (yaml, _) = find(&mut diagnostics)?;
+        read(yaml, &mut diagnostics)
     }
 }
 
-const NODE_TIMEOUT_DEFAULT: Span = Span::from_secs(15);
-const DOWN_AFTER_DEFAULT: Span = Span::from_secs(30);
+const NODE_TIMEOUT_DEFAULT: SimDuration = SimDuration::from_secs(15);
+const DOWN_AFTER_DEFAULT: SimDuration = SimDuration::from_secs(30);
 
 /// The front matter keys, each with an example.
 #[rustfmt::skip]
@@ -156,33 +156,36 @@ const STAGE_KEYS: Keys = &[
 ];
 
 /// Locates the front matter. Returns its line range and the first line of the body, both 0-based.
-pub(super) fn find(findings: &mut Findings) -> Option<(std::ops::Range<usize>, usize)> {
+pub(super) fn find(diagnostics: &mut Diagnostics) -> Option<(std::ops::Range<usize>, usize)> {
     let help = "begin the file with a line `---`, the settings, and another line `---`";
-    let Some(first) = findings.lines().iter().position(|line| !line.trim().is_empty()) else {
+    let Some(first) = diagnostics.lines().iter().position(|line| !line.trim().is_empty()) else {
         let help = "save it again where it was written, or take another copy";
-        findings.add_line(1, "this file is empty", help);
+        diagnostics.add_line(1, "this file is empty", help);
         return None;
     };
-    if findings.lines()[first].trim_end() != "---" {
-        findings.add_line(first + 1, "a lesson begins with its front matter", help);
+    if diagnostics.lines()[first].trim_end() != "---" {
+        diagnostics.add_line(first + 1, "a lesson begins with its front matter", help);
         return None;
     }
     let is_end = |line: &&str| line.trim_end() == "---";
-    match findings.lines().iter().skip(first + 1).position(is_end) {
+    match diagnostics.lines().iter().skip(first + 1).position(is_end) {
         Some(length) => Some((1..first + 1 + length, first + length + 2)),
         None => {
-            findings.add_line(first + 1, "the front matter is never closed", help);
+            diagnostics.add_line(first + 1, "the front matter is never closed", help);
             None
         }
     }
 }
 
 /// Parses the front matter in the line range `yaml`.
-pub(super) fn read(yaml: std::ops::Range<usize>, findings: &mut Findings) -> Option<FrontMatter> {
-    let lines = normalize::front_matter(&findings.lines()[yaml]);
+pub(super) fn read(
+    yaml: std::ops::Range<usize>,
+    diagnostics: &mut Diagnostics,
+) -> Option<FrontMatter> {
+    let lines = normalize::front_matter(&diagnostics.lines()[yaml]);
     let text = as_yaml(&lines.iter().map(String::as_str).collect::<Vec<_>>());
-    read_settings(&text, findings).unwrap_or_else(|mistake| {
-        findings.add(line_of(mistake.line), mistake.error);
+    read_settings(&text, diagnostics).unwrap_or_else(|mistake| {
+        diagnostics.add(line_of(mistake.line), mistake.error);
         None
     })
 }
@@ -194,39 +197,42 @@ fn line_of(line: usize) -> usize {
 
 /// Parses and validates the settings. A structural error is returned on its own; validation errors
 /// are all collected as diagnostics.
-fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatter>, Mistake> {
+fn read_settings(
+    text: &str,
+    diagnostics: &mut Diagnostics,
+) -> Result<Option<FrontMatter>, SettingsError> {
     let mut settings = settings::read(text, KEYS)?;
-    let format: Placed<u32> = settings.needed("format", Settings::number)?;
-    let minutes = settings.needed("minutes", Settings::number)?.value;
+    let format: Located<u32> = settings.required("format", Settings::number)?;
+    let minutes = settings.required("minutes", Settings::number)?.value;
     let valkey = settings.text("valkey")?;
     let (program, number) = match valkey {
         Some(number) => ("valkey", number),
-        None => ("redis", settings.needed("redis", Settings::text)?),
+        None => ("redis", settings.required("redis", Settings::text)?),
     };
     let has_both = program == "valkey" && settings.text("redis")?.is_some();
-    let title = settings.needed("title", Settings::text)?.value;
-    let about = settings.needed("about", Settings::text)?.value;
-    let misconception = settings.needed("misconception", Settings::text)?.value;
-    let lang = settings.text("lang")?.map(|tag| check_lang(tag, findings));
-    let needs = settings.text("needs")?.map(|needs| names(&needs.value)).unwrap_or_default();
-    let broken_rule = settings.text("broken-rule")?.and_then(|name| check_rule(&name, findings));
-    let variants = settings.text("variants")?.map(|rows| read_variants(&rows, findings));
-    let staging = staging::read(&mut settings, findings)?;
-    let mut cluster = read_nodes(&mut settings, findings)?;
-    let config = config::read(settings.text("config")?, cluster.as_mut(), findings);
+    let title = settings.required("title", Settings::text)?.value;
+    let about = settings.required("about", Settings::text)?.value;
+    let misconception = settings.required("misconception", Settings::text)?.value;
+    let lang = settings.text("lang")?.map(|tag| check_lang(tag, diagnostics));
+    let needs = settings.text("needs")?.map(|needs| split_list(&needs.value)).unwrap_or_default();
+    let broken_rule = settings.text("broken-rule")?.and_then(|name| check_rule(&name, diagnostics));
+    let variants = settings.text("variants")?.map(|rows| read_variants(&rows, diagnostics));
+    let staging = staging::read(&mut settings, diagnostics)?;
+    let mut cluster = read_nodes(&mut settings, diagnostics)?;
+    let config = config::read(settings.text("config")?, cluster.as_mut(), diagnostics);
     if format.value != 1 {
         let message = format!("this program reads format 1, not {}", format.value);
-        wrong(&format, &message, "write: format: 1", findings);
+        report_invalid(&format, &message, "write: format: 1", diagnostics);
     }
     let version = Version::of(program, &number.value);
     if has_both {
         let message = "the nodes follow the rules of Redis or of Valkey, not of both";
-        wrong(&number, message, "leave one of `redis` and `valkey` out", findings);
+        report_invalid(&number, message, "leave one of `redis` and `valkey` out", diagnostics);
     } else if version.is_none() {
         let program = if program == "redis" { "Redis" } else { "Valkey" };
         let message = format!("hashslot does not simulate {program} {}", number.value);
         let help = "write redis: \"7.0\" or \"8.0\", or valkey: \"8.1\" or \"9\"";
-        wrong(&number, &message, help, findings);
+        report_invalid(&number, &message, help, diagnostics);
     }
     let version = version.filter(|_| format.value == 1 && !has_both);
     Ok(cluster.zip(version).map(|(cluster, version)| FrontMatter {
@@ -245,7 +251,7 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
     }))
 }
 
-fn check_lang(tag: Placed<String>, findings: &mut Findings) -> String {
+fn check_lang(tag: Located<String>, diagnostics: &mut Diagnostics) -> String {
     let mut parts = tag.value.split('-');
     let is_language =
         |it: &str| (2..=3).contains(&it.len()) && it.bytes().all(|b| b.is_ascii_alphabetic());
@@ -253,38 +259,46 @@ fn check_lang(tag: Placed<String>, findings: &mut Findings) -> String {
         |it: &str| (1..=8).contains(&it.len()) && it.bytes().all(|b| b.is_ascii_alphanumeric());
     if !(parts.next().is_some_and(is_language) && parts.all(is_subtag)) {
         let message = format!("`{}` is not the code of a language", tag.value);
-        wrong(&tag, &message, "write a code such as de, zh or pt-BR", findings);
+        report_invalid(&tag, &message, "write a code such as de, zh or pt-BR", diagnostics);
     }
     tag.value
 }
 
 /// Looks up a `broken-rule` by name, reporting an unknown one.
-fn check_rule(written: &Placed<String>, findings: &mut Findings) -> Option<BrokenRule> {
+fn check_rule(written: &Located<String>, diagnostics: &mut Diagnostics) -> Option<BrokenRule> {
     let rule = BrokenRule::named(&written.value);
     if rule.is_none() {
         let help = format!("write one of: {}", BrokenRule::ALL.map(|(name, _)| name).join(", "));
-        wrong(written, "hashslot cannot break this rule", &help, findings);
+        report_invalid(written, "hashslot cannot break this rule", &help, diagnostics);
     }
     rule
 }
 
 /// Parses the stage from whichever of `cluster`, `servers` and `sentinel` is present.
-fn read_nodes(settings: &mut Settings, findings: &mut Findings) -> Result<Option<Stage>, Mistake> {
+fn read_nodes(
+    settings: &mut Settings,
+    diagnostics: &mut Diagnostics,
+) -> Result<Option<Stage>, SettingsError> {
     let cluster = settings.settings("cluster", STAGE_KEYS)?;
     let sentinel = settings.settings("sentinel", SENTINEL_KEYS)?;
     match (settings.text("servers")?, cluster, sentinel) {
         (None, None, None) => Err(settings.missing("cluster")),
-        (None, Some(cluster), None) => read_stage(cluster, findings),
-        (Some(servers), None, None) => Ok(check_servers(&servers, findings)),
-        (None, None, Some(sentinel)) => read_sentinels(sentinel, findings),
+        (None, Some(cluster), None) => read_stage(cluster, diagnostics),
+        (Some(servers), None, None) => Ok(check_servers(&servers, diagnostics)),
+        (None, None, Some(sentinel)) => read_sentinels(sentinel, diagnostics),
         (Some(servers), Some(_), _) => {
             let message = "a lesson plays on a cluster or on servers, not on both";
-            wrong(&servers, message, "leave one of `cluster` and `servers` out", findings);
+            report_invalid(
+                &servers,
+                message,
+                "leave one of `cluster` and `servers` out",
+                diagnostics,
+            );
             Ok(None)
         }
         (.., Some(sentinel)) => {
             Err(sentinel
-                .mistake("`sentinel` has its own servers", "leave `cluster` and `servers` out"))
+                .error("`sentinel` has its own servers", "leave `cluster` and `servers` out"))
         }
     }
 }
@@ -292,19 +306,19 @@ fn read_nodes(settings: &mut Settings, findings: &mut Findings) -> Result<Option
 /// Parses the `sentinel` mapping: one master, its replicas, and Sentinels.
 fn read_sentinels(
     mut settings: Settings,
-    findings: &mut Findings,
-) -> Result<Option<Stage>, Mistake> {
+    diagnostics: &mut Diagnostics,
+) -> Result<Option<Stage>, SettingsError> {
     let replicas = settings.number("replicas")?.map_or(2, |count| count.value);
     let sentinels = settings.number("sentinels")?.map_or(3, |count| count.value);
     let seed = settings.number("seed")?.map_or(0, |seed| seed.value);
-    let Some(down_after) = check_span(settings.text("down-after")?, findings) else {
+    let Some(down_after) = check_duration(settings.text("down-after")?, diagnostics) else {
         return Ok(None);
     };
     let node_timeout = down_after.unwrap_or(DOWN_AFTER_DEFAULT);
     if sentinels == 0 || sentinels > COUNT_MAX || replicas > COUNT_MAX || node_timeout.millis() == 0
     {
         let help = "write 1 to 10 sentinels, at most 10 replicas, and at least down-after: 1ms";
-        return Err(settings.mistake("a number is out of range", help));
+        return Err(settings.error("a number is out of range", help));
     }
     Ok(Some(Stage {
         masters: 1,
@@ -319,15 +333,15 @@ fn read_sentinels(
 }
 
 /// Splits a comma-separated list. Full-width commas are separators only if there is no ASCII comma.
-pub(super) fn names(text: &str) -> Vec<String> {
+pub(super) fn split_list(text: &str) -> Vec<String> {
     let commas: &[char] = if text.contains(',') { &[','] } else { &['，', '、'] };
     text.split(commas).map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }
 
 /// Parses `variants`: at least two rows of words, all of the same length.
-fn read_variants(written: &Placed<String>, findings: &mut Findings) -> Vec<Vec<String>> {
+fn read_variants(written: &Located<String>, diagnostics: &mut Diagnostics) -> Vec<Vec<String>> {
     let rows: Vec<Vec<String>> =
-        written.value.lines().map(names).filter(|row| !row.is_empty()).collect();
+        written.value.lines().map(split_list).filter(|row| !row.is_empty()).collect();
     let odd = rows.iter().find(|row| row.len() != rows[0].len());
     let (message, help) = match odd {
         Some(row) => (
@@ -340,12 +354,12 @@ fn read_variants(written: &Placed<String>, findings: &mut Findings) -> Vec<Vec<S
         ),
         None => return rows,
     };
-    findings.add(line_of(written.place.line), TextError::new(1, 0, message, help));
+    diagnostics.add(line_of(written.place.line), TextError::new(1, 0, message, help));
     Vec::new()
 }
 
 /// Parses the `servers` value, such as `5 standalone`.
-fn check_servers(written: &Placed<String>, findings: &mut Findings) -> Option<Stage> {
+fn check_servers(written: &Located<String>, diagnostics: &mut Diagnostics) -> Option<Stage> {
     let count =
         written.value.strip_suffix("standalone").and_then(|count| count.trim().parse().ok());
     match count {
@@ -361,14 +375,22 @@ fn check_servers(written: &Placed<String>, findings: &mut Findings) -> Option<St
         }),
         _ => {
             let message = "`servers` takes how many there are, and of which kind";
-            wrong(written, message, "write, for example, servers: 5 standalone", findings);
+            report_invalid(
+                written,
+                message,
+                "write, for example, servers: 5 standalone",
+                diagnostics,
+            );
             None
         }
     }
 }
 
 /// Parses the `cluster` mapping: a formed cluster, or empty nodes.
-fn read_stage(mut settings: Settings, findings: &mut Findings) -> Result<Option<Stage>, Mistake> {
+fn read_stage(
+    mut settings: Settings,
+    diagnostics: &mut Diagnostics,
+) -> Result<Option<Stage>, SettingsError> {
     let masters = settings.number("masters")?.map(|masters| masters.value);
     let replicas = settings.number("replicas")?.map(|replicas| replicas.value);
     let empty = settings.number("empty")?;
@@ -377,7 +399,7 @@ fn read_stage(mut settings: Settings, findings: &mut Findings) -> Result<Option<
     let latency = settings.text("latency")?;
     let place = empty.as_ref().map_or(settings.place, |empty| empty.place);
     let empty = empty.map(|empty| empty.value);
-    let spans = (check_span(node_timeout, findings), check_span(latency, findings));
+    let spans = (check_duration(node_timeout, diagnostics), check_duration(latency, diagnostics));
     let (Some(node_timeout), Some(latency)) = spans else { return Ok(None) };
     let stage = Stage {
         masters: masters.unwrap_or(0),
@@ -389,16 +411,16 @@ fn read_stage(mut settings: Settings, findings: &mut Findings) -> Result<Option<
         seed,
         latency,
     };
-    let Some((message, help)) = problem(&stage, (masters, replicas, empty)) else {
+    let Some((message, help)) = stage_error(&stage, (masters, replicas, empty)) else {
         return Ok(Some(stage));
     };
-    findings.add(line_of(place.line), TextError::new(place.column, 1, message, help));
+    diagnostics.add(line_of(place.line), TextError::new(place.column, 1, message, help));
     Ok(None)
 }
 
 /// Validates a stage; returns an error message and help text if it is invalid. `written` is the
 /// `masters`, `replicas` and `empty` given in the file.
-fn problem(
+fn stage_error(
     stage: &Stage,
     written: (Option<u16>, Option<u16>, Option<u16>),
 ) -> Option<(String, &'static str)> {
@@ -419,7 +441,7 @@ fn problem(
             let message = format!("{nodes} nodes are too many for a stage");
             return Some((message, "at most 1000 nodes, replicas included"));
         }
-        _ if stage.node_timeout == Span::ZERO => {
+        _ if stage.node_timeout == SimDuration::ZERO => {
             ("the node timeout is zero", "write, for example, node-timeout: 5s")
         }
         _ => return None,
@@ -429,24 +451,27 @@ fn problem(
 
 /// Parses an optional duration. Returns `Some(None)` if it is absent; reports an error and returns
 /// `None` if it is invalid.
-fn check_span(written: Option<Placed<String>>, findings: &mut Findings) -> Option<Option<Span>> {
+fn check_duration(
+    written: Option<Located<String>>,
+    diagnostics: &mut Diagnostics,
+) -> Option<Option<SimDuration>> {
     let Some(written) = written else { return Some(None) };
-    let span: Result<Span, ParseSpanError> = written.value.parse();
+    let span: Result<SimDuration, ParseDurationError> = written.value.parse();
     if let Err(error) = &span {
         let message = format!("`{}` is not a duration", written.value);
-        wrong(&written, &message, &error.to_string(), findings);
+        report_invalid(&written, &message, &error.to_string(), diagnostics);
     }
     span.ok().map(Some)
 }
 
 /// Reports a value that is valid YAML but not valid for its key.
-pub(super) fn wrong<T: ToString>(
-    value: &Placed<T>,
+pub(super) fn report_invalid<T: ToString>(
+    value: &Located<T>,
     message: &str,
     help: &str,
-    findings: &mut Findings,
+    diagnostics: &mut Diagnostics,
 ) {
     let length = value.value.to_string().chars().count();
     let error = TextError::new(value.place.column, length, message, help);
-    findings.add(line_of(value.place.line), error);
+    diagnostics.add(line_of(value.place.line), error);
 }

@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Block;
 use super::answer::is_redirect_note;
-use super::blocks::{Fence, Row, Where};
-use super::diagnostic::Findings;
+use super::blocks::{BlockTarget, Fence, SourceLine};
+use super::diagnostic::Diagnostics;
 use super::expected::{ExpectedLine, Order};
 use super::names::Names;
 
@@ -24,7 +24,7 @@ pub struct Lab {
     /// The 1-based line number of the opening fence.
     pub line: usize,
     /// The targets on which the block can run.
-    pub place: Where,
+    pub place: BlockTarget,
     /// The steps, each with its expected output.
     pub exchanges: Vec<Exchange>,
     /// Whether the info string is `lab setup`.
@@ -65,26 +65,30 @@ pub struct Exchange {
     pub expected: Vec<ExpectedLine>,
 }
 
-pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) -> Option<Block> {
+pub(super) fn read(
+    fence: &Fence,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) -> Option<Block> {
     let mut exchanges: Vec<Exchange> = Vec::new();
     // Output lines after a step that failed to parse are skipped.
-    let mut is_lost = false;
+    let mut skip_output = false;
     let mut is_pasted = false;
     for row in fence.rows() {
-        let Row { number, text } = row;
+        let SourceLine { number, text } = row;
         if Line::has_prompt(text) {
-            let action = read_line(row, findings, names);
-            is_lost = action.is_none();
+            let action = read_line(row, diagnostics, names);
+            skip_output = action.is_none();
             is_pasted = Line::is_of_redis_cli(text);
             let (line, order, expected) = (number, Order::Ordered, Vec::new());
             exchanges.extend(action.map(|action| Exchange { line, action, order, expected }));
         } else if let Some(mistake) = Line::call_of_redis_cli(text) {
-            findings.add(number, mistake);
-            is_lost = true;
+            diagnostics.add(number, mistake);
+            skip_output = true;
         } else if is_nearly_prompt(text) {
-            findings.add(number, nearly_prompt(text));
-            is_lost = true;
-        } else if let Some(exchange) = exchanges.last_mut().filter(|_| !is_lost) {
+            diagnostics.add(number, nearly_prompt(text));
+            skip_output = true;
+        } else if let Some(exchange) = exchanges.last_mut().filter(|_| !skip_output) {
             if is_pasted && exchange.expected.is_empty() && is_redirect_note(text) {
                 follow_redirects(&mut exchange.action);
             }
@@ -92,10 +96,10 @@ pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) ->
                 true => exchange.order = Order::Unordered,
                 false => exchange.expected.push(ExpectedLine::parse(number, text)),
             }
-        } else if !is_lost && !text.trim().is_empty() {
+        } else if !skip_output && !text.trim().is_empty() {
             let help = "begin with a step, as in `7000> GET k` or `$ run 1s`";
-            findings.add_line(number, "this is output before the first step", help);
-            is_lost = true;
+            diagnostics.add_line(number, "this is output before the first step", help);
+            skip_output = true;
         }
     }
     exchanges.iter_mut().for_each(|exchange| trim(&mut exchange.expected));
@@ -108,9 +112,13 @@ pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) ->
 }
 
 /// Parses a line with a prompt and checks the node and client names in it.
-pub(super) fn read_line(row: Row, findings: &mut Findings, names: &mut Names) -> Option<Line> {
-    let line = Line::parse(row.text).map_err(|error| findings.add(row.number, error)).ok()?;
-    names.check(&line, row, findings);
+pub(super) fn read_line(
+    row: SourceLine,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) -> Option<Line> {
+    let line = Line::parse(row.text).map_err(|error| diagnostics.add(row.number, error)).ok()?;
+    names.check(&line, row, diagnostics);
     Some(line)
 }
 

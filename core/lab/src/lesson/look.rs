@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Block;
 use super::blocks::Fence;
-use super::diagnostic::Findings;
+use super::diagnostic::Diagnostics;
 use super::names::Names;
 
 /// A `look` block: UI elements to highlight, one per line.
@@ -15,12 +15,12 @@ pub struct Look {
     /// The 1-based line number of the opening fence.
     pub line: usize,
     /// The elements to highlight.
-    pub sights: Vec<Sight>,
+    pub sights: Vec<LookTarget>,
 }
 
 /// A UI element that a `look` block highlights.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Sight {
+pub enum LookTarget {
     /// A node.
     Node(Port),
     /// The link between two nodes.
@@ -35,57 +35,63 @@ pub enum Sight {
     Timeline,
 }
 
-type Read = fn(&str) -> Option<Sight>;
+type Read = fn(&str) -> Option<LookTarget>;
 
 /// The `look` targets: keyword, example, and the parser for the rest of the line.
-const SIGHTS: &[(&str, &str, Read)] = &[
-    ("node", "node 7001", |rest| Port::parse(rest).map(Sight::Node)),
+const TARGETS: &[(&str, &str, Read)] = &[
+    ("node", "node 7001", |rest| Port::parse(rest).map(LookTarget::Node)),
     ("link", "link 7000-7001", |rest| {
         let (one, other) = rest.split_once('-')?;
-        Some(Sight::Link(Port::parse(one)?, Port::parse(other)?))
+        Some(LookTarget::Link(Port::parse(one)?, Port::parse(other)?))
     }),
-    ("beliefs", "beliefs 7001", |rest| Port::parse(rest).map(Sight::Beliefs)),
-    ("why", "why 7004", |rest| Port::parse(rest).map(Sight::Why)),
-    ("events", "events", |rest| rest.is_empty().then_some(Sight::Events)),
-    ("timeline", "timeline", |rest| rest.is_empty().then_some(Sight::Timeline)),
+    ("beliefs", "beliefs 7001", |rest| Port::parse(rest).map(LookTarget::Beliefs)),
+    ("why", "why 7004", |rest| Port::parse(rest).map(LookTarget::Why)),
+    ("events", "events", |rest| rest.is_empty().then_some(LookTarget::Events)),
+    ("timeline", "timeline", |rest| rest.is_empty().then_some(LookTarget::Timeline)),
 ];
 
-impl Sight {
+impl LookTarget {
     /// The nodes that this target refers to.
     pub fn ports(&self) -> Vec<Port> {
         match *self {
-            Sight::Node(node) | Sight::Beliefs(node) | Sight::Why(node) => vec![node],
-            Sight::Link(one, other) => vec![one, other],
-            Sight::Events | Sight::Timeline => Vec::new(),
+            LookTarget::Node(node) | LookTarget::Beliefs(node) | LookTarget::Why(node) => {
+                vec![node]
+            }
+            LookTarget::Link(one, other) => vec![one, other],
+            LookTarget::Events | LookTarget::Timeline => Vec::new(),
         }
     }
 }
 
-pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) -> Option<Block> {
+pub(super) fn read(
+    fence: &Fence,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) -> Option<Block> {
     let mut sights = Vec::new();
     let is_written = |text: &str| !text.trim().is_empty();
     for row in fence.rows().filter(|row| is_written(row.text)) {
-        match read_sight(row.text) {
+        match read_target(row.text) {
             Ok(sight) => {
-                names.check_nodes(&sight.ports(), row, findings);
+                names.check_nodes(&sight.ports(), row, diagnostics);
                 sights.push(sight);
             }
-            Err(error) => findings.add(row.number, error),
+            Err(error) => diagnostics.add(row.number, error),
         }
     }
     if !fence.lines.iter().any(|text| is_written(text)) {
-        findings.add_line(fence.line, "this points at nothing", "for example: `beliefs 7001`");
+        diagnostics.add_line(fence.line, "this points at nothing", "for example: `beliefs 7001`");
     }
     let line = fence.line;
     Some(Block::Look(Look { line, sights }))
 }
 
-fn read_sight(text: &str) -> Result<Sight, TextError> {
+fn read_target(text: &str) -> Result<LookTarget, TextError> {
     let trimmed = text.trim();
     let indent = text.chars().take_while(|c| c.is_whitespace()).count();
     let (word, rest) = trimmed.split_once(' ').unwrap_or((trimmed, ""));
-    let Some((_, example, read)) = SIGHTS.iter().find(|(name, _, _)| *name == word) else {
-        let names = || SIGHTS.iter().map(|(name, _, _)| *name);
+    let Some((_, example, read)) = TARGETS.iter().find(|(name, _, _)| *name == word) else {
+        let names = || TARGETS.iter().map(|(name, _, _)| *name);
         let help = match nearest(word, names()) {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("one of: {}", names().collect::<Vec<_>>().join(", ")),

@@ -248,19 +248,19 @@ fn span(tag: Tag, inlines: Vec<Inline>) -> Inline {
         Tag::Image { dest_url, .. } => {
             let mut about = String::new();
             inlines_text(&inlines, &mut about);
-            Inline::Image { from: safe_picture(dest_url), about }
+            Inline::Image { from: safe_image_url(dest_url), about }
         }
         _ => Inline::Emphasis(inlines),
     }
 }
 
 /// The image MIME subtypes allowed in `data:` URLs.
-pub(super) const PICTURES: &[&str] = &["png", "jpeg", "gif", "webp", "svg+xml"];
+pub(super) const IMAGE_TYPES: &[&str] = &["png", "jpeg", "gif", "webp", "svg+xml"];
 
 /// Sanitizes an image URL: a `data:` URL must have one of the allowed image types.
-fn safe_picture(address: CowStr) -> String {
+fn safe_image_url(address: CowStr) -> String {
     let kind = address.strip_prefix("data:image/").and_then(|rest| rest.split_once(";base64,"));
-    match kind.is_some_and(|(kind, _)| PICTURES.contains(&kind)) {
+    match kind.is_some_and(|(kind, _)| IMAGE_TYPES.contains(&kind)) {
         true => address.into_string(),
         false => safe_target(address),
     }
@@ -357,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_is_one_that_can_only_be_shown() {
+    fn image_urls_are_sanitized() {
         let from = |address: &str| match Markdown::parse(&format!("![x]({address})")).nodes.pop() {
             Some(Node::Paragraph(parts)) => match parts.first() {
                 Some(Inline::Image { from, about }) if about == "x" => from.clone(),

@@ -39,20 +39,20 @@ use serde::{Deserialize, Serialize};
 
 pub use answer::is_answer;
 pub use assets::{kind_of_picture, with_links, with_pictures};
-pub use blocks::Where;
+pub use blocks::BlockTarget;
 pub use diagnostic::{Colour, Diagnostic, render_all};
 pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
 pub(crate) use finding::error_of;
 pub use finding::{Finding, Flaw, Mismatch};
 pub use front_matter::{FrontMatter, Stage};
-pub use goal::{Budget, Goal, Tool, Unit, Use, Wanted, What};
+pub use goal::{Budget, ConditionKind, Goal, GoalCondition, StepUse, Tool, Unit};
 pub use hashslot_node::Version;
 pub use lab::{Exchange, Lab};
-pub use look::{Look, Sight};
+pub use look::{Look, LookTarget};
 pub use markdown::{Inline, Markdown, Node};
-pub use predict::{Choice, Counter, Predict};
+pub use predict::{Choice, LessonStep, Predict};
 pub use quiz::{Marks, Quiz, QuizOption};
-pub use runner::{CounterRun, Mode, Observation, Runner, RunnerAsk, Target, Unexpected};
+pub use runner::{CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected};
 pub use staging::Staging;
 pub use update::{ErrorCodes, update};
 
@@ -126,9 +126,9 @@ impl Lesson {
             return Err(vec![diagnostic::diagnostic(file, "", 1, error)]);
         }
         let source = source.strip_prefix('\u{feff}').unwrap_or(source);
-        let mut findings = diagnostic::Findings::new(file, source);
-        let (front, blocks) = read(&mut findings);
-        let found = findings.finish();
+        let mut diagnostics = diagnostic::Diagnostics::new(file, source);
+        let (front, blocks) = read(&mut diagnostics);
+        let found = diagnostics.finish();
         match (front, found.is_empty()) {
             (Some(front), true) => {
                 Ok(Lesson { file: file.to_owned(), source: source.to_owned(), front, blocks })
@@ -186,12 +186,12 @@ impl Lesson {
     }
 }
 
-fn read(findings: &mut diagnostic::Findings) -> (Option<FrontMatter>, Vec<Block>) {
-    let Some((yaml, body)) = front_matter::find(findings) else {
+fn read(diagnostics: &mut diagnostic::Diagnostics) -> (Option<FrontMatter>, Vec<Block>) {
+    let Some((yaml, body)) = front_matter::find(diagnostics) else {
         return (None, Vec::new());
     };
-    let front = front_matter::read(yaml, findings);
+    let front = front_matter::read(yaml, diagnostics);
     let mut names = names::Names::new(front.as_ref().map(|front| &front.cluster));
-    let blocks = blocks::read(body, findings, &mut names);
+    let blocks = blocks::read(body, diagnostics, &mut names);
     (front, blocks)
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use hashslot_base::{TextError, nearest};
 use hashslot_sim::step::{ClientName, Line, Name, Port, Step};
 
-use super::blocks::Row;
-use super::diagnostic::Findings;
+use super::blocks::SourceLine;
+use super::diagnostic::Diagnostics;
 use super::front_matter::Stage;
 
 /// The nodes and clients defined so far. Without a stage (invalid front matter), every node is
@@ -26,44 +26,44 @@ impl Names {
     }
 
     /// Reports undefined names in `line` and records the names that it defines.
-    pub fn check(&mut self, line: &Line, row: Row, findings: &mut Findings) {
+    pub fn check(&mut self, line: &Line, row: SourceLine, diagnostics: &mut Diagnostics) {
         match line {
-            Line::Step(Step::AddNode(port)) => self.add_node(*port, row, findings),
-            _ => self.check_nodes(&line.ports(), row, findings),
+            Line::Step(Step::AddNode(port)) => self.add_node(*port, row, diagnostics),
+            _ => self.check_nodes(&line.ports(), row, diagnostics),
         }
         match line {
             Line::Step(Step::Client { name, .. }) => {
                 self.clients.insert(name.as_str().to_owned());
             }
             Line::Step(Step::Command { client: ClientName::Named(name), .. }) => {
-                self.check_client(name, row, findings)
+                self.check_client(name, row, diagnostics)
             }
             _ => {}
         }
     }
 
     /// Reports nodes that do not exist.
-    pub fn check_nodes(&self, ports: &[Port], row: Row, findings: &mut Findings) {
+    pub fn check_nodes(&self, ports: &[Port], row: SourceLine, diagnostics: &mut Diagnostics) {
         let Some(nodes) = &self.nodes else {
             return;
         };
         for port in ports.iter().filter(|port| !nodes.contains(port)) {
             let message = format!("there is no node {port}");
             let help = format!("the nodes here are {}", range_of(nodes));
-            findings.add(row.number, at_word(row.text, &port.to_string(), message, help));
+            diagnostics.add(row.number, at_word(row.text, &port.to_string(), message, help));
         }
     }
 
-    fn add_node(&mut self, port: Port, row: Row, findings: &mut Findings) {
+    fn add_node(&mut self, port: Port, row: SourceLine, diagnostics: &mut Diagnostics) {
         let is_new = self.nodes.as_mut().is_none_or(|nodes| nodes.insert(port));
         if !is_new {
             let message = format!("there is a node {port} already");
             let help = "choose another port for the new node";
-            findings.add(row.number, at_word(row.text, &port.to_string(), message, help));
+            diagnostics.add(row.number, at_word(row.text, &port.to_string(), message, help));
         }
     }
 
-    fn check_client(&self, name: &Name, row: Row, findings: &mut Findings) {
+    fn check_client(&self, name: &Name, row: SourceLine, diagnostics: &mut Diagnostics) {
         if self.clients.contains(name.as_str()) {
             return;
         }
@@ -72,7 +72,7 @@ impl Names {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("make it first: $ client {name} aware via 7000"),
         };
-        findings.add(row.number, at_word(row.text, name.as_str(), message, help));
+        diagnostics.add(row.number, at_word(row.text, name.as_str(), message, help));
     }
 }
 

@@ -10,8 +10,8 @@ use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
 use super::Block;
-use super::blocks::{Fence, Row};
-use super::diagnostic::Findings;
+use super::blocks::{Fence, SourceLine};
+use super::diagnostic::Diagnostics;
 use super::expected::ExpectedLine;
 use super::lab::{is_nearly_prompt, read_line};
 use super::markdown::Markdown;
@@ -40,7 +40,7 @@ pub struct Choice {
     /// The predicted output.
     pub output: Vec<ExpectedLine>,
     /// The counter-run: steps after which this option would be correct. May be empty.
-    pub counters: Vec<Counter>,
+    pub counters: Vec<LessonStep>,
     /// The rule that forbids this option.
     pub never: Option<Markdown>,
 }
@@ -75,7 +75,7 @@ impl Predict {
 
 /// A step of a counter-run, or of the solution of a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Counter {
+pub struct LessonStep {
     /// The step's 1-based line number.
     pub line: usize,
     /// The step to run.
@@ -92,42 +92,51 @@ struct Draft<'a> {
     names: Option<Names>,
 }
 
-pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) -> Option<Block> {
+pub(super) fn read(
+    fence: &Fence,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) -> Option<Block> {
     let mut draft = Draft::default();
     for row in fence.rows() {
-        read_row(&mut draft, row, findings, names);
+        read_row(&mut draft, row, diagnostics, names);
     }
-    finish(draft, fence.line, findings)
+    finish(draft, fence.line, diagnostics)
 }
 
-fn read_row<'a>(draft: &mut Draft<'a>, row: Row<'a>, findings: &mut Findings, names: &mut Names) {
-    let Row { number, text } = row;
+fn read_row<'a>(
+    draft: &mut Draft<'a>,
+    row: SourceLine<'a>,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) {
+    let SourceLine { number, text } = row;
     if let Some((mark, rest)) = option_mark(text) {
         if mark != "( )" {
             let message = "an option of a prediction is not marked: the run decides";
-            findings.add(number, TextError::new(1, 3, message, "write `( )`"));
+            diagnostics.add(number, TextError::new(1, 3, message, "write `( )`"));
         }
-        draft.options.extend(read_option(number, rest, findings));
+        draft.options.extend(read_option(number, rest, diagnostics));
         draft.names = None;
     } else if Line::has_prompt(text) && draft.options.is_empty() {
-        read_question_step(draft, row, findings, names);
+        read_question_step(draft, row, diagnostics, names);
     } else if text.trim().is_empty() {
     } else if let Some(option) = draft.options.last_mut() {
         let names = draft.names.get_or_insert_with(|| names.clone());
-        read_detail(option, row, findings, names);
+        read_detail(option, row, diagnostics, names);
     } else if text.starts_with("answer:") {
         let message = "only questions with options are possible so far";
-        findings.add_line(number, message, "write the answers as `( )` options");
+        diagnostics.add_line(number, message, "write the answers as `( )` options");
     } else if let Some(ask) = text.strip_prefix("ask:").filter(|_| draft.ask.is_empty()) {
         draft.ask.push(ask.trim());
     } else if is_nearly_prompt(text) {
         let help = "write the step as `7000> COMMAND` or `$ VERB`";
-        findings.add_line(number, "this is almost a prompt", help);
+        diagnostics.add_line(number, "this is almost a prompt", help);
     } else if !draft.ask.is_empty() && draft.step.is_none() {
         draft.ask.push(text.trim());
     } else {
         let help = "a question is `ask: ...`, then a step, then its options";
-        findings.add_line(number, "this is not part of a question", help);
+        diagnostics.add_line(number, "this is not part of a question", help);
     }
 }
 
@@ -139,10 +148,10 @@ pub(super) fn option_mark(text: &str) -> Option<(&str, &str)> {
     (is_mark && is_apart).then(|| (mark, rest.strip_prefix(' ').unwrap_or(rest)))
 }
 
-fn read_option(number: usize, text: &str, findings: &mut Findings) -> Option<Choice> {
+fn read_option(number: usize, text: &str, diagnostics: &mut Diagnostics) -> Option<Choice> {
     if text.trim().is_empty() {
         let help = "write what the step would print, as in `( ) (nil)`";
-        findings.add(number, TextError::new(5, 0, "this option is empty", help));
+        diagnostics.add(number, TextError::new(5, 0, "this option is empty", help));
         return None;
     }
     Some(Choice {
@@ -153,17 +162,22 @@ fn read_option(number: usize, text: &str, findings: &mut Findings) -> Option<Cho
     })
 }
 
-fn read_question_step(draft: &mut Draft, row: Row, findings: &mut Findings, names: &mut Names) {
+fn read_question_step(
+    draft: &mut Draft,
+    row: SourceLine,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) {
     if draft.step.is_some() {
         let help = "put the steps that lead up to it in a `lab` block before it";
-        findings.add_line(row.number, "a question has one step", help);
+        diagnostics.add_line(row.number, "a question has one step", help);
         return;
     }
-    let step = match read_line(row, findings, names) {
+    let step = match read_line(row, diagnostics, names) {
         Some(Line::Step(step)) => Some(step),
         Some(Line::Ask(_)) => {
             let help = "ask for the reply to a command, as in `7000> GET k`";
-            findings.add_line(row.number, "this cannot be predicted", help);
+            diagnostics.add_line(row.number, "this cannot be predicted", help);
             None
         }
         None => None,
@@ -172,21 +186,26 @@ fn read_question_step(draft: &mut Draft, row: Row, findings: &mut Findings, name
 }
 
 /// Reads an indented line below an option: more output, a counter-run or a rule.
-fn read_detail(option: &mut Choice, row: Row, findings: &mut Findings, names: &mut Names) {
-    let Row { number, text } = row;
+fn read_detail(
+    option: &mut Choice,
+    row: SourceLine,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) {
+    let SourceLine { number, text } = row;
     let trimmed = text.trim_start();
     let indent = text.len() - trimmed.len();
     if indent < 2 {
         let help = "write `( ) ANSWER`, or indent what belongs to the option above";
-        findings.add_line(number, "this is not an option", help);
+        diagnostics.add_line(number, "this is not an option", help);
     } else if let Some(step) = trimmed.strip_prefix("counter:") {
         let column = text.chars().count() - step.trim_start().chars().count();
         match read_counter("counter", step.trim()) {
             Ok(step) => {
-                names.check(&Line::Step(step.clone()), row, findings);
-                option.counters.push(Counter { line: number, step });
+                names.check(&Line::Step(step.clone()), row, diagnostics);
+                option.counters.push(LessonStep { line: number, step });
             }
-            Err(error) => findings.add(number, error.shifted(column)),
+            Err(error) => diagnostics.add(number, error.shifted(column)),
         }
     } else if let Some(rule) = trimmed.strip_prefix("never:") {
         option.never = Some(Markdown::parse(rule.trim()));
@@ -195,7 +214,7 @@ fn read_detail(option: &mut Choice, row: Row, findings: &mut Findings, names: &m
         option.output.push(ExpectedLine::parse(number, output));
     } else {
         let help = "write each on one line; more output stands before `counter:` and `never:`";
-        findings.add_line(number, "this is neither `counter:` nor `never:`", help);
+        diagnostics.add_line(number, "this is neither `counter:` nor `never:`", help);
     }
 }
 
@@ -210,17 +229,17 @@ pub(super) fn read_counter(key: &str, text: &str) -> Result<Step, TextError> {
     }
 }
 
-fn finish(draft: Draft, line: usize, findings: &mut Findings) -> Option<Block> {
+fn finish(draft: Draft, line: usize, diagnostics: &mut Diagnostics) -> Option<Block> {
     let ask = draft.ask.join("\n");
     let Some((step_line, step)) = draft.step else {
         let help = "write the step whose output is asked for, as in `7000> GET k`";
-        findings.add_line(line, "this question has no step", help);
+        diagnostics.add_line(line, "this question has no step", help);
         return None;
     };
     if ask.trim().is_empty() {
-        findings.add_line(line, "this question asks nothing", "begin it with `ask: ...`");
+        diagnostics.add_line(line, "this question asks nothing", "begin it with `ask: ...`");
     }
-    check_options(&draft.options, line, findings);
+    check_options(&draft.options, line, diagnostics);
     Some(Block::Predict(Predict {
         line,
         ask: Markdown::parse(&ask),
@@ -230,17 +249,17 @@ fn finish(draft: Draft, line: usize, findings: &mut Findings) -> Option<Block> {
     }))
 }
 
-fn check_options(options: &[Choice], line: usize, findings: &mut Findings) {
+fn check_options(options: &[Choice], line: usize, diagnostics: &mut Diagnostics) {
     if options.len() < 2 {
         let help = "write at least two lines `( ) ANSWER`";
-        findings.add_line(line, "a question has at least two options", help);
+        diagnostics.add_line(line, "a question has at least two options", help);
         return;
     }
     for (index, option) in options.iter().enumerate() {
         let same = |other: &&Choice| texts(other) == texts(option);
         if let Some(other) = options[..index].iter().find(same) {
             let message = format!("this option is the same as the one in line {}", other.line);
-            findings.add_line(option.line, message, "exactly one option may match the run");
+            diagnostics.add_line(option.line, message, "exactly one option may match the run");
         }
     }
     let is_open = |option: &&Choice| option.counters.is_empty() && option.never.is_none();
@@ -248,11 +267,11 @@ fn check_options(options: &[Choice], line: usize, findings: &mut Findings) {
         let message = "another option with neither `counter:` nor `never:`; only the right one may";
         let help = "below each wrong option write what would make it right, `counter: STEP`,\n\
                     or the rule that forbids it, `never: RULE`";
-        findings.add_line(option.line, message, help);
+        diagnostics.add_line(option.line, message, help);
     }
     if options.iter().all(|option| option.never.is_some()) {
         let help = "remove `never:` from the option that the run will show";
-        findings.add_line(line, "every option is forbidden", help);
+        diagnostics.add_line(line, "every option is forbidden", help);
     }
 }
 

@@ -10,12 +10,12 @@
 
 use std::borrow::Cow;
 
-use hashslot_base::Typed;
+use hashslot_base::LineKind;
 
 /// The keys whose values are prose.
-const SENTENCES: &[&str] = &["title", "about", "misconception"];
+const PROSE_KEYS: &[&str] = &["title", "about", "misconception"];
 /// YAML indicator characters. A value that starts with one is passed to YAML unchanged.
-const SIGNS: &[char] =
+const YAML_INDICATORS: &[char] =
     &['"', '\'', '[', ']', '{', '}', '&', '*', '!', '|', '>', '%', '@', '`', ',', '-', '?'];
 
 /// Converts the front matter lines to YAML, preserving line numbers.
@@ -25,7 +25,7 @@ pub(super) fn as_yaml(lines: &[&str]) -> String {
     for (index, line) in lines.iter().enumerate() {
         let is_indented = |line: &str| line.starts_with(char::is_whitespace);
         if !is_indented(line) {
-            is_sentence = SENTENCES.iter().any(|key| value_of(line, key).is_some());
+            is_sentence = PROSE_KEYS.iter().any(|key| value_of(line, key).is_some());
         }
         let goes_on = lines.get(index + 1).is_some_and(|next| is_indented(next) && !is_blank(next));
         yaml.push_str(&match (is_sentence, is_indented(line)) {
@@ -34,7 +34,7 @@ pub(super) fn as_yaml(lines: &[&str]) -> String {
             (true, false) => quoted(line),
             // The opening `---`, if it is not the first line of the file.
             (false, _) if line.trim_end() == "---" => Cow::Borrowed(""),
-            (false, _) => Cow::Owned(Typed::Verb.line(line).replace('\t', " ")),
+            (false, _) => Cow::Owned(LineKind::Verb.normalize(line).replace('\t', " ")),
         });
         yaml.push('\n');
     }
@@ -60,7 +60,7 @@ fn quoted(line: &str) -> Cow<'_, str> {
         .and_then(|rest| rest.strip_suffix(['\u{201d}', '\u{201c}']))
         .filter(|inner| !inner.contains(['\u{201c}', '\u{201d}', '\u{201e}']));
     let sentence = inner.unwrap_or(sentence);
-    match sentence.is_empty() || sentence.starts_with(SIGNS) {
+    match sentence.is_empty() || sentence.starts_with(YAML_INDICATORS) {
         true => Cow::Borrowed(line),
         false => Cow::Owned(format!("{key}: '{}'", sentence.replace('\'', "''"))),
     }
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sentence_is_what_stands_there() {
+    fn prose_values_are_literal() {
         let cases = [
             ("title: Lesson #2", "title: 'Lesson #2'\n"),
             ("title: #2 of 9 # a comment", "title: '#2 of 9'\n"),

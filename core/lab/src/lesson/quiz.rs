@@ -8,8 +8,8 @@ use hashslot_base::TextError;
 use serde::{Deserialize, Serialize};
 
 use super::Block;
-use super::blocks::{Fence, Row};
-use super::diagnostic::Findings;
+use super::blocks::{Fence, SourceLine};
+use super::diagnostic::Diagnostics;
 use super::markdown::Markdown;
 use super::names::Names;
 use super::predict::option_mark;
@@ -61,31 +61,31 @@ impl Quiz {
 }
 
 /// An unparsed quiz option: its line number, marker and text.
-struct Written<'a> {
+struct RawOption<'a> {
     line: usize,
     mark: &'a str,
     text: String,
 }
 
-pub(super) fn read(fence: &Fence, findings: &mut Findings, _: &mut Names) -> Option<Block> {
+pub(super) fn read(fence: &Fence, diagnostics: &mut Diagnostics, _: &mut Names) -> Option<Block> {
     let mut question: Vec<&str> = Vec::new();
-    let mut written: Vec<Written> = Vec::new();
+    let mut written: Vec<RawOption> = Vec::new();
     let mut explanation: Option<Vec<&str>> = None;
-    for Row { number, text } in fence.rows() {
+    for SourceLine { number, text } in fence.rows() {
         if let Some(explanation) = &mut explanation {
             explanation.push(text);
         } else if text.trim_end() == "---" {
             explanation = Some(Vec::new());
         } else if let Some((mark, text)) = option_mark(text) {
             let (line, text) = (number, text.trim().to_owned());
-            written.push(Written { line, mark, text });
+            written.push(RawOption { line, mark, text });
         } else if let Some(option) = written.last_mut() {
-            go_on(option, number, text, findings);
+            read_continuation(option, number, text, diagnostics);
         } else {
             question.push(text);
         }
     }
-    let marks = check(&question, &written, fence.line, findings)?;
+    let marks = check(&question, &written, fence.line, diagnostics)?;
     Some(Block::Quiz(Quiz {
         line: fence.line,
         question: Markdown::parse(question.join("\n").trim()),
@@ -96,7 +96,12 @@ pub(super) fn read(fence: &Fence, findings: &mut Findings, _: &mut Names) -> Opt
 }
 
 /// Appends an indented continuation line to `option`; reports any other non-blank line.
-fn go_on(option: &mut Written, number: usize, text: &str, findings: &mut Findings) {
+fn read_continuation(
+    option: &mut RawOption,
+    number: usize,
+    text: &str,
+    diagnostics: &mut Diagnostics,
+) {
     if text.trim().is_empty() {
         return;
     }
@@ -105,10 +110,10 @@ fn go_on(option: &mut Written, number: usize, text: &str, findings: &mut Finding
         return;
     }
     let help = "write `( ) ANSWER`, or `---` before the explanation";
-    findings.add_line(number, "this is not an option", help);
+    diagnostics.add_line(number, "this is not an option", help);
 }
 
-fn option(written: &Written) -> QuizOption {
+fn option(written: &RawOption) -> QuizOption {
     let (text, feedback) = split_feedback(&written.text);
     QuizOption {
         line: written.line,
@@ -118,7 +123,7 @@ fn option(written: &Written) -> QuizOption {
     }
 }
 
-fn is_marked(written: &Written) -> bool {
+fn is_marked(written: &RawOption) -> bool {
     matches!(written.mark, "(x)" | "(X)" | "[x]" | "[X]")
 }
 
@@ -141,16 +146,16 @@ fn split_feedback(text: &str) -> (&str, Option<&str>) {
 /// Validates a quiz and returns its marker style; `None` if it has fewer than two options.
 fn check(
     question: &[&str],
-    written: &[Written],
+    written: &[RawOption],
     line: usize,
-    findings: &mut Findings,
+    diagnostics: &mut Diagnostics,
 ) -> Option<Marks> {
     if question.iter().all(|text| text.trim().is_empty()) {
-        findings.add_line(line, "this quiz asks nothing", "write the question first");
+        diagnostics.add_line(line, "this quiz asks nothing", "write the question first");
     }
     if written.len() < 2 {
         let help = "write at least two lines `( ) ANSWER`, the right one `(x) ANSWER`";
-        findings.add_line(line, "a quiz has at least two options", help);
+        diagnostics.add_line(line, "a quiz has at least two options", help);
         return None;
     }
     let first = written.first()?;
@@ -158,35 +163,35 @@ fn check(
         true => Marks::Several,
         false => Marks::One,
     };
-    check_marks(written, first, findings);
-    let right: Vec<&Written> = written.iter().filter(|option| is_marked(option)).collect();
+    check_marks(written, first, diagnostics);
+    let right: Vec<&RawOption> = written.iter().filter(|option| is_marked(option)).collect();
     if right.is_empty() {
         let help = match marks {
             Marks::One => "mark the right option `(x)`",
             Marks::Several => "mark the right options `[x]`",
         };
-        findings.add_line(line, "this quiz has no right answer", help);
+        diagnostics.add_line(line, "this quiz has no right answer", help);
     }
     if marks == Marks::One {
         for option in right.iter().skip(1) {
             let help = "mark one, or write all options with `[ ]` and `[x]`";
             let error = TextError::new(1, 3, "a second right answer", help);
-            findings.add(option.line, error);
+            diagnostics.add(option.line, error);
         }
     }
     Some(marks)
 }
 
-fn check_marks(written: &[Written], first: &Written, findings: &mut Findings) {
+fn check_marks(written: &[RawOption], first: &RawOption, diagnostics: &mut Diagnostics) {
     for option in written {
         if option.text.is_empty() {
             let error = TextError::new(5, 0, "this option is empty", "write an answer");
-            findings.add(option.line, error);
+            diagnostics.add(option.line, error);
         }
         if !option.mark.starts_with(&first.mark[..1]) {
             let message = format!("the option in line {} has another kind of mark", first.line);
             let help = "use `( )` for one right answer, `[ ]` for several, not both";
-            findings.add(option.line, TextError::new(1, 3, message, help));
+            diagnostics.add(option.line, TextError::new(1, 3, message, help));
         }
     }
 }

@@ -9,38 +9,43 @@ use hashslot_base::{TextError, nearest};
 
 /// A source position: 1-based line and 1-based column in characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct SourcePos {
     pub line: usize,
     pub column: usize,
 }
 
-impl Place {
+impl SourcePos {
     /// The position before the first line.
-    const ABOVE: Place = Place { line: 0, column: 1 };
+    const ABOVE: SourcePos = SourcePos { line: 0, column: 1 };
 
-    fn of(marker: &Marker) -> Place {
-        Place { line: marker.line().max(1), column: marker.col() + 1 }
+    fn of(marker: &Marker) -> SourcePos {
+        SourcePos { line: marker.line().max(1), column: marker.col() + 1 }
     }
 }
 
 /// A value with its source position.
 #[derive(Clone, Debug)]
-pub struct Placed<T> {
+pub struct Located<T> {
     pub value: T,
-    pub place: Place,
+    pub place: SourcePos,
 }
 
 /// An error in the settings, with its line number.
 #[derive(Debug)]
-pub struct Mistake {
+pub struct SettingsError {
     pub line: usize,
     pub error: TextError,
 }
 
-impl Mistake {
-    fn new(place: Place, length: usize, message: String, help: impl Into<String>) -> Mistake {
+impl SettingsError {
+    fn new(
+        place: SourcePos,
+        length: usize,
+        message: String,
+        help: impl Into<String>,
+    ) -> SettingsError {
         let error = TextError::new(place.column, length, message, help);
-        Mistake { line: place.line, error }
+        SettingsError { line: place.line, error }
     }
 }
 
@@ -50,22 +55,22 @@ pub type Keys = &'static [(&'static str, &'static str)];
 /// A YAML mapping with validated keys, in source order.
 #[derive(Debug)]
 pub struct Settings {
-    pub place: Place,
+    pub place: SourcePos,
     keys: Keys,
     entries: Entries,
 }
 
 /// An accessor that parses the value of a key, if it is set.
-type Read<T> = fn(&mut Settings, &str) -> Result<Option<T>, Mistake>;
+type Read<T> = fn(&mut Settings, &str) -> Result<Option<T>, SettingsError>;
 
 /// The entries of a mapping; a null value is `None`.
-type Entries = Vec<(Placed<String>, Option<Value>)>;
+type Entries = Vec<(Located<String>, Option<Value>)>;
 
 #[derive(Debug)]
 enum Value {
-    Text(Placed<String>),
+    Text(Located<String>),
     /// A nested mapping whose keys have not been validated yet.
-    Tree(Placed<Entries>),
+    Tree(Located<Entries>),
 }
 
 /// The maximum nesting depth of mappings.
@@ -73,7 +78,7 @@ const DEPTH_MAX: usize = 4;
 const EVENTS_MAX: usize = 1_000;
 
 /// Parses YAML settings. A key that is not in `keys` is an error.
-pub fn read(text: &str, keys: Keys) -> Result<Settings, Mistake> {
+pub fn read(text: &str, keys: Keys) -> Result<Settings, SettingsError> {
     let options = options! {
         disallow_directives: true,
         emit_unresolved_aliases: true,
@@ -82,79 +87,82 @@ pub fn read(text: &str, keys: Keys) -> Result<Settings, Mistake> {
     };
     let events = Parser::new_from_str_with_options(text, options);
     let value = Reader { text, events, left: EVENTS_MAX }.document()?;
-    Settings::of(Placed { value, place: Place::ABOVE }, keys)
+    Settings::of(Located { value, place: SourcePos::ABOVE }, keys)
 }
 
 impl Settings {
-    fn of(tree: Placed<Entries>, keys: Keys) -> Result<Settings, Mistake> {
+    fn of(tree: Located<Entries>, keys: Keys) -> Result<Settings, SettingsError> {
         for (index, (key, _)) in tree.value.iter().enumerate() {
             let (name, length) = (&key.value, key.value.chars().count());
             if !keys.iter().any(|(known, _)| known == name) {
                 let message = format!("unknown key `{name}`");
-                return Err(Mistake::new(key.place, length, message, key_help(name, keys)));
+                return Err(SettingsError::new(key.place, length, message, key_help(name, keys)));
             }
             if tree.value[..index].iter().any(|(before, _)| before.value == *name) {
                 let message = format!("the key `{name}` is written twice");
-                return Err(Mistake::new(key.place, length, message, "keep one of the two"));
+                return Err(SettingsError::new(key.place, length, message, "keep one of the two"));
             }
         }
         Ok(Settings { place: tree.place, keys, entries: tree.value })
     }
 
     /// Takes the string value of `key`, if it is set.
-    pub fn text(&mut self, key: &str) -> Result<Option<Placed<String>>, Mistake> {
+    pub fn text(&mut self, key: &str) -> Result<Option<Located<String>>, SettingsError> {
         match self.take(key) {
             None => Ok(None),
             Some(Value::Text(text)) => Ok(Some(text)),
-            Some(other) => Err(self.wrong(key, &other, "one text")),
+            Some(other) => Err(self.type_error(key, &other, "one text")),
         }
     }
 
     /// Takes the non-negative integer value of `key`, if it is set.
-    pub fn number<T: TryFrom<u64>>(&mut self, key: &str) -> Result<Option<Placed<T>>, Mistake> {
+    pub fn number<T: TryFrom<u64>>(
+        &mut self,
+        key: &str,
+    ) -> Result<Option<Located<T>>, SettingsError> {
         let Some(value) = self.take(key) else {
             return Ok(None);
         };
         let needed = match &value {
             Value::Text(text) => match whole_number(&text.value).map(T::try_from) {
-                Some(Ok(value)) => return Ok(Some(Placed { value, place: text.place })),
+                Some(Ok(value)) => return Ok(Some(Located { value, place: text.place })),
                 Some(Err(_)) => "a smaller number",
                 None => "a whole number",
             },
             Value::Tree(_) => "a whole number",
         };
-        Err(self.wrong(key, &value, needed))
+        Err(self.type_error(key, &value, needed))
     }
 
     /// Takes the nested mapping under `key`, if it is set, and validates it against `keys`.
-    pub fn settings(&mut self, key: &str, keys: Keys) -> Result<Option<Settings>, Mistake> {
+    pub fn settings(&mut self, key: &str, keys: Keys) -> Result<Option<Settings>, SettingsError> {
         match self.take(key) {
             None => Ok(None),
             Some(Value::Tree(tree)) => Settings::of(tree, keys).map(Some),
-            Some(other) => Err(self.wrong(key, &other, "settings of its own")),
+            Some(other) => Err(self.type_error(key, &other, "settings of its own")),
         }
     }
 
     /// Takes the value of a required key with `read`; a missing key is an error.
-    pub fn needed<T>(&mut self, key: &str, read: Read<T>) -> Result<T, Mistake> {
+    pub fn required<T>(&mut self, key: &str, read: Read<T>) -> Result<T, SettingsError> {
         read(self, key)?.ok_or_else(|| self.missing(key))
     }
 
     /// Creates an error that applies to the whole mapping.
-    pub fn mistake(&self, message: &str, help: &str) -> Mistake {
-        Mistake::new(self.place, 1, message.to_owned(), help)
+    pub fn error(&self, message: &str, help: &str) -> SettingsError {
+        SettingsError::new(self.place, 1, message.to_owned(), help)
     }
 
-    pub fn missing(&self, key: &str) -> Mistake {
+    pub fn missing(&self, key: &str) -> SettingsError {
         let help = format!("write: {}", self.example(key));
         match self.entries.iter().find(|(written, _)| written.value == key) {
             None => {
                 let message = format!("the key `{key}` is missing");
-                Mistake::new(Place::ABOVE, 3, message, help)
+                SettingsError::new(SourcePos::ABOVE, 3, message, help)
             }
             Some((written, _)) => {
                 let message = format!("the key `{key}` has no value");
-                Mistake::new(written.place, key.chars().count(), message, help)
+                SettingsError::new(written.place, key.chars().count(), message, help)
             }
         }
     }
@@ -165,7 +173,7 @@ impl Settings {
     }
 
     /// Creates the error for a value of the wrong type; `needed` describes the expected one.
-    fn wrong(&self, key: &str, value: &Value, needed: &str) -> Mistake {
+    fn type_error(&self, key: &str, value: &Value, needed: &str) -> SettingsError {
         let help = format!("write: {}", self.example(key));
         let (place, length, shown) = match value {
             Value::Text(text) => {
@@ -174,7 +182,7 @@ impl Settings {
             Value::Tree(tree) => (tree.place, 1, "settings".to_owned()),
         };
         let message = format!("the key `{key}` needs {needed}, not {shown}");
-        Mistake::new(place, length, message, help)
+        SettingsError::new(place, length, message, help)
     }
 
     fn example(&self, key: &str) -> &'static str {
@@ -208,7 +216,7 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// Parses the single YAML document. A text without one has no entries.
-    fn document(mut self) -> Result<Entries, Mistake> {
+    fn document(mut self) -> Result<Entries, SettingsError> {
         let mut entries = None;
         loop {
             let (event, place) = self.next()?;
@@ -217,31 +225,31 @@ impl<'a> Reader<'a> {
                 Event::StreamEnd => return Ok(entries.unwrap_or_default()),
                 Event::DocumentStart(..) if entries.is_some() => {
                     let help = "write all settings in one";
-                    return Err(self.refused(place, "settings begin for a second time", help));
+                    return Err(self.error_at(place, "settings begin for a second time", help));
                 }
                 Event::DocumentStart(..) => {
                     entries = match self.value(1)? {
                         Some(Value::Tree(tree)) => Some(tree.value),
-                        Some(Value::Text(text)) => return Err(self.no_settings(text.place)),
+                        Some(Value::Text(text)) => return Err(self.not_a_mapping(text.place)),
                         None => Some(Vec::new()),
                     };
                 }
-                _ => return Err(self.no_settings(place)),
+                _ => return Err(self.not_a_mapping(place)),
             }
         }
     }
 
     /// Parses the next value; `None` if it is null.
-    fn value(&mut self, depth: usize) -> Result<Option<Value>, Mistake> {
+    fn value(&mut self, depth: usize) -> Result<Option<Value>, SettingsError> {
         let (event, place) = self.next()?;
         let (message, help) = match event {
-            Event::Scalar(text, ScalarStyle::Plain, ..) if is_nothing(&text) => return Ok(None),
+            Event::Scalar(text, ScalarStyle::Plain, ..) if is_null(&text) => return Ok(None),
             Event::Scalar(text, ..) => {
-                return Ok(Some(Value::Text(Placed { value: text.into_owned(), place })));
+                return Ok(Some(Value::Text(Located { value: text.into_owned(), place })));
             }
             Event::MappingStart(..) if depth <= DEPTH_MAX => {
                 let value = self.entries(depth)?;
-                return Ok(Some(Value::Tree(Placed { value, place })));
+                return Ok(Some(Value::Tree(Located { value, place })));
             }
             Event::MappingStart(..) => {
                 ("this is nested too deeply for a setting", "write one value after the colon")
@@ -251,20 +259,20 @@ impl<'a> Reader<'a> {
                 "write one value after the colon, in quotes if it is a text",
             ),
         };
-        Err(self.refused(place, message, help))
+        Err(self.error_at(place, message, help))
     }
 
     /// Parses entries up to the end of the current mapping.
-    fn entries(&mut self, depth: usize) -> Result<Entries, Mistake> {
+    fn entries(&mut self, depth: usize) -> Result<Entries, SettingsError> {
         let mut entries = Vec::new();
         loop {
             let (event, place) = self.next()?;
             let key = match event {
                 Event::MappingEnd => return Ok(entries),
-                Event::Scalar(text, ..) => Placed { value: text.into_owned(), place },
+                Event::Scalar(text, ..) => Located { value: text.into_owned(), place },
                 _ => {
                     let help = "write the key, a colon and the value, as in minutes: 15";
-                    return Err(self.refused(place, "a key is a word", help));
+                    return Err(self.error_at(place, "a key is a word", help));
                 }
             };
             entries.push((key, self.value(depth + 1)?));
@@ -272,55 +280,55 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the next event. Rejects anchors, aliases and tags, and enforces the event limit.
-    fn next(&mut self) -> Result<(Event<'a>, Place), Mistake> {
+    fn next(&mut self) -> Result<(Event<'a>, SourcePos), SettingsError> {
         let (event, span) = match self.events.next() {
             Some(Ok(event)) => event,
-            Some(Err(error)) => return Err(self.no_yaml(&error)),
-            None => return Ok((Event::StreamEnd, Place::ABOVE)),
+            Some(Err(error)) => return Err(self.syntax_error(&error)),
+            None => return Ok((Event::StreamEnd, SourcePos::ABOVE)),
         };
-        let place = Place::of(&span.start);
+        let place = SourcePos::of(&span.start);
         if self.left == 0 {
             let help = "keep to the settings that a lesson has";
-            return Err(self.refused(place, "there are too many settings", help));
+            return Err(self.error_at(place, "there are too many settings", help));
         }
         self.left -= 1;
         let is_alias = matches!(event, Event::Alias(_) | Event::UnresolvedAlias(_));
         if is_alias || event.anchor_id().is_some() {
             let message = "anchors (`&`) and aliases (`*`) have no meaning here";
             let help = "write the value itself, in quotes if it is a text";
-            return Err(self.refused(place, message, help));
+            return Err(self.error_at(place, message, help));
         }
         if event.tag().is_some() {
-            let place = span.tag_start.as_ref().map_or(place, Place::of);
+            let place = span.tag_start.as_ref().map_or(place, SourcePos::of);
             let message = "tags (`!`) have no meaning here";
             let help = "write the value alone, in quotes if it is a text";
-            return Err(self.refused(place, message, help));
+            return Err(self.error_at(place, message, help));
         }
         Ok((event, place))
     }
 
     /// Converts a YAML syntax error.
-    fn no_yaml(&self, error: &ScanError) -> Mistake {
+    fn syntax_error(&self, error: &ScanError) -> SettingsError {
         let message = format!("this is not YAML: {}", error.info());
         let help = "values with `:`, `#` or quotes must be quoted, as in title: \"...\"";
-        self.refused(Place::of(error.marker()), &message, help)
+        self.error_at(SourcePos::of(error.marker()), &message, help)
     }
 
-    fn no_settings(&self, place: Place) -> Mistake {
+    fn not_a_mapping(&self, place: SourcePos) -> SettingsError {
         let help = "write a key, a colon and a value, as in minutes: 15";
-        self.refused(place, "settings are expected here", help)
+        self.error_at(place, "settings are expected here", help)
     }
 
     /// Creates an error that spans from `place` to the end of its line.
-    fn refused(&self, place: Place, message: &str, help: &str) -> Mistake {
+    fn error_at(&self, place: SourcePos, message: &str, help: &str) -> SettingsError {
         let shown = self.text.lines().nth(place.line.max(1) - 1).unwrap_or("");
         let length = shown.chars().skip(place.column - 1).count();
-        Mistake::new(place, length, message.to_owned(), help)
+        SettingsError::new(place, length, message.to_owned(), help)
     }
 }
 
 /// Whether a plain scalar is YAML's null.
-fn is_nothing(text: &str) -> bool {
+fn is_null(text: &str) -> bool {
     matches!(text, "" | "~" | "null" | "Null" | "NULL")
 }
 
@@ -352,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn what_grows_is_refused() {
+    fn unbounded_input_is_rejected() {
         let many = "a: 1\n".repeat(5_000);
         let bombs = ["[", "{a: ", "- ", "&a [*a, ", "? ", "a: &b\n ", "!t "];
         for text in bombs.iter().map(|bomb| bomb.repeat(20_000)).chain([many]) {

@@ -8,9 +8,9 @@ use hashslot_sim::condition::Condition;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use super::diagnostic::Findings;
-use super::front_matter::{names, wrong};
-use super::settings::{Mistake, Placed, Settings};
+use super::diagnostic::Diagnostics;
+use super::front_matter::{report_invalid, split_list};
+use super::settings::{Located, Settings, SettingsError};
 use super::{Block, Lesson};
 
 /// The `layers`, `follow` and `names` of the front matter.
@@ -34,37 +34,45 @@ impl Staging {
     }
 }
 
-pub(super) fn read(settings: &mut Settings, findings: &mut Findings) -> Result<Staging, Mistake> {
+pub(super) fn read(
+    settings: &mut Settings,
+    diagnostics: &mut Diagnostics,
+) -> Result<Staging, SettingsError> {
     Ok(Staging {
-        layers: settings.text("layers")?.map(|written| read_layers(&written, findings)),
-        follow: settings.text("follow")?.map(|keys| names(&keys.value)).unwrap_or_default(),
-        names: settings.text("names")?.map(|it| read_names(&it, findings)).unwrap_or_default(),
+        layers: settings.text("layers")?.map(|written| read_layers(&written, diagnostics)),
+        follow: settings.text("follow")?.map(|keys| split_list(&keys.value)).unwrap_or_default(),
+        names: settings.text("names")?.map(|it| read_names(&it, diagnostics)).unwrap_or_default(),
     })
 }
 
-fn read_layers(written: &Placed<String>, findings: &mut Findings) -> Layers {
-    let words = names(&written.value);
+fn read_layers(written: &Located<String>, diagnostics: &mut Diagnostics) -> Layers {
+    let words = split_list(&written.value);
     if let Some(unknown) = words.iter().find(|word| Layer::named(word).is_none()) {
         let help = format!("write some of: {}", Layer::ALL.map(Layer::name).join(", "));
-        wrong(written, &format!("there is no layer `{unknown}`"), &help, findings);
+        report_invalid(written, &format!("there is no layer `{unknown}`"), &help, diagnostics);
     }
     words.iter().filter_map(|word| Layer::named(word)).collect()
 }
 
-fn read_names(written: &Placed<String>, findings: &mut Findings) -> Vec<(String, String)> {
+fn read_names(written: &Located<String>, diagnostics: &mut Diagnostics) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
-    for entry in names(&written.value) {
+    for entry in split_list(&written.value) {
         match entry.split_once(['=', '＝']).map(|(actor, name)| (actor.trim(), name.trim())) {
             Some((_, name)) if name.chars().count() > NAME_MAX => {
                 let help = format!("use at most {NAME_MAX} characters");
-                wrong(written, &format!("the name `{name}` is too long"), &help, findings);
+                report_invalid(
+                    written,
+                    &format!("the name `{name}` is too long"),
+                    &help,
+                    diagnostics,
+                );
             }
             Some((actor, name)) if !actor.is_empty() && !name.is_empty() => {
                 pairs.push((actor.to_owned(), name.to_owned()));
             }
             _ => {
                 let help = "write a port or a client, `=`, and its name: `7001 = database`";
-                wrong(written, &format!("`{entry}` names nobody"), help, findings);
+                report_invalid(written, &format!("`{entry}` names nobody"), help, diagnostics);
             }
         }
     }
@@ -72,7 +80,7 @@ fn read_names(written: &Placed<String>, findings: &mut Findings) -> Vec<(String,
 }
 
 /// The default layers when there are no steps to infer them from: a saved run, or a served cluster.
-const WITHOUT_STEPS: [Layer; 4] = [Layer::Keys, Layer::Clients, Layer::Messages, Layer::Opinions];
+const DEFAULT_LAYERS: [Layer; 4] = [Layer::Keys, Layer::Clients, Layer::Messages, Layer::Opinions];
 
 impl Lesson {
     /// Returns the layers that the stage shows initially.
@@ -82,9 +90,9 @@ impl Lesson {
         }
         let steps: Vec<&Step> = self.blocks.iter().flat_map(steps_of).collect();
         if steps.is_empty() {
-            return WITHOUT_STEPS.into_iter().collect();
+            return DEFAULT_LAYERS.into_iter().collect();
         }
-        steps.into_iter().flat_map(touched).collect()
+        steps.into_iter().flat_map(step_layers).collect()
     }
 }
 
@@ -103,7 +111,7 @@ fn steps_of(block: &Block) -> Vec<&Step> {
 }
 
 /// Command and config keywords, with the layer that shows their effect.
-const WORDS: &[(&[&str], Layer)] = &[
+const KEYWORDS: &[(&[&str], Layer)] = &[
     (&["meet", "forget", "failover", "publish"], Layer::Messages),
     (&["failover", "sentinel", "count-failure-reports"], Layer::Opinions),
     (&["wait", "replication", "replicaof", "readonly", "masterauth"], Layer::Replication),
@@ -112,10 +120,10 @@ const WORDS: &[(&[&str], Layer)] = &[
     (&["subscribe", "ssubscribe", "psubscribe", "xgroup", "xreadgroup"], Layer::Channels),
 ];
 
-fn touched(step: &Step) -> Vec<Layer> {
+fn step_layers(step: &Step) -> Vec<Layer> {
     match step {
-        Step::Command { args, .. } => touched_by_command(args),
-        Step::Config { name, .. } => of_word(name.to_string().as_bytes()).collect(),
+        Step::Command { args, .. } => command_layers(args),
+        Step::Config { name, .. } => keyword_layers(name.to_string().as_bytes()).collect(),
         Step::Client { .. } => vec![Layer::Clients],
         Step::Workload { .. } => vec![Layer::Clients, Layer::Keys],
         Step::RunUntil { condition: Condition::Knows { .. }, .. } => vec![Layer::Messages],
@@ -129,19 +137,19 @@ fn touched(step: &Step) -> Vec<Layer> {
     }
 }
 
-fn touched_by_command(args: &[Bytes]) -> Vec<Layer> {
+fn command_layers(args: &[Bytes]) -> Vec<Layer> {
     let has_keys =
         hashslot_node::spec_of(args).is_some_and(|spec| spec.keys_of(args).next().is_some());
     // The arguments of a command with keys are user data, not keywords.
     let words = args.iter().take(if has_keys { 1 } else { 3 });
     let keys = has_keys.then_some(Layer::Keys);
-    words.flat_map(|word| of_word(word)).chain(keys).chain([Layer::Clients]).collect()
+    words.flat_map(|word| keyword_layers(word)).chain(keys).chain([Layer::Clients]).collect()
 }
 
-fn of_word(word: &[u8]) -> impl Iterator<Item = Layer> + use<> {
+fn keyword_layers(word: &[u8]) -> impl Iterator<Item = Layer> + use<> {
     let is_listed =
         |words: &[&str]| words.iter().any(|it| word.eq_ignore_ascii_case(it.as_bytes()));
-    let rows = WORDS.iter().filter(|(words, _)| is_listed(words));
+    let rows = KEYWORDS.iter().filter(|(words, _)| is_listed(words));
     rows.map(|&(_, layer)| layer).collect::<Layers>().iter()
 }
 

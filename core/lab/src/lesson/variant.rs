@@ -31,7 +31,7 @@ impl Lesson {
         let mut pairs: Vec<(&str, &str)> =
             old.iter().map(String::as_str).zip(new.iter().map(String::as_str)).collect();
         pairs.sort_by_key(|(old, _)| std::cmp::Reverse(old.len()));
-        let settings = settings(&self.source);
+        let settings = variants_range(&self.source);
         let line = |(number, line): (usize, &str)| match settings.contains(&number) {
             true if line.ends_with('\r') => "#\r".to_owned(),
             true => "#".to_owned(),
@@ -42,7 +42,7 @@ impl Lesson {
 
     /// Returns the lesson's source for `student`: one variant, with shuffled options.
     pub fn variant_for(&self, student: &str) -> String {
-        let row = chance(student, 0, 0) % self.variant_count() as u64;
+        let row = student_hash(student, 0, 0) % self.variant_count() as u64;
         let text = self.variant(row as usize);
         let mut lines: Vec<&str> = text.split('\n').collect();
         for block in &self.blocks {
@@ -58,7 +58,7 @@ impl Lesson {
 }
 
 /// Returns the 0-based line range of the `variants` setting.
-fn settings(source: &str) -> Range<usize> {
+fn variants_range(source: &str) -> Range<usize> {
     let mut lines = source.split('\n').enumerate();
     let is_key = |line: &str| line.strip_prefix(KEY).is_some_and(|it| it.starts_with([':', '：']));
     let Some((first, _)) = lines.find(|(_, line)| is_key(line)) else { return 0..0 };
@@ -75,14 +75,14 @@ fn replaced(line: &str, pairs: &[(&str, &str)]) -> String {
         let is_apart = |before: Option<char>, after: Option<char>| {
             !(before.is_some_and(char::is_alphanumeric) && after.is_some_and(char::is_alphanumeric))
         };
-        let stands_here = |(old, _): &&(&str, &str)| {
+        let matches_here = |(old, _): &&(&str, &str)| {
             rest.strip_prefix(old).is_some_and(|after| {
                 let before = line[..line.len() - rest.len()].chars().next_back();
                 is_apart(before, old.chars().next())
                     && is_apart(old.chars().next_back(), after.chars().next())
             })
         };
-        let (old, new) = match pairs.iter().find(stands_here) {
+        let (old, new) = match pairs.iter().find(matches_here) {
             Some((old, new)) => (old.len(), *new),
             None => (next.len_utf8(), &rest[..next.len_utf8()]),
         };
@@ -104,13 +104,13 @@ fn shuffle(lines: &mut [&str], options: &[usize], student: &str) {
     let ends = options[1..].iter().map(|line| line - 1).chain([end]);
     let mut order: Vec<Range<usize>> =
         options.iter().map(|line| line - 1).zip(ends).map(|(a, b)| a..b).collect();
-    order.sort_by_key(|option| chance(student, first, option.start));
+    order.sort_by_key(|option| student_hash(student, first, option.start));
     let new: Vec<&str> = order.into_iter().flat_map(|option| lines[option].to_vec()).collect();
     lines[first - 1..end].copy_from_slice(&new);
 }
 
 /// Hashes a student's name and a position in the lesson.
-fn chance(student: &str, block: usize, option: usize) -> u64 {
+fn student_hash(student: &str, block: usize, option: usize) -> u64 {
     let mut digest = Digest::new();
     digest.bytes(student.as_bytes());
     digest.word(block as u64);

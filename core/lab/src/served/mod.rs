@@ -7,23 +7,23 @@
 //!
 //! For each request, a front end does the following. If [`Lab::wants_snapshot`] is true, it first
 //! passes the newest snapshot to [`Lab::refresh`]. If [`Lab::is_for_served`] is true, it executes
-//! the request on the served cluster, refreshes, and responds with [`Lab::did`]. Every other
+//! the request on the served cluster, refreshes, and responds with [`Lab::served_response`]. Every other
 //! request goes to [`Lab::handle`].
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{ClientName, Line};
 use serde::{Deserialize, Serialize};
 
 use crate::player::Player;
-use crate::response::{Answer, Answered};
-use crate::share_link::Opened;
-use crate::view_state::Place;
-use crate::{Ask, Desk, Lab, Response};
+use crate::response::{LabResult, ResponseKind};
+use crate::share_link::LabSource;
+use crate::view_state::ViewCursor;
+use crate::{Lab, RequestKind, Response, Workspace};
 
 /// The status of a served cluster: its clock and connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Served {
+pub struct ServedStatus {
     /// Whether simulated time is running.
     pub clock: Clock,
     /// The simulation speed, as a percentage of real time.
@@ -46,17 +46,17 @@ pub enum Clock {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Live {
     /// Whether the watcher sees the present or the past.
-    pub view: Watched,
+    pub view: WatchMode,
     /// The cluster's clock and connections.
-    pub served: Served,
+    pub served: ServedStatus,
     /// The served cluster's current time, regardless of the displayed time.
-    pub present: Span,
+    pub present: SimDuration,
 }
 
 /// Whether a watcher sees the present or the past.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Watched {
+pub enum WatchMode {
     /// The present, updated with each snapshot.
     Live,
     /// The past, up to the snapshot that the watcher holds.
@@ -66,7 +66,7 @@ pub enum Watched {
 /// The newest snapshot of a served cluster.
 pub(super) struct Snapshot {
     session: Session,
-    served: Served,
+    served: ServedStatus,
 }
 
 const TITLE: &str = "A served cluster";
@@ -77,35 +77,38 @@ const NOT_SERVED: &str = "no cluster is served here: start one with `hashslot se
 
 impl Lab {
     /// Creates a lab that watches a served cluster, given its first snapshot.
-    pub fn watching(session: Session, served: Served) -> Lab {
+    pub fn watching(session: Session, served: ServedStatus) -> Lab {
         let served = Some(Snapshot { session, served });
         Lab { served, ..Lab::default() }
     }
 
     /// Whether the newest snapshot must be passed in before this request is handled.
-    pub fn wants_snapshot(&self, ask: &Ask) -> bool {
-        let is_live = || self.desk.as_ref().is_some_and(Desk::is_live);
-        self.served.is_some() && (matches!(ask, Ask::Watch | Ask::Live) || is_live())
+    pub fn wants_snapshot(&self, request: &RequestKind) -> bool {
+        let is_live = || self.workspace.as_ref().is_some_and(Workspace::is_live);
+        self.served.is_some()
+            && (matches!(request, RequestKind::Watch | RequestKind::Live) || is_live())
     }
 
     /// Whether this request must be executed on the served cluster itself.
-    pub fn is_for_served(&self, ask: &Ask) -> bool {
-        let is_live = self.desk.as_ref().is_some_and(Desk::is_live);
-        match ask {
-            Ask::Clock { .. } => self.served.is_some(),
-            Ask::Do { line } => is_live && matches!(Line::parse(line), Ok(Line::Step(_))),
+    pub fn is_for_served(&self, request: &RequestKind) -> bool {
+        let is_live = self.workspace.as_ref().is_some_and(Workspace::is_live);
+        match request {
+            RequestKind::Clock { .. } => self.served.is_some(),
+            RequestKind::Do { line } => is_live && matches!(Line::parse(line), Ok(Line::Step(_))),
             _ => false,
         }
     }
 
     /// Stores a newer snapshot, and displays it unless the watcher is in the past.
-    pub fn refresh(&mut self, session: Session, served: Served) {
-        if let Some(desk) = &mut self.desk {
+    pub fn refresh(&mut self, session: Session, served: ServedStatus) {
+        if let Some(workspace) = &mut self.workspace {
             let present = session.ends_at();
-            match desk.watch {
-                Some(Watching { view: Watched::Live, .. }) => desk.renew(session.clone(), served),
-                Some(Watching { view: Watched::Behind, .. }) => {
-                    desk.watch = Some(Watching { view: Watched::Behind, served, present });
+            match workspace.watch {
+                Some(WatchState { view: WatchMode::Live, .. }) => {
+                    workspace.renew(session.clone(), served)
+                }
+                Some(WatchState { view: WatchMode::Behind, .. }) => {
+                    workspace.watch = Some(WatchState { view: WatchMode::Behind, served, present });
                 }
                 None => {}
             }
@@ -115,47 +118,59 @@ impl Lab {
 
     /// Builds the response to a request that the served cluster executed; call it after refreshing
     /// the snapshot. `done` is the output or the error hint.
-    pub fn did(&mut self, id: u64, ask: &Ask, done: Result<Vec<String>, String>) -> Response {
+    pub fn served_response(
+        &mut self,
+        id: u64,
+        request: &RequestKind,
+        done: Result<Vec<String>, String>,
+    ) -> Response {
         let answered = done.and_then(|printed| {
-            let desk = self.desk.as_mut().ok_or(NOT_WATCHED)?;
-            let shown = Box::new(desk.shown(&self.eyes));
-            Ok(match ask {
-                Ask::Do { .. } => Answer::Did { printed, cli_at: desk.cli_at(), shown },
-                _ => Answer::Shown(shown),
+            let workspace = self.workspace.as_mut().ok_or(NOT_WATCHED)?;
+            let shown = Box::new(workspace.view_state(&self.viewpoint));
+            Ok(match request {
+                RequestKind::Do { .. } => {
+                    ResponseKind::Did { printed, cli_at: workspace.cli_at(), shown }
+                }
+                _ => ResponseKind::Shown(shown),
             })
         });
         Response::new(id, answered)
     }
 
     /// Opens the served cluster in live mode.
-    pub(super) fn watch(&mut self) -> Answered {
+    pub(super) fn watch(&mut self) -> LabResult {
         let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
         let at = session.ends_at();
-        let opened = Opened::Text { file: String::new(), source: String::new() };
+        let opened = LabSource::Text { file: String::new(), source: String::new() };
         let player = Player::of_session(session.clone(), TITLE, TEXT);
-        let watching = Watching { view: Watched::Live, served: *served, present: at };
-        let mut desk = Desk::new(opened, player, at, Some(watching));
-        desk.show_present();
-        Ok(self.lay_out(desk, None))
+        let watching = WatchState { view: WatchMode::Live, served: *served, present: at };
+        let mut workspace = Workspace::new(opened, player, at, Some(watching));
+        workspace.show_present();
+        Ok(self.set_workspace(workspace, None))
     }
 
     /// Returns to the served cluster's present.
-    pub(super) fn go_live(&mut self) -> Answered {
-        let desk = self.desk.as_mut().ok_or(NOT_SERVED)?;
+    pub(super) fn go_live(&mut self) -> LabResult {
+        let workspace = self.workspace.as_mut().ok_or(NOT_SERVED)?;
         let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
-        desk.watch.ok_or(NOT_WATCHED)?;
-        desk.renew(session.clone(), *served);
-        desk.before = None;
-        Ok(Answer::Shown(Box::new(desk.shown(&self.eyes))))
+        workspace.watch.ok_or(NOT_WATCHED)?;
+        workspace.renew(session.clone(), *served);
+        workspace.previous = None;
+        Ok(ResponseKind::Shown(Box::new(workspace.view_state(&self.viewpoint))))
     }
 
     /// Rejects requests that this lab cannot handle: setting the clock, or opening a lesson while
     /// watching.
-    pub(super) fn allow(&self, ask: &Ask) -> Result<(), &'static str> {
-        match ask {
-            Ask::Clock { .. } if self.served.is_none() => Err(NOT_SERVED),
-            Ask::Clock { .. } => Err("only the server can set the clock of the served cluster"),
-            Ask::Open { .. } | Ask::OpenText { .. } | Ask::OpenRewritten { .. } | Ask::Again
+    pub(super) fn allow(&self, request: &RequestKind) -> Result<(), &'static str> {
+        match request {
+            RequestKind::Clock { .. } if self.served.is_none() => Err(NOT_SERVED),
+            RequestKind::Clock { .. } => {
+                Err("only the server can set the clock of the served cluster")
+            }
+            RequestKind::Open { .. }
+            | RequestKind::OpenText { .. }
+            | RequestKind::OpenRewritten { .. }
+            | RequestKind::Again
                 if self.served.is_some() =>
             {
                 Err("only the served cluster is shown here: open lessons in the page itself")
@@ -167,48 +182,51 @@ impl Lab {
 
 /// The watch state of an open served cluster.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Watching {
-    view: Watched,
-    served: Served,
+pub(super) struct WatchState {
+    view: WatchMode,
+    served: ServedStatus,
     /// The end time of the newest snapshot.
     present: Time,
 }
 
-impl Desk {
+impl Workspace {
     pub(super) fn is_live(&self) -> bool {
-        matches!(self.watch, Some(Watching { view: Watched::Live, .. }))
+        matches!(self.watch, Some(WatchState { view: WatchMode::Live, .. }))
     }
 
     /// Displays the present of a newer snapshot. Its main branch extends the previous snapshot's,
     /// so that branch's milestone index is kept.
-    fn renew(&mut self, session: Session, served: Served) {
+    fn renew(&mut self, session: Session, served: ServedStatus) {
         let present = session.ends_at();
-        let before = Place { at: self.place.at.min(present), ..self.place };
+        let before = ViewCursor { at: self.cursor.at.min(present), ..self.cursor };
         let known = self.player.session().branches()[0].trace().len();
         self.player.replace_session(session);
-        self.moments.truncate(1);
-        let position = self.news_since(known).or(self.place.position);
-        self.place = Place { position, at: present };
-        self.before = (before.at < present && self.is_live()).then_some(before);
-        self.watch = Some(Watching { view: Watched::Live, served, present });
+        self.milestones.truncate(1);
+        let position = self.notable_since(known).or(self.cursor.position);
+        self.cursor = ViewCursor { position, at: present };
+        self.previous = (before.at < present && self.is_live()).then_some(before);
+        self.watch = Some(WatchState { view: WatchMode::Live, served, present });
     }
 
     /// Rejects requests that are invalid for a watcher, and leaves live mode on navigation
     /// requests.
-    pub(super) fn prepare_to_watch(&mut self, ask: &Ask) -> Result<(), &'static str> {
+    pub(super) fn prepare_to_watch(&mut self, request: &RequestKind) -> Result<(), &'static str> {
         let Some(watching) = &mut self.watch else { return Ok(()) };
-        match ask {
-            Ask::Link => {
+        match request {
+            RequestKind::Link => {
                 Err("a link cannot contain a served cluster: save the run as a file instead")
             }
-            Ask::Do { line }
-                if watching.view == Watched::Live
+            RequestKind::Do { line }
+                if watching.view == WatchMode::Live
                     && matches!(Line::parse(line), Ok(Line::Step(_))) =>
             {
                 Err("the served cluster is to do this, and nobody asked it to")
             }
-            Ask::Step { .. } | Ask::Seek { .. } | Ask::ShowEvent { .. } | Ask::Pass { .. } => {
-                watching.view = Watched::Behind;
+            RequestKind::Step { .. }
+            | RequestKind::Seek { .. }
+            | RequestKind::ShowEvent { .. }
+            | RequestKind::Pass { .. } => {
+                watching.view = WatchMode::Behind;
                 Ok(())
             }
             _ => Ok(()),
@@ -216,7 +234,7 @@ impl Desk {
     }
 
     pub(super) fn live(&self) -> Option<Live> {
-        let Watching { view, served, present } = self.watch?;
+        let WatchState { view, served, present } = self.watch?;
         Some(Live { view, served, present: present.since(self.origin()) })
     }
 

@@ -4,39 +4,39 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::{Port, Step};
-use hashslot_sim::{Level, Outside, Setup};
+use hashslot_sim::{ExternalInput, Level, Setup};
 
 use super::*;
 use crate::Request;
-use crate::response::Shown;
+use crate::response::ViewState;
 use crate::view::{Direction, Filter};
 
 /// A test front end: a served cluster and a lab that watches it.
-struct Front {
+struct FrontEnd {
     session: Session,
     lab: Lab,
     conns: u32,
 }
 
-const PAUSED: Served = Served { clock: Clock::Paused, speed_percent: 50, clients: 2 };
+const PAUSED: ServedStatus = ServedStatus { clock: Clock::Paused, speed_percent: 50, clients: 2 };
 
-impl Front {
-    fn new() -> Front {
+impl FrontEnd {
+    fn new() -> FrontEnd {
         let session = Session::with(Setup::default(), Level::Facts, Budget::default());
         let lab = Lab::watching(session.clone(), PAUSED);
-        let mut front = Front { session, lab, conns: 0 };
-        assert!(matches!(front.ask(Ask::Watch), Answer::Opened { .. }));
+        let mut front = FrontEnd { session, lab, conns: 0 };
+        assert!(matches!(front.request(RequestKind::Watch), ResponseKind::Opened { .. }));
         front
     }
 
     /// Handles a request the way a front end does.
-    fn ask(&mut self, ask: Ask) -> Answer {
+    fn request(&mut self, ask: RequestKind) -> ResponseKind {
         if self.lab.is_for_served(&ask) {
-            if let Ask::Do { line } = &ask {
+            if let RequestKind::Do { line } = &ask {
                 self.session.apply(&Step::parse(line).unwrap());
             }
             self.lab.refresh(self.session.clone(), PAUSED);
-            return self.lab.did(1, &ask, Ok(Vec::new())).answer;
+            return self.lab.served_response(1, &ask, Ok(Vec::new())).answer;
         }
         if self.lab.wants_snapshot(&ask) {
             self.lab.refresh(self.session.clone(), PAUSED);
@@ -44,40 +44,44 @@ impl Front {
         self.lab.handle(Request { id: 1, ask }).remove(0).answer
     }
 
-    fn shown(&mut self, ask: Ask) -> Shown {
-        match self.ask(ask) {
-            Answer::Shown(shown) | Answer::Did { shown, .. } | Answer::Opened { shown, .. } => {
-                *shown
-            }
+    fn shown(&mut self, ask: RequestKind) -> ViewState {
+        match self.request(ask) {
+            ResponseKind::Shown(shown)
+            | ResponseKind::Did { shown, .. }
+            | ResponseKind::Opened { shown, .. } => *shown,
             other => panic!("{other:?}"),
         }
     }
 
-    fn view(&mut self) -> Watched {
-        self.shown(Ask::Show).live.expect("it is watched").view
+    fn view(&mut self) -> WatchMode {
+        self.shown(RequestKind::Show).live.expect("it is watched").view
     }
 
     /// Sends a command to the wrong node from an external client.
-    fn call(&mut self) {
+    fn send_command(&mut self) {
         let conn = ConnId(self.conns);
         self.conns += 1;
-        let at = self.session.now() + Span::from_millis(1);
-        self.session.outside(at, Outside::Open { conn, to: Port::new(7000).unwrap(), host: None });
+        let at = self.session.now() + SimDuration::from_millis(1);
+        self.session.apply_external(
+            at,
+            ExternalInput::Open { conn, to: Port::new(7000).unwrap(), host: None },
+        );
         let bytes = Bytes::from_static(b"GET foo\r\n");
-        self.session.outside(at + Span::from_millis(1), Outside::Send { conn, bytes });
+        self.session
+            .apply_external(at + SimDuration::from_millis(1), ExternalInput::Send { conn, bytes });
     }
 }
 
-fn kill(port: u16) -> Ask {
-    Ask::Do { line: format!("$ kill {port}") }
+fn kill(port: u16) -> RequestKind {
+    RequestKind::Do { line: format!("$ kill {port}") }
 }
 
 #[test]
 fn the_present_is_shown_as_it_becomes() {
-    let mut front = Front::new();
-    let before = front.shown(Ask::Show);
-    front.call();
-    let shown = front.shown(Ask::Show);
+    let mut front = FrontEnd::new();
+    let before = front.shown(RequestKind::Show);
+    front.send_command();
+    let shown = front.shown(RequestKind::Show);
     assert!(shown.is_present && shown.elapsed > before.elapsed);
     assert_eq!(shown.elapsed, shown.live.unwrap().present);
     let told = shown.now.expect("a redirect is news");
@@ -85,38 +89,39 @@ fn the_present_is_shown_as_it_becomes() {
     assert_eq!(told.text, "outside gets MOVED: 7002 serves slot 12182.");
     assert!(shown.clients.contains(&"outside".to_owned()));
     assert_eq!(shown.live.unwrap().served, PAUSED);
-    let again = front.shown(Ask::Show);
+    let again = front.shown(RequestKind::Show);
     assert_eq!(again.now, Some(told), "what was shown last stays");
 }
 
 #[test]
 fn what_is_done_live_is_done_to_the_served_cluster() {
-    let mut front = Front::new();
+    let mut front = FrontEnd::new();
     let shown = front.shown(kill(7001));
     assert_eq!(front.session.branches().len(), 1);
     assert!(shown.marks.iter().any(|mark| mark.text.contains("kill 7001")), "{:?}", shown.marks);
-    assert!(matches!(front.ask(Ask::Link), Answer::Refused { .. }));
-    let opens = Ask::Open { lesson: "redirects".to_owned() };
-    assert!(matches!(front.ask(opens), Answer::Refused { .. }));
-    assert!(matches!(front.ask(Ask::SaveRun), Answer::Saved { .. }));
+    assert!(matches!(front.request(RequestKind::Link), ResponseKind::Refused { .. }));
+    let opens = RequestKind::Open { lesson: "redirects".to_owned() };
+    assert!(matches!(front.request(opens), ResponseKind::Refused { .. }));
+    assert!(matches!(front.request(RequestKind::SaveRun), ResponseKind::Saved { .. }));
 }
 
 #[test]
 fn the_past_is_the_watchers_own() {
-    let mut front = Front::new();
+    let mut front = FrontEnd::new();
     front.shown(kill(7001));
-    front.session.pass_to(front.session.now() + Span::from_secs(5));
-    let live = front.shown(Ask::Show);
-    let behind = front.shown(Ask::Step { direction: Direction::Back, filter: Filter::News });
+    front.session.pass_to(front.session.now() + SimDuration::from_secs(5));
+    let live = front.shown(RequestKind::Show);
+    let behind =
+        front.shown(RequestKind::Step { direction: Direction::Back, filter: Filter::News });
     assert!(behind.elapsed < live.elapsed);
-    assert_eq!(front.view(), Watched::Behind);
-    front.session.pass_to(front.session.now() + Span::from_secs(5));
+    assert_eq!(front.view(), WatchMode::Behind);
+    front.session.pass_to(front.session.now() + SimDuration::from_secs(5));
     let digest = front.session.digest();
     let tried = front.shown(kill(7002));
     assert_eq!(tried.lanes.len(), 2);
     assert_eq!((front.session.digest(), front.session.branches().len()), (digest, 1));
-    let live = front.shown(Ask::Live);
-    assert_eq!((live.lanes.len(), live.live.unwrap().view), (1, Watched::Live));
+    let live = front.shown(RequestKind::Live);
+    assert_eq!((live.lanes.len(), live.live.unwrap().view), (1, WatchMode::Live));
     assert_eq!(live.elapsed, front.session.world().elapsed());
     let seen = live.marks.iter().filter(|mark| mark.text.contains("kill 7001")).count();
     assert_eq!(seen, 1, "moments are read once");
@@ -126,11 +131,11 @@ fn the_past_is_the_watchers_own() {
 #[test]
 fn nobody_watches_what_is_not_served() {
     let mut lab = Lab::new();
-    let clock = Ask::Clock { speed_percent: None, paused: Some(true) };
-    for ask in [Ask::Watch, Ask::Live, clock] {
+    let clock = RequestKind::Clock { speed_percent: None, paused: Some(true) };
+    for ask in [RequestKind::Watch, RequestKind::Live, clock] {
         assert!(!lab.is_for_served(&ask) && !lab.wants_snapshot(&ask));
         let answer = lab.handle(Request { id: 1, ask }).remove(0).answer;
-        let Answer::Refused { hint } = answer else { panic!("{answer:?}") };
+        let ResponseKind::Refused { hint } = answer else { panic!("{answer:?}") };
         assert_eq!(hint, NOT_SERVED);
     }
 }

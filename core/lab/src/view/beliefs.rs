@@ -5,7 +5,7 @@ use hashslot_sim::World;
 use hashslot_sim::actor::Server;
 use serde::{Deserialize, Serialize};
 
-use super::stage::{OpinionOnStage, Ports, RoleOnStage, Truth, opinion, truth};
+use super::stage::{OpinionOnStage, Ports, ProcessStatus, RoleOnStage, opinion, process_status};
 
 /// One node's view of the cluster.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -13,7 +13,7 @@ pub struct Beliefs {
     /// The port of the observing node.
     pub by: u16,
     /// The actual state of the observing node.
-    pub truth: Truth,
+    pub truth: ProcessStatus,
     /// One entry for each known node, including the observer, sorted by port.
     pub of: Vec<BeliefOf>,
 }
@@ -41,7 +41,7 @@ pub fn beliefs(world: &World) -> Vec<Beliefs> {
         .servers()
         .map(|(_, port, server)| Beliefs {
             by: port.number(),
-            truth: truth(server),
+            truth: process_status(server),
             of: of_node(world, port.number(), server, &ports),
         })
         .collect();
@@ -54,7 +54,7 @@ pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) ->
     let clock_ms = server.clock(world.setup().epoch, world.now()).millis();
     let mut row: Vec<BeliefOf> = server
         .node
-        .beliefs()
+        .peer_views()
         .map(|belief| {
             let opinion = opinion(by, &belief, clock_ms, ports);
             let slots = belief.slots.ranges();
@@ -65,7 +65,7 @@ pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) ->
                 role != opinion.role
                     || own.node.own_slots().ranges() != slots
                     || role == RoleOnStage::Master
-                        && !own.node.is_alone()
+                        && !own.node.is_standalone()
                         && own.node.config_epoch() != belief.config_epoch
             });
             // A node does not know its own address until it has met another.

@@ -4,7 +4,7 @@
 //! The templates for facts are defined per topic, with the rest of each fact's presentation.
 
 use super::facts;
-use super::sentence::Words;
+use super::sentence::TemplateTable;
 
 #[allow(deprecated)]
 #[doc(hidden)]
@@ -19,11 +19,11 @@ pub fn template(key: &str) -> Option<&'static str> {
 }
 
 /// Returns all template tables, each sorted by key.
-pub fn tables() -> impl Iterator<Item = Words> {
-    facts::words().chain([WORDS])
+pub fn tables() -> impl Iterator<Item = TemplateTable> {
+    facts::templates().chain([EVENT_TEMPLATES])
 }
 
-const WORDS: Words = &[
+const EVENT_TEMPLATES: TemplateTable = &[
     ("client-answered", "{node} gets an answer: {reply}"),
     ("client-asked", "{node} asks {peer}: {command}"),
     ("client-cache", "{node} has learned which node serves which slots."),

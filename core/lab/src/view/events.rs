@@ -1,9 +1,9 @@
 //! Sentences that describe events: facts, client activity, network events and user steps.
 
 use hashslot_base::{ActorId, quote_arg};
-use hashslot_sim::checker::hazard::{Hazard, LostHow};
-use hashslot_sim::client::{ClientNote, Failure, Redirect, Refusal};
-use hashslot_sim::event::{Event, EventKind, Hold, Life, Loss, What};
+use hashslot_sim::checker::hazard::{Hazard, WriteLossCause};
+use hashslot_sim::client::{ClientNote, Failure, Redirect, WorkloadError};
+use hashslot_sim::event::{Event, EventKind, HoldReason, Lifecycle, LossReason, PacketSummary};
 use hashslot_store::{PrintForm, Reply, print_reply};
 
 use super::facts;
@@ -23,13 +23,13 @@ pub fn sentence_of(event: &Event, names: &Names) -> Sentence {
         EventKind::Refused(hint) => Sentence::new("refused").with("hint", hint),
         EventKind::Hazard(hazard) => of_hazard(hazard, names),
         EventKind::Life(life) => say(match life {
-            Life::Started => "process-started",
-            Life::Failed => "process-failed",
-            Life::Exited => "process-exited",
-            Life::Killed => "killed",
-            Life::Crashed => "crashed",
-            Life::Paused => "paused",
-            Life::Resumed => "resumed",
+            Lifecycle::Started => "process-started",
+            Lifecycle::Failed => "process-failed",
+            Lifecycle::Exited => "process-exited",
+            Lifecycle::Killed => "killed",
+            Lifecycle::Crashed => "crashed",
+            Lifecycle::Paused => "paused",
+            Lifecycle::Resumed => "resumed",
         }),
         EventKind::Connecting { to, .. } => say("connecting").with("peer", other(to)),
         EventKind::Accepted { from, .. } => say("link-up").with("peer", other(from)),
@@ -44,15 +44,15 @@ pub fn sentence_of(event: &Event, names: &Names) -> Sentence {
             say("received").with("what", named(what)).with("peer", other(from))
         }
         EventKind::Lost { from, to, what, why } => match why {
-            Loss::Cut => Sentence::new("lost-cut"),
-            Loss::MachineDown => Sentence::new("lost-down"),
-            Loss::Filtered => Sentence::new("lost-filtered").with("what", named(what)),
+            LossReason::Cut => Sentence::new("lost-cut"),
+            LossReason::MachineDown => Sentence::new("lost-down"),
+            LossReason::Filtered => Sentence::new("lost-filtered").with("what", named(what)),
         }
         .with("node", names.actor(*from))
         .with("peer", names.actor(*to)),
         EventKind::Held { from, to, why, .. } => Sentence::new(match why {
-            Hold::Nagle => "held-nagle",
-            Hold::Retransmission => "held-retransmission",
+            HoldReason::Nagle => "held-nagle",
+            HoldReason::Retransmission => "held-retransmission",
         })
         .with("node", names.actor(*from))
         .with("peer", names.actor(*to)),
@@ -64,11 +64,11 @@ pub fn sentence_of(event: &Event, names: &Names) -> Sentence {
 fn of_hazard(hazard: &Hazard, names: &Names) -> Sentence {
     match hazard {
         Hazard::WriteLost { key, acknowledged_by, how, .. } => Sentence::new(match how {
-            LostHow::Promotion => "lost-by-promotion",
-            LostHow::FullSync => "lost-by-full-sync",
-            LostHow::Restart => "lost-by-restart",
-            LostHow::OutdatedMaster => "lost-by-outdated-master",
-            LostHow::Given => "lost-by-move",
+            WriteLossCause::Promotion => "lost-by-promotion",
+            WriteLossCause::FullSync => "lost-by-full-sync",
+            WriteLossCause::Restart => "lost-by-restart",
+            WriteLossCause::OutdatedMaster => "lost-by-outdated-master",
+            WriteLossCause::Given => "lost-by-move",
         })
         .with("key", key)
         .with("peer", acknowledged_by.port()),
@@ -90,13 +90,15 @@ fn of_hazard(hazard: &Hazard, names: &Names) -> Sentence {
 }
 
 /// Returns the display name of a message.
-pub fn named(what: &What) -> String {
+pub fn named(what: &PacketSummary) -> String {
     match what {
-        What::Bus { kind, .. } => kind.name().to_ascii_uppercase(),
-        What::News(news) => news.kind.name().to_ascii_uppercase(),
-        What::Replication { part, .. } => format!("replication {part:?}").to_ascii_lowercase(),
-        What::Client { bytes } => counted(u64::from(*bytes), "byte"),
-        What::End => "end of the connection".to_owned(),
+        PacketSummary::Bus { kind, .. } => kind.name().to_ascii_uppercase(),
+        PacketSummary::News(news) => news.kind.name().to_ascii_uppercase(),
+        PacketSummary::Replication { part, .. } => {
+            format!("replication {part:?}").to_ascii_lowercase()
+        }
+        PacketSummary::Client { bytes } => counted(u64::from(*bytes), "byte"),
+        PacketSummary::End => "end of the connection".to_owned(),
     }
 }
 
@@ -113,9 +115,7 @@ fn of_note(note: &ClientNote, node: &str) -> Sentence {
         })
         .with("slot", slot)
         .with("to", to.port()),
-        ClientNote::Answered { reply, .. } => {
-            say("client-answered").with("reply", in_a_line(reply))
-        }
+        ClientNote::Answered { reply, .. } => say("client-answered").with("reply", one_line(reply)),
         ClientNote::Pushed { news, .. } => pushed(news, say),
         ClientNote::Waiting { .. } => say("client-waiting"),
         ClientNote::Failed { node, how, .. } => say(match how {
@@ -134,8 +134,8 @@ fn of_note(note: &ClientNote, node: &str) -> Sentence {
         }
         ClientNote::NotAcknowledged { key, why, .. } => {
             let why = match why {
-                Refusal::Error(text) => text,
-                Refusal::Failed(_) => "no answer",
+                WorkloadError::Error(text) => text,
+                WorkloadError::Failed(_) => "no answer",
             };
             Sentence::new("write-refused").with("key", key).with("why", why)
         }
@@ -145,22 +145,22 @@ fn of_note(note: &ClientNote, node: &str) -> Sentence {
 /// Describes a push: a pub/sub message with its channel, or any other pushed reply.
 fn pushed(news: &Reply, say: impl Fn(&str) -> Sentence) -> Sentence {
     let (Reply::Array(parts) | Reply::Push(parts)) = news else {
-        return say("client-told").with("reply", in_a_line(news));
+        return say("client-told").with("reply", one_line(news));
     };
     match parts.as_slice() {
         [Reply::Bulk(kind), .., Reply::Bulk(channel), message @ Reply::Bulk(_)]
             if kind.ends_with(b"message") =>
         {
             say("client-heard")
-                .with("message", in_a_line(message))
+                .with("message", one_line(message))
                 .with("channel", String::from_utf8_lossy(channel))
         }
-        _ => say("client-told").with("reply", in_a_line(news)),
+        _ => say("client-told").with("reply", one_line(news)),
     }
 }
 
 /// Formats a reply on one line. Multi-line text, such as CLUSTER INFO, is cut to its first line.
-fn in_a_line(reply: &Reply) -> String {
+fn one_line(reply: &Reply) -> String {
     if let Reply::Bulk(bytes) | Reply::Verbatim { text: bytes, .. } = reply
         && let Some(first) = bytes.split(|&byte| byte == b'\n').next()
         && first.len() < bytes.len()

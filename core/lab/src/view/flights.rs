@@ -4,8 +4,8 @@
 //! changed the receiver's state, or all. Messages lost to a partition are included: they depart but
 //! never arrive.
 
-use hashslot_base::{ActorId, Span, Time};
-use hashslot_sim::event::{Event, EventKind, What};
+use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_sim::event::{Event, EventKind, PacketSummary};
 use hashslot_sim::trace::Trace;
 use serde::{Deserialize, Serialize};
 
@@ -34,16 +34,16 @@ pub struct Flight {
     /// The message's label: `PING`, `FAIL`, `AUTH-REQUEST`, `replication command`, `command`.
     pub what: String,
     /// The departure time, since the cluster was formed.
-    pub left: Span,
+    pub left: SimDuration,
     /// The arrival time, since the cluster was formed; `None` if the message was lost.
-    pub arrived: Option<Span>,
+    pub arrived: Option<SimDuration>,
 }
 
 /// The maximum number of flights returned; more would be unreadable.
 const FLIGHTS_MAX: usize = 400;
 /// The maximum number of external clients' messages shown although they changed nothing: users want
 /// to see their own commands, but not a flood.
-const OUTSIDE_MAX: usize = 16;
+const EXTERNAL_MAX: usize = 16;
 
 /// Returns the messages that arrived or were lost in `(after, until]`, filtered by `traffic`.
 /// `outside` is the actor that represents external clients.
@@ -57,14 +57,14 @@ pub fn flights(
     if traffic == Traffic::Quiet {
         return Vec::new();
     }
-    let instant = Span::from_micros(1);
+    let instant = SimDuration::from_micros(1);
     let window = trace.at(after + instant)..trace.at(until + instant);
-    let mut room = OUTSIDE_MAX;
+    let mut room = EXTERNAL_MAX;
     let mut is_shown = |event: &Event| {
         if event.changed || traffic == Traffic::All {
             return true;
         }
-        let is_outside = outside.is_some() && is_of(event, outside) && room > 0;
+        let is_outside = outside.is_some() && involves(event, outside) && room > 0;
         room -= usize::from(is_outside);
         is_outside
     };
@@ -74,9 +74,9 @@ pub fn flights(
 }
 
 /// Whether `event` is the arrival of a message to or from the given actor.
-fn is_of(event: &Event, somebody: Option<ActorId>) -> bool {
+fn involves(event: &Event, party: Option<ActorId>) -> bool {
     match event.kind {
-        EventKind::Received { from, .. } => from == somebody || Some(event.id.owner) == somebody,
+        EventKind::Received { from, .. } => from == party || Some(event.id.owner) == party,
         _ => false,
     }
 }
@@ -103,13 +103,13 @@ fn flight(trace: &Trace, names: &Names, origin: Time, event: &Event) -> Option<F
 
 /// Returns a message's label. Client traffic is a `command` or a `reply` by sender; a node counts
 /// as a client on a connection that it opened.
-fn kind_of(what: &What, names: &Names, from: ActorId, sent: Option<&Event>) -> String {
+fn kind_of(what: &PacketSummary, names: &Names, from: ActorId, sent: Option<&Event>) -> String {
     let is_caller = sent.is_some_and(
         |sent| matches!(sent.kind, EventKind::Sent { conn, .. } if !conn.is_accepted()),
     );
     match what {
-        What::Client { .. } if names.is_node(from) && !is_caller => "reply".to_owned(),
-        What::Client { .. } => "command".to_owned(),
+        PacketSummary::Client { .. } if names.is_node(from) && !is_caller => "reply".to_owned(),
+        PacketSummary::Client { .. } => "command".to_owned(),
         other => named(other),
     }
 }

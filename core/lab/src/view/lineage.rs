@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use hashslot_base::{ActorId, Time};
 use hashslot_node::{Fact, Reassignment};
-use hashslot_sim::event::{Event, EventKind, ReplicationPart, What};
+use hashslot_sim::event::{Event, EventKind, PacketSummary, ReplicationPart};
 use hashslot_sim::trace::Trace;
 
 /// Whether `successor` was promoted before the end of `range` without the write that `master`
@@ -23,7 +23,7 @@ pub(super) fn missed(
         return false;
     };
     let carries_it = |event: &Event| match &event.kind {
-        EventKind::Received { from, what: What::Replication { part, .. }, .. } => {
+        EventKind::Received { from, what: PacketSummary::Replication { part, .. }, .. } => {
             let is_data = matches!(part, ReplicationPart::Command | ReplicationPart::Snapshot);
             event.id.owner == successor
                 && *from == Some(master)

@@ -7,7 +7,7 @@ use hashslot_sim::trace::Trace;
 use serde::{Deserialize, Serialize};
 
 use super::names::Names;
-use super::timeline::{Told, is_news, tell};
+use super::timeline::{EventDescription, describe_event, is_notable};
 
 /// A category by which the event list is filtered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +82,7 @@ impl EventKinds {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EventList {
     /// The events in the window, oldest first.
-    pub rows: Vec<Told>,
+    pub rows: Vec<EventDescription>,
     /// The number of matching events before the first row.
     pub before: usize,
     /// The number of matching events after the last row.
@@ -104,7 +104,7 @@ pub fn event_list(
     let text = text.trim().to_lowercase();
     let passes = |&at: &usize| {
         let Some(event) = trace.get(at) else { return false };
-        is_news(event)
+        is_notable(event)
             && (kinds == EventKinds::All || EventKinds::of(event) == kinds)
             && of.is_none_or(|of| names.actor(event.id.owner) == of)
             && (text.is_empty()
@@ -114,6 +114,6 @@ pub fn event_list(
     let here = found.partition_point(|&at| at <= position);
     let (first, last) =
         (here.saturating_sub(ROWS_MAX), here.saturating_add(ROWS_MAX).min(found.len()));
-    let rows = found[first..last].iter().filter_map(|&at| tell(trace, at, origin, names));
+    let rows = found[first..last].iter().filter_map(|&at| describe_event(trace, at, origin, names));
     EventList { rows: rows.collect(), before: first, after: found.len() - last }
 }

@@ -7,7 +7,7 @@
 use hashslot_base::{ActorId, NodeId};
 use hashslot_node::{ElectionImpossible, Fact};
 use hashslot_sim::client::ClientNote;
-use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::trace::Trace;
 
@@ -28,14 +28,14 @@ impl From<Option<usize>> for Reason {
 }
 
 /// A backward search of the trace from the event at `position`, which belongs to `owner`.
-pub struct Back<'a> {
+pub struct Lookback<'a> {
     pub trace: &'a Trace,
     pub names: &'a Names,
     pub position: usize,
     pub owner: ActorId,
 }
 
-impl Back<'_> {
+impl Lookback<'_> {
     fn last(&self, found: impl Fn(&Event) -> bool) -> Option<usize> {
         let earlier = self.trace.start()..self.position;
         earlier.rev().find(|&at| self.trace.get(at).is_some_and(&found))
@@ -50,7 +50,7 @@ impl Back<'_> {
     }
 
     /// Finds the owner's latest fact that satisfies `found`.
-    pub fn own(&self, found: impl Fn(&Fact) -> bool) -> Option<usize> {
+    pub fn own_fact(&self, found: impl Fn(&Fact) -> bool) -> Option<usize> {
         self.last_fact(self.owner, found)
     }
 
@@ -62,18 +62,18 @@ impl Back<'_> {
     /// Finds where the owner marked `peer` as FAIL; if it did so on a FAIL message, the quorum
     /// decision behind that.
     pub fn failure_of(&self, peer: NodeId) -> Option<usize> {
-        let known = self.own(|fact| {
+        let known = self.own_fact(|fact| {
             matches!(fact, Fact::FailSet { peer: of, .. } | Fact::FailHeard { peer: of, .. }
                 if *of == peer)
         })?;
         match self.trace.get(known).and_then(fact_of) {
-            Some(Fact::FailHeard { .. }) => self.verdict_on(peer).or(Some(known)),
+            Some(Fact::FailHeard { .. }) => self.fail_quorum_on(peer).or(Some(known)),
             _ => Some(known),
         }
     }
 
     /// Finds the latest event in which any node marked `peer` as FAIL by quorum.
-    pub fn verdict_on(&self, peer: NodeId) -> Option<usize> {
+    pub fn fail_quorum_on(&self, peer: NodeId) -> Option<usize> {
         self.last(
             |event| matches!(fact_of(event), Some(Fact::FailSet { peer: of, .. }) if *of == peer),
         )
@@ -88,13 +88,13 @@ impl Back<'_> {
     /// Finds the start of the owner's election for `epoch`, with the votes and denials as
     /// contributing events.
     pub fn failed_election(&self, epoch: u64) -> Reason {
-        self.election_with(epoch, |&at| self.is_vote(at) || self.is_refusal(at))
+        self.election_with(epoch, |&at| self.is_vote(at) || self.is_vote_denial(at))
     }
 
     fn election_with(&self, epoch: u64, is_answer: impl Fn(&usize) -> bool) -> Reason {
         let is_start =
             |fact: &Fact| matches!(fact, Fact::ElectionStarted { epoch: of, .. } if *of == epoch);
-        let next = self.own(is_start);
+        let next = self.own_fact(is_start);
         let since = next.map_or(0..0, |start| start..self.position);
         Reason { next, beside: since.filter(is_answer).collect() }
     }
@@ -107,14 +107,14 @@ impl Back<'_> {
     }
 
     /// Whether the event at `at` denies the owner a vote.
-    fn is_refusal(&self, at: usize) -> bool {
+    fn is_vote_denial(&self, at: usize) -> bool {
         let fact = self.trace.get(at).and_then(fact_of);
         matches!(fact, Some(Fact::VoteRefused { to, .. })
             if self.names.actor_of(*to) == Some(self.owner))
     }
 
     /// Finds the latest vote request of `node`.
-    pub fn request_of(&self, node: NodeId) -> Option<usize> {
+    pub fn vote_request_of(&self, node: NodeId) -> Option<usize> {
         self.fact_at(node, |fact| matches!(fact, Fact::ElectionStarted { .. }))
     }
 
@@ -128,17 +128,18 @@ impl Back<'_> {
 
     /// Finds the owner's PFAIL of `peer` that counted towards a quorum (a replica's does not
     /// count), with the latest failure report as a contributing event.
-    pub fn suspicions(&self, peer: NodeId) -> Reason {
+    pub fn failure_reports(&self, peer: NodeId) -> Reason {
         let report =
-            self.own(|fact| matches!(fact, Fact::ReportAdded { peer: of, .. } if *of == peer));
-        let own = self.own(|fact| matches!(fact, Fact::PfailSet { peer: of, .. } if *of == peer));
+            self.own_fact(|fact| matches!(fact, Fact::ReportAdded { peer: of, .. } if *of == peer));
+        let own =
+            self.own_fact(|fact| matches!(fact, Fact::PfailSet { peer: of, .. } if *of == peer));
         Reason { next: own.or(report), beside: report.into_iter().collect() }
     }
 
     /// Finds the latest step of the owner's manual failover (accepted or caught up), unless that
     /// failover has ended since.
-    pub fn command(&self) -> Option<usize> {
-        let at = self.own(|fact| {
+    pub fn manual_failover(&self) -> Option<usize> {
+        let at = self.own_fact(|fact| {
             matches!(
                 fact,
                 Fact::FailoverAccepted { .. }
@@ -160,19 +161,19 @@ impl Back<'_> {
     }
 
     /// Finds where `replica` accepted CLUSTER FAILOVER.
-    pub fn wish_of(&self, replica: NodeId) -> Option<usize> {
+    pub fn failover_command_of(&self, replica: NodeId) -> Option<usize> {
         self.fact_at(replica, |fact| matches!(fact, Fact::FailoverAccepted { .. }))
     }
 
     /// Finds the latest event in which the owner marked any node as FAIL.
     pub fn last_failure(&self) -> Option<usize> {
-        self.own(|fact| matches!(fact, Fact::FailSet { .. } | Fact::FailHeard { .. }))
+        self.own_fact(|fact| matches!(fact, Fact::FailSet { .. } | Fact::FailHeard { .. }))
     }
 
     /// Finds the owner's latest `ElectionImpossible` fact with the same kind of reason as `why`.
-    pub fn same_hindrance(&self, why: ElectionImpossible) -> Option<usize> {
+    pub fn same_election_blocker(&self, why: ElectionImpossible) -> Option<usize> {
         let kind = std::mem::discriminant(&why);
-        self.own(|fact| {
+        self.own_fact(|fact| {
             matches!(fact, Fact::ElectionImpossible { why, .. }
                 if std::mem::discriminant(why) == kind)
         })
@@ -188,16 +189,16 @@ impl Back<'_> {
 
     /// Finds why `peer` stopped responding: the latest stop or pause of its process, or network
     /// fault step.
-    pub fn silence_of(&self, peer: NodeId) -> Option<usize> {
+    pub fn outage_of(&self, peer: NodeId) -> Option<usize> {
         self.last(|event| match &event.kind {
-            EventKind::Life(life) => is_end(*life) && self.is_of(event, peer),
-            EventKind::Step(step) => self.parts(step, peer),
+            EventKind::Life(life) => is_stop(*life) && self.is_of(event, peer),
+            EventKind::Step(step) => self.separates(step, peer),
             _ => false,
         })
     }
 
     /// Whether `step` injects a network fault between the owner and `peer`. Any partition counts.
-    fn parts(&self, step: &Step, peer: NodeId) -> bool {
+    fn separates(&self, step: &Step, peer: NodeId) -> bool {
         let ends = match *step {
             Step::Partition(_) => return true,
             Step::Cut { from, to, .. } | Step::Slow { from, to, .. } => [from.node(), to.node()],
@@ -213,19 +214,19 @@ impl Back<'_> {
     }
 
     /// Finds the latest exit, kill, crash or pause of `node`.
-    pub fn end_of(&self, node: ActorId) -> Option<usize> {
+    pub fn stop_of(&self, node: ActorId) -> Option<usize> {
         self.last(|event| match &event.kind {
-            EventKind::Life(life) => is_end(*life) && event.id.owner == node,
+            EventKind::Life(life) => is_stop(*life) && event.id.owner == node,
             _ => false,
         })
     }
 
     /// Finds why `peer` became reachable again: its process started or resumed, or the network was
     /// healed.
-    pub fn return_of(&self, peer: NodeId) -> Option<usize> {
+    pub fn recovery_of(&self, peer: NodeId) -> Option<usize> {
         self.last(|event| match &event.kind {
             EventKind::Life(life) => {
-                !is_end(*life) && *life != Life::Failed && self.is_of(event, peer)
+                !is_stop(*life) && *life != Lifecycle::Failed && self.is_of(event, peer)
             }
             EventKind::Step(step) => matches!(**step, Step::Heal(_)),
             _ => false,
@@ -233,9 +234,9 @@ impl Back<'_> {
     }
 
     /// Finds why the owner's clock jumped: a clock step, or a pause of its process.
-    pub fn lost_time(&self) -> Option<usize> {
+    pub fn clock_jump(&self) -> Option<usize> {
         self.last(|event| match &event.kind {
-            EventKind::Life(Life::Paused) => event.id.owner == self.owner,
+            EventKind::Life(Lifecycle::Paused) => event.id.owner == self.owner,
             EventKind::Step(step) => {
                 matches!(**step, Step::Clock { node, .. } if self.is_at(self.owner, node))
             }
@@ -245,7 +246,7 @@ impl Back<'_> {
 
     /// Finds the latest process start of `node`.
     pub fn start_of_process(&self, node: ActorId) -> Option<usize> {
-        let is_start = |kind: &EventKind| matches!(kind, EventKind::Life(Life::Started));
+        let is_start = |kind: &EventKind| matches!(kind, EventKind::Life(Lifecycle::Started));
         self.last(|event| event.id.owner == node && is_start(&event.kind))
     }
 
@@ -267,7 +268,7 @@ impl Back<'_> {
     }
 
     /// Returns the node to which the owner, a client, sent its latest command.
-    pub fn asked(&self) -> Option<ActorId> {
+    pub fn last_target(&self) -> Option<ActorId> {
         let earlier = (self.trace.start()..self.position).rev();
         let events = earlier.filter_map(|at| self.trace.get(at));
         let mut own = events.filter(|event| event.id.owner == self.owner);
@@ -287,6 +288,6 @@ pub fn fact_of(event: &Event) -> Option<&Fact> {
     }
 }
 
-fn is_end(life: Life) -> bool {
-    matches!(life, Life::Exited | Life::Killed | Life::Crashed | Life::Paused)
+fn is_stop(life: Lifecycle) -> bool {
+    matches!(life, Lifecycle::Exited | Lifecycle::Killed | Lifecycle::Crashed | Lifecycle::Paused)
 }

@@ -35,18 +35,22 @@ pub use hashing::{Hashing, POLYNOMIAL, hashing, shifts};
 pub use list::{EventKinds, EventList, event_list};
 pub use log::{log_lines_of, log_of};
 pub use names::Names;
-pub use own_writes::{Fate, OwnWrite, own_writes};
-pub use preview::Nature;
+pub use own_writes::{OwnWrite, WriteStatus, own_writes};
+pub use preview::KeyInfo;
 pub use redirects::{Redirected, redirects};
 pub use rules::{RULES, rule_of};
-pub use sentence::{Sentence, counted, spoken_ms};
+pub use sentence::{Sentence, counted, format_ms};
 pub use slot_map::{SlotMap, owner_in, slot_map};
 pub use stage::{
-    Arc, Fault, NodeOnStage, OpinionOnStage, RoleOnStage, Stage, Truth, stage, stage_seen_by,
+    Fault, NodeOnStage, OpinionOnStage, ProcessStatus, RoleOnStage, SlotArc, Stage, stage,
+    stage_seen_by,
 };
 pub(crate) use timeline::is_fault;
-pub use timeline::{Direction, Filter, Moment, Moments, Told, is_news, next_shown, tell};
-pub use writes::{Copies, Follower, KEYS_MAX, Stream, Writes, writes};
+pub use timeline::{
+    Direction, EventDescription, Filter, Milestone, Milestones, describe_event, is_notable,
+    next_shown,
+};
+pub use writes::{KEYS_MAX, KeyCopies, ReplStream, ReplicaProgress, Writes, writes};
 
 use hashslot_sim::World;
 
@@ -60,7 +64,7 @@ impl Names {
         for (actor, id) in world.node_ids() {
             names.add_id(id, actor);
         }
-        for (actor, _, server) in world.servers().filter(|(.., it)| it.node.is_alone()) {
+        for (actor, _, server) in world.servers().filter(|(.., it)| it.node.is_standalone()) {
             names.add_id(server.node.known_as(), actor);
         }
         names

@@ -9,22 +9,22 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, Span, Time, quote_arg, slot_of_key};
+use hashslot_base::{ActorId, SimDuration, Time, quote_arg, slot_of_key};
 use hashslot_node::Fact;
 use hashslot_sim::World;
-use hashslot_sim::checker::slot_owner_candidates::Member;
-use hashslot_sim::client::{ClientNote, Then};
-use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::checker::slot_owner_candidates::NodeClaims;
+use hashslot_sim::client::{ClientNote, Recovery};
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
 use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
-use hashslot_store::{Keyspace, Reply, row};
+use hashslot_store::{Keyspace, Reply, find_data_command};
 use serde::{Deserialize, Serialize};
 
 use super::lineage;
 use super::names::Names;
 use super::preview::quoted;
 use super::slot_map::owner_in;
-use super::stage::{RoleOnStage, Stage, Truth};
+use super::stage::{ProcessStatus, RoleOnStage, Stage};
 
 /// A write made by one of the user's own clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,7 +32,7 @@ pub struct OwnWrite {
     /// The trace position at which the command was last sent.
     pub position: usize,
     /// The time at which the command was last sent, since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The client's name.
     pub client: String,
     /// The command line, with quoted arguments.
@@ -40,12 +40,12 @@ pub struct OwnWrite {
     /// The command's first key, quoted.
     pub key: String,
     /// The write's current status.
-    pub fate: Fate,
+    pub fate: WriteStatus,
 }
 
 /// The status of a write at the displayed instant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Fate {
+pub enum WriteStatus {
     /// No reply yet.
     Open,
     /// The reply was an error, or said that nothing changed.
@@ -69,20 +69,20 @@ pub enum Fate {
 const OWN_MAX: usize = 50;
 
 /// A write command that was sent, and the state of its reply.
-struct Asked {
+struct SentWrite {
     position: usize,
     at: Time,
     client: ActorId,
     args: Vec<Bytes>,
     key: Bytes,
-    answer: Answer,
+    reply_state: ReplyState,
 }
 
-enum Answer {
-    Open,
+enum ReplyState {
+    Pending,
     Lost,
     /// A reply from node `by`. `position` is that of the client's event.
-    Given {
+    Received {
         by: u16,
         reply: Reply,
         position: usize,
@@ -93,18 +93,23 @@ enum Answer {
 /// first.
 pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> Vec<OwnWrite> {
     let names = Names::of(world);
-    let asked = asked(trace, trace.start()..until.min(trace.len()));
-    let newest = newest(&asked);
-    let first = asked.len().saturating_sub(OWN_MAX);
-    let told = |(index, write): (usize, &Asked)| OwnWrite {
+    let sent = sent_writes(trace, trace.start()..until.min(trace.len()));
+    let newest = newest(&sent);
+    let first = sent.len().saturating_sub(OWN_MAX);
+    let told = |(index, write): (usize, &SentWrite)| OwnWrite {
         position: write.position,
         elapsed: write.at.since(world.origin()),
         client: names.actor(write.client).to_owned(),
         command: write.args.iter().map(|arg| quote_arg(arg)).collect::<Vec<_>>().join(" "),
         key: quote_arg(&write.key),
-        fate: fate((world, trace), stage, &asked[index..], newest.get(&write.key) == Some(&index)),
+        fate: write_status(
+            (world, trace),
+            stage,
+            &sent[index..],
+            newest.get(&write.key) == Some(&index),
+        ),
     };
-    asked.iter().enumerate().skip(first).map(told).collect()
+    sent.iter().enumerate().skip(first).map(told).collect()
 }
 
 /// An acknowledged string write that the cluster has lost.
@@ -126,13 +131,15 @@ pub(super) fn lost_writes(
     stage: &Stage,
     positions: impl Iterator<Item = usize>,
 ) -> Vec<LostWrite> {
-    let asked = asked(trace, positions);
-    let newest = newest(&asked);
-    let lost = |(index, write): (usize, &Asked)| {
-        let Answer::Given { reply, .. } = &write.answer else { return None };
-        let bytes = left_behind(write, reply)??;
+    let sent = sent_writes(trace, positions);
+    let newest = newest(&sent);
+    let lost = |(index, write): (usize, &SentWrite)| {
+        let ReplyState::Received { reply, .. } = &write.reply_state else { return None };
+        let bytes = expected_value(write, reply)??;
         let is_newest = newest.get(&write.key) == Some(&index);
-        let Fate::Lost { by, .. } = fate((world, trace), stage, &asked[index..], is_newest) else {
+        let WriteStatus::Lost { by, .. } =
+            write_status((world, trace), stage, &sent[index..], is_newest)
+        else {
             return None;
         };
         Some(LostWrite {
@@ -143,17 +150,17 @@ pub(super) fn lost_writes(
             bytes,
         })
     };
-    asked.iter().enumerate().skip(asked.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
+    sent.iter().enumerate().skip(sent.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
 }
 
 /// Maps each key to the index of its newest acknowledged write. A flush drops the entries of the
 /// flushed node.
-fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
+fn newest(sent: &[SentWrite]) -> BTreeMap<Bytes, usize> {
     let mut newest: BTreeMap<Bytes, usize> = BTreeMap::new();
-    for (index, write) in asked.iter().enumerate() {
+    for (index, write) in sent.iter().enumerate() {
         let Some(by) = acknowledged(write) else { continue };
         if is_named(write, "flushall") || is_named(write, "flushdb") {
-            newest.retain(|_, &mut known| acknowledged(&asked[known]) != Some(by));
+            newest.retain(|_, &mut known| acknowledged(&sent[known]) != Some(by));
         }
         newest.insert(write.key.clone(), index);
     }
@@ -162,8 +169,8 @@ fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
 
 /// Collects the writes from the client events at `positions`. A redirected command counts once, as
 /// its last attempt.
-fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
-    let mut writes: Vec<Asked> = Vec::new();
+fn sent_writes(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<SentWrite> {
+    let mut writes: Vec<SentWrite> = Vec::new();
     let mut open: BTreeMap<ActorId, usize> = BTreeMap::default();
     for position in positions {
         let Some(event) = trace.get(position) else { continue };
@@ -187,12 +194,12 @@ fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
             ClientNote::Answered { node, reply, .. } => {
                 if let Some(index) = open.remove(&client) {
                     let (by, reply) = (node.port(), reply.clone());
-                    writes[index].answer = Answer::Given { by, reply, position };
+                    writes[index].reply_state = ReplyState::Received { by, reply, position };
                 }
             }
-            ClientNote::Failed { then: Then::GivesUp, .. } => {
+            ClientNote::Failed { then: Recovery::GivesUp, .. } => {
                 if let Some(index) = open.remove(&client) {
-                    writes[index].answer = Answer::Lost;
+                    writes[index].reply_state = ReplyState::Lost;
                 }
             }
             _ => {}
@@ -201,23 +208,23 @@ fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
     writes
 }
 
-fn write_of(event: &Event, position: usize, args: &[Bytes]) -> Option<Asked> {
-    let row = row(args.first()?).filter(|row| row.is_write())?;
+fn write_of(event: &Event, position: usize, args: &[Bytes]) -> Option<SentWrite> {
+    let row = find_data_command(args.first()?).filter(|row| row.is_write())?;
     let key = row.keys_of(args).next().cloned().unwrap_or_default();
     let (at, client, args) = (event.at, event.id.owner, args.to_vec());
-    Some(Asked { position, at, client, args, key, answer: Answer::Open })
+    Some(SentWrite { position, at, client, args, key, reply_state: ReplyState::Pending })
 }
 
 /// Returns the port of the node that acknowledged `write`, if one did.
-fn acknowledged(write: &Asked) -> Option<u16> {
-    match &write.answer {
-        Answer::Given { by, reply, .. } if !is_refusal(write, reply) => Some(*by),
+fn acknowledged(write: &SentWrite) -> Option<u16> {
+    match &write.reply_state {
+        ReplyState::Received { by, reply, .. } if !is_rejection(write, reply) => Some(*by),
         _ => None,
     }
 }
 
 /// Whether `reply` means that nothing was written.
-fn is_refusal(write: &Asked, reply: &Reply) -> bool {
+fn is_rejection(write: &SentWrite, reply: &Reply) -> bool {
     match reply {
         Reply::Error(_) => true,
         Reply::Null => is_named(write, "set") && !has_get(write),
@@ -226,59 +233,61 @@ fn is_refusal(write: &Asked, reply: &Reply) -> bool {
     }
 }
 
-fn is_named(write: &Asked, name: &str) -> bool {
+fn is_named(write: &SentWrite, name: &str) -> bool {
     write.args[0].eq_ignore_ascii_case(name.as_bytes())
 }
 
 /// Whether a SET has the GET option, with which it returns the old value whether or not it wrote.
-fn has_get(write: &Asked) -> bool {
+fn has_get(write: &SentWrite) -> bool {
     write.args.iter().skip(3).any(|arg| arg.eq_ignore_ascii_case(b"get"))
 }
 
 /// Returns the status of the first of `writes`; the rest are later writes.
-fn fate(
+fn write_status(
     (world, trace): (&World, &Trace),
     stage: &Stage,
-    writes: &[Asked],
+    writes: &[SentWrite],
     is_newest: bool,
-) -> Fate {
+) -> WriteStatus {
     let write = &writes[0];
-    let (by, reply) = match &write.answer {
-        Answer::Open => return Fate::Open,
-        Answer::Lost => return Fate::Unanswered,
-        Answer::Given { by, reply, .. } => (*by, reply),
+    let (by, reply) = match &write.reply_state {
+        ReplyState::Pending => return WriteStatus::Open,
+        ReplyState::Lost => return WriteStatus::Unanswered,
+        ReplyState::Received { by, reply, .. } => (*by, reply),
     };
-    if is_refusal(write, reply) {
-        return Fate::Refused(match reply {
+    if is_rejection(write, reply) {
+        return WriteStatus::Refused(match reply {
             Reply::Error(text) => text.clone(),
             _ => "nothing was changed".to_owned(),
         });
     }
     if !is_newest {
         return match missed_by_successor(world, trace, writes) {
-            Some(successor) => Fate::Lost { by, owner: Some(successor), copies: Vec::new() },
-            None => Fate::Replaced { by },
+            Some(successor) => WriteStatus::Lost { by, owner: Some(successor), copies: Vec::new() },
+            None => WriteStatus::Replaced { by },
         };
     }
     let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
     // A later write without a reply may have changed the key.
-    let is_unsure = |it: &Asked| it.key == write.key && !matches!(it.answer, Answer::Given { .. });
+    let is_unsure = |it: &SentWrite| {
+        it.key == write.key && !matches!(it.reply_state, ReplyState::Received { .. })
+    };
     let expected =
-        left_behind(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
-    let Some(expected) = expected else { return Fate::Acknowledged { by } };
+        expected_value(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
+    let Some(expected) = expected else { return WriteStatus::Acknowledged { by } };
     let owner = match stage.ring.is_empty() {
         true => Some(master_of(stage, by)),
         false => owner_in(&stage.ring, slot_of_key(&write.key)),
     };
     let is_running = |port: u16| {
         let mut nodes = stage.nodes.iter();
-        nodes.any(|node| node.port == port && node.truth != Truth::Gone)
+        nodes.any(|node| node.port == port && node.truth != ProcessStatus::Gone)
     };
     let has_it = |keyspace: &Keyspace| value(keyspace, &write.key) == expected.as_ref();
     let mut holders: Vec<u16> = world
         .servers()
         .map(|(_, port, server)| (port.number(), server.node.keyspace()))
-        .filter(|&(port, keyspace)| is_concerned(world, port, owner) && has_it(keyspace))
+        .filter(|&(port, keyspace)| is_in_shard(world, port, owner) && has_it(keyspace))
         .map(|(port, _)| port)
         .filter(|&port| is_running(port) || Some(port) == owner)
         .collect();
@@ -286,14 +295,15 @@ fn fate(
     let (own, copies): (Vec<u16>, Vec<u16>) =
         holders.into_iter().partition(|&port| Some(port) == owner);
     let is_explained = || is_explained(world, trace, write, by);
-    let heir = || heir(world, write, expected.as_ref()?, owner == Some(by) && !is_explained());
+    let heir =
+        || candidate_owner(world, write, expected.as_ref()?, owner == Some(by) && !is_explained());
     match own.first().copied().or_else(heir) {
         Some(keeper) => {
             let copies = copies.into_iter().filter(|&port| port != keeper).collect();
-            Fate::Kept { owner: keeper, copies }
+            WriteStatus::Kept { owner: keeper, copies }
         }
-        None if is_explained() => Fate::Acknowledged { by },
-        None => Fate::Lost { by, owner, copies },
+        None if is_explained() => WriteStatus::Acknowledged { by },
+        None => WriteStatus::Lost { by, owner, copies },
     }
 }
 
@@ -308,14 +318,14 @@ fn master_of(stage: &Stage, port: u16) -> u16 {
 
 /// Whether something other than a loss can have changed the key: the node that acknowledged the
 /// write has evicted keys, or has neither stopped nor lost its role or the slot since.
-fn is_explained(world: &World, trace: &Trace, write: &Asked, by: u16) -> bool {
+fn is_explained(world: &World, trace: &Trace, write: &SentWrite, by: u16) -> bool {
     let actor = Port::new(by).and_then(|port| world.find(port));
     let Some((actor, server)) = actor.and_then(|it| Some((it, world.server(it)?))) else {
         return false;
     };
-    let is_upset = |event: &Event| match &event.kind {
+    let is_disruption = |event: &Event| match &event.kind {
         _ if event.id.owner != actor => false,
-        EventKind::Life(life) => !matches!(life, Life::Paused | Life::Resumed),
+        EventKind::Life(life) => !matches!(life, Lifecycle::Paused | Lifecycle::Resumed),
         EventKind::Fact(fact) => matches!(
             **fact,
             Fact::BecameReplica { .. } | Fact::Reassigned { .. } | Fact::KeysDropped { .. }
@@ -324,7 +334,7 @@ fn is_explained(world: &World, trace: &Trace, write: &Asked, by: u16) -> bool {
     };
     let since = trace.from(write.position).take_while(|event| event.at <= world.now());
     let is_owner = server.node.is_master() && !is_outdated(world, by, &write.key);
-    server.node.gauges().evicted_keys > 0 || is_owner && !since.into_iter().any(is_upset)
+    server.node.gauges().evicted_keys > 0 || is_owner && !since.into_iter().any(is_disruption)
 }
 
 /// Whether a master other than `port` claims the key's slot with a greater config epoch.
@@ -335,9 +345,9 @@ fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
 
 /// Returns the master that acknowledged the key's next write, if it never received the first of
 /// `writes`.
-fn missed_by_successor(world: &World, trace: &Trace, writes: &[Asked]) -> Option<u16> {
+fn missed_by_successor(world: &World, trace: &Trace, writes: &[SentWrite]) -> Option<u16> {
     let (write, later) = writes.split_first()?;
-    let Answer::Given { by, position, .. } = write.answer else { return None };
+    let ReplyState::Received { by, position, .. } = write.reply_state else { return None };
     let next = later.iter().find(|it| it.key == write.key && acknowledged(it).is_some())?;
     let successor = acknowledged(next).filter(|&port| port != by)?;
     let actor = |port| world.find(Port::new(port)?);
@@ -348,18 +358,23 @@ fn missed_by_successor(world: &World, trace: &Trace, writes: &[Asked]) -> Option
 /// Returns a node that has the `expected` value and may become the slot's owner. A replica counts
 /// only if its master acknowledged the write and lost it; otherwise it may be the demoted old
 /// master, about to discard its copy.
-fn heir(world: &World, write: &Asked, expected: &Bytes, is_own_loss: bool) -> Option<u16> {
-    let (members, slot) = (world.members(), slot_of_key(&write.key));
-    let has_it = |member: &&Member| value(member.keyspace, &write.key) == Some(expected);
-    let may_count = |member: &&Member| member.is_master || is_own_loss;
+fn candidate_owner(
+    world: &World,
+    write: &SentWrite,
+    expected: &Bytes,
+    is_own_loss: bool,
+) -> Option<u16> {
+    let (members, slot) = (world.claims(), slot_of_key(&write.key));
+    let has_it = |member: &&NodeClaims| value(member.keyspace, &write.key) == Some(expected);
+    let may_count = |member: &&NodeClaims| member.is_master || is_own_loss;
     let holders = members.0.iter().filter(may_count).filter(has_it);
-    let heirs = holders.filter(|member| members.is_heir(member, slot));
+    let heirs = holders.filter(|member| members.is_candidate(member, slot));
     heirs.max_by_key(|member| member.is_master).map(|member| member.addr.port())
 }
 
 /// Whether the node at `port` is `owner` or one of its replicas. Other nodes should not have the
 /// key, so its absence there is not a copy of a deletion.
-fn is_concerned(world: &World, port: u16, owner: Option<u16>) -> bool {
+fn is_in_shard(world: &World, port: u16, owner: Option<u16>) -> bool {
     let node_at = |port: u16| Port::new(port).and_then(|port| world.node(port));
     let Some(owner) = owner else { return true };
     let follows = || {
@@ -379,7 +394,7 @@ fn is_condition(option: &[u8]) -> bool {
 
 /// Returns the value that `write` should leave at its key: `Some(None)` if deleted, `None` if
 /// unknown.
-fn left_behind(write: &Asked, reply: &Reply) -> Option<Option<Bytes>> {
+fn expected_value(write: &SentWrite, reply: &Reply) -> Option<Option<Bytes>> {
     let name = String::from_utf8_lossy(&write.args[0]).to_ascii_lowercase();
     let arg = |index: usize| write.args.get(index).cloned();
     match (name.as_str(), reply) {
@@ -404,7 +419,7 @@ mod tests {
     use super::*;
     use crate::view::stage;
 
-    fn fates(lines: &[&str]) -> Vec<Fate> {
+    fn statuses(lines: &[&str]) -> Vec<WriteStatus> {
         let mut session = Session::new(Setup::default());
         for line in lines {
             session.apply(&Step::parse(line).unwrap());
@@ -416,50 +431,50 @@ mod tests {
 
     #[test]
     fn a_write_that_was_replicated_is_kept_and_a_later_one_replaces_it() {
-        let kept = Fate::Kept { owner: 7002, copies: vec![7005] };
-        assert_eq!(fates(&["7002> SET foo a", "$ run 1s"]), std::slice::from_ref(&kept));
-        let twice = fates(&["> SET foo a", "> SET foo b", "> GET foo", "$ run 1s"]);
-        assert_eq!(twice, [Fate::Replaced { by: 7002 }, kept]);
+        let kept = WriteStatus::Kept { owner: 7002, copies: vec![7005] };
+        assert_eq!(statuses(&["7002> SET foo a", "$ run 1s"]), std::slice::from_ref(&kept));
+        let twice = statuses(&["> SET foo a", "> SET foo b", "> GET foo", "$ run 1s"]);
+        assert_eq!(twice, [WriteStatus::Replaced { by: 7002 }, kept]);
     }
 
     #[test]
     fn what_was_not_written_is_said() {
-        let moved = Fate::Refused("MOVED 12182 127.0.0.1:7002".to_owned());
-        assert_eq!(fates(&["7000> SET foo a"]), [moved]);
-        let twice = fates(&["7002> SET foo a NX", "7002> SET foo b NX"]);
-        assert_eq!(twice[1], Fate::Refused("nothing was changed".to_owned()));
+        let moved = WriteStatus::Refused("MOVED 12182 127.0.0.1:7002".to_owned());
+        assert_eq!(statuses(&["7000> SET foo a"]), [moved]);
+        let twice = statuses(&["7002> SET foo a NX", "7002> SET foo b NX"]);
+        assert_eq!(twice[1], WriteStatus::Refused("nothing was changed".to_owned()));
     }
 
     #[test]
     fn a_write_that_no_replica_has_is_lost_with_its_master() {
-        let told = fates(&[
+        let told = statuses(&[
             "$ drop replication 7002 -> 7005",
             "7002> SET foo a",
             "$ kill 7002",
             "$ run until 7005 is master",
         ]);
-        assert_eq!(told, [Fate::Lost { by: 7002, owner: Some(7005), copies: vec![] }]);
+        assert_eq!(told, [WriteStatus::Lost { by: 7002, owner: Some(7005), copies: vec![] }]);
     }
 
     #[test]
     fn a_write_that_moved_before_its_slot_is_kept() {
         let world = Session::new(Setup::default());
         let id = |port| world.world().node(Port::new(port).unwrap()).unwrap().id();
-        let told = fates(&[
+        let told = statuses(&[
             "7002> SET foo a",
             &format!("7000> CLUSTER SETSLOT 12182 IMPORTING {}", id(7002)),
             &format!("7002> CLUSTER SETSLOT 12182 MIGRATING {}", id(7000)),
             "7002> MIGRATE 127.0.0.1 7000 foo 0 500",
             "$ run 100ms",
         ]);
-        assert_eq!(told, [Fate::Kept { owner: 7000, copies: vec![] }]);
+        assert_eq!(told, [WriteStatus::Kept { owner: 7000, copies: vec![] }]);
     }
 
     #[test]
     fn a_write_that_never_reached_the_new_master_is_lost_and_not_replaced() {
         let failover = |fault: &str| {
             let until = ["$ run until 7005 is master", "$ run until 7005 cluster ok"];
-            fates(&[
+            statuses(&[
                 fault,
                 "7002> SET foo a",
                 "$ run 1s",
@@ -469,16 +484,19 @@ mod tests {
                 "7005> SET foo b",
             ])
         };
-        let lost = Fate::Lost { by: 7002, owner: Some(7005), copies: vec![] };
+        let lost = WriteStatus::Lost { by: 7002, owner: Some(7005), copies: vec![] };
         assert_eq!(failover("$ cut 7002 -> 7005")[0], lost);
-        assert_eq!(failover("$ run 1s")[0], Fate::Replaced { by: 7002 });
+        assert_eq!(failover("$ run 1s")[0], WriteStatus::Replaced { by: 7002 });
     }
 
     #[test]
     fn a_key_that_a_script_or_an_unanswered_write_changed_is_not_lost() {
         let script = "7002> EVAL \"redis.call('INCR', KEYS[1])\" 1 foo";
-        assert_eq!(fates(&["7002> SET foo 1", script]), [Fate::Acknowledged { by: 7002 }]);
-        let told = fates(&[
+        assert_eq!(
+            statuses(&["7002> SET foo 1", script]),
+            [WriteStatus::Acknowledged { by: 7002 }]
+        );
+        let told = statuses(&[
             "$ client app aware via 7002",
             "app> INCR foo",
             "$ pause 7002",
@@ -488,12 +506,12 @@ mod tests {
             "$ run 1s",
             "$ kill 7002",
         ]);
-        assert_eq!(told, [Fate::Acknowledged { by: 7002 }, Fate::Unanswered]);
+        assert_eq!(told, [WriteStatus::Acknowledged { by: 7002 }, WriteStatus::Unanswered]);
     }
 
     #[test]
     fn nothing_is_claimed_of_what_expires() {
-        let told = fates(&["7002> SET foo a PX 100", "$ run 1s"]);
-        assert_eq!(told, [Fate::Acknowledged { by: 7002 }]);
+        let told = statuses(&["7002> SET foo a PX 100", "$ run 1s"]);
+        assert_eq!(told, [WriteStatus::Acknowledged { by: 7002 }]);
     }
 }

@@ -4,7 +4,7 @@
 //! not see.
 
 use bytes::Bytes;
-use hashslot_base::{Span, Time, quote_arg};
+use hashslot_base::{SimDuration, Time, quote_arg};
 use hashslot_store::{Context, Keyspace, Reply, Role, execute};
 use serde::{Deserialize, Serialize};
 
@@ -12,13 +12,13 @@ use super::events::shortened;
 
 /// A key's metadata: type, encoding and TTL.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Nature {
+pub struct KeyInfo {
     /// The type, as reported by TYPE.
     pub type_name: String,
     /// The encoding, as reported by OBJECT ENCODING.
     pub encoding: String,
     /// The remaining time to live; `None` if the key does not expire.
-    pub left: Option<Span>,
+    pub left: Option<SimDuration>,
 }
 
 /// The maximum length of a value's preview.
@@ -33,19 +33,19 @@ const READS: [(&str, [&str; 2], &str, &[&str]); 5] = [
     ("stream", ["entry", "entries"], "XLEN", &["XREVRANGE", "key", "+", "-", "COUNT", "3"]),
 ];
 
-pub fn nature(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<Nature> {
+pub fn key_info(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<KeyInfo> {
     let value = keyspace.get_stored(key)?;
     let left = keyspace.expiry(key).map(|expiry| {
         let left_ms = expiry.millis().saturating_sub(now.millis() as i64);
-        Span::from_millis(left_ms.max(0) as u64)
+        SimDuration::from_millis(left_ms.max(0) as u64)
     });
     let (type_name, encoding) = (value.type_name().to_owned(), value.encoding().to_owned());
-    Some(Nature { type_name, encoding, left })
+    Some(KeyInfo { type_name, encoding, left })
 }
 
 /// Returns a preview of a value: a string's text, or a collection's size and first elements. `None`
 /// if the key does not exist.
-pub fn glimpse(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
+pub fn preview(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     let value = keyspace.get_stored(key)?;
     if let Some(text) = value.text() {
         return Some(shortened(&quote_arg(text), TEXT_MAX));
@@ -61,7 +61,7 @@ pub fn glimpse(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     let Reply::Integer(count) = ask(&[count, "key"]) else { return None };
     let mut texts = Vec::new();
     let read = ask(read);
-    collect(if read_is_page(&read) { last(&read) } else { &read }, &mut texts);
+    collect(if is_scan_reply(&read) { last(&read) } else { &read }, &mut texts);
     let noun = if count == 1 { one } else { many };
     Some(format!("{count} {noun}: {}", shortened(&texts.join(" "), TEXT_MAX)))
 }
@@ -103,7 +103,7 @@ pub(super) fn texts(reply: &Reply) -> Vec<String> {
 }
 
 /// Whether `reply` is a SCAN reply: a cursor and its elements.
-fn read_is_page(reply: &Reply) -> bool {
+fn is_scan_reply(reply: &Reply) -> bool {
     matches!(reply, Reply::Array(parts)
         if matches!(&parts[..], [Reply::Bulk(_), Reply::Array(_)]))
 }
@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_type_is_seen_at_a_glance() {
+    fn every_type_has_a_preview() {
         let mut keyspace = Keyspace::new();
         for (line, type_name, encoding, expected) in [
             ("SET k v", "string", "embstr", "v"),
@@ -153,9 +153,9 @@ mod tests {
             let call = split_args(line).unwrap();
             let mut context = Context::new(Time::ZERO, Role::Master);
             assert!(!execute(&mut keyspace, &mut context, &call).reply.is_error());
-            let nature = nature(&keyspace, &call[1], Time::ZERO).unwrap();
+            let nature = key_info(&keyspace, &call[1], Time::ZERO).unwrap();
             assert_eq!((&*nature.type_name, &*nature.encoding), (type_name, encoding));
-            assert_eq!(glimpse(&keyspace, &call[1]).unwrap(), expected);
+            assert_eq!(preview(&keyspace, &call[1]).unwrap(), expected);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The recent redirects of external clients, picked out of their possibly very many commands.
 
-use hashslot_base::{ActorId, Span, Time};
+use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_sim::client::{ClientNote, Redirect};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::trace::Trace;
@@ -14,7 +14,7 @@ pub struct Redirected {
     /// The redirect's position in the trace.
     pub position: usize,
     /// The time since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The node that sent the redirect; `None` if the trace does not record traffic.
     pub by: Option<String>,
     /// The redirect's text: `MOVED 3999 127.0.0.1:7000`.
@@ -24,7 +24,7 @@ pub struct Redirected {
 /// The maximum number of redirects returned.
 const SHOWN_MAX: usize = 8;
 /// The maximum number of events scanned for redirects.
-const LOOKED_AT_MAX: usize = 20_000;
+const SCANNED_MAX: usize = 20_000;
 
 /// Returns the last redirects of external clients before trace position `until`, oldest first.
 pub fn redirects(
@@ -33,7 +33,7 @@ pub fn redirects(
     (outside, origin): (ActorId, Time),
     until: usize,
 ) -> Vec<Redirected> {
-    let first = trace.start().max(until.saturating_sub(LOOKED_AT_MAX));
+    let first = trace.start().max(until.saturating_sub(SCANNED_MAX));
     let found = |position: usize| {
         let event = trace.get(position).filter(|event| event.id.owner == outside)?;
         redirected(trace, names, origin, position, event)

@@ -19,7 +19,7 @@ pub const HANDSHAKE: &str = "clusterStartHandshake";
 pub const ADDRESS: &str = "nodeUpdateAddressIfNeeded";
 pub const CONNECT: &str = "clusterLinkConnectHandler";
 pub const COLLISION: &str = "clusterHandleConfigEpochCollision";
-pub const ALONE: &str = "clusterBumpConfigEpochWithoutConsensus";
+pub const BUMP_EPOCH: &str = "clusterBumpConfigEpochWithoutConsensus";
 pub const VERIFY: &str = "verifyClusterConfigWithData";
 pub const MIGRATE: &str = "migrateCommand";
 pub const SLOTS: &str = "clusterUpdateSlotsConfigWith";
@@ -29,7 +29,7 @@ pub const STATE: &str = "clusterUpdateState";
 pub const VOTE: &str = "clusterSendFailoverAuthIfNeeded";
 pub const MANUAL: &str = "clusterHandleManualFailover";
 pub const MANUAL_TIMEOUT: &str = "manualFailoverCheckTimeout";
-pub const HINDRANCE: &str = "clusterLogCantFailover";
+pub const CANT_FAILOVER: &str = "clusterLogCantFailover";
 pub const MIGRATION: &str = "clusterHandleSlaveMigration";
 pub const REPLACE: &str = "clusterFailoverReplaceYourMaster";
 pub const ROUTE: &str = "getNodeByQuery";
@@ -40,7 +40,7 @@ pub const RESET: &str = "clusterReset";
 pub const SYNC: &str = "replication.c: syncWithMaster";
 pub const RESYNC: &str = "replication.c: masterTryPartialResync";
 pub const REPLICATION_CRON: &str = "replication.c: replicationCron";
-pub const OWN_ROLE: &str = "replication.c: replicaofCommand, failoverCommand";
+pub const REPLICAOF: &str = "replication.c: replicaofCommand, failoverCommand";
 pub const SENTINEL_COMMAND: &str = "sentinel.c: sentinelCommand";
 pub const SENTINEL_HELLO: &str = "sentinel.c: sentinelProcessHelloMessage";
 pub const SENTINEL_INFO: &str = "sentinel.c: sentinelRefreshInstanceInfo";
@@ -66,7 +66,7 @@ pub const RULES: [&str; 44] = [
     ADDRESS,
     CONNECT,
     COLLISION,
-    ALONE,
+    BUMP_EPOCH,
     VERIFY,
     MIGRATE,
     SLOTS,
@@ -76,7 +76,7 @@ pub const RULES: [&str; 44] = [
     VOTE,
     MANUAL,
     MANUAL_TIMEOUT,
-    HINDRANCE,
+    CANT_FAILOVER,
     MIGRATION,
     REPLACE,
     ROUTE,
@@ -87,7 +87,7 @@ pub const RULES: [&str; 44] = [
     SYNC,
     RESYNC,
     REPLICATION_CRON,
-    OWN_ROLE,
+    REPLICAOF,
     SENTINEL_COMMAND,
     SENTINEL_HELLO,
     SENTINEL_INFO,

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::english;
 
 /// A table of `(key, template)` pairs, sorted by key.
-pub type Words = &'static [(&'static str, &'static str)];
+pub type TemplateTable = &'static [(&'static str, &'static str)];
 
 /// A language-independent message: a template key and its fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,7 +44,7 @@ impl Sentence {
 }
 
 /// Formats milliseconds for display: `640 ms`, `2.1 s`.
-pub fn spoken_ms(millis: u64) -> String {
+pub fn format_ms(millis: u64) -> String {
     match millis {
         0..1_000 => format!("{millis} ms"),
         _ => format!("{}.{} s", millis / 1_000, millis % 1_000 / 100),

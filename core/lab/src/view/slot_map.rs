@@ -6,15 +6,15 @@ use hashslot_sim::World;
 use hashslot_sim::actor::Server;
 use serde::{Deserialize, Serialize};
 
-use super::stage::{Arc, Ports, Stage, Truth, truth};
+use super::stage::{Ports, ProcessStatus, SlotArc, Stage, process_status};
 
 /// The ownership of all slots, overall and in each node's view.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SlotMap {
     /// The slot ranges and their owners, as on the stage.
-    pub ring: Vec<Arc>,
+    pub ring: Vec<SlotArc>,
     /// The port of each node whose own slot map differs from `ring`, with the ranges that differ.
-    pub otherwise: Vec<(u16, Vec<Arc>)>,
+    pub otherwise: Vec<(u16, Vec<SlotArc>)>,
     /// The slots in which the owner has keys, with the key count.
     pub keys: Vec<(Slot, u64)>,
     /// The migrating and importing slots, as the node's port, the slot, and its state with the
@@ -25,9 +25,9 @@ pub struct SlotMap {
 /// Builds the slot map for `stage`.
 pub fn slot_map(world: &World, stage: &Stage) -> SlotMap {
     let ports = Ports::of(world);
-    let mut otherwise: Vec<(u16, Vec<Arc>)> = world
+    let mut otherwise: Vec<(u16, Vec<SlotArc>)> = world
         .servers()
-        .filter(|(_, _, server)| truth(server) != Truth::Gone)
+        .filter(|(_, _, server)| process_status(server) != ProcessStatus::Gone)
         .map(|(_, port, server)| (port.number(), differing(server, &stage.ring, &ports)))
         .filter(|(_, runs)| !runs.is_empty())
         .collect();
@@ -42,7 +42,8 @@ pub fn slot_map(world: &World, stage: &Stage) -> SlotMap {
 
 /// Returns the migrating and importing slots of all nodes whose process exists.
 fn open_slots(world: &World, ports: &Ports) -> Vec<(u16, Slot, Open<Option<u16>>)> {
-    let alive = world.servers().filter(|(_, _, server)| truth(server) != Truth::Gone);
+    let alive =
+        world.servers().filter(|(_, _, server)| process_status(server) != ProcessStatus::Gone);
     let mut open: Vec<_> = alive
         .flat_map(|(_, port, server)| {
             let named = |open: Open<NodeId>| open.map(|id| ports.get(id));
@@ -61,14 +62,14 @@ fn keys_of(server: &Server, port: u16, stage: &Stage) -> Vec<(Slot, u64)> {
 }
 
 /// Returns the port of the owner of `slot` in `ring`, if it has one.
-pub fn owner_in(ring: &[Arc], slot: Slot) -> Option<u16> {
+pub fn owner_in(ring: &[SlotArc], slot: Slot) -> Option<u16> {
     let run = ring.partition_point(|arc| arc.slots.last < slot);
     ring.get(run).and_then(|arc| arc.owner)
 }
 
 /// Returns the ranges for which a node's slot map differs from `ring`.
-fn differing(server: &Server, ring: &[Arc], ports: &Ports) -> Vec<Arc> {
-    let mut runs: Vec<Arc> = Vec::new();
+fn differing(server: &Server, ring: &[SlotArc], ports: &Ports) -> Vec<SlotArc> {
+    let mut runs: Vec<SlotArc> = Vec::new();
     for arc in ring {
         for number in arc.slots.first.number()..=arc.slots.last.number() {
             let Some(slot) = Slot::new(u64::from(number)) else { continue };
@@ -80,7 +81,7 @@ fn differing(server: &Server, ring: &[Arc], ports: &Ports) -> Vec<Arc> {
                 Some(run) if run.owner == owner && run.slots.last.number() + 1 == number => {
                     run.slots.last = slot;
                 }
-                _ => runs.push(Arc { slots: SlotRange { first: slot, last: slot }, owner }),
+                _ => runs.push(SlotArc { slots: SlotRange { first: slot, last: slot }, owner }),
             }
         }
     }

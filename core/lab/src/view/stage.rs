@@ -4,8 +4,8 @@
 //! others. The two are kept separate, so that a node is never shown as failed merely because it was
 //! killed.
 
-use hashslot_base::{ActorId, NodeId, SlotRange, Span};
-use hashslot_node::{Belief, Health, Opinion, Role, Switch};
+use hashslot_base::{ActorId, NodeId, SimDuration, SlotRange};
+use hashslot_node::{Health, Opinion, PeerView, Role, Switch};
 use hashslot_sim::World;
 use hashslot_sim::actor::{Process, Server};
 use hashslot_sim::network::paths::PathFault;
@@ -21,13 +21,13 @@ pub struct Stage {
     /// view.
     pub seen_by: Option<u16>,
     /// The time since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The configured `cluster-node-timeout`, in milliseconds.
     pub node_timeout_ms: u64,
     /// The nodes, sorted by port.
     pub nodes: Vec<NodeOnStage>,
     /// The slot ranges and their owners; empty if cluster mode is disabled.
-    pub ring: Vec<Arc>,
+    pub ring: Vec<SlotArc>,
     /// The network faults between nodes. The user injects them, so they are the same in every view.
     pub faults: Vec<Fault>,
 }
@@ -42,14 +42,14 @@ pub struct Fault {
     /// Whether the path is partitioned.
     pub is_cut: bool,
     /// The path's latency, if it was slowed.
-    pub latency: Option<Span>,
+    pub latency: Option<SimDuration>,
     /// The message types that are dropped, as named in `$ drop`.
     pub drops: Vec<String>,
 }
 
 /// The actual state of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Truth {
+pub enum ProcessStatus {
     /// The process is running.
     Running,
     /// The process is paused, or blocked by a slow command.
@@ -64,7 +64,7 @@ pub struct NodeOnStage {
     /// The node's port.
     pub port: u16,
     /// The state of the node's process.
-    pub truth: Truth,
+    pub truth: ProcessStatus,
     /// The role in the node's own view; the last one if the process is gone.
     pub role: RoleOnStage,
     /// The cluster state (ok or fail) in the node's view.
@@ -112,7 +112,7 @@ pub struct OpinionOnStage {
 
 /// A contiguous range of slots with the same owner.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Arc {
+pub struct SlotArc {
     /// The range of slots.
     pub slots: SlotRange,
     /// The port of the node that claims the slots with the greatest config epoch; `None` if they
@@ -154,7 +154,7 @@ pub fn stage_seen_by(world: &World, port: Port) -> Option<Stage> {
         let is_self = belief.port == port.number();
         NodeOnStage {
             port: belief.port,
-            truth: if is_self { truth(viewer) } else { Truth::Running },
+            truth: if is_self { process_status(viewer) } else { ProcessStatus::Running },
             role: belief.opinion.role,
             health: viewer.node.health(),
             config_epoch: belief.opinion.config_epoch,
@@ -224,7 +224,7 @@ fn on_stage(world: &World, port: u16, server: &Server, ports: &Ports) -> NodeOnS
     let role = ports.role(node.role());
     NodeOnStage {
         port,
-        truth: truth(server),
+        truth: process_status(server),
         role,
         health: node.health(),
         config_epoch: node.config_epoch(),
@@ -236,11 +236,11 @@ fn on_stage(world: &World, port: u16, server: &Server, ports: &Ports) -> NodeOnS
     }
 }
 
-pub(super) fn truth(server: &Server) -> Truth {
+pub(super) fn process_status(server: &Server) -> ProcessStatus {
     match server.process {
-        Process::Running => Truth::Running,
-        Process::Paused { .. } | Process::Busy(_) => Truth::Paused,
-        Process::Ended => Truth::Gone,
+        Process::Running => ProcessStatus::Running,
+        Process::Paused { .. } | Process::Busy(_) => ProcessStatus::Paused,
+        Process::Ended => ProcessStatus::Gone,
     }
 }
 
@@ -250,7 +250,7 @@ fn opinions_of(world: &World, id: NodeId, ports: &Ports) -> Vec<OpinionOnStage> 
     });
     let mut opinions: Vec<OpinionOnStage> = others
         .filter_map(|(_, port, server)| {
-            let belief = server.node.belief_about(id)?;
+            let belief = server.node.peer_view(id)?;
             let clock_ms = server.clock(world.setup().epoch, world.now()).millis();
             Some(opinion(port.number(), &belief, clock_ms, ports))
         })
@@ -261,7 +261,7 @@ fn opinions_of(world: &World, id: NodeId, ports: &Ports) -> Vec<OpinionOnStage> 
 
 pub(super) fn opinion(
     by: u16,
-    belief: &Belief<'_>,
+    belief: &PeerView<'_>,
     clock_ms: u64,
     ports: &Ports,
 ) -> OpinionOnStage {
@@ -276,7 +276,7 @@ pub(super) fn opinion(
 
 /// Assigns each slot to the claimant with the greatest config epoch and merges the result into
 /// ranges. Unclaimed ranges have no owner.
-fn ring(world: &World, nodes: &[NodeOnStage]) -> Vec<Arc> {
+fn ring(world: &World, nodes: &[NodeOnStage]) -> Vec<SlotArc> {
     use hashslot_base::{SLOT_COUNT, Slot};
     if world.setup().config.cluster_enabled == Switch::No {
         return Vec::new();
@@ -291,12 +291,12 @@ fn ring(world: &World, nodes: &[NodeOnStage]) -> Vec<Arc> {
             }
         }
     }
-    let mut arcs: Vec<Arc> = Vec::new();
+    let mut arcs: Vec<SlotArc> = Vec::new();
     for (slot, owner) in Slot::all().zip(owners) {
         let owner = owner.map(|(_, port)| port);
         match arcs.last_mut() {
             Some(arc) if arc.owner == owner => arc.slots.last = slot,
-            _ => arcs.push(Arc { slots: SlotRange { first: slot, last: slot }, owner }),
+            _ => arcs.push(SlotArc { slots: SlotRange { first: slot, last: slot }, owner }),
         }
     }
     arcs

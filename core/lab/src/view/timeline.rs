@@ -6,11 +6,11 @@
 
 use std::mem::Discriminant;
 
-use hashslot_base::{EventId, Span, Time};
+use hashslot_base::{EventId, SimDuration, Time};
 use hashslot_node::{Fact, Reassignment, Signal};
 use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::client::ClientNote;
-use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
 use hashslot_sim::step::Step;
 use hashslot_sim::trace::Trace;
 use hashslot_store::Flags;
@@ -34,13 +34,13 @@ pub enum Filter {
 
 /// An event, described for display.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Told {
+pub struct EventDescription {
     /// The event's id.
     pub event: EventId,
     /// The event's position in the trace.
     pub position: usize,
     /// The time since the cluster was formed.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     /// The name of the actor to which the event belongs.
     pub node: String,
     /// The language-independent description.
@@ -50,12 +50,12 @@ pub struct Told {
     /// The sender of the message that caused the event, if any.
     pub from: Option<String>,
     /// The kind of milestone that the event is, if any.
-    pub moment: Option<Moment>,
+    pub moment: Option<Milestone>,
 }
 
 /// A kind of milestone that is marked on the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Moment {
+pub enum Milestone {
     /// A user step that injects a fault or changes the cluster.
     Step,
     /// A node flagged a peer as PFAIL.
@@ -90,109 +90,109 @@ pub enum Moment {
     Odown,
 }
 
-impl Moment {
+impl Milestone {
     /// Every kind of milestone.
-    pub const ALL: [Moment; 16] = [
-        Moment::Step,
-        Moment::Pfail,
-        Moment::Fail,
-        Moment::Down,
-        Moment::Up,
-        Moment::Scheduled,
-        Moment::Handover,
-        Moment::Election,
-        Moment::Refused,
-        Moment::Won,
-        Moment::Lost,
-        Moment::TwoMasters,
-        Moment::Stale,
-        Moment::LockedTwice,
-        Moment::Sdown,
-        Moment::Odown,
+    pub const ALL: [Milestone; 16] = [
+        Milestone::Step,
+        Milestone::Pfail,
+        Milestone::Fail,
+        Milestone::Down,
+        Milestone::Up,
+        Milestone::Scheduled,
+        Milestone::Handover,
+        Milestone::Election,
+        Milestone::Refused,
+        Milestone::Won,
+        Milestone::Lost,
+        Milestone::TwoMasters,
+        Milestone::Stale,
+        Milestone::LockedTwice,
+        Milestone::Sdown,
+        Milestone::Odown,
     ];
 
     /// A one-letter mark, for terminals.
     pub const fn letter(self) -> &'static str {
         match self {
-            Moment::Step => "K",
-            Moment::Pfail | Moment::Sdown => "?",
-            Moment::Fail => "F",
-            Moment::Odown => "O",
-            Moment::Down => "D",
-            Moment::Up => "U",
-            Moment::Scheduled => "W",
-            Moment::Handover => "H",
-            Moment::Election => "E",
-            Moment::Refused => "R",
-            Moment::Won => "M",
-            Moment::Lost => "L",
-            Moment::TwoMasters => "2",
-            Moment::Stale => "S",
-            Moment::LockedTwice => "T",
+            Milestone::Step => "K",
+            Milestone::Pfail | Milestone::Sdown => "?",
+            Milestone::Fail => "F",
+            Milestone::Odown => "O",
+            Milestone::Down => "D",
+            Milestone::Up => "U",
+            Milestone::Scheduled => "W",
+            Milestone::Handover => "H",
+            Milestone::Election => "E",
+            Milestone::Refused => "R",
+            Milestone::Won => "M",
+            Milestone::Lost => "L",
+            Milestone::TwoMasters => "2",
+            Milestone::Stale => "S",
+            Milestone::LockedTwice => "T",
         }
     }
 
     /// The label shown on the timeline.
     pub const fn label(self) -> &'static str {
         match self {
-            Moment::Step => "step",
-            Moment::Pfail => "PFAIL",
-            Moment::Fail => "FAIL",
-            Moment::Sdown => "SDOWN",
-            Moment::Odown => "ODOWN",
-            Moment::Down => "cluster down",
-            Moment::Up => "cluster up",
-            Moment::Scheduled => "delay",
-            Moment::Handover => "handover",
-            Moment::Election => "election",
-            Moment::Refused => "no vote",
-            Moment::Won => "new master",
-            Moment::Lost => "write lost",
-            Moment::TwoMasters => "two masters",
-            Moment::Stale => "stale read",
-            Moment::LockedTwice => "lock held twice",
+            Milestone::Step => "step",
+            Milestone::Pfail => "PFAIL",
+            Milestone::Fail => "FAIL",
+            Milestone::Sdown => "SDOWN",
+            Milestone::Odown => "ODOWN",
+            Milestone::Down => "cluster down",
+            Milestone::Up => "cluster up",
+            Milestone::Scheduled => "delay",
+            Milestone::Handover => "handover",
+            Milestone::Election => "election",
+            Milestone::Refused => "no vote",
+            Milestone::Won => "new master",
+            Milestone::Lost => "write lost",
+            Milestone::TwoMasters => "two masters",
+            Milestone::Stale => "stale read",
+            Milestone::LockedTwice => "lock held twice",
         }
     }
 
     /// Whether playback stops at this milestone. User steps and scheduled elections are only
     /// marked.
     pub const fn is_stop(self) -> bool {
-        !matches!(self, Moment::Step | Moment::Scheduled)
+        !matches!(self, Milestone::Step | Milestone::Scheduled)
     }
 
-    fn of(event: &Event) -> Option<Moment> {
+    fn of(event: &Event) -> Option<Milestone> {
         match &event.kind {
-            EventKind::Step(step) => is_fault(step).then_some(Moment::Step),
+            EventKind::Step(step) => is_fault(step).then_some(Milestone::Step),
             EventKind::Hazard(hazard) => Some(match **hazard {
-                Hazard::WriteLost { .. } => Moment::Lost,
-                Hazard::TwoMasters { .. } => Moment::TwoMasters,
-                Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => Moment::Stale,
-                Hazard::LockHeldTwice { .. } => Moment::LockedTwice,
+                Hazard::WriteLost { .. } => Milestone::Lost,
+                Hazard::TwoMasters { .. } => Milestone::TwoMasters,
+                Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => Milestone::Stale,
+                Hazard::LockHeldTwice { .. } => Milestone::LockedTwice,
             }),
-            EventKind::Fact(fact) => Moment::of_fact(fact),
+            EventKind::Fact(fact) => Milestone::of_fact(fact),
             _ => None,
         }
     }
 
-    fn of_fact(fact: &Fact) -> Option<Moment> {
+    fn of_fact(fact: &Fact) -> Option<Milestone> {
         use hashslot_node::Health;
         match fact {
-            Fact::PfailSet { .. } => Some(Moment::Pfail),
-            Fact::FailSet { .. } => Some(Moment::Fail),
-            Fact::StateChanged { to: Health::Fail, .. } => Some(Moment::Down),
-            Fact::StateChanged { to: Health::Ok, .. } => Some(Moment::Up),
-            Fact::ElectionScheduled { delay_ms: 1.., .. } => Some(Moment::Scheduled),
-            Fact::HandoverBegun { .. } => Some(Moment::Handover),
-            Fact::ElectionStarted { .. } => Some(Moment::Election),
-            Fact::VoteRefused { .. } | Fact::ElectionExpired { .. } => Some(Moment::Refused),
+            Fact::PfailSet { .. } => Some(Milestone::Pfail),
+            Fact::FailSet { .. } => Some(Milestone::Fail),
+            Fact::StateChanged { to: Health::Fail, .. } => Some(Milestone::Down),
+            Fact::StateChanged { to: Health::Ok, .. } => Some(Milestone::Up),
+            Fact::ElectionScheduled { delay_ms: 1.., .. } => Some(Milestone::Scheduled),
+            Fact::HandoverBegun { .. } => Some(Milestone::Handover),
+            Fact::ElectionStarted { .. } => Some(Milestone::Election),
+            Fact::VoteRefused { .. } | Fact::ElectionExpired { .. } => Some(Milestone::Refused),
             Fact::BecameMaster { .. } | Fact::Reassigned { how: Reassignment::Leads, .. } => {
-                Some(Moment::Won)
+                Some(Milestone::Won)
             }
             _ => match fact.alert()?.signal {
-                Signal::Sdown => Some(Moment::Sdown),
-                Signal::Odown => Some(Moment::Odown),
-                Signal::Try => Some(Moment::Election),
-                Signal::NotElected => Some(Moment::Refused),
+                Signal::Sdown => Some(Milestone::Sdown),
+                Signal::Odown => Some(Milestone::Odown),
+                Signal::Try => Some(Milestone::Election),
+                Signal::NotElected => Some(Milestone::Refused),
                 _ => None,
             },
         }
@@ -211,11 +211,11 @@ pub(crate) fn is_fault(step: &Step) -> bool {
 }
 
 /// Whether `event` is displayed to the user at all.
-pub fn is_news(event: &Event) -> bool {
+pub fn is_notable(event: &Event) -> bool {
     match &event.kind {
         EventKind::Step(step) => !matches!(**step, Step::Run(_) | Step::RunUntil { .. }),
         EventKind::Refused(_) | EventKind::Hazard(_) => true,
-        EventKind::Life(life) => !matches!(life, Life::Started),
+        EventKind::Life(life) => !matches!(life, Lifecycle::Started),
         EventKind::Fact(fact) => {
             !matches!(
                 **fact,
@@ -241,15 +241,15 @@ pub fn is_news(event: &Event) -> bool {
 
 /// An incremental index of a trace's milestones and story events.
 #[derive(Clone, Debug, Default)]
-pub struct Moments {
-    found: Vec<(usize, Moment)>,
+pub struct Milestones {
+    found: Vec<(usize, Milestone)>,
     /// The number of milestones dropped when the trace was trimmed.
-    forgotten: usize,
+    trimmed: usize,
     /// The milestone kinds seen since the last fault; for a hazard, also how it occurred.
-    seen: Vec<(Moment, &'static str)>,
+    seen: Vec<(Milestone, &'static str)>,
     story: Vec<usize>,
     /// The fact kinds seen since the last fault.
-    told: Vec<(Discriminant<Fact>, Option<Signal>)>,
+    seen_facts: Vec<(Discriminant<Fact>, Option<Signal>)>,
     /// The positions of the steps that send a command.
     commands: Vec<usize>,
     journal: Journal,
@@ -257,41 +257,41 @@ pub struct Moments {
     read: usize,
 }
 
-impl Moments {
+impl Milestones {
     /// Indexes the events added to `trace` since the last call, and drops those trimmed from it.
     pub fn read(&mut self, trace: &Trace) {
         let start = trace.start();
         let forgotten = self.found.partition_point(|&(at, _)| at < start);
         self.found.drain(..forgotten);
-        self.forgotten += forgotten;
+        self.trimmed += forgotten;
         self.story.drain(..self.story.partition_point(|&at| at < start));
         self.commands.drain(..self.commands.partition_point(|&at| at < start));
         self.journal.trim(start);
         for position in self.read.max(trace.start())..trace.len() {
             if let Some(event) = trace.get(position) {
-                self.take(position, event);
+                self.index_event(position, event);
             }
         }
         self.read = trace.len();
     }
 
-    fn take(&mut self, position: usize, event: &Event) {
+    fn index_event(&mut self, position: usize, event: &Event) {
         self.journal.add(position, event);
         if matches!(&event.kind, EventKind::Step(step) if matches!(**step, Step::Command { .. })) {
             self.commands.push(position);
         }
-        let moment = Moment::of(event);
-        if moment == Some(Moment::Step) {
+        let moment = Milestone::of(event);
+        if moment == Some(Milestone::Step) {
             self.seen.clear();
-            self.told.clear();
+            self.seen_facts.clear();
         }
-        let way = if let EventKind::Hazard(hazard) = &event.kind { hazard.way() } else { "" };
+        let way = if let EventKind::Hazard(hazard) = &event.kind { hazard.category() } else { "" };
         let moment = moment.filter(|&moment| !self.seen.contains(&(moment, way)));
         if let Some(moment) = moment {
             self.seen.push((moment, way));
             self.found.push((position, moment));
         }
-        if is_news(event) && (self.is_new(event) || moment.is_some()) {
+        if is_notable(event) && (self.is_new(event) || moment.is_some()) {
             self.story.push(position);
         }
     }
@@ -302,11 +302,11 @@ impl Moments {
         let EventKind::Fact(fact) = &event.kind else { return true };
         let signal = fact.alert().map(|alert| alert.signal);
         let kind = (std::mem::discriminant(&**fact), signal);
-        let is_told = self.told.contains(&kind);
-        if !is_told {
-            self.told.push(kind);
+        let is_seen = self.seen_facts.contains(&kind);
+        if !is_seen {
+            self.seen_facts.push(kind);
         }
-        !is_told
+        !is_seen
             || signal == Some(Signal::Vote)
             || matches!(
                 **fact,
@@ -315,13 +315,13 @@ impl Moments {
     }
 
     /// The milestones with their trace positions, oldest first; at most one per kind per fault.
-    pub fn all(&self) -> &[(usize, Moment)] {
+    pub fn all(&self) -> &[(usize, Milestone)] {
         &self.found
     }
 
     /// The total number of milestones, including those trimmed from the trace.
     pub fn count(&self) -> usize {
-        self.forgotten + self.found.len()
+        self.trimmed + self.found.len()
     }
 
     /// The positions of the steps that send a command, oldest first.
@@ -345,23 +345,28 @@ impl Moments {
 }
 
 /// Describes the event at `position`; `None` if it is not in the trace.
-pub fn tell(trace: &Trace, position: usize, origin: Time, names: &Names) -> Option<Told> {
+pub fn describe_event(
+    trace: &Trace,
+    position: usize,
+    origin: Time,
+    names: &Names,
+) -> Option<EventDescription> {
     let event = trace.get(position)?;
     let sentence = events::sentence_of(event, names);
-    Some(Told {
+    Some(EventDescription {
         event: event.id,
         position,
         elapsed: event.at.since(origin),
         node: names.actor(event.id.owner).to_owned(),
         text: sentence.english(),
         sentence,
-        from: brought_by(trace, event).map(|actor| names.actor(actor).to_owned()),
-        moment: Moment::of(event),
+        from: sender_of(trace, event).map(|actor| names.actor(actor).to_owned()),
+        moment: Milestone::of(event),
     })
 }
 
 /// Returns the sender of the message that caused `event`.
-fn brought_by(trace: &Trace, event: &Event) -> Option<hashslot_base::ActorId> {
+fn sender_of(trace: &Trace, event: &Event) -> Option<hashslot_base::ActorId> {
     match &trace.find(event.cause?)?.kind {
         EventKind::Received { from, .. } => *from,
         _ => None,

@@ -3,6 +3,9 @@
 //! The prompts of the CLI and the web app use the same tables as the parsers, so they only offer
 //! what can be parsed.
 
+#[doc(hidden)]
+pub use crate::compat::beginning;
+
 use hashslot_node::Config;
 use hashslot_sim::condition::FORMS;
 use hashslot_sim::step::{MESSAGE_KINDS, VERBS, Verb};
@@ -15,7 +18,7 @@ pub fn verb(name: &str) -> Option<&'static Verb> {
 /// Returns the uppercase completions after the words `before`: command names, or a command's
 /// subcommands.
 pub fn command_words(before: &[&str]) -> Vec<String> {
-    let names = hashslot_node::specs_ever().map(|spec| spec.name);
+    let names = hashslot_node::all_specs().map(|spec| spec.name);
     let capitals = str::to_ascii_uppercase;
     let mut found: Vec<String> = match before {
         [] => names.filter_map(|name| name.split('|').next()).map(capitals).collect(),
@@ -60,7 +63,7 @@ fn literals(usage: &str) -> Vec<String> {
 }
 
 /// Returns the words in `all` that start with `typed`, ignoring case.
-pub fn beginning<'a>(all: &'a [String], typed: &'a str) -> impl Iterator<Item = &'a String> {
+pub fn with_prefix<'a>(all: &'a [String], typed: &'a str) -> impl Iterator<Item = &'a String> {
     all.iter().filter(move |word| {
         word.get(..typed.len()).is_some_and(|begin| begin.eq_ignore_ascii_case(typed))
     })
@@ -69,7 +72,7 @@ pub fn beginning<'a>(all: &'a [String], typed: &'a str) -> impl Iterator<Item = 
 /// Returns the argument syntax of the command whose full name is `words`.
 pub fn command_usage(words: &[&str]) -> Option<&'static str> {
     let name = words.join("|").to_ascii_lowercase();
-    hashslot_node::specs_ever().find(|spec| spec.name == name).map(|spec| spec.usage)
+    hashslot_node::all_specs().find(|spec| spec.name == name).map(|spec| spec.usage)
 }
 
 /// Returns the argument syntax of the verb `name`.
@@ -96,7 +99,7 @@ pub fn verb_help(name: &str) -> Option<Vec<String>> {
 /// Returns the help lines for a Redis command or subcommand; `None` if there is no such command.
 pub fn command_help(name: &str) -> Option<Vec<String>> {
     let wanted = name.to_ascii_lowercase().replace(' ', "|");
-    let spec = hashslot_node::specs_ever().find(|spec| spec.name == wanted)?;
+    let spec = hashslot_node::all_specs().find(|spec| spec.name == wanted)?;
     let usage = format!("{} {}", name.to_ascii_uppercase(), spec.usage);
     // Redis has no release 9, so commands added in 9.x are Valkey's.
     let program = if spec.since.starts_with("9.") { "Valkey" } else { "Redis" };
@@ -117,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn words_come_from_the_rows_that_are_read() {
+    fn completions_come_from_the_parser_tables() {
         assert!(command_words(&[]).contains(&"CLUSTER".to_owned()));
         assert!(command_words(&["cluster"]).contains(&"NODES".to_owned()));
         let after = |name| verb_words(verb(name).unwrap(), &[7000]);
@@ -129,9 +132,9 @@ mod tests {
     #[test]
     fn what_was_typed_is_completed_in_any_case() {
         let words = command_words(&[]);
-        let found: Vec<&String> = beginning(&words, "get").collect();
+        let found: Vec<&String> = with_prefix(&words, "get").collect();
         assert_eq!(found, ["GET", "GETEX", "GETBIT", "GETDEL", "GETSET", "GETRANGE"]);
-        assert_eq!(beginning(&words, "\u{e4}").count(), 0);
+        assert_eq!(with_prefix(&words, "\u{e4}").count(), 0);
     }
 
     #[test]

@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 
 use super::names::Names;
 use super::own_writes::{OwnWrite, own_writes};
-use super::preview::{Nature, glimpse, nature};
+use super::preview::{KeyInfo, key_info, preview};
 use super::slot_map::owner_in;
-use super::stage::{RoleOnStage, Stage, Truth};
-use super::timeline::{Told, tell};
+use super::stage::{ProcessStatus, RoleOnStage, Stage};
+use super::timeline::{EventDescription, describe_event};
 
 /// The state of writes, replication and keys at one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -23,37 +23,37 @@ pub struct Writes {
     /// The number of acknowledged workload writes.
     pub acknowledged: u64,
     /// The most recent lost-write events up to the displayed one, newest last.
-    pub lost: Vec<Told>,
+    pub lost: Vec<EventDescription>,
     /// The writes of the user's own clients, newest last.
     pub own: Vec<OwnWrite>,
     /// The replication stream of each master.
-    pub streams: Vec<Stream>,
+    pub streams: Vec<ReplStream>,
     /// At most [`KEYS_MAX`] keys, sorted by name.
-    pub keys: Vec<Copies>,
+    pub keys: Vec<KeyCopies>,
     /// The total number of distinct keys on all nodes.
     pub key_count: u64,
 }
 
 /// A master's replication stream and the progress of its replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stream {
+pub struct ReplStream {
     /// The master's port.
     pub master: u16,
     /// The state of the master's process.
-    pub truth: Truth,
+    pub truth: ProcessStatus,
     /// The master's replication offset, in bytes.
     pub offset: u64,
     /// The master's replicas.
-    pub replicas: Vec<Follower>,
+    pub replicas: Vec<ReplicaProgress>,
 }
 
 /// A replica's progress in its master's replication stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Follower {
+pub struct ReplicaProgress {
     /// The replica's port.
     pub port: u16,
     /// The state of the replica's process.
-    pub truth: Truth,
+    pub truth: ProcessStatus,
     /// The replica's replication offset, in bytes.
     pub offset: u64,
     /// Whether the link to the master is up.
@@ -62,7 +62,7 @@ pub struct Follower {
 
 /// The copies of one key across nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Copies {
+pub struct KeyCopies {
     /// The key's name, quoted if necessary.
     pub key: String,
     /// The key's hash slot.
@@ -70,7 +70,7 @@ pub struct Copies {
     /// The port of the slot's owner, if it has one.
     pub owner: Option<u16>,
     /// The key's metadata on the owner, or else on the first node that has the key.
-    pub nature: Option<Nature>,
+    pub nature: Option<KeyInfo>,
     /// The port of each node that has the key, with a preview of its value. A dead node shows its
     /// last value.
     pub held: Vec<(u16, String)>,
@@ -90,10 +90,10 @@ pub fn writes(world: &World, trace: &Trace, stage: &Stage, position: usize) -> W
         })
     };
     let past = (trace.start()..trace.len().min(position + 1)).rev();
-    let mut lost: Vec<Told> = past
+    let mut lost: Vec<EventDescription> = past
         .filter(is_loss)
         .take(LOST_MAX)
-        .filter_map(|at| tell(trace, at, world.origin(), &names))
+        .filter_map(|at| describe_event(trace, at, world.origin(), &names))
         .collect();
     lost.reverse();
     let (keys, key_count) = copies(world, stage);
@@ -108,19 +108,19 @@ pub fn writes(world: &World, trace: &Trace, stage: &Stage, position: usize) -> W
     }
 }
 
-fn streams(world: &World, stage: &Stage) -> Vec<Stream> {
+fn streams(world: &World, stage: &Stage) -> Vec<ReplStream> {
     let masters = stage.nodes.iter().filter(|node| node.role == RoleOnStage::Master);
     let stream = |master: &super::NodeOnStage| {
         let replicas = stage.nodes.iter().filter(
             |node| matches!(node.role, RoleOnStage::Replica { of: Some(of) } if of == master.port),
         );
-        let follower = |node: &super::NodeOnStage| Follower {
+        let follower = |node: &super::NodeOnStage| ReplicaProgress {
             port: node.port,
             truth: node.truth,
             offset: node.offset,
             is_linked: is_linked(world, node.port),
         };
-        Stream {
+        ReplStream {
             master: master.port,
             truth: master.truth,
             offset: master.offset,
@@ -136,7 +136,7 @@ fn is_linked(world: &World, port: u16) -> bool {
 }
 
 /// Returns the copies of the first [`KEYS_MAX`] keys, and the total number of keys.
-fn copies(world: &World, stage: &Stage) -> (Vec<Copies>, u64) {
+fn copies(world: &World, stage: &Stage) -> (Vec<KeyCopies>, u64) {
     let mut names: Vec<bytes::Bytes> = world
         .servers()
         .flat_map(|(_, _, server)| server.node.keyspace().names().cloned())
@@ -149,7 +149,7 @@ fn copies(world: &World, stage: &Stage) -> (Vec<Copies>, u64) {
         let mut held: Vec<(u16, String)> = world
             .servers()
             .filter_map(|(_, port, server)| {
-                Some((port.number(), glimpse(server.node.keyspace(), name)?))
+                Some((port.number(), preview(server.node.keyspace(), name)?))
             })
             .collect();
         held.sort();
@@ -158,10 +158,10 @@ fn copies(world: &World, stage: &Stage) -> (Vec<Copies>, u64) {
         let of_port = |port: u16| {
             let mut servers = world.servers().filter(|(_, known, _)| known.number() == port);
             let (.., server) = servers.next()?;
-            nature(server.node.keyspace(), name, server.clock(world.epoch(), world.now()))
+            key_info(server.node.keyspace(), name, server.clock(world.epoch(), world.now()))
         };
         let nature = has_it.and_then(|(port, _)| of_port(*port));
-        Copies { key: quote_arg(name), slot, owner, nature, held }
+        KeyCopies { key: quote_arg(name), slot, owner, nature, held }
     };
     (names.iter().take(KEYS_MAX).map(of_key).collect(), key_count)
 }

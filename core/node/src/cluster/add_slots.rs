@@ -15,36 +15,44 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, Slot, SlotSet};
 use hashslot_store::{Reply, Spec};
 
-use super::Member;
-use super::commands::{MemberRow, Replied, parse_slot, spec};
+use super::Cluster;
+use super::commands::{CommandResult, Subcommand, parse_slot, spec};
 use super::peers::MYSELF;
 use crate::io::fact::Fact;
 use crate::server::Server;
 
-pub(super) static ROWS: &[MemberRow] = &[
-    MemberRow {
+pub(super) static SUBCOMMANDS: &[Subcommand] = &[
+    Subcommand {
         spec: spec("cluster|addslots", -3, "slot [slot ...]", "Take slots that nobody owns."),
-        run: |member, _, args, server| member.change_slots(Change::Add, listed(args), server),
+        run: |cluster, _, args, server| {
+            cluster.change_slots(Change::Add, parse_slot_list(args), server)
+        },
     },
-    MemberRow {
-        spec: of_ranges("cluster|addslotsrange", "Take ranges of slots that nobody owns."),
-        run: |member, _, args, server| member.change_slots(Change::Add, ranged(args), server),
+    Subcommand {
+        spec: range_spec("cluster|addslotsrange", "Take ranges of slots that nobody owns."),
+        run: |cluster, _, args, server| {
+            cluster.change_slots(Change::Add, parse_slot_ranges(args), server)
+        },
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|delslots", -3, "slot [slot ...]", "Forget who owns slots."),
-        run: |member, _, args, server| member.change_slots(Change::Delete, listed(args), server),
+        run: |cluster, _, args, server| {
+            cluster.change_slots(Change::Delete, parse_slot_list(args), server)
+        },
     },
-    MemberRow {
-        spec: of_ranges("cluster|delslotsrange", "Forget who owns ranges of slots."),
-        run: |member, _, args, server| member.change_slots(Change::Delete, ranged(args), server),
+    Subcommand {
+        spec: range_spec("cluster|delslotsrange", "Forget who owns ranges of slots."),
+        run: |cluster, _, args, server| {
+            cluster.change_slots(Change::Delete, parse_slot_ranges(args), server)
+        },
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|flushslots", 2, "", "Let go of all slots of this node."),
         run: flush_slots,
     },
 ];
 
-const fn of_ranges(name: &'static str, summary: &'static str) -> Spec {
+const fn range_spec(name: &'static str, summary: &'static str) -> Spec {
     spec(name, -4, "start-slot end-slot [start-slot end-slot ...]", summary).since("7.0.0")
 }
 
@@ -56,24 +64,24 @@ enum Change {
 }
 
 /// Slots that are parsed together and validated before the next batch, or their parse error.
-type Group = Result<Vec<Slot>, Reply>;
+type SlotBatch = Result<Vec<Slot>, Reply>;
 
 /// Parses the arguments of ADDSLOTS or DELSLOTS as a single batch.
-fn listed(args: &[Bytes]) -> Vec<Group> {
+fn parse_slot_list(args: &[Bytes]) -> Vec<SlotBatch> {
     vec![args[2..].iter().map(|arg| parse_slot(arg)).collect()]
 }
 
 /// Parses the arguments of ADDSLOTSRANGE or DELSLOTSRANGE, one batch per range.
-fn ranged(args: &[Bytes]) -> Vec<Group> {
+fn parse_slot_ranges(args: &[Bytes]) -> Vec<SlotBatch> {
     if args.len() % 2 == 1 {
         let name = String::from_utf8_lossy(&args[1]).to_ascii_lowercase();
         let error = format!("ERR wrong number of arguments for 'cluster|{name}' command");
         return vec![Err(Reply::error(error))];
     }
-    args[2..].chunks_exact(2).map(|pair| range(&pair[0], &pair[1])).collect()
+    args[2..].chunks_exact(2).map(|pair| parse_range(&pair[0], &pair[1])).collect()
 }
 
-fn range(first: &Bytes, last: &Bytes) -> Group {
+fn parse_range(first: &Bytes, last: &Bytes) -> SlotBatch {
     let (first, last) = (parse_slot(first)?, parse_slot(last)?);
     if first > last {
         return Err(Reply::error(format!(
@@ -83,19 +91,29 @@ fn range(first: &Bytes, last: &Bytes) -> Group {
     Ok(Slot::all().skip(first.index()).take(last.index() - first.index() + 1).collect())
 }
 
-fn flush_slots(member: &mut Member, _: ConnId, _: &[Bytes], server: &mut Server) -> Replied {
+fn flush_slots(
+    cluster: &mut Cluster,
+    _: ConnId,
+    _: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
     if !server.keyspace().is_empty() {
         return Err(Reply::error("ERR DB must be empty to perform CLUSTER FLUSHSLOTS."));
     }
-    let slots = member.peers.cold(MYSELF).slots().clone();
-    member.slots.free_all_of(&mut member.peers, MYSELF);
-    member.slots_changed(Change::Delete, &slots, server);
+    let slots = cluster.peers.cold(MYSELF).slots().clone();
+    cluster.slots.free_all_of(&mut cluster.peers, MYSELF);
+    cluster.slots_changed(Change::Delete, &slots, server);
     Ok(Reply::ok())
 }
 
-impl Member {
+impl Cluster {
     /// Assigns the slots to this node, or unassigns them; all or none.
-    fn change_slots(&mut self, change: Change, groups: Vec<Group>, server: &mut Server) -> Replied {
+    fn change_slots(
+        &mut self,
+        change: Change,
+        groups: Vec<SlotBatch>,
+        server: &mut Server,
+    ) -> CommandResult {
         let named = self.check_slots(change, groups)?;
         for slot in named.iter() {
             self.open.importing.remove(&slot);
@@ -109,7 +127,7 @@ impl Member {
     }
 
     /// Validates all slots and returns them as a set (`checkSlotAssignmentsOrReply`).
-    fn check_slots(&self, change: Change, groups: Vec<Group>) -> Result<SlotSet, Reply> {
+    fn check_slots(&self, change: Change, groups: Vec<SlotBatch>) -> Result<SlotSet, Reply> {
         let mut named = SlotSet::default();
         for group in groups {
             for slot in group? {

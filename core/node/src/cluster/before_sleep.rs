@@ -8,7 +8,7 @@
 //! with the next message or cron run. Then (`server.c: beforeSleep`) unblocked clients are served,
 //! replicas are sent GETACK if a client waits for them, and pending replies are written.
 
-use super::Member;
+use super::Cluster;
 use crate::io::Effect;
 use crate::server::Server;
 
@@ -16,21 +16,21 @@ use crate::server::Server;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Todo {
     /// Whether the loaded keys have been checked against the slot configuration.
-    pub(super) verified: bool,
+    pub(super) config_verified: bool,
     pub(super) manual_failover: bool,
     /// The configuration changed, so the announced address and hostname must be reapplied.
     pub(super) own_address: bool,
     pub(super) election: bool,
     pub(super) update_state: bool,
     /// A change must be broadcast in a PONG at once.
-    pub(super) tell_everybody: bool,
+    pub(super) broadcast: bool,
     pub(super) save: bool,
 }
 
 impl Todo {
     /// Whether no work is pending.
     pub(super) fn is_empty(&self) -> bool {
-        *self == Todo { verified: true, ..Todo::default() }
+        *self == Todo { config_verified: true, ..Todo::default() }
     }
 
     /// Requests a state update and a save of nodes.conf.
@@ -39,7 +39,7 @@ impl Todo {
     }
 }
 
-impl Member {
+impl Cluster {
     /// A copy of the pending work flags, for detecting changes.
     pub fn todo(&self) -> Todo {
         self.todo
@@ -48,30 +48,30 @@ impl Member {
     /// Performs the deferred work (`clusterBeforeSleep`).
     pub fn before_sleep(&mut self, server: &mut Server) {
         if std::mem::take(&mut self.todo.own_address) {
-            self.update_own_address(server);
+            self.update_myself_address(server);
         }
         if std::mem::take(&mut self.todo.manual_failover) {
-            self.see_to_manual_failover(server);
+            self.handle_manual_failover(server);
             self.todo.election = true;
         }
         if std::mem::take(&mut self.todo.election) {
-            self.handle_election(server);
+            self.handle_replica_failover(server);
         }
         if std::mem::take(&mut self.todo.update_state) {
             self.update_state(server);
         }
-        if self.jobs.are_busy() {
-            self.see_to_jobs(server);
+        if self.slot_migrations.are_busy() {
+            self.poll_slot_migrations(server);
         }
         if self.todo.save {
-            self.save();
+            self.save_config();
         }
-        if std::mem::take(&mut self.todo.tell_everybody) {
+        if std::mem::take(&mut self.todo.broadcast) {
             self.broadcast_pong(server);
         }
         // An election without a delay has flagged itself again. The next loop iteration follows at
         // once if there is data to write.
-        if self.todo.election && server.out().speaks_on_bus() {
+        if self.todo.election && server.out().has_bus_sends() {
             server.out().push(Effect::Again);
         }
     }

@@ -7,9 +7,9 @@
 
 use std::net::Ipv4Addr;
 
-use hashslot_base::{ByConn, ConnId};
+use hashslot_base::{ConnId, ConnMap};
 
-use super::Member;
+use super::Cluster;
 use super::peers::{Flags, PeerIdx};
 use crate::io::fact::Fact;
 use crate::io::{Effect, Packet, Service, bus_message};
@@ -18,14 +18,14 @@ use crate::server::{Refused, Server};
 /// A cluster bus link, outbound or inbound (`clusterLink`).
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Link {
-    ToPeer {
+    Outbound {
         peer: PeerIdx,
         created_ms: u64,
         state: LinkState,
     },
     /// An accepted link. `peer` is `None` until a known node sends on it; `at` is this node's own
     /// IP on it.
-    FromPeer {
+    Inbound {
         peer: Option<PeerIdx>,
         from: Ipv4Addr,
         at: Ipv4Addr,
@@ -40,9 +40,9 @@ pub(super) enum LinkState {
 }
 
 /// The open bus links, by connection id.
-pub(super) type Links = ByConn<Link>;
+pub(super) type Links = ConnMap<Link>;
 
-impl Member {
+impl Cluster {
     pub fn has_link(&self, conn: ConnId) -> bool {
         self.links.get(conn).is_some()
     }
@@ -50,15 +50,15 @@ impl Member {
     /// Registers an inbound bus connection.
     pub fn accept_link(&mut self, conn: ConnId, from: Ipv4Addr, at: Ipv4Addr, server: &Server) {
         let created_ms = server.now_ms();
-        self.links.insert(conn, Link::FromPeer { peer: None, from, at, created_ms });
+        self.links.insert(conn, Link::Inbound { peer: None, from, at, created_ms });
     }
 
     /// Opens the bus link to a peer (`clusterNodeCronHandleReconnect`).
     pub(super) fn open_link(&mut self, peer: PeerIdx, server: &mut Server) {
-        let conn = server.next_conn();
+        let conn = server.next_conn_id();
         let created_ms = server.now_ms();
         let state = LinkState::Connecting;
-        self.links.insert(conn, Link::ToPeer { peer, created_ms, state });
+        self.links.insert(conn, Link::Outbound { peer, created_ms, state });
         self.peers[peer].link = Some(conn);
         let addr = self.peers[peer].addr;
         let service = Service::Bus;
@@ -68,7 +68,7 @@ impl Member {
     /// Closes a bus link of either direction and detaches it from its peer (`freeClusterLink`).
     pub(super) fn free_link(&mut self, conn: ConnId, server: &mut Server) {
         if self.take_link(conn).is_some() {
-            server.out().take_back(conn);
+            server.out().cancel_bus_sends(conn);
             server.out().push(Effect::Close { conn });
         }
     }
@@ -76,23 +76,23 @@ impl Member {
     fn take_link(&mut self, conn: ConnId) -> Option<Link> {
         let link = self.links.remove(conn)?;
         match link {
-            Link::ToPeer { peer, .. } if self.peers[peer].link == Some(conn) => {
+            Link::Outbound { peer, .. } if self.peers[peer].link == Some(conn) => {
                 self.peers[peer].link = None;
             }
-            Link::FromPeer { peer: Some(peer), .. }
+            Link::Inbound { peer: Some(peer), .. }
                 if self.peers.cold(peer).inbound == Some(conn) =>
             {
                 self.peers.cold_mut(peer).inbound = None;
             }
-            Link::ToPeer { .. } | Link::FromPeer { .. } => {}
+            Link::Outbound { .. } | Link::Inbound { .. } => {}
         }
         Some(link)
     }
 
     /// Associates an inbound link with its peer, closing the peer's previous one
     /// (`setClusterNodeToInboundClusterLink`).
-    pub(super) fn tie_inbound(&mut self, conn: ConnId, peer: PeerIdx, server: &mut Server) {
-        if let Some(Link::FromPeer { peer: tied, .. }) = self.links.get_mut(conn) {
+    pub(super) fn set_inbound_link(&mut self, conn: ConnId, peer: PeerIdx, server: &mut Server) {
+        if let Some(Link::Inbound { peer: tied, .. }) = self.links.get_mut(conn) {
             *tied = Some(peer);
         }
         if let Some(older) = self.peers.cold_mut(peer).inbound.replace(conn)
@@ -105,7 +105,7 @@ impl Member {
     /// Handles an established outbound link: sends MEET or PING at once, and keeps the time of an
     /// already pending ping (`clusterLinkConnectHandler`).
     pub fn on_link_up(&mut self, conn: ConnId, server: &mut Server) {
-        let Some(Link::ToPeer { state, peer, .. }) = self.links.get_mut(conn) else { return };
+        let Some(Link::Outbound { state, peer, .. }) = self.links.get_mut(conn) else { return };
         *state = LinkState::Up;
         let peer = *peer;
         let pending_ms = self.peers[peer].ping_sent_ms;
@@ -116,20 +116,20 @@ impl Member {
             server,
         );
         if pending_ms != 0 {
-            self.peers.ping(peer, pending_ms);
+            self.peers.set_ping_sent(peer, pending_ms);
         }
         self.peers[peer].flags.clear(Flags::MEET);
-        if self.peers.cold(peer).seldom().link_lost {
-            self.peers.cold_mut(peer).seldom_mut().link_lost = false;
+        if self.peers.cold(peer).extra().link_lost {
+            self.peers.cold_mut(peer).extra_mut().link_lost = false;
             server.out().note(Fact::LinkRestored { peer: self.peers[peer].id });
         }
     }
 
     /// Handles a bus link that was closed or refused. Emits one fact per outage.
     pub fn on_link_closed(&mut self, conn: ConnId, refused: Refused, server: &mut Server) {
-        let Some(Link::ToPeer { peer: index, .. }) = self.take_link(conn) else { return };
+        let Some(Link::Outbound { peer: index, .. }) = self.take_link(conn) else { return };
         let peer = self.peers[index].id;
-        let is_lost = &mut self.peers.cold_mut(index).seldom_mut().link_lost;
+        let is_lost = &mut self.peers.cold_mut(index).extra_mut().link_lost;
         if !std::mem::replace(is_lost, true) {
             server.out().note(match refused {
                 Refused::Yes => Fact::LinkRefused { peer },
@@ -140,7 +140,7 @@ impl Member {
 
     /// Sends a message to every node with an outbound link, except those in handshake
     /// (`clusterBroadcastMessage`).
-    pub(super) fn broadcast(&mut self, message: &bus_message::Shared, server: &mut Server) {
+    pub(super) fn broadcast(&mut self, message: &bus_message::SharedMessage, server: &mut Server) {
         for at in 0..self.peers.indices().len() {
             let peer = &self.peers[self.peers.indices()[at]];
             if let (Some(link), false) = (peer.link, peer.in_handshake()) {
@@ -153,7 +153,7 @@ impl Member {
     pub(super) fn send_message(
         &mut self,
         conn: ConnId,
-        message: bus_message::Shared,
+        message: bus_message::SharedMessage,
         server: &mut Server,
     ) {
         self.counters.sent[message.kind() as usize] += 1;

@@ -9,61 +9,65 @@ use std::net::Ipv4Addr;
 
 use hashslot_base::{Addr, ConnId, NodeId};
 
-use super::Member;
+use super::Cluster;
 use super::bus_links::Link;
 use super::peers::{Flags, MYSELF, PeerIdx};
-use crate::io::bus_message::{Body, Header, Kind, Message, Shared, Update};
+use crate::io::bus_message::{Body, Header, Kind, Message, SharedMessage, Update};
 use crate::io::fact::{Fact, HandoverRefused, UpdateIgnored};
 use crate::io::notice::Notice;
-use crate::server::{Reach, Server};
+use crate::server::{PublishScope, Server};
 
 /// The link on which a message arrived, and the remote IP.
 #[derive(Clone, Copy)]
-pub(super) struct Via {
+pub(super) struct Origin {
     pub(super) conn: ConnId,
     pub(super) link: Link,
     pub(super) from: Ipv4Addr,
 }
 
-impl Member {
-    pub fn on_message(&mut self, conn: ConnId, message: &Shared, server: &mut Server) {
+impl Cluster {
+    pub fn process_packet(&mut self, conn: ConnId, message: &SharedMessage, server: &mut Server) {
         let Some(&link) = self.links.get(conn) else { return };
         let from = match link {
-            Link::ToPeer { peer, .. } => self.peers[peer].addr.ip,
-            Link::FromPeer { from, .. } => from,
+            Link::Outbound { peer, .. } => self.peers[peer].addr.ip,
+            Link::Inbound { from, .. } => from,
         };
-        let via = Via { conn, link, from };
+        let via = Origin { conn, link, from };
         self.counters.received[message.kind() as usize] += 1;
-        if self.deaf_to == Some(message.kind()) {
+        if self.drop_packet_filter == Some(message.kind()) {
             return server.out().note(Fact::Logged(Notice::MessageDropped));
         }
         let header = &message.header;
         let sender = self.sender_of(link, header);
         if let Some(sender) = sender {
-            if matches!(link, Link::FromPeer { peer: tied, .. } if tied != Some(sender)) {
-                self.tie_inbound(conn, sender, server);
+            if matches!(link, Link::Inbound { peer: tied, .. } if tied != Some(sender)) {
+                self.set_inbound_link(conn, sender, server);
             }
-            self.peers.hear(sender, server.now_ms());
+            self.peers.set_data_received(sender, server.now_ms());
             if !self.peers[sender].in_handshake() {
-                self.learn_epochs(sender, header, server);
-                self.peers.hear_offset(sender, header.offset);
-                self.hear_of_pause(sender, header, server);
+                self.update_epochs(sender, header, server);
+                self.peers.set_repl_offset(sender, header.offset);
+                self.record_paused_offset(sender, header, server);
             }
         }
         match (&message.body, sender) {
             (Body::Ping(_) | Body::Pong(_) | Body::Meet(_), _) => {
                 self.on_heartbeat(via, message, sender, server);
             }
-            (body, None) => ignore_stranger(header.sender, body, server),
+            (body, None) => ignore_unknown_sender(header.sender, body, server),
             (Body::Fail(failing), Some(sender)) => self.on_fail(sender, *failing, server),
             (Body::AuthRequest, Some(sender)) => self.on_auth_request(sender, header, server),
-            (Body::AuthAck, Some(sender)) => self.on_vote(sender, header.current_epoch, server),
+            (Body::AuthAck, Some(sender)) => self.on_auth_ack(sender, header.current_epoch, server),
             (Body::Update(update), Some(_)) => self.on_update(update, server),
             (Body::MfStart, Some(sender)) => {
-                self.on_handover_request(conn, sender, header, server);
+                self.on_mfstart(conn, sender, header, server);
             }
-            (Body::Publish(said), Some(_)) => drop(server.deliver(Reach::Everybody, said)),
-            (Body::PublishShard(said), Some(_)) => drop(server.deliver(Reach::Shard, said)),
+            (Body::Publish(payload), Some(_)) => {
+                server.publish_locally(PublishScope::Everybody, payload);
+            }
+            (Body::PublishShard(payload), Some(_)) => {
+                server.publish_locally(PublishScope::Shard, payload);
+            }
         }
     }
 
@@ -71,8 +75,8 @@ impl Member {
     /// (`getNodeFromLinkAndMsg`).
     fn sender_of(&self, link: Link, header: &Header) -> Option<PeerIdx> {
         let tied = match link {
-            Link::ToPeer { peer, .. } => Some(peer),
-            Link::FromPeer { peer, .. } => peer,
+            Link::Outbound { peer, .. } => Some(peer),
+            Link::Inbound { peer, .. } => peer,
         };
         match tied {
             Some(peer) if !self.peers[peer].in_handshake() => Some(peer),
@@ -82,7 +86,7 @@ impl Member {
 
     fn on_heartbeat(
         &mut self,
-        via: Via,
+        via: Origin,
         message: &Message,
         sender: Option<PeerIdx>,
         server: &mut Server,
@@ -91,42 +95,42 @@ impl Member {
         if kind != Kind::Pong {
             self.learn_own_address(via, kind, server);
             if kind == Kind::Meet && sender.is_none() {
-                self.meet_back(via, &message.header, server);
+                self.accept_meet(via, &message.header, server);
                 self.process_gossip(message, None, server);
             }
             self.send_ping(via.conn, Kind::Pong, server);
         }
-        if let Link::ToPeer { peer, .. } = via.link
-            && !self.know_peer(via, peer, sender, &message.header, server)
+        if let Link::Outbound { peer, .. } = via.link
+            && !self.identify_peer(via, peer, sender, &message.header, server)
         {
             return;
         }
         if let (Some(sender), Kind::Ping) = (sender, kind)
             && !self.peers[sender].in_handshake()
         {
-            self.update_address(via, sender, &message.header, server);
+            self.update_address_if_needed(via, sender, &message.header, server);
         }
-        if let (Link::ToPeer { peer, .. }, Kind::Pong) = (via.link, kind) {
-            self.hear_pong(peer, server);
+        if let (Link::Outbound { peer, .. }, Kind::Pong) = (via.link, kind) {
+            self.on_pong(peer, server);
         }
         let Some(sender) = sender else { return };
-        if server.profile().old_roles_are_ignored && self.is_old_role(sender, &message.header) {
+        if server.profile().old_roles_are_ignored && self.is_stale_role(sender, &message.header) {
             return;
         }
         self.peers.copy_flag(sender, Flags::NOFAILOVER, message.header.flags);
         self.peers.copy_flag(sender, Flags::MASTER_FAILED, message.header.flags);
-        self.learn_role(sender, &message.header, server);
-        self.learn_slots(sender, &message.header, server);
-        self.settle_collision(sender, &message.header, server);
+        self.process_sender_role(sender, &message.header, server);
+        self.process_sender_slots(sender, &message.header, server);
+        self.handle_epoch_collision(sender, &message.header, server);
         self.process_gossip(message, Some(sender), server);
-        self.learn_hostname(sender, message, server);
-        self.learn_shard(sender, &message.header);
-        self.forget_with(&message.header, server);
+        self.update_hostname(sender, message, server);
+        self.update_shard_id(sender, &message.header);
+        self.process_forgotten_nodes(&message.header, server);
     }
 
     /// Returns whether the sender id matches the link's peer. If not, flags the peer NOADDR and
     /// closes the link.
-    pub(super) fn check_name(
+    pub(super) fn check_sender_id(
         &mut self,
         conn: ConnId,
         peer: PeerIdx,
@@ -147,14 +151,14 @@ impl Member {
 
     /// Updates a known sender's address from its header, unless the message came on the outbound
     /// link to it (`nodeUpdateAddressIfNeeded`).
-    pub(super) fn update_address(
+    pub(super) fn update_address_if_needed(
         &mut self,
-        via: Via,
+        via: Origin,
         sender: PeerIdx,
         header: &Header,
         server: &mut Server,
     ) {
-        let is_own_link = matches!(via.link, Link::ToPeer { peer, .. } if peer == sender);
+        let is_own_link = matches!(via.link, Link::Outbound { peer, .. } if peer == sender);
         if is_own_link || sender == MYSELF {
             return;
         }
@@ -163,17 +167,17 @@ impl Member {
         if self.peers[sender].addr == addr {
             return;
         }
-        self.take_address(sender, addr, None, server);
-        if self.peers.me().master == Some(sender) {
-            self.follow(sender, server);
+        self.set_peer_address(sender, addr, None, server);
+        if self.peers.myself().master == Some(sender) {
+            self.start_replication(sender, server);
         }
         self.todo.update_state_and_save();
     }
 }
 
 /// Emits a fact for an ignored FAIL, UPDATE or MFSTART from an unknown node.
-fn ignore_stranger(from: NodeId, said: &Body, server: &mut Server) {
-    server.out().note(match *said {
+fn ignore_unknown_sender(from: NodeId, payload: &Body, server: &mut Server) {
+    server.out().note(match *payload {
         Body::Fail(about) => Fact::FailIgnored { from, about },
         Body::Update(Update { id: about, .. }) => {
             Fact::UpdateIgnored { about, why: UpdateIgnored::UnknownSender }

@@ -12,9 +12,9 @@
 //!
 //! The replication cron runs separately, once a second.
 
-use hashslot_base::Dice;
+use hashslot_base::SimRng;
 
-use super::Member;
+use super::Cluster;
 use super::bus_links::Link;
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::{Health, Kind};
@@ -22,25 +22,25 @@ use crate::io::fact::Fact;
 use crate::server::Server;
 
 /// The lower bound of the handshake timeout, which is otherwise node-timeout.
-const HANDSHAKE_LEAST_MS: u64 = 1_000;
+const MIN_HANDSHAKE_TIMEOUT_MS: u64 = 1_000;
 const RANDOM_PEERS: usize = 5;
 
-impl Member {
-    pub fn on_tick(&mut self, server: &mut Server) {
-        self.see_to_links(server);
+impl Cluster {
+    pub fn cron(&mut self, server: &mut Server) {
+        self.reconnect_peers(server);
         if server.is_new_second() {
             self.ping_random_peer(server);
         }
-        let census = self.count_orphans();
-        self.watch_peers(server);
-        if self.peers.me().is_replica() {
-            self.follow_master(server);
+        let counts = self.replica_counts();
+        self.check_peers(server);
+        if self.peers.myself().is_replica() {
+            self.ensure_replication(server);
         }
-        self.end_late_failover(server);
-        if self.peers.me().is_replica() {
-            self.see_to_manual_failover(server);
-            self.handle_election(server);
-            self.consider_migration(&census, server);
+        self.manual_failover_check_timeout(server);
+        if self.peers.myself().is_replica() {
+            self.handle_manual_failover(server);
+            self.handle_replica_failover(server);
+            self.handle_replica_migration(&counts, server);
         }
         if std::mem::take(&mut self.todo.update_state) || self.state.health == Health::Fail {
             self.update_state(server);
@@ -48,28 +48,28 @@ impl Member {
     }
 
     /// Starts replication if this replica is not replicating and its master's address is known.
-    fn follow_master(&mut self, server: &mut Server) {
-        let Some(master) = self.peers.me().master else { return };
+    fn ensure_replication(&mut self, server: &mut Server) {
+        let Some(master) = self.peers.myself().master else { return };
         let is_known = !self.peers[master].addr.ip.is_unspecified();
         if server.replication().link_phase().is_none() && is_known {
-            self.follow(master, server);
+            self.start_replication(master, server);
         }
     }
 
     /// Counts PFAIL nodes, drops timed-out handshakes and opens missing links (rule 1). Skipped if
     /// the peer table is unchanged and had no handshake last time.
-    fn see_to_links(&mut self, server: &mut Server) {
-        if self.linked_at == Some(self.peers.version()) {
+    fn reconnect_peers(&mut self, server: &mut Server) {
+        if self.links_checked_version == Some(self.peers.version()) {
             return;
         }
         let now_ms = server.now_ms();
-        let handshake_ms = server.config().node_timeout_ms.max(HANDSHAKE_LEAST_MS);
+        let handshake_ms = server.config().node_timeout_ms.max(MIN_HANDSHAKE_TIMEOUT_MS);
         self.pfail_count = 0;
         let mut in_handshake = false;
-        let mut place = 0;
-        while let Some(&index) = self.peers.indices().get(place) {
+        let mut position = 0;
+        while let Some(&index) = self.peers.indices().get(position) {
             let peer = &self.peers[index];
-            place += 1;
+            position += 1;
             if index == MYSELF || peer.flags.any(Flags::NOADDR) {
                 continue;
             }
@@ -79,19 +79,19 @@ impl Member {
             if peer.in_handshake() && since_ms(index) > handshake_ms {
                 server.out().note(Fact::HandshakeExpired { with: peer.addr });
                 self.delete_peer(index, server);
-                place -= 1;
+                position -= 1;
             } else if peer.link.is_none() {
                 self.open_link(index, server);
             }
         }
-        self.linked_at = (!in_handshake).then(|| self.peers.version());
+        self.links_checked_version = (!in_handshake).then(|| self.peers.version());
     }
 
     /// Pings the peer with the oldest pong among five random ones (rule 2).
     fn ping_random_peer(&mut self, server: &mut Server) {
         let peers = &self.peers;
-        let oldest = draw_oldest(server.dice(), peers.len(), |place| {
-            let index = peers.indices()[place];
+        let oldest = sample_ping_target(server.rng(), peers.len(), |position| {
+            let index = peers.indices()[position];
             let peer = &peers[index];
             let is_fit = index != MYSELF
                 && peer.link.is_some()
@@ -99,31 +99,31 @@ impl Member {
                 && !peer.in_handshake();
             is_fit.then_some(peer.pong_received_ms)
         });
-        if let Some(link) = oldest.and_then(|place| peers[peers.indices()[place]].link) {
+        if let Some(link) = oldest.and_then(|position| peers[peers.indices()[position]].link) {
             self.send_ping(link, Kind::Ping, server);
         }
     }
 
     /// The cutoff for pings: a peer whose last pong is before this time, half a node-timeout ago,
     /// is pinged.
-    pub(super) fn old_pong_ms(&self, server: &Server) -> u64 {
+    pub(super) fn stale_pong_ms(&self, server: &Server) -> u64 {
         server.now_ms().saturating_sub(server.config().node_timeout_ms / 2)
     }
 
     /// Checks each peer that has a pending ping or an old pong (rule 3). Usually there is none.
-    fn watch_peers(&mut self, server: &mut Server) {
-        let hands_over = self.heir().is_some();
-        let old_ms = self.old_pong_ms(server);
-        for place in 1..self.peers.len() {
-            let index = self.peers.indices()[place];
+    fn check_peers(&mut self, server: &mut Server) {
+        let in_manual_failover = self.manual_failover_replica().is_some();
+        let old_ms = self.stale_pong_ms(server);
+        for position in 1..self.peers.len() {
+            let index = self.peers.indices()[position];
             let peer = &self.peers[index];
-            if peer.ping_sent_ms != 0 || peer.pong_received_ms < old_ms || hands_over {
-                self.watch_peer(index, server);
+            if peer.ping_sent_ms != 0 || peer.pong_received_ms < old_ms || in_manual_failover {
+                self.check_peer(index, server);
             }
         }
     }
 
-    fn watch_peer(&mut self, index: PeerIdx, server: &mut Server) {
+    fn check_peer(&mut self, index: PeerIdx, server: &mut Server) {
         if self.peers[index].flags.any(Flags::NOADDR.with(Flags::HANDSHAKE)) {
             return;
         }
@@ -135,10 +135,10 @@ impl Member {
         let pong_age_ms = server.now_ms().saturating_sub(peer.pong_received_ms);
         let is_due = !waits && pong_age_ms > server.config().node_timeout_ms / 2;
         match peer.link {
-            Some(link) if is_due || self.heir() == Some(peer.id) => {
+            Some(link) if is_due || self.manual_failover_replica() == Some(peer.id) => {
                 self.send_ping(link, Kind::Ping, server);
             }
-            Some(_) | None if waits => self.suspect_if_silent(index, server),
+            Some(_) | None if waits => self.mark_pfail_if_needed(index, server),
             Some(_) | None => {}
         }
     }
@@ -155,10 +155,10 @@ impl Member {
             && age(peer.ping_sent_ms) > timeout_ms / 2
             && silent_ms > timeout_ms / 2;
         let (true, Some(link)) = (is_quiet, peer.link) else { return };
-        let Some(Link::ToPeer { created_ms, .. }) = self.links.get(link) else { return };
+        let Some(Link::Outbound { created_ms, .. }) = self.links.get(link) else { return };
         if age(*created_ms) > timeout_ms {
             server.out().note(Fact::LinkDropped { peer: peer.id, silent_ms });
-            self.peers.cold_mut(index).seldom_mut().link_lost = true;
+            self.peers.cold_mut(index).extra_mut().link_lost = true;
             self.free_link(link, server);
         }
     }
@@ -177,19 +177,19 @@ impl Member {
 
 /// Samples five of `known` peers and returns the position of the one with the oldest pong.
 /// `pong_ms` returns a peer's last pong time, or `None` if it must not be pinged.
-pub fn draw_oldest(
-    dice: &mut Dice,
+pub fn sample_ping_target(
+    rng: &mut SimRng,
     known: usize,
     pong_ms: impl Fn(usize) -> Option<u64>,
 ) -> Option<usize> {
     let mut oldest: Option<(u64, usize)> = None;
     for _ in 0..RANDOM_PEERS {
-        let place = dice.below(known as u64) as usize;
-        if let Some(ms) = pong_ms(place)
+        let position = rng.range(known as u64) as usize;
+        if let Some(ms) = pong_ms(position)
             && oldest.is_none_or(|(best_ms, _)| ms < best_ms)
         {
-            oldest = Some((ms, place));
+            oldest = Some((ms, position));
         }
     }
-    oldest.map(|(_, place)| place)
+    oldest.map(|(_, position)| position)
 }

@@ -21,16 +21,16 @@ use std::sync::Arc;
 
 use hashslot_base::{Addr, ConnId};
 
-use super::Member;
+use super::Cluster;
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::bus_message::Message;
 use crate::io::fact::Fact;
 use crate::server::{Endpoint, Server};
 
 /// The default offset of the bus port from the client port (`CLUSTER_PORT_INCR`).
-pub(super) const BUS_PORT_DISTANCE: u16 = 10_000;
+pub(super) const BUS_PORT_OFFSET: u16 = 10_000;
 
-impl Member {
+impl Cluster {
     /// The hostname that this node announces.
     pub(super) fn announced_hostname(&self, server: &Server) -> Option<Arc<str>> {
         let hostname = &server.config().announce_hostname;
@@ -44,22 +44,22 @@ impl Member {
     /// This node's address for message headers: the IP is unspecified unless one is announced
     /// (rules 1 and 2).
     pub(super) fn announced_addr(&self, server: &Server) -> Addr {
-        let me = self.peers.me().addr;
+        let me = self.peers.myself().addr;
         let ip = if self.announces_ip(server) { me.ip } else { Ipv4Addr::UNSPECIFIED };
         Addr { ip, ..me }
     }
 
     /// Applies the `cluster-announce-*` settings to this node's own entry.
-    pub(super) fn update_own_address(&mut self, server: &Server) {
+    pub(super) fn update_myself_address(&mut self, server: &Server) {
         let config = &server.config();
         let port = |announced: u64, own: u16| match u16::try_from(announced) {
             Ok(0) | Err(_) => own,
             Ok(port) => port,
         };
         let mut addr = Addr {
-            ip: self.peers.me().addr.ip,
-            port: port(config.announce_port, server.listens_at().port),
-            bus_port: port(config.announce_bus_port, server.listens_at().bus_port),
+            ip: self.peers.myself().addr.ip,
+            port: port(config.announce_port, server.listen_addr().port),
+            bus_port: port(config.announce_bus_port, server.listen_addr().bus_port),
         };
         if let Ok(announced) = config.announce_ip.parse() {
             addr.ip = announced;
@@ -68,20 +68,20 @@ impl Member {
             addr.ip = Ipv4Addr::UNSPECIFIED;
         }
         self.peers[MYSELF].addr = addr;
-        let known = self.peers.cold(MYSELF).seldom().hostname.as_deref().unwrap_or_default();
+        let known = self.peers.cold(MYSELF).extra().hostname.as_deref().unwrap_or_default();
         if known != server.config().announce_hostname {
-            self.peers.cold_mut(MYSELF).seldom_mut().hostname = self.announced_hostname(server);
+            self.peers.cold_mut(MYSELF).extra_mut().hostname = self.announced_hostname(server);
         }
     }
 
     /// Updates the sender's hostname from a heartbeat's extension (rule 3).
-    pub(super) fn learn_hostname(
+    pub(super) fn update_hostname(
         &mut self,
         sender: PeerIdx,
         message: &Message,
         server: &mut Server,
     ) {
-        if self.peers.cold(sender).seldom().hostname == message.hostname {
+        if self.peers.cold(sender).extra().hostname == message.hostname {
             return;
         }
         let hostname = message.hostname.clone();
@@ -89,20 +89,25 @@ impl Member {
         server
             .out()
             .note(Fact::HostnameHeard { peer, hostname: hostname.as_deref().map(Box::from) });
-        self.peers.cold_mut(sender).seldom_mut().hostname = hostname;
+        self.peers.cold_mut(sender).extra_mut().hostname = hostname;
     }
 
     /// The hostname of a node, if one is known.
     pub(super) fn hostname_of<'a>(&'a self, index: PeerIdx, server: &'a Server) -> Option<&'a str> {
         match index {
             MYSELF => Some(&*server.config().announce_hostname).filter(|name| !name.is_empty()),
-            _ => self.peers.cold(index).seldom().hostname.as_deref(),
+            _ => self.peers.cold(index).extra().hostname.as_deref(),
         }
     }
 
     /// A node's endpoint for redirects and CLUSTER SLOTS (`getPreferredEndpoint`); empty if the
     /// client should reuse the host that it contacted.
-    pub(super) fn endpoint_of(&self, index: PeerIdx, client: ConnId, server: &Server) -> String {
+    pub(super) fn preferred_endpoint(
+        &self,
+        index: PeerIdx,
+        client: ConnId,
+        server: &Server,
+    ) -> String {
         match server.config().preferred_endpoint {
             Endpoint::Ip => server.ip_for(client, self.peers[index].addr),
             Endpoint::Hostname => self.hostname_of(index, server).unwrap_or("?").to_owned(),

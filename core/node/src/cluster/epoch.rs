@@ -9,7 +9,7 @@
 //! clusterBumpConfigEpochWithoutConsensus`): it does so unless its own is already the greatest. Two
 //! nodes that do this at once may get the same epoch; the collision rule above then separates them.
 
-use super::Member;
+use super::Cluster;
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::bus_message::Header;
 use crate::io::fact::{EpochSet, Fact};
@@ -31,9 +31,9 @@ impl Epochs {
     }
 }
 
-impl Member {
+impl Cluster {
     /// Raises the current epoch and the sender's config epoch to those in its header.
-    pub(super) fn learn_epochs(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+    pub(super) fn update_epochs(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         let from = self.epochs.current;
         if header.current_epoch > from {
             self.epochs.current = header.current_epoch;
@@ -54,7 +54,7 @@ impl Member {
 
     /// Takes a new config epoch without an election, unless this node's is already the greatest.
     /// Returns whether it did (`clusterBumpConfigEpochWithoutConsensus`).
-    pub(super) fn bump_epoch_alone(&mut self, server: &mut Server) -> bool {
+    pub(super) fn bump_epoch_without_consensus(&mut self, server: &mut Server) -> bool {
         let known = self.peers.indices().iter();
         let greatest = known.map(|&index| self.peers.cold(index).config_epoch).max();
         let greatest = greatest.unwrap_or(0).max(self.epochs.current);
@@ -71,24 +71,24 @@ impl Member {
 
     /// Resolves a config epoch collision between two masters: the one with the smaller id takes a
     /// new epoch (`clusterHandleConfigEpochCollision`).
-    pub(super) fn settle_collision(
+    pub(super) fn handle_epoch_collision(
         &mut self,
         sender: PeerIdx,
         header: &Header,
         server: &mut Server,
     ) {
-        let both_masters = self.peers.me().is_master() && self.peers[sender].is_master();
+        let both_masters = self.peers.myself().is_master() && self.peers[sender].is_master();
         let mine = self.peers.cold(MYSELF).config_epoch;
         // The header's epoch may be less than the one already known for the sender.
         let known = self.peers.cold(sender).config_epoch;
         let collide = both_masters && header.config_epoch == mine && known == mine;
-        if !collide || self.peers.me().id >= self.peers[sender].id {
+        if !collide || self.peers.myself().id >= self.peers[sender].id {
             return;
         }
         let epoch = self.epochs.advance();
         self.peers.cold_mut(MYSELF).config_epoch = epoch;
         let with = self.peers[sender].id;
         server.out().note(Fact::ConfigEpochSet { epoch, why: EpochSet::Collision { with } });
-        self.save();
+        self.save_config();
     }
 }

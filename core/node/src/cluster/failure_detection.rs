@@ -17,16 +17,16 @@
 
 use hashslot_base::NodeId;
 
-use super::Member;
+use super::Cluster;
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::Body;
 use crate::io::fact::{Fact, FailCleared};
 use crate::server::Server;
 
-impl Member {
+impl Cluster {
     /// Flags a node PFAIL if it has been silent for longer than node-timeout (rule 1). Called in
     /// every cron run for each node with a pending ping.
-    pub(super) fn suspect_if_silent(&mut self, index: PeerIdx, server: &mut Server) {
+    pub(super) fn mark_pfail_if_needed(&mut self, index: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         let peer = &self.peers[index];
         let ping_delay_ms = now_ms.saturating_sub(peer.ping_sent_ms);
@@ -48,17 +48,17 @@ impl Member {
     }
 
     /// Adds or refreshes master `by`'s failure report about a node (`clusterNodeAddFailureReport`).
-    pub(super) fn add_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
+    pub(super) fn add_failure_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         if self.peers.reports.add(index, by, now_ms) {
-            let (have, needed) = (self.count_verdicts(index, server), self.majority());
+            let (have, needed) = (self.count_failure_votes(index, server), self.majority());
             let (peer, by) = (self.peers[index].id, self.peers[by].id);
             server.out().note(Fact::ReportAdded { peer, by, have, needed });
         }
     }
 
     /// Removes master `by`'s failure report about a node (`clusterNodeDelFailureReport`).
-    pub(super) fn drop_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
+    pub(super) fn del_failure_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
         if self.peers.reports.retain(index, |reporter, _| reporter != by) > 0 {
             let (peer, by) = (self.peers[index].id, self.peers[by].id);
             server.out().note(Fact::ReportDropped { peer, by });
@@ -67,7 +67,7 @@ impl Member {
 
     /// Drops the expired failure reports about a node and counts the rest
     /// (`clusterNodeFailureReportsCount`).
-    pub(super) fn valid_reports(&mut self, index: PeerIdx, server: &Server) -> u64 {
+    pub(super) fn failure_reports_count(&mut self, index: PeerIdx, server: &Server) -> u64 {
         let validity_ms = server.config().node_timeout_ms * server.profile().report_validity_factor;
         let now_ms = server.now_ms();
         let is_valid = |_, at_ms| now_ms.saturating_sub(at_ms) <= validity_ms;
@@ -76,52 +76,53 @@ impl Member {
     }
 
     /// Counts the masters that report a node as failing, including this node if it is one.
-    fn count_verdicts(&mut self, index: PeerIdx, server: &Server) -> u64 {
-        let mine = u64::from(self.may_judge(MYSELF, server) && self.peers[index].is_pfail());
-        self.valid_reports(index, server) + mine
+    fn count_failure_votes(&mut self, index: PeerIdx, server: &Server) -> u64 {
+        let mine =
+            u64::from(self.can_report_failures(MYSELF, server) && self.peers[index].is_pfail());
+        self.failure_reports_count(index, server) + mine
     }
 
     /// Whether a node's failure reports count: it must be a master and, in some versions, have
     /// slots.
-    pub(super) fn may_judge(&self, index: PeerIdx, server: &Server) -> bool {
+    pub(super) fn can_report_failures(&self, index: PeerIdx, server: &Server) -> bool {
         let peer = &self.peers[index];
-        peer.is_master() && (peer.serves() || server.profile().empty_masters_judge)
+        peer.is_master() && (peer.has_slots() || server.profile().empty_masters_judge)
     }
 
     /// Promotes PFAIL to FAIL and broadcasts it if the quorum is reached
     /// (`markNodeAsFailingIfNeeded`, rule 3). Called whenever a master's gossip reports the node.
-    pub(super) fn judge_failure(&mut self, index: PeerIdx, server: &mut Server) {
+    pub(super) fn mark_failing_if_needed(&mut self, index: PeerIdx, server: &mut Server) {
         let peer = &self.peers[index];
         if !peer.is_pfail() || peer.is_fail() {
             return;
         }
         let id = peer.id;
-        let (have, needed) = (self.count_verdicts(index, server), self.majority());
+        let (have, needed) = (self.count_failure_votes(index, server), self.majority());
         if have < needed {
             return self.note_missed_quorum(index, have, needed, server);
         }
         let scope = server.out().begin(Fact::FailSet { peer: id, have, needed });
         self.set_fail(index, server);
-        let message = self.message(Body::Fail(id), server);
+        let message = self.build_message(Body::Fail(id), server);
         self.broadcast(&message, server);
         server.out().end(scope);
     }
 
     /// Emits `QuorumMissed`, once for each number of reports.
     fn note_missed_quorum(&mut self, index: PeerIdx, have: u64, needed: u64, server: &mut Server) {
-        if self.peers.cold(index).seldom().missed_quorum != have {
-            self.peers.cold_mut(index).seldom_mut().missed_quorum = have;
+        if self.peers.cold(index).extra().missed_quorum != have {
+            self.peers.cold_mut(index).extra_mut().missed_quorum = have;
             server.out().note(Fact::QuorumMissed { peer: self.peers[index].id, have, needed });
         }
     }
 
     fn set_fail(&mut self, index: PeerIdx, server: &Server) {
         let fail_time_ms = server.now_ms();
-        let seldom = self.peers.cold_mut(index).seldom_mut();
-        (seldom.fail_time_ms, seldom.missed_quorum) = (fail_time_ms, 0);
+        let extra = self.peers.cold_mut(index).extra_mut();
+        (extra.fail_time_ms, extra.missed_quorum) = (fail_time_ms, 0);
         let flags = &mut self.peers[index].flags;
         *flags = flags.without(Flags::PFAIL).with(Flags::FAIL);
-        if server.profile().best_starts_at_once && self.peers.me().master == Some(index) {
+        if server.profile().best_starts_at_once && self.peers.myself().master == Some(index) {
             // Never cleared: Valkey 9 clears it from the master's flags instead.
             self.peers[MYSELF].flags.set(Flags::MASTER_FAILED);
             self.todo.election = true;
@@ -140,26 +141,26 @@ impl Member {
     }
 
     /// Handles a pong on the outbound link: clears PFAIL at once, and FAIL according to rule 4.
-    pub(super) fn hear_pong(&mut self, index: PeerIdx, server: &mut Server) {
+    pub(super) fn on_pong(&mut self, index: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
-        self.peers.pong(index, now_ms);
+        self.peers.record_pong(index, now_ms);
         let peer = &self.peers[index];
         if peer.is_pfail() {
             server.out().note(Fact::PfailCleared { peer: peer.id });
             self.peers[index].flags.clear(Flags::PFAIL);
-            self.peers.cold_mut(index).seldom_mut().missed_quorum = 0;
+            self.peers.cold_mut(index).extra_mut().missed_quorum = 0;
             self.todo.update_state_and_save();
         } else if peer.is_fail() {
-            self.clear_fail_if_due(index, server);
+            self.clear_failure_if_needed(index, server);
         }
     }
 
-    fn clear_fail_if_due(&mut self, index: PeerIdx, server: &mut Server) {
+    fn clear_failure_if_needed(&mut self, index: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         let undo_ms = server.config().node_timeout_ms * server.profile().fail_undo_factor;
-        let due_ms = self.peers.cold(index).seldom().fail_time_ms + undo_ms;
+        let due_ms = self.peers.cold(index).extra().fail_time_ms + undo_ms;
         let peer = &self.peers[index];
-        let why = match (peer.is_replica(), peer.serves()) {
+        let why = match (peer.is_replica(), peer.has_slots()) {
             (true, _) => FailCleared::ReplicaReachable,
             (false, false) => FailCleared::MasterWithoutSlots,
             (false, true) if now_ms > due_ms => FailCleared::NobodyServesItsSlots,
@@ -167,14 +168,14 @@ impl Member {
         };
         server.out().note(Fact::FailCleared { peer: peer.id, why });
         self.peers[index].flags.clear(Flags::FAIL);
-        self.peers.cold_mut(index).seldom_mut().kept_fail_ms = 0;
+        self.peers.cold_mut(index).extra_mut().kept_fail_ms = 0;
         self.todo.update_state_and_save();
     }
 
     /// Emits `FailKept`, once per failure, for a reachable master that stays flagged FAIL.
     fn note_kept_fail(&mut self, index: PeerIdx, until_ms: u64, server: &mut Server) {
-        if self.peers.cold(index).seldom().kept_fail_ms != until_ms {
-            self.peers.cold_mut(index).seldom_mut().kept_fail_ms = until_ms;
+        if self.peers.cold(index).extra().kept_fail_ms != until_ms {
+            self.peers.cold_mut(index).extra_mut().kept_fail_ms = until_ms;
             server.out().note(Fact::FailKept { peer: self.peers[index].id, until_ms });
         }
     }

@@ -18,16 +18,16 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, NodeId};
 use hashslot_store::{Flags, Reply, Role, Spec};
 
-use super::commands::{MemberRow, Replied, find_node, shows, spec};
+use super::commands::{CommandResult, Subcommand, find_node, spec, varying_query};
 use super::peers::{MYSELF, OpenSlots, PeerIdx};
-use super::{Member, introspection};
+use super::{Cluster, introspection};
 use crate::io::bus_message::Header;
 use crate::io::fact::{Fact, ResetKind};
 use crate::io::notice::Notice;
-use crate::server::{Server, help_lines, wrong_subcommand};
+use crate::server::{Server, help_lines, subcommand_syntax_error};
 
 /// How long gossip about a forgotten node is ignored, in seconds.
-const BLACKLIST_S: u64 = 60;
+const BLACKLIST_TTL_S: u64 = 60;
 
 /// The nodes removed by CLUSTER FORGET, which gossip must not add again.
 #[derive(Clone, Debug, Default)]
@@ -41,7 +41,7 @@ struct Entry {
     /// The last second of the ban.
     until_s: u64,
     /// Whether `GossipBlacklisted` was already emitted for this node.
-    is_said: bool,
+    is_reported: bool,
 }
 
 impl Blacklist {
@@ -49,7 +49,7 @@ impl Blacklist {
         self.clean(now_s);
         match self.list.iter_mut().find(|entry| entry.id == id) {
             Some(entry) => entry.until_s = until_s,
-            None => self.list.push(Entry { id, until_s, is_said: false }),
+            None => self.list.push(Entry { id, until_s, is_reported: false }),
         }
     }
 
@@ -58,31 +58,31 @@ impl Blacklist {
     }
 }
 
-pub(super) static ROWS: &[MemberRow] = &[
-    MemberRow {
+pub(super) static SUBCOMMANDS: &[Subcommand] = &[
+    Subcommand {
         spec: spec("cluster|forget", 3, "node-id", "Take a node out of this node's table."),
         run: forget,
     },
-    MemberRow {
+    Subcommand {
         spec: Spec {
             flags: Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::STALE),
             ..spec("cluster|reset", -2, "[HARD|SOFT]", "Take this node out of the cluster.")
         },
         run: reset,
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|saveconfig", 2, "", "Write nodes.conf now."),
-        run: |member, _, _, _| {
-            member.save();
+        run: |cluster, _, _, _| {
+            cluster.save_config();
             Ok(Reply::ok())
         },
     },
-    MemberRow {
-        spec: shows(spec("cluster|links", 2, "", "The bus links of this node, both ways."))
+    Subcommand {
+        spec: varying_query(spec("cluster|links", 2, "", "The bus links of this node, both ways."))
             .since("7.0.0"),
-        run: |member, _, _, server| Ok(introspection::links(member, server)),
+        run: |cluster, _, _, server| Ok(introspection::links(cluster, server)),
     },
-    MemberRow {
+    Subcommand {
         spec: Spec {
             flags: Flags::LOADING.with(Flags::STALE),
             since: "5.0.0",
@@ -92,38 +92,38 @@ pub(super) static ROWS: &[MemberRow] = &[
     },
 ];
 
-fn forget(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
-    let index = find_node(member, &args[2])?;
+fn forget(cluster: &mut Cluster, _: ConnId, args: &[Bytes], server: &mut Server) -> CommandResult {
+    let index = find_node(cluster, &args[2])?;
     if index == MYSELF {
         return Err(Reply::error("ERR I tried hard but I can't forget myself..."));
     }
-    if member.peers.me().master == Some(index) {
+    if cluster.peers.myself().master == Some(index) {
         return Err(Reply::error("ERR Can't forget my master!"));
     }
-    let until_s = server.now().seconds() + BLACKLIST_S;
-    member.forget_peer(index, until_s, server);
+    let until_s = server.now().seconds() + BLACKLIST_TTL_S;
+    cluster.forget_peer(index, until_s, server);
     Ok(Reply::ok())
 }
 
-fn reset(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
+fn reset(cluster: &mut Cluster, _: ConnId, args: &[Bytes], server: &mut Server) -> CommandResult {
     let kind = match args.get(2) {
-        _ if args.len() > 3 => return Err(wrong_subcommand(args)),
+        _ if args.len() > 3 => return Err(subcommand_syntax_error(args)),
         None => ResetKind::Soft,
         Some(word) if word.eq_ignore_ascii_case(b"hard") => ResetKind::Hard,
         Some(word) if word.eq_ignore_ascii_case(b"soft") => ResetKind::Soft,
         Some(_) => return Err(Reply::syntax_error()),
     };
-    if member.is_master() && !server.keyspace().is_empty() {
+    if cluster.is_master() && !server.keyspace().is_empty() {
         let error = "ERR CLUSTER RESET can't be called with master nodes containing keys";
         return Err(Reply::error(error));
     }
-    member.reset(kind, server);
+    cluster.reset(kind, server);
     Ok(Reply::ok())
 }
 
-impl Member {
+impl Cluster {
     /// The blacklist entries for this node's headers; empty in versions that do not propagate them.
-    pub(super) fn forgotten(&self, server: &Server) -> Vec<(NodeId, u64)> {
+    pub(super) fn gossiped_blacklist(&self, server: &Server) -> Vec<(NodeId, u64)> {
         if !server.profile().forgetting_spreads {
             return Vec::new();
         }
@@ -132,12 +132,12 @@ impl Member {
     }
 
     /// Forgets the nodes blacklisted in a header, except this node and its master.
-    pub(super) fn forget_with(&mut self, header: &Header, server: &mut Server) {
+    pub(super) fn process_forgotten_nodes(&mut self, header: &Header, server: &mut Server) {
         for &(id, until_s) in header.forgotten.iter() {
             let is_over = until_s < server.now().seconds();
             let found = self.peers.find(id).filter(|_| !is_over);
             let is_needed =
-                |&index: &PeerIdx| index == MYSELF || self.peers.me().master == Some(index);
+                |&index: &PeerIdx| index == MYSELF || self.peers.myself().master == Some(index);
             if let Some(index) = found.filter(|index| !is_needed(index)) {
                 self.forget_peer(index, until_s, server);
             }
@@ -165,7 +165,7 @@ impl Member {
         let Some(entry) = self.blacklist.list.iter_mut().find(|entry| entry.id == id) else {
             return false;
         };
-        if !std::mem::replace(&mut entry.is_said, true) {
+        if !std::mem::replace(&mut entry.is_reported, true) {
             let (from, until_ms) = (self.peers[from].id, (entry.until_s + 1) * 1_000);
             server.out().note(Fact::GossipBlacklisted { peer: id, from, until_ms });
         }
@@ -175,11 +175,11 @@ impl Member {
     /// Forgets all other nodes and frees all slots (`clusterReset`).
     fn reset(&mut self, kind: ResetKind, server: &mut Server) {
         let scope = server.out().begin(Fact::NodeReset { kind });
-        if self.peers.me().is_replica() {
+        if self.peers.myself().is_replica() {
             self.become_empty_master(server);
         }
         self.open = OpenSlots::default();
-        self.end_manual_failover(server);
+        self.reset_manual_failover(server);
         self.slots.free_all_of(&mut self.peers, MYSELF);
         let others: Vec<PeerIdx> = self.peers.indices()[1..].into();
         for index in others {
@@ -188,11 +188,11 @@ impl Member {
         if kind == ResetKind::Hard {
             self.epochs = super::Epochs::default();
             self.peers.cold_mut(MYSELF).config_epoch = 0;
-            let id = NodeId::random(server.dice());
+            let id = NodeId::random(server.rng());
             self.peers.rename(MYSELF, id);
             server.out().note(Fact::Logged(Notice::HardReset { id }));
         }
-        self.found_shard(server);
+        self.create_shard(server);
         server.out().end(scope);
         self.todo.update_state_and_save();
     }
@@ -200,8 +200,8 @@ impl Member {
     /// Turns this replica into a master and flushes its data.
     fn become_empty_master(&mut self, server: &mut Server) {
         self.peers.set_master(MYSELF, None);
-        self.take_part(Role::Master, server);
-        server.stop_replicating();
+        self.set_role(Role::Master, server);
+        server.unset_master();
         server.drop_all_keys();
     }
 }

@@ -9,11 +9,11 @@
 
 use std::sync::Arc;
 
-use hashslot_base::{Addr, ConnId, Dice, NodeId};
+use hashslot_base::{Addr, ConnId, NodeId, SimRng};
 
-use super::Member;
+use super::Cluster;
 use super::bus_links::Link;
-use super::peers::{Cold, Flags, MYSELF, Peer, PeerIdx, Telling};
+use super::peers::{Flags, GossipCandidate, MYSELF, Peer, PeerCold, PeerIdx};
 use crate::io::bus_message::{self, Body, Gossip, Header, Health, Kind, Manual, Message};
 use crate::io::fact::Fact;
 use crate::server::Server;
@@ -22,12 +22,12 @@ use crate::server::Server;
 const FUTURE_TOLERANCE_MS: u64 = 500;
 /// The number of gossip entries looked up before any is processed, so that their cache misses
 /// overlap.
-const AHEAD: usize = 16;
+const LOOKUP_BATCH: usize = 16;
 
 /// The inputs of a message header; the cached header is valid while they are unchanged.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Grounds {
-    peers: u64,
+pub(super) struct HeaderCacheKey {
+    peers_version: u64,
     addr: Addr,
     current_epoch: u64,
     offset: u64,
@@ -35,10 +35,10 @@ pub(super) struct Grounds {
     manual: Manual,
 }
 
-impl Member {
+impl Cluster {
     /// Builds the header of this node's messages (`clusterBuildMessageHdr`).
-    pub(super) fn header(&self, server: &Server) -> Header {
-        let me = self.peers.me();
+    pub(super) fn build_header(&self, server: &Server) -> Header {
+        let me = self.peers.myself();
         let shard = self.peers.shard_master(MYSELF).unwrap_or(MYSELF);
         let shard = self.peers.cold(shard);
         let header = Header {
@@ -48,24 +48,34 @@ impl Member {
             slots: shard.slots().clone(),
             master: me.master.map(|master| self.peers[master].id),
             shard: self.shard_of(MYSELF),
-            forgotten: self.forgotten(server),
+            forgotten: self.gossiped_blacklist(server),
             flags: me.flags,
             state: self.state.health,
-            manual: self.manual_mark(),
+            manual: self.mflags(),
             ..Header::new(me.id, self.announced_addr(server))
         };
         header.sealed()
     }
 
     /// Builds a message with this node's header and the given body.
-    pub(super) fn message(&mut self, body: Body, server: &Server) -> bus_message::Shared {
+    pub(super) fn build_message(
+        &mut self,
+        body: Body,
+        server: &Server,
+    ) -> bus_message::SharedMessage {
         Arc::new(Message { header: self.shared_header(server), body, hostname: None })
     }
 
     /// Builds a PING, PONG or MEET with its gossip section, reusing a pooled message if possible.
-    pub fn heartbeat(&mut self, kind: Kind, server: &mut Server) -> bus_message::Shared {
-        let mut message =
-            server.out().spare().unwrap_or_else(|| self.message(Body::Ping(Vec::new()), server));
+    pub fn build_heartbeat(
+        &mut self,
+        kind: Kind,
+        server: &mut Server,
+    ) -> bus_message::SharedMessage {
+        let mut message = server
+            .out()
+            .take_pooled()
+            .unwrap_or_else(|| self.build_message(Body::Ping(Vec::new()), server));
         let blank = Arc::get_mut(&mut message).expect("nobody else has a spare one");
         let mut gossip = std::mem::take(blank.gossip_mut());
         gossip.clear();
@@ -83,19 +93,19 @@ impl Member {
 
     /// Returns the cached header, rebuilding it if this node's state has changed.
     pub fn shared_header(&mut self, server: &Server) -> Arc<Header> {
-        let grounds = Grounds {
-            peers: self.peers.version(),
+        let key = HeaderCacheKey {
+            peers_version: self.peers.version(),
             addr: self.announced_addr(server),
             current_epoch: self.epochs.current,
             offset: server.replication().offset(),
             state: self.state.health,
-            manual: self.manual_mark(),
+            manual: self.mflags(),
         };
-        match &self.said {
-            Some((said, header)) if *said == grounds => header.clone(),
+        match &self.cached_header {
+            Some((cached_key, header)) if *cached_key == key => header.clone(),
             Some(_) | None => {
-                let header = Arc::new(self.header(server));
-                self.said = Some((grounds, header.clone()));
+                let header = Arc::new(self.build_header(server));
+                self.cached_header = Some((key, header.clone()));
                 header
             }
         }
@@ -105,29 +115,31 @@ impl Member {
     /// the peer's `ping_sent_ms`.
     pub(super) fn send_ping(&mut self, conn: ConnId, kind: Kind, server: &mut Server) {
         if kind == Kind::Ping
-            && let Some(Link::ToPeer { peer, .. }) = self.links.get(conn)
+            && let Some(Link::Outbound { peer, .. }) = self.links.get(conn)
         {
-            self.peers.ping(*peer, server.now().millis());
+            self.peers.set_ping_sent(*peer, server.now().millis());
         }
-        let message = self.heartbeat(kind, server);
+        let message = self.build_heartbeat(kind, server);
         self.send_message(conn, message, server);
     }
 
     fn choose_gossip(&mut self, chosen: &mut Vec<Gossip>, server: &mut Server) {
-        let mut dice = Dice::of(server.dice().bits());
-        self.peers.begin_telling();
-        draw_told(&mut dice, self.peers.len(), |place| match self.peers.tell(place) {
-            Telling::First(peer) => {
-                chosen.push(entry_about(peer));
-                Drawn::Told
+        let mut rng = SimRng::from_seed(server.rng().next_u64());
+        self.peers.begin_gossip_section();
+        sample_gossip_entries(&mut rng, self.peers.len(), |position| {
+            match self.peers.pick_for_gossip(position) {
+                GossipCandidate::Eligible(peer) => {
+                    chosen.push(gossip_entry(peer));
+                    GossipPick::Told
+                }
+                GossipCandidate::Ineligible => GossipPick::Unfit,
+                GossipCandidate::Duplicate | GossipCandidate::Excluded => GossipPick::Again,
             }
-            Telling::Unfit => Drawn::Unfit,
-            Telling::Again | Telling::Elsewhere => Drawn::Again,
         });
         let known = self.peers.indices().iter().map(|&index| &self.peers[index]);
-        let is_strange = |peer: &Peer| peer.flags.any(Flags::HANDSHAKE.with(Flags::NOADDR));
-        let suspects = known.filter(|peer| peer.is_pfail() && !is_strange(peer));
-        chosen.extend(suspects.take(self.pfail_count).map(entry_about));
+        let is_unconfirmed = |peer: &Peer| peer.flags.any(Flags::HANDSHAKE.with(Flags::NOADDR));
+        let suspects = known.filter(|peer| peer.is_pfail() && !is_unconfirmed(peer));
+        chosen.extend(suspects.take(self.pfail_count).map(gossip_entry));
     }
 
     /// Processes a message's gossip section (`clusterProcessGossipSection`); `sender` is `None` if
@@ -138,31 +150,31 @@ impl Member {
         sender: Option<PeerIdx>,
         server: &mut Server,
     ) {
-        for entries in message.gossip().chunks(AHEAD) {
-            let mut rows = [None; AHEAD];
+        for entries in message.gossip().chunks(LOOKUP_BATCH) {
+            let mut rows = [None; LOOKUP_BATCH];
             for (row, entry) in rows.iter_mut().zip(entries) {
                 *row = self.peers.find(entry.id);
             }
             for (row, entry) in rows.into_iter().zip(entries) {
-                self.read_entry(row, entry, (message.header.sender, sender), server);
+                self.process_gossip_entry(row, entry, (message.header.sender, sender), server);
             }
         }
     }
 
     /// Processes one gossip entry. `index` is the result of the batched lookup of its node; the
     /// tuple holds the sender's id and, if known, its index.
-    fn read_entry(
+    fn process_gossip_entry(
         &mut self,
         index: Option<PeerIdx>,
         entry: &Gossip,
-        teller: (NodeId, Option<PeerIdx>),
+        source: (NodeId, Option<PeerIdx>),
         server: &mut Server,
     ) {
-        match (index.or_else(|| self.peers.find(entry.id)), teller.1) {
-            (Some(index), _) if self.is_undoubted(index, entry) => {
-                self.hear_pong_of(index, entry, server)
+        match (index.or_else(|| self.peers.find(entry.id)), source.1) {
+            (Some(index), _) if self.is_unsuspected(index, entry) => {
+                self.refresh_pong_from_gossip(index, entry, server)
             }
-            (Some(index), _) => self.hear_about(index, entry, teller, server),
+            (Some(index), _) => self.update_from_gossip(index, entry, source, server),
             (None, Some(sender)) if !entry.flags.any(Flags::NOADDR) => {
                 if !self.is_blacklisted(entry.id, sender, server) {
                     // Added with the gossiped flags. This alone does not trigger a save.
@@ -177,26 +189,26 @@ impl Member {
 
     /// Whether neither the entry nor this node flags the node as failing, and there are no failure
     /// reports at all. True for nearly all entries.
-    fn is_undoubted(&self, index: PeerIdx, entry: &Gossip) -> bool {
+    fn is_unsuspected(&self, index: PeerIdx, entry: &Gossip) -> bool {
         !entry.flags.with(self.peers[index].flags).any(Flags::FAIL.with(Flags::PFAIL))
             && self.peers.reports.is_empty()
     }
 
     /// Adopts a newer pong time from a gossip entry if no ping is pending, which postpones the next
     /// ping.
-    fn hear_pong_of(&mut self, index: PeerIdx, entry: &Gossip, server: &Server) {
+    fn refresh_pong_from_gossip(&mut self, index: PeerIdx, entry: &Gossip, server: &Server) {
         let pong_ms = u64::from(entry.pong_received_s) * 1_000;
         let peer = &self.peers[index];
         if peer.ping_sent_ms == 0
             && pong_ms > peer.pong_received_ms
             && pong_ms <= server.now_ms() + FUTURE_TOLERANCE_MS
         {
-            self.peers.refresh(index, pong_ms);
+            self.peers.set_pong_received(index, pong_ms);
         }
     }
 
     /// Applies a gossip entry about a known node: failure report, pong time and address.
-    fn hear_about(
+    fn update_from_gossip(
         &mut self,
         index: PeerIdx,
         entry: &Gossip,
@@ -209,31 +221,31 @@ impl Member {
             && index != MYSELF
         {
             if suspected {
-                if self.may_judge(sender, server) {
-                    self.add_report(index, sender, server);
+                if self.can_report_failures(sender, server) {
+                    self.add_failure_report(index, sender, server);
                 }
-                self.judge_failure(index, server);
+                self.mark_failing_if_needed(index, server);
             } else {
-                self.drop_report(index, sender, server);
+                self.del_failure_report(index, sender, server);
             }
         }
         if !suspected
             && self.peers[index].ping_sent_ms == 0
-            && self.valid_reports(index, server) == 0
+            && self.failure_reports_count(index, server) == 0
         {
-            self.hear_pong_of(index, entry, server);
+            self.refresh_pong_from_gossip(index, entry, server);
         }
         let believed_failing = self.peers[index].flags.any(Flags::FAIL.with(Flags::PFAIL));
         let usable = !suspected && !entry.flags.any(Flags::NOADDR);
         if believed_failing && usable && self.peers[index].addr != entry.addr {
             // This alone does not trigger a save.
-            self.take_address(index, entry.addr, Some(by), server);
+            self.set_peer_address(index, entry.addr, Some(by), server);
         }
     }
 
     /// Changes a peer's address and closes the outbound link to the old one. `by` is the source of
     /// the gossip; `None` if the peer itself reported the address.
-    pub(super) fn take_address(
+    pub(super) fn set_peer_address(
         &mut self,
         index: PeerIdx,
         addr: Addr,
@@ -256,13 +268,13 @@ impl Member {
         flags: Flags,
         server: &Server,
     ) -> PeerIdx {
-        self.peers.add(Peer::new(id, addr, flags), Cold::new(server.now().millis()))
+        self.peers.add(Peer::new(id, addr, flags), PeerCold::new(server.now().millis()))
     }
 }
 
 /// The outcome of sampling one node for a gossip section.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Drawn {
+pub enum GossipPick {
     /// The node was added to the section.
     Told,
     /// The node is ineligible for gossip.
@@ -273,21 +285,25 @@ pub enum Drawn {
 
 /// Samples the gossip entries of a heartbeat from `known` nodes, as `clusterSendPing` does. The
 /// callback gets the position of each sampled node.
-pub fn draw_told(dice: &mut Dice, known: usize, mut tell: impl FnMut(usize) -> Drawn) {
+pub fn sample_gossip_entries(
+    rng: &mut SimRng,
+    known: usize,
+    mut try_add: impl FnMut(usize) -> GossipPick,
+) {
     let mut fresh = known.saturating_sub(2);
     let wanted = (known / 10).max(3).min(fresh);
-    let mut told = 0;
+    let mut added = 0;
     for _ in 0..wanted * 3 {
-        if fresh == 0 || told >= wanted {
+        if fresh == 0 || added >= wanted {
             break;
         }
-        let drawn = tell(dice.place(known));
-        told += usize::from(drawn == Drawn::Told);
-        fresh -= usize::from(drawn != Drawn::Again);
+        let pick = try_add(rng.index(known));
+        added += usize::from(pick == GossipPick::Told);
+        fresh -= usize::from(pick != GossipPick::Again);
     }
 }
 
-fn entry_about(peer: &Peer) -> Gossip {
+fn gossip_entry(peer: &Peer) -> Gossip {
     Gossip {
         id: peer.id,
         ping_sent_s: (peer.ping_sent_ms / 1_000) as u32,

@@ -23,79 +23,79 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, NodeId};
 use hashslot_store::Reply;
 
-use super::Member;
-use super::commands::Replied;
+use super::Cluster;
+use super::commands::CommandResult;
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::bus_message::{Body, Header, Kind, Manual};
 use crate::io::fact::{Fact, FailoverWay, HandoverRefused};
-use crate::server::{Held as Hold, Purpose, Server, wrong_subcommand};
+use crate::server::{PauseKind, PausePurpose, Server, subcommand_syntax_error};
 
 /// The state of a manual failover in progress, on the master or the replica.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ManualFailover {
-    ends_ms: u64,
+    deadline_ms: u64,
     /// The other node: the master to replace, or the replica that replaces this node.
-    with: NodeId,
-    part: Part,
+    peer: NodeId,
+    phase: Phase,
 }
 
 /// This node's role and progress in a manual failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Part {
+enum Phase {
     /// The replica has sent MFSTART and waits for its master's paused offset.
-    Asked,
+    AwaitingOffset,
     /// The replica is processing the replication stream up to this offset.
-    CatchesUp { offset: u64 },
+    CatchingUp { offset: u64 },
     /// The replica's election may start. The field is whether the master's offset was received.
-    Starts { is_told: bool },
+    CanStart { has_offset: bool },
     /// The master has paused writes for its replica.
-    HandsOver,
+    MasterPaused,
 }
 
 /// The initial phase for FORCE and TAKEOVER, which do not wait for the master.
-const AT_ONCE: Part = Part::Starts { is_told: false };
+const FORCED: Phase = Phase::CanStart { has_offset: false };
 
 /// CLUSTER FAILOVER \[FORCE | TAKEOVER\].
 pub(super) fn command(
-    member: &mut Member,
+    cluster: &mut Cluster,
     _: ConnId,
     args: &[Bytes],
     server: &mut Server,
-) -> Replied {
+) -> CommandResult {
     let way = match &args[2..] {
         [] => FailoverWay::Plain,
         [word] if word.eq_ignore_ascii_case(b"FORCE") => FailoverWay::Force,
         [word] if word.eq_ignore_ascii_case(b"TAKEOVER") => FailoverWay::Takeover,
         [_] => return Err(Reply::syntax_error()),
-        _ => return Err(wrong_subcommand(args)),
+        _ => return Err(subcommand_syntax_error(args)),
     };
-    let master = member.judge_failover(way).map_err(Reply::error)?;
-    member.end_manual_failover(server);
-    let id = member.peers[master].id;
+    let master = cluster.check_manual_failover(way).map_err(Reply::error)?;
+    cluster.reset_manual_failover(server);
+    let id = cluster.peers[master].id;
     let scope = server.out().begin(Fact::FailoverAccepted { master: id, way });
     match way {
         FailoverWay::Plain => {
-            member.begin_manual(id, Part::Asked, server);
-            if let Some(link) = member.peers[master].link {
-                let message = member.message(Body::MfStart, server);
-                member.send_message(link, message, server);
+            cluster.start_manual_failover(id, Phase::AwaitingOffset, server);
+            if let Some(link) = cluster.peers[master].link {
+                let message = cluster.build_message(Body::MfStart, server);
+                cluster.send_message(link, message, server);
             }
         }
-        FailoverWay::Force => member.begin_manual(id, AT_ONCE, server),
+        FailoverWay::Force => cluster.start_manual_failover(id, FORCED, server),
         FailoverWay::Takeover => {
-            member.begin_manual(id, AT_ONCE, server);
-            member.bump_epoch_alone(server);
-            member.replace_master(master, server);
+            cluster.start_manual_failover(id, FORCED, server);
+            cluster.bump_epoch_without_consensus(server);
+            cluster.replace_master(master, server);
         }
     }
     server.out().end(scope);
     Ok(Reply::ok())
 }
 
-impl Member {
+impl Cluster {
     /// Validates CLUSTER FAILOVER and returns the master to replace; the error is the reply.
-    fn judge_failover(&self, way: FailoverWay) -> Result<PeerIdx, &'static str> {
-        let me = self.peers.me();
+    fn check_manual_failover(&self, way: FailoverWay) -> Result<PeerIdx, &'static str> {
+        let me = self.peers.myself();
         if me.is_master() {
             return Err("ERR You should send CLUSTER FAILOVER to a replica");
         }
@@ -109,19 +109,19 @@ impl Member {
         Ok(master)
     }
 
-    fn begin_manual(&mut self, with: NodeId, part: Part, server: &Server) {
-        let ends_ms = server.now_ms() + server.profile().manual_failover_ms;
-        self.manual = Some(ManualFailover { ends_ms, with, part });
+    fn start_manual_failover(&mut self, peer: NodeId, phase: Phase, server: &Server) {
+        let deadline_ms = server.now_ms() + server.profile().manual_failover_ms;
+        self.manual = Some(ManualFailover { deadline_ms, peer, phase });
     }
 
     /// Whether a manual failover lets this replica start its election although its master has not
     /// failed (`mf_can_start`).
-    pub(super) fn may_start_at_once(&self) -> bool {
-        matches!(self.manual, Some(ManualFailover { part: Part::Starts { .. }, .. }))
+    pub(super) fn manual_failover_can_start(&self) -> bool {
+        matches!(self.manual, Some(ManualFailover { phase: Phase::CanStart { .. }, .. }))
     }
 
     /// Handles MFSTART on a master: pauses writes and pings the replica (rule 2).
-    pub(super) fn on_handover_request(
+    pub(super) fn on_mfstart(
         &mut self,
         conn: ConnId,
         sender: PeerIdx,
@@ -132,41 +132,46 @@ impl Member {
             let (by, why) = (header.sender, HandoverRefused::NotMyReplica);
             return server.out().note(Fact::HandoverRefused { by, why });
         }
-        self.end_manual_failover(server);
+        self.reset_manual_failover(server);
         let replica = self.peers[sender].id;
-        self.begin_manual(replica, Part::HandsOver, server);
+        self.start_manual_failover(replica, Phase::MasterPaused, server);
         let offset = server.replication().offset();
         let scope = server.out().begin(Fact::HandoverBegun { replica, offset });
         let pause_ms = server.profile().manual_failover_ms * server.profile().manual_pause_factor;
         let until_ms = server.now_ms() + pause_ms;
-        server.pause_clients(Purpose::Failover, Hold::Writes, until_ms);
+        server.pause_clients(PausePurpose::Failover, PauseKind::Writes, until_ms);
         self.send_ping(conn, Kind::Ping, server);
         server.out().end(scope);
     }
 
     /// The replica for which this master has paused writes (`mf_slave`).
-    pub(super) fn heir(&self) -> Option<NodeId> {
-        self.manual.filter(|manual| manual.part == Part::HandsOver).map(|manual| manual.with)
+    pub(super) fn manual_failover_replica(&self) -> Option<NodeId> {
+        self.manual.filter(|manual| manual.phase == Phase::MasterPaused).map(|manual| manual.peer)
     }
 
     /// The `mflags` of this node's headers: PAUSED on a master in a manual failover. Vote requests
     /// set FORCEACK separately.
-    pub(super) fn manual_mark(&self) -> Manual {
+    pub(super) fn mflags(&self) -> Manual {
         let is_paused = self.manual.is_some() && self.is_master();
         if is_paused { Manual::Paused } else { Manual::None }
     }
 
     /// Records the master's offset from its first PAUSED message (rule 3).
-    pub(super) fn hear_of_pause(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
-        let Some(ManualFailover { part, .. }) = &mut self.manual else { return };
-        if header.manual != Manual::Paused || self.peers.me().master != Some(sender) {
+    pub(super) fn record_paused_offset(
+        &mut self,
+        sender: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) {
+        let Some(ManualFailover { phase, .. }) = &mut self.manual else { return };
+        if header.manual != Manual::Paused || self.peers.myself().master != Some(sender) {
             return;
         }
         let offset = header.offset;
-        *part = match *part {
-            Part::Asked => Part::CatchesUp { offset },
-            AT_ONCE => Part::Starts { is_told: true },
-            Part::CatchesUp { .. } | Part::Starts { .. } | Part::HandsOver => return,
+        *phase = match *phase {
+            Phase::AwaitingOffset => Phase::CatchingUp { offset },
+            FORCED => Phase::CanStart { has_offset: true },
+            Phase::CatchingUp { .. } | Phase::CanStart { .. } | Phase::MasterPaused => return,
         };
         let (master, mine) = (self.peers[sender].id, server.replication().offset());
         server.out().note(Fact::MasterPaused { master, offset, mine });
@@ -176,35 +181,35 @@ impl Member {
     /// Lets the election start once the replica has reached the master's offset
     /// (`clusterHandleManualFailover`, rule 3). Called in every cron run, and after each input
     /// until then.
-    pub(super) fn see_to_manual_failover(&mut self, server: &mut Server) {
-        let Some(ManualFailover { part, .. }) = &mut self.manual else { return };
-        let Part::CatchesUp { offset } = *part else { return };
+    pub(super) fn handle_manual_failover(&mut self, server: &mut Server) {
+        let Some(ManualFailover { phase, .. }) = &mut self.manual else { return };
+        let Phase::CatchingUp { offset } = *phase else { return };
         if server.replication().offset() != offset {
             self.todo.manual_failover = true;
             return;
         }
-        *part = Part::Starts { is_told: true };
-        if let Some(master) = self.peers.me().master {
+        *phase = Phase::CanStart { has_offset: true };
+        if let Some(master) = self.peers.myself().master {
             server.out().note(Fact::CaughtUp { master: self.peers[master].id, offset });
         }
         self.todo.election = true;
     }
 
     /// Aborts a manual failover that has timed out (`manualFailoverCheckTimeout`, rule 6).
-    pub(super) fn end_late_failover(&mut self, server: &mut Server) {
-        let Some(ManualFailover { ends_ms, with, .. }) = self.manual else { return };
-        if ends_ms < server.now_ms() {
-            let scope = server.out().begin(Fact::FailoverTimedOut { peer: with });
-            self.end_manual_failover(server);
+    pub(super) fn manual_failover_check_timeout(&mut self, server: &mut Server) {
+        let Some(ManualFailover { deadline_ms, peer, .. }) = self.manual else { return };
+        if deadline_ms < server.now_ms() {
+            let scope = server.out().begin(Fact::FailoverTimedOut { peer: peer });
+            self.reset_manual_failover(server);
             server.out().end(scope);
         }
     }
 
     /// Clears the manual failover state, and unpauses clients on the master
     /// (`resetManualFailover`).
-    pub(super) fn end_manual_failover(&mut self, server: &mut Server) {
-        if self.heir().is_some() {
-            server.unpause_clients(Purpose::Failover);
+    pub(super) fn reset_manual_failover(&mut self, server: &mut Server) {
+        if self.manual_failover_replica().is_some() {
+            server.unpause_clients(PausePurpose::Failover);
         }
         self.manual = None;
     }

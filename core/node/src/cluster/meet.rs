@@ -7,7 +7,7 @@
 
 use hashslot_base::{Addr, ConnId, NodeId};
 
-use crate::cluster::Member;
+use crate::cluster::Cluster;
 use crate::cluster::bus_links::Link;
 use crate::cluster::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::{Header, Kind};
@@ -17,20 +17,20 @@ use crate::server::Server;
 use bytes::Bytes;
 use hashslot_store::Reply;
 
-use super::bus_receive::Via;
-use super::commands::Replied;
-use super::endpoint::BUS_PORT_DISTANCE;
-use crate::server::wrong_subcommand;
+use super::bus_receive::Origin;
+use super::commands::CommandResult;
+use super::endpoint::BUS_PORT_OFFSET;
+use crate::server::subcommand_syntax_error;
 
 /// CLUSTER MEET.
 pub(super) fn meet(
-    member: &mut Member,
+    cluster: &mut Cluster,
     client: ConnId,
     args: &[Bytes],
     server: &mut Server,
-) -> Replied {
+) -> CommandResult {
     if args.len() > 5 {
-        return Err(wrong_subcommand(args));
+        return Err(subcommand_syntax_error(args));
     }
     let text =
         |arg: &Bytes| String::from_utf8_lossy(hashslot_store::c_text(arg, arg.len())).into_owned();
@@ -42,7 +42,7 @@ pub(super) fn meet(
     let port = read_port(&args[3], "base")?;
     let bus_port = match args.get(4) {
         Some(arg) => read_port(arg, "bus")?,
-        None => port.saturating_add(i64::from(BUS_PORT_DISTANCE)),
+        None => port.saturating_add(i64::from(BUS_PORT_OFFSET)),
     };
     let real = |port: i64| u16::try_from(port).ok().filter(|&port| port != 0);
     let ip = server.ip_from(client, hashslot_store::c_text(&args[2], args[2].len()));
@@ -50,11 +50,11 @@ pub(super) fn meet(
         let (ip, port) = (text(&args[2]), text(&args[3]));
         return Err(Reply::error(format!("ERR Invalid node address specified: {ip}:{port}")));
     };
-    member.start_handshake(Addr { ip, port, bus_port }, server);
+    cluster.start_handshake(Addr { ip, port, bus_port }, server);
     Ok(Reply::ok())
 }
 
-impl Member {
+impl Cluster {
     /// Starts a handshake with the node at `addr` (`clusterStartHandshake`), unless one is already
     /// in progress.
     fn start_handshake(&mut self, addr: Addr, server: &mut Server) {
@@ -62,19 +62,19 @@ impl Member {
         if known.any(|peer| peer.in_handshake() && peer.addr == addr) {
             return;
         }
-        let id = NodeId::random(server.dice());
+        let id = NodeId::random(server.rng());
         self.add_peer(id, addr, Flags::HANDSHAKE.with(Flags::MEET), server);
         server.out().note(Fact::HandshakeStarted { with: addr });
     }
 
     /// Sets this node's own IP from the local address of an inbound link: on MEET, or on PING if it
     /// is unknown. Skipped if an IP is announced.
-    pub(super) fn learn_own_address(&mut self, via: Via, kind: Kind, server: &mut Server) {
-        let Link::FromPeer { at, .. } = via.link else { return };
+    pub(super) fn learn_own_address(&mut self, via: Origin, kind: Kind, server: &mut Server) {
+        let Link::Inbound { at, .. } = via.link else { return };
         if self.announces_ip(server) {
             return;
         }
-        let known = self.peers.me().addr.ip;
+        let known = self.peers.myself().addr.ip;
         if (kind == Kind::Meet || known.is_unspecified()) && known != at {
             self.peers[MYSELF].addr.ip = at;
             server.out().note(Fact::Logged(Notice::OwnAddress { ip: at }));
@@ -83,10 +83,10 @@ impl Member {
     }
 
     /// Handles a MEET from an unknown node by starting a handshake with it.
-    pub(super) fn meet_back(&mut self, via: Via, header: &Header, server: &mut Server) {
+    pub(super) fn accept_meet(&mut self, via: Origin, header: &Header, server: &mut Server) {
         let ip = if header.addr.ip.is_unspecified() { via.from } else { header.addr.ip };
         let addr = Addr { ip, ..header.addr };
-        let id = NodeId::random(server.dice());
+        let id = NodeId::random(server.rng());
         self.add_peer(id, addr, Flags::HANDSHAKE, server);
         server.out().note(Fact::HandshakeStarted { with: addr });
         self.todo.save = true;
@@ -94,20 +94,20 @@ impl Member {
 
     /// Checks the sender id of a message on an outbound link: it completes a handshake, or must
     /// match the known id. Returns whether to continue processing the message.
-    pub(super) fn know_peer(
+    pub(super) fn identify_peer(
         &mut self,
-        via: Via,
+        via: Origin,
         peer: PeerIdx,
         sender: Option<PeerIdx>,
         header: &Header,
         server: &mut Server,
     ) -> bool {
         if !self.peers[peer].in_handshake() {
-            return self.check_name(via.conn, peer, header, server);
+            return self.check_sender_id(via.conn, peer, header, server);
         }
         if let Some(known) = sender {
             server.out().note(Fact::Logged(Notice::KnownAlready { peer: self.peers[known].id }));
-            self.update_address(via, known, header, server);
+            self.update_address_if_needed(via, known, header, server);
             self.delete_peer(peer, server);
             return false;
         }

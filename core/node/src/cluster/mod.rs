@@ -40,20 +40,20 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use hashslot_base::ConnId;
-use hashslot_store::{Reply, Role as Part, Spec};
+use hashslot_store::{Reply, Role as StoreRole, Spec};
 
 use crate::io::bus_message::{Body, Header, Kind, Publication};
 use crate::io::fact::{Fact, ReplicaReason};
-use crate::server::{Additions, Asked, Heard, Mode, Profile, Reach, Server};
+use crate::server::{Additions, Invocation, Mode, Profile, PublishScope, Server, TargetEvent};
 
 pub use commands::{specs, specs_of};
 pub use compat::{Exchanged, Round, Times};
-pub use cron::draw_oldest;
+pub use cron::sample_ping_target;
 pub use epoch::Epochs;
-pub use gossip::{Drawn, draw_told};
-pub use nodes_conf::{Beginning, Corrupt, Durable};
+pub use gossip::{GossipPick, sample_gossip_entries};
+pub use nodes_conf::{CorruptNodesConf, InitialState, NodesConf};
 pub use peers::{Open, PeerIdx};
-pub use view::{Belief, Linked, Opinion, Role};
+pub use view::{Linked, Opinion, PeerView, Role};
 
 use atomic_slot_migration::Jobs;
 use before_sleep::Todo;
@@ -63,80 +63,80 @@ use forget_reset::Blacklist;
 use introspection::Counters;
 use manual_failover::ManualFailover;
 use peers::{MYSELF, OpenSlots, Peers, SlotTable};
-use replica_migration::Migration;
-use state::ClusterState;
+use replica_migration::ReplicaMigration;
+use state::HealthState;
 
 /// One node's cluster state (Redis: `clusterState`).
 #[derive(Clone, Debug)]
-pub struct Member {
+pub struct Cluster {
     peers: Peers,
     blacklist: Blacklist,
     slots: SlotTable,
     open: OpenSlots,
     epochs: Epochs,
-    state: ClusterState,
+    state: HealthState,
     election: Election,
     manual: Option<ManualFailover>,
-    migration: Migration,
+    replica_migration: ReplicaMigration,
     /// Atomic slot migrations (CLUSTER MIGRATESLOTS).
-    jobs: Jobs,
+    slot_migrations: Jobs,
     /// The number of PFAIL nodes at the last cron run (`stats_pfail_nodes`).
     pfail_count: usize,
     /// The peer table version at the cron's last link check, which is skipped while it is
     /// unchanged.
-    linked_at: Option<u64>,
+    links_checked_version: Option<u64>,
     links: Links,
     counters: Counters,
     todo: Todo,
-    saved: Arc<Durable>,
+    saved: Arc<NodesConf>,
     /// The version profile, used here to select the available commands.
     profile: Profile,
     /// The last applied value of `cluster-announce-ip`.
     announced_ip: Option<std::net::Ipv4Addr>,
     /// The bus message type set by DEBUG DROP-CLUSTER-PACKET-FILTER.
-    deaf_to: Option<Kind>,
+    drop_packet_filter: Option<Kind>,
     /// The last header built, with its cache key.
-    said: Option<(gossip::Grounds, Arc<Header>)>,
+    cached_header: Option<(gossip::HeaderCacheKey, Arc<Header>)>,
 }
 
-impl Member {
-    pub fn new(beginning: Beginning, server: &mut Server) -> Member {
-        let Beginning { peers, slots, open, epochs, saved } = beginning;
-        let mut member = Member {
+impl Cluster {
+    pub fn new(initial: InitialState, server: &mut Server) -> Cluster {
+        let InitialState { peers, slots, open, epochs, saved } = initial;
+        let mut cluster = Cluster {
             peers,
             blacklist: Blacklist::default(),
             slots,
             open,
             epochs,
-            state: ClusterState::default(),
+            state: HealthState::default(),
             election: Election::default(),
             manual: None,
-            migration: Migration::default(),
-            jobs: Jobs::default(),
+            replica_migration: ReplicaMigration::default(),
+            slot_migrations: Jobs::default(),
             pfail_count: 0,
-            linked_at: None,
+            links_checked_version: None,
             links: Links::default(),
             counters: Counters::default(),
             todo: Todo::default(),
             saved,
             profile: *server.profile(),
             announced_ip: None,
-            deaf_to: None,
-            said: None,
+            drop_packet_filter: None,
+            cached_header: None,
         };
-        if member.shard_of(MYSELF).is_none() {
-            member.found_shard(server);
+        if cluster.shard_of(MYSELF).is_none() {
+            cluster.create_shard(server);
         }
-        member.update_own_address(server);
-        member.update_own_flags(server);
-        member.save();
-        member
+        cluster.update_myself_address(server);
+        cluster.update_myself_flags(server);
+        cluster.save_config();
+        cluster
     }
 
     /// Sets this node's role in both the peer table and the server.
-    fn take_part(&mut self, part: Part, server: &mut Server) {
-        self.peers[MYSELF].set_role(part);
-        server.set_role(part);
+    fn set_role(&mut self, role: StoreRole, server: &mut Server) {
+        self.peers[MYSELF].set_role(role);
+        server.set_role(role);
     }
 
     /// Makes this node a replica of `master` (`clusterSetMaster`).
@@ -146,12 +146,12 @@ impl Member {
         why: ReplicaReason,
         server: &mut Server,
     ) {
-        let stays = self.are_one_shard(MYSELF, master);
+        let stays = self.same_shard(MYSELF, master);
         if !(stays && server.profile().replicas_know_open_slots) {
             self.open = OpenSlots::default();
         }
-        if self.peers.me().is_master() {
-            self.take_part(Part::Replica, server);
+        if self.peers.myself().is_master() {
+            self.set_role(StoreRole::Replica, server);
         } else {
             // Even if the master is unchanged, this node moves to the end of its replica list.
             self.peers.set_master(MYSELF, None);
@@ -160,68 +160,68 @@ impl Member {
         self.join_shard_of(MYSELF, master);
         let of = self.peers[master].id;
         let scope = server.out().begin(Fact::BecameReplica { of, why });
-        self.follow(master, server);
-        self.end_manual_failover(server);
+        self.start_replication(master, server);
+        self.reset_manual_failover(server);
         server.out().end(scope);
         // Replica migration does not trigger a save; it is saved with the next change.
         if why != ReplicaReason::Migration {
             self.todo.update_state_and_save();
         }
-        self.todo.tell_everybody = server.profile().tells_role_at_once;
+        self.todo.broadcast = server.profile().tells_role_at_once;
     }
 
     /// Makes the server replicate `master` (`replicationSetMaster`).
-    fn follow(&self, master: PeerIdx, server: &mut Server) {
-        server.follow(self.peers[master].id, self.peers[master].addr);
+    fn start_replication(&self, master: PeerIdx, server: &mut Server) {
+        server.set_master(self.peers[master].id, self.peers[master].addr);
     }
 
     /// Writes nodes.conf (`clusterSaveConfig`).
-    fn save(&mut self) {
+    fn save_config(&mut self) {
         let open = self.open_slots().collect();
         let saved = Arc::make_mut(&mut self.saved);
         saved.update(&self.peers, open, self.epochs);
-        self.peers.all_kept();
+        self.peers.clear_dirty();
         self.todo.save = false;
     }
 
     /// The last saved nodes.conf, which a restart will load.
-    pub fn durable(&self) -> Arc<Durable> {
+    pub fn nodes_conf(&self) -> Arc<NodesConf> {
         self.saved.clone()
     }
 
     /// The master of this node's shard, and its replicas (`clusterGetNodesServingMySlots`).
-    fn shard_members(&self) -> Vec<PeerIdx> {
+    fn shard_nodes(&self) -> Vec<PeerIdx> {
         let Some(master) = self.peers.shard_master(MYSELF) else { return Vec::new() };
         std::iter::once(master).chain(self.peers.replicas_of(master)).collect()
     }
 
     /// Unsubscribes clients from the shard channels of slots that have left this node's shard.
     pub fn close_shard_channels(&mut self, server: &mut Server) {
-        if let Some(left) = self.slots.take_left() {
+        if let Some(left) = self.slots.take_removed_from_shard() {
             server.close_shard_channels(&left);
         }
     }
 }
 
-impl Mode for Member {
+impl Mode for Cluster {
     fn redirect(
         &self,
         server: &Server,
         command: &Spec,
-        calls: &[Asked<'_>],
+        requests: &[Invocation<'_>],
         client: ConnId,
     ) -> Option<Reply> {
-        self.route(command, calls, client, server).err()
+        self.route(command, requests, client, server).err()
     }
 
-    fn turns_away(
+    fn redirect_blocked_client(
         &self,
         server: &Server,
         client: ConnId,
         command: &Spec,
         key: &Bytes,
     ) -> Option<Reply> {
-        self.keep_waiting(key, command, client, server).err()
+        self.check_blocked_client(key, command, client, server).err()
     }
 
     fn additions(&self) -> Additions {
@@ -229,7 +229,7 @@ impl Mode for Member {
     }
 
     fn commands(&self) -> Vec<&'static Spec> {
-        commands::rows_of(&self.profile).map(|row| &row.spec).collect()
+        commands::subcommands_of(&self.profile).map(|entry| &entry.spec).collect()
     }
 
     fn run(
@@ -240,37 +240,38 @@ impl Mode for Member {
         args: &[Bytes],
     ) -> Reply {
         let profile = self.profile;
-        let mut rows = commands::rows_of(&profile);
-        let row = rows.find(|row| std::ptr::eq(&row.spec, command)).expect("it is of this table");
-        let reply = (row.run)(self, client, args, server).unwrap_or_else(|error| error);
+        let mut entries = commands::subcommands_of(&profile);
+        let entry =
+            entries.find(|entry| std::ptr::eq(&entry.spec, command)).expect("it is of this table");
+        let reply = (entry.run)(self, client, args, server).unwrap_or_else(|error| error);
         // Subscribers are notified before the reply is sent.
         self.close_shard_channels(server);
         reply
     }
 
-    fn obey(&mut self, server: &mut Server, args: &[Bytes]) {
+    fn apply_from_master(&mut self, server: &mut Server, args: &[Bytes]) {
         if server.profile().replicas_know_open_slots {
-            set_slot::obey(self, args, server);
+            set_slot::apply_from_master(self, args, server);
         }
     }
 
-    fn hear_taker(&mut self, server: &mut Server, conn: ConnId, heard: Heard) {
-        Member::hear_taker(self, conn, heard, server);
+    fn on_target_event(&mut self, server: &mut Server, conn: ConnId, event: TargetEvent) {
+        Cluster::on_export_event(self, conn, event, server);
     }
 
     fn debug(&mut self, server: &mut Server, client: ConnId, args: &[Bytes]) -> Option<Reply> {
         commands::debug::debug(self, client, args, server)
     }
 
-    fn publish(&mut self, server: &mut Server, said: Publication, reach: Reach) {
+    fn publish(&mut self, server: &mut Server, publication: Publication, reach: PublishScope) {
         match reach {
-            Reach::Everybody => {
-                let message = self.message(Body::Publish(said), server);
+            PublishScope::Everybody => {
+                let message = self.build_message(Body::Publish(publication), server);
                 self.broadcast(&message, server);
             }
-            Reach::Shard => {
-                let message = self.message(Body::PublishShard(said), server);
-                for index in self.shard_members() {
+            PublishScope::Shard => {
+                let message = self.build_message(Body::PublishShard(publication), server);
+                for index in self.shard_nodes() {
                     if let Some(link) = self.peers[index].link {
                         self.send_message(link, message.clone(), server);
                     }
@@ -279,12 +280,12 @@ impl Mode for Member {
         }
     }
 
-    fn follow_settings(&mut self, server: &mut Server) {
+    fn apply_config(&mut self, server: &mut Server) {
         self.todo.own_address = true;
-        self.update_own_flags(server);
+        self.update_myself_flags(server);
     }
 
-    fn links(&self) -> u64 {
+    fn link_count(&self) -> u64 {
         2 * (self.peers.len() as u64 - 1)
     }
 }

@@ -23,23 +23,23 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, Slot, slot_of_key};
 use hashslot_store::{Flags, Reply, Spec};
 
-use super::Member;
+use super::Cluster;
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::bus_message::Health;
-use crate::server::{Asked, Asking, BrokenRule, Client, Reads, Server, is_about_shard_channels};
+use crate::server::{Asking, BrokenRule, Client, Invocation, Reads, Server, is_shard_pubsub};
 
-impl Member {
+impl Cluster {
     /// Checks that this node can serve a command, or all commands queued for EXEC
     /// (`getNodeByQuery`, rules 1 to 9). The error is the redirect or error reply.
     pub(super) fn route(
         &self,
         command: &Spec,
-        calls: &[Asked<'_>],
+        requests: &[Invocation<'_>],
         conn: ConnId,
         server: &Server,
     ) -> Result<(), Reply> {
         let Some(client) = server.client(conn) else { return Ok(()) };
-        let mut keys = calls.iter().flat_map(Asked::keys);
+        let mut keys = requests.iter().flat_map(Invocation::keys);
         let Some(first) = keys.next() else { return Ok(()) };
         let slot = slot_of_key(first);
         let mut crosses = || {
@@ -56,23 +56,23 @@ impl Member {
         if let Some(error) = crosses() {
             return Err(error);
         }
-        self.judge_health(command, server)?;
-        if self.serves_open_slot((slot, owner), command, calls, conn, server)?
+        self.check_cluster_state(command, server)?;
+        if self.serves_open_slot((slot, owner), command, requests, conn, server)?
             || owner == MYSELF
-            || self.serves_reads_of(owner, command, calls, client)
+            || self.serves_reads_of(owner, command, requests, client)
         {
             return Ok(());
         }
         let asks = server.profile().breaks(BrokenRule::AsksForMoved);
         let word = if asks { "ASK" } else { "MOVED" };
-        let place = self.place_of(owner, conn, server);
-        Err(Reply::error(format!("{word} {slot} {place}")))
+        let target = self.redirect_target(owner, conn, server);
+        Err(Reply::error(format!("{word} {slot} {target}")))
     }
 
     /// Checks that a client may stay blocked on a key (`clusterRedirectBlockedClientIfNeeded`): the
     /// cluster must be up, and the slot owned or being imported by this node, or owned by its
     /// master for a READONLY read. The error is the reply.
-    pub(super) fn keep_waiting(
+    pub(super) fn check_blocked_client(
         &self,
         key: &Bytes,
         command: &Spec,
@@ -90,25 +90,25 @@ impl Member {
             return Err(Reply::error("CLUSTERDOWN Hash slot not served"));
         };
         let reads = server.client(conn).is_some_and(|it| it.reads() == Reads::FromReplica);
-        let is_masters = reads && !command.is_write() && self.peers.me().master == Some(owner);
+        let is_masters = reads && !command.is_write() && self.peers.myself().master == Some(owner);
         if owner == MYSELF || is_masters {
             return Ok(());
         }
-        Err(Reply::error(format!("MOVED {slot} {}", self.place_of(owner, conn, server))))
+        Err(Reply::error(format!("MOVED {slot} {}", self.redirect_target(owner, conn, server))))
     }
 
     /// A node's `endpoint:port` for a MOVED or ASK reply.
-    fn place_of(&self, index: PeerIdx, conn: ConnId, server: &Server) -> String {
-        format!("{}:{}", self.endpoint_of(index, conn, server), self.peers[index].addr.port)
+    fn redirect_target(&self, index: PeerIdx, conn: ConnId, server: &Server) -> String {
+        format!("{}:{}", self.preferred_endpoint(index, conn, server), self.peers[index].addr.port)
     }
 
     /// Returns CLUSTERDOWN if the cluster state is fail and the command is not allowed then (rule
     /// 4).
-    fn judge_health(&self, command: &Spec, server: &Server) -> Result<(), Reply> {
+    fn check_cluster_state(&self, command: &Spec, server: &Server) -> Result<(), Reply> {
         if self.state.health == Health::Ok {
             return Ok(());
         }
-        let (config, about_channels) = (server.config(), is_about_shard_channels(command));
+        let (config, about_channels) = (server.config(), is_shard_pubsub(command));
         let allowed = match about_channels {
             true => config.allow_pubsubshard_when_down,
             false => config.allow_reads_when_down,
@@ -129,7 +129,7 @@ impl Member {
         &self,
         (slot, owner): (Slot, PeerIdx),
         command: &Spec,
-        calls: &[Asked<'_>],
+        requests: &[Invocation<'_>],
         conn: ConnId,
         server: &Server,
     ) -> Result<bool, Reply> {
@@ -146,8 +146,8 @@ impl Member {
         if command.flags.contains(Flags::MOVES_KEYS) && self.is_master() {
             return Ok(true);
         }
-        let calls = if !is_about_shard_channels(command) { calls } else { &[] };
-        let keys: Vec<&Bytes> = calls.iter().flat_map(Asked::keys).collect();
+        let requests = if !is_shard_pubsub(command) { requests } else { &[] };
+        let keys: Vec<&Bytes> = requests.iter().flat_map(Invocation::keys).collect();
         let is_here = |key: &&&Bytes| server.keyspace().get(key, server.now()).is_some();
         let here = keys.iter().filter(is_here).count();
         let try_again = "TRYAGAIN Multiple keys request during rehashing of slot";
@@ -155,8 +155,8 @@ impl Member {
             return match (keys.len() - here, here) {
                 (0, _) => Ok(false),
                 (_, 0) => {
-                    let place = self.place_of(to, conn, server);
-                    Err(Reply::error(format!("ASK {slot} {place}")))
+                    let target = self.redirect_target(to, conn, server);
+                    Err(Reply::error(format!("ASK {slot} {target}")))
                 }
                 (_, _) => Err(Reply::error(try_again)),
             };
@@ -176,11 +176,11 @@ impl Member {
         &self,
         owner: PeerIdx,
         command: &Spec,
-        calls: &[Asked<'_>],
+        requests: &[Invocation<'_>],
         client: &Client,
     ) -> bool {
-        (client.reads() == Reads::FromReplica || is_about_shard_channels(command))
-            && !calls.iter().any(|call| call.spec.is_write())
-            && self.peers.me().master == Some(owner)
+        (client.reads() == Reads::FromReplica || is_shard_pubsub(command))
+            && !requests.iter().any(|call| call.spec.is_write())
+            && self.peers.myself().master == Some(owner)
     }
 }

@@ -22,14 +22,14 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, Slot};
 use hashslot_store::Reply;
 
-use super::Member;
-use super::commands::{MemberRow, Replied, find_node, find_or, parse_slot, spec};
+use super::Cluster;
+use super::commands::{CommandResult, Subcommand, find_node, find_node_or, parse_slot, spec};
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::fact::{Fact, ImportReason, ReplicaReason};
 use crate::io::notice::Notice;
-use crate::server::{Confirmed, Server, read_timeout};
+use crate::server::{Confirmed, Server, parse_timeout};
 
-pub(super) static ROWS: &[MemberRow] = &[MemberRow {
+pub(super) static SUBCOMMANDS: &[Subcommand] = &[Subcommand {
     spec: spec(
         "cluster|setslot",
         -4,
@@ -41,42 +41,47 @@ pub(super) static ROWS: &[MemberRow] = &[MemberRow {
 
 /// A parsed CLUSTER SETSLOT action, with its node argument.
 #[derive(Clone, Copy)]
-enum Change {
-    Migrates(PeerIdx),
-    IsImported(PeerIdx),
-    Closes,
-    Goes(PeerIdx),
+enum SetSlot {
+    Migrating(PeerIdx),
+    Importing(PeerIdx),
+    Stable,
+    Node(PeerIdx),
 }
 
 /// How long SETSLOT waits for replicas if no TIMEOUT is given.
-const CONFIRMATION_MS: u64 = 2_000;
+const DEFAULT_TIMEOUT_MS: u64 = 2_000;
 
-fn set_slot(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
-    if member.peers.me().is_replica() {
+fn set_slot(
+    cluster: &mut Cluster,
+    conn: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
+    if cluster.peers.myself().is_replica() {
         return Err(Reply::error("ERR Please use SETSLOT only with masters."));
     }
     let slot = parse_slot(&args[2])?;
-    if let Some(operation) = member.jobs.operation_on(slot) {
+    if let Some(operation) = cluster.slot_migrations.operation_on(slot) {
         return Err(Reply::error(format!("ERR Slot {operation} in progress.")));
     }
-    let change = member.judge(slot, &args[3..], server)?;
+    let change = cluster.parse_set_slot(slot, &args[3..], server)?;
     if server.profile().replicas_know_open_slots {
-        let until_ms = read_wait(&args[3..], server)?;
-        if server.confirm_first(conn, args, until_ms) == Confirmed::Later {
+        let until_ms = parse_deadline(&args[3..], server)?;
+        if server.replicate_first(conn, args, until_ms) == Confirmed::Later {
             return Ok(Reply::Null);
         }
     }
-    member.change_slot(slot, change, server);
+    cluster.apply_set_slot(slot, change, server);
     Ok(Reply::ok())
 }
 
 /// Parses the TIMEOUT option into a deadline for the replicas' acknowledgements, in ms; 0 means
 /// none.
-fn read_wait(words: &[Bytes], server: &Server) -> Result<i64, Reply> {
-    let mut until_ms = (server.now_ms() + CONFIRMATION_MS) as i64;
-    for (place, _) in words.iter().enumerate().filter(|(_, word)| is_timeout(word)) {
-        let text = words.get(place + 1).ok_or(Reply::error("ERR Missing timeout value"))?;
-        until_ms = read_timeout(text, server.now_ms())?;
+fn parse_deadline(options: &[Bytes], server: &Server) -> Result<i64, Reply> {
+    let mut until_ms = (server.now_ms() + DEFAULT_TIMEOUT_MS) as i64;
+    for (place, _) in options.iter().enumerate().filter(|(_, word)| is_timeout(word)) {
+        let text = options.get(place + 1).ok_or(Reply::error("ERR Missing timeout value"))?;
+        until_ms = parse_timeout(text, server.now_ms())?;
     }
     Ok(until_ms)
 }
@@ -87,39 +92,46 @@ fn is_timeout(word: &[u8]) -> bool {
 
 /// Applies a CLUSTER SETSLOT from the replication stream. Other commands and invalid ones are
 /// ignored.
-pub(super) fn obey(member: &mut Member, args: &[Bytes], server: &mut Server) {
-    let [family, command, slot, words @ ..] = args else { return };
+pub(super) fn apply_from_master(cluster: &mut Cluster, args: &[Bytes], server: &mut Server) {
+    let [family, command, slot, options @ ..] = args else { return };
     if !family.eq_ignore_ascii_case(b"cluster") || !command.eq_ignore_ascii_case(b"setslot") {
         return;
     }
     if let Ok(slot) = parse_slot(slot)
-        && let Ok(change) = member.judge(slot, words, server)
+        && let Ok(change) = cluster.parse_set_slot(slot, options, server)
     {
-        member.change_slot(slot, change, server);
+        cluster.apply_set_slot(slot, change, server);
     }
 }
 
-impl Member {
+impl Cluster {
     /// Parses and validates a SETSLOT action; the error is the reply.
-    fn judge(&self, slot: Slot, words: &[Bytes], server: &Server) -> Result<Change, Reply> {
+    fn parse_set_slot(
+        &self,
+        slot: Slot,
+        options: &[Bytes],
+        server: &Server,
+    ) -> Result<SetSlot, Reply> {
         let (owner, may_wait) = (self.slots.owner(slot), server.profile().replicas_know_open_slots);
-        let action = words.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default();
-        let is_whole = |len: usize| words.len() == len || may_wait && words.len() > len;
-        match (action.as_slice(), words.get(1)) {
-            (b"migrating", Some(_)) if is_whole(2) && self.is_master() && owner != Some(MYSELF) => {
+        let action = options.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default();
+        let has_arity = |len: usize| options.len() == len || may_wait && options.len() > len;
+        match (action.as_slice(), options.get(1)) {
+            (b"migrating", Some(_))
+                if has_arity(2) && self.is_master() && owner != Some(MYSELF) =>
+            {
                 Err(Reply::error(format!("ERR I'm not the owner of hash slot {slot}")))
             }
-            (b"migrating", Some(id)) if is_whole(2) => {
-                Ok(Change::Migrates(self.other_side(id, server)?))
+            (b"migrating", Some(id)) if has_arity(2) => {
+                Ok(SetSlot::Migrating(self.find_migration_peer(id, server)?))
             }
-            (b"importing", Some(_)) if is_whole(2) && owner == Some(MYSELF) => {
+            (b"importing", Some(_)) if has_arity(2) && owner == Some(MYSELF) => {
                 Err(Reply::error(format!("ERR I'm already the owner of hash slot {slot}")))
             }
-            (b"importing", Some(id)) if is_whole(2) => {
-                Ok(Change::IsImported(self.other_side(id, server)?))
+            (b"importing", Some(id)) if has_arity(2) => {
+                Ok(SetSlot::Importing(self.find_migration_peer(id, server)?))
             }
-            (b"stable", _) if is_whole(1) => Ok(Change::Closes),
-            (b"node", Some(id)) if is_whole(2) => self.judge_owner(slot, id, server),
+            (b"stable", _) if has_arity(1) => Ok(SetSlot::Stable),
+            (b"node", Some(id)) if has_arity(2) => self.check_new_owner(slot, id, server),
             _ => Err(Reply::error(
                 "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP",
             )),
@@ -127,15 +139,15 @@ impl Member {
     }
 
     /// Looks up and validates the node argument of MIGRATING or IMPORTING.
-    fn other_side(&self, id: &[u8], server: &Server) -> Result<PeerIdx, Reply> {
-        let index = find_or(self, id, "I don't know about node")?;
+    fn find_migration_peer(&self, id: &[u8], server: &Server) -> Result<PeerIdx, Reply> {
+        let index = find_node_or(self, id, "I don't know about node")?;
         if index == MYSELF && server.profile().slots_open_to_others_only {
             return Err(Reply::error("ERR Target node is myself"));
         }
-        self.unless_replica(index)
+        self.require_master(index)
     }
 
-    fn unless_replica(&self, index: PeerIdx) -> Result<PeerIdx, Reply> {
+    fn require_master(&self, index: PeerIdx) -> Result<PeerIdx, Reply> {
         if self.peers[index].is_replica() {
             return Err(Reply::error("ERR Target node is not a master"));
         }
@@ -143,8 +155,8 @@ impl Member {
     }
 
     /// Validates SETSLOT NODE (rule 5); the error is the reply.
-    fn judge_owner(&self, slot: Slot, id: &[u8], server: &Server) -> Result<Change, Reply> {
-        let owner = self.unless_replica(find_node(self, id)?)?;
+    fn check_new_owner(&self, slot: Slot, id: &[u8], server: &Server) -> Result<SetSlot, Reply> {
+        let owner = self.require_master(find_node(self, id)?)?;
         let has_keys = server.keyspace().count_in_slot(slot) > 0;
         if self.slots.owner(slot) == Some(MYSELF) && owner != MYSELF && has_keys {
             return Err(Reply::error(format!(
@@ -152,26 +164,26 @@ impl Member {
                  while I still hold keys for this hash slot."
             )));
         }
-        Ok(Change::Goes(owner))
+        Ok(SetSlot::Node(owner))
     }
 
-    fn change_slot(&mut self, slot: Slot, change: Change, server: &mut Server) {
+    fn apply_set_slot(&mut self, slot: Slot, change: SetSlot, server: &mut Server) {
         match change {
-            Change::Migrates(to) => {
+            SetSlot::Migrating(to) => {
                 self.open.migrating.insert(slot, to);
                 server.out().note(Fact::SlotMigrating { slot, to: self.peers[to].id });
             }
-            Change::IsImported(from) => {
+            SetSlot::Importing(from) => {
                 self.open.importing.insert(slot, from);
                 let (from, why) = (self.peers[from].id, ImportReason::ByCommand);
                 server.out().note(Fact::SlotImporting { slot, from, why });
             }
-            Change::Closes => {
+            SetSlot::Stable => {
                 self.open.importing.remove(&slot);
                 self.open.migrating.remove(&slot);
                 server.out().note(Fact::SlotClosed { slot });
             }
-            Change::Goes(to) => self.set_owner(slot, to, server),
+            SetSlot::Node(to) => self.set_owner(slot, to, server),
         }
         self.todo.update_state_and_save();
     }
@@ -186,12 +198,12 @@ impl Member {
         let from = before.map(|from| self.peers[from].id);
         self.slots.bind(&mut self.peers, slot, owner);
         let scope = server.out().begin(Fact::SlotGiven { slot, from, to: self.peers[owner].id });
-        let gave_last = before == Some(mine) && !self.peers[mine].serves();
+        let gave_last = before == Some(mine) && !self.peers[mine].has_slots();
         if gave_last && server.config().allow_replica_migration.is_on() {
             self.become_replica_of(owner, ReplicaReason::SlotsTaken, server);
         }
         if owner == mine && self.open.importing.remove(&slot).is_some() && owner == MYSELF {
-            if self.bump_epoch_alone(server) {
+            if self.bump_epoch_without_consensus(server) {
                 server.out().note(Fact::Logged(Notice::EpochForImport { slot }));
             }
             self.broadcast_pong(server);

@@ -18,28 +18,28 @@
 
 use hashslot_base::{NodeId, Slot, SlotSet};
 
-use super::Member;
+use super::Cluster;
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::Header;
 use crate::server::Server;
 
-impl Member {
+impl Cluster {
     /// A node's shard id; `None` if it is unknown or the version has no shard ids.
     pub(super) fn shard_of(&self, index: PeerIdx) -> Option<NodeId> {
-        self.peers.cold(index).seldom().shard
+        self.peers.cold(index).extra().shard
     }
 
     /// Whether two nodes have the same known shard id.
-    pub(super) fn are_one_shard(&self, one: PeerIdx, other: PeerIdx) -> bool {
+    pub(super) fn same_shard(&self, one: PeerIdx, other: PeerIdx) -> bool {
         let shard = self.shard_of(one);
         shard.is_some() && shard == self.shard_of(other)
     }
 
     /// Gives this node a new random shard id, in versions that have shard ids.
-    pub(super) fn found_shard(&mut self, server: &mut Server) {
+    pub(super) fn create_shard(&mut self, server: &mut Server) {
         if server.profile().shards_have_ids {
-            let id = NodeId::random(server.dice());
-            self.peers.cold_mut(MYSELF).seldom_mut().shard = Some(id);
+            let id = NodeId::random(server.rng());
+            self.peers.cold_mut(MYSELF).extra_mut().shard = Some(id);
         }
     }
 
@@ -47,46 +47,47 @@ impl Member {
     pub(super) fn join_shard_of(&mut self, replica: PeerIdx, master: PeerIdx) {
         let shard = self.shard_of(master);
         if shard.is_some() {
-            self.peers.cold_mut(replica).seldom_mut().shard = shard;
+            self.peers.cold_mut(replica).extra_mut().shard = shard;
         }
     }
 
     /// Applies the shard id in a sender's header (`updateShardId`, rule 2).
-    pub(super) fn learn_shard(&mut self, sender: PeerIdx, header: &Header) {
+    pub(super) fn update_shard_id(&mut self, sender: PeerIdx, header: &Header) {
         if header.shard.is_none() || header.shard == self.shard_of(sender) {
             return;
         }
-        let followers = match self.peers[sender].master {
+        let replicas = match self.peers[sender].master {
             None => self.peers.replicas_of(sender).collect(),
             Some(master) if self.shard_of(master) == header.shard => Vec::new(),
             Some(_) => return,
         };
-        for index in followers.into_iter().chain([sender]) {
-            self.peers.cold_mut(index).seldom_mut().shard = header.shard;
+        for index in replicas.into_iter().chain([sender]) {
+            self.peers.cold_mut(index).extra_mut().shard = header.shard;
         }
         self.todo.save = true;
     }
 
     /// The master named in a sender's header, if it is in the sender's shard (rule 3).
-    pub(super) fn heir_in_shard(&self, sender: PeerIdx, header: &Header) -> Option<PeerIdx> {
-        let heir = self.peers.find(header.master?)?;
-        self.are_one_shard(sender, heir).then_some(heir)
+    pub(super) fn successor_in_shard(&self, sender: PeerIdx, header: &Header) -> Option<PeerIdx> {
+        let successor = self.peers.find(header.master?)?;
+        self.same_shard(sender, successor).then_some(successor)
     }
 
     /// Whether a header is stale: it shows a master as a replica of its own shard, with a config
     /// epoch from before its last promotion.
-    pub(super) fn is_old_role(&self, sender: PeerIdx, header: &Header) -> bool {
-        let heir = self.heir_in_shard(sender, header).filter(|_| self.peers[sender].is_master());
+    pub(super) fn is_stale_role(&self, sender: PeerIdx, header: &Header) -> bool {
+        let successor =
+            self.successor_in_shard(sender, header).filter(|_| self.peers[sender].is_master());
         let epoch = |index| self.peers.cold(index).config_epoch;
-        heir.is_some_and(|heir| epoch(sender).max(epoch(heir)) > header.config_epoch)
+        successor.is_some_and(|successor| epoch(sender).max(epoch(successor)) > header.config_epoch)
     }
 
     /// Moves a demoted master's slots to its successor (rule 3). Does nothing if the header is
     /// older than the master's last claim.
-    pub(super) fn give_slots_to_heir(
+    pub(super) fn move_slots_to_successor(
         &mut self,
         sender: PeerIdx,
-        heir: PeerIdx,
+        successor: PeerIdx,
         header: &Header,
         server: &mut Server,
     ) {
@@ -94,28 +95,28 @@ impl Member {
             return;
         }
         for slot in self.peers.cold(sender).slots().clone().iter() {
-            self.slots.bind(&mut self.peers, slot, heir);
+            self.slots.bind(&mut self.peers, slot, successor);
         }
         if server.profile().replicas_know_open_slots {
-            for other in self.open.other_sides() {
+            for other in self.open.peers_mut() {
                 if *other == sender {
-                    *other = heir;
+                    *other = successor;
                 }
             }
         }
-        self.set_master_role(heir, server);
-        self.peers.cold_mut(heir).config_epoch = header.config_epoch;
+        self.set_node_as_master(successor, server);
+        self.peers.cold_mut(successor).config_epoch = header.config_epoch;
     }
 
     /// Closes or redirects an open slot after a node has claimed it (Valkey).
-    pub(super) fn follow_taken(&mut self, slot: Slot, taker: PeerIdx) {
-        if !self.are_one_shard(taker, MYSELF) {
+    pub(super) fn update_claimed_open_slot(&mut self, slot: Slot, new_owner: PeerIdx) {
+        if !self.same_shard(new_owner, MYSELF) {
             self.open.migrating.remove(&slot);
         }
         let from = self.open.importing.get(&slot).copied();
-        match from.filter(|&from| from != taker) {
-            Some(from) if self.are_one_shard(taker, from) => {
-                self.open.importing.insert(slot, taker);
+        match from.filter(|&from| from != new_owner) {
+            Some(from) if self.same_shard(new_owner, from) => {
+                self.open.importing.insert(slot, new_owner);
             }
             Some(_) => drop(self.open.importing.remove(&slot)),
             None => {}
@@ -125,7 +126,7 @@ impl Member {
     /// Updates the open slots that a sending master does not claim (Valkey). A migrating slot is
     /// retargeted if the sender has replaced its target. An importing slot that its source has
     /// given up becomes this node's own.
-    pub(super) fn follow_left(
+    pub(super) fn update_unclaimed_open_slots(
         &mut self,
         sender: PeerIdx,
         epoch: u64,
@@ -137,7 +138,7 @@ impl Member {
         for (slot, to) in migrating.into_iter().filter(|(slot, _)| left(slot)) {
             let is_succeeded =
                 self.peers[to].is_replica() || self.peers.cold(to).config_epoch < epoch;
-            if to != sender && is_succeeded && self.are_one_shard(to, sender) {
+            if to != sender && is_succeeded && self.same_shard(to, sender) {
                 self.open.migrating.insert(slot, sender);
             }
         }
@@ -148,7 +149,7 @@ impl Member {
             self.open.importing.remove(&slot);
             if self.slots.owner(slot) != Some(MYSELF) {
                 self.slots.bind(&mut self.peers, slot, MYSELF);
-                self.bump_epoch_alone(server);
+                self.bump_epoch_without_consensus(server);
             }
         }
     }
@@ -163,10 +164,10 @@ impl Member {
         let valid_ms = config.node_timeout_ms * config.replica_validity_factor;
         let comes_before = |&&index: &&PeerIdx| {
             let (peer, cold) = (&self.peers[index], self.peers.cold(index));
-            let failed_ms = now_ms.saturating_sub(cold.seldom().fail_time_ms);
+            let failed_ms = now_ms.saturating_sub(cold.extra().fail_time_ms);
             peer.is_fail()
                 && peer.is_master()
-                && peer.serves()
+                && peer.has_slots()
                 && self.peers.replicas_of(index).next().is_some()
                 && (valid_ms == 0 || failed_ms <= valid_ms)
                 && self.shard_of(index) < self.shard_of(MYSELF)
@@ -176,7 +177,7 @@ impl Member {
 
     /// Whether all replicas of a master report it as failed (Valkey 9, `cluster_legacy.c:
     /// clusterAllReplicasThinkPrimaryIsFail`).
-    pub(super) fn all_replicas_know_of_failure(&self, master: PeerIdx) -> bool {
+    pub(super) fn all_replicas_think_master_failed(&self, master: PeerIdx) -> bool {
         let mut replicas = self.peers.replicas_of(master);
         replicas.all(|index| self.peers[index].flags.any(Flags::MASTER_FAILED))
     }

@@ -27,26 +27,31 @@
 use hashslot_base::{Slot, SlotSet};
 use hashslot_store::Role;
 
-use super::Member;
+use super::Cluster;
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::{Body, Header, Update};
 use crate::io::fact::{Fact, ReplicaReason, UpdateIgnored};
 use crate::io::notice::Notice;
 use crate::server::{BrokenRule, Server};
 
-impl Member {
+impl Cluster {
     /// Updates the sender's role and master from its header.
-    pub(super) fn learn_role(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+    pub(super) fn process_sender_role(
+        &mut self,
+        sender: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) {
         let Some(master) = header.master else {
-            return self.set_master_role(sender, server);
+            return self.set_node_as_master(sender, server);
         };
         let known = self.peers[sender].master;
         if self.peers[sender].is_replica() && known.is_some_and(|at| self.peers[at].id == master) {
             return;
         }
         if self.peers[sender].is_master() {
-            match self.heir_in_shard(sender, header) {
-                Some(heir) => self.give_slots_to_heir(sender, heir, header, server),
+            match self.successor_in_shard(sender, header) {
+                Some(successor) => self.move_slots_to_successor(sender, successor, header, server),
                 None => self.slots.free_all_of(&mut self.peers, sender),
             }
             self.peers[sender].set_role(Role::Replica);
@@ -64,7 +69,7 @@ impl Member {
     }
 
     /// Marks a node as a master (`clusterSetNodeAsMaster`).
-    pub(super) fn set_master_role(&mut self, index: PeerIdx, server: &mut Server) {
+    pub(super) fn set_node_as_master(&mut self, index: PeerIdx, server: &mut Server) {
         if self.peers[index].is_master() {
             return;
         }
@@ -84,16 +89,21 @@ impl Member {
 
     /// Processes the slots in a sender's header: applies valid claims, and answers stale ones with
     /// an UPDATE.
-    pub(super) fn learn_slots(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+    pub(super) fn process_sender_slots(
+        &mut self,
+        sender: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) {
         let Some(shard) = self.peers.shard_master(sender) else { return };
-        if self.peers.serves_just(shard, &header.slots) {
+        if self.peers.slots_match(shard, &header.slots) {
             return;
         }
         if self.peers[sender].is_master() {
-            self.update_slots(sender, header.config_epoch, &header.slots, server);
-            self.peers.serves_just(shard, &header.slots);
+            self.update_slots_config_with(sender, header.config_epoch, &header.slots, server);
+            self.peers.slots_match(shard, &header.slots);
         }
-        self.correct_sender(sender, header, server);
+        self.send_update_if_stale(sender, header, server);
     }
 
     /// The slots that a header claims although their owners have greater config epochs, each with
@@ -107,7 +117,12 @@ impl Member {
     }
 
     /// Sends one UPDATE about the first slot that the sender claims against a greater config epoch.
-    pub(super) fn correct_sender(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+    pub(super) fn send_update_if_stale(
+        &mut self,
+        sender: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) {
         let wrong = self.outdated_claims(header).find(|&(_, owner)| owner != sender);
         let Some((_, owner)) = wrong else { return };
         let (about, to) = (self.peers[owner].id, self.peers[sender].id);
@@ -118,15 +133,15 @@ impl Member {
         if server.profile().breaks(BrokenRule::WithholdsUpdates) {
             return;
         }
-        let update = self.update_about(owner);
-        let message = self.message(Body::Update(update), server);
+        let update = self.build_update(owner);
+        let message = self.build_message(Body::Update(update), server);
         let scope = server.out().begin(Fact::UpdateSent { to, about });
         self.send_message(link, message, server);
         server.out().end(scope);
     }
 
     /// Builds the UPDATE payload for a master, without the slots that it no longer claims.
-    fn update_about(&self, owner: PeerIdx) -> Update {
+    fn build_update(&self, owner: PeerIdx) -> Update {
         let cold = self.peers.cold(owner);
         let mut slots = cold.slots().clone();
         for slot in cold.slots().iter().filter(|&slot| self.slots.unclaimed.contains(slot)) {
@@ -148,7 +163,7 @@ impl Member {
             return server.out().note(ignored(UpdateIgnored::NotNewer { known, reported }));
         }
         if self.peers[index].is_replica() {
-            self.set_master_role(index, server);
+            self.set_node_as_master(index, server);
         }
         self.peers.cold_mut(index).config_epoch = update.config_epoch;
         server.out().note(Fact::ConfigEpochLearned { peer: about, epoch: update.config_epoch });
@@ -156,12 +171,12 @@ impl Member {
         if index == MYSELF {
             return server.out().note(ignored(UpdateIgnored::AboutMyself));
         }
-        self.update_slots(index, update.config_epoch, &update.slots, server);
+        self.update_slots_config_with(index, update.config_epoch, &update.slots, server);
     }
 
     /// Applies a master's slot claims (rules 1 to 3) and their consequences
     /// (`clusterUpdateSlotsConfigWith`).
-    fn update_slots(
+    fn update_slots_config_with(
         &mut self,
         sender: PeerIdx,
         epoch: u64,
@@ -177,10 +192,10 @@ impl Member {
                     self.slots.unclaimed.remove(slot);
                 }
                 Some(_) | None if self.open.importing.contains_key(&slot) && !marks_follow => {}
-                owner if self.gives_way(slot, owner, epoch, server) => {
-                    taken.push(Taken { slot, from: owner });
+                owner if self.claim_wins(slot, owner, epoch, server) => {
+                    taken.push(MovedSlot { slot, from: owner });
                     if marks_follow {
-                        self.follow_taken(slot, sender);
+                        self.update_claimed_open_slot(slot, sender);
                     }
                 }
                 Some(_) | None => {}
@@ -194,14 +209,14 @@ impl Member {
         let given_up = self.peers.cold(sender).slots().without(claimed);
         self.slots.unclaimed = self.slots.unclaimed.without(&moved).with(&given_up);
         if marks_follow {
-            self.follow_left(sender, epoch, claimed, server);
+            self.update_unclaimed_open_slots(sender, epoch, claimed, server);
         }
         self.note_moved_slots(sender, epoch, &taken, server);
-        self.follow_slots(sender, mine, claimed, &taken, server);
+        self.handle_lost_slots(sender, mine, claimed, &taken, server);
     }
 
     /// Whether a claim with config epoch `epoch` takes the slot from its current owner (rule 2).
-    fn gives_way(&self, slot: Slot, owner: Option<PeerIdx>, epoch: u64, server: &Server) -> bool {
+    fn claim_wins(&self, slot: Slot, owner: Option<PeerIdx>, epoch: u64, server: &Server) -> bool {
         let Some(owner) = owner else { return true };
         if owner == MYSELF && server.profile().breaks(BrokenRule::NeverYields) {
             return false;
@@ -210,15 +225,21 @@ impl Member {
     }
 
     /// Emits one `SlotsMoved` per previous owner, with the number of slots and the first of them.
-    fn note_moved_slots(&mut self, to: PeerIdx, epoch: u64, taken: &[Taken], server: &mut Server) {
-        let mut sums: Vec<(Taken, u16)> = Vec::new();
+    fn note_moved_slots(
+        &mut self,
+        to: PeerIdx,
+        epoch: u64,
+        taken: &[MovedSlot],
+        server: &mut Server,
+    ) {
+        let mut sums: Vec<(MovedSlot, u16)> = Vec::new();
         for &taken in taken {
             match sums.iter_mut().find(|(first, _)| first.from == taken.from) {
                 Some((_, count)) => *count += 1,
                 None => sums.push((taken, 1)),
             }
         }
-        for (Taken { slot: first, from }, count) in sums {
+        for (MovedSlot { slot: first, from }, count) in sums {
             let from = from.map(|owner| self.peers[owner].id);
             let to = self.peers[to].id;
             server.out().note(Fact::SlotsMoved { from, to, count, first, epoch });
@@ -230,17 +251,17 @@ impl Member {
 
     /// Reacts to slots that changed owner: becomes a replica of the new owner or of its master's
     /// master, or deletes the lost slots' keys.
-    fn follow_slots(
+    fn handle_lost_slots(
         &mut self,
         sender: PeerIdx,
         mine: Option<PeerIdx>,
         claimed: &SlotSet,
-        taken: &[Taken],
+        taken: &[MovedSlot],
         server: &mut Server,
     ) {
         let taken_from = |owner| taken.iter().filter(move |taken| taken.from == Some(owner));
         let taken_from_mine = mine.map_or(0, |mine| taken_from(mine).count());
-        let none_left = mine.is_some_and(|mine| !self.peers[mine].serves());
+        let none_left = mine.is_some_and(|mine| !self.peers[mine].has_slots());
         let follows = server.config().allow_replica_migration.is_on()
             || usize::from(claimed.len()) == taken_from_mine;
         if taken_from_mine > 0 && none_left && follows {
@@ -259,7 +280,7 @@ impl Member {
 
     /// The master of this node's master, unless that is this node itself.
     fn grandmaster(&self) -> Option<PeerIdx> {
-        let master = self.peers.me().master?;
+        let master = self.peers.myself().master?;
         let grandmaster = self.peers[master].master?;
         (grandmaster != MYSELF).then_some(grandmaster)
     }
@@ -267,47 +288,47 @@ impl Member {
 
 /// A slot that changed owner, and its previous owner.
 #[derive(Clone, Copy)]
-struct Taken {
+struct MovedSlot {
     slot: Slot,
     from: Option<PeerIdx>,
 }
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::{Addr, Dice, NodeId};
+    use hashslot_base::{Addr, NodeId, SimRng};
 
     use super::*;
     use crate::cluster::test_support;
 
     /// A node that knows two masters. The first claimed slots 0 and 5 at epoch 5, then stopped
     /// claiming slot 5.
-    struct Scene {
-        member: Member,
+    struct Fixture {
+        member: Cluster,
         server: Server,
         one: PeerIdx,
         other: PeerIdx,
     }
 
-    impl Scene {
-        fn new() -> Scene {
-            let (mut member, server) = test_support::member(7000, None);
-            let mut dice = Dice::new(1, "others", 0);
+    impl Fixture {
+        fn new() -> Fixture {
+            let (mut cluster, server) = test_support::new_node(7000, None);
+            let mut rng = SimRng::new(1, "others", 0);
             let [one, other] = [7001, 7002].map(|port| {
-                let id = NodeId::random(&mut dice);
-                member.add_peer(id, Addr::loopback(port), Flags::MASTER, &server)
+                let id = NodeId::random(&mut rng);
+                cluster.add_peer(id, Addr::loopback(port), Flags::MASTER, &server)
             });
-            member.peers.cold_mut(one).config_epoch = 5;
-            let mut scene = Scene { member, server, one, other };
-            scene.claims(one, 5, &[0, 5]);
-            scene.claims(one, 5, &[0]);
-            assert_eq!(scene.owner(), Some(one));
-            scene
+            cluster.peers.cold_mut(one).config_epoch = 5;
+            let mut fixture = Fixture { member: cluster, server, one, other };
+            fixture.claims(one, 5, &[0, 5]);
+            fixture.claims(one, 5, &[0]);
+            assert_eq!(fixture.owner(), Some(one));
+            fixture
         }
 
         fn claims(&mut self, sender: PeerIdx, epoch: u64, slots: &[usize]) {
             let all: Vec<Slot> = Slot::all().collect();
             let claimed: SlotSet = slots.iter().map(|&slot| all[slot]).collect();
-            self.member.update_slots(sender, epoch, &claimed, &mut self.server);
+            self.member.update_slots_config_with(sender, epoch, &claimed, &mut self.server);
         }
 
         fn owner(&self) -> Option<PeerIdx> {
@@ -316,38 +337,38 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_that_is_believed_takes_the_mark_away() {
-        let mut scene = Scene::new();
-        scene.claims(scene.other, 5, &[5]);
-        assert_eq!(scene.owner(), Some(scene.other));
-        scene.member.peers.cold_mut(scene.other).config_epoch = 5;
-        scene.claims(scene.one, 5, &[0, 5]);
-        assert_eq!(scene.owner(), Some(scene.other), "its epoch is not greater");
+    fn an_accepted_claim_clears_the_unclaimed_mark() {
+        let mut fixture = Fixture::new();
+        fixture.claims(fixture.other, 5, &[5]);
+        assert_eq!(fixture.owner(), Some(fixture.other));
+        fixture.member.peers.cold_mut(fixture.other).config_epoch = 5;
+        fixture.claims(fixture.one, 5, &[0, 5]);
+        assert_eq!(fixture.owner(), Some(fixture.other), "its epoch is not greater");
     }
 
     #[test]
-    fn a_slot_that_a_person_gives_keeps_the_mark() {
-        let mut scene = Scene::new();
+    fn setslot_keeps_the_unclaimed_mark() {
+        let mut fixture = Fixture::new();
         let slot = Slot::all().nth(5).unwrap();
-        scene.member.peers.cold_mut(MYSELF).config_epoch = 50;
-        scene.member.slots.bind(&mut scene.member.peers, slot, MYSELF);
-        scene.claims(scene.other, 7, &[5]);
-        assert_eq!(scene.owner(), Some(scene.other));
+        fixture.member.peers.cold_mut(MYSELF).config_epoch = 50;
+        fixture.member.slots.bind(&mut fixture.member.peers, slot, MYSELF);
+        fixture.claims(fixture.other, 7, &[5]);
+        assert_eq!(fixture.owner(), Some(fixture.other));
     }
 
     /// A node known only by its id reports that it is a replica.
     #[test]
     fn a_node_without_a_role_stays_without_one_when_it_names_its_master() {
-        let Scene { mut member, mut server, one, other } = Scene::new();
-        member.peers[other].flags = Flags::NONE;
-        let master = Some(member.peers[one].id);
+        let Fixture { member: mut cluster, mut server, one, other } = Fixture::new();
+        cluster.peers[other].flags = Flags::NONE;
+        let master = Some(cluster.peers[one].id);
         let header = Header {
             master,
             flags: Flags::REPLICA,
-            ..Header::new(member.peers[other].id, Addr::loopback(7002))
+            ..Header::new(cluster.peers[other].id, Addr::loopback(7002))
         };
-        member.learn_role(other, &header, &mut server);
-        let known = &member.peers[other];
+        cluster.process_sender_role(other, &header, &mut server);
+        let known = &cluster.peers[other];
         assert_eq!((known.flags, known.master), (Flags::NONE, Some(one)));
     }
 }

@@ -10,7 +10,7 @@
 //! 4. Before changing to ok, a master waits for node-timeout (at least 0.5 s, at most 5 s) since it
 //!    was last in a minority.
 
-use super::Member;
+use super::Cluster;
 use super::peers::Flags;
 use crate::io::bus_message::Health;
 use crate::io::fact::{Fact, StateHeld, StateReason};
@@ -18,38 +18,38 @@ use crate::server::Server;
 
 /// The cluster state (ok or fail) in this node's view, with the size and timers that determine it.
 #[derive(Clone, Debug)]
-pub struct ClusterState {
+pub struct HealthState {
     pub(super) health: Health,
     /// The number of masters with slots at the last evaluation (`cluster_size`); 1 before the
     /// first.
     pub(super) size: u64,
-    first_asked_ms: Option<u64>,
-    minority_ms: u64,
-    held: Option<StateHeld>,
+    first_call_ms: Option<u64>,
+    among_minority_ms: u64,
+    delay_reason: Option<StateHeld>,
 }
 
-impl Default for ClusterState {
+impl Default for HealthState {
     fn default() -> Self {
-        ClusterState {
+        HealthState {
             health: Health::Fail,
             size: 1,
-            first_asked_ms: None,
-            minority_ms: 0,
-            held: None,
+            first_call_ms: None,
+            among_minority_ms: 0,
+            delay_reason: None,
         }
     }
 }
 
-impl Member {
+impl Cluster {
     /// The quorum: a majority of the masters with slots, failed ones included in the total.
     pub(super) fn majority(&self) -> u64 {
         self.state.size / 2 + 1
     }
 
     /// Whether this node is a master that has just started and does not serve yet (rule 1).
-    pub(super) fn is_newcomer(&self, server: &Server) -> bool {
-        let first_ms = self.state.first_asked_ms.unwrap_or(server.now_ms());
-        self.peers.me().is_master()
+    pub(super) fn in_writable_delay(&self, server: &Server) -> bool {
+        let first_ms = self.state.first_call_ms.unwrap_or(server.now_ms());
+        self.peers.myself().is_master()
             && self.state.health == Health::Fail
             && server.now_ms() < first_ms + server.profile().writable_delay_ms
     }
@@ -57,21 +57,21 @@ impl Member {
     /// Recomputes the cluster state (`clusterUpdateState`).
     pub(super) fn update_state(&mut self, server: &mut Server) {
         let now_ms = server.now_ms();
-        let first_ms = *self.state.first_asked_ms.get_or_insert(now_ms);
-        if self.is_newcomer(server) {
+        let first_ms = *self.state.first_call_ms.get_or_insert(now_ms);
+        if self.in_writable_delay(server) {
             let writable_ms = first_ms + server.profile().writable_delay_ms;
-            self.hold_state(StateHeld::Writable, writable_ms, server);
+            self.note_state_delay(StateHeld::Writable, writable_ms, server);
             return;
         }
         let (size, reachable) = self.count_masters();
         self.state.size = size;
-        let mut verdict = self.judge_coverage(server);
+        let mut verdict = self.check_coverage(server);
         if reachable < self.majority() {
             verdict = Err(StateReason::Minority { reachable, size });
-            self.state.minority_ms = now_ms;
+            self.state.among_minority_ms = now_ms;
         }
         match verdict {
-            Ok(()) if self.state.health == Health::Fail => self.turn_ok(server),
+            Ok(()) if self.state.health == Health::Fail => self.set_ok_unless_rejoining(server),
             Err(why) if self.state.health == Health::Ok => {
                 self.state.health = Health::Fail;
                 server.out().note(Fact::StateChanged { to: Health::Fail, why });
@@ -81,7 +81,7 @@ impl Member {
     }
 
     /// Checks slot coverage if `cluster-require-full-coverage` is on (rule 2).
-    fn judge_coverage(&self, server: &Server) -> Result<(), StateReason> {
+    fn check_coverage(&self, server: &Server) -> Result<(), StateReason> {
         if !server.config().require_full_coverage.is_on() {
             return Ok(());
         }
@@ -89,7 +89,7 @@ impl Member {
             return Err(StateReason::SlotUnassigned(slot));
         }
         let mut known = self.peers.indices().iter().map(|&index| &self.peers[index]);
-        let failed_owner = known.find(|peer| peer.is_fail() && peer.serves());
+        let failed_owner = known.find(|peer| peer.is_fail() && peer.has_slots());
         failed_owner.map_or(Ok(()), |peer| Err(StateReason::OwnerFailed(peer.id)))
     }
 
@@ -99,7 +99,7 @@ impl Member {
         let mut reachable = 0;
         for &index in self.peers.indices() {
             let peer = &self.peers[index];
-            if peer.is_master() && peer.serves() {
+            if peer.is_master() && peer.has_slots() {
                 size += 1;
                 reachable += u64::from(!peer.flags.any(Flags::PFAIL.with(Flags::FAIL)));
             }
@@ -108,22 +108,23 @@ impl Member {
     }
 
     /// Sets the state to ok, unless this master's rejoin delay has not passed (rule 4).
-    fn turn_ok(&mut self, server: &mut Server) {
+    fn set_ok_unless_rejoining(&mut self, server: &mut Server) {
         let (least, most) = server.profile().rejoin_delay_ms;
-        let rejoin_ms = self.state.minority_ms + server.config().node_timeout_ms.clamp(least, most);
-        if self.peers.me().is_master() && server.now_ms() < rejoin_ms {
-            self.hold_state(StateHeld::Rejoin, rejoin_ms, server);
+        let rejoin_ms =
+            self.state.among_minority_ms + server.config().node_timeout_ms.clamp(least, most);
+        if self.peers.myself().is_master() && server.now_ms() < rejoin_ms {
+            self.note_state_delay(StateHeld::Rejoin, rejoin_ms, server);
             return;
         }
         self.state.health = Health::Ok;
-        self.state.held = None;
+        self.state.delay_reason = None;
         server.out().note(Fact::StateChanged { to: Health::Ok, why: StateReason::AllCovered });
     }
 
     /// Emits `StateHeld`, once per delay.
-    fn hold_state(&mut self, why: StateHeld, until_ms: u64, server: &mut Server) {
-        if self.state.held != Some(why) {
-            self.state.held = Some(why);
+    fn note_state_delay(&mut self, why: StateHeld, until_ms: u64, server: &mut Server) {
+        if self.state.delay_reason != Some(why) {
+            self.state.delay_reason = Some(why);
             server.out().note(Fact::StateHeld { why, until_ms });
         }
     }

@@ -2,27 +2,27 @@
 
 use std::sync::Arc;
 
-use hashslot_base::{Addr, Dice, Time};
+use hashslot_base::{Addr, SimRng, Time};
 
-use super::{Beginning, Durable, Member};
-use crate::server::{Config, Found, Profile, Server, Start};
+use super::{Cluster, InitialState, NodesConf};
+use crate::server::{Config, LoadedDataset, Profile, Server, ServerInit};
 
 /// Creates a node, from a saved nodes.conf if one is given. Its clock is at Unix time 1,000 s.
-pub(crate) fn member(port: u16, durable: Option<Arc<Durable>>) -> (Member, Server) {
+pub(crate) fn new_node(port: u16, nodes_conf: Option<Arc<NodesConf>>) -> (Cluster, Server) {
     let (addr, now) = (Addr::loopback(port), Time::from_millis(1_000_000));
-    let mut dice = Dice::new(1, &port.to_string(), 0);
-    let beginning = Beginning::new(durable, addr, now.millis(), &mut dice);
-    let mut server = Server::new(Start {
+    let mut rng = SimRng::new(1, &port.to_string(), 0);
+    let initial = InitialState::new(nodes_conf, addr, now.millis(), &mut rng);
+    let mut server = Server::new(ServerInit {
         addr,
         seed: 1,
         incarnation: 0,
         config: Config::default(),
         profile: Profile::REDIS_7_0,
         now,
-        dice,
-        role: beginning.part(),
-        found: Found::default(),
+        rng,
+        role: initial.role(),
+        found: LoadedDataset::default(),
     });
-    let member = Member::new(beginning, &mut server);
-    (member, server)
+    let cluster = Cluster::new(initial, &mut server);
+    (cluster, server)
 }

@@ -10,14 +10,16 @@
 
 use hashslot_base::Slot;
 
-use super::Member;
+use super::Cluster;
 use super::peers::MYSELF;
 use crate::io::fact::{Fact, ImportReason};
 use crate::server::Server;
 
-impl Member {
-    pub fn verify_slots_of_keys(&mut self, server: &mut Server) {
-        if std::mem::replace(&mut self.todo.verified, true) || self.peers.me().is_replica() {
+impl Cluster {
+    pub fn verify_config_with_data(&mut self, server: &mut Server) {
+        if std::mem::replace(&mut self.todo.config_verified, true)
+            || self.peers.myself().is_replica()
+        {
             return;
         }
         let used: Vec<Slot> = server.keyspace().used_slots().collect();

@@ -6,7 +6,7 @@ use hashslot_base::{Addr, NodeId, Slot, SlotSet};
 use serde::{Deserialize, Serialize};
 
 use super::peers::{MYSELF, PeerIdx};
-use super::{Member, Open};
+use super::{Cluster, Open};
 use crate::io::bus_message::Health;
 
 /// The failure status of a node in another node's view.
@@ -28,7 +28,7 @@ pub enum Opinion {
 
 /// One node's view of a known node, which may be itself.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Belief<'a> {
+pub struct PeerView<'a> {
     /// The known node's id.
     pub id: NodeId,
     /// The known node's address.
@@ -71,18 +71,18 @@ pub enum Linked {
     No,
 }
 
-impl Member {
+impl Cluster {
     pub fn id(&self) -> NodeId {
-        self.peers.me().id
+        self.peers.myself().id
     }
 
     pub fn is_master(&self) -> bool {
-        self.peers.me().is_master()
+        self.peers.myself().is_master()
     }
 
     /// The master that this node replicates.
     pub fn master(&self) -> Option<NodeId> {
-        self.peers.me().master.map(|master| self.peers[master].id)
+        self.peers.myself().master.map(|master| self.peers[master].id)
     }
 
     pub fn health(&self) -> Health {
@@ -120,17 +120,17 @@ impl Member {
     }
 
     /// This node's view of every known node, itself first. `offset` is its own replication offset.
-    pub fn beliefs(&self, offset: u64) -> impl Iterator<Item = Belief<'_>> {
-        self.peers.indices().iter().map(move |&index| self.belief(index, offset))
+    pub fn peer_views(&self, offset: u64) -> impl Iterator<Item = PeerView<'_>> {
+        self.peers.indices().iter().map(move |&index| self.peer_view_at(index, offset))
     }
 
     /// This node's view of the node `id`; `None` if it is unknown. `offset` is its own replication
     /// offset.
-    pub fn belief_about(&self, id: NodeId, offset: u64) -> Option<Belief<'_>> {
-        self.peers.find(id).map(|index| self.belief(index, offset))
+    pub fn peer_view(&self, id: NodeId, offset: u64) -> Option<PeerView<'_>> {
+        self.peers.find(id).map(|index| self.peer_view_at(index, offset))
     }
 
-    fn belief(&self, index: PeerIdx, offset: u64) -> Belief<'_> {
+    fn peer_view_at(&self, index: PeerIdx, offset: u64) -> PeerView<'_> {
         let (peer, cold) = (&self.peers[index], self.peers.cold(index));
         let opinion = match (peer.is_fail(), peer.is_pfail(), peer.in_handshake()) {
             (true, _, _) => Opinion::Fail,
@@ -143,7 +143,7 @@ impl Member {
         } else {
             Role::Master
         };
-        Belief {
+        PeerView {
             id: peer.id,
             addr: peer.addr,
             opinion,

@@ -13,13 +13,13 @@
 //!
 //! A vote is saved before it is sent. A denial is never sent: the candidate gets no reply.
 
-use super::Member;
+use super::Cluster;
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::bus_message::{Body, Header, Manual};
 use crate::io::fact::{Fact, VoteRefused};
 use crate::server::{BrokenRule, Server};
 
-impl Member {
+impl Cluster {
     /// Handles FAILOVER_AUTH_REQUEST, and votes if all conditions hold
     /// (`clusterSendFailoverAuthIfNeeded`).
     pub(super) fn on_auth_request(
@@ -29,41 +29,41 @@ impl Member {
         server: &mut Server,
     ) {
         let to = self.peers[sender].id;
-        let master = match self.judge_candidate(sender, header, server) {
+        let master = match self.check_vote_request(sender, header, server) {
             Ok(master) => master,
             Err(why) => {
                 server.out().note(Fact::VoteRefused { to, why });
                 if matches!(why, VoteRefused::SlotEpoch { .. }) {
-                    self.correct_candidate(sender, header, server);
+                    self.send_update_to_candidate(sender, header, server);
                 }
                 return;
             }
         };
         if !server.profile().breaks(BrokenRule::ForgetsVotes) {
-            self.peers.cold_mut(master).seldom_mut().voted_time_ms = server.now_ms();
+            self.peers.cold_mut(master).extra_mut().voted_time_ms = server.now_ms();
             self.epochs.last_vote = self.epochs.current;
         }
         self.todo.save = true;
         let scope = server.out().begin(Fact::VoteGranted { to, epoch: self.epochs.current });
         if let Some(link) = self.peers[sender].link {
-            let message = self.message(Body::AuthAck, server);
+            let message = self.build_message(Body::AuthAck, server);
             self.send_message(link, message, server);
         }
         server.out().end(scope);
     }
 
     /// Checks conditions 1 to 6. Returns the master to be replaced, or the reason to deny the vote.
-    fn judge_candidate(
+    fn check_vote_request(
         &self,
         sender: PeerIdx,
         header: &Header,
         server: &Server,
     ) -> Result<PeerIdx, VoteRefused> {
-        let me = self.peers.me();
-        if !me.is_master() || !self.peers[MYSELF].serves() {
+        let me = self.peers.myself();
+        if !me.is_master() || !self.peers[MYSELF].has_slots() {
             return Err(VoteRefused::NoSlots);
         }
-        if !server.profile().newcomers_vote && self.is_newcomer(server) {
+        if !server.profile().newcomers_vote && self.in_writable_delay(server) {
             return Err(VoteRefused::JustStarted);
         }
         let (request, mine) = (header.current_epoch, self.epochs.current);
@@ -73,9 +73,9 @@ impl Member {
         if self.epochs.last_vote == mine {
             return Err(VoteRefused::AlreadyVoted { epoch: mine });
         }
-        let master = self.judge_master_of(sender, header)?;
+        let master = self.check_candidate_master(sender, header)?;
         let pause_ms = server.config().node_timeout_ms * server.profile().vote_pause_factor;
-        let free_ms = self.peers.cold(master).seldom().voted_time_ms + pause_ms;
+        let free_ms = self.peers.cold(master).extra().voted_time_ms + pause_ms;
         if server.now_ms() < free_ms {
             let wait_ms = free_ms - server.now_ms();
             return Err(VoteRefused::VotedRecently { master: self.peers[master].id, wait_ms });
@@ -91,15 +91,19 @@ impl Member {
 
     /// Sends an UPDATE to a candidate with stale slots, which could never win, in versions that do
     /// so.
-    fn correct_candidate(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+    fn send_update_to_candidate(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         if server.profile().refusals_correct {
-            self.correct_sender(sender, header, server);
+            self.send_update_if_stale(sender, header, server);
         }
     }
 
     /// Returns the candidate's master if it is flagged FAIL or the request has FORCEACK (condition
     /// 4).
-    fn judge_master_of(&self, sender: PeerIdx, header: &Header) -> Result<PeerIdx, VoteRefused> {
+    fn check_candidate_master(
+        &self,
+        sender: PeerIdx,
+        header: &Header,
+    ) -> Result<PeerIdx, VoteRefused> {
         if self.peers[sender].is_master() {
             return Err(VoteRefused::IsMaster);
         }

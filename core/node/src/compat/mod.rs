@@ -3,12 +3,13 @@
 
 #![allow(deprecated, missing_docs)]
 
+mod methods;
 mod node;
 
 use hashslot_base::{ConnId, NodeId};
 
 use crate::cluster::{Epochs, Times};
-use crate::{Durable, Fact, Header, Node, PeerIdx, StateReason, Version};
+use crate::{Fact, Header, Node, NodesConf, PeerIdx, StateReason, Version};
 
 #[doc(hidden)]
 impl Node {
@@ -46,12 +47,12 @@ impl Node {
     /// A vote is saved before it is sent, so nodes.conf has the last one.
     #[deprecated(note = "read `lastVoteEpoch` in `Durable::text`")]
     pub fn last_vote_epoch(&self) -> u64 {
-        self.durable().epochs.last_vote
+        self.nodes_conf().epochs.last_vote
     }
 }
 
 #[doc(hidden)]
-impl Durable {
+impl NodesConf {
     #[deprecated(note = "use `Node::saved_epoch`")]
     pub fn epochs(&self) -> Epochs {
         self.epochs

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use hashslot_base::Time;
 
-use crate::cluster::Member;
+use crate::cluster::Cluster;
 use crate::server::Server;
-use crate::{Effects, Exchanged, Header, Kind, Node, PeerIdx, Round, Shared};
+use crate::{Effects, Exchanged, Header, Kind, Node, PeerIdx, Round, SharedMessage};
 
 const CALM: &str = "only a node of a cluster is calm";
 
@@ -18,18 +18,18 @@ impl Node {
     /// so that it can be fast-forwarded.
     #[deprecated(note = "internal to the simulator")]
     pub fn is_calm(&self) -> bool {
-        let is_calm = |member: &Member| member.is_calm(&self.server);
-        self.server.is_calm() && self.member.as_ref().is_some_and(is_calm)
+        let is_calm = |member: &Cluster| member.is_calm(&self.server);
+        self.server.is_quiescent() && self.cluster.as_ref().is_some_and(is_calm)
     }
 
     /// The cluster state and the server, mutably. Panics outside cluster mode.
-    pub(super) fn halves(&mut self) -> (&mut Member, &mut Server) {
-        (self.member.as_mut().expect(CALM), &mut self.server)
+    pub(super) fn halves(&mut self) -> (&mut Cluster, &mut Server) {
+        (self.cluster.as_mut().expect(CALM), &mut self.server)
     }
 
     /// The cluster state. Panics outside cluster mode.
-    pub(super) fn member(&self) -> &Member {
-        self.member.as_ref().expect(CALM)
+    pub(super) fn member(&self) -> &Cluster {
+        self.cluster.as_ref().expect(CALM)
     }
 
     /// The peer table indices of all known nodes, this node first. Panics outside cluster mode.
@@ -42,8 +42,8 @@ impl Node {
     /// for the caller to perform.
     #[deprecated(note = "internal to the simulator")]
     pub fn keep_house(&mut self, now: Time, out: &mut Effects) -> Round {
-        self.act(now, out, |node| {
-            node.server.tick();
+        self.with_effects(now, out, |node| {
+            node.server.cron();
             node.before_sleep();
         });
         let (member, server) = self.halves();
@@ -59,9 +59,9 @@ impl Node {
 
     /// Builds the complete PING, PONG or MEET that the node would send now.
     #[deprecated(note = "internal to the simulator")]
-    pub fn write_heartbeat(&mut self, kind: Kind) -> Shared {
+    pub fn write_heartbeat(&mut self, kind: Kind) -> SharedMessage {
         let (member, server) = self.halves();
-        member.heartbeat(kind, server)
+        member.build_heartbeat(kind, server)
     }
 
     /// Ends a fast-forward: advances the clock to `now` and counts the heartbeats exchanged

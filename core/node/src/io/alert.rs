@@ -222,7 +222,7 @@ impl Alert {
     }
 
     /// Appends a space and `more` to the message.
-    pub fn saying(self, more: impl fmt::Display) -> Alert {
+    pub fn append(self, more: impl fmt::Display) -> Alert {
         Alert { text: format!("{} {more}", self.text).into(), ..self }
     }
 }

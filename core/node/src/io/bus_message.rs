@@ -247,7 +247,7 @@ impl Header {
     }
 
     /// Whether this header equals `other` except possibly for the replication offset.
-    pub fn differs_in_offset(&self, other: &Header) -> bool {
+    pub fn eq_except_offset(&self, other: &Header) -> bool {
         let offset = other.offset;
         Header { offset, ..self.clone() }.sealed() == *other
     }
@@ -307,9 +307,9 @@ impl Message {
                 digest.word(update.config_epoch);
                 digest.word(update.slots.fingerprint());
             }
-            Body::Publish(said) | Body::PublishShard(said) => {
-                digest.bytes(&said.channel);
-                digest.bytes(&said.message);
+            Body::Publish(publication) | Body::PublishShard(publication) => {
+                digest.bytes(&publication.channel);
+                digest.bytes(&publication.message);
             }
             Body::Ping(_)
             | Body::Pong(_)
@@ -327,4 +327,4 @@ pub fn digest_heartbeat(seal: u64, kind: Kind, digest: &mut Digest) {
 }
 
 /// A reference-counted bus message, shared between the sender's links.
-pub type Shared = Arc<Message>;
+pub type SharedMessage = Arc<Message>;

@@ -14,11 +14,11 @@ pub mod repl_message;
 use std::net::{IpAddr, Ipv4Addr};
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, Span};
+use hashslot_base::{ConnId, SimDuration};
 use serde::{Deserialize, Serialize};
 
 use fact::Fact;
-use repl_message::{Entry, Part};
+use repl_message::{ReplEntry, ReplMessage};
 
 /// Which of a node's two listening ports a connection goes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,9 +70,9 @@ impl Input {
 #[derive(Clone, Debug)]
 pub enum Packet {
     /// A cluster bus message.
-    Bus(bus_message::Shared),
+    Bus(bus_message::SharedMessage),
     /// A message on a replication link.
-    Replication(Part),
+    Replication(ReplMessage),
     /// RESP, between a client and a server.
     Client(Bytes),
 }
@@ -90,7 +90,7 @@ pub enum Effect {
     Close { conn: ConnId },
     /// Blocks the process for `span`; later effects in the list happen afterwards. No input is read
     /// meanwhile, except on `awaits`, where data ends the wait early.
-    Busy { span: Span, awaits: Option<ConnId> },
+    Busy { span: SimDuration, awaits: Option<ConnId> },
     /// Reports a fact.
     Note(Box<Fact>),
     /// Requests another event loop iteration at once, because work is still pending.
@@ -101,7 +101,7 @@ pub enum Effect {
 
 /// An effect and its cause.
 #[derive(Clone, Debug)]
-pub struct Caused {
+pub struct CausedEffect {
     /// The index, in the same list, of the fact that caused the effect; `None` if the input itself
     /// did.
     pub because: Option<usize>,
@@ -110,14 +110,14 @@ pub struct Caused {
 }
 
 /// The capacity of the pool of reusable messages: somewhat more than are in flight at once.
-const SPARES_MAX: usize = 256;
+const MESSAGE_POOL_MAX: usize = 256;
 
 /// The ordered effects of one input, and buffers that are reused between inputs.
 #[derive(Clone, Debug, Default)]
 pub struct Effects {
-    list: Vec<Caused>,
+    list: Vec<CausedEffect>,
     because: Option<usize>,
-    spares: Vec<bus_message::Shared>,
+    message_pool: Vec<bus_message::SharedMessage>,
 }
 
 /// A causal scope opened by [`Effects::begin`]; pass it to `Effects::end`.
@@ -151,10 +151,12 @@ impl Effects {
 
     /// Sends a command of the replication stream to a replica. It is batched with the replica's
     /// previous write if only other replication writes came in between.
-    pub fn send_entry(&mut self, conn: ConnId, entry: Entry) {
+    pub fn send_entry(&mut self, conn: ConnId, entry: ReplEntry) {
         for caused in self.list.iter_mut().rev() {
-            let Effect::Send { conn: to, packet: Packet::Replication(Part::Commands(entries)) } =
-                &mut caused.effect
+            let Effect::Send {
+                conn: to,
+                packet: Packet::Replication(ReplMessage::Commands(entries)),
+            } = &mut caused.effect
             else {
                 break;
             };
@@ -165,12 +167,12 @@ impl Effects {
                 return entries.push(entry);
             }
         }
-        self.send(conn, Packet::Replication(Part::Commands(vec![entry])));
+        self.send(conn, Packet::Replication(ReplMessage::Commands(vec![entry])));
     }
 
     /// Cancels the bus messages queued for a link that is closed in the same event loop iteration.
-    pub fn take_back(&mut self, conn: ConnId) {
-        for Caused { effect, .. } in &mut self.list {
+    pub fn cancel_bus_sends(&mut self, conn: ConnId) {
+        for CausedEffect { effect, .. } in &mut self.list {
             if matches!(effect, Effect::Send { conn: on, packet: Packet::Bus(_) } if *on == conn) {
                 *effect = Effect::Unsent;
             }
@@ -179,11 +181,11 @@ impl Effects {
 
     /// Appends an effect, attributed to the current cause.
     pub fn push(&mut self, effect: Effect) {
-        self.list.push(Caused { because: self.because, effect });
+        self.list.push(CausedEffect { because: self.because, effect });
     }
 
     /// Drains the effects, keeping the allocation for the next input.
-    pub fn drain(&mut self) -> impl Iterator<Item = Caused> + '_ {
+    pub fn drain(&mut self) -> impl Iterator<Item = CausedEffect> + '_ {
         self.because = None;
         self.list.drain(..)
     }
@@ -194,18 +196,18 @@ impl Effects {
     }
 
     /// Takes a uniquely owned PING or PONG from the pool, to be overwritten.
-    pub fn spare(&mut self) -> Option<bus_message::Shared> {
-        self.spares.pop()
+    pub fn take_pooled(&mut self) -> Option<bus_message::SharedMessage> {
+        self.message_pool.pop()
     }
 
     /// Returns a processed message to the pool if it is a uniquely owned PING or PONG. The next
     /// heartbeat reuses its memory, which is still in the CPU cache.
-    pub fn recycle(&mut self, mut message: bus_message::Shared) {
-        if self.spares.len() < SPARES_MAX
+    pub fn recycle(&mut self, mut message: bus_message::SharedMessage) {
+        if self.message_pool.len() < MESSAGE_POOL_MAX
             && matches!(message.body, bus_message::Body::Ping(_) | bus_message::Body::Pong(_))
             && std::sync::Arc::get_mut(&mut message).is_some()
         {
-            self.spares.push(message);
+            self.message_pool.push(message);
         }
     }
 
@@ -215,7 +217,7 @@ impl Effects {
     }
 
     /// Whether a cluster bus message is queued.
-    pub fn speaks_on_bus(&self) -> bool {
+    pub fn has_bus_sends(&self) -> bool {
         self.iter().any(|it| matches!(it, Effect::Send { packet: Packet::Bus(_), .. }))
     }
 }
@@ -224,14 +226,14 @@ impl Effects {
 mod tests {
     use super::*;
 
-    fn entry(end: u64) -> Entry {
-        Entry { args: vec![Bytes::from_static(b"PING")].into(), end }
+    fn entry(end: u64) -> ReplEntry {
+        ReplEntry { args: vec![Bytes::from_static(b"PING")].into(), end }
     }
 
     /// The connection of each replication write, and the end offsets of its commands.
     fn writes(mut effects: Effects) -> Vec<(u32, Vec<u64>)> {
-        let write = |caused: Caused| match caused.effect {
-            Effect::Send { conn, packet: Packet::Replication(Part::Commands(entries)) } => {
+        let write = |caused: CausedEffect| match caused.effect {
+            Effect::Send { conn, packet: Packet::Replication(ReplMessage::Commands(entries)) } => {
                 Some((conn.0, entries.iter().map(|entry| entry.end).collect()))
             }
             _ => None,

@@ -57,9 +57,9 @@ pub enum Notice {
     /// The master replied to the handshake PING.
     MasterGreeted,
     /// The master rejected a REPLCONF option. The handshake continues.
-    NotHeard { gave: Gave, told: Told },
+    NotHeard { gave: AuthFailure, told: ReplconfOption },
     /// The master rejected the replica's AUTH or PSYNC.
-    Denied { gave: Gave },
+    Denied { gave: AuthFailure },
     /// The link closed before the master had replied to all handshake commands.
     HandshakeBroken,
     /// The replication handshake timed out.
@@ -160,7 +160,7 @@ impl ReplicaState {
 
 /// A REPLCONF option that a replica sends before PSYNC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Told {
+pub enum ReplconfOption {
     /// `listening-port`: the replica's client port.
     Port,
     /// `capa`: the replica's capabilities.
@@ -169,7 +169,7 @@ pub enum Told {
 
 /// Why a replica's authentication or authorization at its master failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Gave {
+pub enum AuthFailure {
     /// The master requires a password, and the replica sent none (NOAUTH).
     NoPassword,
     /// The user name or password is wrong (WRONGPASS).
@@ -206,12 +206,12 @@ pub enum NotContinued {
     /// The requested offset is past `end`, the last offset valid for the secondary id.
     BeyondSecondId { asked: u64, end: u64 },
     /// The requested offset is outside the backlog.
-    NotInBacklog { replica: Addr, asked: u64, held: Held },
+    NotInBacklog { replica: Addr, asked: u64, held: BacklogMiss },
 }
 
 /// On which side of the backlog a requested offset lies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Held {
+pub enum BacklogMiss {
     /// The offset is older than the backlog.
     Before,
     /// The offset is greater than the master's own.

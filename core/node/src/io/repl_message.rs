@@ -23,7 +23,7 @@ pub struct Credentials {
 
 /// One command of the replication stream.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub struct ReplEntry {
     pub args: Arc<[Bytes]>,
     /// The replication offset after this command.
     pub end: u64,
@@ -31,7 +31,7 @@ pub struct Entry {
 
 /// A message between a master and its replica.
 #[derive(Clone, Debug)]
-pub enum Part {
+pub enum ReplMessage {
     /// The replica's PING, which opens the handshake.
     Ping,
     /// The master's reply to PING.
@@ -62,20 +62,22 @@ pub enum Part {
     /// CONTINUE: the partial resync is accepted, and the stream continues under `replid`.
     Continue { replid: ReplId },
     /// The next commands of the replication stream; never empty.
-    Commands(Vec<Entry>),
+    Commands(Vec<ReplEntry>),
     /// REPLCONF ACK: the replica has processed the stream up to `offset`.
     Ack { offset: u64 },
 }
 
-impl Part {
+impl ReplMessage {
     /// The name of the Redis command for a message that a replica sends; `None` for the master's
     /// messages.
     pub const fn command(&self) -> Option<&'static str> {
         match self {
-            Part::Ping => Some("ping"),
-            Part::Auth(_) => Some("auth"),
-            Part::Port { .. } | Part::Capa | Part::Ack { .. } => Some("replconf"),
-            Part::Psync { .. } | Part::Swap { .. } => Some("psync"),
+            ReplMessage::Ping => Some("ping"),
+            ReplMessage::Auth(_) => Some("auth"),
+            ReplMessage::Port { .. } | ReplMessage::Capa | ReplMessage::Ack { .. } => {
+                Some("replconf")
+            }
+            ReplMessage::Psync { .. } | ReplMessage::Swap { .. } => Some("psync"),
             _ => None,
         }
     }
@@ -83,21 +85,21 @@ impl Part {
     /// A short lower-case name of the message type. Part of the run digest.
     pub const fn name(&self) -> &'static str {
         match self {
-            Part::Ping => "ping",
-            Part::Pong => "pong",
-            Part::Auth(_) => "auth",
-            Part::Denied => "denied",
-            Part::NoStream => "nostream",
-            Part::Port { .. } => "port",
-            Part::Capa => "capa",
-            Part::Ok => "ok",
-            Part::Newline => "newline",
-            Part::Psync { .. } | Part::Swap { .. } => "psync",
-            Part::FullResync { .. } => "fullresync",
-            Part::Snapshot { .. } => "snapshot",
-            Part::Continue { .. } => "continue",
-            Part::Commands(_) => "command",
-            Part::Ack { .. } => "ack",
+            ReplMessage::Ping => "ping",
+            ReplMessage::Pong => "pong",
+            ReplMessage::Auth(_) => "auth",
+            ReplMessage::Denied => "denied",
+            ReplMessage::NoStream => "nostream",
+            ReplMessage::Port { .. } => "port",
+            ReplMessage::Capa => "capa",
+            ReplMessage::Ok => "ok",
+            ReplMessage::Newline => "newline",
+            ReplMessage::Psync { .. } | ReplMessage::Swap { .. } => "psync",
+            ReplMessage::FullResync { .. } => "fullresync",
+            ReplMessage::Snapshot { .. } => "snapshot",
+            ReplMessage::Continue { .. } => "continue",
+            ReplMessage::Commands(_) => "command",
+            ReplMessage::Ack { .. } => "ack",
         }
     }
 
@@ -105,37 +107,37 @@ impl Part {
     pub fn digest(&self, digest: &mut Digest) {
         digest.bytes(self.name().as_bytes());
         match self {
-            Part::Ping
-            | Part::Pong
-            | Part::Denied
-            | Part::NoStream
-            | Part::Capa
-            | Part::Ok
-            | Part::Newline => {}
-            Part::Auth(credentials) => {
+            ReplMessage::Ping
+            | ReplMessage::Pong
+            | ReplMessage::Denied
+            | ReplMessage::NoStream
+            | ReplMessage::Capa
+            | ReplMessage::Ok
+            | ReplMessage::Newline => {}
+            ReplMessage::Auth(credentials) => {
                 digest.bytes(credentials.user.as_bytes());
                 digest.bytes(credentials.password.as_bytes());
             }
-            Part::Port { port } => digest.word(u64::from(*port)),
-            Part::Psync { want: None } => digest.word(0),
-            Part::Psync { want: Some((id, offset)) }
-            | Part::Swap { replid: id, offset }
-            | Part::FullResync { replid: id, offset } => {
+            ReplMessage::Port { port } => digest.word(u64::from(*port)),
+            ReplMessage::Psync { want: None } => digest.word(0),
+            ReplMessage::Psync { want: Some((id, offset)) }
+            | ReplMessage::Swap { replid: id, offset }
+            | ReplMessage::FullResync { replid: id, offset } => {
                 digest.bytes(id.as_bytes());
                 digest.word(*offset);
             }
-            Part::Continue { replid } => digest.bytes(replid.as_bytes()),
-            Part::Snapshot { offset, keyspace } => {
+            ReplMessage::Continue { replid } => digest.bytes(replid.as_bytes()),
+            ReplMessage::Snapshot { offset, keyspace } => {
                 digest.word(*offset);
                 digest.word(keyspace.len() as u64);
             }
-            Part::Commands(entries) => {
+            ReplMessage::Commands(entries) => {
                 for entry in entries {
                     digest.word(entry.end);
                     entry.args.iter().for_each(|arg| digest.bytes(arg));
                 }
             }
-            Part::Ack { offset } => digest.word(*offset),
+            ReplMessage::Ack { offset } => digest.word(*offset),
         }
     }
 }

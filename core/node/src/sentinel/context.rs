@@ -10,7 +10,7 @@ use super::tilt::Tilt;
 use crate::io::alert::{Alert, Figure, Signal};
 use crate::io::bus_message::Publication;
 use crate::io::fact::Fact;
-use crate::server::{Reach, Server};
+use crate::server::{PublishScope, Server};
 
 #[derive(Clone, Debug)]
 pub(super) struct Myself {
@@ -34,14 +34,14 @@ impl Myself {
 }
 
 /// The Sentinel's global state and its server, borrowed while one input is handled.
-pub(super) struct Turn<'a> {
+pub(super) struct SentinelContext<'a> {
     myself: &'a mut Myself,
     server: &'a mut Server,
 }
 
-impl<'a> Turn<'a> {
-    pub fn new(myself: &'a mut Myself, server: &'a mut Server) -> Turn<'a> {
-        Turn { myself, server }
+impl<'a> SentinelContext<'a> {
+    pub fn new(myself: &'a mut Myself, server: &'a mut Server) -> SentinelContext<'a> {
+        SentinelContext { myself, server }
     }
 
     pub fn server(&mut self) -> &mut Server {
@@ -67,8 +67,8 @@ impl<'a> Turn<'a> {
     }
 
     /// Whether `at_ms` is `None` or further in the past than the given duration.
-    pub fn is_older(&self, at_ms: Option<u64>, span_ms: u64) -> bool {
-        at_ms.is_none_or(|at_ms| self.age_ms(at_ms) > span_ms)
+    pub fn is_older(&self, at_ms: Option<u64>, duration_ms: u64) -> bool {
+        at_ms.is_none_or(|at_ms| self.age_ms(at_ms) > duration_ms)
     }
 
     /// How long the Sentinel has been in TILT mode; `None` if it is not.
@@ -80,48 +80,48 @@ impl<'a> Turn<'a> {
         self.tilted_ms().is_some()
     }
 
-    pub fn check_clock(&mut self) {
+    pub fn check_tilt(&mut self) {
         if let Some(alert) = self.myself.tilt.on_tick(self.server.now_ms()) {
-            self.tell(alert);
+            self.emit(alert);
         }
     }
 
     /// Adopts another Sentinel's epoch if it is greater than the current one.
-    pub fn hear_epoch(&mut self, epoch: u64) {
+    pub fn observe_epoch(&mut self, epoch: u64) {
         if epoch > self.epoch() {
-            self.save();
-            self.enter_epoch(epoch);
+            self.flush_config();
+            self.set_epoch(epoch);
         }
     }
 
     /// Increments the current epoch and returns it.
     pub fn raise_epoch(&mut self) -> u64 {
-        self.enter_epoch(self.epoch().saturating_add(1));
+        self.set_epoch(self.epoch().saturating_add(1));
         self.epoch()
     }
 
-    fn enter_epoch(&mut self, epoch: u64) {
+    fn set_epoch(&mut self, epoch: u64) {
         self.myself.epoch = epoch;
-        self.tell(Alert::new(Signal::NewEpoch, None, epoch.to_string()).with(Figure::Epoch(epoch)));
+        self.emit(Alert::new(Signal::NewEpoch, None, epoch.to_string()).with(Figure::Epoch(epoch)));
     }
 
-    pub fn save(&mut self) {
-        self.tell(Alert::new(Signal::Saved, None, "Sentinel new configuration saved on disk"));
+    pub fn flush_config(&mut self) {
+        self.emit(Alert::new(Signal::Saved, None, "Sentinel new configuration saved on disk"));
     }
 
-    pub fn tell(&mut self, alert: Alert) {
-        self.because_of(alert, |_| {});
+    pub fn emit(&mut self, alert: Alert) {
+        self.emit_then(alert, |_| {});
     }
 
     /// Emits an event (`sentinelEvent`), then runs the closure with the event as the cause of its
     /// effects.
-    pub fn because_of(&mut self, alert: Alert, deed: impl FnOnce(&mut Turn)) {
+    pub fn emit_then(&mut self, alert: Alert, action: impl FnOnce(&mut SentinelContext)) {
         if alert.signal.is_published() {
             let (channel, message) = (alert.signal.name().into(), alert.text.to_string().into());
-            self.server.deliver(Reach::Everybody, &Publication { channel, message });
+            self.server.publish_locally(PublishScope::Everybody, &Publication { channel, message });
         }
         let scope = self.server.out().begin(Fact::Alert(alert));
-        deed(self);
+        action(self);
         self.server.out().end(scope);
     }
 }

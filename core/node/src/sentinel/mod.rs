@@ -19,13 +19,13 @@ use crate::io::alert::{Alert, Signal};
 use crate::io::fact::Fact;
 use crate::io::notice::Notice;
 use crate::server::Server;
-use context::{Myself, Turn};
+use context::{Myself, SentinelContext};
 use group::{Group, Hello};
 
 pub use commands::specs;
-pub use group::{Down, Sighting};
-pub use instance::Kind;
-pub use tilt::draw_period;
+pub use group::{Down, InstanceView};
+pub use instance::InstanceKind;
+pub use tilt::sample_timer_period;
 
 /// The state of a server in Sentinel mode (`sentinelState`).
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ pub struct Sentinel {
 impl Sentinel {
     /// Creates a Sentinel with a random id that monitors no master.
     pub fn new(server: &mut Server) -> Sentinel {
-        let id = NodeId::random(server.dice());
+        let id = NodeId::random(server.rng());
         Sentinel { myself: Myself::new(id, 0, server.now_ms()), groups: Vec::new() }
     }
 
@@ -58,11 +58,11 @@ impl Sentinel {
     }
 
     /// This Sentinel's view of every monitored server and other Sentinel, one per address.
-    pub fn sightings(&self) -> Vec<Sighting> {
-        let mut all: Vec<Sighting> = Vec::new();
-        for sighting in self.groups.iter().flat_map(Group::sightings) {
-            if all.iter().all(|known| known.addr != sighting.addr) {
-                all.push(sighting);
+    pub fn instance_views(&self) -> Vec<InstanceView> {
+        let mut all: Vec<InstanceView> = Vec::new();
+        for view in self.groups.iter().flat_map(Group::instance_views) {
+            if all.iter().all(|known| known.addr != view.addr) {
+                all.push(view);
             }
         }
         all
@@ -71,36 +71,36 @@ impl Sentinel {
     /// Handles one input. Inputs on client connections are passed to the server.
     pub fn handle(&mut self, server: &mut Server, input: Input) {
         match input {
-            Input::Started => self.announce(server),
+            Input::Started => self.log_startup(server),
             Input::Tick => self.on_tick(server),
             _ if input.conn().is_some_and(|conn| conn.is_accepted()) => server.handle(self, input),
             _ => self.on_link(server, &input),
         }
     }
 
-    fn announce(&mut self, server: &mut Server) {
+    fn log_startup(&mut self, server: &mut Server) {
         server.out().note(Fact::Logged(Notice::StartedSentinel));
-        let turn = &mut Turn::new(&mut self.myself, server);
-        turn.tell(Alert::new(Signal::Started, None, format!("Sentinel ID is {}", turn.id())));
-        self.groups.iter().for_each(|group| group.announce(turn));
+        let ctx = &mut SentinelContext::new(&mut self.myself, server);
+        ctx.emit(Alert::new(Signal::Started, None, format!("Sentinel ID is {}", ctx.id())));
+        self.groups.iter().for_each(|group| group.emit_monitor_event(ctx));
     }
 
     fn on_tick(&mut self, server: &mut Server) {
-        server.tick();
-        let turn = &mut Turn::new(&mut self.myself, server);
-        turn.check_clock();
-        self.groups.iter_mut().for_each(|group| group.on_tick(turn));
+        server.cron();
+        let ctx = &mut SentinelContext::new(&mut self.myself, server);
+        ctx.check_tilt();
+        self.groups.iter_mut().for_each(|group| group.on_tick(ctx));
     }
 
     fn on_link(&mut self, server: &mut Server, input: &Input) {
-        let turn = &mut Turn::new(&mut self.myself, server);
+        let ctx = &mut SentinelContext::new(&mut self.myself, server);
         let hellos: Vec<Hello> =
-            self.groups.iter_mut().flat_map(|group| group.on_link(input, turn)).collect();
+            self.groups.iter_mut().flat_map(|group| group.on_link(input, ctx)).collect();
         hellos.iter().for_each(|hello| self.on_hello(server, hello));
     }
 
     fn on_hello(&mut self, server: &mut Server, hello: &Hello) {
-        let turn = &mut Turn::new(&mut self.myself, server);
-        self.groups.iter_mut().for_each(|group| group.on_hello(hello, turn));
+        let ctx = &mut SentinelContext::new(&mut self.myself, server);
+        self.groups.iter_mut().for_each(|group| group.on_hello(hello, ctx));
     }
 }

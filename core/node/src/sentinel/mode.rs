@@ -12,28 +12,28 @@ use crate::server::{Additions, Mode, Server};
 
 /// The ordinary server commands that a Sentinel supports unchanged.
 #[rustfmt::skip]
-const COMMON: &[&str] = &[
+const SERVER_COMMANDS: &[&str] = &[
     "acl", "auth", "client", "command", "hello", "ping", "psubscribe", "punsubscribe", "shutdown",
     "subscribe", "unsubscribe",
 ];
 
 impl Mode for Sentinel {
-    fn keeps(&self, command: &[u8]) -> bool {
-        COMMON.iter().any(|name| command.eq_ignore_ascii_case(name.as_bytes()))
+    fn uses_server_command(&self, command: &[u8]) -> bool {
+        SERVER_COMMANDS.iter().any(|name| command.eq_ignore_ascii_case(name.as_bytes()))
     }
 
-    fn find(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
+    fn lookup_command(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
         commands::find(args).ok_or_else(|| match args {
             [name, ..] if !name.eq_ignore_ascii_case(b"sentinel") => {
                 hashslot_store::unknown_command(args)
             }
-            [_] => commands::FAMILY.wrong_arity(),
+            [_] => commands::SENTINEL_SPEC.wrong_arity(),
             _ => hashslot_store::unknown_subcommand(args),
         })
     }
 
     fn commands(&self) -> Vec<&'static Spec> {
-        commands::specs().chain([&commands::FAMILY]).collect()
+        commands::specs().chain([&commands::SENTINEL_SPEC]).collect()
     }
 
     fn run(

@@ -27,29 +27,30 @@ pub(super) enum Changed {
     Password,
 }
 
-enum Place {
+enum OptionKind {
     Number(fn(&mut Settings) -> &mut u64),
     Login(fn(&mut Settings) -> &mut String, Changed),
     Refused(&'static str),
 }
 
-const SCRIPT: Place = Place::Refused(
+const SCRIPT: OptionKind = OptionKind::Refused(
     "ERR Reconfiguration of scripts path is denied for security reasons. Check the \
      deny-scripts-reconfig configuration directive in your Sentinel configuration",
 );
-const LEFT_OUT: Place = Place::Refused("ERR hashslot does not simulate this option of Sentinel");
+const UNSUPPORTED: OptionKind =
+    OptionKind::Refused("ERR hashslot does not simulate this option of Sentinel");
 
-const ROWS: &[(&str, Place)] = &[
-    ("quorum", Place::Number(|settings| &mut settings.quorum)),
-    ("down-after-milliseconds", Place::Number(|settings| &mut settings.down_after_ms)),
-    ("failover-timeout", Place::Number(|settings| &mut settings.failover_timeout_ms)),
-    ("parallel-syncs", Place::Number(|settings| &mut settings.parallel_syncs)),
-    ("auth-user", Place::Login(|settings| &mut settings.user, Changed::User)),
-    ("auth-pass", Place::Login(|settings| &mut settings.password, Changed::Password)),
+const OPTIONS: &[(&str, OptionKind)] = &[
+    ("quorum", OptionKind::Number(|settings| &mut settings.quorum)),
+    ("down-after-milliseconds", OptionKind::Number(|settings| &mut settings.down_after_ms)),
+    ("failover-timeout", OptionKind::Number(|settings| &mut settings.failover_timeout_ms)),
+    ("parallel-syncs", OptionKind::Number(|settings| &mut settings.parallel_syncs)),
+    ("auth-user", OptionKind::Login(|settings| &mut settings.user, Changed::User)),
+    ("auth-pass", OptionKind::Login(|settings| &mut settings.password, Changed::Password)),
     ("notification-script", SCRIPT),
     ("client-reconfig-script", SCRIPT),
-    ("rename-command", LEFT_OUT),
-    ("master-reboot-down-after-period", LEFT_OUT),
+    ("rename-command", UNSUPPORTED),
+    ("master-reboot-down-after-period", UNSUPPORTED),
 ];
 
 impl Settings {
@@ -66,22 +67,22 @@ impl Settings {
 
     /// Sets one option; the error is the reply.
     pub fn set(&mut self, name: &str, value: Option<&String>) -> Result<Changed, Reply> {
-        let row = ROWS.iter().find(|(known, _)| name.eq_ignore_ascii_case(known));
+        let entry = OPTIONS.iter().find(|(known, _)| name.eq_ignore_ascii_case(known));
         let wrong = |what: &str| Reply::error(format!("ERR {what} for SENTINEL SET '{name}'"));
-        let ((_, place), value) =
-            row.zip(value).ok_or_else(|| wrong("Unknown option or number of arguments"))?;
-        match *place {
-            Place::Number(field) => {
+        let ((_, kind), value) =
+            entry.zip(value).ok_or_else(|| wrong("Unknown option or number of arguments"))?;
+        match *kind {
+            OptionKind::Number(field) => {
                 let number = parse_integer(value.as_bytes()).filter(|&number| number > 0);
                 let number = number.ok_or_else(|| wrong(&format!("Invalid argument '{value}'")))?;
                 *field(self) = number.unsigned_abs();
                 Ok(Changed::Number)
             }
-            Place::Login(field, changed) => {
+            OptionKind::Login(field, changed) => {
                 field(self).clone_from(value);
                 Ok(changed)
             }
-            Place::Refused(error) => Err(Reply::error(error)),
+            OptionKind::Refused(error) => Err(Reply::error(error)),
         }
     }
 }

@@ -19,7 +19,7 @@ impl Server {
     /// Formats the IP of `addr`, translated for `client`; empty if it is unspecified.
     pub fn ip_for(&self, client: ConnId, addr: Addr) -> String {
         match self.client(client).and_then(|client| client.host) {
-            Some(host) if addr.ip == self.listens_at.ip => host.to_string(),
+            Some(host) if addr.ip == self.listen_addr.ip => host.to_string(),
             Some(_) | None => ip_text(addr),
         }
     }
@@ -33,7 +33,7 @@ impl Server {
 
     /// Returns this server's IP if `host` is the address through which `client` connected.
     pub(super) fn own_ip_from(&self, client: ConnId, host: &[u8]) -> Option<Ipv4Addr> {
-        let said: IpAddr = std::str::from_utf8(host).ok()?.parse().ok()?;
-        (self.client(client)?.host == Some(said)).then_some(self.listens_at.ip)
+        let parsed: IpAddr = std::str::from_utf8(host).ok()?.parse().ok()?;
+        (self.client(client)?.host == Some(parsed)).then_some(self.listen_addr.ip)
     }
 }

@@ -12,37 +12,37 @@ use hashslot_store::{Group, Protocol, Reply, Spec};
 
 use super::Server;
 use super::acl::DEFAULT_USER;
-use super::acl::clients::log_login;
+use super::acl::clients::log_auth_failure;
 use super::client::Client;
-use super::commands::{ANY_TIME, CONNECTED, Run, ServerRow, typed};
+use super::commands::{CONNECTED, Handler, NO_AUTH_OK, ServerCommand, arg_text};
 use crate::server::commands::role;
 
 /// Whether a client is authenticated, by a password or because none was required when it connected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Login {
-    Done,
-    Missing,
+pub(super) enum AuthState {
+    Authenticated,
+    Required,
 }
 
-pub(super) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(super) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: Spec {
             name: "auth",
             arity: -2,
-            flags: ANY_TIME,
+            flags: NO_AUTH_OK,
             usage: "[username] password",
             summary: "Say who one is.",
             group: Group::Connection,
             hides: |args, place| args.len() <= 3 && place > 0,
             ..Spec::BLANK
         },
-        run: Run::Reply(auth),
+        run: Handler::Reply(auth),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             name: "hello",
             arity: -1,
-            flags: ANY_TIME,
+            flags: NO_AUTH_OK,
             usage: "[protover [AUTH username password] [SETNAME clientname]]",
             summary: "Greet the server, and choose the protocol.",
             since: "6.0.0",
@@ -50,7 +50,7 @@ pub(super) const ROWS: &[ServerRow] = &[
             hides: |args, place| Spec::is_after(args, "auth", 2, place, 2),
             ..Spec::BLANK
         },
-        run: Run::Reply(hello),
+        run: Handler::Reply(hello),
     },
 ];
 
@@ -66,7 +66,7 @@ fn auth(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Repl
         [_, user, password] => (&user[..], password),
         _ => return Err(Reply::syntax_error()),
     };
-    server.log_in(conn, &args[0], (user, password))?;
+    server.authenticate(conn, &args[0], (user, password))?;
     Ok(Reply::ok())
 }
 
@@ -78,8 +78,8 @@ fn hello(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Rep
         None => Err(Reply::error("ERR Protocol version is not an integer or out of range")),
     });
     let protocol = protocol.transpose()?;
-    read_options(server, conn, args)?;
-    if server.client(conn).is_some_and(|client| server.must_log_in(client)) {
+    apply_hello_options(server, conn, args)?;
+    if server.client(conn).is_some_and(|client| server.auth_required(client)) {
         return Err(Reply::error(
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the \
              HELLO AUTH <user> <pass> option can be used to authenticate the client and select the \
@@ -94,12 +94,12 @@ fn hello(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Rep
 }
 
 /// Applies the options of HELLO in order. An error does not undo earlier options.
-fn read_options(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<(), Reply> {
+fn apply_hello_options(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<(), Reply> {
     let mut options = args.get(2..).unwrap_or_default();
     while let [option, values @ ..] = options {
         options = match values {
             [user, password, rest @ ..] if option.eq_ignore_ascii_case(b"AUTH") => {
-                server.log_in(conn, &args[0], (user, password))?;
+                server.authenticate(conn, &args[0], (user, password))?;
                 rest
             }
             [name, rest @ ..] if option.eq_ignore_ascii_case(b"SETNAME") => {
@@ -108,7 +108,7 @@ fn read_options(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<(),
                 rest
             }
             _ => {
-                let option = typed(option);
+                let option = arg_text(option);
                 return Err(Reply::error(format!("ERR Syntax error in HELLO option '{option}'")));
             }
         };
@@ -118,25 +118,25 @@ fn read_options(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<(),
 
 impl Server {
     /// Whether a client must authenticate before it can run other commands.
-    pub(super) fn must_log_in(&self, client: &Client) -> bool {
-        client.login == Login::Missing && self.acl.newcomer() == Login::Missing
+    pub(super) fn auth_required(&self, client: &Client) -> bool {
+        client.login == AuthState::Required && self.acl.default_auth() == AuthState::Required
     }
 
-    /// Authenticates a client as `user`. `Err` is the error reply; `said` is the command name for
+    /// Authenticates a client as `user`. `Err` is the error reply; `command` is the command name for
     /// the ACL log.
-    pub(super) fn log_in(
+    pub(super) fn authenticate(
         &mut self,
         conn: ConnId,
-        said: &[u8],
+        command: &[u8],
         (user, password): (&[u8], &[u8]),
     ) -> Result<(), Reply> {
         if !self.acl.accepts(user, password) {
-            log_login(self, conn, said, user);
+            log_auth_failure(self, conn, command, user);
             let error = "WRONGPASS invalid username-password pair or user is disabled.";
             return Err(Reply::error(error));
         }
         if let Some(client) = self.client_mut(conn) {
-            client.login = Login::Done;
+            client.login = AuthState::Authenticated;
             client.user = Bytes::copy_from_slice(user);
         }
         Ok(())
@@ -145,16 +145,16 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     const WRONG: &str = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
 
     #[test]
-    fn who_gives_no_password_may_say_little() {
-        let mut server = Server::start();
+    fn unauthenticated_clients_are_restricted() {
+        let mut server = TestServer::start();
         let early = server.connect();
-        assert_eq!(server.ask(early, "CONFIG SET requirepass sesame"), "+OK\r\n");
-        assert_eq!(server.ask(early, "PING"), "+PONG\r\n");
+        assert_eq!(server.send(early, "CONFIG SET requirepass sesame"), "+OK\r\n");
+        assert_eq!(server.send(early, "PING"), "+PONG\r\n");
         let late = server.connect();
         let missing = "-NOAUTH Authentication required.\r\n";
         for (line, reply) in [
@@ -175,7 +175,7 @@ mod tests {
             ("CONFIG SET requirepass \"\"", "+OK\r\n"),
             ("AUTH default whatever", "+OK\r\n"),
         ] {
-            assert_eq!(server.ask(late, line), reply, "{line}");
+            assert_eq!(server.send(late, line), reply, "{line}");
         }
     }
 }

@@ -9,16 +9,16 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use bytes::{Bytes, BytesMut};
-use hashslot_store::{Args, CallReader, Flags, Limits, Protocol, Reply};
+use hashslot_store::{Args, CommandReader, Flags, Limits, Protocol, Reply};
 
 use super::acl::DEFAULT_USER;
-use super::auth::Login;
+use super::auth::AuthState;
 use super::commands::client_memory::Peak;
-use super::replication::Introduction;
-use super::transaction::Queue;
+use super::replication::ReplConf;
+use super::transaction::MultiState;
 
 /// The arguments of a fully parsed command, its name first.
-pub(super) type Call = Args;
+pub(super) type Argv = Args;
 
 /// The server-side state of a client connection (`client` in Redis).
 #[derive(Clone, Debug)]
@@ -31,28 +31,28 @@ pub struct Client {
     /// The name set with CLIENT SETNAME; empty if there is none.
     pub(super) name: Bytes,
     pub(super) protocol: Protocol,
-    pub(super) login: Login,
+    pub(super) login: AuthState,
     pub(super) user: Bytes,
     pub(super) reads: Reads,
-    pub(super) spared: Spared,
+    pub(super) no_evict: NoEvict,
     pub(super) asking: Asking,
-    pub(super) cached: Cached,
-    pub(super) mute: Mute,
+    pub(super) caching: Caching,
+    pub(super) reply_mode: ReplyMode,
     pub(super) last_command: Option<&'static str>,
-    /// The time of connection, in Unix seconds. `spoke_s` is the time of the last input or reply.
-    pub(super) since_s: u64,
-    pub(super) spoke_s: u64,
+    /// The time of connection, in Unix seconds. `last_interaction_s` is the time of the last input or reply.
+    pub(super) created_s: u64,
+    pub(super) last_interaction_s: u64,
     /// The recent peak size of the query buffer. `said` is that of the output buffer.
-    pub(super) heard: Peak,
-    pub(super) said: Peak,
+    pub(super) input_peak: Peak,
+    pub(super) output_peak: Peak,
     /// The replication offset after the client's last command (`woff`).
-    pub(super) written: u64,
+    pub(super) write_offset: u64,
     /// The commands queued since MULTI; `None` outside a transaction.
-    queue: Option<Box<Queue>>,
-    pub(super) serving: Serving,
+    queue: Option<Box<MultiState>>,
+    pub(super) state: ClientState,
     /// The options that the client announced with REPLCONF.
-    pub(super) introduction: Introduction,
-    reader: CallReader,
+    pub(super) replconf: ReplConf,
+    reader: CommandReader,
     input: BytesMut,
     output: BytesMut,
 }
@@ -66,7 +66,7 @@ pub enum Reads {
 
 /// Whether a client is exempt from client eviction (CLIENT NO-EVICT).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Spared {
+pub(super) enum NoEvict {
     Yes,
     No,
 }
@@ -80,33 +80,33 @@ pub enum Asking {
 
 /// Whether CLIENT CACHING overrides key tracking for the client's next command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Cached {
-    AsUsual,
-    AsSaid,
+pub(super) enum Caching {
+    Unset,
+    Set,
 }
 
 /// The reply mode of a client (CLIENT REPLY).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Mute {
-    Never,
-    Always,
+pub(super) enum ReplyMode {
+    On,
+    Off,
     /// The reply to the next command is suppressed.
-    Next,
+    SkipNext,
     /// The reply to the current command is suppressed.
-    ThisOne,
+    Skip,
 }
 
 /// Whether a client's input is being processed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Serving {
+pub(super) enum ClientState {
     /// Commands are parsed and executed.
-    Reads,
+    Ready,
     /// Input stays in the query buffer until the blocked command has its reply.
     Blocked,
     /// Clients are paused: this command is held, and further input stays in the query buffer.
-    Postponed(Call),
+    Postponed(Argv),
     /// The connection is closed once the output buffer is flushed.
-    Closes,
+    CloseAfterReply,
 }
 
 /// Formats a client's `ip:port`. The simulated network has no source ports, so the port is derived
@@ -120,7 +120,7 @@ impl Client {
     pub(super) fn new(
         id: u64,
         (ip, host): (Ipv4Addr, Option<IpAddr>),
-        login: Login,
+        login: AuthState,
         now_s: u64,
     ) -> Client {
         Client {
@@ -132,34 +132,34 @@ impl Client {
             login,
             user: DEFAULT_USER,
             reads: Reads::FromMaster,
-            spared: Spared::No,
+            no_evict: NoEvict::No,
             asking: Asking::No,
-            cached: Cached::AsUsual,
-            mute: Mute::Never,
+            caching: Caching::Unset,
+            reply_mode: ReplyMode::On,
             last_command: None,
-            since_s: now_s,
-            spoke_s: now_s,
-            heard: Peak::default(),
-            said: Peak::of_newcomer(now_s),
-            written: 0,
+            created_s: now_s,
+            last_interaction_s: now_s,
+            input_peak: Peak::default(),
+            output_peak: Peak::initial(now_s),
+            write_offset: 0,
             queue: None,
-            serving: Serving::Reads,
-            introduction: Introduction::default(),
-            reader: CallReader::default(),
+            state: ClientState::Ready,
+            replconf: ReplConf::default(),
+            reader: CommandReader::default(),
             input: BytesMut::new(),
             output: BytesMut::new(),
         }
     }
 
     /// Resets the connection state for RESET. The caller clears the transaction and subscriptions.
-    pub(super) fn renew(&mut self, login: Login) {
+    pub(super) fn reset(&mut self, login: AuthState) {
         self.name = Bytes::new();
         self.login = login;
         self.user = DEFAULT_USER;
         self.protocol = Protocol::Resp2;
         self.reads = Reads::FromMaster;
         self.asking = Asking::No;
-        self.mute = Mute::Never;
+        self.reply_mode = ReplyMode::On;
     }
 
     /// Returns the client's `ip:port`.
@@ -169,9 +169,9 @@ impl Client {
 
     /// Records a command from a simulated replica, which arrives as a typed message instead of
     /// RESP.
-    pub(super) fn hear(&mut self, command: &'static str, now_s: u64) {
+    pub(super) fn record_command(&mut self, command: &'static str, now_s: u64) {
         self.last_command = Some(command);
-        self.spoke_s = now_s;
+        self.last_interaction_s = now_s;
     }
 
     /// Returns the RESP version: 2 or 3.
@@ -183,15 +183,15 @@ impl Client {
     }
 
     /// Returns the number of unparsed bytes in the query buffer.
-    pub(super) fn unread(&self) -> usize {
+    pub(super) fn input_len(&self) -> usize {
         self.input.len()
     }
 
     /// Returns the bytes of input held for this client: the query buffer, a partly parsed command,
     /// and the commands queued for EXEC.
-    pub(super) fn kept(&self) -> u64 {
+    pub(super) fn held_input_bytes(&self) -> u64 {
         let queued = self.queue.as_ref().map_or(0, |queue| queue.bytes());
-        queued + (self.input.len() + self.reader.held()) as u64
+        queued + (self.input.len() + self.reader.buffered_bytes()) as u64
     }
 
     /// Whether the output buffer has bytes to flush.
@@ -212,56 +212,56 @@ impl Client {
         self.asking
     }
 
-    pub(super) fn queue(&self) -> Option<&Queue> {
+    pub(super) fn queue(&self) -> Option<&MultiState> {
         self.queue.as_deref()
     }
 
-    pub(super) fn queue_mut(&mut self) -> Option<&mut Queue> {
+    pub(super) fn queue_mut(&mut self) -> Option<&mut MultiState> {
         self.queue.as_deref_mut()
     }
 
-    pub(super) fn set_queue(&mut self, queue: Option<Queue>) {
+    pub(super) fn set_queue(&mut self, queue: Option<MultiState>) {
         self.queue = queue.map(Box::new);
     }
 
     /// Clears the one-shot flags (ASKING, CLIENT CACHING, CLIENT REPLY SKIP) after a command, even
     /// an empty one (`resetClient`).
-    pub(super) fn end_call(&mut self, flags: Flags) {
-        if self.queue.is_none() && !flags.contains(Flags::MARKS_NEXT) {
+    pub(super) fn end_command(&mut self, flags: Flags) {
+        if self.queue.is_none() && !flags.contains(Flags::SETS_ASKING) {
             self.asking = Asking::No;
         }
         let of_client = |name: &str| name.starts_with("client|");
         if self.queue.is_none() && !self.last_command.is_some_and(of_client) {
-            self.cached = Cached::AsUsual;
+            self.caching = Caching::Unset;
         }
-        self.mute = match self.mute {
-            Mute::Next => Mute::ThisOne,
-            Mute::ThisOne => Mute::Never,
-            Mute::Always | Mute::Never => self.mute,
+        self.reply_mode = match self.reply_mode {
+            ReplyMode::SkipNext => ReplyMode::Skip,
+            ReplyMode::Skip => ReplyMode::On,
+            ReplyMode::Off | ReplyMode::On => self.reply_mode,
         };
     }
 
     /// Appends received bytes to the query buffer.
-    pub(super) fn take_in(&mut self, bytes: &[u8], now_s: u64) {
-        self.spoke_s = now_s;
+    pub(super) fn append_input(&mut self, bytes: &[u8], now_s: u64) {
+        self.last_interaction_s = now_s;
         self.input.extend_from_slice(bytes);
-        self.heard.raise(self.input.len(), now_s, 1);
+        self.input_peak.raise(self.input.len(), now_s, 1);
     }
 
     /// Parses the next command. `None` if it is incomplete or the client is blocked, postponed or
     /// closing.
-    pub(super) fn next_call(
+    pub(super) fn next_command(
         &mut self,
         limits: Limits,
-    ) -> Result<Option<Call>, hashslot_store::ProtocolError> {
-        if self.serving != Serving::Reads {
+    ) -> Result<Option<Argv>, hashslot_store::ProtocolError> {
+        if self.state != ClientState::Ready {
             return Ok(None);
         }
         self.reader.next(&mut self.input, limits)
     }
 
     /// Frees a large query buffer once it is empty (`server.c: clientsCronResizeQueryBuffer`).
-    pub(super) fn give_memory_back(&mut self) {
+    pub(super) fn shrink_query_buffer(&mut self) {
         const KEPT_BYTES: usize = 64 * 1024;
         if self.input.is_empty() && self.input.capacity() > KEPT_BYTES {
             self.input = BytesMut::new();
@@ -269,21 +269,21 @@ impl Client {
     }
 
     /// Appends a reply to the output buffer, in the client's protocol.
-    pub(super) fn say(&mut self, reply: &Reply) {
+    pub(super) fn add_reply(&mut self, reply: &Reply) {
         hashslot_store::encode_reply(reply, self.protocol, &mut self.output);
     }
 
     /// Appends the header of an array whose `len` elements are added separately.
-    pub(super) fn say_head(&mut self, len: usize) {
+    pub(super) fn add_array_len(&mut self, len: usize) {
         hashslot_store::encode_array_head(len, &mut self.output);
     }
 
     /// Appends an attribute for the next reply. Does nothing in RESP2.
-    pub(super) fn say_attribute(&mut self, name: &Reply, value: &Reply) {
+    pub(super) fn add_attribute(&mut self, name: &Reply, value: &Reply) {
         if self.protocol == Protocol::Resp3 {
             self.output.extend_from_slice(b"|1\r\n");
-            self.say(name);
-            self.say(value);
+            self.add_reply(name);
+            self.add_reply(value);
         }
     }
 

@@ -20,14 +20,14 @@ use super::Server;
 
 /// Which commands a client pause postpones. Stricter kinds compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum PauseKind {
     Writes,
     All,
 }
 
 /// The reason for a client pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
+pub enum PausePurpose {
     /// CLIENT PAUSE.
     Command,
     /// A manual failover.
@@ -42,7 +42,7 @@ const PURPOSES: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Pause {
-    kind: Kind,
+    kind: PauseKind,
     until_ms: u64,
 }
 
@@ -62,20 +62,20 @@ impl Pauses {
         self.strictest.is_some()
     }
 
-    /// Whether a pause at least as strict as `held_by` is active.
-    pub(super) fn holds(&self, held_by: Kind) -> bool {
-        self.strictest.is_some_and(|pause| pause.kind >= held_by)
+    /// Whether a pause at least as strict as `kind` is active.
+    pub(super) fn is_paused_for(&self, kind: PauseKind) -> bool {
+        self.strictest.is_some_and(|pause| pause.kind >= kind)
     }
 
     pub(super) fn postpone(&mut self, conn: ConnId) {
         self.postponed.push(conn);
     }
 
-    pub(super) fn forget(&mut self, conn: ConnId) {
+    pub(super) fn remove_client(&mut self, conn: ConnId) {
         self.postponed.retain(|&waiting| waiting != conn);
     }
 
-    fn begin(&mut self, purpose: Purpose, pause: Pause) {
+    fn begin(&mut self, purpose: PausePurpose, pause: Pause) {
         let place = &mut self.by_purpose[purpose as usize];
         *place = Some(place.map_or(pause, |before| Pause {
             kind: before.kind.max(pause.kind),
@@ -102,13 +102,13 @@ impl Pauses {
 impl Server {
     /// Pauses clients until `until_ms`. If `purpose` already has a pause, the stricter kind and the
     /// later deadline apply.
-    pub fn pause_clients(&mut self, purpose: Purpose, kind: Kind, until_ms: u64) {
+    pub fn pause_clients(&mut self, purpose: PausePurpose, kind: PauseKind, until_ms: u64) {
         self.pauses.begin(purpose, Pause { kind, until_ms });
         self.update_pauses();
     }
 
     /// Ends the pause for `purpose`. Postponed commands run in `before_sleep`.
-    pub fn unpause_clients(&mut self, purpose: Purpose) {
+    pub fn unpause_clients(&mut self, purpose: PausePurpose) {
         if self.pauses.by_purpose[purpose as usize].take().is_some() {
             self.update_pauses();
         }
@@ -125,13 +125,13 @@ impl Server {
 
     /// Whether clients are paused for a manual failover, during which the replication offset must
     /// not advance.
-    pub(super) fn stands_still(&mut self) -> bool {
-        self.pauses.by_purpose[Purpose::Failover as usize].is_some() && self.check_pause()
+    pub(super) fn is_paused_for_failover(&mut self) -> bool {
+        self.pauses.by_purpose[PausePurpose::Failover as usize].is_some() && self.check_pause()
     }
 
     fn update_pauses(&mut self) {
         for conn in self.pauses.update(self.now_ms()) {
-            self.wake_client(conn);
+            self.unblock_client(conn);
         }
     }
 }
@@ -140,20 +140,20 @@ impl Server {
 mod tests {
     use super::*;
 
-    const WRITES: Pause = Pause { kind: Kind::Writes, until_ms: 100 };
-    const ALL: Pause = Pause { kind: Kind::All, until_ms: 50 };
+    const WRITES: Pause = Pause { kind: PauseKind::Writes, until_ms: 100 };
+    const ALL: Pause = Pause { kind: PauseKind::All, until_ms: 50 };
 
     #[test]
     fn the_strictest_counts_and_its_end_wakes_everybody() {
         let mut pauses = Pauses::default();
-        pauses.begin(Purpose::Failover, WRITES);
-        pauses.begin(Purpose::Command, ALL);
+        pauses.begin(PausePurpose::Failover, WRITES);
+        pauses.begin(PausePurpose::Command, ALL);
         pauses.update(0);
         pauses.postpone(ConnId(1));
-        assert!(pauses.holds(Kind::All));
+        assert!(pauses.is_paused_for(PauseKind::All));
         assert_eq!(pauses.update(50), []);
         assert_eq!(pauses.update(51), [ConnId(1)]);
-        assert!(pauses.any() && !pauses.holds(Kind::All));
+        assert!(pauses.any() && !pauses.is_paused_for(PauseKind::All));
         assert_eq!(pauses.update(101), []);
         assert!(!pauses.any());
     }
@@ -161,9 +161,9 @@ mod tests {
     #[test]
     fn a_second_pause_of_a_purpose_never_shortens_the_first() {
         let mut pauses = Pauses::default();
-        pauses.begin(Purpose::Command, ALL);
-        pauses.begin(Purpose::Command, WRITES);
+        pauses.begin(PausePurpose::Command, ALL);
+        pauses.begin(PausePurpose::Command, WRITES);
         pauses.update(60);
-        assert_eq!(pauses.strictest, Some(Pause { kind: Kind::All, until_ms: 100 }));
+        assert_eq!(pauses.strictest, Some(Pause { kind: PauseKind::All, until_ms: 100 }));
     }
 }

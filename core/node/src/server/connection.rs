@@ -16,7 +16,7 @@ use bytes::{Bytes, BytesMut};
 use hashslot_base::{Addr, ConnId};
 use hashslot_store::{Flags, Limits, Peer, Reply};
 
-use super::client::{Call, Client, Mute, Serving};
+use super::client::{Argv, Client, ClientState, ReplyMode};
 use super::mode::Mode;
 use super::process::stats::Stat;
 use super::{Server, tracking};
@@ -24,7 +24,7 @@ use crate::io::{Effect, Packet};
 
 /// The output buffer limit in bytes. A client that exceeds it before a flush gets no further
 /// replies and is closed.
-const OUTPUT_AT_ONCE_MAX: usize = 64 << 20;
+const OUTPUT_BUFFER_MAX: usize = 64 << 20;
 
 /// The role of a connection, with its state.
 #[derive(Clone, Debug)]
@@ -36,40 +36,40 @@ pub(super) enum Conn {
     /// The replication link from a replica, which connected as a client.
     FromReplica(Box<Client>),
     /// An outgoing MIGRATE connection to a target node.
-    ToTarget,
+    ToMigrateTarget,
     /// An outgoing connection to the target of an atomic slot migration, with its unparsed input.
-    ToTaker(BytesMut),
+    ToSlotTarget(BytesMut),
 }
 
 /// The response of a command handler: a reply, none, or a deferred one.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Answer {
-    One(Reply),
+pub(super) enum Response {
+    Reply(Reply),
     /// No reply is left to send, now or later.
     Nothing,
-    /// The client is blocked; the code that unblocks it sends the reply and calls `wake_client`.
-    Later,
+    /// The client is blocked; the code that unblocks it sends the reply and calls `unblock_client`.
+    Deferred,
 }
 
-impl From<Reply> for Answer {
-    fn from(reply: Reply) -> Answer {
-        Answer::One(reply)
+impl From<Reply> for Response {
+    fn from(reply: Reply) -> Response {
+        Response::Reply(reply)
     }
 }
 
 /// The clients that have pending output or were unblocked during the current input.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Outbox {
+pub(super) struct PendingClients {
     /// The clients with pending output, in the order of their first reply.
-    told: Vec<ConnId>,
+    to_flush: Vec<ConnId>,
     /// The clients to serve again, in the order in which they were unblocked.
-    woken: Vec<ConnId>,
+    unblocked: Vec<ConnId>,
 }
 
-impl Outbox {
+impl PendingClients {
     /// Whether no client needs to be flushed or served again.
     pub(super) fn is_empty(&self) -> bool {
-        self.told.is_empty() && self.woken.is_empty()
+        self.to_flush.is_empty() && self.unblocked.is_empty()
     }
 }
 
@@ -85,7 +85,7 @@ impl Server {
     pub(super) fn client_or_replica(&self, conn: ConnId) -> Option<&Client> {
         match self.conns.get(conn) {
             Some(Conn::FromClient(client) | Conn::FromReplica(client)) => Some(client),
-            Some(Conn::ToMaster | Conn::ToTarget | Conn::ToTaker(_)) | None => None,
+            Some(Conn::ToMaster | Conn::ToMigrateTarget | Conn::ToSlotTarget(_)) | None => None,
         }
     }
 
@@ -101,10 +101,10 @@ impl Server {
         match self.conns.get(conn)? {
             Conn::FromClient(client) => Some((client.addr(), client.name.clone())),
             Conn::ToMaster => {
-                let Addr { ip, port, .. } = self.replication.source.as_ref()?.addr;
+                let Addr { ip, port, .. } = self.replication.master.as_ref()?.addr;
                 Some((format!("{ip}:{port}"), Bytes::new()))
             }
-            Conn::FromReplica(_) | Conn::ToTarget | Conn::ToTaker(_) => None,
+            Conn::FromReplica(_) | Conn::ToMigrateTarget | Conn::ToSlotTarget(_) => None,
         }
     }
 
@@ -119,7 +119,7 @@ impl Server {
         let served = self
             .conns
             .iter()
-            .filter(|(_, conn)| !matches!(conn, Conn::ToTarget | Conn::ToTaker(_)));
+            .filter(|(_, conn)| !matches!(conn, Conn::ToMigrateTarget | Conn::ToSlotTarget(_)));
         if served.count() as u64 + links >= self.config.clients_max {
             self.stats.count(Stat::Rejected);
             let error = b"-ERR max number of clients + cluster connections reached\r\n";
@@ -128,15 +128,15 @@ impl Server {
             return;
         }
         self.stats.count(Stat::Connections);
-        let (id, login) = (self.number_client(), self.acl.newcomer());
+        let (id, login) = (self.next_client_id(), self.acl.default_auth());
         let client = Client::new(id, (from, host), login, self.now.seconds());
         self.conns.insert(conn, Conn::FromClient(Box::new(client)));
     }
 
     /// Allocates a client ID that is unique within this process.
-    pub(super) fn number_client(&mut self) -> u64 {
-        self.clients_numbered += 1;
-        self.clients_numbered
+    pub(super) fn next_client_id(&mut self) -> u64 {
+        self.last_client_id += 1;
+        self.last_client_id
     }
 
     /// Handles input from a client: executes all complete commands in order, then enforces the
@@ -144,43 +144,43 @@ impl Server {
     pub(super) fn on_client_bytes(&mut self, mode: &mut dyn Mode, conn: ConnId, bytes: &Bytes) {
         let now_s = self.now.seconds();
         let Some(client) = self.client_mut(conn) else { return };
-        client.take_in(bytes, now_s);
+        client.append_input(bytes, now_s);
         self.stats.count(Stat::Reads);
         self.stats.add(Stat::BytesIn, bytes.len() as u64);
-        self.serve_client(mode, conn);
-        let most = self.config.query_buffer_max;
+        self.process_input_buffer(mode, conn);
+        let limit = self.config.query_buffer_max;
         let Some(client) = self.client_mut(conn) else { return };
-        client.give_memory_back();
-        if client.kept() > most {
+        client.shrink_query_buffer();
+        if client.held_input_bytes() > limit {
             self.close_client(conn);
         }
     }
 
     /// Returns the number of unparsed bytes in a client's query buffer.
-    pub fn unused_input(&self, conn: ConnId) -> usize {
-        self.client(conn).map_or(0, Client::unread)
+    pub fn query_buffer_len(&self, conn: ConnId) -> usize {
+        self.client(conn).map_or(0, Client::input_len)
     }
 
     /// Returns the protocol limits for a client, which are stricter before authentication.
-    fn limits_of(&self, client: &Client) -> Limits {
-        let peer = if self.must_log_in(client) { Peer::Unknown } else { Peer::Known };
+    fn protocol_limits(&self, client: &Client) -> Limits {
+        let peer = if self.auth_required(client) { Peer::Unknown } else { Peer::Known };
         Limits { arg_bytes_max: self.config.sizes.string_bytes, peer }
     }
 
     /// Executes a client's buffered commands until none is complete or the client blocks
     /// (`processInputBuffer`).
-    fn serve_client(&mut self, mode: &mut dyn Mode, conn: ConnId) {
-        while let Some(limits) = self.client(conn).map(|client| self.limits_of(client))
+    fn process_input_buffer(&mut self, mode: &mut dyn Mode, conn: ConnId) {
+        while let Some(limits) = self.client(conn).map(|client| self.protocol_limits(client))
             && let Some(client) = self.client_mut(conn)
         {
-            match client.next_call(limits) {
+            match client.next_command(limits) {
                 Ok(None) => return,
-                Ok(Some(args)) if args.is_empty() => client.end_call(Flags::NONE),
-                Ok(Some(args)) => self.process_call(mode, conn, args),
+                Ok(Some(args)) if args.is_empty() => client.end_command(Flags::NONE),
+                Ok(Some(args)) => self.process_command(mode, conn, args),
                 Err(error) => {
                     let error = Reply::error(format!("ERR {error}"));
-                    self.stats.refused(None, &error);
-                    self.answer(conn, &error.into());
+                    self.stats.record_rejected(None, &error);
+                    self.respond(conn, &error.into());
                     self.close_after_reply(conn);
                 }
             }
@@ -189,13 +189,13 @@ impl Server {
 
     /// Buffers a message for a client in its protocol, regardless of CLIENT REPLY. It is flushed in
     /// `before_sleep`.
-    pub fn send_to_client(&mut self, conn: ConnId, news: &Reply) {
+    pub fn send_to_client(&mut self, conn: ConnId, message: &Reply) {
         let dialect = self.profile().dialect;
         if !dialect.shortest_doubles {
-            return self.tell_client(conn, |client| client.say(news));
+            return self.write_to_client(conn, |client| client.add_reply(message));
         }
-        let news = news.clone().spelled_in(dialect);
-        self.tell_client(conn, |client| client.say(&news));
+        let message = message.clone().format_doubles(dialect);
+        self.write_to_client(conn, |client| client.add_reply(&message));
     }
 
     /// Buffers a reply for a client, unless CLIENT REPLY suppresses it.
@@ -206,103 +206,106 @@ impl Server {
     }
 
     /// Starts an array reply whose `len` elements are added as separate replies.
-    pub(super) fn open_reply(&mut self, conn: ConnId, len: usize) {
+    pub(super) fn add_reply_array_len(&mut self, conn: ConnId, len: usize) {
         if self.wants_replies(conn) {
-            self.tell_client(conn, |client| client.say_head(len));
+            self.write_to_client(conn, |client| client.add_array_len(len));
         }
     }
 
     /// Adds a RESP3 attribute for the next reply.
     pub(super) fn add_attribute(&mut self, conn: ConnId, name: &Reply, value: &Reply) {
         if self.wants_replies(conn) {
-            self.tell_client(conn, |client| client.say_attribute(name, value));
+            self.write_to_client(conn, |client| client.add_attribute(name, value));
         }
     }
 
-    fn tell_client(&mut self, conn: ConnId, say: impl FnOnce(&mut Client)) {
+    fn write_to_client(&mut self, conn: ConnId, write: impl FnOnce(&mut Client)) {
         let Some(client) = self.client_mut(conn) else { return };
-        if client.output_len() > OUTPUT_AT_ONCE_MAX {
-            client.serving = Serving::Closes;
+        if client.output_len() > OUTPUT_BUFFER_MAX {
+            client.state = ClientState::CloseAfterReply;
         }
-        if client.serving == Serving::Closes {
+        if client.state == ClientState::CloseAfterReply {
             return;
         }
         let is_first = !client.has_output();
-        say(client);
+        write(client);
         if is_first {
-            self.outbox.told.push(conn);
+            self.pending_clients.to_flush.push(conn);
         }
     }
 
     fn wants_replies(&self, conn: ConnId) -> bool {
-        self.client(conn).is_some_and(|client| matches!(client.mute, Mute::Never | Mute::Next))
+        self.client(conn)
+            .is_some_and(|client| matches!(client.reply_mode, ReplyMode::On | ReplyMode::SkipNext))
     }
 
     /// Applies a handler's response: sends the reply or blocks the client.
-    pub(super) fn answer(&mut self, conn: ConnId, answer: &Answer) {
+    pub(super) fn respond(&mut self, conn: ConnId, answer: &Response) {
         match answer {
-            Answer::One(reply) => self.reply_to_client(conn, reply),
-            Answer::Nothing => {}
-            Answer::Later => self.hold_client(conn, Serving::Blocked),
+            Response::Reply(reply) => self.reply_to_client(conn, reply),
+            Response::Nothing => {}
+            Response::Deferred => self.set_client_state(conn, ClientState::Blocked),
         }
     }
 
     /// Closes a connection once its pending output is flushed.
     pub(super) fn close_after_reply(&mut self, conn: ConnId) {
-        self.hold_client(conn, Serving::Closes);
-        self.outbox.told.push(conn);
+        self.set_client_state(conn, ClientState::CloseAfterReply);
+        self.pending_clients.to_flush.push(conn);
     }
 
-    pub(super) fn hold_client(&mut self, conn: ConnId, how: Serving) {
+    pub(super) fn set_client_state(&mut self, conn: ConnId, how: ClientState) {
         if let Some(client) = self.client_mut(conn)
-            && client.serving != Serving::Closes
+            && client.state != ClientState::CloseAfterReply
         {
-            client.serving = how;
+            client.state = how;
         }
     }
 
     /// Postpones a command until the client pause ends.
-    pub(super) fn postpone_client(&mut self, conn: ConnId, call: Call) {
-        self.hold_client(conn, Serving::Postponed(call));
+    pub(super) fn postpone_client(&mut self, conn: ConnId, call: Argv) {
+        self.set_client_state(conn, ClientState::Postponed(call));
         self.pauses.postpone(conn);
     }
 
     /// Queues a blocked client to be served again in `before_sleep`. The caller has already sent
     /// its reply.
-    pub(super) fn wake_client(&mut self, conn: ConnId) {
-        self.outbox.woken.push(conn);
+    pub(super) fn unblock_client(&mut self, conn: ConnId) {
+        self.pending_clients.unblocked.push(conn);
     }
 
     /// Executes the buffered commands of unblocked clients, a postponed command first
     /// (`blocked.c: processUnblockedClients`).
-    pub(super) fn serve_woken_clients(&mut self, mode: &mut dyn Mode) {
-        if self.outbox.woken.is_empty() {
+    pub(super) fn process_unblocked_clients(&mut self, mode: &mut dyn Mode) {
+        if self.pending_clients.unblocked.is_empty() {
             return;
         }
-        for conn in std::mem::take(&mut self.outbox.woken) {
+        for conn in std::mem::take(&mut self.pending_clients.unblocked) {
             let Some(client) = self.client_mut(conn) else { continue };
-            match std::mem::replace(&mut client.serving, Serving::Reads) {
-                Serving::Postponed(call) => self.process_call(mode, conn, call),
-                Serving::Closes => self.hold_client(conn, Serving::Closes),
-                Serving::Blocked | Serving::Reads => {}
+            match std::mem::replace(&mut client.state, ClientState::Ready) {
+                ClientState::Postponed(call) => self.process_command(mode, conn, call),
+                ClientState::CloseAfterReply => {
+                    self.set_client_state(conn, ClientState::CloseAfterReply)
+                }
+                ClientState::Blocked | ClientState::Ready => {}
             }
-            self.serve_client(mode, conn);
+            self.process_input_buffer(mode, conn);
         }
     }
 
     /// Flushes pending output, and closes the clients marked for closing.
     pub(super) fn flush_clients(&mut self) {
-        if self.outbox.told.is_empty() {
+        if self.pending_clients.to_flush.is_empty() {
             return;
         }
         let now_s = self.now.seconds();
-        for conn in std::mem::take(&mut self.outbox.told) {
+        for conn in std::mem::take(&mut self.pending_clients.to_flush) {
             let Some(client) = self.client_mut(conn) else { continue };
             let bytes = client.take_output();
-            let closes = client.serving == Serving::Closes;
+            let closes = client.state == ClientState::CloseAfterReply;
             if !bytes.is_empty() {
-                client.spoke_s = now_s;
-                client.said.raise(bytes.len(), now_s, 5);
+                client.last_interaction_s = now_s;
+                client.output_peak.raise(bytes.len(), now_s, 5);
                 self.stats.count(Stat::Writes);
                 self.stats.add(Stat::BytesOut, bytes.len() as u64);
                 self.out.send(conn, Packet::Client(bytes));
@@ -323,9 +326,9 @@ impl Server {
         }
         let now_s = self.now.seconds();
         let is_idle = |(conn, client): &(ConnId, &Client)| {
-            now_s.saturating_sub(client.spoke_s) > longest_s
-                && client.serving == Serving::Reads
-                && !self.pubsub.listens(*conn)
+            now_s.saturating_sub(client.last_interaction_s) > longest_s
+                && client.state == ClientState::Ready
+                && !self.pubsub.is_subscribed(*conn)
                 && !self.monitors.contains(conn)
                 && !self.replication.has_replica(*conn)
         };
@@ -336,32 +339,32 @@ impl Server {
     /// Closes a client's connection immediately, discarding pending output.
     pub(super) fn close_client(&mut self, conn: ConnId) {
         self.on_replica_closed(conn);
-        self.forget_client(conn);
+        self.unlink_client(conn);
         self.out.push(Effect::Close { conn });
     }
 
     /// Resets all state of a client except its connection and ID
     /// (`networking.c: clearClientConnectionState`).
-    pub(super) fn renew_client(&mut self, conn: ConnId) {
-        tracking::forget_client(self, conn);
+    pub(super) fn reset_client(&mut self, conn: ConnId) {
+        tracking::disable(self, conn);
         self.discard_transaction(conn);
-        self.pubsub.forget(conn);
+        self.pubsub.remove_client(conn);
         self.monitors.retain(|&monitor| monitor != conn);
-        tracking::forget_client(self, conn);
-        let login = self.acl.newcomer();
+        tracking::disable(self, conn);
+        let login = self.acl.default_auth();
         if let Some(client) = self.client_mut(conn) {
-            client.renew(login);
+            client.reset(login);
         }
     }
 
     /// Removes a client from all subsystems, because it disconnected or became a replica.
-    pub(super) fn forget_client(&mut self, conn: ConnId) {
-        self.pauses.forget(conn);
-        self.watches.forget(conn);
-        self.pubsub.forget(conn);
-        self.blocked.forget(conn);
+    pub(super) fn unlink_client(&mut self, conn: ConnId) {
+        self.pauses.remove_client(conn);
+        self.watches.unwatch_all(conn);
+        self.pubsub.remove_client(conn);
+        self.blocked.remove(conn);
         self.monitors.retain(|&monitor| monitor != conn);
-        tracking::forget_client(self, conn);
+        tracking::disable(self, conn);
         self.conns.remove(conn);
     }
 }

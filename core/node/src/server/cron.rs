@@ -7,66 +7,66 @@ use crate::server::memory::evict::{self};
 use crate::server::mode::Mode;
 use crate::server::process::stats::Stat;
 use crate::server::replication::failover;
-use crate::server::{Server, TICKS_PER_SECOND, tracking};
+use crate::server::{HZ, Server, tracking};
 
 impl Server {
     /// Runs the periodic tasks, ten times a second (`serverCron`).
-    pub fn tick(&mut self) {
-        self.ticks += 1;
+    pub fn cron(&mut self) {
+        self.cron_loops += 1;
         self.stats.sample(self.now_ms());
-        self.expire_keys();
-        tracking::hold_to_limit(self);
-        self.persist();
+        self.active_expire_cycle();
+        tracking::limit_used_slots(self);
+        self.persistence_cron();
         self.check_pause();
         if self.is_new_second() {
-            self.source_round();
-            self.sink_round();
-            self.close_unused_targets();
+            self.replica_cron();
+            self.master_cron();
+            self.migrate_close_timedout_sockets();
             self.close_idle_clients();
         }
     }
 
     /// Whether the once-a-second tasks are due in this cron run.
     pub fn is_new_second(&self) -> bool {
-        self.ticks.is_multiple_of(TICKS_PER_SECOND)
+        self.cron_loops.is_multiple_of(HZ)
     }
 
     /// Serves unblocked clients and flushes replies at the end of an event loop iteration
     /// (`beforeSleep`).
     pub fn before_sleep(&mut self, mode: &mut dyn Mode) {
-        if self.scripts.are_busy() {
+        if self.scripts.is_busy() {
             return self.flush_clients();
         }
-        evict::follow_limit(self);
-        failover::advance_swap(self);
-        self.settle_waits();
-        self.serve_ready_keys();
-        self.serve_woken_clients(mode);
+        evict::evict_if_limit_changed(self);
+        failover::update_failover_status(self);
+        self.process_clients_waiting_replicas();
+        self.handle_clients_blocked_on_keys();
+        self.process_unblocked_clients(mode);
         if !self.check_pause() {
-            self.ask_for_acks();
+            self.send_getack();
         }
-        tracking::tell_of_prefixes(self);
+        tracking::broadcast_invalidations(self);
         self.flush_clients();
-        if let Some((conn, span)) = self.waits_for.take() {
+        if let Some((conn, span)) = self.sync_wait.take() {
             self.out.push(Effect::Busy { span, awaits: Some(conn) });
         }
     }
 
     /// Deletes expired keys on a master; runs ten times a second (`activeExpireCycle`).
-    fn expire_keys(&mut self) {
-        const KEYS_PER_TICK: usize = 200;
+    fn active_expire_cycle(&mut self) {
+        const KEYS_PER_CYCLE: usize = 200;
         let has_due_fields = self.keyspace.hash_with_due_fields(self.now).is_some();
         let has_some = self.keyspace.expiring_len() > 0 || has_due_fields;
         let is_on = self.active_expire == ActiveExpire::On && has_some;
         if is_on && !self.is_replica() && !self.pauses.any() {
             let before = (self.config.latency_least_ms > 0).then(|| self.keyspace.clone());
-            let mut context = self.call_context();
+            let mut context = self.begin_context();
             let outcome =
-                hashslot_store::active_expire(&mut self.keyspace, &mut context, KEYS_PER_TICK);
+                hashslot_store::active_expire(&mut self.keyspace, &mut context, KEYS_PER_CYCLE);
             self.end_context(context);
             if let Some(before) = before {
                 let elements = outcome.touched.iter().map(|key| before.elements(key)).sum();
-                latency::watch(self, "expire-cycle", cost::of_elements(elements));
+                latency::add_sample_if_needed(self, "expire-cycle", cost::duration(elements));
             }
             self.touch_keys(&outcome.touched);
             let keys = outcome.propagate.iter().filter(|call| call[0] == "DEL");

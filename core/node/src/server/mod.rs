@@ -10,7 +10,7 @@ mod blocking;
 mod client;
 mod client_pause;
 mod commands;
-mod config;
+pub(crate) mod config;
 mod connection;
 mod cron;
 mod debug;
@@ -35,8 +35,8 @@ mod tracking;
 mod transaction;
 mod watch;
 
-use hashslot_base::{Addr, ByConn, ConnId, Dice, NodeId, Span, Time};
-use hashslot_store::{Keyspace, Role, Weighs};
+use hashslot_base::{Addr, ConnId, ConnMap, NodeId, SimDuration, SimRng, Time};
+use hashslot_store::{Keyspace, MemoryAccounting, Role};
 
 use crate::io::fact::Fact;
 use crate::io::notice::{LoadedFrom, Notice};
@@ -44,33 +44,33 @@ use crate::io::{Effects, Input, Packet};
 
 pub use address::ip_text;
 pub use client::{Asking, Client, Reads};
-pub use client_pause::{Kind as Held, Purpose};
-pub use commands::additions::{Additions, is_meant};
-pub use commands::client::read_timeout;
+pub use client_pause::{PauseKind, PausePurpose};
+pub use commands::additions::{Additions, matches_command};
+pub use commands::client::parse_timeout;
 pub use commands::help::lines as help_lines;
-pub use commands::pubsub::is_about_shard_channels;
-pub use commands::{Asked, specs, wrong_subcommand};
+pub use commands::pubsub::is_shard_pubsub;
+pub use commands::{Invocation, specs, subcommand_syntax_error};
 pub use config::broken_rule::BrokenRule;
 pub use config::profile::Profile;
 pub use config::version::{UnknownVersion, Version};
 pub use config::{ConfError, Config, Endpoint, Switch};
 pub use info::Gauges;
 pub use info::info_text;
-pub use mode::{Mode, NO_CLUSTER, Reach};
-pub use persistence::{End, Found, Fsync};
+pub use mode::{Mode, NO_CLUSTER, PublishScope};
+pub use persistence::{FailureScope, Fsync, LoadedDataset};
 pub use process::process_id;
 pub use replication::wait::Confirmed;
 pub use replication::{LinkPhase, Replication};
-pub use slot_migration::Heard;
+pub use slot_migration::TargetEvent;
 
 use acl::Acl;
-use blocking::Blocked;
-use client::Call;
+use blocking::BlockedClients;
+use client::Argv;
 use client_pause::Pauses;
-use connection::{Conn, Outbox};
+use connection::{Conn, PendingClients};
 use debug::keys::ActiveExpire;
-use latency::Latency;
-use memory::evict::Evictions;
+use latency::LatencyMonitor;
+use memory::evict::EvictionState;
 use migrate::Migrations;
 use persistence::Disk;
 use process::Process;
@@ -90,7 +90,7 @@ pub enum Refused {
 }
 
 /// The parameters from which a `Server` is created.
-pub struct Start {
+pub struct ServerInit {
     pub addr: Addr,
     pub seed: u64,
     /// The number of earlier starts of this node.
@@ -98,10 +98,10 @@ pub struct Start {
     pub config: Config,
     pub profile: Profile,
     pub now: Time,
-    pub dice: Dice,
+    pub rng: SimRng,
     pub role: Role,
     /// The dataset loaded from disk.
-    pub found: Found,
+    pub found: LoadedDataset,
 }
 
 /// The state of one redis-server process.
@@ -111,25 +111,25 @@ pub struct Server {
     /// The configuration file: the settings for the next start.
     config_file: Config,
     profile: Profile,
-    dice: Dice,
+    rng: SimRng,
     /// The RNG for sampling keys. It is separate, so that RANDOMKEY and eviction do not disturb
     /// other random choices.
-    key_dice: Dice,
+    key_rng: SimRng,
     now: Time,
-    ticks: u64,
+    cron_loops: u64,
     /// The address and ports on which the server listens.
-    listens_at: Addr,
+    listen_addr: Addr,
     role: Role,
     process: Process,
     stats: Stats,
-    conns: ByConn<Conn>,
+    conns: ConnMap<Conn>,
     /// The number of outgoing connections opened so far; the source of connection IDs.
     conns_opened: u32,
     /// The last client ID that was allocated.
-    clients_numbered: u64,
-    outbox: Outbox,
+    last_client_id: u64,
+    pending_clients: PendingClients,
     pauses: Pauses,
-    blocked: Blocked,
+    blocked: BlockedClients,
     watches: Watches,
     pubsub: PubSub,
     tracking: Tracking,
@@ -137,73 +137,74 @@ pub struct Server {
     monitors: Vec<ConnId>,
     slow_log: SlowLog,
     acl: Acl,
-    latency: Latency,
+    latency: LatencyMonitor,
     scripts: Scripts,
     migrations: Migrations,
     /// The connection on which the process is about to block, and the timeout (MIGRATE).
-    waits_for: Option<(ConnId, Span)>,
+    sync_wait: Option<(ConnId, SimDuration)>,
     replication: Replication,
-    swap: Option<failover::Swap>,
+    failover: Option<failover::FailoverState>,
     /// The writes of the current command that are still to be propagated.
-    unit: Vec<Call>,
+    pending_propagation: Vec<Argv>,
     keyspace: Keyspace,
     active_expire: ActiveExpire,
-    evictions: Evictions,
+    evictions: EvictionState,
     disk: Disk,
     /// The effects produced by the current input.
     out: Effects,
 }
 
-const TICKS_PER_SECOND: u64 = 10;
+const HZ: u64 = 10;
 
 impl Server {
-    pub fn new(start: Start) -> Server {
-        let Start { addr, seed, incarnation, config, profile, now, mut dice, role, found } = start;
-        let mut replication = Replication::new(&mut dice);
+    pub fn new(start: ServerInit) -> Server {
+        let ServerInit { addr, seed, incarnation, config, profile, now, mut rng, role, found } =
+            start;
+        let mut replication = Replication::new(&mut rng);
         if let Some(history) = found.history {
-            replication.recall(history, role, now.seconds());
+            replication.restore_from_rdb(history, role, now.seconds());
         }
         Server {
             slow_log: SlowLog::new(&config),
             acl: Acl::new(&config),
-            latency: Latency::default(),
+            latency: LatencyMonitor::default(),
             config_file: config.clone(),
             config,
             profile,
-            dice,
-            key_dice: Dice::new(seed, &format!("keys {}", addr.port), incarnation),
+            rng,
+            key_rng: SimRng::new(seed, &format!("keys {}", addr.port), incarnation),
             now,
-            ticks: 0,
-            listens_at: addr,
+            cron_loops: 0,
+            listen_addr: addr,
             role,
             process: Process::new(seed, addr.port, incarnation, now),
             stats: Stats::default(),
-            conns: ByConn::default(),
+            conns: ConnMap::default(),
             conns_opened: 0,
-            clients_numbered: 0,
-            outbox: Outbox::default(),
+            last_client_id: 0,
+            pending_clients: PendingClients::default(),
             pauses: Pauses::default(),
-            blocked: Blocked::default(),
+            blocked: BlockedClients::default(),
             watches: Watches::default(),
             pubsub: PubSub::default(),
             tracking: Tracking::default(),
             monitors: Vec::new(),
             scripts: Scripts::default(),
             migrations: Migrations::default(),
-            waits_for: None,
+            sync_wait: None,
             replication,
-            swap: None,
-            unit: Vec::new(),
+            failover: None,
+            pending_propagation: Vec::new(),
             disk: Disk::new(&found, now.seconds()),
             keyspace: found.keyspace,
             active_expire: ActiveExpire::On,
-            evictions: Evictions::default(),
+            evictions: EvictionState::default(),
             out: Effects::default(),
         }
     }
 
     /// Swaps the effect buffer with `out`. Call it before and after handling an input.
-    pub fn exchange(&mut self, out: &mut Effects) {
+    pub fn swap_effects(&mut self, out: &mut Effects) {
         std::mem::swap(&mut self.out, out);
     }
 
@@ -216,31 +217,33 @@ impl Server {
     pub fn handle(&mut self, mode: &mut dyn Mode, input: Input) {
         match input {
             Input::Accepted { conn, from, host, .. } => {
-                self.accept_client(mode.links(), conn, (from, host));
+                self.accept_client(mode.link_count(), conn, (from, host));
             }
             Input::LinkUp { conn } => match self.conns.get(conn) {
-                Some(Conn::ToMaster) => self.on_source_link_up(conn),
-                Some(Conn::ToTarget) => self.send_keys(mode, conn),
-                Some(Conn::ToTaker(_)) => mode.hear_taker(self, conn, Heard::LinkUp),
+                Some(Conn::ToMaster) => self.on_master_link_up(conn),
+                Some(Conn::ToMigrateTarget) => self.send_keys(mode, conn),
+                Some(Conn::ToSlotTarget(_)) => {
+                    mode.on_target_event(self, conn, TargetEvent::LinkUp)
+                }
                 Some(Conn::FromClient(_) | Conn::FromReplica(_)) | None => {}
             },
             Input::LinkRefused { conn } => self.on_link_end(mode, conn, Refused::Yes),
             Input::LinkClosed { conn } => self.on_link_end(mode, conn, Refused::No),
             Input::Received { conn, packet } => self.on_packet(mode, conn, packet),
-            Input::GaveUp { conn } => self.on_target_silent(mode, conn),
+            Input::GaveUp { conn } => self.on_target_timeout(mode, conn),
             Input::Started | Input::Tick => {}
         }
     }
 
     /// Logs the last startup messages and resumes the configured replication role.
-    pub fn announce(&mut self, expected: Expected) {
+    pub fn finish_startup(&mut self, expected: ExpectedData) {
         let from = if self.config.append_only.is_on() {
             LoadedFrom::AppendOnlyFile
         } else {
             LoadedFrom::Snapshot
         };
         let keys = self.keyspace.len() as u64;
-        if keys > 0 || expected == Expected::Data {
+        if keys > 0 || expected == ExpectedData::Data {
             self.log(Notice::Loaded { keys, from });
         }
         self.log(Notice::Ready);
@@ -249,8 +252,8 @@ impl Server {
 
     fn on_link_end(&mut self, mode: &mut dyn Mode, conn: ConnId, refused: Refused) {
         match self.conns.get(conn) {
-            Some(Conn::ToTarget) => self.on_target_lost(mode, conn, refused),
-            Some(Conn::ToTaker(_)) => self.on_taker_lost(mode, conn),
+            Some(Conn::ToMigrateTarget) => self.on_target_lost(mode, conn, refused),
+            Some(Conn::ToSlotTarget(_)) => self.on_slot_target_lost(mode, conn),
             Some(_) => self.end_link(conn, refused),
             None => {}
         }
@@ -264,29 +267,29 @@ impl Server {
         match self.conns.get(conn) {
             Some(Conn::ToMaster) => {
                 self.conns.remove(conn);
-                self.on_source_link_closed(refused);
+                self.on_master_link_closed(refused);
             }
             Some(Conn::FromClient(_) | Conn::FromReplica(_)) => {
                 self.on_replica_closed(conn);
-                self.forget_client(conn);
+                self.unlink_client(conn);
             }
-            Some(Conn::ToTarget | Conn::ToTaker(_)) | None => {}
+            Some(Conn::ToMigrateTarget | Conn::ToSlotTarget(_)) | None => {}
         }
     }
 
     fn on_packet(&mut self, mode: &mut dyn Mode, conn: ConnId, packet: Packet) {
         match (packet, self.conns.get(conn)) {
-            (Packet::Client(bytes), Some(Conn::ToTarget)) => {
+            (Packet::Client(bytes), Some(Conn::ToMigrateTarget)) => {
                 self.on_target_bytes(mode, conn, &bytes);
             }
-            (Packet::Client(bytes), Some(Conn::ToTaker(_))) => {
-                self.on_taker_bytes(mode, conn, &bytes);
+            (Packet::Client(bytes), Some(Conn::ToSlotTarget(_))) => {
+                self.on_slot_target_bytes(mode, conn, &bytes);
             }
             (Packet::Client(bytes), Some(_)) => self.on_client_bytes(mode, conn, &bytes),
-            (Packet::Replication(part), Some(Conn::ToMaster)) => {
-                self.on_source_part(mode, conn, part);
+            (Packet::Replication(message), Some(Conn::ToMaster)) => {
+                self.on_master_message(mode, conn, message);
             }
-            (Packet::Replication(part), Some(_)) => self.on_replica_part(conn, part),
+            (Packet::Replication(message), Some(_)) => self.on_replica_message(conn, message),
             (Packet::Bus(_), _) | (_, None) => {}
         }
     }
@@ -294,22 +297,22 @@ impl Server {
     /// Changes a setting and applies it. The error message describes the valid values.
     pub fn configure(&mut self, name: &str, value: &str) -> Result<(), String> {
         self.config.set(name, value)?;
-        self.follow_settings();
+        self.apply_config();
         Ok(())
     }
 
     /// Applies changed settings to the subsystems that cache them.
-    fn follow_settings(&mut self) {
+    fn apply_config(&mut self) {
         if self.config.memory_max == 0 {
-            self.keyspace.set_weighs(Weighs::WhenAsked);
+            self.keyspace.set_memory_accounting(MemoryAccounting::WhenAsked);
         }
-        self.slow_log.follow(&self.config);
-        self.acl.follow(&self.config);
+        self.slow_log.apply_config(&self.config);
+        self.acl.apply_config(&self.config);
         self.replication.resize_backlog(&mut self.config.repl_backlog_bytes);
     }
 
     /// Allocates the ID for a new outgoing connection.
-    pub fn next_conn(&mut self) -> ConnId {
+    pub fn next_conn_id(&mut self) -> ConnId {
         self.conns_opened += 1;
         ConnId(self.conns_opened)
     }
@@ -317,7 +320,7 @@ impl Server {
 
 /// Whether a starting server expects data from an earlier run on its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Expected {
+pub enum ExpectedData {
     Data,
     Nothing,
 }
@@ -326,7 +329,7 @@ pub enum Expected {
 impl Server {
     /// Whether a busy script is blocking the server.
     pub fn is_busy(&self) -> bool {
-        self.scripts.are_busy()
+        self.scripts.is_busy()
     }
 
     pub fn out(&mut self) -> &mut Effects {
@@ -337,8 +340,8 @@ impl Server {
         self.out.note(Fact::Logged(notice));
     }
 
-    pub fn dice(&mut self) -> &mut Dice {
-        &mut self.dice
+    pub fn rng(&mut self) -> &mut SimRng {
+        &mut self.rng
     }
 
     pub fn now(&self) -> Time {
@@ -368,8 +371,8 @@ impl Server {
         self.process.run_id()
     }
 
-    pub fn listens_at(&self) -> Addr {
-        self.listens_at
+    pub fn listen_addr(&self) -> Addr {
+        self.listen_addr
     }
 
     pub fn keyspace(&self) -> &Keyspace {
@@ -382,7 +385,7 @@ impl Server {
 
     /// The number of commands processed since the start or CONFIG RESETSTAT.
     pub fn commands_processed(&self) -> u64 {
-        self.stats.of(Stat::Commands)
+        self.stats.get(Stat::Commands)
     }
 
     /// Sets the server's role: master or replica.
@@ -396,13 +399,13 @@ impl Server {
 
     /// Whether the server is quiescent: no pause, blocked client, monitor, tracking client, pending
     /// output, blocking MIGRATE or busy script.
-    pub fn is_calm(&self) -> bool {
+    pub fn is_quiescent(&self) -> bool {
         !self.pauses.any()
             && self.blocked.is_empty()
             && self.monitors.is_empty()
-            && !self.tracking.is_on()
-            && self.outbox.is_empty()
-            && self.waits_for.is_none()
-            && !self.scripts.are_busy()
+            && !self.tracking.is_active()
+            && self.pending_clients.is_empty()
+            && self.sync_wait.is_none()
+            && !self.scripts.is_busy()
     }
 }

@@ -8,9 +8,9 @@ use hashslot_base::ConnId;
 use hashslot_store::{Reply, Spec, unknown_command};
 
 use super::Server;
-use super::commands::Asked;
+use super::commands::Invocation;
 use super::commands::additions::Additions;
-use super::slot_migration::Heard;
+use super::slot_migration::TargetEvent;
 use crate::io::bus_message::Publication;
 
 /// The error of cluster commands when cluster support is disabled.
@@ -18,7 +18,7 @@ pub const NO_CLUSTER: &str = "ERR This instance has cluster support disabled";
 
 /// The scope of a pub/sub message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reach {
+pub enum PublishScope {
     /// Subscribers on all nodes (PUBLISH).
     Everybody,
     /// Subscribers on the nodes of this shard (SPUBLISH).
@@ -34,7 +34,7 @@ pub trait Mode {
         &self,
         _server: &Server,
         _command: &Spec,
-        _calls: &[Asked<'_>],
+        _calls: &[Invocation<'_>],
         _client: ConnId,
     ) -> Option<Reply> {
         None
@@ -42,7 +42,7 @@ pub trait Mode {
 
     /// Returns the redirection or cluster error for a client that is blocked on a key this node no
     /// longer serves.
-    fn turns_away(
+    fn redirect_blocked_client(
         &self,
         _server: &Server,
         _client: ConnId,
@@ -56,12 +56,12 @@ pub trait Mode {
     fn additions(&self) -> Additions;
 
     /// Whether the command with this name is looked up in the server's command tables.
-    fn keeps(&self, _command: &[u8]) -> bool {
+    fn uses_server_command(&self, _command: &[u8]) -> bool {
         true
     }
 
     /// Looks up a command for which `keeps` is false. `Err` is the error reply.
-    fn find(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
+    fn lookup_command(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
         Err(unknown_command(args))
     }
 
@@ -79,10 +79,10 @@ pub trait Mode {
     ) -> Reply;
 
     /// Applies a command from the master's replication stream that is not a data or server command.
-    fn obey(&mut self, _server: &mut Server, _args: &[Bytes]) {}
+    fn apply_from_master(&mut self, _server: &mut Server, _args: &[Bytes]) {}
 
     /// Handles an event on the connection to the target of an atomic slot migration.
-    fn hear_taker(&mut self, _server: &mut Server, _conn: ConnId, _heard: Heard) {}
+    fn on_target_event(&mut self, _server: &mut Server, _conn: ConnId, _event: TargetEvent) {}
 
     /// Executes a DEBUG subcommand for the cluster bus; `None` if `args` names none.
     fn debug(&mut self, _server: &mut Server, _client: ConnId, _args: &[Bytes]) -> Option<Reply> {
@@ -90,13 +90,13 @@ pub trait Mode {
     }
 
     /// Forwards a locally published message to other nodes.
-    fn publish(&mut self, _server: &mut Server, _said: Publication, _reach: Reach) {}
+    fn publish(&mut self, _server: &mut Server, _publication: Publication, _scope: PublishScope) {}
 
     /// Applies the server's changed settings.
-    fn follow_settings(&mut self, _server: &mut Server) {}
+    fn apply_config(&mut self, _server: &mut Server) {}
 
     /// Returns the number of connections with other nodes, open or expected.
-    fn links(&self) -> u64 {
+    fn link_count(&self) -> u64 {
         0
     }
 }

@@ -11,57 +11,57 @@ use hashslot_base::{ConnId, push_quoted};
 use hashslot_store::{Flags, Reply, Spec};
 
 use super::Server;
-use super::commands::{CONNECTED, Done};
-use super::connection::Answer;
+use super::commands::{CONNECTED, CommandResult};
+use super::connection::Response;
 
 /// MONITOR.
-pub(super) fn monitor(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Done {
+pub(super) fn monitor(server: &mut Server, conn: ConnId, _: &[Bytes]) -> CommandResult {
     if server.client(conn).expect(CONNECTED).queue().is_some() {
         return Err(Reply::error("ERR MONITOR isn't allowed for DENY BLOCKING client"));
     }
     if server.monitors.contains(&conn) {
-        return Ok(Answer::Nothing);
+        return Ok(Response::Nothing);
     }
     server.monitors.push(conn);
-    Ok(Answer::One(Reply::ok()))
+    Ok(Response::Reply(Reply::ok()))
 }
 
 impl Server {
     /// Sends an executed command, from a client or the master, to the monitors.
-    pub(super) fn show_call(&mut self, conn: ConnId, spec: &Spec, args: &[Bytes]) {
+    pub(super) fn feed_monitors(&mut self, conn: ConnId, spec: &Spec, args: &[Bytes]) {
         let hidden = |flags| spec.flags.contains(flags);
         if self.monitors.is_empty() || hidden(Flags::ADMIN) || hidden(Flags::SKIP_MONITOR) {
             return;
         }
         if let Some((from, _)) = self.caller(conn) {
-            self.tell_monitors(&from, spec, args);
+            self.send_to_monitors(&from, spec, args);
         }
     }
 
     /// Sends a command that starts a script to the monitors, ahead of the script's own commands.
-    pub(super) fn show_call_of_script(&mut self, conn: ConnId, args: &[Bytes]) {
+    pub(super) fn feed_monitors_script_start(&mut self, conn: ConnId, args: &[Bytes]) {
         if let Some((from, _)) = self.caller(conn) {
-            self.tell_monitors(&from, &Spec::BLANK, args);
+            self.send_to_monitors(&from, &Spec::BLANK, args);
         }
     }
 
     /// Sends a command issued by a script to the monitors.
-    pub(super) fn show_call_from_script(&mut self, spec: &Spec, args: &[Bytes]) {
+    pub(super) fn feed_monitors_from_script(&mut self, spec: &Spec, args: &[Bytes]) {
         let hidden = |flags| spec.flags.contains(flags);
         if !hidden(Flags::ADMIN) && !hidden(Flags::SKIP_MONITOR) {
-            self.tell_monitors("lua", spec, args);
+            self.send_to_monitors("lua", spec, args);
         }
     }
 
-    fn tell_monitors(&mut self, from: &str, spec: &Spec, args: &[Bytes]) {
+    fn send_to_monitors(&mut self, from: &str, spec: &Spec, args: &[Bytes]) {
         if self.monitors.is_empty() {
             return;
         }
         let (seconds, micros) = (self.now.seconds(), self.now.micros() % 1_000_000);
         let mut line = format!("{seconds}.{micros:06} [0 {from}]");
-        for (place, arg) in args.iter().enumerate() {
+        for (index, arg) in args.iter().enumerate() {
             line.push(' ');
-            let hidden = (spec.hides)(args, place);
+            let hidden = (spec.hides)(args, index);
             push_quoted(&mut line, if hidden { b"(redacted)" } else { arg });
         }
         let line = Reply::Simple(line.into());
@@ -73,51 +73,51 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn a_monitor_sees_what_others_ran_and_touches_no_key() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let (eye, other) = (server.connect(), server.connect());
-        assert_eq!(server.ask(eye, "MONITOR"), "+OK\r\n");
-        server.ask(other, "ECHO \"a\\xff\"");
+        assert_eq!(server.send(eye, "MONITOR"), "+OK\r\n");
+        server.send(other, "ECHO \"a\\xff\"");
         let line = "+1000.000000 [0 127.0.0.1:40002] \"ECHO\" \"a\\xff\"\r\n";
-        assert_eq!(server.heard(eye), line);
-        server.ask(other, "NOSUCH");
-        server.ask(other, "GET foo");
-        server.ask(other, "CLIENT LIST");
-        assert_eq!(server.heard(eye), "");
-        server.ask(other, "AUTH secret");
+        assert_eq!(server.output(eye), line);
+        server.send(other, "NOSUCH");
+        server.send(other, "GET foo");
+        server.send(other, "CLIENT LIST");
+        assert_eq!(server.output(eye), "");
+        server.send(other, "AUTH secret");
         let line = "+1000.000000 [0 127.0.0.1:40002] \"AUTH\" \"(redacted)\"\r\n";
-        assert_eq!(server.heard(eye), line);
-        server.ask(other, "HELLO 2 AUTH default secret SETNAME me");
+        assert_eq!(server.output(eye), line);
+        server.send(other, "HELLO 2 AUTH default secret SETNAME me");
         let line = "+1000.000000 [0 127.0.0.1:40002] \"HELLO\" \"2\" \"AUTH\" \"(redacted)\" \
                     \"(redacted)\" \"SETNAME\" \"me\"\r\n";
-        assert_eq!(server.heard(eye), line);
+        assert_eq!(server.output(eye), line);
         let error = "-ERR Replica can't interact with the keyspace\r\n";
-        assert_eq!(server.ask(eye, "DBSIZE"), error);
+        assert_eq!(server.send(eye, "DBSIZE"), error);
         assert_eq!(
-            server.ask(eye, "PING"),
+            server.send(eye, "PING"),
             "+PONG\r\n+1000.000000 [0 127.0.0.1:40001] \"PING\"\r\n"
         );
-        assert_eq!(server.ask(eye, "RESET"), "+RESET\r\n");
-        server.ask(other, "PING");
-        assert_eq!(server.heard(eye), "");
+        assert_eq!(server.send(eye, "RESET"), "+RESET\r\n");
+        server.send(other, "PING");
+        assert_eq!(server.output(eye), "");
     }
 
     #[test]
     fn what_exec_runs_is_shown_before_exec() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let (eye, other) = (server.connect(), server.connect());
-        server.ask(eye, "MONITOR");
-        server.ask(other, "MULTI");
-        server.heard(eye);
-        server.ask(other, "PING");
-        assert_eq!(server.heard(eye), "");
-        server.ask(other, "MONITOR");
+        server.send(eye, "MONITOR");
+        server.send(other, "MULTI");
+        server.output(eye);
+        server.send(other, "PING");
+        assert_eq!(server.output(eye), "");
+        server.send(other, "MONITOR");
         let error = "-ERR MONITOR isn't allowed for DENY BLOCKING client";
-        assert_eq!(server.ask(other, "EXEC"), format!("*2\r\n+PONG\r\n{error}\r\n"));
-        let shown = server.heard(eye);
+        assert_eq!(server.send(other, "EXEC"), format!("*2\r\n+PONG\r\n{error}\r\n"));
+        let shown = server.output(eye);
         let (ping, exec) = (shown.find("\"PING\""), shown.find("\"EXEC\""));
         assert!(ping.is_some() && ping < exec, "{shown}");
     }

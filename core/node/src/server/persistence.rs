@@ -31,10 +31,12 @@ use hashslot_base::{ConnId, Slot};
 use hashslot_store::{Categories, Context, Flags, Group, Keyspace, Reply, Role, Spec};
 
 use super::Server;
-use super::client_pause::{Kind, Purpose};
-use super::commands::{ADMIN, ADMIN_WITH_DATA, ANY_DATA, Done, Run, ServerRow};
-use super::connection::Answer;
-use super::replication::Attached;
+use super::client_pause::{PauseKind, PausePurpose};
+use super::commands::{
+    ADMIN, ADMIN_WITH_DATA, CommandResult, Handler, LOADING_STALE, ServerCommand,
+};
+use super::connection::Response;
+use super::replication::ReplicaInfo;
 use crate::io::Effect;
 use crate::io::fact::Fact;
 use crate::io::notice::Notice;
@@ -53,7 +55,7 @@ pub enum Fsync {
 
 /// The kind of failure that ended a process, which decides what survives on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum FailureScope {
     /// Only the process ended: everything written to the kernel survives.
     Process,
     /// The machine failed: only fsynced data survives.
@@ -62,7 +64,7 @@ pub enum End {
 
 /// The dataset that a starting server loads from disk.
 #[derive(Clone, Debug, Default)]
-pub struct Found {
+pub struct LoadedDataset {
     /// The loaded keys.
     pub keyspace: Keyspace,
     /// The replication ID and offset recorded in the snapshot, if any.
@@ -72,28 +74,28 @@ pub struct Found {
 /// The AOF and RDB state of one node.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Disk {
-    snapshot: Option<Found>,
+    snapshot: Option<LoadedDataset>,
     /// The contents of the AOF, once they differ from the in-memory keyspace.
-    appended: Option<Keyspace>,
-    forced: Keyspace,
-    forced_at_s: u64,
+    aof: Option<Keyspace>,
+    fsynced: Keyspace,
+    fsynced_at_s: u64,
     saved_at_s: u64,
     saves: u64,
     changes_saved: u64,
-    closing: Option<Closing>,
+    shutdown: Option<PendingShutdown>,
 }
 
 /// A SHUTDOWN that is waiting for replicas to catch up.
 #[derive(Clone, Copy, Debug)]
-struct Closing {
+struct PendingShutdown {
     until_ms: u64,
-    save: Save,
+    save: SaveMode,
 }
 
 /// Whether a SHUTDOWN saves a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Save {
-    IfThereArePoints,
+enum SaveMode {
+    IfConfigured,
     Yes,
     No,
 }
@@ -101,10 +103,10 @@ enum Save {
 const WRITE_BACK_S: u64 = 30;
 
 impl Disk {
-    pub(super) fn new(found: &Found, now_s: u64) -> Disk {
-        let forced = found.keyspace.clone();
+    pub(super) fn new(found: &LoadedDataset, now_s: u64) -> Disk {
+        let fsynced = found.keyspace.clone();
         let snapshot = Some(found.clone());
-        Disk { snapshot, forced, forced_at_s: now_s, saved_at_s: now_s, ..Disk::default() }
+        Disk { snapshot, fsynced, fsynced_at_s: now_s, saved_at_s: now_s, ..Disk::default() }
     }
 
     pub(super) fn saved_at_s(&self) -> u64 {
@@ -131,32 +133,32 @@ pub(super) fn check_save_points(text: &str) -> Result<String, &'static str> {
 
 impl Server {
     /// Returns the dataset that a restart after a failure of kind `end` would load.
-    pub fn on_disk(&self, end: End) -> Found {
+    pub fn on_disk(&self, end: FailureScope) -> LoadedDataset {
         if !self.config_file.append_only.is_on() {
             return self.disk.snapshot.clone().unwrap_or_default();
         }
-        let forced = end == End::Process || self.config.append_fsync == Fsync::Always;
+        let forced = end == FailureScope::Process || self.config.append_fsync == Fsync::Always;
         let all = forced && self.config.append_only.is_on();
-        let keyspace = if all { self.appended() } else { &self.disk.forced };
-        Found { keyspace: keyspace.clone(), history: None }
+        let keyspace = if all { self.aof_keys() } else { &self.disk.fsynced };
+        LoadedDataset { keyspace: keyspace.clone(), history: None }
     }
 
     /// Returns the contents of the AOF.
-    pub(super) fn appended(&self) -> &Keyspace {
-        self.disk.appended.as_ref().unwrap_or(&self.keyspace)
+    pub(super) fn aof_keys(&self) -> &Keyspace {
+        self.disk.aof.as_ref().unwrap_or(&self.keyspace)
     }
 
     /// Detaches the AOF from the keyspace. Call it before dropping keys without logging their
     /// deletion.
-    pub(super) fn leave_in_file(&mut self) {
-        if self.config.append_only.is_on() && self.disk.appended.is_none() {
-            self.disk.appended = Some(self.keyspace.clone());
+    pub(super) fn detach_aof(&mut self) {
+        if self.config.append_only.is_on() && self.disk.aof.is_none() {
+            self.disk.aof = Some(self.keyspace.clone());
         }
     }
 
     /// Drops all keys without logging or propagating it.
     pub fn drop_all_keys(&mut self) {
-        self.leave_in_file();
+        self.detach_aof();
         let before = self.keyspace.clone();
         self.keyspace.clear();
         self.touch_all_keys(&before);
@@ -168,7 +170,7 @@ impl Server {
             return;
         }
         if !self.profile().lost_keys_are_told {
-            self.leave_in_file();
+            self.detach_aof();
         }
         let dropped: Vec<Bytes> =
             slots.iter().flat_map(|&slot| self.keyspace.remove_slot(slot)).collect();
@@ -181,8 +183,11 @@ impl Server {
     }
 
     /// Applies write commands to the AOF, if it is detached from the keyspace.
-    pub(super) fn append<'a>(&mut self, calls: impl IntoIterator<Item = &'a [Bytes]>) {
-        let Some(file) = &mut self.disk.appended else { return };
+    pub(super) fn feed_append_only_file<'a>(
+        &mut self,
+        calls: impl IntoIterator<Item = &'a [Bytes]>,
+    ) {
+        let Some(file) = &mut self.disk.aof else { return };
         let mut context = Context::new(self.now, Role::Applying);
         for call in calls {
             hashslot_store::execute(file, &mut context, call);
@@ -190,45 +195,46 @@ impl Server {
     }
 
     /// Rewrites the AOF from the in-memory keyspace.
-    pub(super) fn rewrite_file(&mut self) {
-        self.disk.appended = None;
+    pub(super) fn rewrite_aof(&mut self) {
+        self.disk.aof = None;
     }
 
     /// Completes a pending SHUTDOWN and, once a second, fsyncs the AOF and checks the save points.
-    pub(super) fn persist(&mut self) {
-        self.close_if_ready();
+    pub(super) fn persistence_cron(&mut self) {
+        self.shutdown_if_ready();
         if !self.is_new_second() {
             return;
         }
         let now_s = self.now.seconds();
         let due = match self.config.append_fsync {
             Fsync::EverySecond | Fsync::Always => true,
-            Fsync::Never => now_s.saturating_sub(self.disk.forced_at_s) >= WRITE_BACK_S,
+            Fsync::Never => now_s.saturating_sub(self.disk.fsynced_at_s) >= WRITE_BACK_S,
         };
         if !self.config.append_only.is_on() {
-            self.rewrite_file();
+            self.rewrite_aof();
         } else if due {
-            self.disk.forced = self.appended().clone();
-            self.disk.forced_at_s = now_s;
+            self.disk.fsynced = self.aof_keys().clone();
+            self.disk.fsynced_at_s = now_s;
         }
-        let (changes, passed_s) = (self.unsaved(), now_s.saturating_sub(self.disk.saved_at_s));
+        let (changes, passed_s) =
+            (self.changes_since_save(), now_s.saturating_sub(self.disk.saved_at_s));
         let is_due = |&(seconds, least): &(u64, u64)| changes >= least && passed_s > seconds;
         if changes > 0
             && let Some((seconds, _)) = self.config.save_points().into_iter().find(is_due)
         {
             self.log(Notice::SavePoint { changes, seconds });
-            self.save_aside();
+            self.background_save();
         }
     }
 
     /// Returns the number of changes since the last snapshot.
-    pub(super) fn unsaved(&self) -> u64 {
+    pub(super) fn changes_since_save(&self) -> u64 {
         self.stats.changes() - self.disk.changes_saved
     }
 
-    fn save_aside(&mut self) {
+    fn background_save(&mut self) {
         self.log(Notice::SaveBegun);
-        self.make_snapshot();
+        self.rdb_save();
         self.log(Notice::SaveDone);
     }
 
@@ -238,11 +244,11 @@ impl Server {
     }
 
     /// Saves a snapshot, with the replication ID and offset if there is a backlog (rule 3).
-    pub(super) fn make_snapshot(&mut self) {
+    pub(super) fn rdb_save(&mut self) {
         let replication = &self.replication;
         let place = (replication.replid, replication.offset);
         let history = replication.backlog.is_some().then_some(place);
-        self.disk.snapshot = Some(Found { keyspace: self.keyspace.clone(), history });
+        self.disk.snapshot = Some(LoadedDataset { keyspace: self.keyspace.clone(), history });
         self.disk.saved_at_s = self.now.seconds();
         self.disk.changes_saved = self.stats.changes();
         self.disk.saves += 1;
@@ -251,19 +257,19 @@ impl Server {
     /// Stores the dataset just received from the master as the last snapshot (rule 3).
     pub(super) fn keep_received_snapshot(&mut self) {
         let history = Some((self.replication.replid, self.replication.offset));
-        self.disk.snapshot = Some(Found { keyspace: self.keyspace.clone(), history });
+        self.disk.snapshot = Some(LoadedDataset { keyspace: self.keyspace.clone(), history });
     }
 
-    fn close(&mut self, save: Save) {
-        self.tell_of_replicas();
+    fn finish_shutdown(&mut self, save: SaveMode) {
+        self.log_lagging_replicas();
         let points = !self.config.save_points().is_empty();
         if self.config.append_only.is_on() {
-            self.disk.forced = self.appended().clone();
+            self.disk.fsynced = self.aof_keys().clone();
             self.log(Notice::AofForced);
         }
-        if save == Save::Yes || (save == Save::IfThereArePoints && points) {
+        if save == SaveMode::Yes || (save == SaveMode::IfConfigured && points) {
             self.log(Notice::FinalSave);
-            self.make_snapshot();
+            self.rdb_save();
             self.log(Notice::Saved);
         }
         self.log(Notice::Bye);
@@ -271,15 +277,16 @@ impl Server {
     }
 
     /// Logs the lagging replicas and the number of replicas in sync at shutdown.
-    fn tell_of_replicas(&mut self) {
+    fn log_lagging_replicas(&mut self) {
         let end = self.replication.offset;
-        let lagging = self.replication.attached(self.now.seconds()).filter(|one| one.acked != end);
-        for Attached { addr: replica, state, acked, lag_s } in lagging {
+        let lagging =
+            self.replication.replica_infos(self.now.seconds()).filter(|one| one.acked != end);
+        for ReplicaInfo { addr: replica, state, acked, lag_s } in lagging {
             let behind = end.saturating_sub(acked);
             let lags = Notice::ReplicaLags { replica, behind, lag_s, state };
             self.out.note(Fact::Logged(lags));
         }
-        let (ready, all) = self.replication.ready_to_close();
+        let (ready, all) = self.replication.replicas_in_sync();
         if all > 0 {
             self.log(Notice::ReplicasInSync { ready, all });
         }
@@ -287,12 +294,12 @@ impl Server {
 
     /// Completes a pending SHUTDOWN once all replicas have caught up or the timeout has passed
     /// (rule 4).
-    fn close_if_ready(&mut self) {
-        let Some(Closing { until_ms, save }) = self.disk.closing else { return };
-        let (ready, all) = self.replication.ready_to_close();
+    fn shutdown_if_ready(&mut self) {
+        let Some(PendingShutdown { until_ms, save }) = self.disk.shutdown else { return };
+        let (ready, all) = self.replication.replicas_in_sync();
         if ready == all || self.now_ms() >= until_ms {
-            self.disk.closing = None;
-            self.close(save);
+            self.disk.shutdown = None;
+            self.finish_shutdown(save);
         }
     }
 }
@@ -302,57 +309,57 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
     Spec { name, arity, usage, summary, ..COMMON }
 }
 
-pub(super) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(super) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: Spec {
             flags: ADMIN_WITH_DATA.with(Flags::NO_MULTI),
             ..spec("save", 1, "", "Make a snapshot of the keys.")
         },
-        run: Run::Reply(|server, _, _| {
-            server.make_snapshot();
+        run: Handler::Reply(|server, _, _| {
+            server.rdb_save();
             server.log(Notice::Saved);
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("bgsave", -1, "[SCHEDULE]", "Make a snapshot of the keys aside."),
-        run: Run::Reply(|server, _, args| {
+        run: Handler::Reply(|server, _, args| {
             match &args[1..] {
                 [] => {}
                 [word] if word.eq_ignore_ascii_case(b"SCHEDULE") => {}
                 _ => return Err(Reply::syntax_error()),
             }
-            server.save_aside();
+            server.background_save();
             Ok(Reply::simple("Background saving started"))
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("bgrewriteaof", 1, "", "Write the append-only file anew."),
-        run: Run::Reply(|server, _, _| {
-            server.rewrite_file();
+        run: Handler::Reply(|server, _, _| {
+            server.rewrite_aof();
             server.out.note(Fact::FileRewritten { keys: server.keyspace.len() as u64 });
             Ok(Reply::simple("Background append only file rewriting started"))
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA.with(Flags::FAST),
+            flags: LOADING_STALE.with(Flags::FAST),
             tips: &["nondeterministic_output"],
             categories: Some(Categories::ADMIN.with(Categories::DANGEROUS)),
             ..spec("lastsave", 1, "", "When the last snapshot was made.")
         },
-        run: Run::Reply(|server, _, _| Ok(Reply::Integer(server.disk.saved_at_s as i64))),
+        run: Handler::Reply(|server, _, _| Ok(Reply::Integer(server.disk.saved_at_s as i64))),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: ADMIN.with(Flags::NO_MULTI).with(Flags::ALLOW_BUSY),
             ..spec("shutdown", -1, "[NOSAVE | SAVE] [NOW] [FORCE] [ABORT]", "End the process.")
         },
-        run: Run::Answer(shutdown),
+        run: Handler::Response(shutdown),
     },
 ];
 
-fn shutdown(server: &mut Server, _: ConnId, args: &[Bytes]) -> Done {
+fn shutdown(server: &mut Server, _: ConnId, args: &[Bytes]) -> CommandResult {
     let mut words: Vec<String> =
         args[1..].iter().map(|word| String::from_utf8_lossy(word).to_ascii_lowercase()).collect();
     let mut take = |word: &str| {
@@ -367,40 +374,40 @@ fn shutdown(server: &mut Server, _: ConnId, args: &[Bytes]) -> Done {
         return Err(Reply::syntax_error());
     }
     if abort {
-        return server.abort_shutdown().map(Answer::One);
+        return server.abort_shutdown().map(Response::Reply);
     }
-    if let Some(error) = server.scripts.refusal().filter(|_| !no_save) {
+    if let Some(error) = server.scripts.busy_error().filter(|_| !no_save) {
         return Err(error);
     }
     let save = match (save, no_save) {
-        (true, _) => Save::Yes,
-        (false, true) => Save::No,
-        (false, false) => Save::IfThereArePoints,
+        (true, _) => SaveMode::Yes,
+        (false, true) => SaveMode::No,
+        (false, false) => SaveMode::IfConfigured,
     };
     server.log(Notice::ShutdownAsked);
-    let (ready, all) = server.replication.ready_to_close();
+    let (ready, all) = server.replication.replicas_in_sync();
     if now || ready == all {
-        server.close(save);
+        server.finish_shutdown(save);
     } else {
         server.await_replicas(save);
     }
-    Ok(Answer::Nothing)
+    Ok(Response::Nothing)
 }
 
 impl Server {
-    fn await_replicas(&mut self, save: Save) {
+    fn await_replicas(&mut self, save: SaveMode) {
         let until_ms = self.now_ms() + self.config.shutdown_timeout_s * 1_000;
         self.log(Notice::WaitsForReplicas);
-        self.disk.closing = Some(Closing { until_ms, save });
-        self.pause_clients(Purpose::Shutdown, Kind::Writes, u64::MAX);
-        self.replication.want_acks();
+        self.disk.shutdown = Some(PendingShutdown { until_ms, save });
+        self.pause_clients(PausePurpose::Shutdown, PauseKind::Writes, u64::MAX);
+        self.replication.request_acks();
     }
 
     fn abort_shutdown(&mut self) -> Result<Reply, Reply> {
-        if self.disk.closing.take().is_none() {
+        if self.disk.shutdown.take().is_none() {
             return Err(Reply::error("ERR No shutdown in progress."));
         }
-        self.unpause_clients(Purpose::Shutdown);
+        self.unpause_clients(PausePurpose::Shutdown);
         Ok(Reply::ok())
     }
 }

@@ -12,7 +12,7 @@ use crate::io::{Effect, Packet, Service};
 
 /// An event on the connection to the target of a slot migration.
 #[derive(Clone, Debug)]
-pub enum Heard {
+pub enum TargetEvent {
     LinkUp,
     Said(Reply),
     Ended,
@@ -20,63 +20,68 @@ pub enum Heard {
 
 impl Server {
     /// Opens a client connection to the target of a slot migration.
-    pub fn open_to_taker(&mut self, to: Addr) -> ConnId {
-        let conn = self.next_conn();
-        self.conns.insert(conn, Conn::ToTaker(BytesMut::new()));
+    pub fn connect_slot_target(&mut self, to: Addr) -> ConnId {
+        let conn = self.next_conn_id();
+        self.conns.insert(conn, Conn::ToSlotTarget(BytesMut::new()));
         let service = Service::Client;
         self.out.push(Effect::Connect { conn, to: to.ip, port: to.port, service });
         conn
     }
 
-    pub fn say_to_taker(&mut self, conn: ConnId, call: &[Bytes]) {
-        self.out.send(conn, Packet::Client(hashslot_store::encode_call(call)));
+    pub fn send_to_slot_target(&mut self, conn: ConnId, call: &[Bytes]) {
+        self.out.send(conn, Packet::Client(hashslot_store::encode_command(call)));
     }
 
     /// Sends AUTH with `masteruser` and `masterauth` to the target. Returns false if no password is
     /// set.
-    pub fn log_in_at_taker(&mut self, conn: ConnId) -> bool {
+    pub fn auth_with_slot_target(&mut self, conn: ConnId) -> bool {
         let Some(credentials) = self.credentials() else { return false };
         let call = ["AUTH".into(), credentials.user, credentials.password].map(Bytes::from);
-        self.say_to_taker(conn, &call);
+        self.send_to_slot_target(conn, &call);
         true
     }
 
-    pub fn close_to_taker(&mut self, conn: ConnId) {
+    pub fn close_slot_target(&mut self, conn: ConnId) {
         if self.conns.remove(conn).is_some() {
             self.out.push(Effect::Close { conn });
         }
     }
 
-    pub(super) fn on_taker_bytes(&mut self, mode: &mut dyn Mode, conn: ConnId, bytes: &Bytes) {
-        if let Some(Conn::ToTaker(input)) = self.conns.get_mut(conn) {
+    pub(super) fn on_slot_target_bytes(
+        &mut self,
+        mode: &mut dyn Mode,
+        conn: ConnId,
+        bytes: &Bytes,
+    ) {
+        if let Some(Conn::ToSlotTarget(input)) = self.conns.get_mut(conn) {
             input.extend_from_slice(bytes);
         }
-        while let Some(Conn::ToTaker(input)) = self.conns.get_mut(conn)
+        while let Some(Conn::ToSlotTarget(input)) = self.conns.get_mut(conn)
             && let Ok(Some(reply)) = hashslot_store::decode_reply(input)
         {
-            mode.hear_taker(self, conn, Heard::Said(reply));
+            mode.on_target_event(self, conn, TargetEvent::Said(reply));
         }
     }
 
-    pub(super) fn on_taker_lost(&mut self, mode: &mut dyn Mode, conn: ConnId) {
+    pub(super) fn on_slot_target_lost(&mut self, mode: &mut dyn Mode, conn: ConnId) {
         self.conns.remove(conn);
-        mode.hear_taker(self, conn, Heard::Ended);
+        mode.on_target_event(self, conn, TargetEvent::Ended);
     }
 
     /// Returns the commands that recreate the keys of a slot on another node.
-    pub fn calls_for_slot(&mut self, slot: Slot) -> Vec<Vec<Bytes>> {
+    pub fn restore_commands_for_slot(&mut self, slot: Slot) -> Vec<Vec<Bytes>> {
         let keys = self.keyspace.keys_in_slot(slot, u64::MAX);
-        keys.iter().flat_map(|key| self.calls_for_key(key)).collect()
+        keys.iter().flat_map(|key| self.restore_commands_for_key(key)).collect()
     }
 
-    fn calls_for_key(&mut self, key: &Bytes) -> Vec<Vec<Bytes>> {
+    fn restore_commands_for_key(&mut self, key: &Bytes) -> Vec<Vec<Bytes>> {
         let Some(payload) = self.dump(key) else { return Vec::new() };
         let expiry_ms = self.keyspace.expiry(key).map_or(0, |expiry| expiry.millis());
         let word = Bytes::from_static;
         let words = [word(b"RESTORE"), key.clone(), expiry_ms.to_string().into(), payload];
         let restore = [&words[..], &[word(b"ABSTTL"), word(b"REPLACE")]].concat();
         let dated =
-            hashslot_store::dated_fields(&self.keyspace, key).into_iter().map(|(field, at)| {
+            hashslot_store::field_expiries(&self.keyspace, key).into_iter().map(|(field, at)| {
                 let (at, one) = (at.millis().to_string().into(), word(b"1"));
                 vec![word(b"HPEXPIREAT"), key.clone(), at, word(b"FIELDS"), one, field]
             });
@@ -84,7 +89,7 @@ impl Server {
     }
 
     /// Executes internal commands without a client and queues their writes for propagation.
-    pub fn run_for_itself(&mut self, calls: Vec<Vec<Bytes>>) {
+    pub fn execute_internal(&mut self, calls: Vec<Vec<Bytes>>) {
         let additions = self.profile().additions;
         for call in calls {
             let mut context =

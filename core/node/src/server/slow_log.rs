@@ -12,16 +12,16 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, Span};
+use hashslot_base::{ConnId, SimDuration};
 use hashslot_store::{Flags, Group, Reply, Spec};
 
-use super::commands::{ANY_DATA, Run, ServerRow, help, wrong_subcommand};
+use super::commands::{Handler, LOADING_STALE, ServerCommand, help, subcommand_syntax_error};
 use super::{Config, Server, latency};
 
 const ARGS_MAX: usize = 32;
 const ARG_BYTES_MAX: usize = 128;
 /// The number of entries that SLOWLOG GET returns by default.
-const TOLD_USUALLY: i64 = 10;
+const DEFAULT_COUNT: i64 = 10;
 
 /// The slow log and its settings.
 #[derive(Clone, Debug, Default)]
@@ -29,19 +29,19 @@ pub(super) struct SlowLog {
     /// The entries, newest first.
     entries: VecDeque<Entry>,
     /// The number of entries ever added, which is the next entry's ID.
-    count: i64,
+    next_id: i64,
     /// The minimum duration of a logged command; `None` disables the log.
-    least: Option<Span>,
-    most: usize,
+    threshold: Option<SimDuration>,
+    max_len: usize,
     /// The duration of the current command so far.
-    pub(super) taken: Span,
+    pub(super) current_duration: SimDuration,
 }
 
 #[derive(Clone, Debug)]
 struct Entry {
-    number: i64,
+    id: i64,
     at_s: u64,
-    taken: Span,
+    duration: SimDuration,
     args: Vec<Bytes>,
     from: String,
     name: Bytes,
@@ -50,15 +50,15 @@ struct Entry {
 impl SlowLog {
     pub(super) fn new(config: &Config) -> SlowLog {
         let mut log = SlowLog::default();
-        log.follow(config);
+        log.apply_config(config);
         log
     }
 
     /// Applies changed settings.
-    pub(super) fn follow(&mut self, config: &Config) {
-        let least = config.whole_number("slowlog-log-slower-than");
-        self.least = u64::try_from(least).ok().map(Span::from_micros);
-        self.most = usize::try_from(config.whole_number("slowlog-max-len")).unwrap_or(usize::MAX);
+    pub(super) fn apply_config(&mut self, config: &Config) {
+        let threshold = config.integer("slowlog-log-slower-than");
+        self.threshold = u64::try_from(threshold).ok().map(SimDuration::from_micros);
+        self.max_len = usize::try_from(config.integer("slowlog-max-len")).unwrap_or(usize::MAX);
     }
 }
 
@@ -66,46 +66,50 @@ impl Server {
     /// Records the duration of an executed command, from a client or the master, and logs the
     /// command if it was slow.
     pub(super) fn log_if_slow(&mut self, conn: ConnId, spec: &Spec, args: &[Bytes]) {
-        let taken = std::mem::replace(&mut self.slow_log.taken, Span::ZERO);
-        if taken > Span::ZERO {
+        let duration = std::mem::replace(&mut self.slow_log.current_duration, SimDuration::ZERO);
+        if duration > SimDuration::ZERO {
             let is_fast = spec.flags.contains(Flags::FAST);
-            latency::watch(self, if is_fast { "fast-command" } else { "command" }, taken);
-            self.stats.took(spec.name, taken);
+            latency::add_sample_if_needed(
+                self,
+                if is_fast { "fast-command" } else { "command" },
+                duration,
+            );
+            self.stats.record_duration(spec.name, duration);
         }
-        let is_slow = self.slow_log.least.is_some_and(|least| taken >= least);
+        let is_slow = self.slow_log.threshold.is_some_and(|threshold| duration >= threshold);
         if !is_slow || spec.flags.contains(Flags::SKIP_SLOWLOG) {
             return;
         }
         let Some((from, name)) = self.caller(conn) else { return };
-        let (at_s, args) = ((self.now + taken).seconds(), shortened(spec, args));
+        let (at_s, args) = ((self.now + duration).seconds(), truncate_args(spec, args));
         let log = &mut self.slow_log;
-        log.entries.push_front(Entry { number: log.count, at_s, taken, args, from, name });
-        log.count += 1;
-        log.entries.truncate(log.most);
+        log.entries.push_front(Entry { id: log.next_id, at_s, duration, args, from, name });
+        log.next_id += 1;
+        log.entries.truncate(log.max_len);
     }
 }
 
 /// Truncates and redacts a command's arguments for a slow log entry.
-fn shortened(spec: &Spec, args: &[Bytes]) -> Vec<Bytes> {
-    let told = if args.len() > ARGS_MAX { ARGS_MAX - 1 } else { args.len() };
-    let of_arg = |(place, arg): (usize, &Bytes)| match arg.len().checked_sub(ARG_BYTES_MAX) {
-        _ if (spec.hides)(args, place) => Bytes::from_static(b"(redacted)"),
+fn truncate_args(spec: &Spec, args: &[Bytes]) -> Vec<Bytes> {
+    let shown = if args.len() > ARGS_MAX { ARGS_MAX - 1 } else { args.len() };
+    let of_arg = |(index, arg): (usize, &Bytes)| match arg.len().checked_sub(ARG_BYTES_MAX) {
+        _ if (spec.hides)(args, index) => Bytes::from_static(b"(redacted)"),
         None | Some(0) => arg.clone(),
         Some(more) => {
             let more = format!("... ({more} more bytes)");
             [&arg[..ARG_BYTES_MAX], more.as_bytes()].concat().into()
         }
     };
-    let mut kept: Vec<Bytes> = args.iter().take(told).enumerate().map(of_arg).collect();
-    if told < args.len() {
-        kept.push(format!("... ({} more arguments)", args.len() - told).into());
+    let mut kept: Vec<Bytes> = args.iter().take(shown).enumerate().map(of_arg).collect();
+    if shown < args.len() {
+        kept.push(format!("... ({} more arguments)", args.len() - shown).into());
     }
     kept
 }
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str) -> Spec {
     const COMMON: Spec = Spec {
-        flags: ANY_DATA.with(Flags::ADMIN),
+        flags: LOADING_STALE.with(Flags::ADMIN),
         summary: "The calls that took long.",
         since: "2.2.12",
         group: Group::Server,
@@ -114,52 +118,54 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str) -> Spec {
     Spec { name, arity, usage, ..COMMON }
 }
 
-pub(super) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("slowlog|get", -2, "[count]")
             .tips(&["request_policy:all_nodes", "nondeterministic_output"]),
-        run: Run::Reply(|server, _, args| tell(&server.slow_log, args)),
+        run: Handler::Reply(|server, _, args| slowlog_get(&server.slow_log, args)),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("slowlog|len", 2, "").tips(&[
             "request_policy:all_nodes",
             "response_policy:agg_sum",
             "nondeterministic_output",
         ]),
-        run: Run::Reply(|server, _, _| Ok(Reply::Integer(server.slow_log.entries.len() as i64))),
+        run: Handler::Reply(|server, _, _| {
+            Ok(Reply::Integer(server.slow_log.entries.len() as i64))
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("slowlog|reset", 2, "")
             .tips(&["request_policy:all_nodes", "response_policy:all_succeeded"]),
-        run: Run::Reply(|server, _, _| {
+        run: Handler::Reply(|server, _, _| {
             server.slow_log.entries.clear();
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA,
+            flags: LOADING_STALE,
             summary: "What there is of this command.",
             since: "6.2.0",
             ..spec("slowlog|help", 2, "")
         },
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::SLOWLOG))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::SLOWLOG))),
     },
 ];
 
-fn tell(log: &SlowLog, args: &[Bytes]) -> Result<Reply, Reply> {
+fn slowlog_get(log: &SlowLog, args: &[Bytes]) -> Result<Reply, Reply> {
     let count = match &args[2..] {
-        [] => TOLD_USUALLY,
+        [] => DEFAULT_COUNT,
         [count] => hashslot_store::parse_integer(count)
             .filter(|&count| count >= -1)
             .ok_or_else(|| Reply::error("ERR count should be greater than or equal to -1"))?,
-        _ => return Err(wrong_subcommand(args)),
+        _ => return Err(subcommand_syntax_error(args)),
     };
     let entry = |entry: &Entry| {
         Reply::Array(vec![
-            Reply::Integer(entry.number),
+            Reply::Integer(entry.id),
             Reply::Integer(entry.at_s as i64),
-            Reply::Integer(entry.taken.micros() as i64),
+            Reply::Integer(entry.duration.micros() as i64),
             Reply::Array(entry.args.iter().cloned().map(Reply::Bulk).collect()),
             Reply::bulk(entry.from.clone()),
             Reply::Bulk(entry.name.clone()),
@@ -171,17 +177,17 @@ fn tell(log: &SlowLog, args: &[Bytes]) -> Result<Reply, Reply> {
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn with_a_bound_of_zero_every_call_that_ran_is_kept() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let client = server.connect();
-        server.ask(client, "PING");
-        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":0\r\n");
-        server.ask(client, "CONFIG SET slowlog-log-slower-than 0");
+        server.send(client, "PING");
+        assert_eq!(server.send(client, "SLOWLOG LEN"), ":0\r\n");
+        server.send(client, "CONFIG SET slowlog-log-slower-than 0");
         for call in ["CLIENT SETNAME me", "NOSUCH", "PING 1 2", "AUTH secret", "ECHO hi"] {
-            server.ask(client, call);
+            server.send(client, call);
         }
         let call = |number: i64, args: &str, name: &str| {
             format!(
@@ -194,38 +200,38 @@ mod tests {
             call(4, "*2\r\n$4\r\nECHO\r\n$2\r\nhi\r\n", "me"),
             call(3, "*2\r\n$4\r\nAUTH\r\n$10\r\n(redacted)\r\n", "me"),
         ];
-        assert_eq!(server.ask(client, "SLOWLOG GET 2"), format!("*2\r\n{}", shown.concat()));
-        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":6\r\n");
-        server.ask(client, "CONFIG SET slowlog-max-len 2");
-        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":2\r\n");
-        server.ask(client, "CONFIG SET slowlog-log-slower-than -1");
-        server.ask(client, "SLOWLOG RESET");
-        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":0\r\n");
+        assert_eq!(server.send(client, "SLOWLOG GET 2"), format!("*2\r\n{}", shown.concat()));
+        assert_eq!(server.send(client, "SLOWLOG LEN"), ":6\r\n");
+        server.send(client, "CONFIG SET slowlog-max-len 2");
+        assert_eq!(server.send(client, "SLOWLOG LEN"), ":2\r\n");
+        server.send(client, "CONFIG SET slowlog-log-slower-than -1");
+        server.send(client, "SLOWLOG RESET");
+        assert_eq!(server.send(client, "SLOWLOG LEN"), ":0\r\n");
     }
 
     #[test]
-    fn a_long_call_is_shortened_and_a_password_is_not_told() {
-        let mut server = Server::start();
+    fn long_commands_are_truncated_and_passwords_redacted() {
+        let mut server = TestServer::start();
         let client = server.connect();
-        server.ask(client, "CONFIG SET slowlog-log-slower-than 0");
-        server.ask(client, "CONFIG SET requirepass secret masterauth secret2 save 1");
-        let shown = server.ask(client, "SLOWLOG GET 1");
+        server.send(client, "CONFIG SET slowlog-log-slower-than 0");
+        server.send(client, "CONFIG SET requirepass secret masterauth secret2 save 1");
+        let shown = server.send(client, "SLOWLOG GET 1");
         assert!(!shown.contains("secret") && shown.contains("(redacted)"), "{shown}");
-        server.ask(client, &format!("ECHO {}", "x".repeat(130)));
-        let shown = server.ask(client, "SLOWLOG GET 1");
+        server.send(client, &format!("ECHO {}", "x".repeat(130)));
+        let shown = server.send(client, "SLOWLOG GET 1");
         assert!(shown.contains(&format!("\r\n{}... (2 more bytes)\r\n", "x".repeat(128))));
-        server.ask(client, &format!("DEBUG DIGEST-VALUE {}", "k ".repeat(39)));
-        let shown = server.ask(client, "SLOWLOG GET 1");
+        server.send(client, &format!("DEBUG DIGEST-VALUE {}", "k ".repeat(39)));
+        let shown = server.send(client, "SLOWLOG GET 1");
         assert!(shown.contains("*32\r\n") && shown.contains("... (10 more arguments)"), "{shown}");
     }
 
     #[test]
     fn a_call_that_sleeps_is_slow() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let client = server.connect();
-        server.ask(client, "DEBUG SLEEP 0.009");
-        server.ask(client, "DEBUG SLEEP 0.02");
-        let shown = server.ask(client, "SLOWLOG GET");
+        server.send(client, "DEBUG SLEEP 0.009");
+        server.send(client, "DEBUG SLEEP 0.02");
+        let shown = server.send(client, "SLOWLOG GET");
         assert!(shown.starts_with("*1\r\n*6\r\n:0\r\n:1000\r\n:20000\r\n"), "{shown}");
     }
 }

@@ -16,42 +16,44 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::{Flags, Group, KeySpec, KeyUse, Reply, Spec};
 
-use super::client::{Call, Client};
-use super::commands::{ANY_DATA, Asked, CONNECTED, Command, Done, QUICK, Run, ServerRow};
-use super::connection::Answer;
-use super::dispatch::Served;
+use super::client::{Argv, Client};
+use super::commands::{
+    BUSY_OK, CONNECTED, Command, CommandResult, Handler, Invocation, LOADING_STALE, ServerCommand,
+};
+use super::connection::Response;
+use super::dispatch::CommandStatus;
 use super::mode::Mode;
 use super::{Server, acl, tracking, watch};
 
 /// The commands queued between MULTI and EXEC (`multiState`).
 #[derive(Clone, Debug)]
-pub(super) struct Queue {
-    calls: Vec<Queued>,
+pub(super) struct MultiState {
+    calls: Vec<QueuedCommand>,
     /// The total size of the queued arguments, in bytes.
     bytes: u64,
-    fate: Fate,
+    status: MultiStatus,
 }
 
 /// A command queued for EXEC.
 #[derive(Clone, Debug)]
-pub(super) struct Queued {
+pub(super) struct QueuedCommand {
     command: Command,
-    args: Call,
+    args: Argv,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
-    Sound,
+enum MultiStatus {
+    Queuing,
     /// A command was rejected, so EXEC will abort (`CLIENT_DIRTY_EXEC`).
-    Spoilt,
+    DirtyExec,
     /// EXEC is running; the remaining commands wait for an earlier one with a deferred reply.
-    Runs,
+    Executing,
 }
 
-impl Queue {
+impl MultiState {
     /// Iterates over the queued commands with their specs, for routing.
-    pub(super) fn asked(&self) -> impl Iterator<Item = Asked<'_>> {
-        self.calls.iter().map(|call| Asked { spec: call.command.spec(), args: &call.args })
+    pub(super) fn invocations(&self) -> impl Iterator<Item = Invocation<'_>> {
+        self.calls.iter().map(|call| Invocation { spec: call.command.spec(), args: &call.args })
     }
 
     pub(super) fn bytes(&self) -> u64 {
@@ -61,7 +63,7 @@ impl Queue {
 
 const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {
     const COMMON: Spec = Spec {
-        flags: QUICK.with(Flags::AT_ONCE),
+        flags: BUSY_OK.with(Flags::NOT_QUEUED),
         since: "1.2.0",
         group: Group::Transactions,
         ..Spec::BLANK
@@ -69,36 +71,40 @@ const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {
     Spec { name, arity, summary, ..COMMON }
 }
 
-pub(super) const ROWS: &[ServerRow] = &[
-    ServerRow { spec: spec("multi", 1, "Begin to queue calls."), run: Run::Reply(multi) },
-    ServerRow {
+pub(super) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand { spec: spec("multi", 1, "Begin to queue calls."), run: Handler::Reply(multi) },
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA
+            flags: LOADING_STALE
                 .with(Flags::NOSCRIPT)
                 .with(Flags::SKIP_SLOWLOG)
-                .with(Flags::AT_ONCE)
+                .with(Flags::NOT_QUEUED)
                 .with(Flags::ENDS_MULTI),
             ..spec("exec", 1, "Run all queued calls.")
         },
-        run: Run::Asks(exec),
+        run: Handler::WithMode(exec),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec { since: "2.0.0", ..spec("discard", 1, "Forget all queued calls.") },
-        run: Run::Reply(discard),
+        run: Handler::Reply(discard),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             usage: "key [key ...]",
             keys: KeySpec::ALL,
             since: "2.2.0",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..spec("watch", -2, "Have EXEC fail if a key changes before it.")
         },
-        run: Run::Reply(watch::watch),
+        run: Handler::Reply(watch::watch),
     },
-    ServerRow {
-        spec: Spec { flags: QUICK, since: "2.2.0", ..spec("unwatch", 1, "Watch no key any more.") },
-        run: Run::Reply(watch::unwatch),
+    ServerCommand {
+        spec: Spec {
+            flags: BUSY_OK,
+            since: "2.2.0",
+            ..spec("unwatch", 1, "Watch no key any more.")
+        },
+        run: Handler::Reply(watch::unwatch),
     },
 ];
 
@@ -107,7 +113,11 @@ fn multi(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Reply>
     if client.queue().is_some() {
         return Err(Reply::error("ERR MULTI calls can not be nested"));
     }
-    client.set_queue(Some(Queue { calls: Vec::new(), bytes: 0, fate: Fate::Sound }));
+    client.set_queue(Some(MultiState {
+        calls: Vec::new(),
+        bytes: 0,
+        status: MultiStatus::Queuing,
+    }));
     Ok(Reply::ok())
 }
 
@@ -121,14 +131,14 @@ fn discard(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Repl
 
 /// EXEC: runs the queued commands, unless the transaction has failed or a watched key has changed
 /// (rule 3).
-fn exec(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, _: &[Bytes]) -> Done {
+fn exec(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, _: &[Bytes]) -> CommandResult {
     let Some(queue) = server.client(conn).and_then(Client::queue) else {
         return Err(Reply::error("ERR EXEC without MULTI"));
     };
-    let refused = if queue.fate == Fate::Spoilt {
+    let refused = if queue.status == MultiStatus::DirtyExec {
         Some(Reply::error("EXECABORT Transaction discarded because of previous errors."))
     } else {
-        let forbidden = server.watches.forbid(conn, &server.keyspace, server.now);
+        let forbidden = server.watches.should_abort(conn, &server.keyspace, server.now);
         forbidden.then_some(Reply::NullArray)
     };
     let calls = queue.calls.clone();
@@ -136,21 +146,21 @@ fn exec(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, _: &[Bytes]) -> 
         server.discard_transaction(conn);
         return Ok(reply.into());
     }
-    server.watches.forget(conn);
-    server.open_reply(conn, calls.len());
+    server.watches.unwatch_all(conn);
+    server.add_reply_array_len(conn, calls.len());
     Ok(server.run_queued(mode, conn, &calls))
 }
 
 impl Server {
     /// Queues a command that passed the checks and replies QUEUED (rule 1).
-    pub(super) fn queue_call(&mut self, conn: ConnId, command: Command, args: &Call) {
-        let spoilt = self.watches.is_marked(conn);
+    pub(super) fn queue_multi_command(&mut self, conn: ConnId, command: Command, args: &Argv) {
+        let is_dirty = self.watches.is_dirty(conn);
         if let Some(queue) = self.client_mut(conn).and_then(Client::queue_mut)
-            && queue.fate == Fate::Sound
-            && !spoilt
+            && queue.status == MultiStatus::Queuing
+            && !is_dirty
         {
             queue.bytes += args.iter().map(|arg| arg.len() as u64).sum::<u64>();
-            queue.calls.push(Queued { command, args: args.clone() });
+            queue.calls.push(QueuedCommand { command, args: args.clone() });
         }
         self.reply_to_client(conn, &Reply::simple("QUEUED"));
     }
@@ -160,67 +170,76 @@ impl Server {
         if let Some(client) = self.client_mut(conn) {
             client.set_queue(None);
         }
-        self.watches.forget(conn);
+        self.watches.unwatch_all(conn);
     }
 
     /// Runs queued commands and ends the transaction. A command with a deferred reply (MIGRATE,
     /// which blocks the whole node) suspends the rest.
-    fn run_queued(&mut self, mode: &mut dyn Mode, conn: ConnId, calls: &[Queued]) -> Answer {
+    fn run_queued(
+        &mut self,
+        mode: &mut dyn Mode,
+        conn: ConnId,
+        calls: &[QueuedCommand],
+    ) -> Response {
         for (at, call) in calls.iter().enumerate() {
-            if let Some(error) = self.forbids_now(conn, call) {
+            if let Some(error) = self.recheck_acl(conn, call) {
                 self.reply_to_client(conn, &error);
                 continue;
             }
-            let served = self.run_call(mode, conn, call.command, &call.args);
+            let status = self.call(mode, conn, call.command, &call.args);
             tracking::remember_keys(self, conn, call.command.spec(), &call.args);
-            if served == Served::Blocked {
-                let rest = Queue { calls: calls[at + 1..].to_vec(), bytes: 0, fate: Fate::Runs };
+            if status == CommandStatus::Blocked {
+                let rest = MultiState {
+                    calls: calls[at + 1..].to_vec(),
+                    bytes: 0,
+                    status: MultiStatus::Executing,
+                };
                 if let Some(client) = self.client_mut(conn) {
                     client.set_queue(Some(rest));
                 }
-                return Answer::Later;
+                return Response::Deferred;
             }
         }
         self.discard_transaction(conn);
-        Answer::Nothing
+        Response::Nothing
     }
 
     /// Rechecks a queued command against ACL rules that may have changed. Logs and returns the
     /// error if it is denied.
-    fn forbids_now(&mut self, conn: ConnId, call: &Queued) -> Option<Reply> {
+    fn recheck_acl(&mut self, conn: ConnId, call: &QueuedCommand) -> Option<Reply> {
         let (client, spec) = (self.client(conn)?, call.command.spec());
-        let lack = acl::clients::lack_for_call(self, client, spec, &call.args)?;
-        acl::clients::log_lack(self, conn, lack, (spec, &call.args));
-        let error = lack.refusal_at_exec();
-        self.stats.refused(None, &error);
+        let denial = acl::clients::check_permissions(self, client, spec, &call.args)?;
+        acl::clients::log_denial(self, conn, denial, (spec, &call.args));
+        let error = denial.to_exec_error();
+        self.stats.record_rejected(None, &error);
         Some(error)
     }
 
     /// Resumes a client's suspended EXEC, if any, after a deferred reply.
-    pub(super) fn resume_transaction(&mut self, mode: &mut dyn Mode, conn: ConnId) -> Answer {
+    pub(super) fn resume_transaction(&mut self, mode: &mut dyn Mode, conn: ConnId) -> Response {
         match self.client(conn).and_then(Client::queue) {
-            Some(queue) if queue.fate == Fate::Runs => {
+            Some(queue) if queue.status == MultiStatus::Executing => {
                 let calls = queue.calls.clone();
                 self.run_queued(mode, conn, &calls)
             }
-            Some(_) | None => Answer::Nothing,
+            Some(_) | None => Response::Nothing,
         }
     }
 
     /// Marks an open transaction as failed after a rejected command. A rejected EXEC discards it
     /// (`flagTransaction`).
-    pub(super) fn spoil_transaction(&mut self, conn: ConnId, flags: Flags) {
+    pub(super) fn flag_transaction(&mut self, conn: ConnId, flags: Flags) {
         if flags.contains(Flags::ENDS_MULTI) {
             self.discard_transaction(conn);
         } else if let Some(queue) = self.client_mut(conn).and_then(Client::queue_mut) {
-            queue.fate = Fate::Spoilt;
+            queue.status = MultiStatus::DirtyExec;
         }
     }
 }
 
 /// Returns the reply for a rejected command: EXECABORT with the reason for EXEC, otherwise `error`.
 /// Redirections do not go through this.
-pub(super) fn refusal(flags: Flags, error: Reply) -> Reply {
+pub(super) fn rejection_reply(flags: Flags, error: Reply) -> Reply {
     match error {
         Reply::Error(text) if flags.contains(Flags::ENDS_MULTI) => {
             let why = text.strip_prefix("ERR ").unwrap_or(&text);

@@ -20,15 +20,15 @@ use super::commands::CONNECTED;
 use super::{Server, tracking};
 
 #[derive(Clone, Debug)]
-struct Watch {
+struct WatchedKey {
     conn: ConnId,
     key: Bytes,
-    seen: Seen,
+    state: KeyState,
 }
 
 /// The state of a key at the time it was watched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Seen {
+enum KeyState {
     Alive,
     Expired,
 }
@@ -36,21 +36,21 @@ enum Seen {
 /// The watched keys, in the order of WATCH, and the clients marked as dirty.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Watches {
-    list: Vec<Watch>,
-    marked: BTreeSet<ConnId>,
+    list: Vec<WatchedKey>,
+    dirty: BTreeSet<ConnId>,
 }
 
 impl Watches {
-    fn watch(&mut self, conn: ConnId, key: &Bytes, seen: Seen) {
+    fn watch(&mut self, conn: ConnId, key: &Bytes, state: KeyState) {
         if !self.list.iter().any(|watch| watch.conn == conn && watch.key == *key) {
-            self.list.push(Watch { conn, key: key.clone(), seen });
+            self.list.push(WatchedKey { conn, key: key.clone(), state });
         }
     }
 
     /// Unwatches all keys of a client and clears its dirty mark (rule 3).
-    pub(super) fn forget(&mut self, conn: ConnId) {
+    pub(super) fn unwatch_all(&mut self, conn: ConnId) {
         self.list.retain(|watch| watch.conn != conn);
-        self.marked.remove(&conn);
+        self.dirty.remove(&conn);
     }
 
     /// Marks the watchers of modified keys as dirty (rule 1, with the exception of rule 2).
@@ -59,45 +59,47 @@ impl Watches {
             return;
         }
         for watch in self.list.iter_mut().filter(|watch| keys.contains(&watch.key)) {
-            if watch.seen == Seen::Expired && keyspace.get_stored(&watch.key).is_none() {
-                watch.seen = Seen::Alive;
+            if watch.state == KeyState::Expired && keyspace.get_stored(&watch.key).is_none() {
+                watch.state = KeyState::Alive;
             } else {
-                self.marked.insert(watch.conn);
+                self.dirty.insert(watch.conn);
             }
         }
     }
 
-    pub(super) fn is_marked(&self, conn: ConnId) -> bool {
-        self.marked.contains(&conn)
+    pub(super) fn is_dirty(&self, conn: ConnId) -> bool {
+        self.dirty.contains(&conn)
     }
 
     /// Whether a client's EXEC must fail, because a watched key was modified or has expired.
-    pub(super) fn forbid(&self, conn: ConnId, keyspace: &Keyspace, now: Time) -> bool {
-        let expired = |watch: &Watch| {
-            watch.conn == conn && watch.seen == Seen::Alive && keyspace.is_expired(&watch.key, now)
+    pub(super) fn should_abort(&self, conn: ConnId, keyspace: &Keyspace, now: Time) -> bool {
+        let expired = |watch: &WatchedKey| {
+            watch.conn == conn
+                && watch.state == KeyState::Alive
+                && keyspace.is_expired(&watch.key, now)
         };
-        self.marked.contains(&conn) || self.list.iter().any(expired)
+        self.dirty.contains(&conn) || self.list.iter().any(expired)
     }
 }
 
 impl Server {
     /// Signals modified keys to client tracking and WATCH (`signalModifiedKey`).
     pub(super) fn touch_keys(&mut self, keys: &[Bytes]) {
-        tracking::touch(self, keys);
+        tracking::invalidate_keys(self, keys);
         self.watches.touch(keys, &self.keyspace);
     }
 
     /// Signals that the keyspace `before` was replaced by the current one, as in a full resync.
     pub(super) fn touch_all_keys(&mut self, before: &Keyspace) {
-        let changed = |watch: &Watch| {
+        let changed = |watch: &WatchedKey| {
             let is_there = |keyspace: &Keyspace| keyspace.get_stored(&watch.key).is_some();
             is_there(before) || is_there(&self.keyspace)
         };
         let watched = self.watches.list.iter().filter(|watch| changed(watch));
         let keys: Vec<Bytes> = watched.map(|watch| watch.key.clone()).collect();
         self.watches.touch(&keys, &self.keyspace);
-        if self.tracking.is_on() {
-            tracking::flush(self);
+        if self.tracking.is_active() {
+            tracking::invalidate_all(self);
         }
     }
 }
@@ -107,10 +109,14 @@ pub(super) fn watch(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result
     if server.client(conn).expect(CONNECTED).queue().is_some() {
         return Err(Reply::error("ERR WATCH inside MULTI is not allowed"));
     }
-    if !server.watches.is_marked(conn) {
+    if !server.watches.is_dirty(conn) {
         for key in &args[1..] {
             let expired = server.keyspace.is_expired(key, server.now);
-            server.watches.watch(conn, key, if expired { Seen::Expired } else { Seen::Alive });
+            server.watches.watch(
+                conn,
+                key,
+                if expired { KeyState::Expired } else { KeyState::Alive },
+            );
         }
     }
     Ok(Reply::ok())
@@ -118,6 +124,6 @@ pub(super) fn watch(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result
 
 /// UNWATCH.
 pub(super) fn unwatch(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Reply> {
-    server.watches.forget(conn);
+    server.watches.unwatch_all(conn);
     Ok(Reply::ok())
 }

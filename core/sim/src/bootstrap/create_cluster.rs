@@ -8,7 +8,7 @@
 //! because gossip refreshes pong times and so makes direct pings rare; there it is enough that all
 //! replicas are connected.
 
-use hashslot_base::{ActorId, SLOT_COUNT, Span};
+use hashslot_base::{ActorId, SLOT_COUNT, SimDuration};
 use hashslot_node::{Health, Linked, Node, Opinion, Role};
 use hashslot_store::Reply;
 
@@ -18,36 +18,36 @@ use crate::bootstrap::progress::Forming;
 use crate::trace::Trace;
 
 /// The timeout for cluster formation.
-const FORMATION_MAX: Span = Span::from_secs(300);
+const FORMATION_MAX: SimDuration = SimDuration::from_secs(300);
 
 /// The node count above which formation does not wait for offsets to propagate.
-const LARGE: u16 = 100;
+const LARGE_CLUSTER: u16 = 100;
 
-const POLL: Span = Span::from_millis(100);
+const POLL: SimDuration = SimDuration::from_millis(100);
 
 /// The number of progress reports per polling interval.
-const TOLD: u64 = 5;
+const REPORTS_PER_POLL: u64 = 5;
 
 impl World {
     /// Forms the cluster. Returns false on timeout.
     pub(super) fn form(&mut self, trace: &mut Trace) -> bool {
-        progress::tell(|| self.forming());
-        self.found_cluster(trace);
+        progress::report_progress(|| self.forming());
+        self.create_cluster(trace);
         if !self.form_until(trace, World::all_have_joined) {
             return false;
         }
         self.attach_replicas(trace);
-        self.form_until(trace, World::all_are_in_step)
+        self.form_until(trace, World::all_are_synced)
     }
 
     /// Forms the Sentinel topology. Returns false on timeout.
     pub(super) fn form_with_sentinels(&mut self, trace: &mut Trace) -> bool {
         let limit = self.now() + FORMATION_MAX;
         self.run_for(STARTS_WITHIN, trace);
-        for round in sentinels::founding(&self.setup, "127.0.0.1") {
+        for round in sentinels::formation_phases(&self.setup, "127.0.0.1") {
             for (port, words) in &round.orders {
                 let node = self.find(*port).expect("all nodes of the setup were started");
-                self.found(node, &words.iter().map(String::as_str).collect::<Vec<_>>(), trace);
+                self.command_ok(node, &words.iter().map(String::as_str).collect::<Vec<_>>(), trace);
             }
             while !round.until.iter().all(|it| self.holds(it)) && self.now() < limit {
                 self.run_for(POLL, trace);
@@ -57,19 +57,19 @@ impl World {
         self.now() < limit
     }
 
-    fn found_cluster(&mut self, trace: &mut Trace) {
+    fn create_cluster(&mut self, trace: &mut Trace) {
         let first = self.setup.first_port.to_string();
         for index in 0..self.setup.nodes() {
             let node = ActorId(index);
             if let Some((from, to)) = slots_of(index, self.setup.masters) {
                 let (from, to) = (from.to_string(), to.to_string());
-                self.found(node, &["CLUSTER", "ADDSLOTSRANGE", &from, &to], trace);
+                self.command_ok(node, &["CLUSTER", "ADDSLOTSRANGE", &from, &to], trace);
             }
             let epoch = (index + 1).to_string();
-            self.found(node, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch], trace);
+            self.command_ok(node, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch], trace);
         }
         for index in 1..self.setup.nodes() {
-            self.found(ActorId(index), &["CLUSTER", "MEET", "127.0.0.1", &first], trace);
+            self.command_ok(ActorId(index), &["CLUSTER", "MEET", "127.0.0.1", &first], trace);
         }
     }
 
@@ -78,11 +78,11 @@ impl World {
         for index in masters..self.setup.nodes() {
             let master = self.server(ActorId((index - masters) % masters));
             let id = master.expect("masters come first").node.id().to_string();
-            self.found(ActorId(index), &["CLUSTER", "REPLICATE", &id], trace);
+            self.command_ok(ActorId(index), &["CLUSTER", "REPLICATE", &id], trace);
         }
     }
 
-    fn found(&mut self, node: ActorId, args: &[&str], trace: &mut Trace) {
+    fn command_ok(&mut self, node: ActorId, args: &[&str], trace: &mut Trace) {
         let bytes: Vec<&[u8]> = args.iter().map(|arg| arg.as_bytes()).collect();
         let reply = self.command(node, &bytes, trace);
         assert!(reply == Reply::ok(), "{args:?} at {}: {reply:?}", self.name(node));
@@ -92,9 +92,9 @@ impl World {
     fn form_until(&mut self, trace: &mut Trace, is_done: fn(&World) -> bool) -> bool {
         let limit = self.now() + FORMATION_MAX;
         while !is_done(self) && self.now() < limit {
-            for _ in 0..TOLD {
-                self.run_for(Span::from_micros(POLL.micros() / TOLD), trace);
-                progress::tell(|| self.forming());
+            for _ in 0..REPORTS_PER_POLL {
+                self.run_for(SimDuration::from_micros(POLL.micros() / REPORTS_PER_POLL), trace);
+                progress::report_progress(|| self.forming());
             }
         }
         is_done(self)
@@ -102,7 +102,7 @@ impl World {
 
     fn forming(&self) -> Forming {
         let nodes = self.setup.nodes();
-        let known = |node: &Node| node.beliefs().count().min(usize::from(nodes));
+        let known = |node: &Node| node.peer_views().count().min(usize::from(nodes));
         let pairs: usize = self.servers().map(|(_, _, server)| known(&server.node)).sum();
         match (pairs / usize::from(nodes).max(1)) as u16 {
             known if known < nodes => Forming::Joining { known, nodes },
@@ -115,24 +115,26 @@ impl World {
         let count = usize::from(self.setup.nodes());
         self.servers().all(|(_, _, server)| {
             let node = &server.node;
-            let slots: u32 = node.beliefs().map(|belief| u32::from(belief.slots.len())).sum();
-            node.beliefs().count() == count
+            let slots: u32 = node.peer_views().map(|belief| u32::from(belief.slots.len())).sum();
+            node.peer_views().count() == count
                 && slots == u32::from(SLOT_COUNT)
                 && node.health() == Health::Ok
                 && node
-                    .beliefs()
+                    .peer_views()
                     .all(|belief| belief.opinion == Opinion::Ok && belief.linked == Linked::Yes)
         })
     }
 
     /// Returns whether all replicas are connected and, except in a large cluster, every node knows
     /// all roles and offsets.
-    fn all_are_in_step(&self) -> bool {
+    fn all_are_synced(&self) -> bool {
         let (masters, nodes) = (self.setup.masters, self.setup.nodes());
         self.servers().all(|(ActorId(index), _, server)| {
             let node = &server.node;
             let follows = index < masters || node.replication().is_connected();
-            node.health() == Health::Ok && follows && (nodes > LARGE || self.knows_all(node))
+            node.health() == Health::Ok
+                && follows
+                && (nodes > LARGE_CLUSTER || self.knows_all(node))
         })
     }
 
@@ -140,8 +142,8 @@ impl World {
     fn knows_all(&self, node: &Node) -> bool {
         let replicas = usize::from(self.setup.nodes() - self.setup.masters);
         let has_offset = self.setup.replicas > 0;
-        (!has_offset || node.beliefs().all(|belief| belief.offset > 0))
-            && node.beliefs().filter(|belief| belief.role != Role::Master).count() == replicas
+        (!has_offset || node.peer_views().all(|belief| belief.offset > 0))
+            && node.peer_views().filter(|belief| belief.role != Role::Master).count() == replicas
     }
 }
 

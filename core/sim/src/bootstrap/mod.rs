@@ -7,31 +7,31 @@ pub mod sentinels;
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_base::{ActorId, Addr, ConnId, Digest, EventId, Span, Time};
+use hashslot_base::{ActorId, Addr, ConnId, Digest, EventId, SimDuration, Time};
 use hashslot_node::{Config, Effect, Input, Node, Packet, Profile, Service, Version};
-use hashslot_store::{Reply, decode_reply, encode_call};
+use hashslot_store::{Reply, decode_reply, encode_command};
 
 use crate::World;
-use crate::actor::{Actor, Process, Server, TICK, Waiting};
-use crate::client::PATIENCE;
-use crate::event::{EventKind, Life};
+use crate::actor::{Actor, PendingInput, Process, Server, TICK};
+use crate::client::WAITING_AFTER;
+use crate::event::{EventKind, Lifecycle};
 use crate::network::Network;
 use crate::network::paths::Delay;
 use crate::scheduler::{Due, Queue};
 use crate::step::Port;
 use crate::trace::{Level, Trace};
-use crate::world::effects::{By, Scratch};
+use crate::world::effects::{CausedBy, Scratch};
 pub use create_cluster::slots_of;
 use progress::Forming;
 
 /// The ID of the internal connection on which the world sends commands to a node.
-const HAND: ConnId = ConnId(u32::MAX);
+const ADMIN_CONN: ConnId = ConnId(u32::MAX);
 /// The window over which the first ticks of new nodes are spread, so that their once-a-second work
 /// is not in phase.
-const STARTS_WITHIN: Span = Span::from_secs(1);
+const STARTS_WITHIN: SimDuration = SimDuration::from_secs(1);
 /// The initial uptime of empty nodes: beyond the two seconds after startup in which a node does not
 /// evaluate its slots (Redis 7.0, `cluster.c: clusterUpdateState`).
-const UP_SINCE: Span = Span::from_secs(4);
+const INITIAL_UPTIME: SimDuration = SimDuration::from_secs(4);
 
 /// The parameters from which a world is created.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,7 +53,7 @@ pub struct Setup {
     /// The nodes' wall-clock time at simulated time zero.
     pub epoch: Time,
     /// How long a command step waits for its reply before the next step runs.
-    pub patience: Span,
+    pub patience: SimDuration,
     /// The initial configuration of every node.
     pub config: Config,
     /// The server version and behaviour to simulate.
@@ -70,9 +70,12 @@ impl Default for Setup {
             sentinels: 0,
             seed: 1,
             first_port: 7000,
-            delay: Delay { latency: Span::from_micros(200), jitter: Span::from_micros(200) },
+            delay: Delay {
+                latency: SimDuration::from_micros(200),
+                jitter: SimDuration::from_micros(200),
+            },
             epoch: Time::from_millis(1_767_225_600_000),
-            patience: PATIENCE,
+            patience: WAITING_AFTER,
             config: Config::default(),
             profile: Profile::REDIS_7_0,
         }
@@ -102,12 +105,12 @@ impl World {
             actors: Vec::new(),
             clients: Vec::new(),
             workload: None,
-            door: None,
+            external: None,
             past_ids: Vec::new(),
-            counts: Vec::new(),
+            event_counts: Vec::new(),
             world_count: 0,
             digest: Digest::new(),
-            watch: Default::default(),
+            checker: Default::default(),
             origin: Time::ZERO,
             scratch: Scratch::default(),
             outbox: Default::default(),
@@ -137,11 +140,11 @@ impl World {
             0 if world.setup.sentinels > 0 => world.form_with_sentinels(&mut trace),
             0 => {
                 let has_formed = world.form(&mut trace);
-                progress::tell(|| Forming::Over);
+                progress::report_progress(|| Forming::Over);
                 has_formed
             }
             _ => {
-                world.run_for(UP_SINCE, &mut trace);
+                world.run_for(INITIAL_UPTIME, &mut trace);
                 true
             }
         };
@@ -154,18 +157,24 @@ impl World {
     pub fn command(&mut self, node: ActorId, args: &[&[u8]], trace: &mut Trace) -> Reply {
         let call: Vec<Bytes> = args.iter().map(|arg| Bytes::copy_from_slice(arg)).collect();
         let ip = std::net::Ipv4Addr::LOCALHOST;
-        let login = self.login(node);
+        let login = self.auth_command(node);
         let mut bytes = BytesMut::from(&login[..]);
-        bytes.extend_from_slice(&encode_call(&call));
+        bytes.extend_from_slice(&encode_command(&call));
         let packet = Packet::Client(bytes.freeze());
         let inputs = [
-            Input::Accepted { conn: HAND, service: Service::Client, from: ip, at: ip, host: None },
-            Input::Received { conn: HAND, packet },
-            Input::LinkClosed { conn: HAND },
+            Input::Accepted {
+                conn: ADMIN_CONN,
+                service: Service::Client,
+                from: ip,
+                at: ip,
+                host: None,
+            },
+            Input::Received { conn: ADMIN_CONN, packet },
+            Input::LinkClosed { conn: ADMIN_CONN },
         ];
         let mut answer = BytesMut::new();
         for input in inputs {
-            answer.extend_from_slice(&self.serve_by_hand(node, input, trace));
+            answer.extend_from_slice(&self.serve_admin(node, input, trace));
         }
         self.drain_network(trace);
         if !login.is_empty() {
@@ -179,12 +188,12 @@ impl World {
     }
 
     /// Returns the encoded AUTH command for the node; empty if it has no password.
-    fn login(&self, node: ActorId) -> Bytes {
+    fn auth_command(&self, node: ActorId) -> Bytes {
         let Some(server) = self.server(node) else { return Bytes::new() };
         let password = &server.node.config().require_pass;
         match password.is_empty() {
             true => Bytes::new(),
-            false => encode_call(&[Bytes::from_static(b"AUTH"), password.clone().into()]),
+            false => encode_command(&[Bytes::from_static(b"AUTH"), password.clone().into()]),
         }
     }
 
@@ -196,17 +205,18 @@ impl World {
         if self.setup.sentinel_ports().contains(&port.number()) {
             config.sentinel = hashslot_node::Switch::Yes;
         }
-        let server = self.new_server(port, (0, 0), config, (None, hashslot_node::Found::default()));
+        let server =
+            self.new_server(port, (0, 0), config, (None, hashslot_node::LoadedDataset::default()));
         self.actors.push(Arc::new(Actor::Server(Box::new(server))));
-        self.counts.push(0);
+        self.event_counts.push(0);
         self.start_timer(actor, STARTS_WITHIN);
         self.start((actor, cause), trace);
     }
 
     /// Records the start of a process and delivers `Input::Started` to it.
-    pub(super) fn start(&mut self, by: By, trace: &mut Trace) {
-        let started = self.happen(by, EventKind::Life(Life::Started), trace);
-        let waiting = Waiting { input: Input::Started, peer: None, cause: Some(started) };
+    pub(super) fn start(&mut self, by: CausedBy, trace: &mut Trace) {
+        let started = self.emit(by, EventKind::Life(Lifecycle::Started), trace);
+        let waiting = PendingInput { input: Input::Started, peer: None, cause: Some(started) };
         self.serve(by.0, waiting, trace);
     }
 
@@ -217,7 +227,10 @@ impl World {
         port: Port,
         (incarnation, clock_offset): (u32, i64),
         config: Config,
-        (durable, found): (Option<Arc<hashslot_node::Durable>>, hashslot_node::Found),
+        (nodes_conf, dataset): (
+            Option<Arc<hashslot_node::NodesConf>>,
+            hashslot_node::LoadedDataset,
+        ),
     ) -> Server {
         let Setup { seed, profile, epoch, .. } = *self.setup;
         let now = epoch.micros() + self.now().micros();
@@ -228,13 +241,13 @@ impl World {
             config,
             profile,
             now: Time::from_micros(now.saturating_add_signed(clock_offset)),
-            durable,
-            found,
+            durable: nodes_conf,
+            found: dataset,
         });
         Server::new(node, seed, &port.to_string(), incarnation, clock_offset)
     }
 
-    pub(super) fn start_timer(&mut self, actor: ActorId, within: Span) {
+    pub(super) fn start_timer(&mut self, actor: ActorId, within: SimDuration) {
         let now = self.now();
         if let Some(server) = self.server_mut(actor) {
             let (at, incarnation) = (now + server.first_tick(within), server.incarnation);
@@ -242,9 +255,9 @@ impl World {
         }
     }
 
-    /// Has a node handle an input on the [`HAND`] connection, and returns the bytes it writes
+    /// Has a node handle an input on the [`ADMIN_CONN`] connection, and returns the bytes it writes
     /// there.
-    fn serve_by_hand(&mut self, node: ActorId, input: Input, trace: &mut Trace) -> Vec<u8> {
+    fn serve_admin(&mut self, node: ActorId, input: Input, trace: &mut Trace) -> Vec<u8> {
         let (epoch, now) = (self.setup.epoch, self.now());
         let Some(server) = self.server_mut(node) else { return Vec::new() };
         if !matches!(server.process, Process::Running) {
@@ -256,7 +269,7 @@ impl World {
         let caused: Vec<_> = effects.drain().collect();
         let mut answer = Vec::new();
         for one in &caused {
-            if let Effect::Send { conn: HAND, packet: Packet::Client(bytes) } = &one.effect {
+            if let Effect::Send { conn: ADMIN_CONN, packet: Packet::Client(bytes) } = &one.effect {
                 answer.extend_from_slice(bytes);
             }
         }
@@ -267,7 +280,7 @@ impl World {
     /// Replaces a server with its restarted incarnation and starts its timer.
     pub(super) fn replace_server(&mut self, actor: ActorId, mut new: Server) {
         if let Some(server) = self.server_mut(actor) {
-            new.node.inherit(&server.node);
+            new.node.inherit_sentinel_state(&server.node);
             let id = new.node.id();
             let past = std::mem::replace(server, new).node.id();
             if past != id {

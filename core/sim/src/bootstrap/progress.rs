@@ -39,8 +39,8 @@ pub fn listen(listener: fn(Forming)) {
     LISTENER.get_or_init(|| listener);
 }
 
-pub(super) fn tell(how_far: impl FnOnce() -> Forming) {
+pub(super) fn report_progress(progress: impl FnOnce() -> Forming) {
     if let Some(listener) = LISTENER.get() {
-        listener(how_far());
+        listener(progress());
     }
 }

@@ -4,7 +4,7 @@
 //! and each other. Simulated and real stages form the same way, so each phase is described as
 //! commands and conditions.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_node::Switch;
 
 use crate::Setup;
@@ -17,12 +17,12 @@ pub const MASTER_NAME: &str = "mymaster";
 pub const COUNT_MAX: u16 = 10;
 /// The time allowed for Sentinels to connect to discovered instances, which they do on their next
 /// tick. The stage begins after it.
-pub const LINKED_WITHIN: Span = Span::from_millis(300);
+pub const LINKED_WITHIN: SimDuration = SimDuration::from_millis(300);
 /// The `failover-timeout`. With the default of three minutes, a split vote would cost six minutes.
 const FAILOVER_TIMEOUT_MS: &str = "10000";
 
 /// One phase of forming a Sentinel stage: commands to send, then conditions to wait for.
-pub struct Round {
+pub struct FormationPhase {
     /// The commands, each with the port of its target node.
     pub orders: Vec<(Port, Vec<String>)>,
     /// The conditions that must all hold before the next phase.
@@ -46,7 +46,7 @@ impl Setup {
 
 /// Returns the phases that form a Sentinel stage whose master has the address `ip`. The quorum is a
 /// majority.
-pub fn founding(setup: &Setup, ip: &str) -> [Round; 2] {
+pub fn formation_phases(setup: &Setup, ip: &str) -> [FormationPhase; 2] {
     let ports = || (setup.first_port..setup.sentinel_ports().end).filter_map(Port::new);
     let master = ports().next().expect("the master comes first");
     let replicas = || ports().skip(1).take(setup.replicas.into());
@@ -68,11 +68,11 @@ pub fn founding(setup: &Setup, ip: &str) -> [Round; 2] {
     let knows_all =
         |by| ports().filter(move |&of| of != by).map(move |of| Condition::Knows { by, of });
     [
-        Round {
+        FormationPhase {
             orders: replicas().flat_map(attach).collect(),
             until: replicas().map(|replica| Condition::Linked { replica, master }).collect(),
         },
-        Round {
+        FormationPhase {
             orders: sentinels().flat_map(watch).collect(),
             until: sentinels().flat_map(knows_all).collect(),
         },

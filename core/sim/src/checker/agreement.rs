@@ -11,12 +11,12 @@
 use std::fmt;
 
 use hashslot_base::{ActorId, NodeId, SlotSet};
-use hashslot_node::{Belief, Node, Opinion, Role};
+use hashslot_node::{Node, Opinion, PeerView, Role};
 use serde::{Deserialize, Serialize};
 
 /// One running node's view of the cluster.
 #[derive(Clone, Debug)]
-pub struct Beliefs<'a> {
+pub struct AgreementView<'a> {
     /// The actor of the observing node.
     pub node: ActorId,
     /// The ID of the observing node.
@@ -24,17 +24,17 @@ pub struct Beliefs<'a> {
     /// The observing node's current epoch.
     pub current_epoch: u64,
     /// Its view of every known node, including itself.
-    pub of: Vec<Belief<'a>>,
+    pub of: Vec<PeerView<'a>>,
 }
 
-impl Beliefs<'_> {
+impl AgreementView<'_> {
     /// Collects a node's view.
-    pub fn of(actor: ActorId, node: &Node) -> Beliefs<'_> {
-        Beliefs {
+    pub fn of(actor: ActorId, node: &Node) -> AgreementView<'_> {
+        AgreementView {
             node: actor,
             id: node.id(),
             current_epoch: node.current_epoch(),
-            of: node.beliefs().collect(),
+            of: node.peer_views().collect(),
         }
     }
 }
@@ -47,12 +47,12 @@ pub struct Disagreement {
     /// The second of the two nodes.
     pub other: ActorId,
     /// The subject on which they differ.
-    pub about: Matter,
+    pub about: DisagreementKind,
 }
 
 /// The subject of a disagreement between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Matter {
+pub enum DisagreementKind {
     /// The current epoch.
     CurrentEpoch,
     /// Only one of the two knows this node.
@@ -69,10 +69,10 @@ pub enum Matter {
 /// Checks that all views agree, ignoring the ownership of the slots `but_for`. Returns the first
 /// disagreement.
 pub fn agreement<'a>(
-    all: impl IntoIterator<Item = Beliefs<'a>>,
+    all: impl IntoIterator<Item = AgreementView<'a>>,
     but_for: &SlotSet,
 ) -> Result<(), Disagreement> {
-    let all: Vec<Beliefs> = all.into_iter().collect();
+    let all: Vec<AgreementView> = all.into_iter().collect();
     let Some((one, others)) = all.split_first() else {
         return Ok(());
     };
@@ -84,30 +84,30 @@ pub fn agreement<'a>(
     }
     for master in &all {
         if let Some(other) = all.iter().find(|other| other.is_behind(master)) {
-            let about = Matter::ConfigEpoch(master.id);
+            let about = DisagreementKind::ConfigEpoch(master.id);
             return Err(Disagreement { one: master.node, other: other.node, about });
         }
     }
     Ok(())
 }
 
-impl<'a> Beliefs<'a> {
+impl<'a> AgreementView<'a> {
     /// Returns the known nodes sorted by ID, excluding those in handshake, which have no real ID
     /// yet.
-    fn members(&self) -> Vec<&Belief<'a>> {
+    fn members(&self) -> Vec<&PeerView<'a>> {
         let named = self.of.iter().filter(|belief| belief.opinion != Opinion::Handshake);
         let mut members: Vec<_> = named.collect();
         members.sort_unstable_by_key(|belief| belief.id);
         members
     }
 
-    fn about(&self, id: NodeId) -> Option<&Belief<'a>> {
+    fn about(&self, id: NodeId) -> Option<&PeerView<'a>> {
         self.of.iter().find(|belief| belief.id == id)
     }
 
     /// Returns whether this view has a smaller config epoch for `master` than that master
     /// announces.
-    fn is_behind(&self, master: &Beliefs) -> bool {
+    fn is_behind(&self, master: &AgreementView) -> bool {
         let stated = master.about(master.id).filter(|own| own.role == Role::Master);
         let believed = self.about(master.id);
         stated
@@ -115,66 +115,75 @@ impl<'a> Beliefs<'a> {
             .is_some_and(|(stated, believed)| believed.config_epoch < stated.config_epoch)
     }
 
-    fn differs(&self, known: &[&Belief], other: &Beliefs, but_for: &SlotSet) -> Option<Matter> {
+    fn differs(
+        &self,
+        known: &[&PeerView],
+        other: &AgreementView,
+        but_for: &SlotSet,
+    ) -> Option<DisagreementKind> {
         if self.current_epoch != other.current_epoch {
-            return Some(Matter::CurrentEpoch);
+            return Some(DisagreementKind::CurrentEpoch);
         }
         let theirs = other.members();
         if let Some(id) = missing(known, &theirs).or_else(|| missing(&theirs, known)) {
-            return Some(Matter::Membership(id));
+            return Some(DisagreementKind::Membership(id));
         }
         known.iter().zip(&theirs).find_map(|(mine, theirs)| differs_about(mine, theirs, but_for))
     }
 }
 
 /// Returns the first node in `these` that is not in the sorted `those`.
-fn missing(these: &[&Belief], those: &[&Belief]) -> Option<NodeId> {
+fn missing(these: &[&PeerView], those: &[&PeerView]) -> Option<NodeId> {
     let has = |id| those.binary_search_by_key(&id, |belief| belief.id).is_ok();
     these.iter().map(|belief| belief.id).find(|&id| !has(id))
 }
 
 /// Compares two views of the same node. Slots are compared only for a master, since a replica
 /// announces its master's.
-fn differs_about(mine: &Belief, theirs: &Belief, but_for: &SlotSet) -> Option<Matter> {
+fn differs_about(
+    mine: &PeerView,
+    theirs: &PeerView,
+    but_for: &SlotSet,
+) -> Option<DisagreementKind> {
     if mine.role != theirs.role {
-        return Some(Matter::Role(mine.id));
+        return Some(DisagreementKind::Role(mine.id));
     }
     if mine.role != Role::Master {
         return None;
     }
-    (!mine.slots.same_but_for(theirs.slots, but_for)).then_some(Matter::Slots(mine.id))
+    (!mine.slots.same_except(theirs.slots, but_for)).then_some(DisagreementKind::Slots(mine.id))
 }
 
 impl fmt::Display for Disagreement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "actors {} and {} disagree about ", self.one.0, self.other.0)?;
         match self.about {
-            Matter::CurrentEpoch => f.write_str("the current epoch"),
-            Matter::Membership(id) => write!(f, "whether {id} is one of them"),
-            Matter::Role(id) => write!(f, "the role of {id}"),
-            Matter::ConfigEpoch(id) => write!(f, "the configuration epoch of {id}"),
-            Matter::Slots(id) => write!(f, "the slots of {id}"),
+            DisagreementKind::CurrentEpoch => f.write_str("the current epoch"),
+            DisagreementKind::Membership(id) => write!(f, "whether {id} is one of them"),
+            DisagreementKind::Role(id) => write!(f, "the role of {id}"),
+            DisagreementKind::ConfigEpoch(id) => write!(f, "the configuration epoch of {id}"),
+            DisagreementKind::Slots(id) => write!(f, "the slots of {id}"),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::{Addr, Dice, Slot};
+    use hashslot_base::{Addr, SimRng, Slot};
     use hashslot_node::Linked;
 
     use super::*;
 
     fn id(number: u16) -> NodeId {
-        NodeId::random(&mut Dice::new(1, &number.to_string(), 0))
+        NodeId::random(&mut SimRng::new(1, &number.to_string(), 0))
     }
 
     fn slots(range: std::ops::Range<u64>) -> SlotSet {
         range.filter_map(Slot::new).collect()
     }
 
-    fn belief(number: u16, role: Role, slots: &SlotSet) -> Belief<'_> {
-        Belief {
+    fn belief(number: u16, role: Role, slots: &SlotSet) -> PeerView<'_> {
+        PeerView {
             id: id(number),
             addr: Addr::loopback(number),
             opinion: Opinion::Ok,
@@ -189,18 +198,18 @@ mod tests {
     }
 
     /// The view of a cluster of two masters, and a replica 7002 of the first.
-    fn table(slots: &[SlotSet; 3]) -> Beliefs<'_> {
+    fn table(slots: &[SlotSet; 3]) -> AgreementView<'_> {
         let replica = Role::Replica { of: Some(id(7000)) };
         let of = vec![
             belief(7000, Role::Master, &slots[0]),
             belief(7001, Role::Master, &slots[1]),
             belief(7002, replica, &slots[2]),
         ];
-        Beliefs { node: ActorId(0), id: id(7000), current_epoch: 3, of }
+        AgreementView { node: ActorId(0), id: id(7000), current_epoch: 3, of }
     }
 
     /// Returns the disagreement between two equal views after `change` is applied to the second.
-    fn differs(change: impl FnOnce(&mut Beliefs<'_>)) -> Option<Matter> {
+    fn differs(change: impl FnOnce(&mut AgreementView<'_>)) -> Option<DisagreementKind> {
         let slots = [slots(0..100), slots(100..200), SlotSet::default()];
         let one = table(&slots);
         let mut other = table(&slots);
@@ -219,16 +228,19 @@ mod tests {
     #[test]
     fn each_difference_is_named() {
         let nobody = Role::Replica { of: None };
-        assert_eq!(differs(|other| other.current_epoch = 4), Some(Matter::CurrentEpoch));
+        assert_eq!(differs(|other| other.current_epoch = 4), Some(DisagreementKind::CurrentEpoch));
         let smaller = differs(|other| other.of[2].config_epoch -= 1);
-        assert_eq!(smaller, Some(Matter::ConfigEpoch(id(7000))));
+        assert_eq!(smaller, Some(DisagreementKind::ConfigEpoch(id(7000))));
         assert_eq!(differs(|other| other.of[2].config_epoch += 1), None);
-        assert_eq!(differs(|other| other.of[0].role = nobody), Some(Matter::Role(id(7002))));
+        assert_eq!(
+            differs(|other| other.of[0].role = nobody),
+            Some(DisagreementKind::Role(id(7002)))
+        );
         assert_eq!(
             differs(|other| {
                 other.of.remove(0);
             }),
-            Some(Matter::Membership(id(7002)))
+            Some(DisagreementKind::Membership(id(7002)))
         );
         let slots = slots(0..100);
         let matter = {
@@ -238,13 +250,14 @@ mod tests {
             assert_eq!(differ(&slots), Ok(()));
             differ(&SlotSet::default()).map_err(|found| found.about)
         };
-        assert_eq!(matter, Err(Matter::Slots(id(7000))));
+        assert_eq!(matter, Err(DisagreementKind::Slots(id(7000))));
     }
 
     #[test]
-    fn a_stranger_in_handshake_is_no_member_yet() {
+    fn a_node_in_handshake_is_ignored() {
         let slots = SlotSet::default();
-        let stranger = Belief { opinion: Opinion::Handshake, ..belief(7009, Role::Master, &slots) };
+        let stranger =
+            PeerView { opinion: Opinion::Handshake, ..belief(7009, Role::Master, &slots) };
         let all = [slots.clone(), slots.clone(), slots.clone()];
         let mut one = table(&all);
         one.of.push(stranger);

@@ -18,36 +18,36 @@ use serde::{Deserialize, Serialize};
 
 use super::lost_writes::lost_writes;
 use crate::checker::ledger::Ledger;
-use crate::checker::slot_owner_candidates::Members;
+use crate::checker::slot_owner_candidates::ClusterClaims;
 use crate::client::{Endpoint, KeyNumber};
 
 /// The definition of a hazard: its name, description and detector.
-pub struct Row {
+pub struct HazardSpec {
     /// The hazard's identifier, such as `write-lost`.
     pub name: &'static str,
     /// A one-sentence description for users.
     pub sentence: &'static str,
-    check: fn(&mut Hazards, &Scene) -> Vec<Hazard>,
+    check: fn(&mut HazardDetector, &HazardContext) -> Vec<Hazard>,
 }
 
 /// The definitions of all hazards.
-pub const HAZARDS: &[Row] = &[
-    Row {
+pub const HAZARDS: &[HazardSpec] = &[
+    HazardSpec {
         name: "write-lost",
         sentence: "A write was acknowledged, and no node that may own its slot has it.",
         check: lost_writes,
     },
-    Row {
+    HazardSpec {
         name: "two-masters",
         sentence: "Two masters serve the same slot at the same time.",
         check: two_masters,
     },
-    Row {
+    HazardSpec {
         name: "stale-read",
         sentence: "A read was answered with an older value than one that was acknowledged before.",
         check: stale_read,
     },
-    Row {
+    HazardSpec {
         name: "lock-held-twice",
         sentence: "Two programs were told that they have the same lock.",
         check: lock_held_twice,
@@ -66,7 +66,7 @@ pub enum Hazard {
         /// The value that the slot's owner has instead.
         found: Option<u64>,
         owner: NodeId,
-        how: LostHow,
+        how: WriteLossCause,
     },
     /// Two masters serve the same `count` slots, of which `slot` is the lowest; `outdated` has not
     /// learned of the greater epoch of `owner`.
@@ -81,7 +81,7 @@ pub enum Hazard {
 
 /// The cause of a lost write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LostHow {
+pub enum WriteLossCause {
     /// The promoted replica had not received the write.
     Promotion,
     /// A full resync overwrote the last copy.
@@ -96,7 +96,7 @@ pub enum LostHow {
 
 impl Hazard {
     /// The names of the hazard categories, with lost writes split by cause.
-    pub const WAYS: [&str; 6] = [
+    pub const CATEGORIES: [&str; 6] = [
         "write lost: failover",
         "write lost: minority",
         "write lost: empty master",
@@ -105,18 +105,22 @@ impl Hazard {
         "lock held twice",
     ];
 
-    /// Returns this hazard's category in [`Hazard::WAYS`].
-    pub fn way(&self) -> &'static str {
+    /// Returns this hazard's category in [`Hazard::CATEGORIES`].
+    pub fn category(&self) -> &'static str {
         let place = match self {
             // In both cases the slot's new owner lacked the write.
-            Hazard::WriteLost { how: LostHow::Promotion | LostHow::Given, .. } => 0,
-            Hazard::WriteLost { how: LostHow::OutdatedMaster, .. } => 1,
-            Hazard::WriteLost { how: LostHow::FullSync | LostHow::Restart, .. } => 2,
+            Hazard::WriteLost {
+                how: WriteLossCause::Promotion | WriteLossCause::Given, ..
+            } => 0,
+            Hazard::WriteLost { how: WriteLossCause::OutdatedMaster, .. } => 1,
+            Hazard::WriteLost {
+                how: WriteLossCause::FullSync | WriteLossCause::Restart, ..
+            } => 2,
             Hazard::TwoMasters { .. } => 3,
             Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => 4,
             Hazard::LockHeldTwice { .. } => 5,
         };
-        Hazard::WAYS[place]
+        Hazard::CATEGORIES[place]
     }
 
     /// The name of the hazard's entry in [`HAZARDS`].
@@ -131,18 +135,18 @@ impl Hazard {
 }
 
 /// The input of a hazard check: the trigger and the global state at that time.
-pub struct Scene<'a> {
+pub struct HazardContext<'a> {
     /// The occurrence that triggered the check.
-    pub moment: Moment,
+    pub moment: HazardTrigger,
     /// The roles, slot claims and keyspaces of all nodes.
-    pub members: &'a Members<'a>,
+    pub members: &'a ClusterClaims<'a>,
     /// The workload's acknowledged writes.
     pub ledger: &'a Ledger,
 }
 
 /// An occurrence that triggers a hazard check.
 #[derive(Clone, Debug)]
-pub enum Moment {
+pub enum HazardTrigger {
     /// A replica was promoted to master.
     Promoted(ActorId),
     /// A replica replaced its data in a full resync.
@@ -167,19 +171,19 @@ pub enum Moment {
 
 /// The state of hazard detection. Clones share the maps.
 #[derive(Clone, Debug, Default)]
-pub struct Hazards {
+pub struct HazardDetector {
     /// The greatest lost value of each key, so that no loss is reported twice.
     pub(crate) lost: OrdMap<KeyNumber, u64>,
     /// Keys whose newest write is missing at the slot's owner but present at another owner
     /// candidate.
-    pub(crate) adrift: OrdSet<KeyNumber>,
+    pub(crate) at_risk: OrdSet<KeyNumber>,
 }
 
-impl Hazards {
+impl HazardDetector {
     /// Runs all detectors and returns the hazards found.
-    pub fn see(&mut self, scene: &Scene) -> Vec<Hazard> {
+    pub fn detect(&mut self, ctx: &HazardContext) -> Vec<Hazard> {
         let mut seen: Vec<Hazard> = Vec::new();
-        HAZARDS.iter().for_each(|row| seen.extend((row.check)(self, scene)));
+        HAZARDS.iter().for_each(|row| seen.extend((row.check)(self, ctx)));
         for hazard in &seen {
             if let Hazard::WriteLost { key, value, .. } = hazard {
                 self.lost.insert(*key, *value);
@@ -198,11 +202,11 @@ impl Hazards {
     }
 }
 
-fn two_masters(_: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
-    let Moment::BothServe { outdated, owner } = scene.moment else {
+fn two_masters(_: &mut HazardDetector, ctx: &HazardContext) -> Vec<Hazard> {
+    let HazardTrigger::BothServe { outdated, owner } = ctx.moment else {
         return Vec::new();
     };
-    let find = |actor| scene.members.find(actor);
+    let find = |actor| ctx.members.find(actor);
     let (Some(outdated), Some(owner)) = (find(outdated), find(owner)) else {
         return Vec::new();
     };
@@ -212,22 +216,23 @@ fn two_masters(_: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
     vec![Hazard::TwoMasters { slot, count, outdated: outdated.id, owner: owner.id }]
 }
 
-fn stale_read(known: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
-    if let Moment::ReadBehind { key, by } = &scene.moment {
+fn stale_read(detector: &mut HazardDetector, ctx: &HazardContext) -> Vec<Hazard> {
+    if let HazardTrigger::ReadBehind { key, by } = &ctx.moment {
         return vec![Hazard::StaleReplica { by: *by, key: String::from_utf8_lossy(key).into() }];
     }
-    let Moment::Answered { key, value, acknowledged: Some(acknowledged), by } = scene.moment else {
+    let HazardTrigger::Answered { key, value, acknowledged: Some(acknowledged), by } = ctx.moment
+    else {
         return Vec::new();
     };
     let is_fresh = value.is_some_and(|value| value >= acknowledged);
-    if is_fresh || known.is_lost(key, acknowledged) {
+    if is_fresh || detector.is_lost(key, acknowledged) {
         return Vec::new();
     }
     vec![Hazard::StaleRead { by, key, value, acknowledged }]
 }
 
-fn lock_held_twice(_: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
-    let Moment::LockedAgain { key, first, second } = &scene.moment else {
+fn lock_held_twice(_: &mut HazardDetector, ctx: &HazardContext) -> Vec<Hazard> {
+    let HazardTrigger::LockedAgain { key, first, second } = &ctx.moment else {
         return Vec::new();
     };
     let text = |bytes: &Bytes| String::from_utf8_lossy(bytes).into();
@@ -251,12 +256,12 @@ pub fn overlap(one: &SlotSet, other: &SlotSet) -> Option<(Slot, u16)> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::{Dice, slot_of_key};
+    use hashslot_base::{SimRng, slot_of_key};
     use hashslot_store::{Keyspace, Value};
 
     use super::*;
     use crate::checker::ledger::key_name;
-    use crate::checker::slot_owner_candidates::Member;
+    use crate::checker::slot_owner_candidates::NodeClaims;
 
     fn addr(port: u16) -> Endpoint {
         Endpoint::new(std::net::Ipv4Addr::LOCALHOST, port)
@@ -269,79 +274,83 @@ mod tests {
     }
 
     /// Two masters that claim all slots: the old one, and its successor with a greater epoch.
-    struct Split {
+    struct SplitBrain {
         slots: SlotSet,
         old: Keyspace,
         new: Keyspace,
         ledger: Ledger,
     }
 
-    impl Split {
-        fn new(old: u64, new: u64) -> Split {
+    impl SplitBrain {
+        fn new(old: u64, new: u64) -> SplitBrain {
             let mut ledger = Ledger::default();
             ledger.record(1, 5, addr(7001), Time::ZERO);
             let slots = Slot::all().collect();
-            Split { slots, old: holds(1, old), new: holds(1, new), ledger }
+            SplitBrain { slots, old: holds(1, old), new: holds(1, new), ledger }
         }
 
-        fn see(&self, known: &mut Hazards, moment: Moment) -> Vec<&'static str> {
-            let master = |number: u16, keyspace| Member {
+        fn detect(
+            &self,
+            detector: &mut HazardDetector,
+            moment: HazardTrigger,
+        ) -> Vec<&'static str> {
+            let master = |number: u16, keyspace| NodeClaims {
                 actor: ActorId(number),
                 addr: addr(7000 + number),
-                id: NodeId::random(&mut Dice::new(1, &number.to_string(), 0)),
+                id: NodeId::random(&mut SimRng::new(1, &number.to_string(), 0)),
                 is_master: true,
                 master: None,
                 config_epoch: u64::from(number),
                 slots: &self.slots,
                 keyspace,
             };
-            let members = Members(vec![master(1, &self.old), master(4, &self.new)]);
-            let scene = Scene { moment, members: &members, ledger: &self.ledger };
-            known.see(&scene).iter().map(Hazard::name).collect()
+            let members = ClusterClaims(vec![master(1, &self.old), master(4, &self.new)]);
+            let ctx = HazardContext { moment, members: &members, ledger: &self.ledger };
+            detector.detect(&ctx).iter().map(Hazard::name).collect()
         }
     }
 
     #[test]
     fn a_promotion_without_the_last_write_loses_it_once() {
-        let mut known = Hazards::default();
-        let promoted = || Moment::Promoted(ActorId(4));
-        assert_eq!(Split::new(5, 5).see(&mut known, promoted()), [""; 0]);
-        assert_eq!(Split::new(5, 3).see(&mut known, promoted()), ["write-lost"]);
-        assert_eq!(Split::new(5, 3).see(&mut known, promoted()), [""; 0]);
-        assert_eq!(known.lost().collect::<Vec<_>>(), [(1, 5)]);
+        let mut detector = HazardDetector::default();
+        let promoted = || HazardTrigger::Promoted(ActorId(4));
+        assert_eq!(SplitBrain::new(5, 5).detect(&mut detector, promoted()), [""; 0]);
+        assert_eq!(SplitBrain::new(5, 3).detect(&mut detector, promoted()), ["write-lost"]);
+        assert_eq!(SplitBrain::new(5, 3).detect(&mut detector, promoted()), [""; 0]);
+        assert_eq!(detector.lost().collect::<Vec<_>>(), [(1, 5)]);
     }
 
     #[test]
     fn an_acknowledgement_of_an_outdated_master_is_lost() {
-        let mut known = Hazards::default();
-        let split = Split::new(5, 3);
-        let by = |port| Moment::Acknowledged { key: 1, value: 5, by: addr(port) };
-        assert_eq!(split.see(&mut known, by(7004)), [""; 0]);
-        assert_eq!(split.see(&mut known, by(7001)), ["write-lost"]);
+        let mut detector = HazardDetector::default();
+        let split = SplitBrain::new(5, 3);
+        let by = |port| HazardTrigger::Acknowledged { key: 1, value: 5, by: addr(port) };
+        assert_eq!(split.detect(&mut detector, by(7004)), [""; 0]);
+        assert_eq!(split.detect(&mut detector, by(7001)), ["write-lost"]);
         assert_eq!(slot_of_key(b"key:1"), split.ledger.get(1).unwrap().slot);
     }
 
     #[test]
     fn an_old_answer_is_stale_unless_the_write_is_known_to_be_lost() {
-        let mut known = Hazards::default();
-        let split = Split::new(3, 5);
-        let read = |value| Moment::Answered {
+        let mut detector = HazardDetector::default();
+        let split = SplitBrain::new(3, 5);
+        let read = |value| HazardTrigger::Answered {
             key: 1,
             value: Some(value),
             acknowledged: Some(5),
             by: addr(7001),
         };
-        assert_eq!(split.see(&mut known, read(5)), [""; 0]);
-        assert_eq!(split.see(&mut known, read(3)), ["stale-read"]);
-        Split::new(5, 3).see(&mut known, Moment::Promoted(ActorId(4)));
-        assert_eq!(split.see(&mut known, read(3)), [""; 0]);
+        assert_eq!(split.detect(&mut detector, read(5)), [""; 0]);
+        assert_eq!(split.detect(&mut detector, read(3)), ["stale-read"]);
+        SplitBrain::new(5, 3).detect(&mut detector, HazardTrigger::Promoted(ActorId(4)));
+        assert_eq!(split.detect(&mut detector, read(3)), [""; 0]);
     }
 
     #[test]
     fn two_masters_share_slots() {
-        let mut known = Hazards::default();
-        let both = Moment::BothServe { outdated: ActorId(1), owner: ActorId(4) };
-        assert_eq!(Split::new(5, 5).see(&mut known, both), ["two-masters"]);
+        let mut detector = HazardDetector::default();
+        let both = HazardTrigger::BothServe { outdated: ActorId(1), owner: ActorId(4) };
+        assert_eq!(SplitBrain::new(5, 5).detect(&mut detector, both), ["two-masters"]);
         let slots = |range: std::ops::Range<u64>| range.filter_map(Slot::new).collect();
         let found = overlap(&slots(0..100), &slots(90..200));
         assert_eq!(found, Some((Slot::new(90).unwrap(), 10)));

@@ -43,8 +43,8 @@ pub struct Invariant {
 /// An invariant's check, on a fact or on a node's counters; it returns a description of any
 /// violation.
 enum Check {
-    Fact(fn(&Memory, ActorId, &Fact) -> Option<String>),
-    Stance(fn(&Memory, ActorId, &Stance) -> Option<String>),
+    Fact(fn(&InvariantHistory, ActorId, &Fact) -> Option<String>),
+    Counters(fn(&InvariantHistory, ActorId, &NodeCounters) -> Option<String>),
 }
 
 /// All invariants.
@@ -63,12 +63,12 @@ pub const INVARIANTS: &[Invariant] = &[
     Invariant {
         name: "epoch-never-falls",
         sentence: "A node's currentEpoch never falls; a start takes it from nodes.conf.",
-        check: Check::Stance(epoch_never_falls),
+        check: Check::Counters(epoch_never_falls),
     },
     Invariant {
         name: "replica-not-ahead",
         sentence: "A replica has no more of a history of writes than the source that it follows.",
-        check: Check::Stance(replica_not_ahead),
+        check: Check::Counters(replica_not_ahead),
     },
 ];
 
@@ -83,22 +83,22 @@ pub struct Offsets {
 
 /// One observation of a node, to be checked against the invariants.
 #[derive(Clone, Copy, Debug)]
-pub struct Sight<'a> {
+pub struct NodeObservation<'a> {
     /// The time of the observation.
     pub at: Time,
     /// The observed node.
     pub node: ActorId,
     /// The content of the observation.
-    pub what: Seen<'a>,
+    pub what: ObservationKind<'a>,
 }
 
 /// The content of an observation of a node.
 #[derive(Clone, Copy, Debug)]
-pub enum Seen<'a> {
+pub enum ObservationKind<'a> {
     /// The node recorded this fact.
     Fact(&'a Fact),
     /// The node's epochs and offsets after an input.
-    Stance(Stance),
+    Stance(NodeCounters),
     /// The node's process restarted from its saved state.
     Restarted,
     /// The node started without its nodes.conf, or was reset, and has a new ID.
@@ -107,7 +107,7 @@ pub enum Seen<'a> {
 
 /// A node's epochs and replication offsets after an input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stance {
+pub struct NodeCounters {
     /// The node's `currentEpoch`.
     pub current_epoch: u64,
     /// The `currentEpoch` in the node's nodes.conf.
@@ -118,7 +118,7 @@ pub struct Stance {
 
 /// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Broken {
+pub struct Violation {
     /// The invariant's name in [`INVARIANTS`], or that of the final agreement check.
     pub name: String,
     /// The time of the violation.
@@ -129,7 +129,7 @@ pub struct Broken {
 
 /// The history that the invariants need: votes, election winners and epochs. Clones share the maps.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub struct InvariantHistory {
     votes: Arc<BTreeSet<(u64, ActorId)>>,
     winners: Arc<BTreeMap<u64, Winner>>,
     /// Indexed by actor.
@@ -154,48 +154,53 @@ struct Epochs {
 /// The checker for all invariants.
 #[derive(Clone, Debug, Default)]
 pub struct Invariants {
-    memory: Memory,
+    history: InvariantHistory,
 }
 
 impl Invariants {
     /// Checks an observation, adds it to the history, and returns the first violation, if any.
-    pub fn see(&mut self, sight: &Sight) -> Option<Broken> {
+    pub fn observe(&mut self, observation: &NodeObservation) -> Option<Violation> {
         let broken = INVARIANTS.iter().find_map(|invariant| {
-            let detail = match (&invariant.check, &sight.what) {
-                (Check::Fact(check), Seen::Fact(fact)) => check(&self.memory, sight.node, fact),
-                (Check::Stance(check), Seen::Stance(it)) => check(&self.memory, sight.node, it),
-                (Check::Fact(_) | Check::Stance(_), _) => None,
+            let detail = match (&invariant.check, &observation.what) {
+                (Check::Fact(check), ObservationKind::Fact(fact)) => {
+                    check(&self.history, observation.node, fact)
+                }
+                (Check::Counters(check), ObservationKind::Stance(it)) => {
+                    check(&self.history, observation.node, it)
+                }
+                (Check::Fact(_) | Check::Counters(_), _) => None,
             }?;
-            Some(Broken { name: invariant.name.to_owned(), at: sight.at, detail })
+            Some(Violation { name: invariant.name.to_owned(), at: observation.at, detail })
         });
-        self.memory.remember(sight);
+        self.history.record(observation);
         broken
     }
 }
 
-impl Memory {
-    fn remember(&mut self, sight: &Sight) {
-        match sight.what {
-            Seen::Fact(Fact::VoteGranted { epoch, .. }) => {
-                Arc::make_mut(&mut self.votes).insert((*epoch, sight.node));
+impl InvariantHistory {
+    fn record(&mut self, observation: &NodeObservation) {
+        match observation.what {
+            ObservationKind::Fact(Fact::VoteGranted { epoch, .. }) => {
+                Arc::make_mut(&mut self.votes).insert((*epoch, observation.node));
             }
-            Seen::Fact(Fact::ElectionWon { epoch, needed, .. }) => {
+            ObservationKind::Fact(Fact::ElectionWon { epoch, needed, .. }) => {
                 Arc::make_mut(&mut self.winners)
-                    .insert(*epoch, Winner { node: sight.node, needed: *needed });
+                    .insert(*epoch, Winner { node: observation.node, needed: *needed });
             }
-            Seen::Fact(_) => {}
-            Seen::Stance(Stance { current_epoch, saved_epoch, .. }) => {
+            ObservationKind::Fact(_) => {}
+            ObservationKind::Stance(NodeCounters { current_epoch, saved_epoch, .. }) => {
                 let epochs = Epochs { current: current_epoch, saved: saved_epoch };
-                *self.epochs_mut(sight.node) = epochs;
+                *self.epochs_mut(observation.node) = epochs;
             }
-            Seen::Restarted => {
-                let epochs = self.epochs_mut(sight.node);
+            ObservationKind::Restarted => {
+                let epochs = self.epochs_mut(observation.node);
                 epochs.current = epochs.saved;
             }
-            Seen::ConfigLost => {
-                *self.epochs_mut(sight.node) = Epochs::default();
-                Arc::make_mut(&mut self.votes).retain(|&(_, voter)| voter != sight.node);
-                Arc::make_mut(&mut self.winners).retain(|_, winner| winner.node != sight.node);
+            ObservationKind::ConfigLost => {
+                *self.epochs_mut(observation.node) = Epochs::default();
+                Arc::make_mut(&mut self.votes).retain(|&(_, voter)| voter != observation.node);
+                Arc::make_mut(&mut self.winners)
+                    .retain(|_, winner| winner.node != observation.node);
             }
         }
     }
@@ -213,124 +218,132 @@ impl Memory {
     }
 }
 
-fn one_vote_per_epoch(memory: &Memory, node: ActorId, fact: &Fact) -> Option<String> {
+fn one_vote_per_epoch(history: &InvariantHistory, node: ActorId, fact: &Fact) -> Option<String> {
     let Fact::VoteGranted { epoch, .. } = fact else {
         return None;
     };
-    let has_voted = memory.votes.contains(&(*epoch, node));
+    let has_voted = history.votes.contains(&(*epoch, node));
     has_voted.then(|| format!("has voted a second time in epoch {epoch}"))
 }
 
-fn one_winner_per_epoch(memory: &Memory, node: ActorId, fact: &Fact) -> Option<String> {
+fn one_winner_per_epoch(history: &InvariantHistory, node: ActorId, fact: &Fact) -> Option<String> {
     let Fact::ElectionWon { epoch, needed, .. } = fact else {
         return None;
     };
-    let first = *memory.winners.get(epoch)?;
+    let first = *history.winners.get(epoch)?;
     let is_expected = first.node == node
         || first.needed != *needed
-        || memory.votes.contains(&(*epoch, first.node));
+        || history.votes.contains(&(*epoch, first.node));
     (!is_expected).then(|| format!("is the second winner of epoch {epoch}"))
 }
 
-fn epoch_never_falls(memory: &Memory, node: ActorId, stance: &Stance) -> Option<String> {
-    let (before, now) = (memory.epoch(node), stance.current_epoch);
+fn epoch_never_falls(
+    history: &InvariantHistory,
+    node: ActorId,
+    counters: &NodeCounters,
+) -> Option<String> {
+    let (before, now) = (history.epoch(node), counters.current_epoch);
     (now < before).then(|| format!("has lowered its currentEpoch from {before} to {now}"))
 }
 
-fn replica_not_ahead(_: &Memory, _: ActorId, stance: &Stance) -> Option<String> {
-    let Offsets { mine, of_source } = stance.offsets?;
+fn replica_not_ahead(_: &InvariantHistory, _: ActorId, counters: &NodeCounters) -> Option<String> {
+    let Offsets { mine, of_source } = counters.offsets?;
     (mine > of_source).then(|| format!("is at offset {mine}, and its master only at {of_source}"))
 }
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::{Dice, NodeId};
+    use hashslot_base::{NodeId, SimRng};
 
     use super::*;
 
     fn id(name: &str) -> NodeId {
-        NodeId::random(&mut Dice::new(1, name, 0))
+        NodeId::random(&mut SimRng::new(1, name, 0))
     }
 
-    fn see(watch: &mut Invariants, node: u16, what: Seen) -> Option<String> {
-        let sight = Sight { at: Time::ZERO, node: ActorId(node), what };
-        watch.see(&sight).map(|broken| broken.name)
+    fn see(checker: &mut Invariants, node: u16, what: ObservationKind) -> Option<String> {
+        let observation = NodeObservation { at: Time::ZERO, node: ActorId(node), what };
+        checker.observe(&observation).map(|broken| broken.name)
     }
 
-    fn state(current_epoch: u64, offsets: Option<(u64, u64)>) -> Seen<'static> {
+    fn state(current_epoch: u64, offsets: Option<(u64, u64)>) -> ObservationKind<'static> {
         let offsets = offsets.map(|(mine, of_source)| Offsets { mine, of_source });
-        Seen::Stance(Stance { current_epoch, saved_epoch: current_epoch / 2, offsets })
+        ObservationKind::Stance(NodeCounters {
+            current_epoch,
+            saved_epoch: current_epoch / 2,
+            offsets,
+        })
     }
 
     #[test]
     fn a_second_vote_in_an_epoch_is_seen() {
-        let mut watch = Invariants::default();
+        let mut checker = Invariants::default();
         let vote = |epoch| Fact::VoteGranted { to: id("candidate"), epoch };
-        assert_eq!(see(&mut watch, 0, Seen::Fact(&vote(7))), None);
-        assert_eq!(see(&mut watch, 1, Seen::Fact(&vote(7))), None);
-        assert_eq!(see(&mut watch, 0, Seen::Fact(&vote(8))), None);
-        let broken = see(&mut watch, 0, Seen::Fact(&vote(7)));
+        assert_eq!(see(&mut checker, 0, ObservationKind::Fact(&vote(7))), None);
+        assert_eq!(see(&mut checker, 1, ObservationKind::Fact(&vote(7))), None);
+        assert_eq!(see(&mut checker, 0, ObservationKind::Fact(&vote(8))), None);
+        let broken = see(&mut checker, 0, ObservationKind::Fact(&vote(7)));
         assert_eq!(broken.as_deref(), Some("one-vote-per-epoch"));
     }
 
     #[test]
     fn a_node_without_nodes_conf_is_another_voter() {
-        let mut watch = Invariants::default();
+        let mut checker = Invariants::default();
         let vote = Fact::VoteGranted { to: id("candidate"), epoch: 7 };
-        assert_eq!(see(&mut watch, 0, state(7, None)), None);
-        assert_eq!(see(&mut watch, 0, Seen::Fact(&vote)), None);
-        assert_eq!(see(&mut watch, 0, Seen::ConfigLost), None);
-        assert_eq!(see(&mut watch, 0, state(0, None)), None);
-        assert_eq!(see(&mut watch, 0, Seen::Fact(&vote)), None);
+        assert_eq!(see(&mut checker, 0, state(7, None)), None);
+        assert_eq!(see(&mut checker, 0, ObservationKind::Fact(&vote)), None);
+        assert_eq!(see(&mut checker, 0, ObservationKind::ConfigLost), None);
+        assert_eq!(see(&mut checker, 0, state(0, None)), None);
+        assert_eq!(see(&mut checker, 0, ObservationKind::Fact(&vote)), None);
     }
 
     #[test]
     fn a_second_winner_of_an_epoch_is_seen() {
-        let mut watch = Invariants::default();
+        let mut checker = Invariants::default();
         let win = Fact::ElectionWon { epoch: 7, have: 2, needed: 2 };
-        assert_eq!(see(&mut watch, 3, Seen::Fact(&win)), None);
+        assert_eq!(see(&mut checker, 3, ObservationKind::Fact(&win)), None);
         let by_fewer = Fact::ElectionWon { epoch: 7, have: 1, needed: 1 };
-        assert_eq!(see(&mut watch.clone(), 4, Seen::Fact(&by_fewer)), None);
-        let broken = see(&mut watch, 4, Seen::Fact(&win));
+        assert_eq!(see(&mut checker.clone(), 4, ObservationKind::Fact(&by_fewer)), None);
+        let broken = see(&mut checker, 4, ObservationKind::Fact(&win));
         assert_eq!(broken.as_deref(), Some("one-winner-per-epoch"));
     }
 
     #[test]
     fn who_wins_an_epoch_may_vote_in_it() {
-        let mut watch = Invariants::default();
+        let mut checker = Invariants::default();
         let win = Fact::ElectionWon { epoch: 7, have: 2, needed: 2 };
         let vote = Fact::VoteGranted { to: id("candidate"), epoch: 7 };
-        assert_eq!(see(&mut watch, 3, Seen::Fact(&win)), None);
-        assert_eq!(see(&mut watch, 3, Seen::Fact(&vote)), None);
-        assert_eq!(see(&mut watch, 4, Seen::Fact(&win)), None);
-        let broken = see(&mut watch, 5, Seen::Fact(&win));
+        assert_eq!(see(&mut checker, 3, ObservationKind::Fact(&win)), None);
+        assert_eq!(see(&mut checker, 3, ObservationKind::Fact(&vote)), None);
+        assert_eq!(see(&mut checker, 4, ObservationKind::Fact(&win)), None);
+        let broken = see(&mut checker, 5, ObservationKind::Fact(&win));
         assert_eq!(broken.as_deref(), Some("one-winner-per-epoch"));
     }
 
     #[test]
     fn a_falling_epoch_is_seen() {
-        let mut watch = Invariants::default();
-        assert_eq!(see(&mut watch, 0, state(7, None)), None);
-        assert_eq!(see(&mut watch, 1, state(6, None)), None);
-        assert_eq!(see(&mut watch, 0, state(6, None)).as_deref(), Some("epoch-never-falls"));
+        let mut checker = Invariants::default();
+        assert_eq!(see(&mut checker, 0, state(7, None)), None);
+        assert_eq!(see(&mut checker, 1, state(6, None)), None);
+        assert_eq!(see(&mut checker, 0, state(6, None)).as_deref(), Some("epoch-never-falls"));
     }
 
     #[test]
     fn a_restart_goes_back_to_what_was_saved_and_no_further() {
-        let mut watch = Invariants::default();
-        assert_eq!(see(&mut watch, 0, state(8, None)), None);
-        assert_eq!(see(&mut watch, 0, Seen::Restarted), None);
-        assert_eq!(see(&mut watch, 0, state(4, None)), None);
-        assert_eq!(see(&mut watch, 0, Seen::Restarted), None);
-        assert_eq!(see(&mut watch, 0, state(1, None)).as_deref(), Some("epoch-never-falls"));
+        let mut checker = Invariants::default();
+        assert_eq!(see(&mut checker, 0, state(8, None)), None);
+        assert_eq!(see(&mut checker, 0, ObservationKind::Restarted), None);
+        assert_eq!(see(&mut checker, 0, state(4, None)), None);
+        assert_eq!(see(&mut checker, 0, ObservationKind::Restarted), None);
+        assert_eq!(see(&mut checker, 0, state(1, None)).as_deref(), Some("epoch-never-falls"));
     }
 
     #[test]
     fn a_replica_ahead_of_its_source_is_seen() {
-        let mut watch = Invariants::default();
-        assert_eq!(see(&mut watch, 3, state(1, Some((100, 100)))), None);
-        let broken = see(&mut watch, 3, state(1, Some((101, 100))));
+        let mut checker = Invariants::default();
+        assert_eq!(see(&mut checker, 3, state(1, Some((100, 100)))), None);
+        let broken = see(&mut checker, 3, state(1, Some((101, 100))));
         assert_eq!(broken.as_deref(), Some("replica-not-ahead"));
-        assert_eq!(see(&mut watch, 3, state(1, None)), None);
+        assert_eq!(see(&mut checker, 3, state(1, None)), None);
     }
 }

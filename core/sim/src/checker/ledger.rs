@@ -73,7 +73,7 @@ impl Ledger {
 
     /// Iterates over the newest acknowledged write of each key, in key order.
     pub fn iter(&self) -> impl Iterator<Item = (KeyNumber, &Acknowledged)> {
-        self.newest.iter().map(|(&key, promise)| (key, promise))
+        self.newest.iter().map(|(&key, acked)| (key, acked))
     }
 }
 
@@ -87,14 +87,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_promise_of_a_key_counts() {
+    fn the_newest_acknowledged_write_of_a_key_counts() {
         let by = Endpoint::new(std::net::Ipv4Addr::LOCALHOST, 7000);
         let mut ledger = Ledger::default();
         ledger.record(3, 10, by, Time::from_millis(1));
         let before = ledger.clone();
         ledger.record(3, 12, by, Time::from_millis(2));
-        assert_eq!(ledger.get(3).map(|promise| promise.value), Some(12));
-        assert_eq!(before.get(3).map(|promise| promise.value), Some(10));
+        assert_eq!(ledger.get(3).map(|acked| acked.value), Some(12));
+        assert_eq!(before.get(3).map(|acked| acked.value), Some(10));
         assert_eq!((before.count(), ledger.count()), (1, 2));
         assert_eq!(ledger.get(3).unwrap().slot, key_slot(3));
         assert_eq!(read_value(b"12"), Some(12));

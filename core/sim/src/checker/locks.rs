@@ -6,19 +6,19 @@
 //! conservative: any command of the holder on the key, other than a read, counts as a release.
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, Span, Time};
+use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_store::{Reply, parse_integer};
 
-use super::hazard::Moment;
+use super::hazard::HazardTrigger;
 use crate::client::ClientNote;
 
 /// The locks requested and held by simulated clients.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Locks {
     /// The unanswered lock requests, at most one per client.
-    wanted: Vec<Lock>,
+    requested: Vec<Lock>,
     /// The most recently granted lock of each key.
-    given: Vec<Lock>,
+    granted: Vec<Lock>,
 }
 
 #[derive(Clone, Debug)]
@@ -27,52 +27,57 @@ struct Lock {
     client: ActorId,
     /// The lock's value, which identifies its holder.
     holder: Bytes,
-    lasts: Span,
+    ttl: SimDuration,
     until: Time,
 }
 
 impl Locks {
     /// Tracks a client's note. Returns a trigger if a second holder acquires a lock.
-    pub(super) fn note(&mut self, client: ActorId, now: Time, note: &ClientNote) -> Option<Moment> {
+    pub(super) fn note(
+        &mut self,
+        client: ActorId,
+        now: Time,
+        note: &ClientNote,
+    ) -> Option<HazardTrigger> {
         match note {
             ClientNote::Asked { args, .. } => {
-                self.wanted.retain(|lock| lock.client != client);
-                self.wanted.extend(wish(client, args));
-                self.give_back(client, args);
+                self.requested.retain(|lock| lock.client != client);
+                self.requested.extend(parse_lock_request(client, args));
+                self.release(client, args);
                 None
             }
             ClientNote::Answered { reply, .. } => {
-                let at = self.wanted.iter().position(|lock| lock.client == client)?;
-                let mut lock = self.wanted.swap_remove(at);
+                let at = self.requested.iter().position(|lock| lock.client == client)?;
+                let mut lock = self.requested.swap_remove(at);
                 if *reply != Reply::ok() {
                     return None;
                 }
-                lock.until = now + lock.lasts;
+                lock.until = now + lock.ttl;
                 let Lock { key, holder: second, .. } = lock.clone();
-                self.given.retain(|known| known.until > now);
-                let at = self.given.iter().position(|known| known.key == key);
-                let first = at.map(|at| self.given.swap_remove(at).holder);
-                self.given.push(lock);
+                self.granted.retain(|known| known.until > now);
+                let at = self.granted.iter().position(|known| known.key == key);
+                let first = at.map(|at| self.granted.swap_remove(at).holder);
+                self.granted.push(lock);
                 let first = first.filter(|first| *first != second)?;
-                Some(Moment::LockedAgain { key, first, second })
+                Some(HazardTrigger::LockedAgain { key, first, second })
             }
             _ => None,
         }
     }
 
     /// Releases the client's locks on any key in `args`, unless the command is a read.
-    fn give_back(&mut self, client: ActorId, args: &[Bytes]) {
+    fn release(&mut self, client: ActorId, args: &[Bytes]) {
         const READ: [&str; 6] = ["get", "ttl", "pttl", "exists", "type", "watch"];
         let name = args.first().map_or(&b""[..], |name| name);
         if READ.iter().any(|read| name.eq_ignore_ascii_case(read.as_bytes())) {
             return;
         }
-        self.given.retain(|lock| lock.client != client || !args.contains(&lock.key));
+        self.granted.retain(|lock| lock.client != client || !args.contains(&lock.key));
     }
 }
 
 /// Parses a command as a lock request: SET with NX and either PX or EX.
-fn wish(client: ActorId, args: &[Bytes]) -> Option<Lock> {
+fn parse_lock_request(client: ActorId, args: &[Bytes]) -> Option<Lock> {
     let [name, key, holder, options @ ..] = args else { return None };
     let place =
         |word: &str| options.iter().position(|option| option.eq_ignore_ascii_case(word.as_bytes()));
@@ -81,10 +86,10 @@ fn wish(client: ActorId, args: &[Bytes]) -> Option<Lock> {
         u64::try_from(parse_integer(text)?).ok()
     };
     place("nx").filter(|_| name.eq_ignore_ascii_case(b"set"))?;
-    let lasts_ms = time("px").or_else(|| time("ex")?.checked_mul(1_000))?;
-    let lasts = Span::from_millis(lasts_ms.min(Span::from_secs(1 << 30).millis()));
+    let ttl_ms = time("px").or_else(|| time("ex")?.checked_mul(1_000))?;
+    let ttl = SimDuration::from_millis(ttl_ms.min(SimDuration::from_secs(1 << 30).millis()));
     let (key, holder) = (key.clone(), holder.clone());
-    Some(Lock { key, client, holder, lasts, until: Time::ZERO })
+    Some(Lock { key, client, holder, ttl, until: Time::ZERO })
 }
 
 #[cfg(test)]
@@ -113,7 +118,7 @@ mod tests {
                 reply: Reply::ok(),
                 form: PrintForm::Quoted,
                 round_trips: 1,
-                waited: Span::ZERO,
+                waited: SimDuration::ZERO,
                 timing: Timing::InTime,
             };
             last = locks.note(*client, now, &answered);

@@ -9,7 +9,7 @@
 //! masters are compared only after a promotion has taken slots from one of them.
 
 pub mod agreement;
-mod auditor;
+pub(crate) mod auditor;
 pub mod hazard;
 pub mod invariant;
 pub mod ledger;
@@ -18,7 +18,7 @@ mod lost_writes;
 mod replica_reads;
 pub mod slot_owner_candidates;
 
-pub use auditor::{Auditor, rest};
+pub use auditor::{Auditor, settle_time};
 
 use hashslot_base::{ActorId, EventId, NodeId, SlotSet};
 use hashslot_node::{Fact, Health};
@@ -26,53 +26,53 @@ use hashslot_node::{Fact, Health};
 use crate::actor::Server;
 use crate::client::{ClientNote, KeyNumber};
 use crate::event::EventKind;
-use crate::world::effects::By;
+use crate::world::effects::CausedBy;
 use crate::{Trace, World};
-use agreement::{Beliefs, Disagreement, agreement};
-use hazard::{Hazards, Moment, Scene, overlap};
-use invariant::{Broken, Invariants, Offsets, Seen, Sight, Stance};
+use agreement::{AgreementView, Disagreement, agreement};
+use hazard::{HazardContext, HazardDetector, HazardTrigger, overlap};
+use invariant::{Invariants, NodeCounters, NodeObservation, ObservationKind, Offsets, Violation};
 use ledger::Ledger;
 use locks::Locks;
 use lost_writes::writes_at;
-use replica_reads::{Outdated, ReplicaReads};
+use replica_reads::{ReplicaReads, StaleReply};
 
 /// The state of the invariant and hazard checks.
 #[derive(Clone, Debug, Default)]
-pub struct Watch {
+pub struct InvariantChecker {
     invariants: Invariants,
-    hazards: Hazards,
+    hazards: HazardDetector,
     locks: Locks,
     replica_reads: ReplicaReads,
     /// The first violation of each invariant.
-    broken: Vec<Broken>,
+    violations: Vec<Violation>,
     /// The per-server state, indexed by actor; unused for clients.
-    seats: Vec<Seat>,
+    servers: Vec<ServerRecord>,
     /// The acknowledged writes held by a node whose process is being replaced.
-    had: Vec<KeyNumber>,
+    writes_before_restart: Vec<KeyNumber>,
 }
 
 /// The checker's state for one server.
 #[derive(Clone, Copy, Debug, Default)]
-struct Seat {
+struct ServerRecord {
     id: Option<NodeId>,
     incarnation: u32,
     /// The actor of the node's master.
-    source: Option<ActorId>,
+    master: Option<ActorId>,
     /// The new master that has taken slots which this node may still serve.
-    outranked_by: Option<ActorId>,
+    superseded_by: Option<ActorId>,
     /// The node's epochs and offsets at the last invariant check.
-    stance: Option<Stance>,
+    counters: Option<NodeCounters>,
 }
 
 impl World {
     /// The invariant violations so far, the first of each invariant. Empty in a correct run.
-    pub fn broken(&self) -> &[Broken] {
-        &self.watch.broken
+    pub fn violations(&self) -> &[Violation] {
+        &self.checker.violations
     }
 
     /// The state of hazard detection, including the writes known to be lost.
-    pub fn hazards(&self) -> &Hazards {
-        &self.watch.hazards
+    pub fn hazards(&self) -> &HazardDetector {
+        &self.checker.hazards
     }
 
     /// Checks that all running nodes agree on slots, roles and epochs.
@@ -84,150 +84,155 @@ impl World {
     /// `slots`.
     pub fn agreement_but_for(&self, slots: &SlotSet) -> Result<(), Disagreement> {
         let running = self.servers().filter(|(_, _, server)| server.is_running());
-        agreement(running.map(|(actor, _, server)| Beliefs::of(actor, &server.node)), slots)
+        agreement(running.map(|(actor, _, server)| AgreementView::of(actor, &server.node)), slots)
     }
 
     /// Records a node's fact or a client's note as an event, and runs the checks that it triggers.
-    pub(super) fn note(&mut self, by: By, kind: EventKind, trace: &mut Trace) -> EventId {
-        let moment = match &kind {
-            EventKind::Fact(fact) => self.watch_fact(by.0, fact),
+    pub(super) fn record_and_check(
+        &mut self,
+        by: CausedBy,
+        kind: EventKind,
+        trace: &mut Trace,
+    ) -> EventId {
+        let trigger = match &kind {
+            EventKind::Fact(fact) => self.check_fact(by.0, fact),
             EventKind::Client(note) => {
-                let stale = self.watch_read(by.0, note);
+                let stale = self.check_read(by.0, note);
                 // Standalone servers have separate keyspaces, so their locks are independent.
                 let is_cluster = self.setup.config.cluster_enabled.is_on();
-                let lock = || self.watch.locks.note(by.0, self.now(), note);
-                watch_note(note).or_else(|| is_cluster.then(lock)?).or(stale)
+                let lock = || self.checker.locks.note(by.0, self.now(), note);
+                workload_trigger(note).or_else(|| is_cluster.then(lock)?).or(stale)
             }
             _ => None,
         };
-        let event = self.happen(by, kind, trace);
-        if let Some(moment) = moment {
-            self.watch_moment(moment, Some(event), trace);
+        let event = self.emit(by, kind, trace);
+        if let Some(trigger) = trigger {
+            self.check_hazards(trigger, Some(event), trace);
         }
         event
     }
 
     /// Tracks reads from replicas. External clients share one actor, so their replies cannot be
     /// matched and are skipped.
-    fn watch_read(&mut self, client: ActorId, note: &ClientNote) -> Option<Moment> {
-        if self.door.as_ref().is_some_and(|door| door.actor == client) {
+    fn check_read(&mut self, client: ActorId, note: &ClientNote) -> Option<HazardTrigger> {
+        if self.external.as_ref().is_some_and(|external| external.actor == client) {
             return None;
         }
-        let moment = self.watch.replica_reads.note(client, note);
-        if let Some(read) = Outdated::of(self, note) {
-            self.watch.replica_reads.expect(client, read);
+        let trigger = self.checker.replica_reads.note(client, note);
+        if let Some(read) = StaleReply::of(self, note) {
+            self.checker.replica_reads.expect(client, read);
         }
-        moment
+        trigger
     }
 
     /// Checks the invariants against a node's fact. Returns a hazard trigger if the fact is one.
-    fn watch_fact(&mut self, actor: ActorId, fact: &Fact) -> Option<Moment> {
-        self.see(actor, Seen::Fact(fact));
+    fn check_fact(&mut self, actor: ActorId, fact: &Fact) -> Option<HazardTrigger> {
+        self.check_invariants(actor, ObservationKind::Fact(fact));
         match fact {
             Fact::BecameMaster { .. } => {
-                self.outrank(actor);
-                Some(Moment::Promoted(actor))
+                self.mark_superseded(actor);
+                Some(HazardTrigger::Promoted(actor))
             }
-            Fact::FullSyncDone { .. } => Some(Moment::Resynced),
-            Fact::SlotGiven { slot, .. } => Some(Moment::Given { slot: *slot, by: actor }),
-            Fact::KeysDropped { .. } => Some(Moment::Dropped),
+            Fact::FullSyncDone { .. } => Some(HazardTrigger::Resynced),
+            Fact::SlotGiven { slot, .. } => Some(HazardTrigger::Given { slot: *slot, by: actor }),
+            Fact::KeysDropped { .. } => Some(HazardTrigger::Dropped),
             _ => None,
         }
     }
 
     /// Records the acknowledged writes that a node holds, before its process is replaced.
-    pub(super) fn watch_end(&mut self, actor: ActorId) {
-        self.watch.had = writes_at(actor, self);
+    pub(super) fn save_writes_before_restart(&mut self, actor: ActorId) {
+        self.checker.writes_before_restart = writes_at(actor, self);
     }
 
     /// Runs the checks on a node after it has handled an input and its effects are performed.
-    pub(super) fn watch_server(&mut self, (actor, cause): By, trace: &mut Trace) {
+    pub(super) fn check_server(&mut self, (actor, cause): CausedBy, trace: &mut Trace) {
         let Some(server) = self.server(actor) else { return };
         let (id, incarnation) = (server.node.id(), server.incarnation);
-        let seat = self.seat_mut(actor);
-        let past = seat.id.replace(id).filter(|&known| known != id);
-        let is_restarted = std::mem::replace(&mut seat.incarnation, incarnation) != incarnation;
+        let record = self.server_record_mut(actor);
+        let past = record.id.replace(id).filter(|&known| known != id);
+        let is_restarted = std::mem::replace(&mut record.incarnation, incarnation) != incarnation;
         if past.is_some() || is_restarted {
-            seat.stance = None;
+            record.counters = None;
         }
         if let Some(past) = past {
             if !is_restarted {
                 self.past_ids.push((actor, past));
             }
-            self.see(actor, Seen::ConfigLost);
+            self.check_invariants(actor, ObservationKind::ConfigLost);
         } else if is_restarted {
-            self.see(actor, Seen::Restarted);
+            self.check_invariants(actor, ObservationKind::Restarted);
         }
-        self.watch_stance(actor);
+        self.check_counters(actor);
         if is_restarted {
-            let had = std::mem::take(&mut self.watch.had);
-            self.watch_moment(Moment::Restarted { had }, cause, trace);
+            let had = std::mem::take(&mut self.checker.writes_before_restart);
+            self.check_hazards(HazardTrigger::Restarted { had }, cause, trace);
         }
-        if let Some(owner) = self.seat(actor).outranked_by {
-            self.watch_outranked((actor, cause), owner, trace);
+        if let Some(owner) = self.server_record(actor).superseded_by {
+            self.check_superseded((actor, cause), owner, trace);
         }
     }
 
     /// Checks the invariants on a node's epochs and offsets, if they have changed.
-    fn watch_stance(&mut self, actor: ActorId) {
+    fn check_counters(&mut self, actor: ActorId) {
         let offsets = self.offsets(actor);
         let Some(Server { node, .. }) = self.server(actor) else { return };
         let (current_epoch, saved_epoch) = (node.current_epoch(), node.saved_epoch());
-        let stance = Stance { current_epoch, saved_epoch, offsets };
-        if self.seat_mut(actor).stance.replace(stance) != Some(stance) {
-            self.see(actor, Seen::Stance(stance));
+        let counters = NodeCounters { current_epoch, saved_epoch, offsets };
+        if self.server_record_mut(actor).counters.replace(counters) != Some(counters) {
+            self.check_invariants(actor, ObservationKind::Stance(counters));
         }
     }
 
     /// Records the hazards that a trigger reveals.
-    fn watch_moment(&mut self, moment: Moment, cause: Option<EventId>, trace: &mut Trace) {
+    fn check_hazards(&mut self, trigger: HazardTrigger, cause: Option<EventId>, trace: &mut Trace) {
         let none = Ledger::default();
-        let mut hazards = std::mem::take(&mut self.watch.hazards);
+        let mut hazards = std::mem::take(&mut self.checker.hazards);
         let ledger = self.workload().map_or(&none, |(_, workload)| workload.ledger());
-        let members = self.members();
-        let seen = hazards.see(&Scene { moment, members: &members, ledger });
-        self.watch.hazards = hazards;
+        let members = self.claims();
+        let seen = hazards.detect(&HazardContext { moment: trigger, members: &members, ledger });
+        self.checker.hazards = hazards;
         for hazard in seen {
             let kind = EventKind::Hazard(Box::new(hazard));
-            self.happen((ActorId::WORLD, cause), kind, trace);
+            self.emit((ActorId::WORLD, cause), kind, trace);
         }
     }
 
     /// Marks the masters whose slots the newly promoted `owner` has taken.
-    fn outrank(&mut self, owner: ActorId) {
-        let Some(Server { node: heir, .. }) = self.server(owner) else { return };
+    fn mark_superseded(&mut self, owner: ActorId) {
+        let Some(Server { node: promoted, .. }) = self.server(owner) else { return };
         let others = self.servers().filter(|&(actor, _, _)| actor != owner);
-        let outranked = others.filter(|(_, _, Server { node, .. })| {
-            node.is_master() && overlap(node.own_slots(), heir.own_slots()).is_some()
+        let superseded = others.filter(|(_, _, Server { node, .. })| {
+            node.is_master() && overlap(node.own_slots(), promoted.own_slots()).is_some()
         });
-        let outranked: Vec<ActorId> = outranked.map(|(actor, _, _)| actor).collect();
-        for actor in outranked {
-            self.seat_mut(actor).outranked_by = Some(owner);
+        let superseded: Vec<ActorId> = superseded.map(|(actor, _, _)| actor).collect();
+        for actor in superseded {
+            self.server_record_mut(actor).superseded_by = Some(owner);
         }
     }
 
     /// Checks a superseded master: clears the mark if it has stepped down, or reports two masters
     /// if both serve.
-    fn watch_outranked(&mut self, (actor, cause): By, owner: ActorId, trace: &mut Trace) {
+    fn check_superseded(&mut self, (actor, cause): CausedBy, owner: ActorId, trace: &mut Trace) {
         let (Some(one), Some(other)) = (self.server(actor), self.server(owner)) else { return };
         let share = overlap(one.node.own_slots(), other.node.own_slots()).is_some();
         let is_over = !share || !one.node.is_master() || !other.node.is_master();
         let both_serve = !is_over && serves(one) && serves(other);
         if is_over || both_serve {
-            self.seat_mut(actor).outranked_by = None;
+            self.server_record_mut(actor).superseded_by = None;
         }
         if both_serve {
-            self.watch_moment(Moment::BothServe { outdated: actor, owner }, cause, trace);
+            self.check_hazards(HazardTrigger::BothServe { outdated: actor, owner }, cause, trace);
         }
     }
 
-    fn see(&mut self, node: ActorId, what: Seen) {
-        let sight = Sight { at: self.now(), node, what };
-        if let Some(broken) = self.watch.invariants.see(&sight)
-            && !self.watch.broken.iter().any(|known| known.name == broken.name)
+    fn check_invariants(&mut self, node: ActorId, what: ObservationKind) {
+        let observation = NodeObservation { at: self.now(), node, what };
+        if let Some(broken) = self.checker.invariants.observe(&observation)
+            && !self.checker.violations.iter().any(|known| known.name == broken.name)
         {
             let detail = format!("{} {}", self.name(node), broken.detail);
-            self.watch.broken.push(Broken { detail, ..broken });
+            self.checker.violations.push(Violation { detail, ..broken });
         }
     }
 
@@ -242,36 +247,36 @@ impl World {
         let id = node.master()?;
         let is_it =
             |&at: &ActorId| self.server(at).is_some_and(|server| server.node.known_as() == id);
-        let known = self.seat(actor).source.filter(is_it);
+        let known = self.server_record(actor).master.filter(is_it);
         let source = known.or_else(|| self.actors().find(is_it))?;
-        self.seat_mut(actor).source = Some(source);
+        self.server_record_mut(actor).master = Some(source);
         let mine = self.server(actor)?.node.replication();
         let of_source = self.server(source)?.node.replication();
         (mine.id() == of_source.id())
             .then(|| Offsets { mine: mine.offset(), of_source: of_source.offset() })
     }
 
-    fn seat(&self, actor: ActorId) -> Seat {
-        self.watch.seats.get(usize::from(actor.0)).copied().unwrap_or_default()
+    fn server_record(&self, actor: ActorId) -> ServerRecord {
+        self.checker.servers.get(usize::from(actor.0)).copied().unwrap_or_default()
     }
 
-    fn seat_mut(&mut self, actor: ActorId) -> &mut Seat {
+    fn server_record_mut(&mut self, actor: ActorId) -> &mut ServerRecord {
         let place = usize::from(actor.0);
-        if self.watch.seats.len() <= place {
-            self.watch.seats.resize(place + 1, Seat::default());
+        if self.checker.servers.len() <= place {
+            self.checker.servers.resize(place + 1, ServerRecord::default());
         }
-        &mut self.watch.seats[place]
+        &mut self.checker.servers[place]
     }
 }
 
 /// Returns the hazard trigger for a workload note, if it is one.
-fn watch_note(note: &ClientNote) -> Option<Moment> {
+fn workload_trigger(note: &ClientNote) -> Option<HazardTrigger> {
     match *note {
         ClientNote::WriteAcknowledged { by, key, value, .. } => {
-            Some(Moment::Acknowledged { key, value, by })
+            Some(HazardTrigger::Acknowledged { key, value, by })
         }
         ClientNote::ReadAnswered { by, key, value, acknowledged, .. } if value < acknowledged => {
-            Some(Moment::Answered { key, value, acknowledged, by })
+            Some(HazardTrigger::Answered { key, value, acknowledged, by })
         }
         _ => None,
     }

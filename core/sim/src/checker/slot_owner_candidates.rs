@@ -27,7 +27,7 @@ use crate::client::{Endpoint, KeyNumber};
 
 /// A read-only view of a node: its role, slot claims and keyspace.
 #[derive(Clone, Copy, Debug)]
-pub struct Member<'a> {
+pub struct NodeClaims<'a> {
     /// The node's actor.
     pub actor: ActorId,
     /// The address at which the node accepts clients.
@@ -46,10 +46,10 @@ pub struct Member<'a> {
     pub keyspace: &'a Keyspace,
 }
 
-impl<'a> Member<'a> {
+impl<'a> NodeClaims<'a> {
     /// Creates the view of `node`.
-    pub fn of(actor: ActorId, addr: Endpoint, node: &'a Node) -> Member<'a> {
-        Member {
+    pub fn of(actor: ActorId, addr: Endpoint, node: &'a Node) -> NodeClaims<'a> {
+        NodeClaims {
             actor,
             addr,
             id: node.id(),
@@ -67,79 +67,79 @@ impl<'a> Member<'a> {
     }
 
     /// The precedence of the node's slot claims: the higher config epoch wins, then the smaller ID.
-    fn weight(&self) -> (u64, std::cmp::Reverse<NodeId>) {
+    fn precedence(&self) -> (u64, std::cmp::Reverse<NodeId>) {
         (self.config_epoch, std::cmp::Reverse(self.id))
     }
 }
 
 /// The views of all nodes, running or not.
 #[derive(Clone, Debug)]
-pub struct Members<'a>(pub Vec<Member<'a>>);
+pub struct ClusterClaims<'a>(pub Vec<NodeClaims<'a>>);
 
 impl World {
     /// Returns the role, slot claims and keyspace of every node.
-    pub fn members(&self) -> Members<'_> {
+    pub fn claims(&self) -> ClusterClaims<'_> {
         let servers = self.servers().map(|(actor, port, server)| {
             let addr = Endpoint::new(std::net::Ipv4Addr::LOCALHOST, port.number());
-            Member::of(actor, addr, &server.node)
+            NodeClaims::of(actor, addr, &server.node)
         });
-        Members(servers.collect())
+        ClusterClaims(servers.collect())
     }
 }
 
-impl<'a> Members<'a> {
+impl<'a> ClusterClaims<'a> {
     /// Returns the view of the node `actor`.
-    pub fn find(&self, actor: ActorId) -> Option<&Member<'a>> {
+    pub fn find(&self, actor: ActorId) -> Option<&NodeClaims<'a>> {
         self.0.iter().find(|member| member.actor == actor)
     }
 
     /// Returns the masters that claim a slot.
-    fn claimants(&self, slot: Slot) -> impl Iterator<Item = &Member<'a>> {
+    fn claimants(&self, slot: Slot) -> impl Iterator<Item = &NodeClaims<'a>> {
         self.0.iter().filter(move |member| member.is_master && member.slots.contains(slot))
     }
 
     /// Returns the slot's owner: the claiming master with the greatest config epoch, then the
     /// smallest ID (rule 1).
-    pub fn owner(&self, slot: Slot) -> Option<&Member<'a>> {
-        self.claimants(slot).max_by_key(|member| member.weight())
+    pub fn owner(&self, slot: Slot) -> Option<&NodeClaims<'a>> {
+        self.claimants(slot).max_by_key(|member| member.precedence())
     }
 
     /// Returns the slot's previous owner: the master with the second-best claim.
-    pub fn past_owner(&self, slot: Slot) -> Option<&Member<'a>> {
+    pub fn past_owner(&self, slot: Slot) -> Option<&NodeClaims<'a>> {
         let owner = self.owner(slot)?.actor;
         let others = self.claimants(slot).filter(|member| member.actor != owner);
-        others.max_by_key(|member| member.weight())
+        others.max_by_key(|member| member.precedence())
     }
 
     /// Returns the master that `actor` has replaced: the one with the best claim to any of its
     /// slots.
-    pub fn predecessor(&self, actor: ActorId) -> Option<&Member<'a>> {
+    pub fn predecessor(&self, actor: ActorId) -> Option<&NodeClaims<'a>> {
         let slots = self.find(actor)?.slots;
         let others = self.0.iter().filter(|member| member.actor != actor && member.is_master);
-        let shares = |member: &&Member| overlap(member.slots, slots).is_some();
-        others.filter(shares).max_by_key(|member| member.weight())
+        let shares = |member: &&NodeClaims| overlap(member.slots, slots).is_some();
+        others.filter(shares).max_by_key(|member| member.precedence())
     }
 
     /// Returns whether the node is an owner candidate for the slot, so that its copy of the keys
     /// may survive.
-    pub fn is_heir(&self, member: &Member, slot: Slot) -> bool {
+    pub fn is_candidate(&self, member: &NodeClaims, slot: Slot) -> bool {
         if member.is_master {
-            return self.is_heir_as_master(member, slot);
+            return self.is_candidate_master(member, slot);
         }
         let master = member.master.and_then(|id| self.0.iter().find(|master| master.id == id));
-        master.is_none_or(|master| !master.is_master || self.is_heir_as_master(master, slot))
+        master.is_none_or(|master| !master.is_master || self.is_candidate_master(master, slot))
     }
 
     /// Returns whether a master is an owner candidate for the slot (rules 1 and 2).
-    fn is_heir_as_master(&self, member: &Member, slot: Slot) -> bool {
+    fn is_candidate_master(&self, member: &NodeClaims, slot: Slot) -> bool {
         match member.slots.contains(slot) {
             true => self.owner(slot).is_some_and(|owner| owner.actor == member.actor),
-            false => !self.is_succeeded(member),
+            false => !self.is_superseded(member),
         }
     }
 
     /// Returns whether other masters own all the slots that this master claims.
-    fn is_succeeded(&self, member: &Member) -> bool {
+    fn is_superseded(&self, member: &NodeClaims) -> bool {
         let is_taken = |slot| self.owner(slot).is_some_and(|owner| owner.actor != member.actor);
         !member.slots.is_empty() && member.slots.iter().all(is_taken)
     }

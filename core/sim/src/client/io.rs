@@ -9,7 +9,7 @@ use std::net::SocketAddrV4;
 use bytes::{Bytes, BytesMut};
 use serde::{Deserialize, Serialize};
 
-use hashslot_base::{ConnId, Digest, Slot, Span};
+use hashslot_base::{ConnId, Digest, SimDuration, Slot};
 pub use hashslot_store::Args;
 use hashslot_store::{PrintForm, Protocol, Reply, encode_reply};
 
@@ -57,7 +57,7 @@ pub enum Redirect {
 
 /// A client's reaction to a connection failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Then {
+pub enum Recovery {
     /// Refreshes the slot map from another node and retries.
     TriesAgain,
     /// Reports the failure to the user.
@@ -91,7 +91,7 @@ pub type KeyNumber = u32;
 
 /// The reason a workload command failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Refusal {
+pub enum WorkloadError {
     /// The node replied with this error.
     Error(String),
     /// The connection failed before a reply arrived.
@@ -120,34 +120,34 @@ pub enum ClientNote {
         /// The `redis-cli` output format, which depends on the command.
         form: PrintForm,
         round_trips: u32,
-        waited: Span,
+        waited: SimDuration,
         timing: Timing,
     },
     /// A command is still unanswered after the waiting threshold (one second by default).
-    Waiting { since: Span },
+    Waiting { since: SimDuration },
     /// A push: an unsolicited pub/sub message, or an additional reply to one command.
     Pushed { node: Endpoint, news: Reply, timing: Timing },
     /// The connection to a node failed.
-    Failed { node: Endpoint, how: Failure, then: Then, timing: Timing },
+    Failed { node: Endpoint, how: Failure, then: Recovery, timing: Timing },
     /// The slot map was fetched; `changed` tells whether it differed from the cache.
-    CacheRefreshed { from: Endpoint, runs: u32, changed: News },
+    CacheRefreshed { from: Endpoint, runs: u32, changed: CacheChange },
     /// A workload write was acknowledged.
-    WriteAcknowledged { by: Endpoint, key: KeyNumber, value: u64, waited: Span },
+    WriteAcknowledged { by: Endpoint, key: KeyNumber, value: u64, waited: SimDuration },
     /// A workload read was answered; a value below `acknowledged` is stale.
     ReadAnswered {
         by: Endpoint,
         key: KeyNumber,
         value: Option<u64>,
         acknowledged: Option<u64>,
-        waited: Span,
+        waited: SimDuration,
     },
     /// A workload command failed. A write may still have been applied.
-    NotAcknowledged { key: KeyNumber, why: Refusal, waited: Span },
+    NotAcknowledged { key: KeyNumber, why: WorkloadError, waited: SimDuration },
 }
 
 /// Whether a fetched slot map differs from the cached one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum News {
+pub enum CacheChange {
     /// The map is unchanged.
     Known,
     /// The map has changed.
@@ -156,10 +156,10 @@ pub enum News {
 
 impl ClientNote {
     /// Returns whether this note completes a command, so that the next one may be sent.
-    pub fn is_last_word(&self) -> bool {
+    pub fn is_final(&self) -> bool {
         match self {
             ClientNote::Answered { .. } => true,
-            ClientNote::Failed { then, .. } => *then == Then::GivesUp,
+            ClientNote::Failed { then, .. } => *then == Recovery::GivesUp,
             ClientNote::Asked { .. }
             | ClientNote::Redirected { .. }
             | ClientNote::Waiting { .. }
@@ -175,15 +175,15 @@ impl ClientNote {
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ClientNote::Asked { node, args } => {
-                digest.word(1 << 48 | word_of(*node));
+                digest.word(1 << 48 | pack_endpoint(*node));
                 args.iter().for_each(|arg| digest.bytes(arg));
             }
             ClientNote::Redirected { kind, slot, to, host: _, timing } => {
-                digest.word(2 << 48 | word_of(*to));
+                digest.word(2 << 48 | pack_endpoint(*to));
                 digest.word(u64::from(slot.number()) << 8 | (*kind as u64) << 1 | *timing as u64);
             }
             ClientNote::Answered { node, reply, form: _, round_trips, waited, timing } => {
-                digest.word(3 << 48 | word_of(*node));
+                digest.word(3 << 48 | pack_endpoint(*node));
                 let mut bytes = BytesMut::new();
                 encode_reply(reply, Protocol::Resp3, &mut bytes);
                 digest.bytes(&bytes);
@@ -192,28 +192,28 @@ impl ClientNote {
             }
             ClientNote::Waiting { since } => digest.word(4 << 48 | since.micros()),
             ClientNote::Pushed { node, news, timing } => {
-                digest.word(10 << 48 | word_of(*node));
+                digest.word(10 << 48 | pack_endpoint(*node));
                 let mut bytes = BytesMut::new();
                 encode_reply(news, Protocol::Resp3, &mut bytes);
                 digest.bytes(&bytes);
                 digest.word(*timing as u64);
             }
             ClientNote::Failed { node, how, then, timing } => {
-                digest.word(5 << 48 | word_of(*node));
+                digest.word(5 << 48 | pack_endpoint(*node));
                 digest.word((*how as u64) << 2 | (*then as u64) << 1 | *timing as u64);
             }
             ClientNote::CacheRefreshed { from, runs, changed } => {
-                digest.word(6 << 48 | word_of(*from));
+                digest.word(6 << 48 | pack_endpoint(*from));
                 digest.word(u64::from(*runs) << 1 | *changed as u64);
             }
             ClientNote::WriteAcknowledged { by, key, value, waited } => {
-                digest.word(7 << 48 | word_of(*by));
+                digest.word(7 << 48 | pack_endpoint(*by));
                 digest.word(u64::from(*key));
                 digest.word(*value);
                 digest.word(waited.micros());
             }
             ClientNote::ReadAnswered { by, key, value, acknowledged, waited } => {
-                digest.word(8 << 48 | word_of(*by));
+                digest.word(8 << 48 | pack_endpoint(*by));
                 digest.word(u64::from(*key));
                 digest.word(value.map_or(0, |value| value + 1));
                 digest.word(acknowledged.map_or(0, |value| value + 1));
@@ -222,8 +222,8 @@ impl ClientNote {
             ClientNote::NotAcknowledged { key, why, waited } => {
                 digest.word(9 << 48 | u64::from(*key));
                 match why {
-                    Refusal::Error(text) => digest.bytes(text.as_bytes()),
-                    Refusal::Failed(how) => digest.word(*how as u64),
+                    WorkloadError::Error(text) => digest.bytes(text.as_bytes()),
+                    WorkloadError::Failed(how) => digest.word(*how as u64),
                 }
                 digest.word(waited.micros());
             }
@@ -231,6 +231,6 @@ impl ClientNote {
     }
 }
 
-fn word_of(node: Endpoint) -> u64 {
+fn pack_endpoint(node: Endpoint) -> u64 {
     u64::from(node.ip().to_bits()) << 16 | u64::from(node.port())
 }

@@ -5,7 +5,7 @@ use hashslot_base::ConnId;
 use hashslot_store::{Reply, decode_reply};
 
 use super::io::{ClientEffect, Endpoint};
-use super::push::Listening;
+use super::push::Subscriptions;
 
 /// A connection opened by the client.
 #[derive(Clone, Debug)]
@@ -14,9 +14,9 @@ pub(super) struct Link {
     pub to: Endpoint,
     pub state: LinkState,
     /// The subscription counts on this connection.
-    pub listening: Listening,
+    pub subscriptions: Subscriptions,
     /// Received bytes that do not yet form a complete reply.
-    pub rest: BytesMut,
+    pub read_buf: BytesMut,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,26 +40,26 @@ impl Links {
     pub fn open(&mut self, to: Endpoint, out: &mut Vec<ClientEffect>) {
         let conn = ConnId(self.opened);
         self.opened += 1;
-        let (state, listening) = (LinkState::Opening, Listening::default());
-        self.list.push(Link { conn, to, state, listening, rest: BytesMut::new() });
+        let (state, subscriptions) = (LinkState::Opening, Subscriptions::default());
+        self.list.push(Link { conn, to, state, subscriptions, read_buf: BytesMut::new() });
         out.push(ClientEffect::Connect { conn, to });
     }
 
     /// Returns the connection with this ID.
-    pub fn on(&mut self, conn: ConnId) -> Option<&mut Link> {
+    pub fn by_conn(&mut self, conn: ConnId) -> Option<&mut Link> {
         self.list.iter_mut().find(|link| link.conn == conn)
     }
 
     /// Removes a connection that is already closed.
-    pub fn forget(&mut self, conn: ConnId) -> Option<Link> {
-        let place = self.list.iter().position(|link| link.conn == conn)?;
-        Some(self.list.remove(place))
+    pub fn remove(&mut self, conn: ConnId) -> Option<Link> {
+        let index = self.list.iter().position(|link| link.conn == conn)?;
+        Some(self.list.remove(index))
     }
 
     /// Closes the connection to `node`, if there is one.
     pub fn close(&mut self, node: Endpoint, out: &mut Vec<ClientEffect>) {
-        if let Some(place) = self.list.iter().position(|link| link.to == node) {
-            out.push(ClientEffect::Close { conn: self.list.remove(place).conn });
+        if let Some(index) = self.list.iter().position(|link| link.to == node) {
+            out.push(ClientEffect::Close { conn: self.list.remove(index).conn });
         }
     }
 
@@ -76,9 +76,9 @@ impl Links {
     /// Decodes the next complete reply on a connection. A protocol error, which no server produces,
     /// clears the buffer.
     pub fn next_reply(&mut self, conn: ConnId) -> Option<Reply> {
-        let link = self.on(conn)?;
-        decode_reply(&mut link.rest).unwrap_or_else(|_| {
-            link.rest.clear();
+        let link = self.by_conn(conn)?;
+        decode_reply(&mut link.read_buf).unwrap_or_else(|_| {
+            link.read_buf.clear();
             None
         })
     }

@@ -8,7 +8,7 @@
 //! One state machine serves all three. Each command is a [`Request`] that goes through round trips
 //! of three types: the command itself, a preceding ASKING, or a slot map refresh. Requests are
 //! served one at a time, in FIFO order. The differences between the kinds are captured in
-//! [`Rules`].
+//! [`RetryPolicy`].
 //!
 //! The following client mirrors `redis-cli.c: cliSendCommand, cliReadReply, issueCommandRepeat`
 //! (Redis 7.0): it does not limit redirects, and sends ASKING as a separate round trip. The aware
@@ -16,7 +16,7 @@
 //! nodes, and a two-second timeout. After a failure it fetches the slot map from a node that has
 //! not failed, and gives up if the map still names the failed one.
 
-mod io;
+pub(crate) mod io;
 mod links;
 mod push;
 mod redirect;
@@ -28,33 +28,37 @@ pub mod workload;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, Span, Time, slot_of_key};
-use hashslot_store::{PrintForm, Reply, Spec, encode_call};
+use hashslot_base::{ConnId, SimDuration, Time, slot_of_key};
+use hashslot_store::{PrintForm, Reply, Spec, encode_command};
 
 use crate::step::ClientKind;
 pub use io::{
-    Args, ClientEffect, ClientInput, ClientNote, Endpoint, Failure, KeyNumber, News, Redirect,
-    Refusal, Then, Timing,
+    Args, CacheChange, ClientEffect, ClientInput, ClientNote, Endpoint, Failure, KeyNumber,
+    Recovery, Redirect, Timing, WorkloadError,
 };
 use links::{Link, LinkState, Links};
 pub use redirect::resolve;
-pub(super) use redirect::{SentOn, redirect};
-pub use request::PATIENCE;
-use request::{Errand, Request, Stage, TIMEOUT};
+pub(super) use redirect::{ParsedRedirect, parse_redirect};
+pub use request::WAITING_AFTER;
+use request::{Request, RequestAttempt, RequestPhase, TIMEOUT};
 use slot_cache::SlotCache;
 
 /// The redirect limit, retry limit and timeout of a client kind.
-struct Rules {
+struct RetryPolicy {
     redirects_max: u32,
     failures_max: usize,
-    timeout: Option<Span>,
+    timeout: Option<SimDuration>,
 }
 
-const fn rules(kind: ClientKind) -> Rules {
+const fn retry_policy(kind: ClientKind) -> RetryPolicy {
     match kind {
-        ClientKind::Plain => Rules { redirects_max: 0, failures_max: 0, timeout: None },
-        ClientKind::Follow => Rules { redirects_max: u32::MAX, failures_max: 0, timeout: None },
-        ClientKind::Aware => Rules { redirects_max: 5, failures_max: 3, timeout: Some(TIMEOUT) },
+        ClientKind::Plain => RetryPolicy { redirects_max: 0, failures_max: 0, timeout: None },
+        ClientKind::Follow => {
+            RetryPolicy { redirects_max: u32::MAX, failures_max: 0, timeout: None }
+        }
+        ClientKind::Aware => {
+            RetryPolicy { redirects_max: 5, failures_max: 3, timeout: Some(TIMEOUT) }
+        }
     }
 }
 
@@ -62,7 +66,7 @@ const fn rules(kind: ClientKind) -> Rules {
 #[derive(Clone, Debug)]
 pub struct Client {
     kind: ClientKind,
-    patience: Span,
+    waiting_after: SimDuration,
     /// The default node; for a following client, the target of the last redirect.
     at: Endpoint,
     cache: SlotCache,
@@ -76,7 +80,7 @@ impl Client {
     pub fn new(kind: ClientKind, via: Endpoint) -> Client {
         Client {
             kind,
-            patience: PATIENCE,
+            waiting_after: WAITING_AFTER,
             at: via,
             cache: SlotCache::default(),
             links: Links::default(),
@@ -85,8 +89,8 @@ impl Client {
     }
 
     /// Sets how long a command may go unanswered before `(waiting)` is printed.
-    pub fn with_patience(self, patience: Span) -> Client {
-        Client { patience, ..self }
+    pub fn with_waiting_after(self, waiting_after: SimDuration) -> Client {
+        Client { waiting_after, ..self }
     }
 
     /// The client's kind: plain, following or cluster-aware.
@@ -112,35 +116,35 @@ impl Client {
     /// The time at which the client next needs a [`ClientInput::Wake`]. Early wake-ups are
     /// harmless.
     pub fn wakes_at(&self) -> Option<Time> {
-        let patience = self.requests.iter().find_map(Request::patience_ends);
-        patience.into_iter().chain(self.times_out_at()).min()
+        let waiting_after = self.requests.iter().find_map(Request::notice_due_at);
+        waiting_after.into_iter().chain(self.times_out_at()).min()
     }
 
     /// Handles one input and appends the resulting effects to `out`.
     pub fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
         match input {
             ClientInput::Ask(args) => {
-                self.requests.push_back(Request::new(args, now, self.patience));
+                self.requests.push_back(Request::new(args, now, self.waiting_after));
                 if self.requests.len() == 1 {
                     self.dispatch(now, out);
                 }
             }
             ClientInput::Wake => self.on_wake(now, out),
             ClientInput::LinkUp { conn } => {
-                if let Some(link) = self.links.on(conn) {
+                if let Some(link) = self.links.by_conn(conn) {
                     link.state = LinkState::Open;
                     let node = link.to;
                     self.on_link_up(node, now, out);
                 }
             }
             ClientInput::LinkRefused { conn } => {
-                if let Some(link) = self.links.forget(conn) {
+                if let Some(link) = self.links.remove(conn) {
                     self.on_failure(link.to, Failure::Refused, now, out);
                 }
             }
             ClientInput::LinkClosed { conn } => {
-                if let Some(link) = self.links.forget(conn) {
-                    self.miss_news(&link, out);
+                if let Some(link) = self.links.remove(conn) {
+                    self.report_lost_subscriptions(&link, out);
                     self.on_failure(link.to, Failure::Closed, now, out);
                 }
             }
@@ -150,27 +154,28 @@ impl Client {
 
     /// Reports a closed connection immediately if it had subscriptions. Other clients notice with
     /// their next command.
-    fn miss_news(&self, link: &Link, out: &mut Vec<ClientEffect>) {
-        let (node, asks) = (link.to, self.requests.front().and_then(|request| request.stage));
-        if link.listening.is_any() && asks.is_none_or(|stage| stage.node != node) {
-            let (how, then, timing) = (Failure::Closed, Then::GivesUp, Timing::Late);
+    fn report_lost_subscriptions(&self, link: &Link, out: &mut Vec<ClientEffect>) {
+        let (node, asks) = (link.to, self.requests.front().and_then(|request| request.attempt));
+        if link.subscriptions.is_any() && asks.is_none_or(|attempt| attempt.node != node) {
+            let (how, then, timing) = (Failure::Closed, Recovery::GivesUp, Timing::Late);
             out.push(note(ClientNote::Failed { node, how, then, timing }));
         }
     }
 
     fn times_out_at(&self) -> Option<Time> {
         let request = self.requests.front()?;
-        let stage = request.stage?;
-        let takes_its_time =
-            request.may_block && stage.errand == Errand::Command && stage.sent_on.is_some();
-        let timeout = rules(self.kind).timeout.filter(|_| !takes_its_time)?;
-        Some(stage.since + timeout)
+        let attempt = request.attempt?;
+        let is_blocking = request.may_block
+            && attempt.phase == RequestPhase::Command
+            && attempt.sent_on.is_some();
+        let timeout = retry_policy(self.kind).timeout.filter(|_| !is_blocking)?;
+        Some(attempt.since + timeout)
     }
 
     fn on_wake(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
         for request in &mut self.requests {
-            if request.patience_ends().is_some_and(|end| end <= now) {
-                request.lose_patience();
+            if request.notice_due_at().is_some_and(|end| end <= now) {
+                request.mark_notice_printed();
                 out.push(note(ClientNote::Waiting { since: now.since(request.asked_at) }));
             }
         }
@@ -180,13 +185,15 @@ impl Client {
     }
 
     fn on_timeout(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
-        let Some(stage) = self.requests.front().and_then(|request| request.stage) else { return };
-        let how = match stage.sent_on {
+        let Some(attempt) = self.requests.front().and_then(|request| request.attempt) else {
+            return;
+        };
+        let how = match attempt.sent_on {
             Some(_) => Failure::ReplyTimeout,
             None => Failure::ConnectTimeout,
         };
-        self.links.close(stage.node, out);
-        self.on_failure(stage.node, how, now, out);
+        self.links.close(attempt.node, out);
+        self.on_failure(attempt.node, how, now, out);
     }
 
     /// Routes the first request to its slot's owner. An aware client with an empty cache fetches
@@ -195,14 +202,20 @@ impl Client {
         let Some(request) = self.requests.front() else { return };
         let owner = self.owner_of(request);
         let lacks_map = self.kind == ClientKind::Aware && self.cache.is_empty();
-        let errand = if lacks_map { Errand::Refresh } else { Errand::Command };
-        self.turn_to(owner, errand, now, out);
+        let phase = if lacks_map { RequestPhase::Refresh } else { RequestPhase::Command };
+        self.route_to(owner, phase, now, out);
     }
 
     /// Directs the first request to `node`: sends it if connected, and connects otherwise.
-    fn turn_to(&mut self, node: Endpoint, errand: Errand, now: Time, out: &mut Vec<ClientEffect>) {
+    fn route_to(
+        &mut self,
+        node: Endpoint,
+        phase: RequestPhase,
+        now: Time,
+        out: &mut Vec<ClientEffect>,
+    ) {
         let Some(request) = self.requests.front_mut() else { return };
-        request.stage = Some(Stage { node, errand, since: now, sent_on: None });
+        request.attempt = Some(RequestAttempt { node, phase, since: now, sent_on: None });
         match self.links.to(node).map(|link| link.state) {
             Some(LinkState::Open) => self.on_link_up(node, now, out),
             Some(LinkState::Opening) => {}
@@ -214,41 +227,42 @@ impl Client {
     fn on_link_up(&mut self, node: Endpoint, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(conn) = self.links.to(node).map(|link| link.conn) else { return };
         let Some(request) = self.requests.front_mut() else { return };
-        let waits = |stage: &&mut Stage| stage.node == node && stage.sent_on.is_none();
-        let Some(stage) = request.stage.as_mut().filter(waits) else { return };
-        (stage.sent_on, stage.since) = (Some(conn), now);
-        let args = match stage.errand {
-            Errand::Command => request.args.clone(),
-            Errand::Asking => Args::from([Bytes::from_static(b"ASKING")]),
-            Errand::Refresh => {
+        let waits =
+            |attempt: &&mut RequestAttempt| attempt.node == node && attempt.sent_on.is_none();
+        let Some(attempt) = request.attempt.as_mut().filter(waits) else { return };
+        (attempt.sent_on, attempt.since) = (Some(conn), now);
+        let args = match attempt.phase {
+            RequestPhase::Command => request.args.clone(),
+            RequestPhase::Asking => Args::from([Bytes::from_static(b"ASKING")]),
+            RequestPhase::Refresh => {
                 Args::from([Bytes::from_static(b"CLUSTER"), Bytes::from_static(b"SLOTS")])
             }
         };
-        let bytes = encode_call(&args);
+        let bytes = encode_command(&args);
         out.push(note(ClientNote::Asked { node, args }));
         out.push(ClientEffect::Send { conn, bytes });
     }
 
     fn on_received(&mut self, conn: ConnId, bytes: Bytes, now: Time, out: &mut Vec<ClientEffect>) {
-        let Some(link) = self.links.on(conn) else { return };
-        link.rest.extend_from_slice(&bytes);
+        let Some(link) = self.links.by_conn(conn) else { return };
+        link.read_buf.extend_from_slice(&bytes);
         let node = link.to;
         // Pushes that arrive in the same chunk after a reply are printed with that reply.
         let mut timing = Timing::Late;
         while let Some(reply) = self.links.next_reply(conn) {
-            if let Some(timing) = self.told_beside(conn, &reply, timing) {
+            if let Some(timing) = self.classify_push(conn, &reply, timing) {
                 out.push(note(ClientNote::Pushed { node, news: reply, timing }));
                 continue;
             }
             let Some(request) = self.requests.front_mut() else { continue };
             // An unsolicited reply is the error that a server sends before it closes the
             // connection.
-            let Some(stage) = request.stage_on(conn) else { continue };
-            request.round_trips += u32::from(stage.errand != Errand::Refresh);
-            match stage.errand {
-                Errand::Refresh => self.on_map(node, reply, now, out),
-                Errand::Asking => self.turn_to(node, Errand::Command, now, out),
-                Errand::Command => self.on_answer(node, reply, now, out),
+            let Some(attempt) = request.attempt_on(conn) else { continue };
+            request.round_trips += u32::from(attempt.phase != RequestPhase::Refresh);
+            match attempt.phase {
+                RequestPhase::Refresh => self.on_slot_map(node, reply, now, out),
+                RequestPhase::Asking => self.route_to(node, RequestPhase::Command, now, out),
+                RequestPhase::Command => self.on_reply(node, reply, now, out),
             }
             timing = Timing::InTime;
         }
@@ -256,17 +270,17 @@ impl Client {
 
     /// Returns the timing with which to print `reply` if it is a push; `None` if it answers the
     /// request. Also updates the subscription counts.
-    fn told_beside(&mut self, conn: ConnId, reply: &Reply, timing: Timing) -> Option<Timing> {
-        let request = self.requests.front().filter(|request| request.stage_on(conn).is_some());
-        let listening = &mut self.links.on(conn)?.listening;
-        let news = push::news(reply, *listening);
-        listening.hear(reply);
-        if request.is_some_and(|request| push::ends_listening(&request.args)) {
-            *listening = push::Listening::default();
+    fn classify_push(&mut self, conn: ConnId, reply: &Reply, timing: Timing) -> Option<Timing> {
+        let request = self.requests.front().filter(|request| request.attempt_on(conn).is_some());
+        let subscriptions = &mut self.links.by_conn(conn)?.subscriptions;
+        let news = push::push_kind(reply, *subscriptions);
+        subscriptions.update(reply);
+        if request.is_some_and(|request| push::ends_subscriptions(&request.args)) {
+            *subscriptions = push::Subscriptions::default();
         }
         match (news?, request) {
-            (push::News::Confirmation, Some(request))
-                if push::asks_for_confirmation(&request.args) =>
+            (push::PushKind::Confirmation, Some(request))
+                if push::expects_confirmation(&request.args) =>
             {
                 None
             }
@@ -276,14 +290,20 @@ impl Client {
     }
 
     /// Handles the reply to CLUSTER SLOTS. An empty map or an error leaves the cache unchanged.
-    fn on_map(&mut self, node: Endpoint, reply: Reply, now: Time, out: &mut Vec<ClientEffect>) {
+    fn on_slot_map(
+        &mut self,
+        node: Endpoint,
+        reply: Reply,
+        now: Time,
+        out: &mut Vec<ClientEffect>,
+    ) {
         let found = SlotCache::from_reply(&reply, node).unwrap_or_default();
-        let changed = if found == self.cache { News::Known } else { News::New };
+        let changed = if found == self.cache { CacheChange::Known } else { CacheChange::New };
         let runs = found.runs().len() as u32;
         out.push(note(ClientNote::CacheRefreshed { from: node, runs, changed }));
         self.at = node;
         if found.is_empty() {
-            return self.turn_to(node, Errand::Command, now, out);
+            return self.route_to(node, RequestPhase::Command, now, out);
         }
         self.cache = found;
         match self.failure_of_owner() {
@@ -306,16 +326,17 @@ impl Client {
         slot.and_then(|slot| self.cache.owner(slot)).unwrap_or(self.at)
     }
 
-    fn on_answer(&mut self, node: Endpoint, reply: Reply, now: Time, out: &mut Vec<ClientEffect>) {
+    fn on_reply(&mut self, node: Endpoint, reply: Reply, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(request) = self.requests.front_mut() else { return };
-        let sent_on =
-            redirect(&reply, node).filter(|_| request.redirects < rules(self.kind).redirects_max);
+        let sent_on = parse_redirect(&reply, node)
+            .filter(|_| request.redirects < retry_policy(self.kind).redirects_max);
         let timing = request.timing();
-        let Some(SentOn { kind, slot, to, host }) = sent_on else {
+        let Some(ParsedRedirect { kind, slot, to, host }) = sent_on else {
             let (round_trips, waited) = (request.round_trips, now.since(request.asked_at));
             let form = PrintForm::of_call(&request.args);
-            let last_word = ClientNote::Answered { node, reply, form, round_trips, waited, timing };
-            return self.finish(last_word, now, out);
+            let final_note =
+                ClientNote::Answered { node, reply, form, round_trips, waited, timing };
+            return self.finish(final_note, now, out);
         };
         request.redirects += 1;
         out.push(note(ClientNote::Redirected { kind, slot, to, host, timing }));
@@ -327,27 +348,32 @@ impl Client {
                 self.links.close_others(to, out);
             }
         }
-        let errand = match kind {
-            Redirect::Moved => Errand::Command,
-            Redirect::Ask => Errand::Asking,
+        let phase = match kind {
+            Redirect::Moved => RequestPhase::Command,
+            Redirect::Ask => RequestPhase::Asking,
         };
-        self.turn_to(to, errand, now, out);
+        self.route_to(to, phase, now, out);
     }
 
     /// Handles a node failure: if the first request depends on that node, retries through another
     /// one or gives up.
     fn on_failure(&mut self, node: Endpoint, how: Failure, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(request) = self.requests.front_mut() else { return };
-        if request.stage.is_none_or(|stage| stage.node != node) {
+        if request.attempt.is_none_or(|attempt| attempt.node != node) {
             return;
         }
         request.failed.push((node, how));
         let timing = request.timing();
-        let is_bounded = request.failed.len() <= rules(self.kind).failures_max;
-        match self.helper().filter(|_| is_bounded) {
-            Some(helper) => {
-                out.push(note(ClientNote::Failed { node, how, then: Then::TriesAgain, timing }));
-                self.turn_to(helper, Errand::Refresh, now, out);
+        let is_bounded = request.failed.len() <= retry_policy(self.kind).failures_max;
+        match self.fallback_node().filter(|_| is_bounded) {
+            Some(fallback) => {
+                out.push(note(ClientNote::Failed {
+                    node,
+                    how,
+                    then: Recovery::TriesAgain,
+                    timing,
+                }));
+                self.route_to(fallback, RequestPhase::Refresh, now, out);
             }
             None => self.give_up(node, how, now, out),
         }
@@ -356,14 +382,14 @@ impl Client {
     fn give_up(&mut self, node: Endpoint, how: Failure, now: Time, out: &mut Vec<ClientEffect>) {
         if let Some(request) = self.requests.front() {
             let timing = request.timing();
-            let failed = ClientNote::Failed { node, how, then: Then::GivesUp, timing };
+            let failed = ClientNote::Failed { node, how, then: Recovery::GivesUp, timing };
             self.finish(failed, now, out);
         }
     }
 
     /// Picks the node to refresh the slot map from: the next one after the failed node, which
     /// spreads the load, skipping nodes that have failed this request.
-    fn helper(&self) -> Option<Endpoint> {
+    fn fallback_node(&self) -> Option<Endpoint> {
         let failed = &self.requests.front()?.failed;
         let mut known = self.cache.nodes();
         if !known.contains(&self.at) {
@@ -377,8 +403,8 @@ impl Client {
     }
 
     /// Completes the first request with its final note and dispatches the next one.
-    fn finish(&mut self, last_word: ClientNote, now: Time, out: &mut Vec<ClientEffect>) {
-        out.push(note(last_word));
+    fn finish(&mut self, final_note: ClientNote, now: Time, out: &mut Vec<ClientEffect>) {
+        out.push(note(final_note));
         self.requests.pop_front();
         self.dispatch(now, out);
     }
@@ -388,7 +414,7 @@ impl Client {
 fn first_key(args: &[Bytes]) -> Option<&Bytes> {
     let name = args.first()?;
     let named = |spec: &&Spec| name.eq_ignore_ascii_case(spec.name.as_bytes());
-    hashslot_node::specs_ever().find(named)?.keys_of(args).next()
+    hashslot_node::all_specs().find(named)?.keys_of(args).next()
 }
 
 fn note(note: ClientNote) -> ClientEffect {

@@ -11,26 +11,26 @@ use hashslot_store::Reply;
 
 /// The subscription counts of a connection, as last confirmed by the server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Listening {
+pub(super) struct Subscriptions {
     channels: i64,
     shard_channels: i64,
 }
 
-impl Listening {
+impl Subscriptions {
     pub fn is_any(self) -> bool {
         self.channels > 0 || self.shard_channels > 0
     }
 
     /// Updates the counts if `reply` is a (un)subscribe confirmation. Shard channels are counted
     /// separately.
-    pub fn hear(&mut self, reply: &Reply) {
+    pub fn update(&mut self, reply: &Reply) {
         let (Reply::Array(parts) | Reply::Push(parts)) = reply else { return };
         if parts.iter().any(|part| matches!(part, Reply::Array(_) | Reply::Push(_))) {
             // The reply of EXEC, which may contain confirmations.
-            return parts.iter().for_each(|part| self.hear(part));
+            return parts.iter().for_each(|part| self.update(part));
         }
-        if let (Some(News::Confirmation), [Reply::Bulk(word), _, Reply::Integer(count)]) =
-            (news(reply, *self), &parts[..])
+        if let (Some(PushKind::Confirmation), [Reply::Bulk(word), _, Reply::Integer(count)]) =
+            (push_kind(reply, *self), &parts[..])
         {
             let is_shard = word.starts_with(b"ss") || word.starts_with(b"sun");
             *(if is_shard { &mut self.shard_channels } else { &mut self.channels }) = *count;
@@ -39,7 +39,7 @@ impl Listening {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum News {
+pub(super) enum PushKind {
     /// A published message, a tracking invalidation or a MONITOR line.
     Message,
     /// A subscribe or unsubscribe confirmation; sent unsolicited when a slot leaves its shard.
@@ -51,37 +51,37 @@ const CONFIRMATIONS: [&[u8]; 6] =
     [b"subscribe", b"unsubscribe", b"psubscribe", b"punsubscribe", b"ssubscribe", b"sunsubscribe"];
 
 /// Classifies a reply as a push; `None` for an ordinary reply.
-pub(super) fn news(reply: &Reply, listening: Listening) -> Option<News> {
+pub(super) fn push_kind(reply: &Reply, subscriptions: Subscriptions) -> Option<PushKind> {
     let (parts, is_marked) = match reply {
-        Reply::Simple(line) if is_of_monitor(line) => return Some(News::Message),
+        Reply::Simple(line) if is_monitor_line(line) => return Some(PushKind::Message),
         Reply::Push(parts) => (parts, true),
         Reply::Array(parts) => (parts, false),
         _ => return None,
     };
     let Some(Reply::Bulk(first)) = parts.first() else { return None };
     let is_message = MESSAGES.contains(&&**first) && (3..=4).contains(&parts.len());
-    if is_message && (is_marked || listening.is_any()) {
-        return Some(News::Message);
+    if is_message && (is_marked || subscriptions.is_any()) {
+        return Some(PushKind::Message);
     }
     let is_count = matches!(parts.last(), Some(Reply::Integer(_)));
     let confirms = CONFIRMATIONS.contains(&&**first) && parts.len() == 3 && is_count;
-    if confirms { Some(News::Confirmation) } else { is_marked.then_some(News::Message) }
+    if confirms { Some(PushKind::Confirmation) } else { is_marked.then_some(PushKind::Message) }
 }
 
 /// Returns whether a simple string is a line of MONITOR output.
-fn is_of_monitor(line: &str) -> bool {
+fn is_monitor_line(line: &str) -> bool {
     let Some((time, rest)) = line.split_once(" [") else { return false };
     time.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.') && rest.contains("] \"")
 }
 
 /// Returns whether a command ends all subscriptions (RESET, QUIT).
-pub(super) fn ends_listening(args: &[Bytes]) -> bool {
+pub(super) fn ends_subscriptions(args: &[Bytes]) -> bool {
     let is = |word: &[u8]| args.first().is_some_and(|name| name.eq_ignore_ascii_case(word));
     is(b"reset") || is(b"quit")
 }
 
 /// Returns whether a command is answered with (un)subscribe confirmations.
-pub(super) fn asks_for_confirmation(args: &[Bytes]) -> bool {
+pub(super) fn expects_confirmation(args: &[Bytes]) -> bool {
     let name = args.first().map(|name| name.to_ascii_lowercase());
     name.is_some_and(|name| CONFIRMATIONS.contains(&&*name))
 }

@@ -17,7 +17,7 @@ use super::io::{Endpoint, Redirect};
 
 /// A parsed `-MOVED` or `-ASK` redirect.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct SentOn {
+pub(crate) struct ParsedRedirect {
     pub kind: Redirect,
     pub slot: Slot,
     pub to: Endpoint,
@@ -26,7 +26,7 @@ pub(crate) struct SentOn {
 }
 
 /// Parses a redirect received from the node `asked`; `None` for any other reply.
-pub(crate) fn redirect(reply: &Reply, asked: Endpoint) -> Option<SentOn> {
+pub(crate) fn parse_redirect(reply: &Reply, asked: Endpoint) -> Option<ParsedRedirect> {
     let Reply::Error(text) = reply else {
         return None;
     };
@@ -41,7 +41,7 @@ pub(crate) fn redirect(reply: &Reply, asked: Endpoint) -> Option<SentOn> {
     let ip = resolve(host, *asked.ip())?;
     let to = Endpoint::new(ip, port.parse().ok()?);
     let is_name = !host.is_empty() && host.parse::<Ipv4Addr>().is_err();
-    Some(SentOn { kind, slot, to, host: is_name.then(|| host.into()) })
+    Some(ParsedRedirect { kind, slot, to, host: is_name.then(|| host.into()) })
 }
 
 /// Resolves the host of a redirect: `asked` if it is empty, `None` for `?`, and the loopback
@@ -61,17 +61,18 @@ mod tests {
     #[test]
     fn it_reads_both_redirects_and_nothing_else() {
         let asked: Endpoint = "127.0.0.1:7000".parse().unwrap();
-        let read = |text: &str| redirect(&Reply::error(text), asked);
+        let read = |text: &str| parse_redirect(&Reply::error(text), asked);
         let slot = Slot::new(12182).unwrap();
         let to: Endpoint = "127.0.0.1:7002".parse().unwrap();
-        let sent_on =
-            |kind, host: Option<&str>| Some(SentOn { kind, slot, to, host: host.map(Box::from) });
+        let sent_on = |kind, host: Option<&str>| {
+            Some(ParsedRedirect { kind, slot, to, host: host.map(Box::from) })
+        };
         assert_eq!(read("MOVED 12182 127.0.0.1:7002"), sent_on(Redirect::Moved, None));
         assert_eq!(read("ASK 12182 :7002"), sent_on(Redirect::Ask, None));
         assert_eq!(read("MOVED 12182 b.net:7002"), sent_on(Redirect::Moved, Some("b.net")));
         assert_eq!(read("MOVED 12182 ?:7002"), None);
         assert_eq!(read("MOVED 99999 127.0.0.1:7002"), None);
         assert_eq!(read("CLUSTERDOWN The cluster is down"), None);
-        assert_eq!(redirect(&Reply::ok(), asked), None);
+        assert_eq!(parse_redirect(&Reply::ok(), asked), None);
     }
 }

@@ -1,19 +1,19 @@
 //! The state of one pending client command.
 
-use hashslot_base::{ConnId, Span, Time};
-use hashslot_store::{Flags, row};
+use hashslot_base::{ConnId, SimDuration, Time};
+use hashslot_store::{Flags, find_data_command};
 
 use super::io::{Args, Endpoint, Failure, Timing};
 
 /// The default time a command may go unanswered before `(waiting)` is printed.
-pub const PATIENCE: Span = Span::from_secs(1);
+pub const WAITING_AFTER: SimDuration = SimDuration::from_secs(1);
 /// The connect and reply timeout of an aware client. It does not apply to the reply of a blocking
 /// command.
-pub(super) const TIMEOUT: Span = Span::from_secs(2);
+pub(super) const TIMEOUT: SimDuration = SimDuration::from_secs(2);
 
 /// The reply that a request is currently waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Errand {
+pub(super) enum RequestPhase {
     /// The reply to the command itself.
     Command,
     /// The OK to ASKING, which precedes the command.
@@ -23,17 +23,17 @@ pub(super) enum Errand {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Patience {
-    Until(Time),
+enum WaitingNotice {
+    DueAt(Time),
     /// `(waiting)` has been printed.
-    Lost,
+    Printed,
 }
 
 /// A request's current round trip: its target node, phase and start time.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stage {
+pub(super) struct RequestAttempt {
     pub node: Endpoint,
-    pub errand: Errand,
+    pub phase: RequestPhase,
     pub since: Time,
     /// The connection on which it was sent; `None` while connecting.
     pub sent_on: Option<ConnId>,
@@ -46,50 +46,50 @@ pub(super) struct Request {
     pub may_block: bool,
     pub asked_at: Time,
     /// The current round trip; `None` while the request is queued.
-    pub stage: Option<Stage>,
+    pub attempt: Option<RequestAttempt>,
     pub round_trips: u32,
     pub redirects: u32,
     /// The nodes that have failed this request, each with its failure.
     pub failed: Vec<(Endpoint, Failure)>,
-    patience: Patience,
+    notice: WaitingNotice,
 }
 
 impl Request {
-    pub fn new(args: Args, now: Time, patience: Span) -> Request {
-        let row = args.first().and_then(|name| row(name));
+    pub fn new(args: Args, now: Time, waiting_after: SimDuration) -> Request {
+        let row = args.first().and_then(|name| find_data_command(name));
         Request {
             args,
             may_block: row.is_some_and(|row| row.flags.contains(Flags::BLOCKING)),
             asked_at: now,
-            stage: None,
+            attempt: None,
             round_trips: 0,
             redirects: 0,
             failed: Vec::new(),
-            patience: Patience::Until(now + patience),
+            notice: WaitingNotice::DueAt(now + waiting_after),
         }
     }
 
     /// Returns the current round trip if it was sent on `conn`.
-    pub fn stage_on(&self, conn: ConnId) -> Option<Stage> {
-        self.stage.filter(|stage| stage.sent_on == Some(conn))
+    pub fn attempt_on(&self, conn: ConnId) -> Option<RequestAttempt> {
+        self.attempt.filter(|attempt| attempt.sent_on == Some(conn))
     }
 
     /// The time at which to print `(waiting)`; `None` once it has been printed.
-    pub fn patience_ends(&self) -> Option<Time> {
-        match self.patience {
-            Patience::Until(end) => Some(end),
-            Patience::Lost => None,
+    pub fn notice_due_at(&self) -> Option<Time> {
+        match self.notice {
+            WaitingNotice::DueAt(end) => Some(end),
+            WaitingNotice::Printed => None,
         }
     }
 
-    pub fn lose_patience(&mut self) {
-        self.patience = Patience::Lost;
+    pub fn mark_notice_printed(&mut self) {
+        self.notice = WaitingNotice::Printed;
     }
 
     pub fn timing(&self) -> Timing {
-        match self.patience {
-            Patience::Until(_) => Timing::InTime,
-            Patience::Lost => Timing::Late,
+        match self.notice {
+            WaitingNotice::DueAt(_) => Timing::InTime,
+            WaitingNotice::Printed => Timing::Late,
         }
     }
 }

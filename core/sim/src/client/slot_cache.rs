@@ -17,7 +17,7 @@ use super::{Endpoint, resolve};
 
 /// A slot range and its cached owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Owned {
+pub struct CachedRange {
     /// The slots, as an inclusive range.
     pub slots: SlotRange,
     /// The address of the owner.
@@ -26,7 +26,7 @@ pub struct Owned {
 
 /// A client's cached slot map. Empty until the first refresh.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SlotCache(Arc<Vec<Owned>>);
+pub struct SlotCache(Arc<Vec<CachedRange>>);
 
 impl SlotCache {
     /// Returns whether no slot has a cached owner.
@@ -35,7 +35,7 @@ impl SlotCache {
     }
 
     /// The slot ranges, in ascending order.
-    pub fn runs(&self) -> &[Owned] {
+    pub fn runs(&self) -> &[CachedRange] {
         &self.0
     }
 
@@ -56,8 +56,8 @@ impl SlotCache {
             runs.extend(before(run, slot));
             runs.extend(after(run, slot));
         }
-        let place = runs.partition_point(|run: &Owned| run.slots.first < slot);
-        runs.insert(place, Owned { slots: SlotRange { first: slot, last: slot }, by });
+        let place = runs.partition_point(|run: &CachedRange| run.slots.first < slot);
+        runs.insert(place, CachedRange { slots: SlotRange { first: slot, last: slot }, by });
         self.0 = Arc::new(join(runs));
     }
 
@@ -71,7 +71,7 @@ impl SlotCache {
                 return None;
             };
             let slots = SlotRange { first: slot(first)?, last: slot(last)? };
-            runs.push(Owned { slots, by: endpoint(master, asked)? });
+            runs.push(CachedRange { slots, by: endpoint(master, asked)? });
         }
         runs.sort_by_key(|run| run.slots.first);
         Some(SlotCache(Arc::new(join(runs))))
@@ -90,22 +90,24 @@ impl SlotCache {
 }
 
 /// Returns the part of a range below `slot`, if any.
-fn before(run: Owned, slot: Slot) -> Option<Owned> {
+fn before(run: CachedRange, slot: Slot) -> Option<CachedRange> {
     let below = Slot::new(u64::from(slot.number()).checked_sub(1)?)?;
     let last = run.slots.last.min(below);
-    (run.slots.first <= last).then_some(Owned { slots: SlotRange { last, ..run.slots }, ..run })
+    (run.slots.first <= last)
+        .then_some(CachedRange { slots: SlotRange { last, ..run.slots }, ..run })
 }
 
 /// Returns the part of a range above `slot`, if any.
-fn after(run: Owned, slot: Slot) -> Option<Owned> {
+fn after(run: CachedRange, slot: Slot) -> Option<CachedRange> {
     let above = Slot::new(u64::from(slot.number()) + 1)?;
     let first = run.slots.first.max(above);
-    (first <= run.slots.last).then_some(Owned { slots: SlotRange { first, ..run.slots }, ..run })
+    (first <= run.slots.last)
+        .then_some(CachedRange { slots: SlotRange { first, ..run.slots }, ..run })
 }
 
 /// Merges adjacent ranges with the same owner.
-fn join(runs: Vec<Owned>) -> Vec<Owned> {
-    let mut joined: Vec<Owned> = Vec::with_capacity(runs.len());
+fn join(runs: Vec<CachedRange>) -> Vec<CachedRange> {
+    let mut joined: Vec<CachedRange> = Vec::with_capacity(runs.len());
     for run in runs {
         match joined.last_mut() {
             Some(last)

@@ -1,7 +1,7 @@
 //! Tests of the three client kinds against mock servers.
 
 use bytes::BytesMut;
-use hashslot_store::{Protocol, decode_call, encode_reply};
+use hashslot_store::{Protocol, decode_command, encode_reply};
 
 use super::*;
 
@@ -16,25 +16,25 @@ fn args(line: &str) -> Args {
 }
 
 /// The behaviour of a mock server.
-enum Server {
+enum MockServer {
     Answers(fn(&str) -> Reply),
     Refuses,
     Silent,
 }
 
 /// A client connected to mock servers; every reply takes one millisecond.
-struct Stage {
+struct Harness {
     client: Client,
-    servers: Vec<(u16, Server)>,
+    servers: Vec<(u16, MockServer)>,
     links: Vec<(ConnId, u16)>,
     now: Time,
     lines: Vec<String>,
     notes: Vec<ClientNote>,
 }
 
-impl Stage {
-    fn new(kind: ClientKind, servers: Vec<(u16, Server)>) -> Stage {
-        Stage {
+impl Harness {
+    fn new(kind: ClientKind, servers: Vec<(u16, MockServer)>) -> Harness {
+        Harness {
             client: Client::new(kind, node(7000)),
             servers,
             links: Vec::new(),
@@ -44,7 +44,7 @@ impl Stage {
         }
     }
 
-    fn say(&mut self, line: &str) -> Vec<String> {
+    fn command(&mut self, line: &str) -> Vec<String> {
         self.input(ClientInput::Ask(args(line)));
         std::mem::take(&mut self.lines)
     }
@@ -57,7 +57,7 @@ impl Stage {
                 self.client.handle(self.now, input, &mut out);
             }
             inputs = out.into_iter().filter_map(|effect| self.perform(effect)).collect();
-            self.now = self.now + Span::from_millis(1);
+            self.now = self.now + SimDuration::from_millis(1);
         }
     }
 
@@ -76,8 +76,8 @@ impl Stage {
                 None
             }
             ClientEffect::Connect { conn, to } => match self.server(to.port()) {
-                Server::Refuses => Some(ClientInput::LinkRefused { conn }),
-                Server::Answers(_) | Server::Silent => {
+                MockServer::Refuses => Some(ClientInput::LinkRefused { conn }),
+                MockServer::Answers(_) | MockServer::Silent => {
                     self.links.push((conn, to.port()));
                     Some(ClientInput::LinkUp { conn })
                 }
@@ -88,16 +88,16 @@ impl Stage {
             }
             ClientEffect::Send { conn, bytes } => {
                 let port = self.links.iter().find(|link| link.0 == conn).unwrap().1;
-                let Server::Answers(answer) = self.server(port) else {
+                let MockServer::Answers(answer) = self.server(port) else {
                     return None;
                 };
-                let bytes = encode(&answer(&words(&bytes)));
+                let bytes = encode(&answer(&decode_args(&bytes)));
                 Some(ClientInput::Received { conn, bytes })
             }
         }
     }
 
-    fn server(&self, port: u16) -> &Server {
+    fn server(&self, port: u16) -> &MockServer {
         &self.servers.iter().find(|server| server.0 == port).unwrap().1
     }
 
@@ -115,8 +115,8 @@ fn encode(reply: &Reply) -> Bytes {
     bytes.freeze()
 }
 
-fn words(call: &Bytes) -> String {
-    let call = decode_call(&mut BytesMut::from(&call[..])).unwrap().unwrap();
+fn decode_args(call: &Bytes) -> String {
+    let call = decode_command(&mut BytesMut::from(&call[..])).unwrap().unwrap();
     let words = call.into_iter().map(|word| String::from_utf8(word.to_vec()).unwrap());
     words.collect::<Vec<_>>().join(" ")
 }
@@ -129,7 +129,7 @@ fn map(owner: i64) -> Reply {
     Reply::Array(vec![run(0, 10_000, 7000), run(10_001, 16_383, owner)])
 }
 
-fn sends_on(call: &str) -> Reply {
+fn redirects(call: &str) -> Reply {
     match call {
         "CLUSTER SLOTS" => map(7002),
         _ => Reply::error(format!("MOVED {FOO} 127.0.0.1:7002")),
@@ -153,21 +153,21 @@ fn knows_the_successor(call: &str) -> Reply {
 
 #[test]
 fn a_following_client_goes_there_and_stays() {
-    let servers = vec![(7000, Server::Answers(sends_on)), (7002, Server::Answers(owns))];
-    let mut stage = Stage::new(ClientKind::Follow, servers);
+    let servers = vec![(7000, MockServer::Answers(redirects)), (7002, MockServer::Answers(owns))];
+    let mut stage = Harness::new(ClientKind::Follow, servers);
     let redirected = "-> Redirected to slot [12182] located at 127.0.0.1:7002";
-    assert_eq!(stage.say("GET foo"), [redirected, "\"bar\""]);
+    assert_eq!(stage.command("GET foo"), [redirected, "\"bar\""]);
     assert_eq!(stage.round_trips(), 2);
-    assert_eq!(stage.say("GET foo"), ["\"bar\""]);
+    assert_eq!(stage.command("GET foo"), ["\"bar\""]);
     assert_eq!(stage.links.len(), 1, "the old connection is closed");
 }
 
 #[test]
 fn ask_is_preceded_by_asking() {
     let asks: fn(&str) -> Reply = |_| Reply::error(format!("ASK {FOO} 127.0.0.1:7002"));
-    let servers = vec![(7000, Server::Answers(asks)), (7002, Server::Answers(owns))];
-    let mut stage = Stage::new(ClientKind::Aware, servers);
-    assert_eq!(stage.say("GET foo"), ["\"bar\""]);
+    let servers = vec![(7000, MockServer::Answers(asks)), (7002, MockServer::Answers(owns))];
+    let mut stage = Harness::new(ClientKind::Aware, servers);
+    assert_eq!(stage.command("GET foo"), ["\"bar\""]);
     assert_eq!(stage.round_trips(), 3);
     let asked: Vec<_> = stage
         .notes
@@ -183,68 +183,68 @@ fn ask_is_preceded_by_asking() {
 
 #[test]
 fn an_aware_client_bounds_its_redirects() {
-    let mut stage = Stage::new(
+    let mut stage = Harness::new(
         ClientKind::Aware,
-        vec![(7000, Server::Answers(sends_on)), (7002, Server::Answers(sends_on))],
+        vec![(7000, MockServer::Answers(redirects)), (7002, MockServer::Answers(redirects))],
     );
-    assert_eq!(stage.say("GET foo"), ["(error) MOVED 12182 127.0.0.1:7002"]);
+    assert_eq!(stage.command("GET foo"), ["(error) MOVED 12182 127.0.0.1:7002"]);
     assert_eq!(stage.round_trips(), 6);
 }
 
 #[test]
 fn an_aware_client_finds_the_successor_of_a_dead_node() {
     let servers = vec![
-        (7000, Server::Answers(sends_on)),
-        (7002, Server::Refuses),
-        (7005, Server::Answers(owns)),
+        (7000, MockServer::Answers(redirects)),
+        (7002, MockServer::Refuses),
+        (7005, MockServer::Answers(owns)),
     ];
-    let mut stage = Stage::new(ClientKind::Aware, servers);
+    let mut stage = Harness::new(ClientKind::Aware, servers);
     let text = "Could not connect to Redis at 127.0.0.1:7002: Connection refused";
-    assert_eq!(stage.say("GET foo"), [text], "the cluster has no successor yet");
-    stage.servers[0].1 = Server::Answers(knows_the_successor);
-    assert_eq!(stage.say("GET foo"), ["\"bar\""]);
+    assert_eq!(stage.command("GET foo"), [text], "the cluster has no successor yet");
+    stage.servers[0].1 = MockServer::Answers(knows_the_successor);
+    assert_eq!(stage.command("GET foo"), ["\"bar\""]);
 }
 
 #[test]
 fn a_silent_node_is_waited_for_and_then_left() {
     let servers = vec![
-        (7000, Server::Answers(sends_on)),
-        (7002, Server::Silent),
-        (7005, Server::Answers(owns)),
+        (7000, MockServer::Answers(redirects)),
+        (7002, MockServer::Silent),
+        (7005, MockServer::Answers(owns)),
     ];
-    let mut stage = Stage::new(ClientKind::Aware, servers);
-    assert_eq!(stage.say("GET foo"), [""; 0]);
+    let mut stage = Harness::new(ClientKind::Aware, servers);
+    assert_eq!(stage.command("GET foo"), [""; 0]);
     assert_eq!(stage.sleep(), ["(waiting)"]);
-    stage.servers[0].1 = Server::Answers(knows_the_successor);
+    stage.servers[0].1 = MockServer::Answers(knows_the_successor);
     assert_eq!(stage.sleep(), ["app< \"bar\""]);
     assert_eq!(stage.client.wakes_at(), None);
 }
 
 #[test]
 fn a_closed_connection_is_opened_again_by_the_next_command() {
-    let mut stage = Stage::new(ClientKind::Plain, vec![(7000, Server::Silent)]);
-    assert_eq!(stage.say("GET foo"), [""; 0]);
+    let mut stage = Harness::new(ClientKind::Plain, vec![(7000, MockServer::Silent)]);
+    assert_eq!(stage.command("GET foo"), [""; 0]);
     let conn = stage.links.remove(0).0;
     stage.input(ClientInput::LinkClosed { conn });
     assert_eq!(std::mem::take(&mut stage.lines), ["Error: Server closed the connection"]);
-    stage.servers[0].1 = Server::Answers(owns);
-    assert_eq!(stage.say("GET foo"), ["\"bar\""]);
-    stage.servers[0].1 = Server::Refuses;
+    stage.servers[0].1 = MockServer::Answers(owns);
+    assert_eq!(stage.command("GET foo"), ["\"bar\""]);
+    stage.servers[0].1 = MockServer::Refuses;
     let conn = stage.links.remove(0).0;
     stage.input(ClientInput::LinkClosed { conn });
     let refused = "Could not connect to Redis at 127.0.0.1:7000: Connection refused";
-    assert_eq!(stage.say("GET foo"), [refused]);
+    assert_eq!(stage.command("GET foo"), [refused]);
 }
 
 #[test]
 fn commands_are_answered_in_their_order() {
-    let mut stage = Stage::new(ClientKind::Plain, vec![(7000, Server::Silent)]);
-    stage.say("GET foo");
-    stage.say("SET foo 1");
+    let mut stage = Harness::new(ClientKind::Plain, vec![(7000, MockServer::Silent)]);
+    stage.command("GET foo");
+    stage.command("SET foo 1");
     assert_eq!(stage.client.unanswered(), 2);
     assert_eq!(stage.sleep(), ["(waiting)"]);
     let conn = stage.links[0].0;
-    stage.servers[0].1 = Server::Answers(owns);
+    stage.servers[0].1 = MockServer::Answers(owns);
     let bytes = encode(&Reply::bulk("late"));
     stage.input(ClientInput::Received { conn, bytes });
     let lines = std::mem::take(&mut stage.lines);
@@ -254,8 +254,8 @@ fn commands_are_answered_in_their_order() {
 
 #[test]
 fn a_reply_may_come_in_pieces() {
-    let mut stage = Stage::new(ClientKind::Plain, vec![(7000, Server::Silent)]);
-    stage.say("GET foo");
+    let mut stage = Harness::new(ClientKind::Plain, vec![(7000, MockServer::Silent)]);
+    stage.command("GET foo");
     let conn = stage.links[0].0;
     for piece in ["$", "5\r\nhe", "llo\r", "\n"] {
         assert_eq!(stage.lines, [""; 0]);

@@ -7,7 +7,7 @@
 
 use hashslot_store::{PrintForm, Reply, print_reply};
 
-use super::io::{ClientNote, Failure, Then, Timing};
+use super::io::{ClientNote, Failure, Recovery, Timing};
 use crate::step::ClientKind;
 
 impl ClientNote {
@@ -27,18 +27,18 @@ impl ClientNote {
                         None => to.to_string(),
                     };
                     let line = format!("-> Redirected to slot [{slot}] located at {place}");
-                    at_its_time(vec![line], name, *timing)
+                    prefix_if_late(vec![line], name, *timing)
                 }
                 ClientKind::Plain | ClientKind::Aware => Vec::new(),
             },
             ClientNote::Answered { reply, form, timing, .. } => {
-                at_its_time(printed(reply, *form), name, *timing)
+                prefix_if_late(reply_lines(reply, *form), name, *timing)
             }
             ClientNote::Pushed { news, timing, .. } => {
-                at_its_time(printed(news, PrintForm::Quoted), name, *timing)
+                prefix_if_late(reply_lines(news, PrintForm::Quoted), name, *timing)
             }
-            ClientNote::Failed { then: Then::TriesAgain, .. } => Vec::new(),
-            ClientNote::Failed { node, how, then: Then::GivesUp, timing } => {
+            ClientNote::Failed { then: Recovery::TriesAgain, .. } => Vec::new(),
+            ClientNote::Failed { node, how, then: Recovery::GivesUp, timing } => {
                 let line = match how {
                     Failure::Refused => {
                         format!("Could not connect to Redis at {node}: Connection refused")
@@ -49,19 +49,19 @@ impl ClientNote {
                     Failure::Closed => "Error: Server closed the connection".to_owned(),
                     Failure::ReplyTimeout => "Error: Resource temporarily unavailable".to_owned(),
                 };
-                at_its_time(vec![line], name, *timing)
+                prefix_if_late(vec![line], name, *timing)
             }
         }
     }
 }
 
-fn printed(reply: &Reply, form: PrintForm) -> Vec<String> {
+fn reply_lines(reply: &Reply, form: PrintForm) -> Vec<String> {
     let text = print_reply(reply, form);
     let lines = text.trim_end_matches('\n').split('\n');
     lines.map(|line| line.trim_end_matches('\r').to_owned()).collect()
 }
 
-fn at_its_time(lines: Vec<String>, name: &str, timing: Timing) -> Vec<String> {
+fn prefix_if_late(lines: Vec<String>, name: &str, timing: Timing) -> Vec<String> {
     match timing {
         Timing::InTime => lines,
         Timing::Late => lines.into_iter().map(|line| format!("{name}< {line}")).collect(),

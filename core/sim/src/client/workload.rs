@@ -10,10 +10,12 @@
 //! would swamp the trace.
 
 use bytes::Bytes;
-use hashslot_base::{Dice, Span, Time};
+use hashslot_base::{SimDuration, SimRng, Time};
 use hashslot_store::Reply;
 
-use super::{Args, Client, ClientEffect, ClientInput, ClientNote, Endpoint, KeyNumber, Refusal};
+use super::{
+    Args, Client, ClientEffect, ClientInput, ClientNote, Endpoint, KeyNumber, WorkloadError,
+};
 use crate::checker::ledger::{Ledger, key_name, read_value};
 use crate::step::ClientKind;
 
@@ -24,7 +26,7 @@ const USER_SHIFT: u32 = 24;
 
 /// The parameters of a workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Plan {
+pub struct WorkloadPlan {
     /// The mean number of commands started per second.
     pub rate_per_second: u32,
     /// The number of keys, which are numbered from 0.
@@ -36,9 +38,9 @@ pub struct Plan {
 /// The load generator: its clients, their pending commands, and the ledger of acknowledged writes.
 #[derive(Clone, Debug)]
 pub struct Workload {
-    plan: Plan,
-    dice: Dice,
-    users: Vec<User>,
+    plan: WorkloadPlan,
+    rng: SimRng,
+    users: Vec<Worker>,
     /// The start time of the next command; `None` once the workload is stopped.
     next_at: Option<Time>,
     next_value: u64,
@@ -47,20 +49,20 @@ pub struct Workload {
 }
 
 #[derive(Clone, Debug)]
-struct User {
+struct Worker {
     client: Client,
-    errand: Option<Errand>,
+    pending: Option<PendingOp>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Errand {
+struct PendingOp {
     key: KeyNumber,
-    what: What,
+    kind: OpKind,
     since: Time,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum What {
+enum OpKind {
     Write {
         value: u64,
     },
@@ -71,22 +73,22 @@ enum What {
 }
 
 impl Workload {
-    /// Reseeds the workload's RNG with `fate`.
-    pub fn turn_dice(&mut self, fate: u64) {
-        self.dice.turn(fate);
+    /// Reseeds the workload's RNG with `seed`.
+    pub fn reseed(&mut self, seed: u64) {
+        self.rng.reseed(seed);
     }
 
     /// Creates a workload that starts at `now`, with the seed nodes `via`. Panics if `via` is
     /// empty.
-    pub fn new(plan: Plan, via: &[Endpoint], dice: Dice, now: Time) -> Workload {
+    pub fn new(plan: WorkloadPlan, via: &[Endpoint], rng: SimRng, now: Time) -> Workload {
         assert!(!via.is_empty(), "a workload needs a node to begin with");
         let client = |number: usize| Client::new(ClientKind::Aware, via[number % via.len()]);
         let users = (0..USERS as usize)
-            .map(|number| User { client: client(number), errand: None })
+            .map(|number| Worker { client: client(number), pending: None })
             .collect();
         Workload {
             plan,
-            dice,
+            rng,
             users,
             next_at: Some(now),
             next_value: 1,
@@ -96,12 +98,12 @@ impl Workload {
     }
 
     /// The current parameters.
-    pub fn plan(&self) -> Plan {
+    pub fn plan(&self) -> WorkloadPlan {
         self.plan
     }
 
     /// Restarts the workload with new parameters; the ledger is kept.
-    pub fn change(&mut self, plan: Plan, now: Time) {
+    pub fn change(&mut self, plan: WorkloadPlan, now: Time) {
         self.plan = plan;
         self.next_at = Some(now);
     }
@@ -141,7 +143,7 @@ impl Workload {
         let user = (conn.0 >> USER_SHIFT) as usize;
         conn.0 &= (1 << USER_SHIFT) - 1;
         if user < self.users.len() {
-            self.tell(user, now, input, out);
+            self.deliver(user, now, input, out);
         }
     }
 
@@ -149,42 +151,42 @@ impl Workload {
         for user in 0..self.users.len() {
             let wakes_at = self.users[user].client.wakes_at();
             if wakes_at.is_some_and(|at| at <= now) {
-                self.tell(user, now, ClientInput::Wake, out);
+                self.deliver(user, now, ClientInput::Wake, out);
             }
         }
         while let Some(due) = self.next_at.filter(|&at| at <= now) {
             let interval = 1_000_000 / u64::from(self.plan.rate_per_second.max(1));
-            let jittered = interval / 2 + self.dice.below(interval + 1);
-            self.next_at = Some(due + Span::from_micros(jittered.max(1)));
+            let jittered = interval / 2 + self.rng.range(interval + 1);
+            self.next_at = Some(due + SimDuration::from_micros(jittered.max(1)));
             self.begin(now, out);
         }
     }
 
     /// Starts a random command, unless the client for its key is busy.
     fn begin(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
-        let key = self.dice.below(u64::from(self.plan.keys)) as KeyNumber;
-        let is_write = self.dice.below(100) < u64::from(self.plan.writes_percent);
+        let key = self.rng.range(u64::from(self.plan.keys)) as KeyNumber;
+        let is_write = self.rng.range(100) < u64::from(self.plan.writes_percent);
         let user = (key % USERS) as usize;
-        if self.users[user].errand.is_some() {
+        if self.users[user].pending.is_some() {
             self.skipped += 1;
             return;
         }
-        let (what, args) = match is_write {
+        let (kind, args) = match is_write {
             true => {
                 let value = self.next_value;
                 self.next_value += 1;
-                (What::Write { value }, set(key, value))
+                (OpKind::Write { value }, set(key, value))
             }
             false => {
-                let acknowledged = self.ledger.get(key).map(|promise| promise.value);
-                (What::Read { acknowledged }, get(key))
+                let acknowledged = self.ledger.get(key).map(|acked| acked.value);
+                (OpKind::Read { acknowledged }, get(key))
             }
         };
-        self.users[user].errand = Some(Errand { key, what, since: now });
-        self.tell(user, now, ClientInput::Ask(args), out);
+        self.users[user].pending = Some(PendingOp { key, kind, since: now });
+        self.deliver(user, now, ClientInput::Ask(args), out);
     }
 
-    fn tell(&mut self, user: usize, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
+    fn deliver(&mut self, user: usize, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
         let mut effects = Vec::new();
         self.users[user].client.handle(now, input, &mut effects);
         for mut effect in effects {
@@ -202,15 +204,15 @@ impl Workload {
     }
 
     fn on_note(&mut self, user: usize, now: Time, note: ClientNote, out: &mut Vec<ClientEffect>) {
-        let errand = &mut self.users[user].errand;
-        let ends = if note.is_last_word() { errand.take() } else { None };
+        let op = &mut self.users[user].pending;
+        let ends = if note.is_final() { op.take() } else { None };
         let refused = match (ends, &note) {
-            (Some(errand), ClientNote::Answered { node, reply, .. }) => {
-                let note = self.on_answer(errand, *node, reply, now);
+            (Some(op), ClientNote::Answered { node, reply, .. }) => {
+                let note = self.on_reply(op, *node, reply, now);
                 return out.push(ClientEffect::Note(note));
             }
-            (Some(errand), ClientNote::Failed { how, .. }) => {
-                Some(errand.refused(Refusal::Failed(*how), now))
+            (Some(op), ClientNote::Failed { how, .. }) => {
+                Some(op.failed(WorkloadError::Failed(*how), now))
             }
             (_, ClientNote::Asked { .. } | ClientNote::Waiting { .. }) => return,
             _ => None,
@@ -218,16 +220,16 @@ impl Workload {
         out.extend([note].into_iter().chain(refused).map(ClientEffect::Note));
     }
 
-    fn on_answer(&mut self, errand: Errand, by: Endpoint, reply: &Reply, now: Time) -> ClientNote {
-        let Errand { key, what, since } = errand;
+    fn on_reply(&mut self, op: PendingOp, by: Endpoint, reply: &Reply, now: Time) -> ClientNote {
+        let PendingOp { key, kind, since } = op;
         let waited = now.since(since);
-        match (what, reply) {
-            (_, Reply::Error(text)) => errand.refused(Refusal::Error(text.clone()), now),
-            (What::Write { value }, _) => {
+        match (kind, reply) {
+            (_, Reply::Error(text)) => op.failed(WorkloadError::Error(text.clone()), now),
+            (OpKind::Write { value }, _) => {
                 self.ledger.record(key, value, by, now);
                 ClientNote::WriteAcknowledged { by, key, value, waited }
             }
-            (What::Read { acknowledged }, reply) => {
+            (OpKind::Read { acknowledged }, reply) => {
                 let value = match reply {
                     Reply::Bulk(bytes) => read_value(bytes),
                     _ => None,
@@ -238,8 +240,8 @@ impl Workload {
     }
 }
 
-impl Errand {
-    fn refused(self, why: Refusal, now: Time) -> ClientNote {
+impl PendingOp {
+    fn failed(self, why: WorkloadError, now: Time) -> ClientNote {
         ClientNote::NotAcknowledged { key: self.key, why, waited: now.since(self.since) }
     }
 }
@@ -258,11 +260,11 @@ mod tests {
     use std::collections::BTreeMap;
 
     use bytes::BytesMut;
-    use hashslot_store::{Protocol, decode_call, encode_reply};
+    use hashslot_store::{Protocol, decode_command, encode_reply};
 
     use super::*;
 
-    const PLAN: Plan = Plan { rate_per_second: 100, keys: 20, writes_percent: 50 };
+    const PLAN: WorkloadPlan = WorkloadPlan { rate_per_second: 100, keys: 20, writes_percent: 50 };
 
     fn node() -> Endpoint {
         Endpoint::new(std::net::Ipv4Addr::LOCALHOST, 7000)
@@ -270,8 +272,8 @@ mod tests {
 
     /// Runs a workload against one mock server that owns all slots and replies immediately.
     fn run(seed: u64, until: Time) -> (Workload, Vec<ClientNote>) {
-        let dice = Dice::new(seed, "workload", 0);
-        let mut workload = Workload::new(PLAN, &[node()], dice, Time::ZERO);
+        let rng = SimRng::new(seed, "workload", 0);
+        let mut workload = Workload::new(PLAN, &[node()], rng, Time::ZERO);
         let mut keys: BTreeMap<Bytes, Bytes> = BTreeMap::new();
         let mut notes = Vec::new();
         while let Some(now) = workload.wakes_at().filter(|&at| at < until) {
@@ -303,7 +305,7 @@ mod tests {
     }
 
     fn answer(keys: &mut BTreeMap<Bytes, Bytes>, call: &Bytes) -> Reply {
-        let call = decode_call(&mut BytesMut::from(&call[..])).unwrap().unwrap();
+        let call = decode_command(&mut BytesMut::from(&call[..])).unwrap().unwrap();
         let word = |place: usize| call[place].clone();
         match &word(0)[..] {
             b"SET" => {
@@ -348,8 +350,8 @@ mod tests {
 
     #[test]
     fn a_silent_node_holds_up_its_users_and_no_more_begins() {
-        let dice = Dice::new(1, "workload", 0);
-        let mut workload = Workload::new(PLAN, &[node()], dice, Time::ZERO);
+        let rng = SimRng::new(1, "workload", 0);
+        let mut workload = Workload::new(PLAN, &[node()], rng, Time::ZERO);
         let mut out = Vec::new();
         workload.handle(Time::from_millis(1_000), ClientInput::Wake, &mut out);
         let connects =

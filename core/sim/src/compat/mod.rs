@@ -3,14 +3,16 @@
 
 #![allow(deprecated, missing_docs)]
 
+mod methods;
+
 use std::net::SocketAddrV4;
 use std::ops::{Deref, DerefMut};
 
-use hashslot_base::{ActorId, ConnId, NodeId, SlotSet, Span};
+use hashslot_base::{ActorId, ConnId, NodeId, SimDuration, SlotSet};
 use hashslot_node::Node;
 use hashslot_store::Keyspace;
 
-use crate::actor::{Busy, Unfinished};
+use crate::actor::{Busy, PendingEffects};
 use crate::network::Network;
 use crate::network::pipe::Segment;
 use crate::{Event, Level, Session, Trace, World};
@@ -64,7 +66,7 @@ impl Network {
     #[deprecated(note = "use `Network::under_way`")]
     pub fn each_under_way(&self, actor: ActorId, conn: ConnId, show: impl FnMut(&Segment)) {
         if let Some((near, _)) = self.ends_of(actor, conn) {
-            self.under_way(near).for_each(show);
+            self.in_flight(near).for_each(show);
         }
     }
 }
@@ -72,16 +74,16 @@ impl Network {
 /// Keeps `busy.rest`, `busy.input` and `busy.facts`, which are fields of `busy.left` now.
 #[doc(hidden)]
 impl Deref for Busy {
-    type Target = Unfinished;
+    type Target = PendingEffects;
 
-    fn deref(&self) -> &Unfinished {
+    fn deref(&self) -> &PendingEffects {
         &self.left
     }
 }
 
 #[doc(hidden)]
 impl DerefMut for Busy {
-    fn deref_mut(&mut self) -> &mut Unfinished {
+    fn deref_mut(&mut self) -> &mut PendingEffects {
         &mut self.left
     }
 }
@@ -114,7 +116,7 @@ impl<'a> Master<'a> {
 #[doc(hidden)]
 impl World {
     #[deprecated(note = "always zero: the nodes exchange every heartbeat")]
-    pub fn time_in_lulls(&self) -> Span {
-        Span::ZERO
+    pub fn time_in_lulls(&self) -> SimDuration {
+        SimDuration::ZERO
     }
 }

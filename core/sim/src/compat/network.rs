@@ -5,9 +5,9 @@
 use hashslot_base::{ActorId, ConnId, Time};
 use hashslot_node::Service;
 
-use super::pipe::{Passed, Segment};
+use super::pipe::{Segment, SegmentTimes};
 use super::{Network, find};
-use crate::network::connection::{End, EndState, Place, Side};
+use crate::network::connection::{Side, Socket, SocketId, SocketState};
 use crate::network::paths::Delay;
 use crate::scheduler::{Due, NetDue, Queue};
 
@@ -17,7 +17,7 @@ impl Network {
     /// a fault.
     #[deprecated(note = "internal to the simulator")]
     pub fn calm_delay(&self) -> Option<Delay> {
-        if self.yard.is_empty() { self.paths.calm_delay() } else { None }
+        if self.slab.is_empty() { self.paths.fault_free_delay() } else { None }
     }
 
     /// Returns the acceptor of a bus link and its connection ID, if the link is open and idle in
@@ -28,7 +28,7 @@ impl Network {
         let place = table.held(conn).filter(|place| place.side == Side::Opener)?;
         let is_bus = table.get(place.key)?.service == Service::Bus;
         let (near, far) = self.ends(place)?;
-        let flows = |end: &End| end.state == EndState::Open && end.pipe.is_free(now);
+        let flows = |end: &Socket| end.state == SocketState::Open && end.pipe.is_free(now);
         (is_bus && flows(near) && flows(far)).then_some((far.actor, far.conn))
     }
 
@@ -41,8 +41,8 @@ impl Network {
                 self.ends(place).is_none_or(|(end, _)| end.pipe.is_idle())
             }
             NetDue::SynRetry(key) => {
-                let opener = self.ends(Place { key, side: Side::Opener });
-                opener.is_none_or(|(end, _)| end.state == EndState::Open)
+                let opener = self.ends(SocketId { key, side: Side::Opener });
+                opener.is_none_or(|(end, _)| end.state == SocketState::Open)
             }
             NetDue::SynArrives(_)
             | NetDue::Established(_)
@@ -57,7 +57,7 @@ impl Network {
     #[deprecated(note = "internal to the simulator")]
     pub fn acts_on(&self, due: NetDue) -> Option<ActorId> {
         let place = match due {
-            NetDue::Arrives(place) => place.across(),
+            NetDue::Arrives(place) => place.opposite(),
             NetDue::Flush(place) | NetDue::Retry(place) | NetDue::Reset(place) => place,
             NetDue::SynArrives(_)
             | NetDue::SynRetry(_)
@@ -73,8 +73,8 @@ impl Network {
     pub fn resume_link(
         &mut self,
         (opener, conn): (ActorId, ConnId),
-        there: Option<Passed>,
-        back: Option<Passed>,
+        there: Option<SegmentTimes>,
+        back: Option<SegmentTimes>,
     ) {
         let Some(place) = self.tables[usize::from(opener.0)].held(conn) else { return };
         let Some(connection) = find(&mut self.tables, place.key) else { return };
@@ -96,7 +96,7 @@ impl Network {
     ) {
         let Some(place) = self.tables[usize::from(from.0)].held(conn) else { return };
         let Some(connection) = find(&mut self.tables, place.key) else { return };
-        connection.end_mut(place.side).pipe.put_on_way(segment, &mut self.yard);
+        connection.end_mut(place.side).pipe.put_in_flight(segment, &mut self.slab);
         queue.put_back(at, sequence, Due::Net(NetDue::Arrives(place)));
     }
 }

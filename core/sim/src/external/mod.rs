@@ -23,20 +23,20 @@ use hashslot_node::{Packet, Service};
 use hashslot_store::Reply;
 
 use crate::World;
-use crate::actor::{Waiting, Who, client_input};
-use crate::client::{ClientInput, ClientNote, SentOn, Timing, redirect};
+use crate::actor::{PendingInput, UserKind, client_input};
+use crate::client::{ClientInput, ClientNote, ParsedRedirect, Timing, parse_redirect};
 use crate::event::Event;
 use crate::step::{Party, Port};
 use crate::trace::Trace;
 use crate::world::effects::arrival;
 
 /// The number of bytes of each received chunk that are scanned for redirects.
-const LOOKED_AT_MAX: usize = 16 << 10;
+const REDIRECT_SCAN_MAX: usize = 16 << 10;
 
 /// An action of an external client. The caller assigns connection IDs, increasing from 0, and never
 /// reuses one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outside {
+pub enum ExternalInput {
     /// Opens a connection. `host` is the address by which the client reaches the nodes, if it
     /// differs from their shared one; nodes then announce that address to it.
     Open { conn: ConnId, to: Port, host: Option<IpAddr> },
@@ -48,7 +48,7 @@ pub enum Outside {
 
 /// A notification from the simulation to an external client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum News {
+pub enum ExternalOutput {
     /// The connection was established.
     Up { conn: ConnId },
     /// The connection attempt failed.
@@ -61,10 +61,10 @@ pub enum News {
 
 /// The actor that represents all external clients.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Door {
+pub(super) struct ExternalActor {
     pub(super) actor: ActorId,
     /// The lowest connection ID not yet used.
-    next: u32,
+    next_conn: u32,
 }
 
 /// The pending output for external clients. It collects only once opened; a clone is closed.
@@ -72,7 +72,7 @@ pub(super) struct Door {
 pub(super) enum Outbox {
     #[default]
     Closed,
-    Open(Vec<News>),
+    Open(Vec<ExternalOutput>),
 }
 
 impl Clone for Outbox {
@@ -83,13 +83,13 @@ impl Clone for Outbox {
 
 impl World {
     /// Returns the actor that represents all external clients; `None` until it is first needed.
-    pub fn outside(&self) -> Option<ActorId> {
-        self.door.map(|door| door.actor)
+    pub fn external_actor(&self) -> Option<ActorId> {
+        self.external.map(|external| external.actor)
     }
 
     /// The number of external connections that are open or connecting.
-    pub fn outside_connections(&self) -> usize {
-        self.outside().map_or(0, |actor| self.network.held(actor))
+    pub fn external_connections(&self) -> usize {
+        self.external_actor().map_or(0, |actor| self.network.socket_count(actor))
     }
 
     /// Starts collecting the output for external clients.
@@ -99,24 +99,26 @@ impl World {
         }
     }
 
-    /// Moves the collected output for external clients to the end of `news`.
-    pub(super) fn take_news(&mut self, news: &mut Vec<News>) {
-        if let Outbox::Open(gathered) = &mut self.outbox {
-            news.append(gathered);
+    /// Moves the collected output for external clients to the end of `output`.
+    pub(super) fn drain_outbox(&mut self, output: &mut Vec<ExternalOutput>) {
+        if let Outbox::Open(outbox) = &mut self.outbox {
+            output.append(outbox);
         }
     }
 
     /// Applies an external client's action, then dispatches everything due at the current time.
-    pub(super) fn do_outside(&mut self, what: &Outside, trace: &mut Trace) {
+    pub(super) fn apply_external(&mut self, what: &ExternalInput, trace: &mut Trace) {
         match what {
-            Outside::Open { conn, to, host } => self.open_outside(*conn, (*to, *host), trace),
-            Outside::Send { conn, bytes } => {
-                if let Some(actor) = self.outside() {
+            ExternalInput::Open { conn, to, host } => {
+                self.open_external(*conn, (*to, *host), trace)
+            }
+            ExternalInput::Send { conn, bytes } => {
+                if let Some(actor) = self.external_actor() {
                     self.send((actor, None), *conn, Packet::Client(bytes.clone()), trace);
                 }
             }
-            Outside::Close { conn } => {
-                if let Some(actor) = self.outside() {
+            ExternalInput::Close { conn } => {
+                if let Some(actor) = self.external_actor() {
                     self.close((actor, None), *conn, trace);
                 }
             }
@@ -127,20 +129,23 @@ impl World {
 
     /// Opens an external connection. Ignores an ID that is not new, and refuses if the connection
     /// table is full.
-    fn open_outside(
+    fn open_external(
         &mut self,
         conn: ConnId,
         (to, host): (Port, Option<IpAddr>),
         trace: &mut Trace,
     ) {
-        let actor = self.make_door();
-        let Some(door) = self.door.as_mut().filter(|door| conn.0 >= door.next) else { return };
+        let actor = self.ensure_external_actor();
+        let Some(external) = self.external.as_mut().filter(|external| conn.0 >= external.next_conn)
+        else {
+            return;
+        };
         if conn.is_accepted() {
             return;
         }
-        door.next = conn.0 + 1;
+        external.next_conn = conn.0 + 1;
         if self.network.is_full(actor) {
-            return self.tell_outside(News::Refused { conn });
+            return self.push_outbox(ExternalOutput::Refused { conn });
         }
         let to = (Ipv4Addr::LOCALHOST, to.number());
         self.connect((actor, None), conn, to, Service::Client, trace);
@@ -150,55 +155,62 @@ impl World {
     }
 
     /// Returns the actor for external clients, creating it on first use.
-    fn make_door(&mut self) -> ActorId {
-        if let Some(door) = self.door {
-            return door.actor;
+    fn ensure_external_actor(&mut self) -> ActorId {
+        if let Some(external) = self.external {
+            return external.actor;
         }
-        let actor = self.add_user(Party::OUTSIDE, Who::Outside);
-        self.network.paths_mut().bring_near(actor);
-        self.door = Some(Door { actor, next: 0 });
+        let actor = self.add_user(Party::OUTSIDE, UserKind::Outside);
+        self.network.paths_mut().set_zero_delay(actor);
+        self.external = Some(ExternalActor { actor, next_conn: 0 });
         actor
     }
 
     /// Resolves one end of a path to its actor, or returns a hint.
     pub(super) fn party(&mut self, party: Party) -> Result<ActorId, String> {
         match party {
-            Party::Node(port) => self.there(port),
-            Party::Outside => Ok(self.make_door()),
+            Party::Node(port) => self.require_node(port),
+            Party::Outside => Ok(self.ensure_external_actor()),
         }
     }
 
     /// Delivers a network input to the outbox and records any redirects in it.
-    pub(super) fn deliver_outside(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
-        let Waiting { input, peer, cause } = waiting;
+    pub(super) fn deliver_external(
+        &mut self,
+        to: ActorId,
+        waiting: PendingInput,
+        trace: &mut Trace,
+    ) {
+        let PendingInput { input, peer, cause } = waiting;
         let kind = arrival(&input, peer, trace);
-        let news = match client_input(input) {
-            Some(ClientInput::LinkUp { conn }) => News::Up { conn },
-            Some(ClientInput::LinkRefused { conn }) => News::Refused { conn },
-            Some(ClientInput::LinkClosed { conn }) => News::Closed { conn },
-            Some(ClientInput::Received { conn, bytes }) => News::Received { conn, bytes },
+        let output = match client_input(input) {
+            Some(ClientInput::LinkUp { conn }) => ExternalOutput::Up { conn },
+            Some(ClientInput::LinkRefused { conn }) => ExternalOutput::Refused { conn },
+            Some(ClientInput::LinkClosed { conn }) => ExternalOutput::Closed { conn },
+            Some(ClientInput::Received { conn, bytes }) => ExternalOutput::Received { conn, bytes },
             Some(ClientInput::Ask(_) | ClientInput::Wake) | None => return,
         };
         let id = self.next_id(to);
-        let redirects = match &news {
-            News::Received { bytes, .. } => redirects(bytes, self.endpoint(peer)),
-            News::Up { .. } | News::Refused { .. } | News::Closed { .. } => Vec::new(),
+        let redirects = match &output {
+            ExternalOutput::Received { bytes, .. } => redirects(bytes, self.endpoint(peer)),
+            ExternalOutput::Up { .. }
+            | ExternalOutput::Refused { .. }
+            | ExternalOutput::Closed { .. } => Vec::new(),
         };
         if let Some(kind) = kind {
             let changed = !redirects.is_empty();
             trace.push(Event { id, at: self.now(), cause, changed, kind });
         }
-        for SentOn { kind, slot, to: node, host } in redirects {
+        for ParsedRedirect { kind, slot, to: node, host } in redirects {
             let timing = Timing::InTime;
             let note = ClientNote::Redirected { kind, slot, to: node, host, timing };
-            self.note_of_user((to, Some(id)), note, trace);
+            self.record_client_note((to, Some(id)), note, trace);
         }
-        self.tell_outside(news);
+        self.push_outbox(output);
     }
 
-    fn tell_outside(&mut self, news: News) {
-        if let Outbox::Open(gathered) = &mut self.outbox {
-            gathered.push(news);
+    fn push_outbox(&mut self, output: ExternalOutput) {
+        if let Outbox::Open(outbox) = &mut self.outbox {
+            outbox.push(output);
         }
     }
 
@@ -211,8 +223,8 @@ impl World {
 }
 
 /// Extracts the redirects from bytes sent by `node`.
-fn redirects(bytes: &Bytes, node: SocketAddrV4) -> Vec<SentOn> {
-    let looked_at = &bytes[..bytes.len().min(LOOKED_AT_MAX)];
+fn redirects(bytes: &Bytes, node: SocketAddrV4) -> Vec<ParsedRedirect> {
+    let looked_at = &bytes[..bytes.len().min(REDIRECT_SCAN_MAX)];
     if !looked_at.contains(&b'-') {
         return Vec::new();
     }
@@ -222,5 +234,5 @@ fn redirects(bytes: &Bytes, node: SocketAddrV4) -> Vec<SentOn> {
         is_one.then(|| String::from_utf8_lossy(error).into_owned())
     };
     let errors = looked_at.split(|&byte| byte == b'\n').filter_map(line);
-    errors.filter_map(|text| redirect(&Reply::error(&text), node)).collect()
+    errors.filter_map(|text| parse_redirect(&Reply::error(&text), node)).collect()
 }

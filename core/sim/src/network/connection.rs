@@ -9,14 +9,14 @@
 
 use std::net::IpAddr;
 
-use hashslot_base::{ActorId, ByConn, ConnId, EventId};
+use hashslot_base::{ActorId, ConnId, ConnMap, EventId};
 use hashslot_node::Service;
 
 use crate::network::pipe::{Nagle, Pipe};
 
 /// The world-wide ID of a connection: a generational index into its opener's table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Key {
+pub struct ConnKey {
     /// The actor that opened the connection.
     pub opener: ActorId,
     slot: u16,
@@ -51,23 +51,23 @@ impl Side {
 
 /// The ID of one end of a connection, and of the pipe that starts there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct SocketId {
     /// The connection.
-    pub key: Key,
+    pub key: ConnKey,
     /// The side of the connection.
     pub side: Side,
 }
 
-impl Place {
+impl SocketId {
     /// Returns the opposite end of the same connection.
-    pub const fn across(self) -> Place {
-        Place { key: self.key, side: self.side.other() }
+    pub const fn opposite(self) -> SocketId {
+        SocketId { key: self.key, side: self.side.other() }
     }
 }
 
 /// The TCP state of one end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum EndState {
+pub enum SocketState {
     /// The SYN was sent, and retransmitted `retries` times.
     Connecting { retries: u8 },
     /// The connection is established.
@@ -78,13 +78,13 @@ pub enum EndState {
 
 /// One end of a connection: a socket and its outgoing pipe.
 #[derive(Clone, Debug)]
-pub struct End {
+pub struct Socket {
     /// The actor that owns the socket.
     pub actor: ActorId,
     /// The owner's ID for the connection.
     pub conn: ConnId,
     /// The state of the socket.
-    pub state: EndState,
+    pub state: SocketState,
     /// The outgoing direction of the connection.
     pub pipe: Pipe,
 }
@@ -99,7 +99,7 @@ pub struct Connection {
     /// The address by which an external client reaches the acceptor, if it differs from the
     /// acceptor's own. Boxed because it is rare.
     pub host: Option<Box<IpAddr>>,
-    ends: [End; 2],
+    ends: [Socket; 2],
 }
 
 impl Connection {
@@ -115,31 +115,31 @@ impl Connection {
             Service::Bus => Nagle::On,
             Service::Client => Nagle::Off,
         };
-        let connecting = EndState::Connecting { retries: 0 };
-        let end = |actor, conn, state, nagle| End { actor, conn, state, pipe: Pipe::new(nagle) };
+        let connecting = SocketState::Connecting { retries: 0 };
+        let end = |actor, conn, state, nagle| Socket { actor, conn, state, pipe: Pipe::new(nagle) };
         Connection {
             service,
             opened,
             host: None,
             ends: [
                 end(opener.0, opener.1, connecting, nagle),
-                end(acceptor, ConnId(ConnId::ACCEPTED), EndState::Gone, Nagle::Off),
+                end(acceptor, ConnId(ConnId::ACCEPTED), SocketState::Gone, Nagle::Off),
             ],
         }
     }
 
     /// Returns the end on `side`.
-    pub fn end(&self, side: Side) -> &End {
+    pub fn end(&self, side: Side) -> &Socket {
         &self.ends[side.index()]
     }
 
     /// Returns the end on `side`, mutably.
-    pub fn end_mut(&mut self, side: Side) -> &mut End {
+    pub fn end_mut(&mut self, side: Side) -> &mut Socket {
         &mut self.ends[side.index()]
     }
 
     /// Returns the end on `side` and the opposite end.
-    pub fn pair_mut(&mut self, side: Side) -> (&mut End, &mut End) {
+    pub fn pair_mut(&mut self, side: Side) -> (&mut Socket, &mut Socket) {
         let [opener, acceptor] = &mut self.ends;
         match side {
             Side::Opener => (opener, acceptor),
@@ -149,17 +149,17 @@ impl Connection {
 
     /// Returns whether both ends are gone.
     pub fn is_over(&self) -> bool {
-        self.ends.iter().all(|end| end.state == EndState::Gone)
+        self.ends.iter().all(|end| end.state == SocketState::Gone)
     }
 }
 
 /// An actor's connection table: the connections it opened, and an index of all its sockets.
 #[derive(Clone, Debug, Default)]
-pub struct Table {
+pub struct ConnTable {
     slots: Vec<Slot>,
     free: Vec<u16>,
     /// The actor's sockets, by connection ID.
-    held: ByConn<Place>,
+    held: ConnMap<SocketId>,
 }
 
 #[derive(Clone, Debug)]
@@ -168,16 +168,16 @@ struct Slot {
     connection: Option<Connection>,
 }
 
-impl Table {
+impl ConnTable {
     /// Inserts a connection and returns its key. Panics if the table is full.
-    pub fn add(&mut self, opener: ActorId, connection: Connection) -> Key {
+    pub fn add(&mut self, opener: ActorId, connection: Connection) -> ConnKey {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push(Slot { generation: 0, connection: None });
             u16::try_from(self.slots.len() - 1).expect("whoever opens asks for room first")
         });
         let place = &mut self.slots[usize::from(slot)];
         place.connection = Some(connection);
-        Key { opener, slot, generation: place.generation }
+        ConnKey { opener, slot, generation: place.generation }
     }
 
     /// Returns whether the table has no room for another connection.
@@ -186,20 +186,20 @@ impl Table {
     }
 
     /// Returns the connection; `None` if it has been removed.
-    pub fn get(&self, key: Key) -> Option<&Connection> {
+    pub fn get(&self, key: ConnKey) -> Option<&Connection> {
         let slot = self.slots.get(usize::from(key.slot))?;
         slot.connection.as_ref().filter(|_| slot.generation == key.generation)
     }
 
     /// Returns the connection mutably; `None` if it has been removed.
-    pub fn get_mut(&mut self, key: Key) -> Option<&mut Connection> {
+    pub fn get_mut(&mut self, key: ConnKey) -> Option<&mut Connection> {
         let slot = self.slots.get_mut(usize::from(key.slot))?;
         slot.connection.as_mut().filter(|_| slot.generation == key.generation)
     }
 
     /// Removes a connection, which makes its remaining queue entries stale. Panics if it was
     /// already removed.
-    pub fn remove(&mut self, key: Key) -> Option<Connection> {
+    pub fn remove(&mut self, key: ConnKey) -> Option<Connection> {
         let slot = &mut self.slots[usize::from(key.slot)];
         assert!(slot.generation == key.generation, "a connection is forgotten once");
         slot.generation = slot.generation.wrapping_add(1);
@@ -208,12 +208,12 @@ impl Table {
     }
 
     /// Registers a socket of the actor under the ID `conn`.
-    pub fn hold(&mut self, conn: ConnId, place: Place) {
+    pub fn hold(&mut self, conn: ConnId, place: SocketId) {
         self.held.insert(conn, place);
     }
 
     /// Returns the actor's socket with the ID `conn`.
-    pub fn held(&self, conn: ConnId) -> Option<Place> {
+    pub fn held(&self, conn: ConnId) -> Option<SocketId> {
         self.held.get(conn).copied()
     }
 
@@ -228,7 +228,7 @@ impl Table {
     }
 
     /// Returns all sockets of the actor, ordered by connection ID.
-    pub fn all_held(&self) -> Vec<(ConnId, Place)> {
+    pub fn all_held(&self) -> Vec<(ConnId, SocketId)> {
         self.held.iter().map(|(conn, &place)| (conn, place)).collect()
     }
 }
@@ -244,13 +244,13 @@ mod tests {
 
     #[test]
     fn an_end_fits_in_64_bytes() {
-        assert!(size_of::<End>() <= 64, "{}", size_of::<End>());
+        assert!(size_of::<Socket>() <= 64, "{}", size_of::<Socket>());
         assert!(size_of::<Slot>() <= 160, "{}", size_of::<Slot>());
     }
 
     #[test]
-    fn a_name_is_void_once_its_connection_is_forgotten() {
-        let mut table = Table::default();
+    fn a_key_is_stale_once_its_connection_is_removed() {
+        let mut table = ConnTable::default();
         let first = table.add(ActorId(0), connection());
         assert!(table.get(first).is_some());
         table.remove(first);
@@ -261,9 +261,9 @@ mod tests {
 
     #[test]
     fn held_ends_are_found_by_name() {
-        let mut table = Table::default();
+        let mut table = ConnTable::default();
         let key = table.add(ActorId(0), connection());
-        let place = Place { key, side: Side::Opener };
+        let place = SocketId { key, side: Side::Opener };
         table.hold(ConnId(9), place);
         table.hold(ConnId(2), place);
         assert_eq!(table.held(ConnId(9)), Some(place));

@@ -9,16 +9,16 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use hashslot_base::{ActorId, ConnId, EventId, Span};
+use hashslot_base::{ActorId, ConnId, EventId, SimDuration};
 use hashslot_node::{Input, Service};
 
 use super::Network;
-use super::pipe::{Pipe, Way};
-use crate::network::connection::{Connection, EndState, Key, Place, Side};
-use crate::network::paths::{Found, Host, HostState};
+use super::pipe::{PathState, Pipe};
+use crate::network::connection::{ConnKey, Connection, Side, SocketId, SocketState};
+use crate::network::paths::{AddrLookup, Host, HostState};
 use crate::scheduler::{Due, NetDue, Queue};
 
-const SYN_RETRY: Span = Span::from_secs(1);
+const SYN_RETRY: SimDuration = SimDuration::from_secs(1);
 const SYN_RETRIES_MAX: u8 = 6;
 
 impl Network {
@@ -34,23 +34,25 @@ impl Network {
     ) -> Option<ActorId> {
         let found = self.paths.find(to.0, to.1, service);
         let acceptor = match found {
-            Found::Listener(actor) => actor,
-            Found::Nobody | Found::Nothing => ActorId::WORLD,
+            AddrLookup::Listener(actor) => actor,
+            AddrLookup::Nobody | AddrLookup::Nothing => ActorId::WORLD,
         };
         let connection = Connection::new(opener, acceptor, service, opened);
         let table = self.table(opener.0);
         let key = table.add(opener.0, connection);
-        table.hold(opener.1, Place { key, side: Side::Opener });
+        table.hold(opener.1, SocketId { key, side: Side::Opener });
         match found {
-            Found::Listener(actor) => {
+            AddrLookup::Listener(actor) => {
                 self.send_syn(key, queue);
                 return Some(actor);
             }
-            Found::Nobody => {
+            AddrLookup::Nobody => {
                 let delay = self.paths.delay(opener.0, opener.0);
                 queue.push(queue.now() + delay.latency * 2, Due::Net(NetDue::Refused(key)));
             }
-            Found::Nothing => queue.push(queue.now() + SYN_RETRY, Due::Net(NetDue::SynRetry(key))),
+            AddrLookup::Nothing => {
+                queue.push(queue.now() + SYN_RETRY, Due::Net(NetDue::SynRetry(key)))
+            }
         }
         None
     }
@@ -58,51 +60,51 @@ impl Network {
     /// Records the address by which an external client reaches the acceptor. Must be called right
     /// after `connect`.
     pub fn note_host(&mut self, opener: (ActorId, ConnId), host: IpAddr) {
-        let place = self.table(opener.0).held(opener.1);
-        if let Some(connection) = place.and_then(|place| self.connection(place.key)) {
+        let socket = self.table(opener.0).held(opener.1);
+        if let Some(connection) = socket.and_then(|socket| self.connection(socket.key)) {
             connection.host = Some(Box::new(host));
         }
     }
 
-    fn send_syn(&mut self, key: Key, queue: &mut Queue) {
+    fn send_syn(&mut self, key: ConnKey, queue: &mut Queue) {
         let Some(connection) = self.connection(key) else { return };
         let (from, to) = (key.opener, connection.end(Side::Acceptor).actor);
-        match self.paths.way(from, to) {
-            Way::Open => {
-                let arrival = queue.now() + self.draw(from, to);
+        match self.paths.path_state(from, to) {
+            PathState::Open => {
+                let arrival = queue.now() + self.sample_delay(from, to);
                 queue.push(arrival, Due::Net(NetDue::SynArrives(key)));
             }
-            Way::Shut => self.wait_for_answer(key, queue),
+            PathState::Shut => self.schedule_syn_retry(key, queue),
         }
     }
 
     /// Schedules the retransmission of a SYN that will go unanswered, with exponential back-off.
-    fn wait_for_answer(&mut self, key: Key, queue: &mut Queue) {
+    fn schedule_syn_retry(&mut self, key: ConnKey, queue: &mut Queue) {
         if let Some(connection) = self.connection(key)
-            && let EndState::Connecting { retries } = connection.end(Side::Opener).state
+            && let SocketState::Connecting { retries } = connection.end(Side::Opener).state
         {
             queue.push(queue.now() + SYN_RETRY * (1 << retries), Due::Net(NetDue::SynRetry(key)));
         }
     }
 
-    pub(super) fn on_syn(&mut self, key: Key, queue: &mut Queue) {
+    pub(super) fn on_syn(&mut self, key: ConnKey, queue: &mut Queue) {
         let Some(connection) = self.connection(key) else { return };
         let (service, opened) = (connection.service, connection.opened);
         let host = connection.host.as_deref().copied();
         let (opener, acceptor) = (key.opener, connection.end(Side::Acceptor).actor);
-        if self.paths.way(acceptor, opener) == Way::Shut {
-            return self.wait_for_answer(key, queue);
+        if self.paths.path_state(acceptor, opener) == PathState::Shut {
+            return self.schedule_syn_retry(key, queue);
         }
-        let answer = queue.now() + self.draw(acceptor, opener);
+        let answer = queue.now() + self.sample_delay(acceptor, opener);
         if self.paths.host(acceptor).state != HostState::Up {
             return queue.push(answer, Due::Net(NetDue::Refused(key)));
         }
         let conn = self.accept_id(acceptor);
-        self.table(acceptor).hold(conn, Place { key, side: Side::Acceptor });
+        self.table(acceptor).hold(conn, SocketId { key, side: Side::Acceptor });
         let Some(connection) = self.connection(key) else { return };
         let end = connection.end_mut(Side::Acceptor);
         end.conn = conn;
-        end.state = EndState::Open;
+        end.state = SocketState::Open;
         end.pipe.not_before(answer);
         queue.push(answer, Due::Net(NetDue::Established(key)));
         let ip = |host: &Host| host.addr.map_or(Ipv4Addr::LOCALHOST, |addr| addr.ip);
@@ -112,41 +114,41 @@ impl Network {
         self.arrive(acceptor, Some(opener), input, Some(opened));
     }
 
-    pub(super) fn on_syn_retry(&mut self, key: Key, queue: &mut Queue) {
+    pub(super) fn on_syn_retry(&mut self, key: ConnKey, queue: &mut Queue) {
         let Some(connection) = self.connection(key) else { return };
         let end = connection.end_mut(Side::Opener);
-        let EndState::Connecting { retries } = &mut end.state else { return };
+        let SocketState::Connecting { retries } = &mut end.state else { return };
         if *retries >= SYN_RETRIES_MAX {
             return self.on_refused(key);
         }
         *retries += 1;
         match connection.end(Side::Acceptor).actor {
-            ActorId::WORLD => self.wait_for_answer(key, queue),
+            ActorId::WORLD => self.schedule_syn_retry(key, queue),
             _ => self.send_syn(key, queue),
         }
     }
 
-    pub(super) fn on_established(&mut self, key: Key, queue: &mut Queue) {
+    pub(super) fn on_established(&mut self, key: ConnKey, queue: &mut Queue) {
         let Some(connection) = self.connection(key) else { return };
         let (opened, peer) = (connection.opened, connection.end(Side::Acceptor).actor);
         let end = connection.end_mut(Side::Opener);
-        if !matches!(end.state, EndState::Connecting { .. }) {
+        if !matches!(end.state, SocketState::Connecting { .. }) {
             return;
         }
-        end.state = EndState::Open;
+        end.state = SocketState::Open;
         let (actor, conn) = (end.actor, end.conn);
         self.arrive(actor, Some(peer), Input::LinkUp { conn }, Some(opened));
-        self.flow(Place { key, side: Side::Opener }, queue, Pipe::pump);
+        self.flush(SocketId { key, side: Side::Opener }, queue, Pipe::pump);
     }
 
-    pub(super) fn on_refused(&mut self, key: Key) {
+    pub(super) fn on_refused(&mut self, key: ConnKey) {
         let Some(connection) = self.connection(key) else { return };
         let opened = connection.opened;
         let end = connection.end_mut(Side::Opener);
-        let was = std::mem::replace(&mut end.state, EndState::Gone);
+        let was = std::mem::replace(&mut end.state, SocketState::Gone);
         let (actor, conn) = (end.actor, end.conn);
-        self.forget(key);
-        if was != EndState::Gone {
+        self.remove_connection(key);
+        if was != SocketState::Gone {
             self.table(key.opener).release(conn);
             self.arrive(actor, None, Input::LinkRefused { conn }, Some(opened));
         }

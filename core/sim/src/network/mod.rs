@@ -19,14 +19,17 @@ pub mod slab;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use hashslot_base::{ActorId, Addr, ConnId, EventId, Span};
+use hashslot_base::{ActorId, Addr, ConnId, EventId, SimDuration};
 use hashslot_node::{Input, Packet};
 
-use crate::event::{EventKind, Hold, Loss, What};
+use crate::event::{EventKind, HoldReason, LossReason, PacketSummary};
 use crate::scheduler::{Due, NetDue, Queue};
-use connection::{Connection, End, EndState, Key, Place, Side, Table};
+use connection::{ConnKey, ConnTable, Connection, Side, Socket, SocketId, SocketState};
 use paths::{Delay, Filter, HostState, Paths};
-use pipe::{Holder, Load, Passage, Pipe, Retried, Road, Segment, Way, Yard};
+use pipe::{
+    PathState, Payload, Pipe, RetryOutcome, Segment, SegmentSlab, SendContext, SendOutcome,
+    SocketOwner,
+};
 
 /// An output of the network, to be handled by the world.
 #[derive(Clone, Debug)]
@@ -41,9 +44,9 @@ pub enum Output {
 #[derive(Clone, Debug)]
 pub struct Network {
     paths: Paths,
-    tables: Vec<Arc<Table>>,
+    tables: Vec<Arc<ConnTable>>,
     /// Storage for all segments written but not yet delivered.
-    yard: Yard,
+    slab: SegmentSlab,
     /// The number of connections each actor has accepted.
     accepted: Vec<u32>,
     out: VecDeque<Output>,
@@ -55,7 +58,7 @@ impl Network {
         Network {
             paths: Paths::new(seed, delay),
             tables: Vec::new(),
-            yard: Yard::default(),
+            slab: SegmentSlab::default(),
             accepted: Vec::new(),
             out: VecDeque::new(),
         }
@@ -92,21 +95,21 @@ impl Network {
         sent: EventId,
         queue: &mut Queue,
     ) -> Option<ActorId> {
-        let place = self.tables[usize::from(from.0.0)].held(from.1)?;
-        let (near, far) = find(&mut self.tables, place.key)?.pair_mut(place.side);
-        near.pipe.push(Segment { load: Load::Packet(packet), sent }, &mut self.yard);
+        let socket = self.tables[usize::from(from.0.0)].held(from.1)?;
+        let (near, far) = find(&mut self.tables, socket.key)?.pair_mut(socket.side);
+        near.pipe.push(Segment { load: Payload::Packet(packet), sent }, &mut self.slab);
         let to = far.actor;
-        if near.state == EndState::Open {
-            let mut road = road(&mut self.paths, place, (near.actor, to), queue);
-            let passage = near.pipe.pump(&mut road);
-            acknowledge(passage, far, &mut road);
-            self.passed(place, passage);
+        if near.state == SocketState::Open {
+            let mut ctx = send_context(&mut self.paths, socket, (near.actor, to), queue);
+            let outcome = near.pipe.pump(&mut ctx);
+            acknowledge(outcome, far, &mut ctx);
+            self.report_undelivered(socket, outcome);
         }
         Some(to)
     }
 
     /// Returns the actor's end of a connection and the opposite end.
-    pub fn ends_of(&self, actor: ActorId, conn: ConnId) -> Option<(&End, &End)> {
+    pub fn ends_of(&self, actor: ActorId, conn: ConnId) -> Option<(&Socket, &Socket)> {
         self.ends(self.tables[usize::from(actor.0)].held(conn)?)
     }
 
@@ -116,12 +119,12 @@ impl Network {
     }
 
     /// Iterates over the segments written at `end` that have not arrived.
-    pub fn under_way(&self, end: &End) -> impl Iterator<Item = &Segment> {
-        end.pipe.segments(&self.yard)
+    pub fn in_flight(&self, end: &Socket) -> impl Iterator<Item = &Segment> {
+        end.pipe.segments(&self.slab)
     }
 
     /// Returns the number of sockets that an actor holds.
-    pub fn held(&self, actor: ActorId) -> usize {
+    pub fn socket_count(&self, actor: ActorId) -> usize {
         self.tables[usize::from(actor.0)].held_count()
     }
 
@@ -133,23 +136,23 @@ impl Network {
     /// Closes an actor's end of a connection. The FIN reaches the peer after all data written
     /// before it.
     pub fn close(&mut self, actor: ActorId, conn: ConnId, closed: EventId, queue: &mut Queue) {
-        let Some(place) = self.tables[usize::from(actor.0)].held(conn) else { return };
+        let Some(socket) = self.tables[usize::from(actor.0)].held(conn) else { return };
         self.table(actor).release(conn);
-        let Some(connection) = find(&mut self.tables, place.key) else { return };
-        let end = connection.end_mut(place.side);
-        end.state = EndState::Gone;
-        end.pipe.push(Segment { load: Load::Fin, sent: closed }, &mut self.yard);
+        let Some(connection) = find(&mut self.tables, socket.key) else { return };
+        let end = connection.end_mut(socket.side);
+        end.state = SocketState::Gone;
+        end.pipe.push(Segment { load: Payload::Fin, sent: closed }, &mut self.slab);
         if connection.is_over() {
-            return self.forget(place.key);
+            return self.remove_connection(socket.key);
         }
-        self.flow(place, queue, Pipe::finish);
+        self.flush(socket, queue, Pipe::finish);
     }
 
     /// Removes a connection and discards its segments.
-    fn forget(&mut self, key: Key) {
+    fn remove_connection(&mut self, key: ConnKey) {
         if let Some(mut connection) = self.table(key.opener).remove(key) {
             for side in [Side::Opener, Side::Acceptor] {
-                connection.end_mut(side).pipe.clear(&mut self.yard);
+                connection.end_mut(side).pipe.clear(&mut self.slab);
             }
         }
     }
@@ -167,15 +170,15 @@ impl Network {
     pub fn crash(&mut self, actor: ActorId, queue: &mut Queue) {
         self.paths.set_state(actor, HostState::Down);
         let held = self.tables[usize::from(actor.0)].all_held();
-        for (conn, place) in held {
+        for (conn, socket) in held {
             self.table(actor).release(conn);
-            let Some(connection) = find(&mut self.tables, place.key) else { continue };
-            let (near, far) = connection.pair_mut(place.side);
-            near.state = EndState::Gone;
-            near.pipe.on_sender_crashed(&mut self.yard);
-            far.pipe.on_receiver_crashed(place.across(), queue);
+            let Some(connection) = find(&mut self.tables, socket.key) else { continue };
+            let (near, far) = connection.pair_mut(socket.side);
+            near.state = SocketState::Gone;
+            near.pipe.on_sender_crashed(&mut self.slab);
+            far.pipe.on_receiver_crashed(socket.opposite(), queue);
             if connection.is_over() {
-                self.forget(place.key);
+                self.remove_connection(socket.key);
             }
         }
     }
@@ -195,8 +198,8 @@ impl Network {
     pub fn cut(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
         self.paths.cut(from, to);
         let latency = self.paths.delay(from, to).latency;
-        for (_, place) in self.tables[usize::from(to.0)].all_held() {
-            if let Some(end) = self.end_towards(place, from) {
+        for (_, socket) in self.tables[usize::from(to.0)].all_held() {
+            if let Some(end) = self.end_towards(socket, from) {
                 end.pipe.on_way_back_cut(latency, queue.now());
             }
         }
@@ -216,123 +219,130 @@ impl Network {
             NetDue::SynRetry(key) => self.on_syn_retry(key, queue),
             NetDue::Established(key) => self.on_established(key, queue),
             NetDue::Refused(key) => self.on_refused(key),
-            NetDue::Arrives(place) => self.on_arrival(place, queue),
-            NetDue::Flush(place) => self.flow(place, queue, Pipe::pump),
-            NetDue::Retry(place) => self.on_retry(place, queue),
-            NetDue::Reset(place) => self.on_reset(place),
+            NetDue::Arrives(socket) => self.on_arrival(socket, queue),
+            NetDue::Flush(socket) => self.flush(socket, queue, Pipe::pump),
+            NetDue::Retry(socket) => self.on_retry(socket, queue),
+            NetDue::Reset(socket) => self.on_reset(socket),
         }
     }
 
-    fn on_arrival(&mut self, place: Place, queue: &mut Queue) {
-        let Some(connection) = find(&mut self.tables, place.key) else { return };
-        let (near, far) = connection.pair_mut(place.side);
-        let Some(segment) = near.pipe.land(&mut self.yard) else { return };
-        if far.state == EndState::Gone {
-            return self.answer_with_reset(place, queue);
+    fn on_arrival(&mut self, socket: SocketId, queue: &mut Queue) {
+        let Some(connection) = find(&mut self.tables, socket.key) else { return };
+        let (near, far) = connection.pair_mut(socket.side);
+        let Some(segment) = near.pipe.pop_arrived(&mut self.slab) else { return };
+        if far.state == SocketState::Gone {
+            return self.answer_with_reset(socket, queue);
         }
         let (from, to, conn) = (near.actor, far.actor, far.conn);
         match segment.load {
-            Load::Packet(packet) => {
+            Payload::Packet(packet) => {
                 if let Some(filter) = filter(&packet)
                     && self.paths.drops(from, to, filter)
                 {
-                    let what = What::of(&packet);
-                    let kind = EventKind::Lost { from, to, what, why: Loss::Filtered };
+                    let what = PacketSummary::of(&packet);
+                    let kind = EventKind::Lost { from, to, what, why: LossReason::Filtered };
                     return self.out.push_back(Output::Trouble { kind, cause: segment.sent });
                 }
                 let input = Input::Received { conn, packet };
                 self.arrive(to, Some(from), input, Some(segment.sent));
             }
-            Load::Fin => {
-                self.let_go(place.across());
+            Payload::Fin => {
+                self.release_socket(socket.opposite());
                 self.arrive(to, Some(from), Input::LinkClosed { conn }, Some(segment.sent));
             }
         }
     }
 
-    fn on_retry(&mut self, place: Place, queue: &mut Queue) {
-        let Some(connection) = find(&mut self.tables, place.key) else { return };
-        let (end, far) = connection.pair_mut(place.side);
-        let mut road = road(&mut self.paths, place, (end.actor, far.actor), queue);
+    fn on_retry(&mut self, socket: SocketId, queue: &mut Queue) {
+        let Some(connection) = find(&mut self.tables, socket.key) else { return };
+        let (end, far) = connection.pair_mut(socket.side);
+        let mut ctx = send_context(&mut self.paths, socket, (end.actor, far.actor), queue);
         let holder = match end.state {
-            EndState::Gone => Holder::Nobody,
-            EndState::Open | EndState::Connecting { .. } => Holder::Process,
+            SocketState::Gone => SocketOwner::Nobody,
+            SocketState::Open | SocketState::Connecting { .. } => SocketOwner::Process,
         };
-        let is_alone = far.state == EndState::Gone;
-        match end.pipe.retry(holder, &mut road) {
-            Retried::Void | Retried::Again => {}
-            Retried::Resumed(Passage::Idle) if is_alone => self.answer_with_reset(place, queue),
-            Retried::Resumed(passage) => {
-                acknowledge(passage, far, &mut road);
-                self.passed(place, passage);
+        let is_alone = far.state == SocketState::Gone;
+        match end.pipe.retry(holder, &mut ctx) {
+            RetryOutcome::Void | RetryOutcome::Again => {}
+            RetryOutcome::Resumed(SendOutcome::Idle) if is_alone => {
+                self.answer_with_reset(socket, queue)
             }
-            Retried::GaveUp => self.on_reset(place),
+            RetryOutcome::Resumed(outcome) => {
+                acknowledge(outcome, far, &mut ctx);
+                self.report_undelivered(socket, outcome);
+            }
+            RetryOutcome::GaveUp => self.on_reset(socket),
         }
     }
 
     /// Resets this end of a connection and notifies its owner.
-    fn on_reset(&mut self, place: Place) {
-        let Some((end, far)) = self.ends(place) else { return };
+    fn on_reset(&mut self, socket: SocketId) {
+        let Some((end, far)) = self.ends(socket) else { return };
         let (actor, conn, state, peer) = (end.actor, end.conn, end.state, far.actor);
-        self.let_go(place);
-        if state != EndState::Gone {
+        self.release_socket(socket);
+        if state != SocketState::Gone {
             self.arrive(actor, Some(peer), Input::LinkClosed { conn }, None);
         }
     }
 
     /// Answers a segment for a closed socket with an RST, if the reverse path is open.
-    fn answer_with_reset(&mut self, place: Place, queue: &mut Queue) {
-        let Some((near, far)) = self.ends(place) else { return };
+    fn answer_with_reset(&mut self, socket: SocketId, queue: &mut Queue) {
+        let Some((near, far)) = self.ends(socket) else { return };
         let (from, to) = (near.actor, far.actor);
-        if self.paths.way(to, from) == Way::Open {
-            let at = queue.now() + self.draw(to, from);
-            queue.push(at, Due::Net(NetDue::Reset(place)));
+        if self.paths.path_state(to, from) == PathState::Open {
+            let at = queue.now() + self.sample_delay(to, from);
+            queue.push(at, Due::Net(NetDue::Reset(socket)));
         }
     }
 
     /// Marks this end as gone, and removes the connection if the other end is gone too.
-    fn let_go(&mut self, place: Place) {
-        let Some(connection) = self.connection(place.key) else { return };
-        let end = connection.end_mut(place.side);
-        end.state = EndState::Gone;
+    fn release_socket(&mut self, socket: SocketId) {
+        let Some(connection) = self.connection(socket.key) else { return };
+        let end = connection.end_mut(socket.side);
+        end.state = SocketState::Gone;
         let (actor, conn) = (end.actor, end.conn);
         let is_over = connection.is_over();
         self.table(actor).release(conn);
         if is_over {
-            self.forget(place.key);
+            self.remove_connection(socket.key);
         }
     }
 
     /// Sends the segments waiting at this end, using the pipe method `way`.
-    fn flow(&mut self, place: Place, queue: &mut Queue, way: fn(&mut Pipe, &mut Road) -> Passage) {
-        let Some(connection) = find(&mut self.tables, place.key) else { return };
-        let (near, far) = connection.pair_mut(place.side);
-        let mut road = road(&mut self.paths, place, (near.actor, far.actor), queue);
-        let passage = way(&mut near.pipe, &mut road);
-        acknowledge(passage, far, &mut road);
-        self.passed(place, passage);
+    fn flush(
+        &mut self,
+        socket: SocketId,
+        queue: &mut Queue,
+        way: fn(&mut Pipe, &mut SendContext) -> SendOutcome,
+    ) {
+        let Some(connection) = find(&mut self.tables, socket.key) else { return };
+        let (near, far) = connection.pair_mut(socket.side);
+        let mut ctx = send_context(&mut self.paths, socket, (near.actor, far.actor), queue);
+        let outcome = way(&mut near.pipe, &mut ctx);
+        acknowledge(outcome, far, &mut ctx);
+        self.report_undelivered(socket, outcome);
     }
 
     /// Reports a segment that was lost or held back.
-    fn passed(&mut self, place: Place, passage: Passage) {
-        let held = match passage {
-            Passage::Idle | Passage::Sent { .. } => return,
-            Passage::Held => Some(Hold::Nagle),
-            Passage::Behind => Some(Hold::Retransmission),
-            Passage::Lost => None,
+    fn report_undelivered(&mut self, socket: SocketId, outcome: SendOutcome) {
+        let held = match outcome {
+            SendOutcome::Idle | SendOutcome::Sent { .. } => return,
+            SendOutcome::Held => Some(HoldReason::Nagle),
+            SendOutcome::Behind => Some(HoldReason::Retransmission),
+            SendOutcome::Lost => None,
         };
-        let Some((near, far)) = self.ends(place) else { return };
-        let Some(segment) = near.pipe.last_waiting(&self.yard) else { return };
+        let Some((near, far)) = self.ends(socket) else { return };
+        let Some(segment) = near.pipe.last_waiting(&self.slab) else { return };
         let (from, to, cause) = (near.actor, far.actor, segment.sent);
         let what = match &segment.load {
-            Load::Packet(packet) => What::of(packet),
-            Load::Fin => What::End,
+            Payload::Packet(packet) => PacketSummary::of(packet),
+            Payload::Fin => PacketSummary::End,
         };
         let kind = match held {
             Some(why) => EventKind::Held { from, to, what, why },
             None => {
                 let is_cut = self.paths.is_cut(from, to);
-                let why = if is_cut { Loss::Cut } else { Loss::MachineDown };
+                let why = if is_cut { LossReason::Cut } else { LossReason::MachineDown };
                 EventKind::Lost { from, to, what, why }
             }
         };
@@ -342,71 +352,73 @@ impl Network {
     /// Restarts retransmission on the pipes from `from` to `to` whose ACK was lost, once both
     /// directions are open.
     fn after_heal(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
-        if self.paths.way(from, to) == Way::Shut || self.paths.way(to, from) == Way::Shut {
+        if self.paths.path_state(from, to) == PathState::Shut
+            || self.paths.path_state(to, from) == PathState::Shut
+        {
             return;
         }
-        for (_, place) in self.tables[usize::from(from.0)].all_held() {
-            if let Some(end) = self.end_towards(place, to) {
-                end.pipe.on_healed(place, queue);
+        for (_, socket) in self.tables[usize::from(from.0)].all_held() {
+            if let Some(end) = self.end_towards(socket, to) {
+                end.pipe.on_healed(socket, queue);
             }
         }
     }
 
     /// Returns this end if it is open and connected to `peer`.
-    fn end_towards(&mut self, place: Place, peer: ActorId) -> Option<&mut End> {
-        let connection = self.connection(place.key)?;
-        let is_there = connection.end(place.side.other()).actor == peer;
-        let end = connection.end_mut(place.side);
-        (is_there && end.state == EndState::Open).then_some(end)
+    fn end_towards(&mut self, socket: SocketId, peer: ActorId) -> Option<&mut Socket> {
+        let connection = self.connection(socket.key)?;
+        let is_there = connection.end(socket.side.other()).actor == peer;
+        let end = connection.end_mut(socket.side);
+        (is_there && end.state == SocketState::Open).then_some(end)
     }
 
-    fn draw(&mut self, from: ActorId, to: ActorId) -> Span {
+    fn sample_delay(&mut self, from: ActorId, to: ActorId) -> SimDuration {
         let delay = self.paths.delay(from, to);
-        let jitter = self.paths.dice(from, to).below(delay.jitter.micros() + 1);
-        delay.latency + Span::from_micros(jitter)
+        let jitter = self.paths.rng(from, to).range(delay.jitter.micros() + 1);
+        delay.latency + SimDuration::from_micros(jitter)
     }
 
-    /// Returns the end `place` and the opposite end.
-    fn ends(&self, place: Place) -> Option<(&End, &End)> {
-        let connection = self.tables[usize::from(place.key.opener.0)].get(place.key)?;
-        Some((connection.end(place.side), connection.end(place.side.other())))
+    /// Returns the end `socket` and the opposite end.
+    fn ends(&self, socket: SocketId) -> Option<(&Socket, &Socket)> {
+        let connection = self.tables[usize::from(socket.key.opener.0)].get(socket.key)?;
+        Some((connection.end(socket.side), connection.end(socket.side.other())))
     }
 
     fn arrive(&mut self, to: ActorId, peer: Option<ActorId>, input: Input, cause: Option<EventId>) {
         self.out.push_back(Output::Arrival { to, peer, input, cause });
     }
 
-    fn connection(&mut self, key: Key) -> Option<&mut Connection> {
+    fn connection(&mut self, key: ConnKey) -> Option<&mut Connection> {
         find(&mut self.tables, key)
     }
 
-    fn table(&mut self, actor: ActorId) -> &mut Table {
+    fn table(&mut self, actor: ActorId) -> &mut ConnTable {
         Arc::make_mut(&mut self.tables[usize::from(actor.0)])
     }
 }
 
-fn find(tables: &mut [Arc<Table>], key: Key) -> Option<&mut Connection> {
+fn find(tables: &mut [Arc<ConnTable>], key: ConnKey) -> Option<&mut Connection> {
     Arc::make_mut(&mut tables[usize::from(key.opener.0)]).get_mut(key)
 }
 
 /// Returns the send context for the path from one host to another.
-fn road<'a>(
+fn send_context<'a>(
     paths: &'a mut Paths,
-    place: Place,
+    socket: SocketId,
     (from, to): (ActorId, ActorId),
     queue: &'a mut Queue,
-) -> Road<'a> {
+) -> SendContext<'a> {
     let Delay { latency, jitter } = paths.delay(from, to);
     let back_latency = paths.delay(to, from).latency;
-    let (forward, back) = (paths.way(from, to), paths.way(to, from));
-    let dice = paths.dice(from, to);
-    Road { place, forward, back, latency, jitter, back_latency, dice, queue }
+    let (forward, back) = (paths.path_state(from, to), paths.path_state(to, from));
+    let rng = paths.rng(from, to);
+    SendContext { place: socket, forward, back, latency, jitter, back_latency, dice: rng, queue }
 }
 
 /// Piggybacks an ACK for the opposite direction on data that gets through.
-fn acknowledge(passage: Passage, far: &mut End, road: &mut Road<'_>) {
-    if let Passage::Sent { arrival } = passage {
-        far.pipe.acknowledge(arrival, road.place.across(), road.queue);
+fn acknowledge(outcome: SendOutcome, far: &mut Socket, ctx: &mut SendContext<'_>) {
+    if let SendOutcome::Sent { arrival } = outcome {
+        far.pipe.acknowledge(arrival, ctx.place.opposite(), ctx.queue);
     }
 }
 

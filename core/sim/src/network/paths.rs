@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use hashslot_base::{ActorId, Addr, Dice, Span};
+use hashslot_base::{ActorId, Addr, SimDuration, SimRng};
 use hashslot_node::{Kind, Service};
 
-use crate::network::pipe::Way;
+use crate::network::pipe::PathState;
 
 /// A simulated machine.
 #[derive(Clone, Debug)]
@@ -39,19 +39,19 @@ pub enum HostState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Delay {
     /// The minimum delay.
-    pub latency: Span,
+    pub latency: SimDuration,
     /// The maximum additional delay, sampled uniformly.
-    pub jitter: Span,
+    pub jitter: SimDuration,
 }
 
 impl Delay {
     /// No delay.
-    pub const NONE: Delay = Delay { latency: Span::ZERO, jitter: Span::ZERO };
+    pub const NONE: Delay = Delay { latency: SimDuration::ZERO, jitter: SimDuration::ZERO };
 }
 
 /// The result of looking up the target of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Found {
+pub enum AddrLookup {
     /// The actor whose listening address it is.
     Listener(ActorId),
     /// The machine exists, but the port is closed.
@@ -62,7 +62,7 @@ pub enum Found {
 
 /// The faults of one directed path.
 #[derive(Clone, Debug, Default)]
-struct Trouble {
+struct Faults {
     is_cut: bool,
     delay: Option<Delay>,
     /// A bitmask of the bus message types that are dropped.
@@ -70,7 +70,7 @@ struct Trouble {
     drops_replication: bool,
 }
 
-impl Trouble {
+impl Faults {
     fn is_none(&self) -> bool {
         !self.is_cut && self.delay.is_none() && self.dropped == 0 && !self.drops_replication
     }
@@ -108,13 +108,13 @@ pub struct Paths {
     hosts: Vec<Host>,
     /// The actor and service at each listening address.
     listeners: Arc<BTreeMap<(Ipv4Addr, u16), (ActorId, Service)>>,
-    trouble: BTreeMap<(ActorId, ActorId), Trouble>,
+    path_faults: BTreeMap<(ActorId, ActorId), Faults>,
     /// The host whose paths have zero delay unless explicitly slowed.
-    near: Option<ActorId>,
+    zero_delay_host: Option<ActorId>,
     /// The number of machines that are down.
     down: u32,
     /// The RNG of each path, indexed by sender and receiver; created lazily.
-    dice: Vec<Arc<Vec<Option<Dice>>>>,
+    rng: Vec<Arc<Vec<Option<SimRng>>>>,
 }
 
 impl Paths {
@@ -125,10 +125,10 @@ impl Paths {
             delay,
             hosts: Vec::new(),
             listeners: Arc::default(),
-            trouble: BTreeMap::new(),
-            near: None,
+            path_faults: BTreeMap::new(),
+            zero_delay_host: None,
             down: 0,
-            dice: Vec::new(),
+            rng: Vec::new(),
         }
     }
 
@@ -142,7 +142,7 @@ impl Paths {
             listeners.insert((ip, bus_port), (actor, Service::Bus));
         }
         self.hosts.push(Host { name, addr, state: HostState::Up });
-        self.dice.push(Arc::default());
+        self.rng.push(Arc::default());
         actor
     }
 
@@ -160,26 +160,26 @@ impl Paths {
     }
 
     /// Gives all paths to and from this host zero delay, unless they are explicitly slowed.
-    pub fn bring_near(&mut self, actor: ActorId) {
-        self.near = Some(actor);
+    pub fn set_zero_delay(&mut self, actor: ActorId) {
+        self.zero_delay_host = Some(actor);
     }
 
     /// Looks up the listener at an address. A listener for the other service counts as a closed
     /// port.
-    pub fn find(&self, ip: Ipv4Addr, port: u16, service: Service) -> Found {
+    pub fn find(&self, ip: Ipv4Addr, port: u16, service: Service) -> AddrLookup {
         match self.listeners.get(&(ip, port)) {
-            Some(&(actor, serves)) if serves == service => Found::Listener(actor),
-            Some(_) => Found::Nobody,
-            None if self.listeners.keys().any(|&(known, _)| known == ip) => Found::Nobody,
-            None => Found::Nothing,
+            Some(&(actor, serves)) if serves == service => AddrLookup::Listener(actor),
+            Some(_) => AddrLookup::Nobody,
+            None if self.listeners.keys().any(|&(known, _)| known == ip) => AddrLookup::Nobody,
+            None => AddrLookup::Nothing,
         }
     }
 
     /// Returns whether a path delivers packets: it is not cut and both machines are up.
-    pub fn way(&self, from: ActorId, to: ActorId) -> Way {
+    pub fn path_state(&self, from: ActorId, to: ActorId) -> PathState {
         let is_shut = self.down > 0 && (self.is_down(from) || self.is_down(to))
-            || self.trouble(from, to).is_some_and(|trouble| trouble.is_cut);
-        if is_shut { Way::Shut } else { Way::Open }
+            || self.path_faults(from, to).is_some_and(|faults| faults.is_cut);
+        if is_shut { PathState::Shut } else { PathState::Open }
     }
 
     /// Returns whether an actor's machine is down.
@@ -189,110 +189,110 @@ impl Paths {
 
     /// Returns the current delay of a directed path.
     pub fn delay(&self, from: ActorId, to: ActorId) -> Delay {
-        let usual = match self.near {
+        let usual = match self.zero_delay_host {
             Some(near) if near == from || near == to => Delay::NONE,
             _ => self.delay,
         };
-        self.trouble(from, to).and_then(|trouble| trouble.delay).unwrap_or(usual)
+        self.path_faults(from, to).and_then(|faults| faults.delay).unwrap_or(usual)
     }
 
     /// Returns the default delay; `None` if any path has a fault or any machine is down.
-    pub fn calm_delay(&self) -> Option<Delay> {
-        (self.trouble.is_empty() && self.down == 0).then_some(self.delay)
+    pub fn fault_free_delay(&self) -> Option<Delay> {
+        (self.path_faults.is_empty() && self.down == 0).then_some(self.delay)
     }
 
     /// Returns whether a directed path drops messages of this class.
     pub fn drops(&self, from: ActorId, to: ActorId, what: Filter) -> bool {
-        self.trouble(from, to).is_some_and(|trouble| match what {
-            Filter::Bus(kind) => trouble.dropped & 1 << kind as u32 != 0,
-            Filter::Replication => trouble.drops_replication,
+        self.path_faults(from, to).is_some_and(|faults| match what {
+            Filter::Bus(kind) => faults.dropped & 1 << kind as u32 != 0,
+            Filter::Replication => faults.drops_replication,
         })
     }
 
     /// Returns the RNG of a directed path, creating it on first use.
-    pub fn dice(&mut self, from: ActorId, to: ActorId) -> &mut Dice {
-        let row = Arc::make_mut(&mut self.dice[usize::from(from.0)]);
+    pub fn rng(&mut self, from: ActorId, to: ActorId) -> &mut SimRng {
+        let row = Arc::make_mut(&mut self.rng[usize::from(from.0)]);
         let index = usize::from(to.0);
         if row.len() <= index {
             row.resize(index + 1, None);
         }
         row[index].get_or_insert_with(|| {
             let name = |actor: ActorId| &self.hosts[usize::from(actor.0)].name;
-            Dice::new(self.seed, &format!("link {}-{}", name(from), name(to)), 0)
+            SimRng::new(self.seed, &format!("link {}-{}", name(from), name(to)), 0)
         })
     }
 
-    /// Reseeds the RNGs of all paths used so far with `fate`.
-    pub fn turn_dice(&mut self, fate: u64) {
-        for row in &mut self.dice {
-            Arc::make_mut(row).iter_mut().flatten().for_each(|dice| dice.turn(fate));
+    /// Reseeds the RNGs of all paths used so far with `seed`.
+    pub fn reseed(&mut self, seed: u64) {
+        for row in &mut self.rng {
+            Arc::make_mut(row).iter_mut().flatten().for_each(|rng| rng.reseed(seed));
         }
     }
 
     /// Marks a directed path as cut.
     pub fn cut(&mut self, from: ActorId, to: ActorId) {
-        self.trouble.entry((from, to)).or_default().is_cut = true;
+        self.path_faults.entry((from, to)).or_default().is_cut = true;
     }
 
     /// Overrides the delay of a directed path.
     pub fn slow(&mut self, from: ActorId, to: ActorId, delay: Delay) {
-        self.trouble.entry((from, to)).or_default().delay = Some(delay);
+        self.path_faults.entry((from, to)).or_default().delay = Some(delay);
     }
 
     /// Makes a directed path drop messages of this class.
     pub fn drop(&mut self, from: ActorId, to: ActorId, what: Filter) {
-        let trouble = self.trouble.entry((from, to)).or_default();
+        let faults = self.path_faults.entry((from, to)).or_default();
         match what {
-            Filter::Bus(kind) => trouble.dropped |= 1 << kind as u32,
-            Filter::Replication => trouble.drops_replication = true,
+            Filter::Bus(kind) => faults.dropped |= 1 << kind as u32,
+            Filter::Replication => faults.drops_replication = true,
         }
     }
 
     /// Clears the cut and the delay override of a directed path; message filters stay.
     pub fn heal(&mut self, from: ActorId, to: ActorId) {
-        if let Some(trouble) = self.trouble.get_mut(&(from, to)) {
-            trouble.is_cut = false;
-            trouble.delay = None;
+        if let Some(faults) = self.path_faults.get_mut(&(from, to)) {
+            faults.is_cut = false;
+            faults.delay = None;
         }
-        self.forget_what_is_fine();
+        self.prune_faults();
     }
 
     /// Clears all message filters.
     pub fn undrop(&mut self) {
-        for trouble in self.trouble.values_mut() {
-            trouble.dropped = 0;
-            trouble.drops_replication = false;
+        for faults in self.path_faults.values_mut() {
+            faults.dropped = 0;
+            faults.drops_replication = false;
         }
-        self.forget_what_is_fine();
+        self.prune_faults();
     }
 
     /// Returns the directed paths that are cut or slowed.
-    pub fn troubled(&self) -> Vec<(ActorId, ActorId)> {
-        let bad = |trouble: &Trouble| trouble.is_cut || trouble.delay.is_some();
-        self.trouble.iter().filter(|(_, trouble)| bad(trouble)).map(|(&pair, _)| pair).collect()
+    pub fn cut_or_slow(&self) -> Vec<(ActorId, ActorId)> {
+        let bad = |faults: &Faults| faults.is_cut || faults.delay.is_some();
+        self.path_faults.iter().filter(|(_, faults)| bad(faults)).map(|(&pair, _)| pair).collect()
     }
 
     /// Iterates over all faulty paths, ordered by sender and receiver.
     pub fn faults(&self) -> impl Iterator<Item = PathFault> + '_ {
-        self.trouble.iter().map(|(&(from, to), trouble)| {
-            let is_dropped = |kind: &Kind| trouble.dropped & 1 << *kind as u32 != 0;
+        self.path_faults.iter().map(|(&(from, to), faults)| {
+            let is_dropped = |kind: &Kind| faults.dropped & 1 << *kind as u32 != 0;
             let kinds = Kind::ALL.into_iter().filter(is_dropped).map(Kind::name);
-            let stream = trouble.drops_replication.then_some("replication");
+            let stream = faults.drops_replication.then_some("replication");
             let drops = kinds.chain(stream).collect();
-            PathFault { from, to, is_cut: trouble.is_cut, delay: trouble.delay, drops }
+            PathFault { from, to, is_cut: faults.is_cut, delay: faults.delay, drops }
         })
     }
 
     /// Returns whether a directed path is cut.
     pub fn is_cut(&self, from: ActorId, to: ActorId) -> bool {
-        self.trouble(from, to).is_some_and(|trouble| trouble.is_cut)
+        self.path_faults(from, to).is_some_and(|faults| faults.is_cut)
     }
 
-    fn trouble(&self, from: ActorId, to: ActorId) -> Option<&Trouble> {
-        if self.trouble.is_empty() { None } else { self.trouble.get(&(from, to)) }
+    fn path_faults(&self, from: ActorId, to: ActorId) -> Option<&Faults> {
+        if self.path_faults.is_empty() { None } else { self.path_faults.get(&(from, to)) }
     }
 
-    fn forget_what_is_fine(&mut self) {
-        self.trouble.retain(|_, trouble| !trouble.is_none());
+    fn prune_faults(&mut self) {
+        self.path_faults.retain(|_, faults| !faults.is_none());
     }
 }

@@ -21,39 +21,39 @@
 //! behind a retransmission leaves with it; a sender with nothing to write does not count its failed
 //! retransmissions.
 
-use hashslot_base::{Dice, EventId, Span, Time};
+use hashslot_base::{EventId, SimDuration, SimRng, Time};
 use hashslot_node::Packet;
 
-use crate::network::connection::Place;
-use crate::network::slab::{self, Line};
+use crate::network::connection::SocketId;
+use crate::network::slab::{self, SlabList};
 use crate::scheduler::{Due, NetDue, Queue};
 
 /// The initial retransmission timeout (Linux: TCP_RTO_MIN).
-const RETRY_FIRST: Span = Span::from_millis(200);
+const RTO_MIN: SimDuration = SimDuration::from_millis(200);
 /// The maximum retransmission timeout (Linux: TCP_RTO_MAX).
-const RETRY_LONGEST: Span = Span::from_secs(120);
+const RTO_MAX: SimDuration = SimDuration::from_secs(120);
 /// The number of failed retransmissions after which an open connection is dropped (tcp_retries2).
 const RETRIES_MAX: u8 = 15;
 /// The retransmission limit for a socket that its process has closed (tcp_orphan_retries).
 const ORPHAN_RETRIES_MAX: u8 = 8;
 /// The delay of an ACK that cannot be piggybacked (TCP_DELACK_MIN).
-const DELAYED_ACK: Span = Span::from_millis(40);
+const DELAYED_ACK: SimDuration = SimDuration::from_millis(40);
 
 /// The data of one write to a connection.
 #[derive(Clone, Debug)]
 pub struct Segment {
     /// The payload.
-    pub load: Load,
+    pub load: Payload,
     /// The event of the write.
     pub sent: EventId,
 }
 
 /// The shared storage for the segments of all pipes.
-pub type Yard = slab::Yard<Segment>;
+pub type SegmentSlab = slab::Slab<Segment>;
 
 /// The payload of a segment.
 #[derive(Clone, Debug)]
-pub enum Load {
+pub enum Payload {
     /// Application data.
     Packet(Packet),
     /// A FIN: the end of the stream.
@@ -71,7 +71,7 @@ pub enum Nagle {
 
 /// Whether a directed path delivers packets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum PathState {
     /// Packets are delivered.
     Open,
     /// Packets are lost: the path is cut or a machine is down.
@@ -79,28 +79,28 @@ pub enum Way {
 }
 
 /// The path conditions, RNG and event queue that a pipe needs in order to send.
-pub struct Road<'a> {
+pub struct SendContext<'a> {
     /// The sending end.
-    pub place: Place,
+    pub place: SocketId,
     /// The state of the path to the receiver.
-    pub forward: Way,
+    pub forward: PathState,
     /// The state of the reverse path, which carries the ACKs.
-    pub back: Way,
+    pub back: PathState,
     /// The minimum delay to the receiver.
-    pub latency: Span,
+    pub latency: SimDuration,
     /// The maximum additional delay to the receiver.
-    pub jitter: Span,
+    pub jitter: SimDuration,
     /// The minimum delay of the reverse path.
-    pub back_latency: Span,
+    pub back_latency: SimDuration,
     /// The RNG of the forward path.
-    pub dice: &'a mut Dice,
+    pub dice: &'a mut SimRng,
     /// The event queue, for scheduling arrivals and timers.
     pub queue: &'a mut Queue,
 }
 
 /// The outcome of an attempt to send a pipe's waiting segments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Passage {
+pub enum SendOutcome {
     /// There was nothing to send.
     Idle,
     /// The segments are in flight and arrive at `arrival`.
@@ -115,11 +115,11 @@ pub enum Passage {
 
 /// The outcome of a retransmission timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Retried {
+pub enum RetryOutcome {
     /// The timer was stale.
     Void,
     /// The retransmission was acknowledged, and the stream flows again.
-    Resumed(Passage),
+    Resumed(SendOutcome),
     /// The retransmission failed, and another is scheduled.
     Again,
     /// The retry limit was exceeded; the connection is dropped.
@@ -128,7 +128,7 @@ pub enum Retried {
 
 /// The owner of the sending socket, which determines the retry limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Holder {
+pub enum SocketOwner {
     /// A process has the socket open.
     Process,
     /// The socket is orphaned: its process has closed it.
@@ -149,29 +149,29 @@ impl Ack {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Head {
+enum StallCause {
     /// The oldest waiting segment was lost.
-    Swallowed,
+    SegmentLost,
     /// All sent data has arrived, but its ACK was lost.
-    Delivered,
+    AckLost,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Stall {
     due: Time,
     retries: u8,
-    head: Head,
+    cause: StallCause,
 }
 
 /// One direction of a TCP connection.
 #[derive(Clone, Debug)]
 pub struct Pipe {
     /// The segments written but not yet delivered; the first `flying` are in flight.
-    segments: Line,
-    flying: u32,
+    segments: SlabList,
+    in_flight: u32,
     /// The number of scheduled arrivals to ignore, because the receiver crashed while they were in
     /// flight.
-    void: u32,
+    stale_arrivals: u32,
     /// The arrival time of the last segment sent.
     arrival: Time,
     /// The send time of the oldest unacknowledged segment.
@@ -183,7 +183,7 @@ pub struct Pipe {
 
 /// The send and arrival times of a segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Passed {
+pub struct SegmentTimes {
     /// The time at which the segment was sent.
     pub sent: Time,
     /// The time at which the segment arrives.
@@ -194,9 +194,9 @@ impl Pipe {
     /// Creates an idle pipe.
     pub fn new(nagle: Nagle) -> Pipe {
         Pipe {
-            segments: Line::default(),
-            flying: 0,
-            void: 0,
+            segments: SlabList::default(),
+            in_flight: 0,
+            stale_arrivals: 0,
             arrival: Time::ZERO,
             oldest: Time::ZERO,
             ack: Ack(Time::ZERO),
@@ -211,115 +211,118 @@ impl Pipe {
     }
 
     /// Appends a segment to the send buffer, without sending it.
-    pub fn push(&mut self, segment: Segment, yard: &mut Yard) {
-        yard.push(&mut self.segments, segment);
+    pub fn push(&mut self, segment: Segment, slab: &mut SegmentSlab) {
+        slab.push(&mut self.segments, segment);
     }
 
     /// Returns the last segment written, unless it is already in flight.
-    pub fn last_waiting<'a>(&self, yard: &'a Yard) -> Option<&'a Segment> {
-        if self.waiting() > 0 { yard.last(&self.segments) } else { None }
+    pub fn last_waiting<'a>(&self, slab: &'a SegmentSlab) -> Option<&'a Segment> {
+        if self.waiting() > 0 { slab.last(&self.segments) } else { None }
     }
 
     /// Iterates over the segments written but not yet delivered, oldest first.
-    pub fn segments<'a>(&self, yard: &'a Yard) -> impl Iterator<Item = &'a Segment> + use<'a> {
-        yard.iter(&self.segments)
+    pub fn segments<'a>(
+        &self,
+        slab: &'a SegmentSlab,
+    ) -> impl Iterator<Item = &'a Segment> + use<'a> {
+        slab.iter(&self.segments)
     }
 
     /// Discards all undelivered segments, when the connection is removed.
-    pub fn clear(&mut self, yard: &mut Yard) {
-        yard.truncate(&mut self.segments, 0);
+    pub fn clear(&mut self, slab: &mut SegmentSlab) {
+        slab.truncate(&mut self.segments, 0);
     }
 
     /// Sends the waiting segments, unless Nagle or a pending retransmission holds them back.
-    pub fn pump(&mut self, road: &mut Road<'_>) -> Passage {
+    pub fn pump(&mut self, ctx: &mut SendContext<'_>) -> SendOutcome {
         if self.waiting() == 0 {
-            return Passage::Idle;
+            return SendOutcome::Idle;
         }
         if self.stall.is_some() {
-            return Passage::Behind;
+            return SendOutcome::Behind;
         }
-        let now = road.queue.now();
+        let now = ctx.queue.now();
         let has_nagle = self.nagle == Nagle::On;
-        if self.ack.is_lost() && (has_nagle || now >= self.oldest + RETRY_FIRST) {
-            self.stall(Head::Delivered, road.place, road.queue);
-            return Passage::Behind;
+        if self.ack.is_lost() && (has_nagle || now >= self.oldest + RTO_MIN) {
+            self.stall(StallCause::AckLost, ctx.place, ctx.queue);
+            return SendOutcome::Behind;
         }
         if !self.ack.is_lost() && has_nagle && self.ack > Ack(now) {
-            if self.oldest == now && road.forward == Way::Open {
-                self.fly(self.waiting(), road);
-                return Passage::Sent { arrival: self.arrival };
+            if self.oldest == now && ctx.forward == PathState::Open {
+                self.schedule_arrivals(self.waiting(), ctx);
+                return SendOutcome::Sent { arrival: self.arrival };
             }
             if self.waiting() == 1 {
-                road.queue.push(self.ack.0, Due::Net(NetDue::Flush(road.place)));
+                ctx.queue.push(self.ack.0, Due::Net(NetDue::Flush(ctx.place)));
             }
-            return Passage::Held;
+            return SendOutcome::Held;
         }
-        self.transmit(road)
+        self.transmit(ctx)
     }
 
     /// Sends all waiting segments regardless of Nagle, as a FIN does.
-    pub fn finish(&mut self, road: &mut Road<'_>) -> Passage {
-        if self.stall.is_some() { Passage::Behind } else { self.transmit(road) }
+    pub fn finish(&mut self, ctx: &mut SendContext<'_>) -> SendOutcome {
+        if self.stall.is_some() { SendOutcome::Behind } else { self.transmit(ctx) }
     }
 
     /// Handles the retransmission timer.
-    pub fn retry(&mut self, holder: Holder, road: &mut Road<'_>) -> Retried {
-        let now = road.queue.now();
+    pub fn retry(&mut self, holder: SocketOwner, ctx: &mut SendContext<'_>) -> RetryOutcome {
+        let now = ctx.queue.now();
         let Some(mut stall) = self.stall.as_deref().copied().filter(|stall| stall.due == now)
         else {
-            return Retried::Void;
+            return RetryOutcome::Void;
         };
-        match (road.forward, road.back) {
-            (Way::Open, Way::Open) => {
+        match (ctx.forward, ctx.back) {
+            (PathState::Open, PathState::Open) => {
                 self.stall = None;
                 self.ack = Ack(now);
-                return Retried::Resumed(self.transmit(road));
+                return RetryOutcome::Resumed(self.transmit(ctx));
             }
-            (Way::Open, Way::Shut) if stall.head == Head::Swallowed => {
-                stall.head = Head::Delivered;
-                self.launch(1, road);
+            (PathState::Open, PathState::Shut) if stall.cause == StallCause::SegmentLost => {
+                stall.cause = StallCause::AckLost;
+                self.launch(1, ctx);
             }
-            (Way::Open | Way::Shut, _) => {}
+            (PathState::Open | PathState::Shut, _) => {}
         }
         stall.retries += 1;
         let limit = match holder {
-            Holder::Process => RETRIES_MAX,
-            Holder::Nobody => ORPHAN_RETRIES_MAX,
+            SocketOwner::Process => RETRIES_MAX,
+            SocketOwner::Nobody => ORPHAN_RETRIES_MAX,
         };
         if stall.retries > limit {
-            return Retried::GaveUp;
+            return RetryOutcome::GaveUp;
         }
-        stall.due = now + pause(stall.retries);
-        road.queue.push(stall.due, Due::Net(NetDue::Retry(road.place)));
+        stall.due = now + rto(stall.retries);
+        ctx.queue.push(stall.due, Due::Net(NetDue::Retry(ctx.place)));
         self.stall = Some(Box::new(stall));
-        Retried::Again
+        RetryOutcome::Again
     }
 
     /// Removes the oldest in-flight segment on its arrival; `None` if it was lost in a crash.
-    pub fn land(&mut self, yard: &mut Yard) -> Option<Segment> {
-        if self.void > 0 {
-            self.void -= 1;
+    pub fn pop_arrived(&mut self, slab: &mut SegmentSlab) -> Option<Segment> {
+        if self.stale_arrivals > 0 {
+            self.stale_arrivals -= 1;
             return None;
         }
-        self.flying = self.flying.checked_sub(1).expect("an arrival belongs to a segment");
-        yard.pop(&mut self.segments)
+        self.in_flight = self.in_flight.checked_sub(1).expect("an arrival belongs to a segment");
+        slab.pop(&mut self.segments)
     }
 
     /// Applies an ACK for all delivered data, piggybacked on reverse traffic that arrives at `at`.
-    pub fn acknowledge(&mut self, at: Time, place: Place, queue: &mut Queue) {
+    pub fn acknowledge(&mut self, at: Time, socket: SocketId, queue: &mut Queue) {
         if self.stall.is_some() || self.arrival > queue.now() {
             return;
         }
         if Ack(at) < self.ack {
             self.ack = Ack(at);
             if self.waiting() > 0 {
-                queue.push(at, Due::Net(NetDue::Flush(place)));
+                queue.push(at, Due::Net(NetDue::Flush(socket)));
             }
         }
     }
 
     /// Handles a cut of the reverse path: an ACK not yet sent is lost.
-    pub fn on_way_back_cut(&mut self, back_latency: Span, now: Time) {
+    pub fn on_way_back_cut(&mut self, back_latency: SimDuration, now: Time) {
         if !self.ack.is_lost() && self.ack > Ack(now + back_latency) {
             self.ack = Ack::LOST;
             let earliest = now.micros().saturating_sub(DELAYED_ACK.micros());
@@ -328,27 +331,27 @@ impl Pipe {
     }
 
     /// Handles both directions being open again: schedules a retransmission if the ACK was lost.
-    pub fn on_healed(&mut self, place: Place, queue: &mut Queue) {
+    pub fn on_healed(&mut self, socket: SocketId, queue: &mut Queue) {
         if self.ack.is_lost() && self.stall.is_none() {
-            self.stall(Head::Delivered, place, queue);
+            self.stall(StallCause::AckLost, socket, queue);
         }
     }
 
     /// Handles a crash of the receiving machine: the segments in flight are lost.
-    pub fn on_receiver_crashed(&mut self, place: Place, queue: &mut Queue) {
-        let swallowed = self.flying > 0;
-        self.void += self.flying;
-        self.flying = 0;
+    pub fn on_receiver_crashed(&mut self, socket: SocketId, queue: &mut Queue) {
+        let swallowed = self.in_flight > 0;
+        self.stale_arrivals += self.in_flight;
+        self.in_flight = 0;
         if swallowed && self.stall.is_none() {
-            self.stall(Head::Swallowed, place, queue);
+            self.stall(StallCause::SegmentLost, socket, queue);
         }
-        self.on_way_back_cut(Span::ZERO, queue.now());
+        self.on_way_back_cut(SimDuration::ZERO, queue.now());
     }
 
     /// Handles a crash of the sending machine: segments in flight still arrive, and the rest are
     /// discarded.
-    pub fn on_sender_crashed(&mut self, yard: &mut Yard) {
-        yard.truncate(&mut self.segments, self.flying);
+    pub fn on_sender_crashed(&mut self, slab: &mut SegmentSlab) {
+        slab.truncate(&mut self.segments, self.in_flight);
         self.stall = None;
         self.ack = Ack(Time::ZERO);
     }
@@ -369,8 +372,13 @@ impl Pipe {
 
     /// Rebuilds the pipe's state after fast-forward from the last segment sent on it (`last`) and
     /// on the reverse pipe (`back`), which carries an ACK.
-    pub fn resume(&mut self, last: Option<Passed>, back: Option<Passed>, back_latency: Span) {
-        if let Some(Passed { sent, arrival }) = last {
+    pub fn resume(
+        &mut self,
+        last: Option<SegmentTimes>,
+        back: Option<SegmentTimes>,
+        back_latency: SimDuration,
+    ) {
+        if let Some(SegmentTimes { sent, arrival }) = last {
             (self.oldest, self.arrival) = (sent, arrival);
             self.ack = Ack(arrival + DELAYED_ACK + back_latency);
         }
@@ -380,68 +388,68 @@ impl Pipe {
     }
 
     /// Adds a segment that is already in flight; the caller schedules its arrival.
-    pub fn put_on_way(&mut self, segment: Segment, yard: &mut Yard) {
-        yard.push(&mut self.segments, segment);
-        self.flying += 1;
+    pub fn put_in_flight(&mut self, segment: Segment, slab: &mut SegmentSlab) {
+        slab.push(&mut self.segments, segment);
+        self.in_flight += 1;
     }
 
     fn waiting(&self) -> u32 {
-        self.segments.count() - self.flying
+        self.segments.count() - self.in_flight
     }
 
-    fn transmit(&mut self, road: &mut Road<'_>) -> Passage {
-        let now = road.queue.now();
+    fn transmit(&mut self, ctx: &mut SendContext<'_>) -> SendOutcome {
+        let now = ctx.queue.now();
         let count = self.waiting();
         if count == 0 {
-            return Passage::Idle;
+            return SendOutcome::Idle;
         }
         if !self.ack.is_lost() && self.ack <= Ack(now) {
             self.oldest = now;
         }
-        if road.forward == Way::Shut {
+        if ctx.forward == PathState::Shut {
             self.oldest = now;
-            self.stall(Head::Swallowed, road.place, road.queue);
-            return Passage::Lost;
+            self.stall(StallCause::SegmentLost, ctx.place, ctx.queue);
+            return SendOutcome::Lost;
         }
-        self.launch(count, road);
-        Passage::Sent { arrival: self.arrival }
+        self.launch(count, ctx);
+        SendOutcome::Sent { arrival: self.arrival }
     }
 
     /// Sends the next `count` waiting segments together, sampling their delay.
-    fn launch(&mut self, count: u32, road: &mut Road<'_>) {
-        let jitter = Span::from_micros(road.dice.below(road.jitter.micros() + 1));
-        let now = road.queue.now();
-        self.arrival = self.arrival.max(now + road.latency + jitter);
-        self.fly(count, road);
-        self.ack = match road.back {
-            Way::Open => Ack(self.arrival + DELAYED_ACK + road.back_latency),
-            Way::Shut => Ack::LOST,
+    fn launch(&mut self, count: u32, ctx: &mut SendContext<'_>) {
+        let jitter = SimDuration::from_micros(ctx.dice.range(ctx.jitter.micros() + 1));
+        let now = ctx.queue.now();
+        self.arrival = self.arrival.max(now + ctx.latency + jitter);
+        self.schedule_arrivals(count, ctx);
+        self.ack = match ctx.back {
+            PathState::Open => Ack(self.arrival + DELAYED_ACK + ctx.back_latency),
+            PathState::Shut => Ack::LOST,
         };
     }
 
     /// Schedules the next `count` waiting segments to arrive with the last one sent.
-    fn fly(&mut self, count: u32, road: &mut Road<'_>) {
+    fn schedule_arrivals(&mut self, count: u32, ctx: &mut SendContext<'_>) {
         for _ in 0..count {
-            road.queue.push(self.arrival, Due::Net(NetDue::Arrives(road.place)));
-            self.flying += 1;
+            ctx.queue.push(self.arrival, Due::Net(NetDue::Arrives(ctx.place)));
+            self.in_flight += 1;
         }
     }
 
     /// Stalls the pipe until a retransmission succeeds. Schedules the next future one in the
     /// back-off series of the oldest segment.
-    fn stall(&mut self, head: Head, place: Place, queue: &mut Queue) {
+    fn stall(&mut self, cause: StallCause, socket: SocketId, queue: &mut Queue) {
         let mut retries = 0;
-        let mut due = self.oldest + RETRY_FIRST;
+        let mut due = self.oldest + RTO_MIN;
         while due <= queue.now() {
             retries += 1;
-            due = due + pause(retries);
+            due = due + rto(retries);
         }
-        queue.push(due, Due::Net(NetDue::Retry(place)));
-        self.stall = Some(Box::new(Stall { due, retries, head }));
+        queue.push(due, Due::Net(NetDue::Retry(socket)));
+        self.stall = Some(Box::new(Stall { due, retries, cause }));
     }
 }
 
 /// Returns the retransmission timeout after `retries` failed attempts.
-fn pause(retries: u8) -> Span {
-    (RETRY_FIRST * (1 << retries.min(20))).min(RETRY_LONGEST)
+fn rto(retries: u8) -> SimDuration {
+    (RTO_MIN * (1 << retries.min(20))).min(RTO_MAX)
 }

@@ -7,10 +7,10 @@ use hashslot_base::Time;
 
 use super::Budget;
 use super::checkpoint::Checkpoints;
-use super::replay::{Moment, Played};
+use super::replay::{ReplayState, ReplayStop};
 use super::script::{Entry, Script};
 use crate::step::Step;
-use crate::{Outside, Trace, World};
+use crate::{ExternalInput, Trace, World};
 
 /// One timeline of a session: its script, trace, checkpoints and latest state.
 #[derive(Clone, Debug)]
@@ -22,13 +22,13 @@ pub struct Branch {
     pub(super) trace: Trace,
     pub(super) checkpoints: Checkpoints,
     /// The state at the end of the branch.
-    pub(super) end: Moment,
+    pub(super) end: ReplayState,
 }
 
 impl Branch {
     pub(super) fn new(world: World, trace: Trace, checkpoint_bytes: u64) -> Branch {
         let name = "the first run".to_owned();
-        let end = Moment::new(world);
+        let end = ReplayState::new(world);
         let checkpoints = Checkpoints::new(end.clone(), checkpoint_bytes);
         Branch { name, from: None, script: Script::default(), trace, checkpoints, end }
     }
@@ -74,7 +74,7 @@ impl Branch {
         &self,
         number: usize,
         name: String,
-        moment: Moment,
+        moment: ReplayState,
         events: usize,
     ) -> Branch {
         let now = moment.world.now();
@@ -102,72 +102,72 @@ impl Branch {
     /// Appends a step and runs until it completes.
     pub(super) fn step(&mut self, step: Step) {
         self.script.push(Entry::Step(Box::new(step)));
-        self.play_out();
+        self.run_to_end();
     }
 
     /// Appends and applies an external input at `at`, or at the end of the branch if that is later.
-    pub(super) fn outside(&mut self, at: Time, what: Outside) {
+    pub(super) fn apply_external(&mut self, at: Time, what: ExternalInput) {
         let entry = Entry::Outside(at.max(self.ends_at()), what);
         match self.script.last() {
             // The new entry's own time makes the trailing `Pass` redundant.
             Some(Entry::Pass(_)) => self.script.replace_last(entry),
             Some(_) | None => self.script.push(entry),
         }
-        self.play_out();
+        self.run_to_end();
     }
 
     /// Extends the branch by running until `until`.
-    pub(super) fn pass(&mut self, until: Time) {
+    pub(super) fn run_until(&mut self, until: Time) {
         match self.script.last() {
             Some(Entry::Pass(_)) => self.script.replace_last(Entry::Pass(until)),
             Some(_) | None => self.script.push(Entry::Pass(until)),
         }
-        self.play_out();
+        self.run_to_end();
     }
 
     /// Appends script entries and runs them.
-    pub(super) fn follow(&mut self, script: impl IntoIterator<Item = Entry>) {
+    pub(super) fn run_script(&mut self, script: impl IntoIterator<Item = Entry>) {
         script.into_iter().for_each(|entry| self.script.push(entry));
-        self.play_out();
+        self.run_to_end();
     }
 
     /// Enforces the memory budget by trimming the trace, and discarding the oldest script entries
     /// and the checkpoints that need them.
-    pub(super) fn fit(&mut self, budget: &Budget) {
+    pub(super) fn enforce_budget(&mut self, budget: &Budget) {
         self.trace.fit(budget.trace_bytes);
         if self.script.bytes() <= budget.script_bytes {
             return;
         }
         let middle = self.script.start() + (self.script.len() - self.script.start()) / 2;
         if self.checkpoints.newest().entries() < middle {
-            self.checkpoints.keep_now(&self.end, self.script.bytes_ever());
+            self.checkpoints.save(&self.end, self.script.bytes_ever());
         }
         // Trim in small amounts, because clients are blocked meanwhile.
         let enough = budget.script_bytes - budget.script_bytes / 64;
         self.script.forget(enough, self.checkpoints.newest().entries());
-        self.checkpoints.forget_before(self.script.start());
+        self.checkpoints.drop_before(self.script.start());
     }
 
     /// Runs the rest of the script, taking checkpoints as they become due.
-    fn play_out(&mut self) {
+    fn run_to_end(&mut self) {
         loop {
             let to = self.checkpoints.due_at();
             let played = self.end.play(&self.script, to, &mut self.trace);
-            self.checkpoints.keep(&self.end, self.script.bytes_ever());
-            if played == Played::ToTheEnd {
+            self.checkpoints.save_if_due(&self.end, self.script.bytes_ever());
+            if played == ReplayStop::ToTheEnd {
                 return;
             }
         }
     }
 
     /// Returns the state at `time`, replayed from the nearest checkpoint.
-    pub(super) fn at(&self, time: Time) -> Moment {
+    pub(super) fn at(&self, time: Time) -> ReplayState {
         if time >= self.ends_at() {
             return self.end.clone();
         }
         let mut moment = self.checkpoints.nearest(time).clone();
-        let mut nobody = Trace::new(crate::Level::Off);
-        moment.play(&self.script, time, &mut nobody);
+        let mut no_trace = Trace::new(crate::Level::Off);
+        moment.play(&self.script, time, &mut no_trace);
         moment
     }
 }

@@ -16,17 +16,17 @@
 
 use std::sync::Arc;
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_store::Keyspace;
 
-use super::replay::Moment;
+use super::replay::ReplayState;
 
 /// The simulated time between checkpoints.
-const INTERVAL: Span = Span::from_secs(1);
+const INTERVAL: SimDuration = SimDuration::from_secs(1);
 /// Without input, a checkpoint is deferred until this many events have happened, or for at most
 /// `QUIET_MAX`.
 const QUIET_EVENTS: u64 = 1_000;
-const QUIET_MAX: Span = Span::from_secs(10);
+const QUIET_MAX: SimDuration = SimDuration::from_secs(10);
 
 /// The maximum overhead of a key, excluding its value, across all trees that index it.
 const KEY_BYTES: u64 = 512;
@@ -42,9 +42,9 @@ const NODE_BYTES: u64 = 16 << 10;
 /// The checkpoints of one branch, oldest first. Branches share those before the fork.
 #[derive(Clone, Debug)]
 pub struct Checkpoints {
-    list: Vec<Kept>,
+    list: Vec<Checkpoint>,
     /// The last time at which a checkpoint was considered.
-    looked_at: Time,
+    considered_at: Time,
     bytes_max: u64,
     /// Whether one clone fits in the budget.
     has_room: bool,
@@ -52,9 +52,9 @@ pub struct Checkpoints {
 }
 
 #[derive(Clone, Debug)]
-struct Kept {
+struct Checkpoint {
     at: Time,
-    moment: Arc<Moment>,
+    moment: Arc<ReplayState>,
     /// The cumulative size of the script at this checkpoint, in bytes.
     script_bytes: u64,
     /// The estimated size of the checkpoint, in bytes.
@@ -62,38 +62,38 @@ struct Kept {
 }
 
 impl Checkpoints {
-    pub fn new(first: Moment, bytes_max: u64) -> Checkpoints {
-        let (at, bytes) = (first.world.now(), nodes_weight(&first));
-        let list = vec![Kept { at, moment: Arc::new(first), script_bytes: 0, bytes }];
-        Checkpoints { list, looked_at: at, bytes_max, has_room: bytes <= bytes_max, dropped: 0 }
+    pub fn new(first: ReplayState, bytes_max: u64) -> Checkpoints {
+        let (at, bytes) = (first.world.now(), nodes_bytes(&first));
+        let list = vec![Checkpoint { at, moment: Arc::new(first), script_bytes: 0, bytes }];
+        Checkpoints { list, considered_at: at, bytes_max, has_room: bytes <= bytes_max, dropped: 0 }
     }
 
     /// The earliest time of the next checkpoint; `Time::MAX` if none fits in the budget.
     pub fn due_at(&self) -> Time {
-        if self.has_room { self.looked_at + INTERVAL } else { Time::MAX }
+        if self.has_room { self.considered_at + INTERVAL } else { Time::MAX }
     }
 
     /// Takes a checkpoint if one is due. `script_bytes` is the script's cumulative size.
-    pub fn keep(&mut self, moment: &Moment, script_bytes: u64) {
+    pub fn save_if_due(&mut self, moment: &ReplayState, script_bytes: u64) {
         let now = moment.world.now();
         if now < self.due_at() {
             return;
         }
-        self.looked_at = now;
+        self.considered_at = now;
         let last = self.list.last().expect("the last checkpoint always stays");
         let is_quiet = script_bytes == last.script_bytes
             && moment.entries() == last.moment.entries()
             && moment.world.event_count() < last.moment.world.event_count() + QUIET_EVENTS;
         if !is_quiet || now >= last.at + QUIET_MAX {
-            self.keep_now(moment, script_bytes);
+            self.save(moment, script_bytes);
         }
     }
 
     /// Takes a checkpoint unconditionally, thinning out older ones to fit the budget.
-    pub fn keep_now(&mut self, moment: &Moment, script_bytes: u64) {
+    pub fn save(&mut self, moment: &ReplayState, script_bytes: u64) {
         let at = moment.world.now();
-        let bytes = self.list.last().map_or(0, |last| weight(moment, script_bytes, last));
-        self.list.push(Kept { at, moment: Arc::new(moment.clone()), script_bytes, bytes });
+        let bytes = self.list.last().map_or(0, |last| estimate_bytes(moment, script_bytes, last));
+        self.list.push(Checkpoint { at, moment: Arc::new(moment.clone()), script_bytes, bytes });
         while self.bytes() > self.bytes_max && self.list.len() > 2 {
             self.thin_out();
         }
@@ -108,19 +108,19 @@ impl Checkpoints {
         self.list.first().map_or(Time::ZERO, |kept| kept.at)
     }
 
-    pub fn newest(&self) -> &Moment {
+    pub fn newest(&self) -> &ReplayState {
         &self.list.last().expect("the last checkpoint always stays").moment
     }
 
     /// Drops the checkpoints before this script index. The newest must not be among them.
-    pub fn forget_before(&mut self, place: usize) {
+    pub fn drop_before(&mut self, place: usize) {
         let before = self.list.len();
         self.list.retain(|kept| kept.moment.entries() >= place);
         self.dropped += (before - self.list.len()) as u64;
     }
 
     /// Returns the last checkpoint at or before `time`, or the first if there is none.
-    pub fn nearest(&self, time: Time) -> &Moment {
+    pub fn nearest(&self, time: Time) -> &ReplayState {
         let after = self.list.partition_point(|kept| kept.at <= time);
         &self.list[after.saturating_sub(1)].moment
     }
@@ -128,7 +128,7 @@ impl Checkpoints {
     /// Returns a copy without the checkpoints after `time`.
     pub fn up_to(&self, time: Time) -> Checkpoints {
         let kept = self.list.partition_point(|kept| kept.at <= time).max(1);
-        Checkpoints { list: self.list[..kept].to_vec(), looked_at: time, ..*self }
+        Checkpoints { list: self.list[..kept].to_vec(), considered_at: time, ..*self }
     }
 
     #[cfg(test)]
@@ -155,19 +155,19 @@ impl Checkpoints {
 }
 
 /// Returns an upper bound on the bytes that a checkpoint adds to the previous one.
-fn weight(moment: &Moment, script_bytes: u64, before: &Kept) -> u64 {
+fn estimate_bytes(moment: &ReplayState, script_bytes: u64, before: &Checkpoint) -> u64 {
     let world = &moment.world;
     let keys: u64 = world.servers().map(|(_, _, server)| server.node.keyspace().len() as u64).sum();
     let entries = moment.entries().saturating_sub(before.moment.entries()) as u64;
-    nodes_weight(moment)
+    nodes_bytes(moment)
         + (keys * KEY_BYTES).min(entries * ENTRY_BYTES)
         + large_values(moment, &before.moment)
         + script_bytes.saturating_sub(before.script_bytes)
-        + world.outside_connections() as u64 * CLIENT_BYTES
+        + world.external_connections() as u64 * CLIENT_BYTES
 }
 
 /// Returns the bytes of the large values written since `before`.
-fn large_values(moment: &Moment, before: &Moment) -> u64 {
+fn large_values(moment: &ReplayState, before: &ReplayState) -> u64 {
     let none = Keyspace::new();
     let new = |id, now: &Keyspace| {
         let then = before.world.servers().find(|(known, ..)| *known == id);
@@ -177,7 +177,7 @@ fn large_values(moment: &Moment, before: &Moment) -> u64 {
 }
 
 /// Estimates the bytes of all nodes' peer tables and slot maps.
-fn nodes_weight(moment: &Moment) -> u64 {
+fn nodes_bytes(moment: &ReplayState) -> u64 {
     let nodes = moment.world.servers().count() as u64;
     nodes * (nodes * PAIR_BYTES + NODE_BYTES)
 }

@@ -4,42 +4,42 @@
 use hashslot_base::Time;
 
 use super::Session;
-use crate::{News, Outside};
+use crate::{ExternalInput, ExternalOutput};
 
 impl Session {
     /// Runs the first branch forward to `at`, applies an external client's action, and dispatches
     /// everything due at that time. Time never moves back.
-    pub fn outside(&mut self, at: Time, input: Outside) {
+    pub fn apply_external(&mut self, at: Time, input: ExternalInput) {
         self.listen();
-        self.branches[0].outside(at, input);
-        self.settle();
+        self.branches[0].apply_external(at, input);
+        self.finish_recording();
     }
 
     /// Switches to the first branch and runs it forward to `at`, if that is after its end.
     pub fn pass_to(&mut self, at: Time) {
         self.listen();
         if at > self.ends_at() {
-            self.branches[0].pass(at);
-            self.settle();
+            self.branches[0].run_until(at);
+            self.finish_recording();
         }
     }
 
     /// Returns the output for external clients since the last call, in order.
-    pub fn take_news(&mut self) -> Vec<News> {
-        let mut news = Vec::new();
-        self.drain_news(&mut news);
-        news
+    pub fn take_external_output(&mut self) -> Vec<ExternalOutput> {
+        let mut output = Vec::new();
+        self.drain_external_output(&mut output);
+        output
     }
 
-    /// Appends the pending output for external clients to `news`, so that its allocation can be
+    /// Appends the pending output for external clients to `output`, so that its allocation can be
     /// reused.
-    pub fn drain_news(&mut self, news: &mut Vec<News>) {
-        self.branches[0].end.world.take_news(news);
+    pub fn drain_external_output(&mut self, output: &mut Vec<ExternalOutput>) {
+        self.branches[0].end.world.drain_outbox(output);
     }
 
     /// The current number of external connections.
-    pub fn outside_connections(&self) -> usize {
-        self.branches[0].end.world.outside_connections()
+    pub fn external_connections(&self) -> usize {
+        self.branches[0].end.world.external_connections()
     }
 
     fn listen(&mut self) {
@@ -51,34 +51,34 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
-    use hashslot_base::{ConnId, Span};
+    use hashslot_base::{ConnId, SimDuration};
     use hashslot_node::Config;
 
     use super::*;
-    use crate::session::{Budget, Scribe};
+    use crate::session::{Budget, RunRecorder};
     use crate::step::{Port, Step};
     use crate::{Level, Setup};
 
     /// A session driven as an external client would drive it.
-    struct Program {
+    struct Harness {
         session: Session,
         conns: u32,
     }
 
-    impl Program {
-        fn new() -> Program {
-            Program::with(Budget::default())
+    impl Harness {
+        fn new() -> Harness {
+            Harness::with(Budget::default())
         }
 
-        fn with(budget: Budget) -> Program {
+        fn with(budget: Budget) -> Harness {
             let config = Config { node_timeout_ms: 2_000, ..Config::default() };
             let setup = Setup { config, ..Setup::default() };
-            Program { session: Session::with(setup, Level::Facts, budget), conns: 0 }
+            Harness { session: Session::with(setup, Level::Facts, budget), conns: 0 }
         }
 
         /// Returns a time slightly after the present.
         fn later(&self) -> Time {
-            self.session.now() + Span::from_micros(137)
+            self.session.now() + SimDuration::from_micros(137)
         }
 
         fn open(&mut self, port: u16) -> ConnId {
@@ -90,18 +90,18 @@ mod tests {
             let conn = ConnId(self.conns);
             self.conns += 1;
             let (to, host) = (Port::new(port).unwrap(), host.map(|host| host.parse().unwrap()));
-            self.session.outside(self.later(), Outside::Open { conn, to, host });
+            self.session.apply_external(self.later(), ExternalInput::Open { conn, to, host });
             conn
         }
 
         fn send(&mut self, conn: ConnId, line: &str) -> String {
             let bytes = Bytes::from(format!("{line}\r\n"));
-            self.session.outside(self.later(), Outside::Send { conn, bytes });
-            self.heard()
+            self.session.apply_external(self.later(), ExternalInput::Send { conn, bytes });
+            self.output()
         }
 
         fn close(&mut self, conn: ConnId) {
-            self.session.outside(self.later(), Outside::Close { conn });
+            self.session.apply_external(self.later(), ExternalInput::Close { conn });
         }
 
         fn apply(&mut self, line: &str) {
@@ -109,14 +109,16 @@ mod tests {
         }
 
         /// Drains the external output and formats it as one string.
-        fn heard(&mut self) -> String {
-            let tell = |news: News| match news {
-                News::Up { conn } => format!("up {}", conn.0),
-                News::Refused { conn } => format!("refused {}", conn.0),
-                News::Received { bytes, .. } => String::from_utf8_lossy(&bytes).into_owned(),
-                News::Closed { conn } => format!("closed {}", conn.0),
+        fn output(&mut self) -> String {
+            let tell = |output: ExternalOutput| match output {
+                ExternalOutput::Up { conn } => format!("up {}", conn.0),
+                ExternalOutput::Refused { conn } => format!("refused {}", conn.0),
+                ExternalOutput::Received { bytes, .. } => {
+                    String::from_utf8_lossy(&bytes).into_owned()
+                }
+                ExternalOutput::Closed { conn } => format!("closed {}", conn.0),
             };
-            self.session.take_news().into_iter().map(tell).collect::<Vec<_>>().join("|")
+            self.session.take_external_output().into_iter().map(tell).collect::<Vec<_>>().join("|")
         }
 
         /// Runs a scenario with every kind of script entry.
@@ -127,42 +129,42 @@ mod tests {
                 self.send(one, &format!("SET key:{number} \"v {number}\""));
                 self.send(other, &format!("GET key:{number}"));
             }
-            self.session.pass_to(self.session.now() + Span::from_secs(1));
+            self.session.pass_to(self.session.now() + SimDuration::from_secs(1));
             self.apply("7000> SET user:1 alice");
             self.apply("$ kill 7001");
-            self.heard();
+            self.output();
             let third = self.open(7001);
-            self.session.pass_to(self.session.now() + Span::from_millis(2_500));
+            self.session.pass_to(self.session.now() + SimDuration::from_millis(2_500));
             let fourth = self.open(7004);
             self.apply("$ run until 7004 is master within 20s");
             self.send(fourth, "GET user:1");
             self.close(third);
             self.close(one);
-            self.session.pass_to(self.session.now() + Span::from_secs(2));
+            self.session.pass_to(self.session.now() + SimDuration::from_secs(2));
         }
     }
 
     #[test]
     fn an_answer_is_there_in_no_time() {
-        let mut program = Program::new();
+        let mut program = Harness::new();
         let conn = program.open(7000);
-        assert_eq!(program.heard(), "up 0");
+        assert_eq!(program.output(), "up 0");
         let before = program.later();
         assert_eq!(program.send(conn, "PING"), "+PONG\r\n");
         assert_eq!(program.session.now(), before);
         assert!(program.send(conn, "GET foo").starts_with("-MOVED 12182 127.0.0.1:7002"));
-        assert_eq!(program.session.outside_connections(), 1);
+        assert_eq!(program.session.external_connections(), 1);
         assert_eq!(program.send(conn, "QUIT"), "+OK\r\n|closed 0");
-        assert_eq!(program.session.outside_connections(), 0);
+        assert_eq!(program.session.external_connections(), 0);
         assert_eq!(program.send(conn, "PING"), "");
     }
 
     #[test]
     fn a_program_is_told_of_nodes_by_the_host_that_it_has_reached() {
-        let mut program = Program::new();
+        let mut program = Harness::new();
         for host in ["192.168.1.5", "127.0.0.2", "::1", "2001:db8::5"] {
             let conn = program.open_by(7000, Some(host));
-            program.heard();
+            program.output();
             let moved = format!("-MOVED 12182 {host}:7002\r\n");
             assert_eq!(program.send(conn, "GET foo"), moved);
             for line in ["CLUSTER NODES", "CLUSTER SLOTS", "CLUSTER SHARDS", "ROLE"] {
@@ -172,12 +174,12 @@ mod tests {
             assert_eq!(program.send(conn, &format!("CLUSTER MEET {host} 7001")), "+OK\r\n");
         }
         let own = program.open(7000);
-        program.heard();
+        program.output();
         assert_eq!(program.send(own, "GET foo"), "-MOVED 12182 127.0.0.1:7002\r\n");
         assert!(
             program.send(own, "CLUSTER MEET ::1 7001").starts_with("-ERR Invalid node address")
         );
-        program.session.pass_to(program.session.now() + Span::from_secs(1));
+        program.session.pass_to(program.session.now() + SimDuration::from_secs(1));
         let text = program.session.save().unwrap();
         assert!(text.contains(" 0 7000 192.168.1.5\n"), "{text}");
         assert_eq!(Session::load(&text).unwrap().digest(), program.session.digest());
@@ -185,48 +187,48 @@ mod tests {
 
     #[test]
     fn what_is_done_to_a_node_is_felt_outside() {
-        let mut program = Program::new();
+        let mut program = Harness::new();
         let conns = [7000, 7001, 7002].map(|port| program.open(port));
-        program.heard();
+        program.output();
         program.apply("$ kill 7000");
         program.apply("$ crash 7001");
         program.apply("$ pause 7002");
         program.session.pass_to(program.later());
-        assert_eq!(program.heard(), "closed 0");
+        assert_eq!(program.output(), "closed 0");
         for conn in &conns[1..] {
             assert_eq!(program.send(*conn, "PING"), "");
         }
         let again = [7000, 7001, 7002].map(|port| program.open(port));
-        assert_eq!(program.heard(), "refused 3|up 5");
+        assert_eq!(program.output(), "refused 3|up 5");
         assert_eq!(program.send(again[2], "PING"), "");
         program.apply("$ resume 7002");
         program.session.pass_to(program.later());
-        assert_eq!(program.heard(), "+PONG\r\n|+PONG\r\n");
+        assert_eq!(program.output(), "+PONG\r\n|+PONG\r\n");
     }
 
     #[test]
     fn the_way_from_outside_can_be_cut_and_slow() {
-        let mut program = Program::new();
+        let mut program = Harness::new();
         let conn = program.open(7000);
-        program.heard();
+        program.output();
         program.apply("$ slow outside 7000 30ms");
         assert_eq!(program.send(conn, "PING"), "");
-        program.session.pass_to(program.session.now() + Span::from_millis(60));
-        assert_eq!(program.heard(), "+PONG\r\n");
+        program.session.pass_to(program.session.now() + SimDuration::from_millis(60));
+        assert_eq!(program.output(), "+PONG\r\n");
         program.apply("$ cut outside <-> 7000");
         assert_eq!(program.send(conn, "PING"), "");
-        program.session.pass_to(program.session.now() + Span::from_millis(250));
-        assert_eq!(program.heard(), "");
+        program.session.pass_to(program.session.now() + SimDuration::from_millis(250));
+        assert_eq!(program.output(), "");
         program.apply("$ heal outside <-> 7000");
-        program.session.pass_to(program.session.now() + Span::from_secs(1));
-        assert_eq!(program.heard(), "+PONG\r\n");
+        program.session.pass_to(program.session.now() + SimDuration::from_secs(1));
+        assert_eq!(program.output(), "+PONG\r\n");
         program.apply("$ partition 7000 | 7001 7002");
         assert_eq!(program.send(conn, "PING"), "+PONG\r\n");
     }
 
     #[test]
     fn a_run_with_programs_is_a_run_like_any_other() {
-        let mut program = Program::new();
+        let mut program = Harness::new();
         program.play();
         let mut session = program.session;
         let (end, digest) = (session.ends_at(), session.digest());
@@ -239,12 +241,12 @@ mod tests {
         let begin = session.world().origin();
         let length = end.since(begin).micros();
         for part in [7, 3, 9, 1, 5] {
-            session.seek(begin + Span::from_micros(length / 10 * part));
-            assert!(session.take_news().is_empty(), "the past is heard once");
+            session.seek(begin + SimDuration::from_micros(length / 10 * part));
+            assert!(session.take_external_output().is_empty(), "the past is heard once");
         }
         session.fork("the same again");
         session.run_for(end.since(session.now()));
-        assert_eq!(session.take_news(), []);
+        assert_eq!(session.take_external_output(), []);
         session.seek(begin);
         session.seek(session.ends_at());
         session.switch(0);
@@ -253,7 +255,7 @@ mod tests {
 
     #[test]
     fn a_branch_in_the_midst_of_calls_has_the_calls_before_it() {
-        let mut program = Program::new();
+        let mut program = Harness::new();
         let conn = program.open(7002);
         let mut seen = Vec::new();
         for number in 0..20 {
@@ -263,7 +265,7 @@ mod tests {
         let mut session = program.session;
         for (at, digest) in seen.into_iter().rev() {
             session.switch(0);
-            session.seek(at + Span::from_micros(5));
+            session.seek(at + SimDuration::from_micros(5));
             session.fork("another way");
             session.seek(session.world().origin());
             session.seek(at);
@@ -274,10 +276,10 @@ mod tests {
     }
 
     #[test]
-    fn a_scribe_writes_what_is_saved() {
-        let mut program = Program::new();
+    fn a_recorder_writes_what_is_saved() {
+        let mut program = Harness::new();
         let mut text = String::new();
-        let mut scribe = Scribe::new(&program.session, &mut text);
+        let mut scribe = RunRecorder::new(&program.session, &mut text);
         let conn = program.open(7000);
         for _ in 0..30 {
             scribe.catch_up(&program.session, &mut text).unwrap();
@@ -293,7 +295,7 @@ mod tests {
     #[test]
     fn a_long_script_forgets_its_beginning() {
         let budget = Budget { script_bytes: 1 << 20, ..Budget::default() };
-        let mut program = Program::with(budget);
+        let mut program = Harness::with(budget);
         let conn = program.open(7000);
         for number in 0..30_000 {
             program.send(conn, &format!("SET key:{number} {number}"));

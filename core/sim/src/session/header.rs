@@ -3,10 +3,10 @@
 //! The cluster is one line of `name=value` fields, defined by a table here. Each setting has its
 //! own line, and only non-default settings are written.
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_node::{BrokenRule, Config, Profile, Switch, Version};
 
-use super::text::{LoadError, TITLE, wrong};
+use super::text::{LoadError, TITLE, load_error};
 use crate::Setup;
 use crate::bootstrap::sentinels::COUNT_MAX;
 
@@ -98,7 +98,7 @@ const FIELDS: &[Field] = &[
     Field {
         name: "epoch",
         write: |setup, text| {
-            let since = text.parse::<Span>().ok();
+            let since = text.parse::<SimDuration>().ok();
             put(&mut setup.epoch, since.map(|since| Time::ZERO + since))
         },
         read: |setup| Some(setup.epoch.since(Time::ZERO).to_string()),
@@ -140,7 +140,7 @@ pub(super) fn read_cluster((number, line): (usize, &str)) -> Result<Setup, LoadE
     let usage =
         || "write: cluster masters=3 replicas=1 port=7000 seed=1, or masters=0 empty=6".to_owned();
     let Some(words) = line.strip_prefix("cluster") else {
-        return Err(wrong(number, 1, "the cluster is missing", usage()));
+        return Err(load_error(number, 1, "the cluster is missing", usage()));
     };
     let mut column = 1 + "cluster".len();
     for word in words.split([' ', '\t']) {
@@ -150,7 +150,7 @@ pub(super) fn read_cluster((number, line): (usize, &str)) -> Result<Setup, LoadE
         });
         if known.is_none() && !word.is_empty() {
             let message = format!("`{word}` does not describe a cluster");
-            return Err(wrong(number, column, &message, usage()));
+            return Err(load_error(number, column, &message, usage()));
         }
         column += word.chars().count() + 1;
     }
@@ -168,7 +168,7 @@ pub(super) fn read_cluster((number, line): (usize, &str)) -> Result<Setup, LoadE
     } else {
         return Ok(setup);
     };
-    Err(wrong(number, 1, message, usage()))
+    Err(load_error(number, 1, message, usage()))
 }
 
 pub(super) fn read_setting(
@@ -181,5 +181,5 @@ pub(super) fn read_setting(
     let column = 1 + "setting ".len();
     config
         .set(name, value)
-        .map_err(|help| wrong(number, column, "this is not a setting of a node", help))
+        .map_err(|help| load_error(number, column, "this is not a setting of a node", help))
 }

@@ -8,25 +8,25 @@
 use std::borrow::Cow;
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, Span, Time, Typed, Word, split_words};
+use hashslot_base::{ConnId, LineKind, SimDuration, Time, Word, split_words};
 
 use super::script::Entry;
-use super::text::{LoadError, TITLE, wrong};
+use super::text::{LoadError, TITLE, load_error};
 use super::{Budget, Session, header};
 use crate::step::{Port, Step};
-use crate::{Level, Outside};
+use crate::{ExternalInput, Level};
 
-/// The maximum number of lines in one batch. `WAITS_AT_ONCE` bounds the batch's waiting time,
+/// The maximum number of lines in one batch. `BATCH_WAIT_MAX` bounds the batch's waiting time,
 /// because the time limit is checked only between batches.
-const LINES_AT_ONCE: usize = 512;
-const WAITS_AT_ONCE: Span = Span::from_secs(600);
+const BATCH_LINES_MAX: usize = 512;
+const BATCH_WAIT_MAX: SimDuration = SimDuration::from_secs(600);
 
 /// An incremental parser and player of a saved run.
 pub struct Loader<'a> {
     session: Session,
     lines: Lines<'a>,
-    reader: Reader,
-    time_max: Span,
+    reader: EntryParser,
+    time_max: SimDuration,
 }
 
 /// The progress of a loader after one batch.
@@ -57,8 +57,8 @@ impl Ending {
     pub fn remark(self) -> Option<String> {
         match self {
             Ending::Same => None,
-            Ending::Differs { said } => Some(format!(
-                "The file says {said:016x}: this version of hashslot plays the run differently, or \
+            Ending::Differs { said: recorded } => Some(format!(
+                "The file says {recorded:016x}: this version of hashslot plays the run differently, or \
                  the file was changed. The version that wrote it plays it as it was."
             )),
             Ending::Missing => Some(
@@ -77,12 +77,12 @@ impl<'a> Loader<'a> {
         text: &'a str,
         level: Level,
         budget: Budget,
-        time_max: impl FnOnce(u64) -> Span,
+        time_max: impl FnOnce(u64) -> SimDuration,
     ) -> Result<Loader<'a>, LoadError> {
         let mut lines = Lines { rest: text, line: 0 };
         if lines.next_typed() != TITLE {
             let help = format!("write: {TITLE}");
-            return Err(wrong(1, 1, "this is not a saved run", help));
+            return Err(load_error(1, 1, "this is not a saved run", help));
         }
         let mut setup = header::read_cluster((2, &lines.next_typed()))?;
         while lines.is_next("setting") {
@@ -92,10 +92,10 @@ impl<'a> Loader<'a> {
         let time_max = time_max(u64::from(setup.nodes()));
         let Some(session) = Session::try_with(setup, level, budget) else {
             let help = "a message must arrive within half of the node timeout".to_owned();
-            return Err(wrong(2, 1, "this cluster does not form", help));
+            return Err(load_error(2, 1, "this cluster does not form", help));
         };
         let origin = session.world().origin();
-        let reader = Reader { origin, last: Span::ZERO, next_conn: 0 };
+        let reader = EntryParser { origin, last: SimDuration::ZERO, next_conn: 0 };
         Ok(Loader { session, lines, reader, time_max })
     }
 
@@ -111,9 +111,9 @@ impl<'a> Loader<'a> {
 
     /// Parses and replays the next batch of lines.
     pub fn play_some(&mut self) -> Result<Progress, LoadError> {
-        let (mut script, mut waits) = (Vec::new(), Span::ZERO);
+        let (mut script, mut waits) = (Vec::new(), SimDuration::ZERO);
         let progress = loop {
-            let is_enough = script.len() >= LINES_AT_ONCE || waits >= WAITS_AT_ONCE;
+            let is_enough = script.len() >= BATCH_LINES_MAX || waits >= BATCH_WAIT_MAX;
             // A step must be in the same batch as a `break` that interrupts it.
             if is_enough && !self.lines.is_next("break") {
                 break Progress::Left(self.lines.rest.len());
@@ -133,9 +133,11 @@ impl<'a> Loader<'a> {
             }
             script.push(entry);
         };
-        self.follow(script)?;
+        self.replay(script)?;
         Ok(match progress {
-            Progress::Ended(Ending::Differs { said }) if said == self.session.digest() => {
+            Progress::Ended(Ending::Differs { said: recorded })
+                if recorded == self.session.digest() =>
+            {
                 Progress::Ended(Ending::Same)
             }
             progress => progress,
@@ -150,16 +152,16 @@ impl<'a> Loader<'a> {
     /// Parses the recorded digest, which must be the last line.
     fn read_end(&self, text: &str) -> Result<Ending, LoadError> {
         let digits = text.strip_prefix("digest=").filter(|digits| digits.len() == 16);
-        let said = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
-        let said = said.ok_or_else(|| {
+        let recorded = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
+        let recorded = recorded.ok_or_else(|| {
             let help = "write: end digest= and 16 hex digits".to_owned();
-            wrong(self.lines.line, 1 + "end ".len(), "this is not a digest", help)
+            load_error(self.lines.line, 1 + "end ".len(), "this is not a digest", help)
         })?;
         if !self.lines.rest.trim().is_empty() {
             let help = "a run ends with its digest: remove what follows".to_owned();
-            return Err(wrong(self.lines.line + 1, 1, "the run is over already", help));
+            return Err(load_error(self.lines.line + 1, 1, "the run is over already", help));
         }
-        Ok(Ending::Differs { said })
+        Ok(Ending::Differs { said: recorded })
     }
 
     fn entry(&mut self, line: &str) -> Result<Entry, LoadError> {
@@ -171,16 +173,16 @@ impl<'a> Loader<'a> {
         if until > self.time_max { Err(self.too_long()) } else { Ok(entry) }
     }
 
-    fn follow(&mut self, script: Vec<Entry>) -> Result<(), LoadError> {
-        self.session.branches[0].follow(script);
-        self.session.settle();
+    fn replay(&mut self, script: Vec<Entry>) -> Result<(), LoadError> {
+        self.session.branches[0].run_script(script);
+        self.session.finish_recording();
         let is_long = self.session.world().elapsed() > self.time_max;
         if is_long { Err(self.too_long()) } else { Ok(()) }
     }
 
     fn too_long(&self) -> LoadError {
         let help = "it would take hours to play";
-        wrong(self.lines.line, 1, "this run is too long", help.to_owned())
+        load_error(self.lines.line, 1, "this run is too long", help.to_owned())
     }
 }
 
@@ -207,11 +209,11 @@ impl Session {
                 let message = "this version plays the run differently";
                 let help =
                     format!("here it ends with digest={found:016x}: use the version that saved it");
-                Err(wrong(last, 1 + "end ".len(), message, help))
+                Err(load_error(last, 1 + "end ".len(), message, help))
             }
             Ending::Missing => {
                 let help = "write: end digest=...".to_owned();
-                Err(wrong(last + 1, 1, "the last line is missing", help))
+                Err(load_error(last + 1, 1, "the last line is missing", help))
             }
         }
     }
@@ -238,7 +240,7 @@ impl<'a> Lines<'a> {
 
     /// Returns the next line with typed input normalised; empty at the end of the text.
     fn next_typed(&mut self) -> Cow<'a, str> {
-        self.next().map_or(Cow::Borrowed(""), |line| Typed::Verb.line(line))
+        self.next().map_or(Cow::Borrowed(""), |line| LineKind::Verb.normalize(line))
     }
 
     /// Returns whether the next line begins with `word`.
@@ -249,40 +251,42 @@ impl<'a> Lines<'a> {
 }
 
 /// A parser of script entries, which checks that their times never decrease.
-struct Reader {
+struct EntryParser {
     origin: Time,
-    last: Span,
+    last: SimDuration,
     /// The lowest connection ID not yet used.
     next_conn: u32,
 }
 
-impl Reader {
+impl EntryParser {
     fn entry(&mut self, number: usize, line: &str) -> Result<Entry, LoadError> {
         match line.split_once(char::is_whitespace) {
             Some(("until", time)) => Ok(Entry::Pass(self.time(number, 7, time.trim())?)),
             Some(("break", time)) => Ok(Entry::Break(self.time(number, 7, time.trim())?)),
-            Some(("open" | "send" | "close", _)) => self.outside(number, &Typed::Call.line(line)),
-            _ => Step::parse_recorded(line)
-                .map(|step| Entry::Step(Box::new(step)))
-                .map_err(|error| wrong(number, error.column, &error.message, error.help.clone())),
+            Some(("open" | "send" | "close", _)) => {
+                self.external_entry(number, &LineKind::Call.normalize(line))
+            }
+            _ => Step::parse_recorded(line).map(|step| Entry::Step(Box::new(step))).map_err(
+                |error| load_error(number, error.column, &error.message, error.help.clone()),
+            ),
         }
     }
 
     /// Parses an `open`, `send` or `close` line of an external client.
-    fn outside(&mut self, number: usize, line: &str) -> Result<Entry, LoadError> {
+    fn external_entry(&mut self, number: usize, line: &str) -> Result<Entry, LoadError> {
         let words = split_words(line).map_err(|error| {
-            wrong(number, error.column, &error.to_string(), "close the quotes".to_owned())
+            load_error(number, error.column, &error.to_string(), "close the quotes".to_owned())
         })?;
         let usage = || {
             "write: open TIME CONNECTION PORT [HOST], send TIME CONNECTION \"BYTES\", or close \
              TIME CONNECTION"
                 .to_owned()
         };
-        let fault = |word: &Word, message: &str| wrong(number, word.column, message, usage());
+        let fault = |word: &Word, message: &str| load_error(number, word.column, message, usage());
         let text = |word: &Word| String::from_utf8_lossy(&word.bytes).into_owned();
         let [verb, time, conn, rest @ ..] = words.as_slice() else {
             let end = line.chars().count() + 1;
-            return Err(wrong(number, end, "the line ends too early", usage()));
+            return Err(load_error(number, end, "the line ends too early", usage()));
         };
         let at = self.time(number, time.column, &text(time))?;
         let id = text(conn).parse().map(ConnId).ok().filter(|id| !id.is_accepted());
@@ -298,29 +302,31 @@ impl Reader {
                 if id.0 < self.next_conn {
                     let help = format!("the next new one is {}", self.next_conn);
                     let message = "this connection was opened before";
-                    return Err(wrong(number, conn.column, message, help));
+                    return Err(load_error(number, conn.column, message, help));
                 }
                 self.next_conn = id.0 + 1;
-                Outside::Open { conn: id, to, host }
+                ExternalInput::Open { conn: id, to, host }
             }
-            (b"send", [bytes]) => Outside::Send { conn: id, bytes: Bytes::clone(&bytes.bytes) },
-            (b"close", []) => Outside::Close { conn: id },
+            (b"send", [bytes]) => {
+                ExternalInput::Send { conn: id, bytes: Bytes::clone(&bytes.bytes) }
+            }
+            (b"close", []) => ExternalInput::Close { conn: id },
             (_, [.., last]) => return Err(fault(last, "the line does not end here")),
             (_, []) => return Err(fault(conn, "the line ends too early")),
         };
-        if !matches!(what, Outside::Open { .. }) && id.0 >= self.next_conn {
+        if !matches!(what, ExternalInput::Open { .. }) && id.0 >= self.next_conn {
             return Err(fault(conn, "no connection of this number was opened"));
         }
         Ok(Entry::Outside(at, what))
     }
 
     fn time(&mut self, number: usize, column: usize, text: &str) -> Result<Time, LoadError> {
-        let span: Span = text
-            .parse()
-            .map_err(|error| wrong(number, column, "this is not a time", format!("{error}")))?;
+        let span: SimDuration = text.parse().map_err(|error| {
+            load_error(number, column, "this is not a time", format!("{error}"))
+        })?;
         if span < self.last {
             let help = format!("it is {} already, and time does not go back", self.last);
-            return Err(wrong(number, column, "this time is in the past", help));
+            return Err(load_error(number, column, "this time is in the past", help));
         }
         self.last = span;
         Ok(self.origin + span)
@@ -329,7 +335,7 @@ impl Reader {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
     use crate::Setup;
@@ -359,9 +365,9 @@ mod tests {
         let whole = format!("{text}end digest={digest:016x}\n");
         assert_eq!(play(&whole), Ok((Ending::Same, digest)));
         assert!(Session::load(&whole).is_ok());
-        let said = digest ^ 1;
-        let other = format!("{text}end digest={said:016x}\n");
-        assert_eq!(play(&other), Ok((Ending::Differs { said }, digest)));
+        let recorded = digest ^ 1;
+        let other = format!("{text}end digest={recorded:016x}\n");
+        assert_eq!(play(&other), Ok((Ending::Differs { said: recorded }, digest)));
         for wrong in [&text, &other] {
             assert_eq!(Session::load(wrong).map(drop).unwrap_err().line, 7);
         }
@@ -370,15 +376,15 @@ mod tests {
     #[test]
     fn long_texts_are_read_in_parts_and_steps_are_broken_off() {
         let mut session = Session::new(Setup { replicas: 0, ..Setup::default() });
-        for _ in 1..LINES_AT_ONCE {
+        for _ in 1..BATCH_LINES_MAX {
             let step = "$ config 7000 cluster-allow-reads-when-down yes";
             session.apply(&Step::parse(step).unwrap());
         }
         session.apply(&Step::parse("$ run 10s").unwrap());
         let end = session.ends_at().since(Time::ZERO);
-        session.seek(Time::ZERO + end.less(Span::from_secs(5)));
+        session.seek(Time::ZERO + end.saturating_sub(SimDuration::from_secs(5)));
         session.fork("in the midst of it");
-        session.run_for(Span::from_secs(1));
+        session.run_for(SimDuration::from_secs(1));
         let text = session.save().unwrap();
         assert!(text.contains("\nbreak "), "{text}");
         assert_eq!(play(&text), Ok((Ending::Same, session.digest())));
@@ -413,14 +419,14 @@ mod tests {
     fn damaged_texts_are_errors_or_other_runs() {
         const LETTERS: &[u8] = b"0129 \n\"\\'xms-$>opensdclu";
         let more = "open 4s 1 7001\nsend 4s 1 \"*1\\r\\n$4\\r\\nQUIT\\r\\n\"\n7000> PING\n";
-        let mut dice = Dice::new(1, "damage", 0);
+        let mut rng = SimRng::new(1, "damage", 0);
         let mut ended = 0;
         for _ in 0..200 {
             let mut body = format!("{BODY}{more}").into_bytes();
-            for _ in 0..=dice.below(3) {
-                let at = dice.below(body.len() as u64) as usize;
-                let letter = LETTERS[dice.below(LETTERS.len() as u64) as usize];
-                match dice.below(3) {
+            for _ in 0..=rng.range(3) {
+                let at = rng.range(body.len() as u64) as usize;
+                let letter = LETTERS[rng.range(LETTERS.len() as u64) as usize];
+                match rng.range(3) {
                     0 => body[at] = letter,
                     1 => body.insert(at, letter),
                     _ => drop(body.remove(at)),

@@ -25,16 +25,16 @@ mod text;
 use std::borrow::Cow;
 use std::ops::ControlFlow;
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 
 use crate::condition::Condition;
 use crate::step::Step;
 use crate::{Level, Setup, Trace, World};
 pub use branch::Branch;
 pub use load::{Ending, Loader, Progress};
-pub use replay::{Moment, Played};
+pub use replay::{ReplayState, ReplayStop};
 pub use script::{Entry, Script};
-pub use text::{Forgotten, LoadError, Scribe};
+pub use text::{LoadError, RunRecorder, ScriptTruncated};
 
 /// The memory limits for a session's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,7 +72,7 @@ pub struct Dropped {
 #[derive(Clone, Debug)]
 pub struct Bookmark {
     number: usize,
-    moment: Moment,
+    moment: ReplayState,
     events: usize,
 }
 
@@ -84,7 +84,7 @@ pub struct Session {
     branches: Vec<Branch>,
     current: usize,
     /// The state at the present, if that is before the end of the branch.
-    back: Option<Moment>,
+    rewound: Option<ReplayState>,
 }
 
 impl Session {
@@ -96,7 +96,7 @@ impl Session {
     /// Forms a cluster and starts a session with this trace level and budget. Panics if the cluster
     /// does not form.
     pub fn with(setup: Setup, level: Level, budget: Budget) -> Session {
-        Session::on(World::formed(setup), level, budget)
+        Session::from_world(World::formed(setup), level, budget)
     }
 
     /// Like [`Session::new`], but returns `None` if the cluster does not form.
@@ -106,19 +106,19 @@ impl Session {
 
     /// Like [`Session::with`], but returns `None` if the cluster does not form.
     pub fn try_with(setup: Setup, level: Level, budget: Budget) -> Option<Session> {
-        Some(Session::on(World::try_formed(setup)?, level, budget))
+        Some(Session::from_world(World::try_formed(setup)?, level, budget))
     }
 
-    fn on(world: World, level: Level, budget: Budget) -> Session {
+    fn from_world(world: World, level: Level, budget: Budget) -> Session {
         let trunk = Branch::new(world, Trace::new(level), budget.checkpoint_bytes);
-        Session { level, budget, branches: vec![trunk], current: 0, back: None }
+        Session { level, budget, branches: vec![trunk], current: 0, rewound: None }
     }
 
     /// Returns the limit on simulated time for one replay of `nodes` nodes. It is inversely
     /// proportional: 4 hours for six nodes, which take a browser half a minute.
-    pub const fn node_time_max(nodes: u64) -> Span {
+    pub const fn node_time_max(nodes: u64) -> SimDuration {
         let nodes = if nodes == 0 { 1 } else { nodes };
-        Span::from_secs(NODE_SECONDS_MAX / nodes)
+        SimDuration::from_secs(NODE_SECONDS_MAX / nodes)
     }
 
     /// The setup from which the cluster was created.
@@ -133,7 +133,7 @@ impl Session {
 
     /// The world at the present.
     pub fn world(&self) -> &World {
-        match &self.back {
+        match &self.rewound {
             Some(moment) => &moment.world,
             None => &self.branch().end.world,
         }
@@ -157,7 +157,7 @@ impl Session {
 
     /// Returns whether the present is the end of the current branch.
     pub fn is_at_end(&self) -> bool {
-        self.back.is_none()
+        self.rewound.is_none()
     }
 
     /// The digest of the run up to the present.
@@ -171,12 +171,12 @@ impl Session {
     }
 
     /// The total simulated time of all branches, counting shared history once.
-    pub fn time_played(&self) -> Span {
+    pub fn time_played(&self) -> SimDuration {
         let played = |branch: &Branch| {
             let from = branch.from().map_or(branch.end.world.origin(), |(_, at)| at);
             branch.ends_at().since(from)
         };
-        self.branches.iter().map(played).fold(Span::ZERO, |sum, span| sum + span)
+        self.branches.iter().map(played).fold(SimDuration::ZERO, |sum, span| sum + span)
     }
 
     /// The index of the current branch.
@@ -217,28 +217,28 @@ impl Session {
     /// the reason.
     pub fn apply(&mut self, step: &Step) {
         let Ok(with_ids) = self.world().with_ids(step).map(Cow::into_owned) else { return };
-        if self.back.is_some() {
+        if self.rewound.is_some() {
             let name = self.name_of(step);
             self.fork(name);
         }
         self.branches[self.current].step(with_ids);
-        self.settle();
+        self.finish_recording();
     }
 
     /// Advances the present by `span`, replaying up to the end of the branch and simulating beyond
     /// it.
-    pub fn run_for(&mut self, span: Span) {
+    pub fn run_for(&mut self, span: SimDuration) {
         let until = self.now() + span;
         if until > self.ends_at() {
-            self.branches[self.current].pass(until);
-            self.settle();
+            self.branches[self.current].run_until(until);
+            self.finish_recording();
         } else {
             self.seek(until);
         }
     }
 
     /// Runs until the condition holds, for at most `within`. Returns whether it holds.
-    pub fn run_until(&mut self, condition: &Condition, within: Span) -> bool {
+    pub fn run_until(&mut self, condition: &Condition, within: SimDuration) -> bool {
         self.apply(&Step::RunUntil { condition: *condition, within });
         self.world().holds(condition)
     }
@@ -247,19 +247,24 @@ impl Session {
     pub fn seek(&mut self, time: Time) {
         let branch = self.branch();
         let time = time.max(branch.begins_at());
-        self.back = (time < branch.ends_at()).then(|| branch.at(time));
+        self.rewound = (time < branch.ends_at()).then(|| branch.at(time));
     }
 
     /// Replays from `from`, calling `look` with the world at intervals of `every` and at the end of
     /// the branch, until it breaks.
-    pub fn watch(&self, from: Time, every: Span, mut look: impl FnMut(&World) -> ControlFlow<()>) {
+    pub fn sample_history(
+        &self,
+        from: Time,
+        every: SimDuration,
+        mut look: impl FnMut(&World) -> ControlFlow<()>,
+    ) {
         let branch = self.branch();
-        let (mut moment, mut nobody) = (branch.at(from), Trace::new(Level::Off));
+        let (mut moment, mut no_trace) = (branch.at(from), Trace::new(Level::Off));
         while moment.world.now() < branch.ends_at() {
             if look(&moment.world).is_break() {
                 return;
             }
-            moment.play(&branch.script, moment.world.now() + every, &mut nobody);
+            moment.play(&branch.script, moment.world.now() + every, &mut no_trace);
         }
         // This is the last sample, so a break makes no difference.
         let _ = look(&branch.end.world);
@@ -267,9 +272,9 @@ impl Session {
 
     /// Forks a branch at the present and switches to it. Returns its index.
     pub fn fork(&mut self, name: impl Into<String>) -> usize {
-        let moment = self.back.take().unwrap_or_else(|| self.branch().end.clone());
+        let moment = self.rewound.take().unwrap_or_else(|| self.branch().end.clone());
         let events = self.trace().at(just_after(moment.world.now()));
-        self.begin(self.current, name.into(), moment, events)
+        self.start_branch(self.current, name.into(), moment, events)
     }
 
     /// Returns a bookmark for the current end of the branch.
@@ -282,14 +287,20 @@ impl Session {
     /// index. The bookmark's branch must not have been dropped.
     pub fn fork_at(&mut self, bookmark: &Bookmark, name: impl Into<String>) -> usize {
         let Bookmark { number, moment, events } = bookmark.clone();
-        self.begin(number, name.into(), moment, events)
+        self.start_branch(number, name.into(), moment, events)
     }
 
-    fn begin(&mut self, number: usize, name: String, moment: Moment, events: usize) -> usize {
+    fn start_branch(
+        &mut self,
+        number: usize,
+        name: String,
+        moment: ReplayState,
+        events: usize,
+    ) -> usize {
         let branch = self.branches[number].fork(number, name, moment, events);
         self.branches.push(branch);
         self.current = self.branches.len() - 1;
-        self.back = None;
+        self.rewound = None;
         self.current
     }
 
@@ -298,7 +309,7 @@ impl Session {
         let is_there = number < self.branches.len();
         if is_there {
             self.current = number;
-            self.back = None;
+            self.rewound = None;
         }
         is_there
     }
@@ -338,11 +349,11 @@ impl Session {
     /// Finishes a recording operation: moves the present to the end and enforces the budget. Panics
     /// on an invariant violation, which is a simulator bug, unless the profile breaks a rule on
     /// purpose.
-    fn settle(&mut self) {
-        self.back = None;
+    fn finish_recording(&mut self) {
+        self.rewound = None;
         let branch = &mut self.branches[self.current];
-        branch.fit(&self.budget);
-        if let Some(broken) = branch.end.world.broken().first().cloned()
+        branch.enforce_budget(&self.budget);
+        if let Some(broken) = branch.end.world.violations().first().cloned()
             && self.setup().profile.broken.is_none()
         {
             let run = self.save().unwrap_or_else(|error| error.to_string());
@@ -352,7 +363,7 @@ impl Session {
 }
 
 fn just_after(time: Time) -> Time {
-    time + Span::from_micros(1)
+    time + SimDuration::from_micros(1)
 }
 
 #[cfg(test)]

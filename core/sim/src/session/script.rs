@@ -17,7 +17,7 @@ use std::sync::Arc;
 use bytes::{Bytes, BytesMut};
 use hashslot_base::Time;
 
-use crate::Outside;
+use crate::ExternalInput;
 use crate::step::Step;
 
 const CHUNK: usize = 1024;
@@ -30,7 +30,7 @@ pub enum Entry {
     /// A step is applied.
     Step(Box<Step>),
     /// An external client acts at this time.
-    Outside(Time, Outside),
+    Outside(Time, ExternalInput),
     /// The simulation runs until this time.
     Pass(Time),
     /// The previous step, still waiting, is interrupted at this time.
@@ -42,8 +42,8 @@ impl Entry {
     fn bytes(&self) -> u64 {
         let beside = match self {
             Entry::Step(step) => size_of::<Step>() + step_bytes(step),
-            Entry::Outside(_, Outside::Send { bytes, .. }) => bytes.len(),
-            Entry::Outside(_, Outside::Open { .. } | Outside::Close { .. })
+            Entry::Outside(_, ExternalInput::Send { bytes, .. }) => bytes.len(),
+            Entry::Outside(_, ExternalInput::Open { .. } | ExternalInput::Close { .. })
             | Entry::Pass(_)
             | Entry::Break(_) => 0,
         };
@@ -53,21 +53,23 @@ impl Entry {
 
 /// Compacts the small payloads of `entries` into one allocation, of which each keeps a slice.
 fn pack(entries: &mut [Entry]) {
-    let len = entries.iter_mut().filter_map(small_piece).map(|bytes| bytes.len()).sum();
+    let len = entries.iter_mut().filter_map(small_payload).map(|bytes| bytes.len()).sum();
     let mut whole = BytesMut::with_capacity(len);
-    for bytes in entries.iter_mut().filter_map(small_piece) {
+    for bytes in entries.iter_mut().filter_map(small_payload) {
         whole.extend_from_slice(bytes);
     }
     let mut whole = whole.freeze();
-    for bytes in entries.iter_mut().filter_map(small_piece) {
+    for bytes in entries.iter_mut().filter_map(small_payload) {
         *bytes = whole.split_to(bytes.len());
     }
 }
 
 /// Returns an entry's payload if it is small enough to compact.
-fn small_piece(entry: &mut Entry) -> Option<&mut Bytes> {
+fn small_payload(entry: &mut Entry) -> Option<&mut Bytes> {
     match entry {
-        Entry::Outside(_, Outside::Send { bytes, .. }) if bytes.len() <= PACKED_MAX => Some(bytes),
+        Entry::Outside(_, ExternalInput::Send { bytes, .. }) if bytes.len() <= PACKED_MAX => {
+            Some(bytes)
+        }
         _ => None,
     }
 }
@@ -84,16 +86,16 @@ fn step_bytes(step: &Step) -> usize {
 pub struct Script {
     chunks: Vec<Arc<Vec<Entry>>>,
     /// The number of entries in discarded chunks.
-    forgotten: usize,
+    discarded: usize,
     bytes: u64,
-    bytes_forgotten: u64,
+    bytes_discarded: u64,
 }
 
 impl Script {
     /// The number of entries including discarded ones, which is the index of the next entry.
     pub fn len(&self) -> usize {
         let full = self.chunks.len().saturating_sub(1) * CHUNK;
-        self.forgotten + full + self.chunks.last().map_or(0, |chunk| chunk.len())
+        self.discarded + full + self.chunks.last().map_or(0, |chunk| chunk.len())
     }
 
     /// Returns whether no entry was ever added.
@@ -103,7 +105,7 @@ impl Script {
 
     /// The index of the oldest entry that has not been discarded.
     pub fn start(&self) -> usize {
-        self.forgotten
+        self.discarded
     }
 
     /// The estimated memory use of the retained entries, in bytes.
@@ -113,12 +115,12 @@ impl Script {
 
     /// The estimated size of all entries including discarded ones, in bytes.
     pub fn bytes_ever(&self) -> u64 {
-        self.bytes + self.bytes_forgotten
+        self.bytes + self.bytes_discarded
     }
 
     /// Returns the entry at an index; `None` if it is out of range or discarded.
-    pub fn get(&self, place: usize) -> Option<&Entry> {
-        let at = place.checked_sub(self.forgotten)?;
+    pub fn get(&self, index: usize) -> Option<&Entry> {
+        let at = index.checked_sub(self.discarded)?;
         self.chunks.get(at / CHUNK)?.get(at % CHUNK)
     }
 
@@ -158,9 +160,9 @@ impl Script {
         }
     }
 
-    /// Returns a copy with only the entries before the index `place`.
-    pub fn up_to(&self, place: usize) -> Script {
-        let count = place.min(self.len()).saturating_sub(self.forgotten);
+    /// Returns a copy with only the entries before the index `index`.
+    pub fn up_to(&self, index: usize) -> Script {
+        let count = index.min(self.len()).saturating_sub(self.discarded);
         let mut chunks = self.chunks[..count.div_ceil(CHUNK)].to_vec();
         if let Some(last) = chunks.last_mut()
             && !count.is_multiple_of(CHUNK)
@@ -178,12 +180,12 @@ impl Script {
         let mut count = 0;
         while self.bytes > bytes_max
             && count + 1 < self.chunks.len()
-            && self.forgotten + CHUNK <= before
+            && self.discarded + CHUNK <= before
         {
             let bytes = self.chunks[count].iter().map(Entry::bytes).sum::<u64>();
             self.bytes -= bytes;
-            self.bytes_forgotten += bytes;
-            self.forgotten += CHUNK;
+            self.bytes_discarded += bytes;
+            self.discarded += CHUNK;
             count += 1;
         }
         self.chunks.drain(..count);
@@ -200,8 +202,8 @@ mod tests {
         script
     }
 
-    fn at(script: &Script, place: usize) -> Option<u64> {
-        match script.get(place) {
+    fn at(script: &Script, index: usize) -> Option<u64> {
+        match script.get(index) {
             Some(Entry::Pass(time)) => Some(time.micros()),
             _ => None,
         }
@@ -231,11 +233,13 @@ mod tests {
         let conn = hashslot_base::ConnId(0);
         for count in 0..CHUNK + 1 {
             let bytes = sent(count);
-            script.push(Entry::Outside(Time::ZERO, Outside::Send { conn, bytes }));
+            script.push(Entry::Outside(Time::ZERO, ExternalInput::Send { conn, bytes }));
         }
         let mut end = None;
         for (count, entry) in script.iter().take(CHUNK).enumerate() {
-            let Entry::Outside(_, Outside::Send { bytes, .. }) = entry else { panic!("{entry:?}") };
+            let Entry::Outside(_, ExternalInput::Send { bytes, .. }) = entry else {
+                panic!("{entry:?}")
+            };
             assert_eq!(*bytes, sent(count));
             if !bytes.is_empty() {
                 assert!(end.is_none_or(|end| end == bytes.as_ptr()));

@@ -35,7 +35,7 @@ fn going_back_shows_what_was() {
     let mut straight = Session::new(setup(7));
     let mut seen = Vec::new();
     for _ in 0..60 {
-        straight.run_for(Span::from_millis(170));
+        straight.run_for(SimDuration::from_millis(170));
         seen.push((straight.now(), straight.digest()));
         if seen.len() == 20 {
             straight.apply(&step("$ kill 7002"));
@@ -57,7 +57,7 @@ fn every_moment_inside_of_a_step_can_be_sought() {
     let (begin, end) = (one.world().origin(), one.ends_at());
     let digest = one.digest();
     for part in 0..50 {
-        let time = begin + Span::from_micros(end.since(begin).micros() / 50 * part);
+        let time = begin + SimDuration::from_micros(end.since(begin).micros() / 50 * part);
         one.seek(time);
         assert_eq!(one.now(), time);
     }
@@ -79,11 +79,11 @@ fn a_saved_run_is_played_to_the_same_end() {
 fn a_step_in_the_past_begins_a_branch() {
     let mut session = session(&FAILOVER);
     let (end, digest) = (session.ends_at(), session.digest());
-    session.seek(session.world().origin() + Span::from_millis(1_240));
+    session.seek(session.world().origin() + SimDuration::from_millis(1_240));
     session.apply(&step("$ kill 7004"));
     assert_eq!(session.branches().len(), 2);
     assert_eq!(session.branch().name(), "kill 7004 at +1.2 s");
-    session.run_for(Span::from_secs(10));
+    session.run_for(SimDuration::from_secs(10));
     assert_ne!(session.digest(), digest);
     let text = session.save().unwrap();
     assert!(text.contains("\nbreak 1.24s\n$ kill 7004\n"), "{text}");
@@ -97,11 +97,11 @@ fn a_step_in_the_past_begins_a_branch() {
 #[test]
 fn a_fork_without_a_difference_makes_no_difference() {
     let mut session = Session::new(setup(3));
-    session.run_for(Span::from_secs(4));
+    session.run_for(SimDuration::from_secs(4));
     session.apply(&step("$ kill 7000"));
-    session.run_for(Span::from_secs(6));
+    session.run_for(SimDuration::from_secs(6));
     let (end, digest) = (session.ends_at(), session.digest());
-    session.seek(session.world().origin() + Span::from_millis(5_500));
+    session.seek(session.world().origin() + SimDuration::from_millis(5_500));
     session.fork("the same again");
     session.run_for(end.since(session.now()));
     assert_eq!(session.digest(), digest);
@@ -111,7 +111,7 @@ fn a_fork_without_a_difference_makes_no_difference() {
 fn a_stage_of_empty_nodes_is_saved_as_such() {
     let mut session = Session::new(Setup { masters: 0, replicas: 0, empty: 3, ..setup(2) });
     session.apply(&step("7001> CLUSTER MEET 127.0.0.1 7000"));
-    session.run_for(Span::from_secs(3));
+    session.run_for(SimDuration::from_secs(3));
     let text = session.save().unwrap();
     assert!(text.contains("\ncluster masters=0 replicas=0 empty=3 port=7000 "), "{text}");
     let loaded = Session::load(&text).unwrap();
@@ -141,13 +141,13 @@ fn checkpoints_keep_to_their_budget() {
     let budget = Budget { checkpoint_bytes: 2 << 20, ..Budget::default() };
     let mut session = Session::with(setup(1), Level::Off, budget);
     session.apply(&step("$ workload 500/s"));
-    session.run_for(Span::from_secs(120));
+    session.run_for(SimDuration::from_secs(120));
     let kept = session.branch().checkpoints.count();
     assert!((5..25).contains(&kept), "{kept}");
     assert!(session.dropped().checkpoints > 90);
     let digest = session.digest();
-    session.seek(session.world().origin() + Span::from_secs(61));
-    session.run_for(Span::from_secs(59));
+    session.seek(session.world().origin() + SimDuration::from_secs(61));
+    session.run_for(SimDuration::from_secs(59));
     assert_eq!(session.digest(), digest);
 }
 
@@ -156,10 +156,10 @@ fn quiet_time_has_few_checkpoints_and_a_world_above_the_budget_has_one() {
     let count = |checkpoint_bytes| {
         let budget = Budget { checkpoint_bytes, ..Budget::default() };
         let mut session = Session::with(setup(1), Level::Off, budget);
-        session.run_for(Span::from_secs(37));
+        session.run_for(SimDuration::from_secs(37));
         let digest = session.digest();
-        session.run_for(Span::from_secs(63));
-        session.seek(session.world().origin() + Span::from_secs(37));
+        session.run_for(SimDuration::from_secs(63));
+        session.seek(session.world().origin() + SimDuration::from_secs(37));
         assert_eq!(session.digest(), digest);
         session.branch().checkpoints.count()
     };
@@ -174,7 +174,7 @@ fn checkpoints_of_a_large_value_keep_to_their_budget() {
     for _ in 0..20 {
         // The slot's owner and its replica each get a new four-megabyte value.
         session.apply(&step("7002> SETRANGE foo 4000000 x"));
-        session.run_for(Span::from_secs(1));
+        session.run_for(SimDuration::from_secs(1));
     }
     let kept = session.branch().checkpoints.count();
     assert!((2..=4).contains(&kept), "{kept}");

@@ -20,7 +20,7 @@
 //! advances time, and `break` interrupts the previous, still waiting step. Loading replays the run
 //! and compares the digest, which detects a version that replays it differently.
 //!
-//! A run in progress is written incrementally by a [`Scribe`].
+//! A run in progress is written incrementally by a [`RunRecorder`].
 
 use std::fmt::Write;
 
@@ -28,7 +28,7 @@ use hashslot_base::{Time, escape_arg};
 
 use super::script::Entry;
 use super::{Branch, Session, header};
-use crate::Outside;
+use crate::ExternalInput;
 
 pub(super) const TITLE: &str = "hashslot session 1";
 
@@ -46,7 +46,7 @@ pub struct LoadError {
     pub help: String,
 }
 
-pub(super) fn wrong(line: usize, column: usize, message: &str, help: String) -> LoadError {
+pub(super) fn load_error(line: usize, column: usize, message: &str, help: String) -> LoadError {
     LoadError { line, column, message: message.to_owned(), help }
 }
 
@@ -56,7 +56,7 @@ pub(super) fn wrong(line: usize, column: usize, message: &str, help: String) -> 
     "this run is too long to be saved: its first {entries} entries were forgotten; \
      record it from its beginning, with --record FILE"
 )]
-pub struct Forgotten {
+pub struct ScriptTruncated {
     /// The number of discarded entries.
     pub entries: usize,
 }
@@ -64,44 +64,44 @@ pub struct Forgotten {
 impl Session {
     /// Serialises the current branch as text for [`Session::load`]. Fails if the start of its
     /// script was discarded.
-    pub fn save(&self) -> Result<String, Forgotten> {
+    pub fn save(&self) -> Result<String, ScriptTruncated> {
         let mut out = String::new();
-        Scribe::on(self, self.branch(), &mut out).end(self.branch(), &mut out)?;
+        RunRecorder::for_branch(self, self.branch(), &mut out).end(self.branch(), &mut out)?;
         Ok(out)
     }
 }
 
 /// An incremental writer of a session's first branch, for recording a run in progress.
 #[derive(Clone, Debug)]
-pub struct Scribe {
+pub struct RunRecorder {
     origin: Time,
     /// The index of the first entry not yet written.
     next: usize,
 }
 
-impl Scribe {
+impl RunRecorder {
     /// Creates a writer and writes the header to `out`.
-    pub fn new(session: &Session, out: &mut String) -> Scribe {
-        Scribe::on(session, &session.branches()[0], out)
+    pub fn new(session: &Session, out: &mut String) -> RunRecorder {
+        RunRecorder::for_branch(session, &session.branches()[0], out)
     }
 
-    fn on(session: &Session, branch: &Branch, out: &mut String) -> Scribe {
+    fn for_branch(session: &Session, branch: &Branch, out: &mut String) -> RunRecorder {
         header::write(session.setup(), out);
-        Scribe { origin: branch.end.world.origin(), next: 0 }
+        RunRecorder { origin: branch.end.world.origin(), next: 0 }
     }
 
     /// Writes the entries added since the last call. A trailing `until` is held back, since it may
     /// still be extended.
-    pub fn catch_up(&mut self, session: &Session, out: &mut String) -> Result<(), Forgotten> {
+    pub fn catch_up(&mut self, session: &Session, out: &mut String) -> Result<(), ScriptTruncated> {
         self.write(&session.branches()[0], out)
     }
 
     /// Writes the remaining entries and the final digest line.
-    pub fn finish(self, session: &Session, out: &mut String) -> Result<(), Forgotten> {
+    pub fn finish(self, session: &Session, out: &mut String) -> Result<(), ScriptTruncated> {
         self.end(&session.branches()[0], out)
     }
 
-    fn end(mut self, branch: &Branch, out: &mut String) -> Result<(), Forgotten> {
+    fn end(mut self, branch: &Branch, out: &mut String) -> Result<(), ScriptTruncated> {
         self.write(branch, out)?;
         if let Some(last) = branch.script.get(self.next) {
             write_entry(last, self.origin, out);
@@ -110,10 +110,10 @@ impl Scribe {
         Ok(())
     }
 
-    fn write(&mut self, branch: &Branch, out: &mut String) -> Result<(), Forgotten> {
+    fn write(&mut self, branch: &Branch, out: &mut String) -> Result<(), ScriptTruncated> {
         let script = &branch.script;
         if script.start() > self.next {
-            return Err(Forgotten { entries: script.start() });
+            return Err(ScriptTruncated { entries: script.start() });
         }
         while let Some(entry) = script.get(self.next) {
             // The last entry may still be extended.
@@ -130,23 +130,28 @@ impl Scribe {
 fn write_entry(entry: &Entry, origin: Time, out: &mut String) {
     let written = match entry {
         Entry::Step(step) => writeln!(out, "{}", step.escaped()),
-        Entry::Outside(at, what) => write_outside(*at, what, origin, out),
+        Entry::Outside(at, what) => write_external(*at, what, origin, out),
         Entry::Pass(time) => writeln!(out, "until {}", time.since(origin)),
         Entry::Break(time) => writeln!(out, "break {}", time.since(origin)),
     };
     written.expect("a text takes everything in");
 }
 
-fn write_outside(at: Time, what: &Outside, origin: Time, out: &mut String) -> std::fmt::Result {
+fn write_external(
+    at: Time,
+    what: &ExternalInput,
+    origin: Time,
+    out: &mut String,
+) -> std::fmt::Result {
     let at = at.since(origin);
     match what {
-        Outside::Open { conn, to, host: None } => writeln!(out, "open {at} {} {to}", conn.0),
-        Outside::Open { conn, to, host: Some(host) } => {
+        ExternalInput::Open { conn, to, host: None } => writeln!(out, "open {at} {} {to}", conn.0),
+        ExternalInput::Open { conn, to, host: Some(host) } => {
             writeln!(out, "open {at} {} {to} {host}", conn.0)
         }
-        Outside::Send { conn, bytes } => {
+        ExternalInput::Send { conn, bytes } => {
             writeln!(out, "send {at} {} {}", conn.0, escape_arg(bytes))
         }
-        Outside::Close { conn } => writeln!(out, "close {at} {}", conn.0),
+        ExternalInput::Close { conn } => writeln!(out, "close {at} {}", conn.0),
     }
 }

@@ -20,7 +20,7 @@ use super::{Port, Step};
 pub type ArgsWithIds = (Vec<Bytes>, BTreeMap<usize, Port>);
 
 /// The prefix of an `<id PORT>` argument.
-const LEAD: &str = "<id";
+const ID_PREFIX: &str = "<id";
 
 impl Step {
     /// Replaces each `<id PORT>` argument with the node's ID. Fails with the port of a node that
@@ -41,17 +41,17 @@ impl Step {
 
 /// Returns whether an argument must be quoted so that it is not parsed as the start of `<id PORT>`.
 pub(super) fn looks_like_id(arg: &[u8]) -> bool {
-    arg.ends_with(LEAD.as_bytes())
+    arg.ends_with(ID_PREFIX.as_bytes())
 }
 
 /// Formats the `<id PORT>` argument for a port.
-pub(super) fn spelled(port: Port) -> String {
-    format!("{LEAD} {port}>")
+pub(super) fn format_id_arg(port: Port) -> String {
+    format!("{ID_PREFIX} {port}>")
 }
 
 /// Splits a command line into arguments, recognising `<id PORT>`.
 pub(super) fn split(text: &str) -> Result<ArgsWithIds, TextError> {
-    if !text.contains(LEAD) {
+    if !text.contains(ID_PREFIX) {
         return Ok((split_args(text)?, BTreeMap::default()));
     }
     let words = split_words(text)?;
@@ -64,9 +64,9 @@ pub(super) fn split(text: &str) -> Result<ArgsWithIds, TextError> {
         }
         let next = rest.next();
         let port = next.and_then(|next| port_of(&next.bytes));
-        let port = port.filter(|_| word.bytes == LEAD).ok_or_else(|| not_an_id(word, next))?;
+        let port = port.filter(|_| word.bytes == ID_PREFIX).ok_or_else(|| not_an_id(word, next))?;
         ids.insert(args.len(), port);
-        args.push(spelled(port).into());
+        args.push(format_id_arg(port).into());
     }
     Ok((args, ids))
 }

@@ -11,7 +11,7 @@
 //! The argument `<id 7000>` stands for the ID of that node.
 //!
 //! `parse(print(step)) == step` holds for any bytes in the arguments. A read-only line that prints
-//! a result is an [`Ask`]; a [`Line`] is a step or a query.
+//! a result is an [`Query`]; a [`Line`] is a step or a query.
 
 mod ids;
 mod pasted;
@@ -23,7 +23,7 @@ mod verbs;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use crate::condition::Condition;
@@ -43,27 +43,27 @@ pub enum Step {
     /// Crashes the machine; it stops responding altogether.
     Crash(Port),
     /// Restarts a killed or crashed node.
-    Restart { node: Port, data: Data },
+    Restart { node: Port, data: DiskState },
     /// Pauses the process (SIGSTOP); its connections stay open.
     Pause(Port),
     /// Resumes a paused process (SIGCONT).
     Resume(Port),
     /// Cuts the network path between two parties.
-    Cut { from: Party, to: Party, way: Way },
+    Cut { from: Party, to: Party, way: PathDirection },
     /// Ends cuts, partitions and slow links: all of them, or those between two parties.
     Heal(Option<(Party, Party)>),
     /// Partitions the nodes into groups; the unlisted nodes form one more group.
     Partition(Vec<Vec<Port>>),
     /// Sets the latency and jitter of a network path.
-    Slow { from: Party, to: Party, way: Way, latency: Span, jitter: Span },
+    Slow { from: Party, to: Party, way: PathDirection, latency: SimDuration, jitter: SimDuration },
     /// Drops individual messages of one kind on a path; all other traffic arrives.
-    Drop { kind: MessageKind, from: Port, to: Port, way: Way },
+    Drop { kind: MessageKind, from: Port, to: Port, way: PathDirection },
     /// Removes all message filters.
     Undrop,
     /// Forces the value of the node's next random sample of this kind.
-    Roll { node: Port, what: Draw, value: Span },
+    Roll { node: Port, what: ForcedSample, value: SimDuration },
     /// Shifts the node's clock.
-    Clock { node: Port, offset: Offset },
+    Clock { node: Port, offset: ClockOffset },
     /// Starts a new, empty node in cluster mode that knows no other node.
     AddNode(Port),
     /// Starts or changes the workload, which writes and reads `keys` keys at this rate.
@@ -73,16 +73,16 @@ pub enum Step {
     /// Changes one setting of a node.
     Config { node: Port, name: Setting, value: Bytes },
     /// Runs the simulation for this duration.
-    Run(Span),
+    Run(SimDuration),
     /// Runs the simulation until the condition holds, for at most `within`.
-    RunUntil { condition: Condition, within: Span },
+    RunUntil { condition: Condition, within: SimDuration },
 }
 
 impl Step {
     /// The default timeout of `run until`.
-    pub const WITHIN_DEFAULT: Span = Span::from_secs(60);
+    pub const WITHIN_DEFAULT: SimDuration = SimDuration::from_secs(60);
     /// The maximum duration of one `run` line; longer runs take several lines.
-    pub const RUN_MAX: Span = Span::from_secs(3_600);
+    pub const RUN_MAX: SimDuration = SimDuration::from_secs(3_600);
     /// The maximum rate of a workload, in commands per second.
     pub const WORKLOAD_RATE_MAX: u32 = 10_000;
     /// The maximum number of keys of a workload.
@@ -101,17 +101,17 @@ impl Step {
     }
 
     /// The maximum duration of a `run` or `run until` step; zero for all other steps.
-    pub fn time_max(&self) -> Span {
+    pub fn time_max(&self) -> SimDuration {
         match self {
             Step::Run(span) | Step::RunUntil { within: span, .. } => *span,
-            _ => Span::ZERO,
+            _ => SimDuration::ZERO,
         }
     }
 }
 
 /// A read-only query of the world; it does not advance time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ask {
+pub enum Query {
     /// The `last` most recent events, of one node or of all.
     Events { node: Option<Port>, last: u32 },
     /// The chain of causes behind a node's last change of role or state.
@@ -132,7 +132,7 @@ pub enum Ask {
     Log(Port),
 }
 
-impl Ask {
+impl Query {
     /// The default number of events shown by `$ events`.
     pub const EVENTS_DEFAULT: u32 = 20;
 }
@@ -143,7 +143,7 @@ pub enum Line {
     /// An action on the world.
     Step(Step),
     /// A read-only query.
-    Ask(Ask),
+    Ask(Query),
 }
 
 /// The client that sends a command, as identified by the prompt.
@@ -286,7 +286,7 @@ pub enum ClientKind {
 
 /// The state of a node's disk when it restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Data {
+pub enum DiskState {
     /// Everything that it had saved.
     Keep,
     /// Its nodes.conf, but no data.
@@ -299,7 +299,7 @@ pub enum Data {
 
 /// The directions of a path that a step affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Way {
+pub enum PathDirection {
     /// Only from the first party to the second (`->`).
     OneWay,
     /// Both directions (`<->`).
@@ -335,7 +335,7 @@ pub enum MessageKind {
 
 /// The random samples whose value `$ roll` can force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Draw {
+pub enum ForcedSample {
     /// A replica's delay between FAIL and its request for votes, excluding the part for its rank.
     ElectionDelay,
 }
@@ -343,12 +343,12 @@ pub enum Draw {
 /// A signed shift of a clock, in microseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Offset(i64);
+pub struct ClockOffset(i64);
 
-impl Offset {
+impl ClockOffset {
     /// Creates an offset; a negative value sets the clock back.
-    pub const fn from_micros(micros: i64) -> Offset {
-        Offset(micros)
+    pub const fn from_micros(micros: i64) -> ClockOffset {
+        ClockOffset(micros)
     }
 
     /// The offset in microseconds.
@@ -363,12 +363,12 @@ impl Line {
         match self {
             Line::Step(step) => step.ports(),
             Line::Ask(
-                Ask::Why(node) | Ask::NodesConf(node) | Ask::Facts(node) | Ask::Log(node),
+                Query::Why(node) | Query::NodesConf(node) | Query::Facts(node) | Query::Log(node),
             ) => vec![*node],
-            Line::Ask(Ask::Events { node, .. } | Ask::Beliefs(node)) => {
+            Line::Ask(Query::Events { node, .. } | Query::Beliefs(node)) => {
                 node.iter().copied().collect()
             }
-            Line::Ask(Ask::Writes | Ask::Invariants | Ask::Digest) => Vec::new(),
+            Line::Ask(Query::Writes | Query::Invariants | Query::Digest) => Vec::new(),
         }
     }
 }

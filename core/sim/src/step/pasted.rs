@@ -17,24 +17,24 @@ pub(super) fn prompt(text: &str) -> Option<(&str, usize)> {
     };
     let rest = at[host..].strip_prefix(':').filter(|_| host > 0)?;
     let port = &rest[..rest.find(|c: char| !c.is_ascii_digit())?];
-    let rest = within(&rest[port.len()..], '[', ']');
-    let rest = within(rest, '(', ')').strip_prefix('>')?;
-    (is_apart(rest) && !port.is_empty()).then_some((port, text.len() - rest.len()))
+    let rest = skip_bracketed(&rest[port.len()..], '[', ']');
+    let rest = skip_bracketed(rest, '(', ')').strip_prefix('>')?;
+    (at_word_boundary(rest) && !port.is_empty()).then_some((port, text.len() - rest.len()))
 }
 
 /// Returns whether `rest` is empty or starts with whitespace.
-pub(super) fn is_apart(rest: &str) -> bool {
+pub(super) fn at_word_boundary(rest: &str) -> bool {
     rest.chars().next().is_none_or(char::is_whitespace)
 }
 
 /// Skips a leading bracketed part, if there is one.
-fn within(text: &str, open: char, close: char) -> &str {
+fn skip_bracketed(text: &str, open: char, close: char) -> &str {
     let inner = text.strip_prefix(open).and_then(|inner| inner.split_once(close));
     inner.map_or(text, |(_, rest)| rest)
 }
 
 /// Returns an error if the line contains invisible ANSI colour codes.
-pub(crate) fn colours(text: &str) -> Option<TextError> {
+pub(crate) fn ansi_error(text: &str) -> Option<TextError> {
     let before = text.find('\u{1b}')?;
     let message = "this line has colours of a terminal in it, which are not visible here";
     let column = text[..before].chars().count() + 1;
@@ -42,11 +42,12 @@ pub(crate) fn colours(text: &str) -> Option<TextError> {
 }
 
 /// Returns an error if the line is a shell invocation of `redis-cli`.
-pub(crate) fn redis_cli(text: &str) -> Option<TextError> {
+pub(crate) fn redis_cli_error(text: &str) -> Option<TextError> {
     const NAME: &str = "redis-cli";
     let at = text.find(NAME)?;
     let (before, after) = (text[..at].trim_end(), &text[at + NAME.len()..]);
-    let is_call = (before.is_empty() || before.ends_with(['$', '#', '%', '>'])) && is_apart(after);
+    let is_call =
+        (before.is_empty() || before.ends_with(['$', '#', '%', '>'])) && at_word_boundary(after);
     is_call.then(|| {
         let message = "`redis-cli` is a program of the shell, not a step";
         TextError::new(text[..at].chars().count() + 1, NAME.len(), message, as_step(after))
@@ -121,9 +122,9 @@ mod tests {
             ("root@box:/# redis-cli -h 10.0.0.1 -p 7002 PING", "write: 7002> PING"),
             ("$ redis-cli -p 7001", "leave this line out, and begin each command with `7001>`"),
         ] {
-            assert_eq!(redis_cli(call).unwrap().help, help, "{call}");
+            assert_eq!(redis_cli_error(call).unwrap().help, help, "{call}");
             assert_eq!(Line::parse_bare(call).unwrap_err().help, help, "{call}");
         }
-        assert!(redis_cli("lib-name=redis-cli").is_none());
+        assert!(redis_cli_error("lib-name=redis-cli").is_none());
     }
 }

@@ -4,13 +4,13 @@ use std::fmt;
 use std::str::FromStr;
 
 use bytes::Bytes;
-use hashslot_base::{Span, TextError, escape_arg, push_quoted, quote_arg};
+use hashslot_base::{SimDuration, TextError, escape_arg, push_quoted, quote_arg};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::verbs::{CLIENT_KINDS, DRAWS, MESSAGE_KINDS, WAYS};
 use super::{
-    Ask, ClientKind, ClientName, Data, Draw, Line, MessageKind, Name, Offset, Party, Port, Setting,
-    Step, Way, ids,
+    ClientKind, ClientName, ClockOffset, DiskState, ForcedSample, Line, MessageKind, Name, Party,
+    PathDirection, Port, Query, Setting, Step, ids,
 };
 
 impl fmt::Display for Step {
@@ -34,7 +34,7 @@ impl Step {
             Step::Command { client, args, ids } => {
                 write!(f, "{client}>")?;
                 let arg = |(index, arg): (usize, &Bytes)| match ids.get(&index) {
-                    Some(port) => ids::spelled(*port),
+                    Some(port) => ids::format_id_arg(*port),
                     None if ids::looks_like_id(arg) => quoted(arg),
                     None => quote(arg),
                 };
@@ -70,7 +70,7 @@ impl Step {
                 let groups: Vec<String> = groups.iter().map(|group| list(group)).collect();
                 write!(f, "$ partition {}", groups.join(" | "))
             }
-            Step::Slow { from, to, way, latency, jitter: Span::ZERO } => {
+            Step::Slow { from, to, way, latency, jitter: SimDuration::ZERO } => {
                 write!(f, "$ slow {from} {way} {to} {latency}")
             }
             Step::Slow { from, to, way, latency, jitter } => {
@@ -112,20 +112,22 @@ fn list(ports: &[Port]) -> String {
     names.join(" ")
 }
 
-impl fmt::Display for Ask {
+impl fmt::Display for Query {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let at = |node: &Option<Port>| node.map_or_else(String::new, |node| format!(" {node}"));
         match self {
-            Ask::Events { node, last: Ask::EVENTS_DEFAULT } => write!(f, "$ events{}", at(node)),
-            Ask::Events { node, last } => write!(f, "$ events{} last {last}", at(node)),
-            Ask::Why(node) => write!(f, "$ why {node}"),
-            Ask::Beliefs(node) => write!(f, "$ beliefs{}", at(node)),
-            Ask::Writes => f.write_str("$ writes"),
-            Ask::Invariants => f.write_str("$ invariants"),
-            Ask::Digest => f.write_str("$ digest"),
-            Ask::NodesConf(node) => write!(f, "$ nodes.conf {node}"),
-            Ask::Facts(node) => write!(f, "$ facts {node}"),
-            Ask::Log(node) => write!(f, "$ log {node}"),
+            Query::Events { node, last: Query::EVENTS_DEFAULT } => {
+                write!(f, "$ events{}", at(node))
+            }
+            Query::Events { node, last } => write!(f, "$ events{} last {last}", at(node)),
+            Query::Why(node) => write!(f, "$ why {node}"),
+            Query::Beliefs(node) => write!(f, "$ beliefs{}", at(node)),
+            Query::Writes => f.write_str("$ writes"),
+            Query::Invariants => f.write_str("$ invariants"),
+            Query::Digest => f.write_str("$ digest"),
+            Query::NodesConf(node) => write!(f, "$ nodes.conf {node}"),
+            Query::Facts(node) => write!(f, "$ facts {node}"),
+            Query::Log(node) => write!(f, "$ log {node}"),
         }
     }
 }
@@ -176,21 +178,21 @@ impl fmt::Display for Party {
     }
 }
 
-impl fmt::Display for Data {
+impl fmt::Display for DiskState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Data::Keep => "",
-            Data::Empty => " empty",
-            Data::LostConfig => " without nodes.conf",
-            Data::TornConfig => " torn nodes.conf",
+            DiskState::Keep => "",
+            DiskState::Empty => " empty",
+            DiskState::LostConfig => " without nodes.conf",
+            DiskState::TornConfig => " torn nodes.conf",
         })
     }
 }
 
-impl fmt::Display for Offset {
+impl fmt::Display for ClockOffset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.micros() < 0 { '-' } else { '+' };
-        let size = Span::from_micros(self.micros().unsigned_abs());
+        let size = SimDuration::from_micros(self.micros().unsigned_abs());
         write!(f, "{sign}{size}")
     }
 }
@@ -207,7 +209,7 @@ macro_rules! print_by_row {
     )*};
 }
 
-print_by_row!(ClientKind: CLIENT_KINDS, MessageKind: MESSAGE_KINDS, Draw: DRAWS, Way: WAYS);
+print_by_row!(ClientKind: CLIENT_KINDS, MessageKind: MESSAGE_KINDS, ForcedSample: DRAWS, PathDirection: WAYS);
 
 /// Implements `FromStr`, `Serialize` and `Deserialize` through the text form.
 macro_rules! text_form {
@@ -237,7 +239,7 @@ macro_rules! text_form {
 
 text_form!(
     Step: Step::parse,
-    Ask: Ask::parse,
+    Query: Query::parse,
     Line: Line::parse,
     super::Condition: super::Condition::parse,
     ClientName: |text| ClientName::parse(text).ok_or_else(|| no_client(text))

@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use hashslot_base::{TextError, Typed, narrowed, split_args};
+use hashslot_base::{LineKind, TextError, narrowed, split_args};
 
 use super::ids::{self, ArgsWithIds};
-use super::{Ask, ClientName, Line, Name, Port, Step, is_name_byte, pasted, verbs};
+use super::{ClientName, Line, Name, Port, Query, Step, is_name_byte, pasted, verbs};
 
 /// A function that splits a command line into arguments.
 type Split = fn(&str) -> Result<ArgsWithIds, TextError>;
@@ -25,13 +25,13 @@ impl Line {
 
     fn parse_with(text: &str, split: Split) -> Result<Line, TextError> {
         let text = &*with_ascii_prompt(text);
-        let call = pasted::redis_cli(text);
-        let (client, rest) = speaker(text).map_err(|error| call.clone().unwrap_or(error))?;
+        let call = pasted::redis_cli_error(text);
+        let (client, rest) = parse_prompt(text).map_err(|error| call.clone().unwrap_or(error))?;
         match (client, call) {
             (None, Some(error)) => Err(error),
-            (None, None) => read_rest(text, rest, Typed::Verb, parse_verb),
+            (None, None) => read_rest(text, rest, LineKind::Verb, parse_verb),
             (Some(client), _) => {
-                read_rest(text, rest, Typed::Call, |call| parse_command(client, call, split))
+                read_rest(text, rest, LineKind::Call, |call| parse_command(client, call, split))
             }
         }
     }
@@ -41,9 +41,9 @@ impl Line {
         if Line::has_prompt(text) {
             return Line::parse(text);
         }
-        match Line::call_of_redis_cli(text).or_else(|| pasted::colours(text)) {
+        match Line::call_of_redis_cli(text).or_else(|| pasted::ansi_error(text)) {
             Some(error) => Err(error),
-            None => read_rest(text, 0, Typed::Verb, parse_verb),
+            None => read_rest(text, 0, LineKind::Verb, parse_verb),
         }
     }
 
@@ -55,7 +55,7 @@ impl Line {
     /// Returns an error if the line is a shell invocation of `redis-cli`; its help shows the
     /// equivalent step.
     pub fn call_of_redis_cli(text: &str) -> Option<TextError> {
-        pasted::redis_cli(text)
+        pasted::redis_cli_error(text)
     }
 
     /// Returns whether a transcript line starts with a prompt, and so is input rather than output.
@@ -89,9 +89,9 @@ fn only_step(line: Line, text: &str) -> Result<Step, TextError> {
     }
 }
 
-impl Ask {
+impl Query {
     /// Parses a line as a query; a step is an error.
-    pub fn parse(text: &str) -> Result<Ask, TextError> {
+    pub fn parse(text: &str) -> Result<Query, TextError> {
         match Line::parse(text)? {
             Line::Ask(ask) => Ok(ask),
             Line::Step(_) => {
@@ -105,7 +105,7 @@ impl Ask {
 /// Strips invisible characters before the prompt, and converts a full-width `7000＞` or `＄` to
 /// ASCII.
 fn with_ascii_prompt(text: &str) -> Cow<'_, str> {
-    let text = Typed::visible(text);
+    let text = LineKind::trim_invisible_start(text);
     let (word, rest) = text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()));
     match (!word.is_ascii()).then(|| narrowed(word)) {
         Some(prompt) if prompt_end(&prompt).is_some() => Cow::Owned(prompt + rest),
@@ -120,14 +120,14 @@ fn parse_verb(text: &str) -> Result<Line, TextError> {
 }
 
 /// Parses the prompt. Returns the client (`None` for `$`) and the byte offset of the rest.
-fn speaker(text: &str) -> Result<(Option<ClientName>, usize), TextError> {
+fn parse_prompt(text: &str) -> Result<(Option<ClientName>, usize), TextError> {
     let (speaker, end) = match (prompt_end(text), pasted::prompt(text)) {
         (Some(end), _) => (text[..end].strip_suffix('>'), end),
         (None, Some((port, end))) => (Some(port), end),
         (None, None) => {
             let help = "write `7000> COMMAND`, `> COMMAND` or `$ VERB`";
             let missing = || TextError::new(1, 0, "a step begins with a prompt", help);
-            return Err(pasted::colours(text).unwrap_or_else(missing));
+            return Err(pasted::ansi_error(text).unwrap_or_else(missing));
         }
     };
     let Some(speaker) = speaker else { return Ok((None, end)) };
@@ -148,7 +148,7 @@ fn prompt_end(text: &str) -> Option<usize> {
         _ => bytes.iter().position(|&byte| !is_name_byte(byte))? + 1,
     };
     let is_prompt = matches!(bytes[end - 1], b'$' | b'>');
-    (is_prompt && pasted::is_apart(&text[end..])).then_some(end)
+    (is_prompt && pasted::at_word_boundary(&text[end..])).then_some(end)
 }
 
 impl ClientName {
@@ -178,13 +178,13 @@ fn parse_command(client: ClientName, text: &str, split: Split) -> Result<Line, T
 fn read_rest(
     text: &str,
     from: usize,
-    typed: Typed,
+    typed: LineKind,
     read: impl FnOnce(&str) -> Result<Line, TextError>,
 ) -> Result<Line, TextError> {
     let (before, rest) = text.split_at(from);
-    read(&typed.line(rest)).map_err(|mut error| {
-        let end = typed.column(rest, error.column + error.length);
-        error.column = typed.column(rest, error.column);
+    read(&typed.normalize(rest)).map_err(|mut error| {
+        let end = typed.original_column(rest, error.column + error.length);
+        error.column = typed.original_column(rest, error.column);
         error.length = end - error.column;
         error.shifted(before.chars().count())
     })

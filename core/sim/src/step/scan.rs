@@ -1,6 +1,8 @@
 //! A left-to-right scanner over the words of a line.
 
-use hashslot_base::{ParseSpanError, QuoteError, Span, TextError, Word, nearest, split_words};
+use hashslot_base::{
+    ParseDurationError, QuoteError, SimDuration, TextError, Word, nearest, split_words,
+};
 
 use super::{Party, Port};
 
@@ -22,7 +24,7 @@ impl Scan {
     }
 
     /// Sets the usage text for subsequent errors.
-    pub fn use_usage(&mut self, usage: impl Into<String>) {
+    pub fn set_usage(&mut self, usage: impl Into<String>) {
         self.usage = usage.into();
     }
 
@@ -47,7 +49,7 @@ impl Scan {
     /// Consumes the next word as UTF-8 text; `what` names it in errors.
     pub fn text(&mut self, what: &str) -> Result<String, TextError> {
         let word = self.word(what)?;
-        String::from_utf8(word.bytes.to_vec()).map_err(|_| self.wrong_last(&format!("no {what}")))
+        String::from_utf8(word.bytes.to_vec()).map_err(|_| self.usage_error(&format!("no {what}")))
     }
 
     /// Consumes the next word if it equals `expected`, and returns whether it did.
@@ -68,14 +70,14 @@ impl Scan {
 
     /// Consumes the keyword `expected`, or fails.
     pub fn keyword(&mut self, expected: &str) -> Result<(), TextError> {
-        if self.eat(expected) { Ok(()) } else { Err(self.wrong_next(&format!("`{expected}`"))) }
+        if self.eat(expected) { Ok(()) } else { Err(self.unexpected(&format!("`{expected}`"))) }
     }
 
     /// Fails with a suggestion if the next word looks like a typo of `expected`.
     pub fn near_keyword(&self, expected: &str) -> Result<(), TextError> {
         match self.peek() {
             Some(found) if nearest(&found, [expected]).is_some() => {
-                let (column, length) = self.place(self.next);
+                let (column, length) = self.position(self.next);
                 let help = format!("did you mean `{expected}`?");
                 Err(TextError::new(column, length, format!("unknown word `{found}`"), help))
             }
@@ -88,7 +90,7 @@ impl Scan {
         let found = self.text("node")?;
         Port::parse(&found).ok_or_else(|| {
             let message = format!("`{found}` is not a node");
-            self.at_last(message, "nodes are named by their port, as in 7000")
+            self.error_at_last(message, "nodes are named by their port, as in 7000")
         })
     }
 
@@ -98,10 +100,10 @@ impl Scan {
     }
 
     /// Parses a duration.
-    pub fn span(&mut self) -> Result<Span, TextError> {
+    pub fn span(&mut self) -> Result<SimDuration, TextError> {
         let found = self.text("duration")?;
-        found.parse().map_err(|error: ParseSpanError| {
-            self.at_last(format!("`{found}` is not a duration"), error.to_string())
+        found.parse().map_err(|error: ParseDurationError| {
+            self.error_at_last(format!("`{found}` is not a duration"), error.to_string())
         })
     }
 
@@ -111,7 +113,7 @@ impl Scan {
         let number = whole_number(&found).filter(|&number| number > 0);
         number.ok_or_else(|| {
             let message = format!("`{found}` is not a valid {what}");
-            self.at_last(message, "write a whole number from 1 up")
+            self.error_at_last(message, "write a whole number from 1 up")
         })
     }
 
@@ -126,13 +128,13 @@ impl Scan {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("one of: {}", names.join(", ")),
         };
-        Err(self.at_last(format!("`{found}` is not a valid {what}"), help))
+        Err(self.error_at_last(format!("`{found}` is not a valid {what}"), help))
     }
 
     /// Fails if any words remain.
     pub fn finish(&mut self) -> Result<(), TextError> {
         let Some(next) = self.peek() else { return Ok(()) };
-        let error = self.wrong_next("the end of the line");
+        let error = self.unexpected("the end of the line");
         if !["and", "or", "&&", "||"].contains(&next.to_ascii_lowercase().as_str()) {
             return Err(error);
         }
@@ -141,21 +143,21 @@ impl Scan {
     }
 
     /// Returns an error located at the last word consumed.
-    pub fn at_last(&self, message: impl Into<String>, help: impl Into<String>) -> TextError {
-        let (column, length) = self.place(self.next.saturating_sub(1));
+    pub fn error_at_last(&self, message: impl Into<String>, help: impl Into<String>) -> TextError {
+        let (column, length) = self.position(self.next.saturating_sub(1));
         TextError::new(column, length, message, help)
     }
 
-    fn wrong_last(&self, message: &str) -> TextError {
-        self.at_last(message, self.usage_help())
+    fn usage_error(&self, message: &str) -> TextError {
+        self.error_at_last(message, self.usage_help())
     }
 
     /// Returns an error for an unexpected or missing next word.
-    pub fn wrong_next(&self, expected: &str) -> TextError {
+    pub fn unexpected(&self, expected: &str) -> TextError {
         let Some(found) = self.peek() else {
             return self.missing(expected);
         };
-        let (column, length) = self.place(self.next);
+        let (column, length) = self.position(self.next);
         let message = format!("expected {expected}, found `{found}`");
         TextError::new(column, length, message, self.usage_help())
     }
@@ -169,7 +171,7 @@ impl Scan {
         format!("write: {}", self.usage)
     }
 
-    fn place(&self, index: usize) -> (usize, usize) {
+    fn position(&self, index: usize) -> (usize, usize) {
         match self.words.get(index) {
             Some(word) => (word.column, word.length),
             None => (self.end_column, 0),

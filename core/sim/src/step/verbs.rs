@@ -5,12 +5,12 @@
 
 use std::fmt::Display;
 
-use hashslot_base::{Span, TextError, nearest};
+use hashslot_base::{SimDuration, TextError, nearest};
 
 use super::scan::{Scan, whole_number};
 use super::{
-    Ask, ClientKind, Condition, Data, Draw, Line, MessageKind, Name, Offset, Port, Setting, Step,
-    Way,
+    ClientKind, ClockOffset, Condition, DiskState, ForcedSample, Line, MessageKind, Name,
+    PathDirection, Port, Query, Setting, Step,
 };
 
 /// One verb of the step grammar.
@@ -74,25 +74,25 @@ pub const VERBS: &[Verb] = verbs![
     "events", "$ events [PORT] [last N]", "$ events 7004 last 5",
         "shows what happened", events;
     "why", "$ why PORT", "$ why 7004",
-        "shows the causes of a node's last change", |s| Ok(Line::Ask(Ask::Why(s.port()?)));
+        "shows the causes of a node's last change", |s| Ok(Line::Ask(Query::Why(s.port()?)));
     "beliefs", "$ beliefs [PORT]", "$ beliefs 7000",
         "shows what a node believes about the others",
-        |s| Ok(Line::Ask(Ask::Beliefs(optional_port(s)?)));
+        |s| Ok(Line::Ask(Query::Beliefs(optional_port(s)?)));
     "writes", "$ writes", "$ writes",
-        "shows which acknowledged writes are kept or lost", |_| Ok(Line::Ask(Ask::Writes));
+        "shows which acknowledged writes are kept or lost", |_| Ok(Line::Ask(Query::Writes));
     "invariants", "$ invariants", "$ invariants",
         "shows whether something happened that must never happen",
-        |_| Ok(Line::Ask(Ask::Invariants));
+        |_| Ok(Line::Ask(Query::Invariants));
     "digest", "$ digest", "$ digest",
-        "shows the digest of the run so far", |_| Ok(Line::Ask(Ask::Digest));
+        "shows the digest of the run so far", |_| Ok(Line::Ask(Query::Digest));
     "nodes.conf", "$ nodes.conf PORT", "$ nodes.conf 7001",
         "shows the file in which a node keeps its table",
-        |s| Ok(Line::Ask(Ask::NodesConf(s.port()?)));
+        |s| Ok(Line::Ask(Query::NodesConf(s.port()?)));
     "facts", "$ facts PORT", "$ facts 7001",
-        "shows what a node has noticed", |s| Ok(Line::Ask(Ask::Facts(s.port()?)));
+        "shows what a node has noticed", |s| Ok(Line::Ask(Query::Facts(s.port()?)));
     "log", "$ log PORT", "$ log 7001",
         "shows the lines that a real server would have logged",
-        |s| Ok(Line::Ask(Ask::Log(s.port()?)));
+        |s| Ok(Line::Ask(Query::Log(s.port()?)));
 ];
 
 pub(super) const CLIENT_KINDS: &[(&str, ClientKind)] =
@@ -113,18 +113,20 @@ pub const MESSAGE_KINDS: &[(&str, MessageKind)] = &[
     ("replication", MessageKind::Replication),
 ];
 
-pub(super) const DRAWS: &[(&str, Draw)] = &[("election-delay", Draw::ElectionDelay)];
+pub(super) const DRAWS: &[(&str, ForcedSample)] =
+    &[("election-delay", ForcedSample::ElectionDelay)];
 
-pub(super) const WAYS: &[(&str, Way)] = &[("->", Way::OneWay), ("<->", Way::BothWays)];
+pub(super) const WAYS: &[(&str, PathDirection)] =
+    &[("->", PathDirection::OneWay), ("<->", PathDirection::BothWays)];
 
 /// Parses the text after `$`; error columns are relative to that text.
 pub(super) fn parse(text: &str) -> Result<Line, TextError> {
     let mut scan = Scan::new(text, "$ VERB ...")?;
     let found = scan.text("verb")?;
     let Some(verb) = VERBS.iter().find(|verb| verb.name == found) else {
-        return Err(scan.at_last(format!("unknown verb `{found}`"), verb_help(&found)));
+        return Err(scan.error_at_last(format!("unknown verb `{found}`"), verb_help(&found)));
     };
-    scan.use_usage(verb.usage);
+    scan.set_usage(verb.usage);
     let line = (verb.read)(&mut scan)?;
     scan.finish()?;
     Ok(line)
@@ -152,10 +154,12 @@ fn run(scan: &mut Scan) -> Result<Line, TextError> {
     Ok(Line::Step(Step::RunUntil { condition, within }))
 }
 
-fn time_of_run(scan: &mut Scan) -> Result<Span, TextError> {
+fn time_of_run(scan: &mut Scan) -> Result<SimDuration, TextError> {
     let span = scan.span()?;
     if span > Step::RUN_MAX {
-        return Err(scan.at_last("this is too long for one run", "write at most 1h, several times"));
+        return Err(
+            scan.error_at_last("this is too long for one run", "write at most 1h, several times")
+        );
     }
     Ok(span)
 }
@@ -163,16 +167,16 @@ fn time_of_run(scan: &mut Scan) -> Result<Span, TextError> {
 fn restart(scan: &mut Scan) -> Result<Line, TextError> {
     let node = scan.port()?;
     let data = match scan.eat("empty") {
-        true => Data::Empty,
+        true => DiskState::Empty,
         false if scan.eat("without") => {
             scan.keyword("nodes.conf")?;
-            Data::LostConfig
+            DiskState::LostConfig
         }
         false if scan.eat("torn") => {
             scan.keyword("nodes.conf")?;
-            Data::TornConfig
+            DiskState::TornConfig
         }
-        false => Data::Keep,
+        false => DiskState::Keep,
     };
     Ok(Line::Step(Step::Restart { node, data }))
 }
@@ -181,13 +185,14 @@ fn restart(scan: &mut Scan) -> Result<Line, TextError> {
 fn link<T: Copy + PartialEq + Display>(
     scan: &mut Scan,
     read: fn(&mut Scan) -> Result<T, TextError>,
-) -> Result<(T, T, Way), TextError> {
+) -> Result<(T, T, PathDirection), TextError> {
     let from = read(scan)?;
-    let way = WAYS.iter().find(|(arrow, _)| scan.eat(arrow)).map_or(Way::BothWays, |row| row.1);
+    let way =
+        WAYS.iter().find(|(arrow, _)| scan.eat(arrow)).map_or(PathDirection::BothWays, |row| row.1);
     let to = read(scan)?;
     if from == to {
         let message = format!("a link needs two nodes, and this is {from} twice");
-        return Err(scan.at_last(message, "name another node"));
+        return Err(scan.error_at_last(message, "name another node"));
     }
     Ok((from, to, way))
 }
@@ -202,11 +207,11 @@ fn heal(scan: &mut Scan) -> Result<Line, TextError> {
         return Ok(Line::Step(Step::Heal(None)));
     }
     match link(scan, Scan::party)? {
-        (one, other, Way::BothWays) => Ok(Line::Step(Step::Heal(Some((one, other))))),
-        (one, other, Way::OneWay) => {
-            Err(scan
-                .at_last("a link is healed both ways", format!("write: $ heal {one} <-> {other}")))
-        }
+        (one, other, PathDirection::BothWays) => Ok(Line::Step(Step::Heal(Some((one, other))))),
+        (one, other, PathDirection::OneWay) => Err(scan.error_at_last(
+            "a link is healed both ways",
+            format!("write: $ heal {one} <-> {other}"),
+        )),
     }
 }
 
@@ -219,7 +224,7 @@ fn partition(scan: &mut Scan) -> Result<Line, TextError> {
         let port = scan.port()?;
         if groups.iter().flatten().any(|&other| other == port) {
             let message = format!("{port} is named twice");
-            return Err(scan.at_last(message, "a node belongs to one group"));
+            return Err(scan.error_at_last(message, "a node belongs to one group"));
         }
         groups.last_mut().into_iter().for_each(|group| group.push(port));
     }
@@ -229,7 +234,7 @@ fn partition(scan: &mut Scan) -> Result<Line, TextError> {
 fn slow(scan: &mut Scan) -> Result<Line, TextError> {
     let (from, to, way) = link(scan, Scan::party)?;
     let latency = scan.span()?;
-    let jitter = scan.after("jitter", Scan::span)?.unwrap_or(Span::ZERO);
+    let jitter = scan.after("jitter", Scan::span)?.unwrap_or(SimDuration::ZERO);
     Ok(Line::Step(Step::Slow { from, to, way, latency, jitter }))
 }
 
@@ -255,16 +260,16 @@ fn clock(scan: &mut Scan) -> Result<Line, TextError> {
     let found = scan.text("offset")?;
     let offset = read_offset(&found).ok_or_else(|| {
         let message = format!("`{found}` is not an offset of a clock");
-        scan.at_last(message, "write a sign and a duration, as in +300ms or -2s")
+        scan.error_at_last(message, "write a sign and a duration, as in +300ms or -2s")
     })?;
     Ok(Line::Step(Step::Clock { node, offset }))
 }
 
-fn read_offset(text: &str) -> Option<Offset> {
+fn read_offset(text: &str) -> Option<ClockOffset> {
     let size = text.strip_prefix(['+', '-'])?;
-    let micros = i64::try_from(size.parse::<Span>().ok()?.micros()).ok()?;
+    let micros = i64::try_from(size.parse::<SimDuration>().ok()?.micros()).ok()?;
     let sign = if text.starts_with('-') { -1 } else { 1 };
-    Some(Offset::from_micros(sign * micros))
+    Some(ClockOffset::from_micros(sign * micros))
 }
 
 fn config(scan: &mut Scan) -> Result<Line, TextError> {
@@ -272,7 +277,7 @@ fn config(scan: &mut Scan) -> Result<Line, TextError> {
     let found = scan.text("setting")?;
     let name = Setting::parse(&found).ok_or_else(|| {
         let message = format!("`{found}` is not a setting");
-        scan.at_last(message, "write a name as in redis.conf, in lower case")
+        scan.error_at_last(message, "write a name as in redis.conf, in lower case")
     })?;
     let value = scan.word("value")?.bytes;
     Ok(Line::Step(Step::Config { node, name, value }))
@@ -289,7 +294,7 @@ fn client(scan: &mut Scan) -> Result<Line, TextError> {
         let message = format!("`{found}` cannot name a client");
         let help = "use letters, digits, - and _, and a letter first; `cli` and \
                     `outside` are taken";
-        scan.at_last(message, help)
+        scan.error_at_last(message, help)
     })?;
     let kind = scan.choice("kind of client", CLIENT_KINDS)?;
     scan.keyword("via")?;
@@ -306,12 +311,12 @@ fn workload(scan: &mut Scan) -> Result<Line, TextError> {
     let can_be = |&rate: &u32| (1..=Step::WORKLOAD_RATE_MAX).contains(&rate);
     let rate_per_second = rate.filter(can_be).ok_or_else(|| {
         let message = format!("`{found}` is not a rate");
-        scan.at_last(message, "write commands per second, as in 50/s; at most 10000/s")
+        scan.error_at_last(message, "write commands per second, as in 50/s; at most 10000/s")
     })?;
     let keys = scan.after("keys", |scan| scan.count("number of keys"))?;
     let keys = keys.unwrap_or(Step::WORKLOAD_KEYS_DEFAULT);
     if keys > Step::WORKLOAD_KEYS_MAX {
-        return Err(scan.at_last("these are too many keys", "write at most 100000"));
+        return Err(scan.error_at_last("these are too many keys", "write at most 100000"));
     }
     Ok(Line::Step(Step::Workload { rate_per_second, keys }))
 }
@@ -322,7 +327,7 @@ fn events(scan: &mut Scan) -> Result<Line, TextError> {
         Some(_) => Some(scan.port()?),
     };
     let last = scan.after("last", |scan| scan.count("number of events"))?;
-    Ok(Line::Ask(Ask::Events { node, last: last.unwrap_or(Ask::EVENTS_DEFAULT) }))
+    Ok(Line::Ask(Query::Events { node, last: last.unwrap_or(Query::EVENTS_DEFAULT) }))
 }
 
 fn optional_port(scan: &mut Scan) -> Result<Option<Port>, TextError> {

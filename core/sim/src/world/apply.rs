@@ -8,24 +8,26 @@ use std::borrow::Cow;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
-use hashslot_base::{ActorId, Dice, EventId, Time};
-use hashslot_node::{BrokenRule, Durable, End, Found, Kind};
+use hashslot_base::{ActorId, EventId, SimRng, Time};
+use hashslot_node::{BrokenRule, FailureScope, Kind, LoadedDataset, NodesConf};
 
-use super::effects::By;
-use crate::actor::{Actor, Missed, Process, Server, User, Who};
-use crate::client::workload::{Plan, Workload};
+use super::effects::CausedBy;
+use crate::actor::{Actor, MissedInputs, Process, Server, User, UserKind};
+use crate::client::workload::{Workload, WorkloadPlan};
 use crate::client::{Client, ClientInput};
-use crate::event::{EventKind, Life};
+use crate::event::{EventKind, Lifecycle};
 use crate::network::paths::{Delay, Filter, HostState};
 use crate::scheduler::Due;
-use crate::step::{ClientKind, ClientName, Data, Draw, MessageKind, Party, Port, Step, Way};
-use crate::{Begun, Trace, Waits, World};
+use crate::step::{
+    ClientKind, ClientName, DiskState, ForcedSample, MessageKind, Party, PathDirection, Port, Step,
+};
+use crate::{PendingStep, StepWait, Trace, World};
 
 /// The share of writes among the workload's commands, in percent.
 const WRITES_PERCENT: u32 = 50;
 
 /// The outcome of a step; `Err` holds the hint for a rejected one.
-type Verdict = Result<(), String>;
+type StepResult = Result<(), String>;
 
 impl World {
     /// Applies a step and runs the simulation until the step completes. Returns the step's event.
@@ -36,54 +38,54 @@ impl World {
     }
 
     /// Applies a step without advancing time. Returns its event and what it still waits for.
-    pub fn begin(&mut self, step: &Step, trace: &mut Trace) -> Begun {
+    pub fn begin(&mut self, step: &Step, trace: &mut Trace) -> PendingStep {
         let resolved = self.with_ids(step);
-        let said = resolved.as_deref().unwrap_or(step);
+        let effective = resolved.as_deref().unwrap_or(step);
         self.digest.word(self.now().micros());
-        self.digest.bytes(said.recorded().as_bytes());
-        let kind = EventKind::Step(Box::new(said.clone()));
-        let cause = self.happen((ActorId::WORLD, None), kind, trace);
-        let followed = resolved.and_then(|step| self.follow(&step, cause, trace));
-        let waits = match followed {
+        self.digest.bytes(effective.recorded().as_bytes());
+        let kind = EventKind::Step(Box::new(effective.clone()));
+        let cause = self.emit((ActorId::WORLD, None), kind, trace);
+        let outcome = resolved.and_then(|step| self.execute_step(&step, cause, trace));
+        let waits = match outcome {
             Ok(()) => self.waits_for(step),
             Err(hint) => {
                 let kind = EventKind::Refused(hint.into_boxed_str());
-                self.happen((ActorId::WORLD, Some(cause)), kind, trace);
-                Waits::ForNothing
+                self.emit((ActorId::WORLD, Some(cause)), kind, trace);
+                StepWait::ForNothing
             }
         };
         self.drain_network(trace);
-        Begun { event: cause, waits }
+        PendingStep { event: cause, waits }
     }
 
     /// Substitutes the current node IDs into a step. Fails with a hint if a node does not exist or
     /// has no ID.
     pub fn with_ids<'a>(&self, step: &'a Step) -> Result<Cow<'a, Step>, String> {
         let id_of = |port| self.node(port).map(|node| node.id());
-        step.with_ids(id_of).map_err(|port| match self.there(port) {
+        step.with_ids(id_of).map_err(|port| match self.require_node(port) {
             Err(hint) => hint,
             Ok(_) => format!("{} has no id: start it first", port.number()),
         })
     }
 
     /// Returns the wait (duration, condition or reply) that completes an applied step.
-    fn waits_for(&self, step: &Step) -> Waits {
+    fn waits_for(&self, step: &Step) -> StepWait {
         match step {
-            Step::Run(span) => Waits::ForTime { limit: self.now() + *span },
+            Step::Run(span) => StepWait::ForTime { limit: self.now() + *span },
             Step::RunUntil { condition, within } => {
-                Waits::ForCondition { condition: *condition, limit: self.now() + *within }
+                StepWait::ForCondition { condition: *condition, limit: self.now() + *within }
             }
             Step::Command { client, .. } => match self.client(client) {
                 Some((client, _)) => {
-                    Waits::ForReply { client, limit: self.now() + self.setup.patience }
+                    StepWait::ForReply { client, limit: self.now() + self.setup.patience }
                 }
-                None => Waits::ForNothing,
+                None => StepWait::ForNothing,
             },
-            _ => Waits::ForNothing,
+            _ => StepWait::ForNothing,
         }
     }
 
-    fn follow(&mut self, step: &Step, cause: EventId, trace: &mut Trace) -> Verdict {
+    fn execute_step(&mut self, step: &Step, cause: EventId, trace: &mut Trace) -> StepResult {
         match step {
             Step::Command { client, args, .. } => {
                 let by = (self.client_named(client)?, Some(cause));
@@ -93,39 +95,45 @@ impl World {
                 self.add_client(ClientName::Named(name.clone()), *kind, *via)?;
             }
             Step::Kill(node) => {
-                let actor = self.alive(*node)?;
-                let killed = self.end_process((actor, Some(cause)), Life::Killed, trace);
+                let actor = self.require_alive(*node)?;
+                let killed = self.end_process((actor, Some(cause)), Lifecycle::Killed, trace);
                 self.network.kill(actor, killed, &mut self.queue);
             }
             Step::Crash(node) => self.crash(*node, cause, trace)?,
             Step::Restart { node, data } => self.restart(*node, *data, cause, trace)?,
             Step::Pause(node) => self.pause(*node, cause, trace)?,
             Step::Resume(node) => self.resume(*node, cause, trace)?,
-            Step::Cut { from, to, way } => self.each_way(*from, *to, *way, World::cut)?,
+            Step::Cut { from, to, way } => self.for_each_direction(*from, *to, *way, World::cut)?,
             Step::Heal(None) => {
-                for (from, to) in self.network.paths().troubled() {
+                for (from, to) in self.network.paths().cut_or_slow() {
                     self.heal(from, to);
                 }
             }
             Step::Heal(Some((one, other))) => {
-                self.each_way(*one, *other, Way::BothWays, World::heal)?;
+                self.for_each_direction(*one, *other, PathDirection::BothWays, World::heal)?;
             }
             Step::Partition(groups) => self.partition(groups)?,
             Step::Slow { from, to, way, latency, jitter } => {
                 let delay = Delay { latency: *latency, jitter: *jitter };
-                self.each_way(*from, *to, *way, |world, from, to| {
+                self.for_each_direction(*from, *to, *way, |world, from, to| {
                     world.network.paths_mut().slow(from, to, delay);
                 })?;
             }
             Step::Drop { kind, from, to, way } => {
                 let filter = filter(*kind);
-                self.each_way(*from, *to, *way, |world, from, to| world.drop(from, to, filter))?;
+                self.for_each_direction(*from, *to, *way, |world, from, to| {
+                    world.drop_messages(from, to, filter)
+                })?;
             }
             Step::Undrop => self.network.paths_mut().undrop(),
-            Step::Roll { node, what: Draw::ElectionDelay, value } => {
-                self.server_there(*node)?.node.force(hashslot_node::Draw::ElectionDelay, *value);
+            Step::Roll { node, what: ForcedSample::ElectionDelay, value } => {
+                self.require_server(*node)?
+                    .node
+                    .force(hashslot_node::RandomChoice::ElectionDelay, *value);
             }
-            Step::Clock { node, offset } => self.server_there(*node)?.jump(offset.micros()),
+            Step::Clock { node, offset } => {
+                self.require_server(*node)?.shift_clock(offset.micros())
+            }
             Step::AddNode(port) => self.add_node(*port, cause, trace)?,
             Step::Workload { rate_per_second, keys } => {
                 self.set_workload(*rate_per_second, *keys)?
@@ -133,60 +141,68 @@ impl World {
             Step::WorkloadOff => self.stop_workload()?,
             Step::Config { node, name, value } => {
                 let value = String::from_utf8_lossy(value);
-                self.server_there(*node)?.node.configure(name.as_str(), &value)?;
+                self.require_server(*node)?.node.configure(name.as_str(), &value)?;
             }
             Step::Run(_) | Step::RunUntil { .. } => {}
         }
         Ok(())
     }
 
-    fn crash(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
-        let actor = self.there(port)?;
+    fn crash(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> StepResult {
+        let actor = self.require_node(port)?;
         if self.network.paths().is_down(actor) {
             return Err(format!("{} has crashed already: restart it first", port.number()));
         }
-        self.end_process((actor, Some(cause)), Life::Crashed, trace);
+        self.end_process((actor, Some(cause)), Lifecycle::Crashed, trace);
         self.network.crash(actor, &mut self.queue);
         Ok(())
     }
 
-    fn restart(&mut self, port: Port, data: Data, cause: EventId, trace: &mut Trace) -> Verdict {
-        let actor = self.there(port)?;
+    fn restart(
+        &mut self,
+        port: Port,
+        data: DiskState,
+        cause: EventId,
+        trace: &mut Trace,
+    ) -> StepResult {
+        let actor = self.require_node(port)?;
         let down = self.network.paths().is_down(actor);
-        let end = if down { End::Machine } else { End::Process };
-        let server = self.server_there(port)?;
+        let end = if down { FailureScope::Machine } else { FailureScope::Process };
+        let server = self.require_server(port)?;
         if !matches!(server.process, Process::Ended) {
             return Err(format!("{} has not ended: kill or crash it first", port.number()));
         }
         let found = || server.node.on_disk(end);
-        if server.node.is_alone() && matches!(data, Data::LostConfig | Data::TornConfig) {
+        if server.node.is_standalone()
+            && matches!(data, DiskState::LostConfig | DiskState::TornConfig)
+        {
             return Err(format!("{} belongs to no cluster: it has no nodes.conf", port.number()));
         }
-        let saved = (!server.node.is_alone()).then(|| server.node.durable().text());
+        let saved = (!server.node.is_standalone()).then(|| server.node.nodes_conf().text());
         let (durable, found) = match data {
-            Data::Keep => (saved, found()),
-            Data::Empty => (saved, Found::default()),
-            Data::LostConfig => (None, Found::default()),
-            Data::TornConfig => (saved.as_deref().map(torn), found()),
+            DiskState::Keep => (saved, found()),
+            DiskState::Empty => (saved, LoadedDataset::default()),
+            DiskState::LostConfig => (None, LoadedDataset::default()),
+            DiskState::TornConfig => (saved.as_deref().map(torn), found()),
         };
-        let Some(durable) = durable.map(|text| Durable::parse(&text)).transpose().ok() else {
-            self.happen((actor, Some(cause)), EventKind::Life(Life::Failed), trace);
+        let Some(durable) = durable.map(|text| NodesConf::parse(&text)).transpose().ok() else {
+            self.emit((actor, Some(cause)), EventKind::Life(Lifecycle::Failed), trace);
             return Ok(());
         };
         let config = server.node.config_file().clone();
         let times = (server.incarnation + 1, server.clock_offset());
         let server = self.new_server(port, times, config, (durable.map(Arc::new), found));
-        self.watch_end(actor);
+        self.save_writes_before_restart(actor);
         self.replace_server(actor, server);
         self.network.boot(actor, &mut self.queue);
         self.start((actor, Some(cause)), trace);
         Ok(())
     }
 
-    fn pause(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
-        let actor = self.alive(port)?;
+    fn pause(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> StepResult {
+        let actor = self.require_alive(port)?;
         let number = port.number();
-        let server = self.server_there(port)?;
+        let server = self.require_server(port)?;
         match server.process {
             Process::Running => {}
             Process::Busy(_) => {
@@ -196,35 +212,42 @@ impl World {
                 return Err(format!("{number} is paused already: resume it first"));
             }
         }
-        server.process = Process::Paused { missed: Missed::default() };
-        self.happen((actor, Some(cause)), EventKind::Life(Life::Paused), trace);
+        server.process = Process::Paused { missed: MissedInputs::default() };
+        self.emit((actor, Some(cause)), EventKind::Life(Lifecycle::Paused), trace);
         Ok(())
     }
 
     /// Resumes a paused process, which then handles its deferred inputs.
-    fn resume(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
-        let actor = self.alive(port)?;
+    fn resume(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> StepResult {
+        let actor = self.require_alive(port)?;
         let hint = || format!("{} is not paused: there is nothing to resume", port.number());
         let server = self.server_mut(actor).ok_or_else(hint)?;
         let Process::Paused { missed } = &mut server.process else { return Err(hint()) };
         let missed = std::mem::take(missed);
         server.process = Process::Running;
-        let resumed = self.happen((actor, Some(cause)), EventKind::Life(Life::Resumed), trace);
+        let resumed = self.emit((actor, Some(cause)), EventKind::Life(Lifecycle::Resumed), trace);
         self.catch_up((actor, Some(resumed)), missed, trace);
         Ok(())
     }
 
-    pub(super) fn end_process(&mut self, by: By, how: Life, trace: &mut Trace) -> EventId {
+    pub(super) fn end_process(
+        &mut self,
+        by: CausedBy,
+        how: Lifecycle,
+        trace: &mut Trace,
+    ) -> EventId {
         if let Some(server) = self.server_mut(by.0) {
             server.process = Process::Ended;
         }
-        self.happen(by, EventKind::Life(how), trace)
+        self.emit(by, EventKind::Life(how), trace)
     }
 
     fn cut(&mut self, from: ActorId, to: ActorId) {
         if self.setup.profile.breaks(BrokenRule::CutsDatagrams) {
             let kinds = Kind::ALL.into_iter().map(Filter::Bus);
-            return kinds.chain([Filter::Replication]).for_each(|what| self.drop(from, to, what));
+            return kinds
+                .chain([Filter::Replication])
+                .for_each(|what| self.drop_messages(from, to, what));
         }
         self.network.cut(from, to, &mut self.queue);
     }
@@ -233,15 +256,15 @@ impl World {
         self.network.heal(from, to, &mut self.queue);
     }
 
-    fn drop(&mut self, from: ActorId, to: ActorId, what: Filter) {
+    fn drop_messages(&mut self, from: ActorId, to: ActorId, what: Filter) {
         self.network.paths_mut().drop(from, to, what);
     }
 
-    fn partition(&mut self, groups: &[Vec<Port>]) -> Verdict {
+    fn partition(&mut self, groups: &[Vec<Port>]) -> StepResult {
         let mut group_of = vec![groups.len(); self.actors.len()];
         for (number, group) in groups.iter().enumerate() {
             for port in group {
-                group_of[usize::from(self.there(*port)?.0)] = number;
+                group_of[usize::from(self.require_node(*port)?.0)] = number;
             }
         }
         let servers: Vec<ActorId> = self.servers().map(|(id, _, _)| id).collect();
@@ -255,26 +278,26 @@ impl World {
         Ok(())
     }
 
-    /// Calls `act` for the path `from` to `to`, and also for the reverse path with `Way::BothWays`.
-    fn each_way(
+    /// Calls `act` for the path `from` to `to`, and also for the reverse path with `PathDirection::BothWays`.
+    fn for_each_direction(
         &mut self,
         from: impl Into<Party>,
         to: impl Into<Party>,
-        way: Way,
+        way: PathDirection,
         mut act: impl FnMut(&mut World, ActorId, ActorId),
-    ) -> Verdict {
+    ) -> StepResult {
         let (from, to) = (self.party(from.into())?, self.party(to.into())?);
         if from == to {
             return Err("a node has no path to itself: name two nodes".to_owned());
         }
         act(self, from, to);
-        if way == Way::BothWays {
+        if way == PathDirection::BothWays {
             act(self, to, from);
         }
         Ok(())
     }
 
-    fn add_node(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
+    fn add_node(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> StepResult {
         if self.find(port).is_some() {
             let free = self.servers().map(|(_, port, _)| port.number()).max().unwrap_or(6999) + 1;
             return Err(format!("{} exists already: {free} is free", port.number()));
@@ -285,8 +308,8 @@ impl World {
 
     pub(crate) fn is_waiting(&self, actor: ActorId) -> bool {
         match self.user(actor).map(|user| &user.who) {
-            Some(Who::Client(client)) => client.unanswered() > 0,
-            Some(Who::Workload(_) | Who::Outside) | None => false,
+            Some(UserKind::Client(client)) => client.unanswered() > 0,
+            Some(UserKind::Workload(_) | UserKind::Outside) | None => false,
         }
     }
 
@@ -316,7 +339,7 @@ impl World {
         kind: ClientKind,
         via: Port,
     ) -> Result<ActorId, String> {
-        self.there(via)?;
+        self.require_node(via)?;
         let host = match &name {
             ClientName::Cli => "cli".to_owned(),
             ClientName::Node(port) => format!("client of {}", port.number()),
@@ -326,20 +349,20 @@ impl World {
             return Err(format!("there is a client {host} already: give this one another name"));
         }
         let via = SocketAddrV4::new(Ipv4Addr::LOCALHOST, via.number());
-        let client = Client::new(kind, via).with_patience(self.setup.patience);
-        let actor = self.add_user(&host, Who::Client(client));
+        let client = Client::new(kind, via).with_waiting_after(self.setup.patience);
+        let actor = self.add_user(&host, UserKind::Client(client));
         self.clients.push((name, actor));
         Ok(actor)
     }
 
-    pub(crate) fn add_user(&mut self, name: &str, who: Who) -> ActorId {
+    pub(crate) fn add_user(&mut self, name: &str, who: UserKind) -> ActorId {
         let actor = self.network.add_host(Arc::from(name), None);
         self.actors.push(Arc::new(Actor::User(Box::new(User::new(who)))));
-        self.counts.push(0);
+        self.event_counts.push(0);
         actor
     }
 
-    fn set_workload(&mut self, rate_per_second: u32, keys: u32) -> Verdict {
+    fn set_workload(&mut self, rate_per_second: u32, keys: u32) -> StepResult {
         if self.setup.sentinels > 0 {
             return Err("a workload needs a cluster: send commands yourself".to_owned());
         }
@@ -347,17 +370,17 @@ impl World {
             return Err("there is no node to talk to: add one first".to_owned());
         }
         let now = self.now();
-        let plan = Plan { rate_per_second, keys, writes_percent: WRITES_PERCENT };
+        let plan = WorkloadPlan { rate_per_second, keys, writes_percent: WRITES_PERCENT };
         let known = self.workload.and_then(|actor| self.user_mut(actor));
-        if let Some(User { who: Who::Workload(workload), .. }) = known {
+        if let Some(User { who: UserKind::Workload(workload), .. }) = known {
             workload.change(plan, now);
         } else {
             let ports = self.servers().map(|(_, port, _)| port.number());
             let via: Vec<_> =
                 ports.map(|port| SocketAddrV4::new(Ipv4Addr::LOCALHOST, port)).collect();
-            let dice = Dice::new(self.setup.seed, "workload", 0);
-            let workload = Workload::new(plan, &via, dice, now);
-            self.workload = Some(self.add_user("workload", Who::Workload(workload)));
+            let rng = SimRng::new(self.setup.seed, "workload", 0);
+            let workload = Workload::new(plan, &via, rng, now);
+            self.workload = Some(self.add_user("workload", UserKind::Workload(workload)));
         }
         if let Some(actor) = self.workload {
             self.queue.push(now, Due::Wake { actor });
@@ -365,9 +388,9 @@ impl World {
         Ok(())
     }
 
-    fn stop_workload(&mut self) -> Verdict {
+    fn stop_workload(&mut self) -> StepResult {
         match self.workload.and_then(|actor| self.user_mut(actor)) {
-            Some(User { who: Who::Workload(workload), .. }) => {
+            Some(User { who: UserKind::Workload(workload), .. }) => {
                 workload.stop();
                 Ok(())
             }
@@ -376,22 +399,22 @@ impl World {
     }
 
     /// Returns the actor of the node at `port`, running or not, or a hint if there is no such node.
-    pub fn there(&self, port: Port) -> Result<ActorId, String> {
+    pub fn require_node(&self, port: Port) -> Result<ActorId, String> {
         self.find(port).ok_or_else(|| {
             let known: Vec<_> = self.servers().map(|(_, p, _)| p.number().to_string()).collect();
             format!("there is no node {}: the nodes are {}", port.number(), known.join(", "))
         })
     }
 
-    fn server_there(&mut self, port: Port) -> Result<&mut Server, String> {
-        let actor = self.there(port)?;
+    fn require_server(&mut self, port: Port) -> Result<&mut Server, String> {
+        let actor = self.require_node(port)?;
         self.server_mut(actor).ok_or_else(|| format!("{} is not a server", port.number()))
     }
 
     /// Returns the actor of the node at `port`, or a hint if it has no process. A paused process
     /// counts.
-    fn alive(&self, port: Port) -> Result<ActorId, String> {
-        let actor = self.there(port)?;
+    fn require_alive(&self, port: Port) -> Result<ActorId, String> {
+        let actor = self.require_node(port)?;
         match self.network.paths().host(actor).state {
             HostState::Up => Ok(actor),
             HostState::NoProcess | HostState::Down => {

@@ -10,11 +10,11 @@
 //! Difference from Redis: during the rest of the command, the node's clock still shows the time at
 //! which the command began.
 
-use hashslot_base::{ActorId, ConnId, Span};
+use hashslot_base::{ActorId, ConnId, SimDuration};
 use hashslot_node::Input;
 
 use crate::World;
-use crate::actor::{Busy, Missed, Process, Unfinished, Waiting};
+use crate::actor::{Busy, MissedInputs, PendingEffects, PendingInput, Process};
 use crate::scheduler::Due;
 use crate::trace::Trace;
 
@@ -24,8 +24,8 @@ impl World {
     pub(super) fn begin_busy(
         &mut self,
         actor: ActorId,
-        (span, awaits): (Span, Option<ConnId>),
-        left: Unfinished,
+        (span, awaits): (SimDuration, Option<ConnId>),
+        left: PendingEffects,
     ) {
         let until = self.now() + span;
         let Some(server) = self.server_mut(actor) else { return };
@@ -33,22 +33,22 @@ impl World {
         if let Process::Busy(busy) = &mut server.process {
             (busy.until, busy.awaits) = (until, awaits);
             if !left.rest.is_empty() {
-                do_before(&mut busy.left, left);
+                prepend_effects(&mut busy.left, left);
             }
         } else {
-            let busy = Busy { left, missed: Missed::default(), until, awaits };
+            let busy = Busy { left, missed: MissedInputs::default(), until, awaits };
             server.process = Process::Busy(Box::new(busy));
         }
         self.queue.push(until, Due::Free { actor, incarnation });
     }
 
     /// Defers an input to a busy process, unless it arrives on the awaited connection.
-    pub(super) fn put_off(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
+    pub(super) fn defer_input(&mut self, to: ActorId, waiting: PendingInput, trace: &mut Trace) {
         let Some(Busy { missed, awaits, .. }) = self.busy_mut(to) else { return };
         if awaits.is_none() || *awaits != waiting.input.conn() {
             return missed.inbox.push_back(waiting);
         }
-        self.hear(to, waiting, trace);
+        self.deliver_awaited(to, waiting, trace);
     }
 
     /// Handles the deadline of a blocking command. Does nothing if the deadline was extended or the
@@ -63,15 +63,15 @@ impl World {
         match busy.awaits {
             Some(conn) => {
                 let input = Input::GaveUp { conn };
-                self.hear(actor, Waiting { input, peer: None, cause: None }, trace);
+                self.deliver_awaited(actor, PendingInput { input, peer: None, cause: None }, trace);
             }
-            None => self.go_on(actor, trace),
+            None => self.finish_busy(actor, trace),
         }
     }
 
     /// Delivers the awaited input to a busy process, which then either blocks again or completes
     /// its command.
-    fn hear(&mut self, actor: ActorId, waiting: Waiting, trace: &mut Trace) {
+    fn deliver_awaited(&mut self, actor: ActorId, waiting: PendingInput, trace: &mut Trace) {
         let now = self.now();
         if let Some(busy) = self.busy_mut(actor) {
             (busy.awaits, busy.until) = (None, now);
@@ -79,18 +79,18 @@ impl World {
         self.serve(actor, waiting, trace);
         let is_over = |busy: &mut Busy| busy.awaits.is_none() && busy.until <= now;
         if self.busy_mut(actor).is_some_and(is_over) {
-            self.go_on(actor, trace);
+            self.finish_busy(actor, trace);
         }
     }
 
     /// Completes a blocking command: performs its remaining effects, then handles the deferred
     /// inputs.
-    fn go_on(&mut self, actor: ActorId, trace: &mut Trace) {
+    fn finish_busy(&mut self, actor: ActorId, trace: &mut Trace) {
         let Some(server) = self.server_mut(actor) else { return };
         let Process::Busy(busy) = std::mem::replace(&mut server.process, Process::Running) else {
             return;
         };
-        let Busy { left: Unfinished { rest, input, mut facts }, missed, .. } = *busy;
+        let Busy { left: PendingEffects { rest, input, mut facts }, missed, .. } = *busy;
         self.perform((actor, input), &mut facts, rest.into_iter(), trace);
         self.catch_up((actor, input), missed, trace);
     }
@@ -105,8 +105,8 @@ impl World {
 
 /// Prepends the effects in `left` to the pending effects of `call`, when the awaited input blocks
 /// the process again. Causes are indices into the facts, so those of both lists are adjusted.
-fn do_before(call: &mut Unfinished, left: Unfinished) {
-    let Unfinished { rest: mut first, input, facts } = left;
+fn prepend_effects(call: &mut PendingEffects, left: PendingEffects) {
+    let PendingEffects { rest: mut first, input, facts } = left;
     let known = call.facts.len();
     // The first command's input is stored among the facts, so that effects can refer to it by
     // index.
@@ -114,13 +114,13 @@ fn do_before(call: &mut Unfinished, left: Unfinished) {
     call.facts.extend(facts);
     let moved = call.facts.len() - known + first.len();
     for caused in &mut first {
-        caused.because = caused.because.map(|place| place + known + 1);
+        caused.because = caused.because.map(|index| index + known + 1);
     }
     for mut caused in std::mem::take(&mut call.rest) {
         caused.because = Some(match caused.because {
             None => known,
-            Some(place) if place < known => place,
-            Some(place) => place + moved,
+            Some(index) if index < known => index,
+            Some(index) => index + moved,
         });
         first.push(caused);
     }

@@ -8,12 +8,12 @@ use std::fmt::Write;
 use std::net::Ipv4Addr;
 
 use hashslot_base::{ActorId, ConnId, Digest, EventId, Time};
-use hashslot_node::{Caused, Effect, Effects, Fact, Input, Node, Packet, Service};
+use hashslot_node::{CausedEffect, Effect, Effects, Fact, Input, Node, Packet, Service};
 
 use crate::World;
-use crate::actor::{Actor, Process, Unfinished, Waiting, Who, client_input};
+use crate::actor::{Actor, PendingEffects, PendingInput, Process, UserKind, client_input};
 use crate::client::{ClientEffect, ClientInput, ClientNote};
-use crate::event::{Event, EventKind, Life, What};
+use crate::event::{Event, EventKind, Lifecycle, PacketSummary};
 use crate::network::Output;
 use crate::scheduler::Due;
 use crate::trace::Trace;
@@ -22,15 +22,15 @@ use crate::trace::Trace;
 pub(super) const SEND: u64 = 2;
 
 /// The acting actor and the event that caused the action.
-pub(crate) type By = (ActorId, Option<EventId>);
+pub(crate) type CausedBy = (ActorId, Option<EventId>);
 
 /// Effect buffers reused across inputs. They are taken out while an input is handled, and carry no
 /// state between inputs.
 #[derive(Debug, Default)]
-pub(crate) struct Scratch(Option<Box<Lists>>);
+pub(crate) struct Scratch(Option<Box<EffectBuffers>>);
 
 #[derive(Debug, Default)]
-struct Lists {
+struct EffectBuffers {
     effects: Effects,
     client: Vec<ClientEffect>,
     /// For each effect of the current input, its event if it recorded a fact.
@@ -38,7 +38,7 @@ struct Lists {
 }
 
 impl Scratch {
-    fn take(&mut self) -> Box<Lists> {
+    fn take(&mut self) -> Box<EffectBuffers> {
         self.0.take().unwrap_or_default()
     }
 }
@@ -55,21 +55,23 @@ impl World {
         while let Some(output) = self.network.next_output() {
             match output {
                 Output::Arrival { to, peer, input, cause } => {
-                    self.deliver(to, Waiting { input, peer, cause }, trace);
+                    self.deliver(to, PendingInput { input, peer, cause }, trace);
                 }
                 Output::Trouble { kind, cause } => {
-                    self.happen((ActorId::WORLD, Some(cause)), kind, trace);
+                    self.emit((ActorId::WORLD, Some(cause)), kind, trace);
                 }
             }
         }
     }
 
     /// Delivers an input to an actor, or defers it if the process is paused or busy.
-    pub(super) fn deliver(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
+    pub(super) fn deliver(&mut self, to: ActorId, waiting: PendingInput, trace: &mut Trace) {
         match &*self.actors[usize::from(to.0)] {
             Actor::User(user) => match user.who {
-                Who::Client(_) | Who::Workload(_) => self.deliver_to_user(to, waiting, trace),
-                Who::Outside => self.deliver_outside(to, waiting, trace),
+                UserKind::Client(_) | UserKind::Workload(_) => {
+                    self.deliver_to_user(to, waiting, trace)
+                }
+                UserKind::Outside => self.deliver_external(to, waiting, trace),
             },
             Actor::Server(server) => match server.process {
                 Process::Running => self.serve(to, waiting, trace),
@@ -81,79 +83,83 @@ impl World {
                         missed.inbox.push_back(waiting);
                     }
                 }
-                Process::Busy(_) => self.put_off(to, waiting, trace),
+                Process::Busy(_) => self.defer_input(to, waiting, trace),
             },
         }
     }
 
     /// Has a running node handle an input, performs its effects and runs the checks.
-    pub(crate) fn serve(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
-        let (because, _) = self.hand_over(to, waiting, Node::handle, trace);
-        self.watch_server((to, because), trace);
+    pub(crate) fn serve(&mut self, to: ActorId, waiting: PendingInput, trace: &mut Trace) {
+        let (because, _) = self.deliver_with(to, waiting, Node::handle, trace);
+        self.check_server((to, because), trace);
     }
 
-    /// Passes an input to a running node through the handler `way` and performs its effects.
+    /// Passes an input to a running node through the handler `handler` and performs its effects.
     /// Returns the input's event (or else its cause) and the handler's result.
-    pub(super) fn hand_over<T>(
+    pub(super) fn deliver_with<T>(
         &mut self,
         to: ActorId,
-        waiting: Waiting,
-        way: impl FnOnce(&mut Node, Time, Input, &mut Effects) -> T,
+        waiting: PendingInput,
+        handler: impl FnOnce(&mut Node, Time, Input, &mut Effects) -> T,
         trace: &mut Trace,
     ) -> (Option<EventId>, Option<T>) {
-        let Waiting { input, peer, cause } = waiting;
+        let PendingInput { input, peer, cause } = waiting;
         let (epoch, now) = (self.setup.epoch, self.now());
         let kind = arrival(&input, peer, trace);
         let silent = matches!(input, Input::Started | Input::Tick | Input::GaveUp { .. });
         let id = (!silent).then(|| self.next_id(to));
-        let mut lists = self.scratch.take();
+        let mut buffers = self.scratch.take();
         let returned = self.server_mut(to).map(|server| {
             let clock = server.clock(epoch, now);
-            way(&mut server.node, clock, input, &mut lists.effects)
+            handler(&mut server.node, clock, input, &mut buffers.effects)
         });
         if let (Some(id), Some(kind)) = (id, kind) {
-            let changed = lists.effects.iter().any(is_change);
+            let changed = buffers.effects.iter().any(is_change);
             trace.push(Event { id, at: now, cause, changed, kind });
         }
-        self.perform_all((to, id.or(cause)), lists, trace);
+        self.perform_all((to, id.or(cause)), buffers, trace);
         (id.or(cause), returned)
     }
 
     /// Runs a node's deferred end-of-iteration work (`beforeSleep`) and performs its effects.
-    pub(super) fn let_sleep(&mut self, by: By, trace: &mut Trace) {
+    pub(super) fn before_sleep(&mut self, by: CausedBy, trace: &mut Trace) {
         let (epoch, now) = (self.setup.epoch, self.now());
-        let mut lists = self.scratch.take();
+        let mut buffers = self.scratch.take();
         if let Some(server) = self.server_mut(by.0) {
             let clock = server.clock(epoch, now);
-            server.node.sleep(clock, &mut lists.effects);
+            server.node.run_before_sleep(clock, &mut buffers.effects);
         }
-        self.perform_all(by, lists, trace);
-        self.watch_server(by, trace);
+        self.perform_all(by, buffers, trace);
+        self.check_server(by, trace);
     }
 
-    fn perform_all(&mut self, by: By, mut lists: Box<Lists>, trace: &mut Trace) {
-        if !lists.effects.is_empty() {
-            lists.facts.clear();
-            self.perform(by, &mut lists.facts, lists.effects.drain(), trace);
+    fn perform_all(&mut self, by: CausedBy, mut buffers: Box<EffectBuffers>, trace: &mut Trace) {
+        if !buffers.effects.is_empty() {
+            buffers.facts.clear();
+            self.perform(by, &mut buffers.facts, buffers.effects.drain(), trace);
         }
-        self.scratch = Scratch(Some(lists));
+        self.scratch = Scratch(Some(buffers));
     }
 
     /// Performs a node's effects. `facts` holds the events of those already performed; an effect
     /// that names no fact is caused by `input`. If the process becomes busy, the rest are deferred.
     pub(crate) fn perform(
         &mut self,
-        (actor, input): By,
+        (actor, input): CausedBy,
         facts: &mut Vec<Option<EventId>>,
-        mut list: impl Iterator<Item = Caused>,
+        mut list: impl Iterator<Item = CausedEffect>,
         trace: &mut Trace,
     ) {
-        while let Some(Caused { because, effect }) = list.next() {
+        while let Some(CausedEffect { because, effect }) = list.next() {
             if let Effect::Busy { span, awaits } = effect {
                 facts.push(None);
-                self.take_in(actor, 6, |digest| digest.word(span.micros()));
+                self.digest_effect(actor, 6, |digest| digest.word(span.micros()));
                 let (rest, facts) = (list.collect(), facts.clone());
-                return self.begin_busy(actor, (span, awaits), Unfinished { rest, input, facts });
+                return self.begin_busy(
+                    actor,
+                    (span, awaits),
+                    PendingEffects { rest, input, facts },
+                );
             }
             let cause = because.and_then(|place| facts.get(place).copied().flatten()).or(input);
             facts.push(self.perform_one((actor, cause), effect, trace));
@@ -161,7 +167,7 @@ impl World {
     }
 
     /// Performs one effect. Returns its event if it recorded a fact.
-    fn perform_one(&mut self, by: By, effect: Effect, trace: &mut Trace) -> Option<EventId> {
+    fn perform_one(&mut self, by: CausedBy, effect: Effect, trace: &mut Trace) -> Option<EventId> {
         let (actor, cause) = by;
         match effect {
             Effect::Connect { conn, to, port, service } => {
@@ -171,23 +177,23 @@ impl World {
             Effect::Unsent => {}
             Effect::Close { conn } => self.close(by, conn, trace),
             Effect::Busy { .. } => unreachable!("what keeps a process busy ends the list"),
-            Effect::Again => self.want_turn(actor, cause),
+            Effect::Again => self.schedule_iteration(actor, cause),
             Effect::Exit => {
-                self.take_in(actor, 5, |_| {});
-                let ended = self.end_process(by, Life::Exited, trace);
+                self.digest_effect(actor, 5, |_| {});
+                let ended = self.end_process(by, Lifecycle::Exited, trace);
                 self.network.kill(actor, ended, &mut self.queue);
             }
             Effect::Note(fact) => {
-                self.take_in(actor, 4, |digest| digest_fact(&fact, digest));
-                return Some(self.note(by, EventKind::Fact(fact), trace));
+                self.digest_effect(actor, 4, |digest| digest_fact(&fact, digest));
+                return Some(self.record_and_check(by, EventKind::Fact(fact), trace));
             }
         }
         None
     }
 
     /// Delivers a network input to a client or the workload, ignoring inputs meant for servers.
-    fn deliver_to_user(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
-        let Waiting { input, peer, cause } = waiting;
+    fn deliver_to_user(&mut self, to: ActorId, waiting: PendingInput, trace: &mut Trace) {
+        let PendingInput { input, peer, cause } = waiting;
         let kind = arrival(&input, peer, trace);
         let Some(input) = client_input(input) else { return };
         let id = self.next_id(to);
@@ -199,14 +205,14 @@ impl World {
     /// or else by the input.
     pub(super) fn serve_user(
         &mut self,
-        (actor, mut because): By,
+        (actor, mut because): CausedBy,
         input: ClientInput,
         event: Option<Event>,
         trace: &mut Trace,
     ) {
         let now = self.now();
-        let mut lists = self.scratch.take();
-        let effects = &mut lists.client;
+        let mut buffers = self.scratch.take();
+        let effects = &mut buffers.client;
         let Some(user) = self.user_mut(actor) else { return };
         user.handle(now, input, effects);
         if let Some(at) = user.new_wake() {
@@ -226,36 +232,43 @@ impl World {
                     self.send(by, conn, Packet::Client(bytes), trace);
                 }
                 ClientEffect::Close { conn } => self.close(by, conn, trace),
-                ClientEffect::Note(note) => because = Some(self.note_of_user(by, note, trace)),
+                ClientEffect::Note(note) => {
+                    because = Some(self.record_client_note(by, note, trace))
+                }
             }
         }
-        self.scratch = Scratch(Some(lists));
+        self.scratch = Scratch(Some(buffers));
     }
 
     /// Records a note of a simulated or external client and adds it to the digest.
-    pub(crate) fn note_of_user(&mut self, by: By, note: ClientNote, trace: &mut Trace) -> EventId {
-        self.take_in(by.0, 5, |digest| note.digest(digest));
-        self.note(by, EventKind::Client(Box::new(note)), trace)
+    pub(crate) fn record_client_note(
+        &mut self,
+        by: CausedBy,
+        note: ClientNote,
+        trace: &mut Trace,
+    ) -> EventId {
+        self.digest_effect(by.0, 5, |digest| note.digest(digest));
+        self.record_and_check(by, EventKind::Client(Box::new(note)), trace)
     }
 
     pub(crate) fn connect(
         &mut self,
-        (actor, cause): By,
+        (actor, cause): CausedBy,
         conn: ConnId,
         to: (Ipv4Addr, u16),
         service: Service,
         trace: &mut Trace,
     ) {
         let address = u64::from(to.0.to_bits()) << 16 | u64::from(to.1);
-        self.take_in(actor, 1, |digest| digest.word(address));
+        self.digest_effect(actor, 1, |digest| digest.word(address));
         let id = self.next_id(actor);
         let to = self.network.connect((actor, conn), to, service, id, &mut self.queue);
         self.record(id, cause, EventKind::Connecting { conn, to, service }, trace);
     }
 
-    pub(crate) fn send(&mut self, by: By, conn: ConnId, packet: Packet, trace: &mut Trace) {
+    pub(crate) fn send(&mut self, by: CausedBy, conn: ConnId, packet: Packet, trace: &mut Trace) {
         let (actor, cause) = by;
-        self.take_in(actor, SEND, |digest| match &packet {
+        self.digest_effect(actor, SEND, |digest| match &packet {
             // The recipient is not hashed: it shows in the effects of whichever node reacts.
             Packet::Bus(message) => message.digest(digest),
             Packet::Replication(part) => {
@@ -268,15 +281,15 @@ impl World {
             }
         });
         let id = self.next_id(actor);
-        let what = trace.keeps_traffic().then(|| What::of(&packet));
+        let what = trace.keeps_traffic().then(|| PacketSummary::of(&packet));
         let to = self.network.send((actor, conn), packet, id, &mut self.queue);
         if let (Some(what), Some(_)) = (what, to) {
             self.record(id, cause, EventKind::Sent { conn, to, what }, trace);
         }
     }
 
-    pub(crate) fn close(&mut self, (actor, cause): By, conn: ConnId, trace: &mut Trace) {
-        self.take_in(actor, 3, |digest| digest.word(u64::from(conn.0)));
+    pub(crate) fn close(&mut self, (actor, cause): CausedBy, conn: ConnId, trace: &mut Trace) {
+        self.digest_effect(actor, 3, |digest| digest.word(u64::from(conn.0)));
         let id = self.next_id(actor);
         let to = self.network.peer(actor, conn);
         self.network.close(actor, conn, id, &mut self.queue);
@@ -284,11 +297,16 @@ impl World {
     }
 
     /// Adds one effect to the digest: its time, actor, tag and content.
-    pub(super) fn take_in(&mut self, actor: ActorId, kind: u64, content: impl FnOnce(&mut Digest)) {
-        self.take_in_at(self.queue.now(), actor, kind, content);
+    pub(super) fn digest_effect(
+        &mut self,
+        actor: ActorId,
+        kind: u64,
+        content: impl FnOnce(&mut Digest),
+    ) {
+        self.digest_effect_at(self.queue.now(), actor, kind, content);
     }
 
-    pub(super) fn take_in_at(
+    pub(super) fn digest_effect_at(
         &mut self,
         now: Time,
         actor: ActorId,
@@ -301,7 +319,7 @@ impl World {
     }
 
     /// Allocates an event ID and records the event at the current time.
-    pub(crate) fn happen(&mut self, by: By, kind: EventKind, trace: &mut Trace) -> EventId {
+    pub(crate) fn emit(&mut self, by: CausedBy, kind: EventKind, trace: &mut Trace) -> EventId {
         let id = self.next_id(by.0);
         self.record(id, by.1, kind, trace);
         id
@@ -325,7 +343,7 @@ pub(crate) fn arrival(input: &Input, peer: Option<ActorId>, trace: &Trace) -> Op
         Input::LinkClosed { conn } => Some(EventKind::LinkClosed { conn, by: peer }),
         Input::Received { conn, ref packet } => trace
             .keeps_traffic()
-            .then(|| EventKind::Received { conn, from: peer, what: What::of(packet) }),
+            .then(|| EventKind::Received { conn, from: peer, what: PacketSummary::of(packet) }),
     }
 }
 
@@ -336,12 +354,12 @@ fn is_change(effect: &Effect) -> bool {
 /// Adds a fact to the digest. Its canonical form is its `Debug` text, so field names and order
 /// matter.
 fn digest_fact(fact: &Fact, digest: &mut Digest) {
-    struct Letters<'a>(&'a mut Digest);
-    impl Write for Letters<'_> {
+    struct DigestWriter<'a>(&'a mut Digest);
+    impl Write for DigestWriter<'_> {
         fn write_str(&mut self, text: &str) -> std::fmt::Result {
             text.bytes().for_each(|byte| self.0.word(u64::from(byte)));
             Ok(())
         }
     }
-    write!(Letters(digest), "{fact:?}").expect("a digest takes everything in");
+    write!(DigestWriter(digest), "{fact:?}").expect("a digest takes everything in");
 }

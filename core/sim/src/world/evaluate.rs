@@ -4,7 +4,7 @@
 //! INFO and CLUSTER SLOTS would report it. A node that is not running has no view.
 
 use hashslot_base::NodeId;
-use hashslot_node::{Belief, Health, Node, Opinion, Role};
+use hashslot_node::{Health, Node, Opinion, PeerView, Role};
 
 use crate::World;
 use crate::bootstrap::sentinels::are_settled;
@@ -14,10 +14,10 @@ use crate::step::Port;
 impl World {
     /// Returns whether the condition holds now; false if it names a node that does not exist.
     pub fn holds(&self, condition: &Condition) -> bool {
-        self.judge(condition).unwrap_or(false)
+        self.evaluate(condition).unwrap_or(false)
     }
 
-    fn judge(&self, condition: &Condition) -> Option<bool> {
+    fn evaluate(&self, condition: &Condition) -> Option<bool> {
         Some(match *condition {
             Condition::IsMaster(node) => self.running(node)?.is_master(),
             Condition::IsReplica { node, of: None } => {
@@ -27,9 +27,9 @@ impl World {
                 self.running(node)?.master() == Some(self.id_of(of)?)
             }
             Condition::Knows { by, of } => {
-                self.belief(by, of).is_some_and(|belief| belief.opinion != Opinion::Handshake)
+                self.peer_view(by, of).is_some_and(|belief| belief.opinion != Opinion::Handshake)
             }
-            Condition::Sees { by, of, what } => sees(&self.belief(by, of)?, what),
+            Condition::Sees { by, of, what } => sees(&self.peer_view(by, of)?, what),
             Condition::SeesOwner { by, owner, slot } => {
                 self.running(by)?.owner_of(slot) == Some(self.id_of(owner)?)
             }
@@ -57,8 +57,8 @@ impl World {
         Some(self.node(port)?.known_as())
     }
 
-    fn belief(&self, by: Port, of: Port) -> Option<Belief<'_>> {
-        self.running(by)?.belief_about(self.id_of(of)?)
+    fn peer_view(&self, by: Port, of: Port) -> Option<PeerView<'_>> {
+        self.running(by)?.peer_view(self.id_of(of)?)
     }
 
     /// Returns whether all running nodes agree on roles, replication topology, slot ownership and
@@ -74,11 +74,11 @@ impl World {
         }
         let Some((_, _, first)) = views.next() else { return false };
         let first = view(&first.node);
-        views.all(|(_, _, server)| is_same(&first, &view(&server.node)))
+        views.all(|(_, _, server)| views_agree(&first, &view(&server.node)))
     }
 }
 
-fn sees(belief: &Belief<'_>, what: Claim) -> bool {
+fn sees(belief: &PeerView<'_>, what: Claim) -> bool {
     match what {
         Claim::Ok => belief.opinion == Opinion::Ok,
         Claim::Pfail => belief.opinion == Opinion::Pfail,
@@ -91,14 +91,14 @@ fn sees(belief: &Belief<'_>, what: Claim) -> bool {
 }
 
 /// Returns a node's view of all known nodes, sorted by node ID.
-fn view(node: &Node) -> Vec<Belief<'_>> {
-    let mut beliefs: Vec<_> = node.beliefs().collect();
+fn view(node: &Node) -> Vec<PeerView<'_>> {
+    let mut beliefs: Vec<_> = node.peer_views().collect();
     beliefs.sort_unstable_by_key(|belief| belief.id);
     beliefs
 }
 
-fn is_same(one: &[Belief<'_>], other: &[Belief<'_>]) -> bool {
-    let failed = |belief: &Belief<'_>| belief.opinion == Opinion::Fail;
+fn views_agree(one: &[PeerView<'_>], other: &[PeerView<'_>]) -> bool {
+    let failed = |belief: &PeerView<'_>| belief.opinion == Opinion::Fail;
     one.len() == other.len()
         && one.iter().zip(other).all(|(one, other)| {
             one.id == other.id

@@ -12,17 +12,17 @@
 //!
 //! Difference from Redis: a process that was not stopped handles one input per iteration.
 
-use hashslot_base::{ActorId, ConnId, EventId, Span};
-use hashslot_node::{Input, Left, Node, Service};
+use hashslot_base::{ActorId, ConnId, EventId, SimDuration};
+use hashslot_node::{Input, Node, PendingWork, Service};
 
-use super::effects::By;
+use super::effects::CausedBy;
 use crate::World;
-use crate::actor::{Missed, Server, Waiting};
+use crate::actor::{MissedInputs, PendingInput, Server};
 use crate::scheduler::Due;
 use crate::trace::Trace;
 
 /// The duration of an event loop iteration: minimal, but not zero.
-const TURN: Span = Span::from_micros(1);
+const ITERATION_TIME: SimDuration = SimDuration::from_micros(1);
 
 /// A file descriptor polled by the event loop: a connection, or one of the two listening ports.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -32,7 +32,7 @@ enum Source {
 }
 
 impl Source {
-    fn of(waiting: &Waiting) -> Source {
+    fn of(waiting: &PendingInput) -> Source {
         match waiting.input {
             Input::Accepted { service, .. } => Source::Port(service),
             _ => Source::Conn(waiting.input.conn()),
@@ -42,24 +42,24 @@ impl Source {
 
 impl World {
     /// Handles the deferred tick and inputs of a resumed process.
-    pub(super) fn catch_up(&mut self, by: By, missed: Missed, trace: &mut Trace) {
+    pub(super) fn catch_up(&mut self, by: CausedBy, missed: MissedInputs, trace: &mut Trace) {
         let actor = by.0;
         if missed.tick
             && let Some(incarnation) = self.server(actor).map(|server| server.incarnation)
         {
             self.tick(actor, incarnation, trace);
         }
-        let [known, accepted] = turns(missed.inbox);
-        self.take_turn(by, known, trace);
+        let [known, accepted] = split_iterations(missed.inbox);
+        self.run_iteration(by, known, trace);
         if !accepted.is_empty() {
-            self.take_turn(by, accepted, trace);
+            self.run_iteration(by, accepted, trace);
         }
     }
 
     /// Schedules another event loop iteration, for work left by the event `because`. Its output is
     /// sent strictly later than the current iteration's.
-    pub(super) fn want_turn(&mut self, actor: ActorId, because: Option<EventId>) {
-        let at = self.now() + TURN;
+    pub(super) fn schedule_iteration(&mut self, actor: ActorId, because: Option<EventId>) {
+        let at = self.now() + ITERATION_TIME;
         let Some(server) = self.server_mut(actor) else { return };
         server.left_by = because;
         let incarnation = server.incarnation;
@@ -68,27 +68,32 @@ impl World {
 
     /// Runs a scheduled iteration. A process that is paused or busy by now does the work when it
     /// resumes.
-    pub(super) fn turn_again(&mut self, actor: ActorId, incarnation: u32, trace: &mut Trace) {
+    pub(super) fn on_iteration_due(&mut self, actor: ActorId, incarnation: u32, trace: &mut Trace) {
         let server = self.server(actor).filter(|server| server.incarnation == incarnation);
         let Some(server) = server.filter(|server| server.is_running()) else { return };
-        self.let_sleep((actor, server.left_by), trace);
+        self.before_sleep((actor, server.left_by), trace);
     }
 
     /// Runs one iteration over `inputs`. If the process exits or becomes busy, the rest are dropped
     /// or deferred.
-    fn take_turn(&mut self, (actor, mut because): By, inputs: Vec<Waiting>, trace: &mut Trace) {
+    fn run_iteration(
+        &mut self,
+        (actor, mut because): CausedBy,
+        inputs: Vec<PendingInput>,
+        trace: &mut Trace,
+    ) {
         for waiting in inputs {
             if !self.is_running(actor) {
                 self.deliver(actor, waiting, trace);
                 continue;
             }
-            let (event, left) = self.hand_over(actor, waiting, Node::read_one, trace);
-            if left == Some(Left::Work) {
+            let (event, left) = self.deliver_with(actor, waiting, Node::handle_queued, trace);
+            if left == Some(PendingWork::Work) {
                 because = event;
             }
         }
         if self.is_running(actor) {
-            self.let_sleep((actor, because), trace);
+            self.before_sleep((actor, because), trace);
         }
     }
 
@@ -99,7 +104,7 @@ impl World {
 
 /// Splits inputs into two iterations, each grouped by source. The second has the inputs on
 /// connections accepted in the first.
-fn turns(inbox: impl IntoIterator<Item = Waiting>) -> [Vec<Waiting>; 2] {
+fn split_iterations(inbox: impl IntoIterator<Item = PendingInput>) -> [Vec<PendingInput>; 2] {
     let mut accepted = Vec::new();
     let mut turns = [Vec::new(), Vec::new()];
     for waiting in inbox {
@@ -114,9 +119,9 @@ fn turns(inbox: impl IntoIterator<Item = Waiting>) -> [Vec<Waiting>; 2] {
 }
 
 /// Groups inputs by source, in order of first appearance.
-fn by_source(inputs: Vec<Waiting>) -> Vec<Waiting> {
+fn by_source(inputs: Vec<PendingInput>) -> Vec<PendingInput> {
     let mut sources: Vec<Source> = Vec::new();
-    let mut ranked: Vec<(usize, Waiting)> = Vec::with_capacity(inputs.len());
+    let mut ranked: Vec<(usize, PendingInput)> = Vec::with_capacity(inputs.len());
     for waiting in inputs {
         let source = Source::of(&waiting);
         let rank = sources.iter().position(|&known| known == source).unwrap_or_else(|| {
@@ -136,27 +141,27 @@ mod tests {
 
     const IP: Ipv4Addr = Ipv4Addr::LOCALHOST;
 
-    fn up(conn: u32) -> Waiting {
+    fn up(conn: u32) -> PendingInput {
         waiting(Input::LinkUp { conn: ConnId(conn) })
     }
 
-    fn closed(conn: u32) -> Waiting {
+    fn closed(conn: u32) -> PendingInput {
         waiting(Input::LinkClosed { conn: ConnId(conn) })
     }
 
-    fn accepted(conn: u32) -> Waiting {
+    fn accepted(conn: u32) -> PendingInput {
         let (conn, service) = (ConnId(conn), Service::Bus);
         waiting(Input::Accepted { conn, service, from: IP, at: IP, host: None })
     }
 
-    fn waiting(input: Input) -> Waiting {
-        Waiting { input, peer: None, cause: None }
+    fn waiting(input: Input) -> PendingInput {
+        PendingInput { input, peer: None, cause: None }
     }
 
     /// Returns the connection of each input, per iteration, in handling order.
-    fn conns(inbox: Vec<Waiting>) -> [Vec<u32>; 2] {
-        let name = |waiting: &Waiting| waiting.input.conn().map_or(0, |conn| conn.0);
-        turns(inbox).map(|turn| turn.iter().map(name).collect())
+    fn conns(inbox: Vec<PendingInput>) -> [Vec<u32>; 2] {
+        let name = |waiting: &PendingInput| waiting.input.conn().map_or(0, |conn| conn.0);
+        split_iterations(inbox).map(|turn| turn.iter().map(name).collect())
     }
 
     #[test]

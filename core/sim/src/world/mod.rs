@@ -13,12 +13,12 @@ mod tests;
 
 use std::sync::Arc;
 
-use hashslot_base::{ActorId, Digest, EventId, NodeId, Span, Time};
+use hashslot_base::{ActorId, Digest, EventId, NodeId, SimDuration, Time};
 use hashslot_node::Node;
 
-use crate::actor::{Actor, Server, User, Who};
-use crate::checker::Watch;
-use crate::external::{Door, Outbox};
+use crate::actor::{Actor, Server, User, UserKind};
+use crate::checker::InvariantChecker;
+use crate::external::{ExternalActor, Outbox};
 use crate::network::Network;
 use crate::scheduler::Queue;
 use crate::step::{ClientName, Port};
@@ -36,14 +36,14 @@ pub struct World {
     pub(crate) clients: Vec<(ClientName, ActorId)>,
     pub(crate) workload: Option<ActorId>,
     /// The actor for all external clients; created on first use.
-    pub(crate) door: Option<Door>,
+    pub(crate) external: Option<ExternalActor>,
     /// The IDs that nodes had before they lost their nodes.conf.
     pub(crate) past_ids: Vec<(ActorId, NodeId)>,
     /// The number of events of each actor; `world_count` counts the world's own.
-    pub(crate) counts: Vec<u64>,
+    pub(crate) event_counts: Vec<u64>,
     pub(crate) world_count: u64,
     pub(crate) digest: Digest,
-    pub(crate) watch: Watch,
+    pub(crate) checker: InvariantChecker,
     /// The time at which the cluster finished forming; displayed times are relative to it.
     pub(crate) origin: Time,
     pub(crate) scratch: Scratch,
@@ -62,7 +62,7 @@ impl World {
     }
 
     /// The time since the cluster formed, as displayed to the user.
-    pub fn elapsed(&self) -> Span {
+    pub fn elapsed(&self) -> SimDuration {
         self.now().since(self.origin)
     }
 
@@ -84,7 +84,7 @@ impl World {
 
     /// The number of events so far, recorded in a trace or not.
     pub fn event_count(&self) -> u64 {
-        self.world_count + self.counts.iter().sum::<u64>()
+        self.world_count + self.event_counts.iter().sum::<u64>()
     }
 
     /// The time of the next queue entry; `None` if the queue is empty.
@@ -147,7 +147,7 @@ impl World {
     /// Returns the client with this name; `None` until it is created.
     pub fn client(&self, name: &ClientName) -> Option<(ActorId, &Client)> {
         let id = self.clients.iter().find(|(known, _)| known == name)?.1;
-        if let Who::Client(client) = &self.user(id)?.who { Some((id, client)) } else { None }
+        if let UserKind::Client(client) = &self.user(id)?.who { Some((id, client)) } else { None }
     }
 
     /// The simulated clients by name, in creation order, excluding the workload.
@@ -158,7 +158,7 @@ impl World {
     /// Returns the workload, running or stopped; `None` if none was ever started.
     pub fn workload(&self) -> Option<(ActorId, &Workload)> {
         let id = self.workload?;
-        if let Who::Workload(known) = &self.user(id)?.who { Some((id, known)) } else { None }
+        if let UserKind::Workload(known) = &self.user(id)?.who { Some((id, known)) } else { None }
     }
 
     pub(crate) fn user(&self, actor: ActorId) -> Option<&User> {
@@ -180,7 +180,7 @@ impl World {
     pub(crate) fn next_id(&mut self, owner: ActorId) -> EventId {
         let count = match owner {
             ActorId::WORLD => &mut self.world_count,
-            ActorId(index) => &mut self.counts[usize::from(index)],
+            ActorId(index) => &mut self.event_counts[usize::from(index)],
         };
         let id = EventId { owner, count: *count };
         *count += 1;

@@ -6,25 +6,25 @@
 use std::sync::Arc;
 
 use crate::World;
-use crate::actor::{Actor, Who};
+use crate::actor::{Actor, UserKind};
 
 impl World {
-    /// Mixes `fate` into every RNG of the world. Each value selects a different, reproducible
+    /// Mixes `seed` into every RNG of the world. Each value selects a different, reproducible
     /// future.
-    pub fn change_fate(&mut self, fate: u64) {
+    pub fn reseed(&mut self, seed: u64) {
         for actor in &mut self.actors {
             match Arc::make_mut(actor) {
                 Actor::Server(server) => {
-                    server.node.dice_mut().turn(fate);
-                    server.turn_timer(fate);
+                    server.node.dice_mut().reseed(seed);
+                    server.reseed_timer(seed);
                 }
                 Actor::User(user) => {
-                    if let Who::Workload(workload) = &mut user.who {
-                        workload.turn_dice(fate);
+                    if let UserKind::Workload(workload) = &mut user.who {
+                        workload.reseed(seed);
                     }
                 }
             }
         }
-        self.network.paths_mut().turn_dice(fate);
+        self.network.paths_mut().reseed(seed);
     }
 }

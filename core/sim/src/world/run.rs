@@ -1,10 +1,10 @@
 //! The simulation's main loop: advancing time and dispatching queue entries.
 
-use hashslot_base::{ActorId, Span, Time};
+use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_node::Input;
 
 use crate::World;
-use crate::actor::{Process, Waiting};
+use crate::actor::{PendingInput, Process};
 use crate::client::ClientInput;
 use crate::scheduler::Due;
 use crate::trace::Trace;
@@ -13,16 +13,16 @@ impl World {
     /// Dispatches the next queue entry and returns its time; `None` if the queue is empty.
     pub fn step_once(&mut self, trace: &mut Trace) -> Option<Time> {
         let due = self.queue.pop()?;
-        self.let_happen(due, trace);
+        self.dispatch(due, trace);
         Some(self.now())
     }
 
     /// Dispatches a queue entry, then handles the network's resulting outputs.
-    pub(super) fn let_happen(&mut self, due: Due, trace: &mut Trace) {
+    pub(super) fn dispatch(&mut self, due: Due, trace: &mut Trace) {
         match due {
             Due::Tick { actor, incarnation } => self.tick(actor, incarnation, trace),
             Due::Wake { actor } => self.wake(actor, trace),
-            Due::Turn { actor, incarnation } => self.turn_again(actor, incarnation, trace),
+            Due::Turn { actor, incarnation } => self.on_iteration_due(actor, incarnation, trace),
             Due::Free { actor, incarnation } => self.end_busy(actor, incarnation, trace),
             Due::Net(due) => self.network.handle(due, &mut self.queue),
         }
@@ -38,7 +38,7 @@ impl World {
     }
 
     /// Runs the simulation for the duration `span`.
-    pub fn run_for(&mut self, span: Span, trace: &mut Trace) {
+    pub fn run_for(&mut self, span: SimDuration, trace: &mut Trace) {
         self.run_until(self.now() + span, trace);
     }
 
@@ -62,7 +62,7 @@ impl World {
         }
         let next = now + server.next_tick();
         self.queue.push(next, Due::Tick { actor, incarnation });
-        self.serve(actor, Waiting { input: Input::Tick, peer: None, cause: None }, trace);
+        self.serve(actor, PendingInput { input: Input::Tick, peer: None, cause: None }, trace);
     }
 
     fn wake(&mut self, actor: ActorId, trace: &mut Trace) {

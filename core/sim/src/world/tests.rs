@@ -3,7 +3,7 @@
 use hashslot_node::{Fact, Health, Kind};
 
 use super::*;
-use crate::event::What;
+use crate::event::PacketSummary;
 use crate::step::Step;
 use crate::{EventKind, Level, Trace, condition};
 
@@ -14,14 +14,14 @@ fn setup(seed: u64) -> Setup {
 }
 
 /// A formed cluster with a full trace.
-struct Lab {
+struct Harness {
     world: World,
     trace: Trace,
 }
 
-impl Lab {
-    fn new() -> Lab {
-        Lab { world: World::formed(setup(1)), trace: Trace::new(Level::Full) }
+impl Harness {
+    fn new() -> Harness {
+        Harness { world: World::formed(setup(1)), trace: Trace::new(Level::Full) }
     }
 
     fn play(&mut self, lines: &[&str]) {
@@ -36,10 +36,10 @@ fn empty_nodes_know_nobody_and_form_a_cluster_only_by_hand() {
     let setup = Setup { masters: 0, replicas: 0, empty: 3, ..setup(2) };
     let mut world = World::formed(setup);
     let mut trace = Trace::new(Level::Off);
-    world.run_for(Span::from_secs(30), &mut trace);
+    world.run_for(SimDuration::from_secs(30), &mut trace);
     assert_eq!(world.servers().count(), 3);
     for (_, _, server) in world.servers() {
-        assert_eq!(server.node.beliefs().count(), 1);
+        assert_eq!(server.node.peer_views().count(), 1);
         assert_eq!(server.node.health(), Health::Fail);
     }
 }
@@ -85,9 +85,9 @@ fn a_run_repeats_itself_at_every_level_of_trace() {
 
 #[test]
 fn a_clone_has_the_same_future() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["$ run 1500ms", "$ cut 7000 -> 7001", "$ run 1700ms"]);
-    let mut copy = Lab { world: lab.world.clone(), trace: lab.trace.clone() };
+    let mut copy = Harness { world: lab.world.clone(), trace: lab.trace.clone() };
     lab.play(&["$ heal", "$ run 10s"]);
     copy.play(&["$ heal", "$ run 10s"]);
     assert_eq!(lab.world.digest(), copy.world.digest());
@@ -96,7 +96,7 @@ fn a_clone_has_the_same_future() {
 
 #[test]
 fn every_cause_is_an_earlier_event() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["$ run 1s", "$ kill 7001", "$ run until 7004 is master"]);
     let start = lab.trace.get(0).map(|event| event.at);
     for (position, event) in lab.trace.from(0).enumerate() {
@@ -110,7 +110,7 @@ fn every_cause_is_an_earlier_event() {
 
 #[test]
 fn the_news_of_a_promotion_is_40_ms_late() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["$ run 1s", "$ kill 7001", "$ run until 7004 is master", "$ run 1s"]);
     let when = |wanted: fn(&Fact) -> bool, at: &str| {
         let mut its = lab.trace.from(0).filter(|event| lab.world.name(event.id.owner) == at);
@@ -123,7 +123,7 @@ fn the_news_of_a_promotion_is_40_ms_late() {
 
 #[test]
 fn a_process_that_goes_on_looks_at_its_clock_before_it_reads() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["$ run 1s", "$ pause 7000", "$ run 1500ms"]);
     let since = lab.trace.len();
     lab.play(&["$ resume 7000"]);
@@ -135,7 +135,7 @@ fn a_process_that_goes_on_looks_at_its_clock_before_it_reads() {
         .collect();
     let heard = events.iter().position(|kind| matches!(kind, EventKind::Received { .. })).unwrap();
     let is_ping = |kind: &&EventKind| {
-        matches!(kind, EventKind::Sent { what: What::Bus { kind: Kind::Ping, .. }, .. })
+        matches!(kind, EventKind::Sent { what: PacketSummary::Bus { kind: Kind::Ping, .. }, .. })
     };
     assert_eq!(events[..heard].iter().filter(|kind| is_ping(kind)).count(), 5);
     assert_eq!(events[heard..].iter().filter(|kind| is_ping(kind)).count(), 0);
@@ -143,7 +143,7 @@ fn a_process_that_goes_on_looks_at_its_clock_before_it_reads() {
 
 #[test]
 fn senseless_steps_are_refused_with_a_hint() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["$ kill 9999", "$ restart 7000", "$ resume 7000", "$ add node 7001"]);
     lab.play(&["nobody> PING", "$ workload off", "$ config 7000 no-such-thing 1"]);
     lab.play(&["$ kill 7000", "$ kill 7000", "$ pause 7000"]);
@@ -153,7 +153,7 @@ fn senseless_steps_are_refused_with_a_hint() {
 
 #[test]
 fn a_command_takes_a_round_trip() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["7000> PING"]);
     assert!((1..=2).contains(&lab.world.elapsed().millis()), "{:?}", lab.world.elapsed());
     lab.play(&["$ kill 7000", "7000> PING"]);
@@ -162,17 +162,17 @@ fn a_command_takes_a_round_trip() {
 
 #[test]
 fn history_is_small() {
-    let mut lab = Lab::new();
+    let mut lab = Harness::new();
     lab.play(&["$ run 60s"]);
     assert!(lab.trace.bytes() / 60 < 20_000, "{}", lab.trace.bytes() / 60);
 }
 
 #[test]
 fn events_have_names_of_their_own_after_four_billion() {
-    let mut world = Lab::new().world;
+    let mut world = Harness::new().world;
     let last = u64::from(u32::MAX);
     world.world_count = last;
-    world.counts.fill(last);
+    world.event_counts.fill(last);
     let mut trace = Trace::new(Level::Full);
     for line in ["7000> SET hello 1", "$ run 1s", "7000> GET hello"] {
         world.apply(&Step::parse(line).unwrap(), &mut trace);

@@ -15,14 +15,14 @@ pub struct KeyRule {
     /// The access flags of the keys.
     pub does: KeyUse,
     /// The `begin_search` step.
-    pub begin: Begin,
+    pub begin: BeginSearch,
     /// The `find_keys` step.
-    pub find: Find,
+    pub find: FindKeys,
 }
 
 /// The `begin_search` step of a key spec: where the search for keys starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Begin {
+pub enum BeginSearch {
     /// `index`: at a fixed argument position.
     At(i32),
     /// `keyword`: after this keyword, searched for from the given position. A negative position
@@ -34,7 +34,7 @@ pub enum Begin {
 
 /// The `find_keys` step of a key spec: which arguments are keys, relative to the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Find {
+pub enum FindKeys {
     /// Key spec `range`: `lastkey` (relative to the start; negative counts from the end),
     /// `keystep`, and `limit` (if above 1, only `1/limit` of the remaining arguments are keys).
     Range { last: i32, step: i32, limit: i32 },
@@ -47,38 +47,42 @@ pub enum Find {
 
 impl KeyRule {
     /// A key spec for a single key at a fixed position.
-    pub const fn at(place: i32, does: KeyUse) -> KeyRule {
-        KeyRule { does, begin: Begin::At(place), find: Find::Range { last: 0, step: 1, limit: 0 } }
+    pub const fn at(index: i32, does: KeyUse) -> KeyRule {
+        KeyRule {
+            does,
+            begin: BeginSearch::At(index),
+            find: FindKeys::Range { last: 0, step: 1, limit: 0 },
+        }
     }
 
     /// A key spec for all arguments from a position on.
-    pub const fn rest(place: i32, does: KeyUse) -> KeyRule {
-        let find = Find::Range { last: -1, step: 1, limit: 0 };
-        KeyRule { does, begin: Begin::At(place), find }
+    pub const fn rest(index: i32, does: KeyUse) -> KeyRule {
+        let find = FindKeys::Range { last: -1, step: 1, limit: 0 };
+        KeyRule { does, begin: BeginSearch::At(index), find }
     }
 
     /// A key spec for a `numkeys` argument at a position, followed by that many keys.
-    pub const fn counted(place: i32, does: KeyUse) -> KeyRule {
-        let find = Find::Counted { count_at: 0, first: 1, step: 1 };
-        KeyRule { does, begin: Begin::At(place), find }
+    pub const fn counted(index: i32, does: KeyUse) -> KeyRule {
+        let find = FindKeys::Counted { count_at: 0, first: 1, step: 1 };
+        KeyRule { does, begin: BeginSearch::At(index), find }
     }
 
     /// A key spec for a single key after the keyword `word`, searched for from position `from`.
     pub const fn after(word: &'static str, from: i32, does: KeyUse) -> KeyRule {
-        let find = Find::Range { last: 0, step: 1, limit: 0 };
-        KeyRule { does, begin: Begin::After(word, from), find }
+        let find = FindKeys::Range { last: 0, step: 1, limit: 0 };
+        KeyRule { does, begin: BeginSearch::After(word, from), find }
     }
 
     /// Returns the positions of the matching keys in `args`; the command name is at 0.
     pub fn positions(&self, args: &[Bytes]) -> Vec<usize> {
-        self.places(args).unwrap_or_default()
+        self.try_positions(args).unwrap_or_default()
     }
 
-    fn places(&self, args: &[Bytes]) -> Option<Vec<usize>> {
+    fn try_positions(&self, args: &[Bytes]) -> Option<Vec<usize>> {
         let len = i64::try_from(args.len()).ok()?;
         let begin = self.begin(args)?;
         let (first, last, step) = match self.find {
-            Find::Range { last, step, limit } => {
+            FindKeys::Range { last, step, limit } => {
                 let last = match i64::from(last) {
                     last if last >= 0 => begin + last,
                     last if limit <= 1 => len + last,
@@ -86,24 +90,24 @@ impl KeyRule {
                 };
                 (begin, last, step)
             }
-            Find::Counted { count_at, first, step } => {
+            FindKeys::Counted { count_at, first, step } => {
                 let count_at = usize::try_from(begin + i64::from(count_at)).ok()?;
                 let count = parse_integer(args.get(count_at)?)?;
                 let first = begin + i64::from(first);
                 (first, first.checked_add(count.checked_sub(1)?.checked_mul(step.into())?)?, step)
             }
-            Find::Unknown => return None,
+            FindKeys::Unknown => return None,
         };
         let is_there = 0 < first && last < len;
-        let places = first as usize..(last + 1).max(0) as usize;
-        is_there.then(|| places.step_by(step.max(1) as usize).collect())
+        let positions = first as usize..(last + 1).max(0) as usize;
+        is_there.then(|| positions.step_by(step.max(1) as usize).collect())
     }
 
     fn begin(&self, args: &[Bytes]) -> Option<i64> {
         let is = |word: &str, at: usize| args[at].eq_ignore_ascii_case(word.as_bytes());
         match self.begin {
-            Begin::At(place) => Some(place.into()),
-            Begin::After(word, from) => {
+            BeginSearch::At(index) => Some(index.into()),
+            BeginSearch::After(word, from) => {
                 let found = if from >= 0 {
                     (from as usize..args.len()).find(|&at| is(word, at))
                 } else {
@@ -112,7 +116,7 @@ impl KeyRule {
                 };
                 found.map(|at| at as i64 + 1)
             }
-            Begin::Unknown => None,
+            BeginSearch::Unknown => None,
         }
     }
 }
@@ -126,7 +130,7 @@ mod tests {
     #[test]
     fn keys_are_found_where_a_rule_says() {
         let streams = KeyRule {
-            find: Find::Range { last: -1, step: 1, limit: 2 },
+            find: FindKeys::Range { last: -1, step: 1, limit: 2 },
             ..KeyRule::after("STREAMS", 1, KeyUse::READS)
         };
         for (rule, line, expected) in [

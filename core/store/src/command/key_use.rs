@@ -17,7 +17,7 @@ impl KeyUse {
     /// `RO access`: the value is read and returned.
     pub const READS: KeyUse = KeyUse::of(&["RO", "access"]);
     /// `RO`: only metadata is read, not the value.
-    pub const LOOKS_AT: KeyUse = KeyUse::of(&["RO"]);
+    pub const READS_METADATA: KeyUse = KeyUse::of(&["RO"]);
     /// `OW update`: the value is overwritten.
     pub const REPLACES: KeyUse = KeyUse::of(&["OW", "update"]);
     /// `OW insert`: a value is stored only if the key is missing.
@@ -47,14 +47,14 @@ impl KeyUse {
         note: Some("RW and ACCESS due to the optional `GET` argument"),
     };
     /// `RW access`, as in PFDEBUG.
-    pub const LOOKS_INTO: KeyUse = KeyUse::of(&["RW", "access"]);
+    pub const INSPECTS: KeyUse = KeyUse::of(&["RW", "access"]);
     /// The flags of PFCOUNT, which may update the cached cardinality.
     pub const ESTIMATES: KeyUse = KeyUse {
         note: Some(
             "RW because it may change the internal representation of the key, and propagate to \
              replicas",
         ),
-        ..KeyUse::LOOKS_INTO
+        ..KeyUse::INSPECTS
     };
     /// The flags of BITFIELD, which reads or writes depending on its arguments.
     pub const MAY_CHANGE: KeyUse = KeyUse {
@@ -62,7 +62,7 @@ impl KeyUse {
         ..KeyUse::SETS
     };
     /// The flags of GETEX, which reads the value and changes the TTL.
-    pub const READS_AND_DATES: KeyUse =
+    pub const READS_AND_SETS_TTL: KeyUse =
         KeyUse { note: Some("RW and UPDATE because it changes the TTL"), ..KeyUse::CHANGES };
 
     const fn of(flags: &'static [&'static str]) -> KeyUse {

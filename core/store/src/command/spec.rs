@@ -17,7 +17,7 @@ use super::{Categories, KeyRule, KeyUse};
 use crate::Reply;
 
 /// A function that returns the positions of a command's keys (`getkeys_proc` in Redis).
-pub type PlacesOfKeys = fn(&[Bytes]) -> Vec<usize>;
+pub type GetKeysFn = fn(&[Bytes]) -> Vec<usize>;
 
 /// The metadata of a command, as COMMAND INFO and COMMAND DOCS report it.
 #[derive(Clone, Copy, Debug)]
@@ -43,7 +43,7 @@ pub struct Spec {
     /// Full key specs, for commands that `keys` and `uses` cannot describe.
     pub rules: &'static [KeyRule],
     /// A custom function that finds the keys, for commands that key specs cannot describe.
-    pub finds: Option<PlacesOfKeys>,
+    pub finds: Option<GetKeysFn>,
     /// The command tips for cluster clients, such as `request_policy:all_shards`.
     pub tips: &'static [&'static str],
     /// The explicit ACL categories, added to those implied by the flags; `None` uses the group's.
@@ -169,17 +169,17 @@ impl Flags {
 
     /// Runs immediately inside MULTI instead of being queued. This flag and the following ones are
     /// internal to the simulator.
-    pub const AT_ONCE: Flags = Flags(1 << 22);
+    pub const NOT_QUEUED: Flags = Flags(1 << 22);
     /// Runs the queued commands of a transaction (EXEC).
     pub const ENDS_MULTI: Flags = Flags(1 << 23);
     /// Sets a client flag that must survive until the next command (ASKING).
-    pub const MARKS_NEXT: Flags = Flags(1 << 24);
+    pub const SETS_ASKING: Flags = Flags(1 << 24);
     /// Is served for a migrating or importing slot, whichever of its keys are present (MIGRATE).
     pub const MOVES_KEYS: Flags = Flags(1 << 25);
     /// Is allowed for a RESP2 client in subscribed mode.
-    pub const LISTENING: Flags = Flags(1 << 26);
+    pub const ALLOW_SUBSCRIBED: Flags = Flags(1 << 26);
     /// Emits no `keymiss` event for a missing key.
-    pub const LOOKS_ASIDE: Flags = Flags(1 << 27);
+    pub const NO_KEYMISS: Flags = Flags(1 << 27);
     /// Is a write that also reads its first key, as GETSET does for the old value.
     pub const GIVES_OLD: Flags = Flags(1 << 28);
     /// Like `GIVES_OLD`, but only with the GET option.
@@ -223,7 +223,7 @@ impl Flags {
     }
 
     /// Returns the intersection of `self` and `other`.
-    pub const fn common(self, other: Flags) -> Flags {
+    pub const fn intersection(self, other: Flags) -> Flags {
         Flags(self.0 & other.0)
     }
 
@@ -288,8 +288,8 @@ impl Iterator for Positions {
 
     fn next(&mut self) -> Option<usize> {
         match self {
-            Positions::Range(places) => places.next(),
-            Positions::List(places) => places.next(),
+            Positions::Range(positions) => positions.next(),
+            Positions::List(positions) => positions.next(),
         }
     }
 }
@@ -329,7 +329,7 @@ impl Spec {
     }
 
     /// Returns the spec with explicit ACL categories instead of its group's.
-    pub const fn within(self, categories: Categories) -> Spec {
+    pub const fn with_categories(self, categories: Categories) -> Spec {
         Spec { categories: Some(categories), ..self }
     }
 

@@ -3,11 +3,13 @@
 
 #![allow(deprecated, missing_docs)]
 
+mod methods;
+
 use std::ops::Deref;
 
 use bytes::Bytes;
 
-use crate::{Categories, Context, Flags, Outcome, Reply, Seen};
+use crate::{Categories, Context, Flags, LookupStats, Outcome, Reply};
 
 #[deprecated(note = "every build has all commands")]
 pub const IS_WHOLE: bool = true;
@@ -61,7 +63,7 @@ impl Deref for Outcome {
 #[doc(hidden)]
 impl Context {
     #[deprecated(note = "use the field `seen`")]
-    pub fn seen(&self) -> Seen {
+    pub fn seen(&self) -> LookupStats {
         self.seen
     }
 }
@@ -84,5 +86,5 @@ impl Flags {
 
 #[deprecated(note = "use `seal(Vec::new())`")]
 pub fn empty_payload() -> Bytes {
-    crate::seal(Vec::new())
+    crate::append_footer(Vec::new())
 }

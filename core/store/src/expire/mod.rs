@@ -15,14 +15,16 @@ pub use replication::active_expire;
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
-use crate::outcome::delete;
+use crate::outcome::del_command;
 use crate::types::string::{READ_FAST, STRING, WRITE_FAST};
-use crate::{Args, Classes, Context, Expiry, Group, KeyUse, Outcome, Reply, Row, Spec, c_text};
+use crate::{
+    Args, Context, DataCommand, EventClasses, Expiry, Group, KeyUse, Outcome, Reply, Spec, c_text,
+};
 
 /// The defaults for the specs of commands that set a TTL.
-const SETS_TIME: Spec = Spec {
+const SETS_TTL: Spec = Spec {
     arity: -3,
     flags: WRITE_FAST,
     group: Group::Generic,
@@ -31,7 +33,7 @@ const SETS_TIME: Spec = Spec {
 };
 
 /// The defaults for the specs of commands that return a TTL.
-const TELLS_TIME: Spec = Spec {
+const READS_TTL: Spec = Spec {
     arity: 2,
     flags: READ_FAST,
     usage: "key",
@@ -40,91 +42,91 @@ const TELLS_TIME: Spec = Spec {
     ..STRING
 };
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
+pub(super) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "expire",
             usage: "key seconds [NX|XX|GT|LT]",
             summary: "Set a key's time to live in seconds",
-            ..SETS_TIME
+            ..SETS_TTL
         },
-        run: |call| set_time(call, TimeForm::InSeconds),
+        run: |call| expire_generic(call, TimeForm::InSeconds),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pexpire",
             usage: "key milliseconds [NX|XX|GT|LT]",
             summary: "Set a key's time to live in milliseconds",
             since: "2.6.0",
-            ..SETS_TIME
+            ..SETS_TTL
         },
-        run: |call| set_time(call, TimeForm::InMillis),
+        run: |call| expire_generic(call, TimeForm::InMillis),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "expireat",
             usage: "key unix-time-seconds [NX|XX|GT|LT]",
             summary: "Set the expiration for a key as a UNIX timestamp",
             since: "1.2.0",
-            ..SETS_TIME
+            ..SETS_TTL
         },
-        run: |call| set_time(call, TimeForm::AtSeconds),
+        run: |call| expire_generic(call, TimeForm::AtSeconds),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pexpireat",
             usage: "key unix-time-milliseconds [NX|XX|GT|LT]",
             summary: "Set the expiration for a key as a UNIX timestamp specified in milliseconds",
             since: "2.6.0",
-            ..SETS_TIME
+            ..SETS_TTL
         },
-        run: |call| set_time(call, TimeForm::AtMillis),
+        run: |call| expire_generic(call, TimeForm::AtMillis),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "ttl",
             summary: "Get the time to live for a key in seconds",
             tips: &["nondeterministic_output"],
-            ..TELLS_TIME
+            ..READS_TTL
         },
-        run: |call| tell_time(call, |at, now_ms| in_seconds(left(at, now_ms))),
+        run: |call| ttl_generic(call, |at, now_ms| in_seconds(remaining_ms(at, now_ms))),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pttl",
             summary: "Get the time to live for a key in milliseconds",
             since: "2.6.0",
             tips: &["nondeterministic_output"],
-            ..TELLS_TIME
+            ..READS_TTL
         },
-        run: |call| tell_time(call, left),
+        run: |call| ttl_generic(call, remaining_ms),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "expiretime",
             summary: "Get the expiration Unix timestamp for a key",
             since: "7.0.0",
-            ..TELLS_TIME
+            ..READS_TTL
         },
-        run: |call| tell_time(call, |at, _| in_seconds(at.millis())),
+        run: |call| ttl_generic(call, |at, _| in_seconds(at.millis())),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pexpiretime",
             summary: "Get the expiration Unix timestamp for a key in milliseconds",
             since: "7.0.0",
-            ..TELLS_TIME
+            ..READS_TTL
         },
-        run: |call| tell_time(call, |at, _| at.millis()),
+        run: |call| ttl_generic(call, |at, _| at.millis()),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "persist",
             arity: 2,
             usage: "key",
             summary: "Remove the expiration from a key",
             since: "2.2.0",
-            ..SETS_TIME
+            ..SETS_TTL
         },
         run: persist,
     },
@@ -216,16 +218,16 @@ impl Conditions {
 }
 
 /// Deletes a key whose new expiry is in the past, and returns the DEL to propagate.
-pub(super) fn end(call: &mut Call, key: &Bytes) -> Args {
+pub(super) fn expire_now(call: &mut Call, key: &Bytes) -> Args {
     call.remove(key);
     match call.context.dialect().past_times_expire {
-        true => call.notify(Classes::EXPIRED, "expired", key),
-        false => call.notify(Classes::GENERIC, "del", key),
+        true => call.notify(EventClasses::EXPIRED, "expired", key),
+        false => call.notify(EventClasses::GENERIC, "del", key),
     }
-    delete(key)
+    del_command(key)
 }
 
-fn set_time(call: &mut Call, form: TimeForm) -> Done {
+fn expire_generic(call: &mut Call, form: TimeForm) -> CommandResult {
     let args = call.args;
     let key = &args[1];
     let conditions = Conditions::parse(&args[3..])?;
@@ -236,20 +238,20 @@ fn set_time(call: &mut Call, form: TimeForm) -> Done {
         return Ok(Reply::Integer(0).into());
     }
     let done = Reply::Integer(1);
-    if call.context.is_due(after) {
-        return Ok(Outcome::changed(done, key, end(call, key)));
+    if call.context.is_already_expired(after) {
+        return Ok(Outcome::changed(done, key, expire_now(call, key)));
     }
     call.keyspace.set_expiry(key, Some(after));
-    call.notify(Classes::GENERIC, "expire", key);
-    let mut told = args.to_vec();
+    call.notify(EventClasses::GENERIC, "expire", key);
+    let mut propagated = args.to_vec();
     if form != TimeForm::AtMillis {
-        told[0] = Bytes::from_static(b"PEXPIREAT");
-        told[2] = after.millis().to_string().into();
+        propagated[0] = Bytes::from_static(b"PEXPIREAT");
+        propagated[2] = after.millis().to_string().into();
     }
-    Ok(Outcome::changed(done, key, told))
+    Ok(Outcome::changed(done, key, propagated))
 }
 
-pub(super) fn left(at: Expiry, now_ms: i64) -> i64 {
+pub(super) fn remaining_ms(at: Expiry, now_ms: i64) -> i64 {
     at.millis().saturating_sub(now_ms).max(0)
 }
 
@@ -260,21 +262,21 @@ pub(super) fn in_seconds(millis: i64) -> i64 {
 
 /// Replies with a function of the key's expiry and the current time; -1 without a TTL, -2 without
 /// the key.
-fn tell_time(call: &mut Call, tell: fn(Expiry, i64) -> i64) -> Done {
+fn ttl_generic(call: &mut Call, convert: fn(Expiry, i64) -> i64) -> CommandResult {
     let key = &call.args[1];
     if !call.exists(key) {
         return Ok(Reply::Integer(-2).into());
     }
     let now_ms = call.context.now_ms();
-    Ok(Reply::Integer(call.keyspace.expiry(key).map_or(-1, |at| tell(at, now_ms))).into())
+    Ok(Reply::Integer(call.keyspace.expiry(key).map_or(-1, |at| convert(at, now_ms))).into())
 }
 
-fn persist(call: &mut Call) -> Done {
+fn persist(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
     if !call.exists(key) || call.keyspace.set_expiry(key, None).is_none() {
         return Ok(Reply::Integer(0).into());
     }
-    call.notify(Classes::GENERIC, "persist", key);
+    call.notify(EventClasses::GENERIC, "persist", key);
     Ok(call.changed(Reply::Integer(1), vec![key.clone()]))
 }
 
@@ -337,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_get_the_moment() {
+    fn expiries_propagate_as_absolute_times() {
         Server::master().propagates(&[
             ("set k v", "set k v"),
             ("expire k 100", "PEXPIREAT k 1000100000"),
@@ -359,8 +361,8 @@ mod tests {
     }
 
     #[test]
-    fn a_time_that_is_set_or_taken_is_told() {
-        Server::master().tells(&[
+    fn expire_and_persist_emit_events() {
+        Server::master().emits(&[
             ("SET c 3", "new c | set c"),
             ("EXPIRE c 100", "expire c"),
             ("EXPIRE c 100 NX", ""),

@@ -12,14 +12,14 @@ use bytes::Bytes;
 
 use crate::execute::Call;
 use crate::keyspace::Keyspace;
-use crate::keyspace::access::Used;
-use crate::outcome::delete;
+use crate::keyspace::access::AccessInfo;
+use crate::outcome::del_command;
 use crate::types::hash::ttl::expire_fields;
-use crate::{Classes, Context, Group, Outcome, Reply, Role};
+use crate::{Context, EventClasses, Group, Outcome, Reply, Role};
 
 impl Call<'_> {
     /// Applies lazy expiry to `key` and returns its LRU/LFU data if it still exists.
-    pub(crate) fn find(&mut self, key: &[u8]) -> Option<Used> {
+    pub(crate) fn find(&mut self, key: &[u8]) -> Option<AccessInfo> {
         if self.keyspace.hash_with_due_fields(self.context.now).is_some() {
             expire_fields(self.keyspace, self.context);
         }
@@ -33,7 +33,7 @@ impl Call<'_> {
             Role::Master => {
                 self.remove(key);
                 let key = Bytes::copy_from_slice(key);
-                self.notify(Classes::EXPIRED, "expired", &key);
+                self.notify(EventClasses::EXPIRED, "expired", &key);
                 self.context.expired.push(key);
                 self.context.seen.expired += 1;
                 None
@@ -52,16 +52,16 @@ pub fn active_expire(keyspace: &mut Keyspace, context: &mut Context, budget: usi
     if context.role == Role::Master {
         expire_fields(keyspace, context);
         let expired = keyspace.drop_expired(context.now, budget);
-        expired.iter().for_each(|key| context.tell(Classes::EXPIRED, "expired", key));
+        expired.iter().for_each(|key| context.emit(EventClasses::EXPIRED, "expired", key));
         context.ready.extend(expired.iter().map(|key| (Group::Stream, key.clone())));
         context.expired = expired;
     }
-    context.precede_with_expired(Reply::Null.into())
+    context.prepend_expired(Reply::Null.into())
 }
 
 impl Context {
     /// Prepends the deletions of expired keys and hash fields to what `outcome` propagates.
-    pub(crate) fn precede_with_expired(&mut self, mut outcome: Outcome) -> Outcome {
+    pub(crate) fn prepend_expired(&mut self, mut outcome: Outcome) -> Outcome {
         if !self.expired_fields.is_empty() {
             let (deletes, keys): (Vec<_>, Vec<_>) =
                 std::mem::take(&mut self.expired_fields).into_iter().unzip();
@@ -70,7 +70,7 @@ impl Context {
         }
         if !self.expired.is_empty() {
             let expired = std::mem::take(&mut self.expired);
-            let deletes = expired.iter().map(delete);
+            let deletes = expired.iter().map(del_command);
             outcome.propagate.splice(0..0, deletes);
             outcome.touched.splice(0..0, expired);
         }

@@ -23,12 +23,12 @@ pub(super) fn is_large(value: &Value) -> bool {
 
 /// The keys with large values, each with the sequence number of its last write.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Large {
+pub(super) struct LargeKeys {
     keys: OrdMap<Bytes, u64>,
     writes: u64,
 }
 
-impl Large {
+impl LargeKeys {
     /// Records a write or deletion of `key`; `was` and `is` say whether its value was large before
     /// and after.
     pub fn note(&mut self, key: &[u8], was: bool, is: bool) {
@@ -44,8 +44,8 @@ impl Large {
     }
 
     /// Returns an empty index that keeps the write counter.
-    pub fn without_keys(&self) -> Large {
-        Large { keys: OrdMap::new(), writes: self.writes }
+    pub fn without_keys(&self) -> LargeKeys {
+        LargeKeys { keys: OrdMap::new(), writes: self.writes }
     }
 }
 
@@ -53,15 +53,15 @@ impl Keyspace {
     /// Estimates the bytes of large values written since the snapshot `earlier`. Each write to a
     /// collection is assumed to copy at most `write_bytes`.
     pub fn large_bytes_since(&self, earlier: &Keyspace, write_bytes: u64) -> u64 {
-        let writes = self.marked.large.writes.saturating_sub(earlier.marked.large.writes);
+        let writes = self.indexes.large.writes.saturating_sub(earlier.indexes.large.writes);
         let is_new =
-            |(key, last): &(&Bytes, &u64)| earlier.marked.large.keys.get(*key) != Some(*last);
+            |(key, last): &(&Bytes, &u64)| earlier.indexes.large.keys.get(*key) != Some(*last);
         let bytes = |(key, _): (&Bytes, &u64)| match self.get_stored(key) {
-            Some(value) if value.text().is_some() => value.weight() as u64,
-            Some(value) => (value.weight() as u64).min(writes.saturating_mul(write_bytes)),
+            Some(value) if value.text().is_some() => value.sampled_memory() as u64,
+            Some(value) => (value.sampled_memory() as u64).min(writes.saturating_mul(write_bytes)),
             None => 0,
         };
-        self.marked.large.keys.iter().filter(is_new).map(bytes).sum()
+        self.indexes.large.keys.iter().filter(is_new).map(bytes).sum()
     }
 }
 
@@ -96,6 +96,6 @@ mod tests {
             run(&mut keyspace, line);
         }
         assert_eq!(keyspace.large_bytes_since(&Keyspace::new(), 100), 0);
-        assert!(keyspace.marked.large.keys.is_empty());
+        assert!(keyspace.indexes.large.keys.is_empty());
     }
 }

@@ -25,18 +25,18 @@ pub use expiry::Expiry;
 use hashslot_base::{Digest, Slot, Time, slot_of_key};
 
 use crate::{Libraries, Value};
-use access::{Used, Uses};
-use indexes::{Mark, Marked};
+use access::{AccessInfo, AccessTracking};
+use indexes::{IndexedProps, ValueIndexes};
 
 /// The insertion sequence number of a key, starting at 1.
-type Number = u64;
+type KeySeq = u64;
 
 #[derive(Clone, Debug)]
 struct Entry {
     value: Value,
     expiry: Option<Expiry>,
-    number: Number,
-    used: Used,
+    number: KeySeq,
+    access: AccessInfo,
     /// The key's share of the memory total, if that is tracked.
     bytes: u32,
 }
@@ -45,16 +45,16 @@ struct Entry {
 #[derive(Clone, Debug, Default)]
 pub struct Keyspace {
     entries: dict::Dict,
-    names: OrdMap<Number, Bytes>,
-    slots: OrdSet<(Slot, Number)>,
+    names: OrdMap<KeySeq, Bytes>,
+    slots: OrdSet<(Slot, KeySeq)>,
     slot_counts: OrdMap<Slot, u64>,
-    expiries: OrdSet<(Expiry, Number)>,
-    last_number: Number,
+    expiries: OrdSet<(Expiry, KeySeq)>,
+    last_number: KeySeq,
     /// The LRU/LFU data given to newly created keys.
-    new: Used,
+    new: AccessInfo,
     /// The memory used by all keys and values, in bytes, if it is tracked.
     bytes: Option<u64>,
-    marked: Marked,
+    indexes: ValueIndexes,
     libraries: Libraries,
 }
 
@@ -65,8 +65,8 @@ impl Keyspace {
     }
 
     /// Sets the time and tracking mode that initialize the LRU/LFU data of new keys.
-    pub fn set_now(&mut self, uses: Uses, now: Time) {
-        self.new = Used::now(uses, now);
+    pub fn set_now(&mut self, uses: AccessTracking, now: Time) {
+        self.new = AccessInfo::now(uses, now);
     }
 
     /// The number of keys, including expired ones that are not yet deleted.
@@ -81,7 +81,7 @@ impl Keyspace {
 
     /// The mean remaining TTL of the keys that have one, in milliseconds; 0 if none has.
     pub fn mean_ttl_ms(&self, now: Time) -> u64 {
-        let left = |(expiry, _): &(Expiry, Number)| {
+        let left = |(expiry, _): &(Expiry, KeySeq)| {
             u64::try_from(expiry.millis()).unwrap_or(0).saturating_sub(now.millis())
         };
         let sum: u64 = self.expiries.iter().map(left).fold(0, u64::saturating_add);
@@ -108,34 +108,34 @@ impl Keyspace {
     }
 
     /// Returns the key's LRU/LFU data and expiry, without counting an access.
-    pub(super) fn peek(&self, key: &[u8]) -> Option<(Used, Option<Expiry>)> {
-        self.entries.get(key).map(|entry| (entry.used, entry.expiry))
+    pub(super) fn peek(&self, key: &[u8]) -> Option<(AccessInfo, Option<Expiry>)> {
+        self.entries.get(key).map(|entry| (entry.access, entry.expiry))
     }
 
     /// The LRU/LFU data that a key created now would get.
-    pub(super) fn used_now(&self) -> Used {
+    pub(super) fn initial_access(&self) -> AccessInfo {
         self.new
     }
 
-    pub(super) fn set_used(&mut self, key: &[u8], used: Used) {
+    pub(super) fn set_access(&mut self, key: &[u8], used: AccessInfo) {
         if let Some(entry) = self.entries.get_mut(key) {
-            entry.used = used;
+            entry.access = used;
         }
     }
 
     /// Modifies the key's value in place, keeping its TTL; `None` if the key is missing.
-    pub(super) fn change<R>(
+    pub(super) fn modify<R>(
         &mut self,
         key: &[u8],
         change: impl FnOnce(&mut Value) -> R,
     ) -> Option<R> {
         let entry = self.entries.get_mut(key)?;
-        let before = Mark::of(&entry.value);
+        let before = IndexedProps::of(&entry.value);
         let changed = change(&mut entry.value);
         if let Some(sum) = &mut self.bytes {
-            entry.weigh(key, sum);
+            entry.update_usage(key, sum);
         }
-        self.marked.note(key, before, Mark::of(&entry.value));
+        self.indexes.update(key, before, IndexedProps::of(&entry.value));
         Some(changed)
     }
 
@@ -147,10 +147,10 @@ impl Keyspace {
     /// Sets the key to `value` and clears its TTL.
     pub fn insert(&mut self, key: Bytes, value: Value) {
         if let Some(entry) = self.entries.get_mut(&key) {
-            self.marked.note(&key, Mark::of(&entry.value), Mark::of(&value));
+            self.indexes.update(&key, IndexedProps::of(&entry.value), IndexedProps::of(&value));
             entry.value = value;
             if let Some(sum) = &mut self.bytes {
-                entry.weigh(&key, sum);
+                entry.update_usage(&key, sum);
             }
             if let Some(expiry) = entry.expiry.take() {
                 let number = entry.number;
@@ -158,16 +158,16 @@ impl Keyspace {
             }
             return;
         }
-        self.marked.note(&key, Mark::NONE, Mark::of(&value));
+        self.indexes.update(&key, IndexedProps::NONE, IndexedProps::of(&value));
         self.last_number += 1;
         let number = self.last_number;
         let slot = slot_of_key(&key);
         self.slots.insert((slot, number));
         *self.slot_counts.entry(slot).or_default() += 1;
         self.names.insert(number, key.clone());
-        let mut entry = Entry { value, expiry: None, number, used: self.new, bytes: 0 };
+        let mut entry = Entry { value, expiry: None, number, access: self.new, bytes: 0 };
         if let Some(sum) = &mut self.bytes {
-            entry.weigh(&key, sum);
+            entry.update_usage(&key, sum);
         }
         self.entries.insert(key, entry);
     }
@@ -175,7 +175,7 @@ impl Keyspace {
     /// Sets the key to `value`, keeping its TTL.
     pub fn update(&mut self, key: &Bytes, value: Value) {
         let mut value = Some(value);
-        self.change(key, |stored| *stored = value.take().expect("it is taken once"));
+        self.modify(key, |stored| *stored = value.take().expect("it is taken once"));
         if let Some(value) = value {
             self.insert(key.clone(), value);
         }
@@ -184,7 +184,7 @@ impl Keyspace {
     /// Deletes the key and returns its value.
     pub fn remove(&mut self, key: &[u8]) -> Option<Value> {
         let entry = self.entries.remove(key)?;
-        self.marked.note(key, Mark::of(&entry.value), Mark::NONE);
+        self.indexes.update(key, IndexedProps::of(&entry.value), IndexedProps::NONE);
         if let Some(sum) = &mut self.bytes {
             *sum -= u64::from(entry.bytes);
         }
@@ -240,7 +240,7 @@ impl Keyspace {
     pub fn keys_in_slot(&self, slot: Slot, max: u64) -> Vec<Bytes> {
         let max = usize::try_from(max).unwrap_or(usize::MAX);
         self.slots
-            .range((slot, 0)..=(slot, Number::MAX))
+            .range((slot, 0)..=(slot, KeySeq::MAX))
             .rev()
             .take(max)
             .map(|&(_, number)| self.name(number).clone())
@@ -263,7 +263,7 @@ impl Keyspace {
             last_number: self.last_number,
             new: self.new,
             bytes: self.bytes.map(|_| 0),
-            marked: self.marked.without_keys(),
+            indexes: self.indexes.without_keys(),
             libraries,
             ..Keyspace::default()
         };
@@ -327,8 +327,8 @@ impl Keyspace {
     }
 
     /// The number of allocations in the key's value; 0 if the key is missing.
-    pub fn pieces(&self, key: &[u8]) -> u64 {
-        self.get_stored(key).map_or(0, |value| value.pieces() as u64)
+    pub fn allocations(&self, key: &[u8]) -> u64 {
+        self.get_stored(key).map_or(0, |value| value.allocations() as u64)
     }
 
     /// The key's idle time in seconds (OBJECT IDLETIME); meaningful only under LRU tracking.
@@ -337,7 +337,7 @@ impl Keyspace {
     }
 
     /// The key's LFU counter (OBJECT FREQ); 0 under LRU tracking.
-    pub fn count_uses(&self, key: &[u8], uses: Uses, now: Time) -> u64 {
+    pub fn lfu_count(&self, key: &[u8], uses: AccessTracking, now: Time) -> u64 {
         self.peek(key).map_or(0, |(used, _)| used.count(uses, now))
     }
 
@@ -361,7 +361,7 @@ impl Keyspace {
     /// Keys are returned newest first. A key that exists throughout keeps its sequence number and
     /// is returned exactly once; keys added meanwhile are not, so every iteration terminates.
     pub fn scan(&self, cursor: u64, count: usize) -> (Vec<Bytes>, u64) {
-        let from = if cursor == 0 { Number::MAX } else { cursor };
+        let from = if cursor == 0 { KeySeq::MAX } else { cursor };
         let mut rest = self.names.range(0..=from).rev();
         let page = rest.by_ref().take(count).map(|(_, key)| key.clone());
         let page = page.collect();
@@ -385,7 +385,7 @@ impl Keyspace {
         }
     }
 
-    fn name(&self, number: Number) -> &Bytes {
+    fn name(&self, number: KeySeq) -> &Bytes {
         self.names.get(&number).expect("every number in an index belongs to a key")
     }
 }

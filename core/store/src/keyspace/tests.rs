@@ -1,6 +1,6 @@
 //! Unit tests of the keyspace.
 
-use hashslot_base::{Dice, Span};
+use hashslot_base::{SimDuration, SimRng};
 
 use super::*;
 
@@ -35,7 +35,7 @@ fn an_expired_key_reads_as_missing_and_stays() {
     keyspace.set_expiry(b"k", Some(Expiry::from_millis(100)));
     let due = Time::from_millis(100);
     assert!(keyspace.get(b"k", due).is_some());
-    assert!(keyspace.get(b"k", due + Span::from_millis(1)).is_none());
+    assert!(keyspace.get(b"k", due + SimDuration::from_millis(1)).is_none());
     assert_eq!(keyspace.len(), 1);
     keyspace.insert(Bytes::from("k"), text(b"w"));
     assert_eq!(keyspace.expiry(b"k"), None);
@@ -44,7 +44,7 @@ fn an_expired_key_reads_as_missing_and_stays() {
 
 #[test]
 fn a_scan_gives_every_key_that_stays() {
-    let mut dice = Dice::new(1, "scan", 0);
+    let mut rng = SimRng::new(1, "scan", 0);
     let mut keyspace = Keyspace::new();
     for n in 0..500 {
         keyspace.insert(Bytes::from(format!("stays{n}")), text(b""));
@@ -56,8 +56,8 @@ fn a_scan_gives_every_key_that_stays() {
         assert!(page.len() <= 7);
         seen.extend(page);
         for _ in 0..20 {
-            keyspace.remove(format!("goes{}", dice.below(500)).as_bytes());
-            keyspace.insert(Bytes::from(format!("new{}", dice.bits())), text(b""));
+            keyspace.remove(format!("goes{}", rng.range(500)).as_bytes());
+            keyspace.insert(Bytes::from(format!("new{}", rng.next_u64())), text(b""));
         }
         cursor = next;
         if cursor == 0 {
@@ -93,14 +93,14 @@ fn a_snapshot_does_not_see_later_writes() {
 
 #[test]
 fn the_indices_agree_after_any_writes() {
-    let mut dice = Dice::new(2, "keyspace", 0);
+    let mut rng = SimRng::new(2, "keyspace", 0);
     let mut keyspace = Keyspace::new();
     for _ in 0..20_000 {
-        let key = Bytes::from(format!("k{}", dice.below(300)));
-        match dice.below(4) {
+        let key = Bytes::from(format!("k{}", rng.range(300)));
+        match rng.range(4) {
             0 => drop(keyspace.remove(&key)),
             1 => {
-                let expiry = Expiry::from_millis(dice.below(50) as i64);
+                let expiry = Expiry::from_millis(rng.range(50) as i64);
                 keyspace.set_expiry(&key, Some(expiry));
             }
             _ => keyspace.insert(key, text(b"v")),

@@ -12,13 +12,16 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
-use crate::keyspace::access::Used;
+use crate::execute::{Call, CommandResult};
+use crate::keyspace::access::AccessInfo;
 use crate::number::integer_argument;
-use crate::outcome::delete;
-use crate::rdb::Unreadable;
+use crate::outcome::del_command;
+use crate::rdb::PayloadError;
 use crate::types::string::{STRING, WRITE_GROW};
-use crate::{Categories, Classes, Expiry, Flags, Group, KeyUse, Outcome, Reply, Row, Spec, Uses};
+use crate::{
+    AccessTracking, Categories, DataCommand, EventClasses, Expiry, Flags, Group, KeyUse, Outcome,
+    Reply, Spec,
+};
 
 const RESTORE: Spec = Spec {
     name: "restore",
@@ -33,8 +36,8 @@ const RESTORE: Spec = Spec {
     ..STRING
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "dump",
             arity: 2,
@@ -49,8 +52,8 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: dump,
     },
-    Row { spec: RESTORE, run: restore },
-    Row {
+    DataCommand { spec: RESTORE, run: restore },
+    DataCommand {
         spec: Spec {
             name: "restore-asking",
             flags: WRITE_GROW.with(Flags::ASKING),
@@ -63,9 +66,9 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn dump(call: &mut Call) -> Done {
+fn dump(call: &mut Call) -> CommandResult {
     let version = call.context.dialect().dump_version;
-    let payload = call.lookup(&call.args[1]).map(|value| super::encode_in(value, version));
+    let payload = call.lookup(&call.args[1]).map(|value| super::encode_payload(value, version));
     Ok(payload.map_or(Reply::Null, Reply::Bulk).into())
 }
 
@@ -75,7 +78,7 @@ struct Options {
     replace: bool,
     absolute: bool,
     idle_s: Option<u64>,
-    uses: Option<u64>,
+    freq: Option<u64>,
 }
 
 impl Options {
@@ -86,7 +89,7 @@ impl Options {
             match (word.to_ascii_uppercase().as_slice(), rest.first()) {
                 (b"REPLACE", _) => options.replace = true,
                 (b"ABSTTL", _) => options.absolute = true,
-                (b"IDLETIME", Some(value)) if options.uses.is_none() => {
+                (b"IDLETIME", Some(value)) if options.freq.is_none() => {
                     let seconds = u64::try_from(integer_argument(value)?)
                         .map_err(|_| Reply::error("ERR Invalid IDLETIME value, must be >= 0"))?;
                     (options.idle_s, words) = (Some(seconds), &rest[1..]);
@@ -95,7 +98,7 @@ impl Options {
                     let uses = u8::try_from(integer_argument(value)?).map_err(|_| {
                         Reply::error("ERR Invalid FREQ value, must be >= 0 and <= 255")
                     })?;
-                    (options.uses, words) = (Some(uses.into()), &rest[1..]);
+                    (options.freq, words) = (Some(uses.into()), &rest[1..]);
                 }
                 _ => return Err(Reply::syntax_error()),
             }
@@ -104,13 +107,13 @@ impl Options {
     }
 }
 
-fn restore(call: &mut Call) -> Done {
+fn restore(call: &mut Call) -> CommandResult {
     let args = call.args;
     let version = call.context.dialect().dump_version;
     let options = Options::parse(&args[4..])?;
     let key = &args[1];
-    let in_the_way = !options.replace && call.exists(key);
-    if in_the_way {
+    let is_busy = !options.replace && call.exists(key);
+    if is_busy {
         return Err(Reply::error("BUSYKEY Target key name already exists."));
     }
     let ttl = integer_argument(&args[2])?;
@@ -118,37 +121,33 @@ fn restore(call: &mut Call) -> Done {
         return Err(Reply::error("ERR Invalid TTL value, must be >= 0"));
     }
     let value =
-        super::decode(&args[3], &call.context.sizes, version).map_err(
-            |unreadable| match unreadable {
-                Unreadable::Footer => {
-                    Reply::error("ERR DUMP payload version or checksum are wrong")
-                }
-                Unreadable::Format => Reply::error("ERR Bad data format"),
-            },
-        )?;
+        super::decode(&args[3], &call.context.sizes, version).map_err(|error| match error {
+            PayloadError::Footer => Reply::error("ERR DUMP payload version or checksum are wrong"),
+            PayloadError::Format => Reply::error("ERR Bad data format"),
+        })?;
     let deleted = options.replace && call.remove(key).is_some();
     let expiry = (ttl != 0).then(|| {
         let start_ms = if options.absolute { 0 } else { call.context.now_ms() };
         Expiry::from_millis(ttl.wrapping_add(start_ms))
     });
-    if expiry.is_some_and(|expiry| call.context.is_due(expiry)) {
+    if expiry.is_some_and(|expiry| call.context.is_already_expired(expiry)) {
         if !deleted {
             return Ok(Reply::ok().into());
         }
-        call.notify(Classes::GENERIC, "del", key);
-        return Ok(Outcome::changed(Reply::ok(), key, delete(key)));
+        call.notify(EventClasses::GENERIC, "del", key);
+        return Ok(Outcome::changed(Reply::ok(), key, del_command(key)));
     }
     call.store(key, value);
     call.keyspace.set_expiry(key, expiry);
     let now = call.context.now;
     let used = match call.context.uses {
-        Uses::Last => options.idle_s.map(|seconds| Used::idle_for(seconds, now)),
-        Uses::Often { .. } => options.uses.map(|uses| Used::as_often_as(uses, now)),
+        AccessTracking::Last => options.idle_s.map(|seconds| AccessInfo::idle_for(seconds, now)),
+        AccessTracking::Often { .. } => options.freq.map(|uses| AccessInfo::with_freq(uses, now)),
     };
     if let Some(used) = used {
-        call.keyspace.set_used(key, used);
+        call.keyspace.set_access(key, used);
     }
-    call.notify(Classes::GENERIC, "restore", key);
+    call.notify(EventClasses::GENERIC, "restore", key);
     Ok(Outcome::changed(Reply::ok(), key, propagated(args, expiry, options)))
 }
 
@@ -192,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn the_mistakes_of_restore_have_an_order() {
+    fn restore_errors_have_an_order() {
         let footer = "(error) ERR DUMP payload version or checksum are wrong";
         let syntax = "(error) ERR syntax error";
         Server::master().replies(&[
@@ -213,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_the_moment() {
+    fn restore_propagates_an_absolute_expiry() {
         let line = |line: &str| line.replace("TEN", TEN);
         let mut server = Server::master();
         server.propagates(&[
@@ -229,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restored_key_is_told() {
+    fn restore_emits_an_event() {
         for (line, events) in [
             ("RESTORE k 0 TEN", "new k | restore k"),
             ("RESTORE k 10 TEN REPLACE", "new k | restore k"),
@@ -240,9 +239,9 @@ mod tests {
             if line.contains("REPLACE") && !events.is_empty() {
                 server.run("SET k v");
             }
-            server.tells(&[(&line.replace("TEN", TEN), events)]);
+            server.emits(&[(&line.replace("TEN", TEN), events)]);
         }
-        Server::master().tells(&[
+        Server::master().emits(&[
             ("SET e v PXAT 1", "new e | set e | expire e"),
             (&format!("RESTORE e 0 {TEN}"), "expired e | new e | restore e"),
             ("SET e v PXAT 1", "set e | expire e"),

@@ -43,7 +43,7 @@ pub(crate) fn packed_len(entry: &[u8]) -> usize {
         (None, len @ 64..4_096) => 2 + len,
         (None, len) => 5 + len,
     };
-    len + groups(len)
+    len + backlen_size(len)
 }
 
 fn push(bytes: &mut Vec<u8>, entry: &[u8]) {
@@ -62,7 +62,7 @@ fn push(bytes: &mut Vec<u8>, entry: &[u8]) {
             bytes.extend_from_slice(entry);
         }
     }
-    push_backwards(bytes.len() - begin, bytes);
+    push_backlen(bytes.len() - begin, bytes);
 }
 
 fn push_number(bytes: &mut Vec<u8>, number: i64) {
@@ -78,7 +78,7 @@ fn push_number(bytes: &mut Vec<u8>, number: i64) {
 }
 
 /// Returns the size of the backlen for an entry of `len` bytes.
-fn groups(len: usize) -> usize {
+fn backlen_size(len: usize) -> usize {
     match len {
         0..128 => 1,
         128..0x3fff => 2,
@@ -89,8 +89,8 @@ fn groups(len: usize) -> usize {
 }
 
 /// Appends the backlen for an entry of `len` bytes.
-fn push_backwards(len: usize, bytes: &mut Vec<u8>) {
-    let groups = groups(len);
+fn push_backlen(len: usize, bytes: &mut Vec<u8>) {
+    let groups = backlen_size(len);
     for group in (0..groups).rev() {
         let more = if group + 1 == groups { 0 } else { 0x80 };
         bytes.push((len >> (7 * group)) as u8 & 0x7f | more);
@@ -107,9 +107,9 @@ pub(crate) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
     let mut entries = Vec::new();
     while *rest.first()? != END {
         let (entry, len) = read(rest)?;
-        let mut behind = Vec::new();
-        push_backwards(len, &mut behind);
-        rest = rest.get(len..)?.strip_prefix(&behind[..])?;
+        let mut backlen = Vec::new();
+        push_backlen(len, &mut backlen);
+        rest = rest.get(len..)?.strip_prefix(&backlen[..])?;
         entries.push(entry);
     }
     let count = usize::from(u16::from_le_bytes(count.try_into().ok()?));
@@ -148,7 +148,7 @@ fn read(bytes: &[u8]) -> Option<(Bytes, usize)> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
@@ -169,13 +169,13 @@ mod tests {
 
     #[test]
     fn bytes_at_random_do_no_harm() {
-        let mut dice = Dice::new(1, "listpack", 0);
+        let mut rng = SimRng::new(1, "listpack", 0);
         let packed = pack([&b"one"[..], b"2", b"-70000", &[7; 100]]);
         for _ in 0..20_000 {
             let mut changed = packed.clone();
-            let at = dice.below(changed.len() as u64) as usize;
-            changed[at] = dice.below(256) as u8;
-            changed.truncate(dice.below(2 * packed.len() as u64) as usize);
+            let at = rng.range(changed.len() as u64) as usize;
+            changed[at] = rng.range(256) as u8;
+            changed.truncate(rng.range(2 * packed.len() as u64) as usize);
             unpack(&changed);
         }
         assert_eq!(unpack(&[]), None);

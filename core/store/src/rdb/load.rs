@@ -11,14 +11,14 @@
 use bytes::Bytes;
 
 use super::{Reader, TYPE_STRING, listpack, ziplist, zipmap};
-use crate::double::read_double;
+use crate::double::strtod;
 use crate::types::hash::Hash;
 use crate::types::list::List;
 use crate::types::set::Set;
 use crate::types::stream::Stream;
 use crate::types::zset::Zset;
-use crate::value::Held;
-use crate::{Sizes, Value};
+use crate::value::Collection;
+use crate::{EncodingLimits, Value};
 
 const LIST: u8 = 1;
 const SET: u8 = 2;
@@ -27,13 +27,13 @@ const HASH: u8 = 4;
 const ZSET_BINARY: u8 = 5;
 const HASH_ZIPMAP: u8 = 9;
 const LIST_ZIPLIST: u8 = 10;
-const SET_INTEGERS: u8 = 11;
+const SET_INTSET: u8 = 11;
 const ZSET_ZIPLIST: u8 = 12;
 const HASH_ZIPLIST: u8 = 13;
-const LIST_ZIPLISTS: u8 = 14;
+const LIST_QUICKLIST: u8 = 14;
 const HASH_LISTPACK: u8 = 16;
 const ZSET_LISTPACK: u8 = 17;
-const LIST_NODES: u8 = 18;
+const LIST_QUICKLIST_2: u8 = 18;
 const STREAM: u8 = 15;
 const STREAM_WITH_COUNTS: u8 = 19;
 
@@ -41,17 +41,18 @@ const STREAM_WITH_COUNTS: u8 = 19;
 type Unpack = fn(&[u8]) -> Option<Vec<Bytes>>;
 
 /// Reads a type byte and its value; `None` if the data is malformed.
-pub(super) fn load(reader: &mut Reader<'_>, sizes: &Sizes) -> Option<Value> {
-    let packed = Sizes { hash_value_bytes: u64::MAX, zset_value_bytes: u64::MAX, ..*sizes };
+pub(super) fn load(reader: &mut Reader<'_>, sizes: &EncodingLimits) -> Option<Value> {
+    let packed =
+        EncodingLimits { hash_value_bytes: u64::MAX, zset_value_bytes: u64::MAX, ..*sizes };
     let form = reader.byte()?;
     let value = match form {
         TYPE_STRING => Value::String(reader.string()?),
-        LIST => list(texts(reader)?, sizes),
+        LIST => list(strings(reader)?, sizes),
         LIST_ZIPLIST => list(ziplist::unpack(&reader.string()?)?, sizes),
-        LIST_ZIPLISTS => list(nodes(reader, |_| Some(Node::Packed(ziplist::unpack)))?, sizes),
-        LIST_NODES => list(nodes(reader, Node::read)?, sizes),
-        SET => set(texts(reader)?, sizes)?,
-        SET_INTEGERS => set(integers(&reader.string()?)?, sizes)?,
+        LIST_QUICKLIST => list(nodes(reader, |_| Some(Node::Packed(ziplist::unpack)))?, sizes),
+        LIST_QUICKLIST_2 => list(nodes(reader, Node::read)?, sizes),
+        SET => set(strings(reader)?, sizes)?,
+        SET_INTSET => set(intset(&reader.string()?)?, sizes)?,
         ZSET => zset(scored(reader, text_score)?, sizes)?,
         ZSET_BINARY => {
             zset(scored(reader, |reader| reader.array().map(f64::from_le_bytes))?, sizes)?
@@ -68,17 +69,17 @@ pub(super) fn load(reader: &mut Reader<'_>, sizes: &Sizes) -> Option<Value> {
     (!value.is_empty()).then_some(value)
 }
 
-fn list(elements: Vec<Bytes>, sizes: &Sizes) -> Value {
+fn list(elements: Vec<Bytes>, sizes: &EncodingLimits) -> Value {
     List::of(elements.into_iter().collect(), sizes).into_value()
 }
 
-fn set(members: Vec<Bytes>, sizes: &Sizes) -> Option<Value> {
+fn set(members: Vec<Bytes>, sizes: &EncodingLimits) -> Option<Value> {
     let mut set = Set::default();
     let are_new = members.iter().all(|member| set.add(member, sizes));
     are_new.then(|| set.into_value())
 }
 
-fn zset(members: Vec<(Bytes, f64)>, sizes: &Sizes) -> Option<Value> {
+fn zset(members: Vec<(Bytes, f64)>, sizes: &EncodingLimits) -> Option<Value> {
     let mut zset = Zset::default();
     let are_right = members
         .iter()
@@ -86,8 +87,8 @@ fn zset(members: Vec<(Bytes, f64)>, sizes: &Sizes) -> Option<Value> {
     are_right.then(|| zset.into_value())
 }
 
-fn hash(fields: Vec<(Bytes, Bytes)>, sizes: &Sizes) -> Option<Value> {
-    Hash::of(fields, sizes).map(Held::into_value)
+fn hash(fields: Vec<(Bytes, Bytes)>, sizes: &EncodingLimits) -> Option<Value> {
+    Hash::of(fields, sizes).map(Collection::into_value)
 }
 
 /// Reads a count and then that many items. Each item takes at least one byte, so a bogus count
@@ -99,7 +100,7 @@ fn counted<T>(
     (0..reader.plain_len()?).map(|_| read(reader)).collect()
 }
 
-fn texts(reader: &mut Reader<'_>) -> Option<Vec<Bytes>> {
+fn strings(reader: &mut Reader<'_>) -> Option<Vec<Bytes>> {
     counted(reader, |reader| reader.string())
 }
 
@@ -122,7 +123,7 @@ fn text_score(reader: &mut Reader<'_>) -> Option<f64> {
         253 => None,
         len => {
             let text = reader.take(len.into())?;
-            let read = read_double(text);
+            let read = strtod(text);
             (read.rest.len() < text.len()).then_some(read.value)
         }
     }
@@ -130,7 +131,7 @@ fn text_score(reader: &mut Reader<'_>) -> Option<f64> {
 
 fn packed_scores(reader: &mut Reader<'_>, unpack: Unpack) -> Option<Vec<(Bytes, f64)>> {
     let pairs = pairs(unpack(&reader.string()?)?)?;
-    Some(pairs.into_iter().map(|(member, score)| (member, read_double(&score).value)).collect())
+    Some(pairs.into_iter().map(|(member, score)| (member, strtod(&score).value)).collect())
 }
 
 /// Groups `entries` into pairs; `None` if their number is odd.
@@ -173,7 +174,7 @@ fn nodes(reader: &mut Reader<'_>, next: fn(&mut Reader<'_>) -> Option<Node>) -> 
 
 /// Decodes an intset (`intset.c: intsetValidateIntegrity`): the integer width, the count, and the
 /// integers in ascending order.
-fn integers(bytes: &[u8]) -> Option<Vec<Bytes>> {
+fn intset(bytes: &[u8]) -> Option<Vec<Bytes>> {
     let mut reader = Reader::new(bytes);
     let size = u32::from_le_bytes(reader.array()?) as usize;
     let count = u32::from_le_bytes(reader.array()?) as usize;
@@ -263,7 +264,7 @@ mod tests {
     ];
 
     fn read(bytes: &[u8]) -> Option<Value> {
-        load(&mut Reader::new(bytes), &Sizes::USUAL)
+        load(&mut Reader::new(bytes), &EncodingLimits::DEFAULT)
     }
 
     #[test]
@@ -306,7 +307,7 @@ mod tests {
 
     #[test]
     fn a_number_of_elements_is_not_believed() {
-        for form in [LIST, SET, ZSET, HASH, ZSET_BINARY, LIST_ZIPLISTS, LIST_NODES] {
+        for form in [LIST, SET, ZSET, HASH, ZSET_BINARY, LIST_QUICKLIST, LIST_QUICKLIST_2] {
             let bytes = [&[form, 0x81], &u64::MAX.to_be_bytes()[..], b"\x01a\x01b"].concat();
             assert_eq!(read(&bytes), None, "{form}");
         }

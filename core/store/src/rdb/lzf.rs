@@ -15,30 +15,30 @@
 const HASH_BITS: u32 = 16;
 const LITERALS_MAX: usize = 1 << 5;
 const DISTANCE_MAX: usize = 1 << 13;
-const COPY_MAX: usize = (1 << 8) + (1 << 3);
+const MATCH_MAX: usize = (1 << 8) + (1 << 3);
 
 /// Compresses `text`; `None` if the output would exceed `room` bytes.
 pub(crate) fn compress(text: &[u8], room: usize) -> Option<Vec<u8>> {
-    let mut places = vec![0u32; 1 << HASH_BITS];
-    let mut packed = Packed { bytes: Vec::with_capacity(room), room, literals: 0 };
+    let mut table = vec![0u32; 1 << HASH_BITS];
+    let mut packed = Output { bytes: Vec::with_capacity(room), room, literals: 0 };
     packed.open_run();
     let mut at = 0;
     while at + 2 < text.len() {
-        let place = &mut places[hash(text, at)];
+        let place = &mut table[hash(text, at)];
         let before = std::mem::replace(place, at as u32) as usize;
-        if !is_copy(text, before, at) {
+        if !is_match(text, before, at) {
             packed.literal(text[at])?;
             at += 1;
             continue;
         }
-        let len = equal_len(text, before, at);
-        packed.copy(at - before - 1, len)?;
+        let len = match_len(text, before, at);
+        packed.back_reference(at - before - 1, len)?;
         at += len;
         if at + 2 >= text.len() {
             break;
         }
         for passed in [at - 2, at - 1] {
-            places[hash(text, passed)] = passed as u32;
+            table[hash(text, passed)] = passed as u32;
         }
     }
     packed.finish(&text[at..])
@@ -53,7 +53,7 @@ fn hash(text: &[u8], at: usize) -> usize {
 
 /// Whether the three bytes at `before` and `at` match and are close enough for a back-reference.
 /// Position 0 also marks an unused table slot.
-fn is_copy(text: &[u8], before: usize, at: usize) -> bool {
+fn is_match(text: &[u8], before: usize, at: usize) -> bool {
     before > 0
         && before < at
         && at - before - 1 < DISTANCE_MAX
@@ -62,9 +62,9 @@ fn is_copy(text: &[u8], before: usize, at: usize) -> bool {
 
 /// Returns the match length, up to the maximum of one back-reference. The limit excludes the last
 /// two bytes of the input, but if it exceeds 16, the first 19 bytes are compared regardless.
-fn equal_len(text: &[u8], before: usize, at: usize) -> usize {
+fn match_len(text: &[u8], before: usize, at: usize) -> usize {
     const UNLIMITED: usize = 16;
-    let most = (text.len() - at - 2).min(COPY_MAX);
+    let most = (text.len() - at - 2).min(MATCH_MAX);
     let sure = if most > UNLIMITED { 3 + UNLIMITED } else { 3 };
     let equal = |len: &usize| text[before + len] == text[at + len];
     let mut len = (3..sure).find(|len| !equal(len)).unwrap_or(sure);
@@ -75,13 +75,13 @@ fn equal_len(text: &[u8], before: usize, at: usize) -> usize {
 }
 
 /// The compressed output so far; its last literal run is still open.
-struct Packed {
+struct Output {
     bytes: Vec<u8>,
     room: usize,
     literals: usize,
 }
 
-impl Packed {
+impl Output {
     /// Reserves the length byte of a new literal run.
     fn open_run(&mut self) {
         self.bytes.push(0);
@@ -115,7 +115,7 @@ impl Packed {
         }
     }
 
-    fn copy(&mut self, distance: usize, len: usize) -> Option<()> {
+    fn back_reference(&mut self, distance: usize, len: usize) -> Option<()> {
         self.close_run();
         if self.bytes.len() + 3 + 1 >= self.room {
             return None;
@@ -180,7 +180,7 @@ fn unpack(mut packed: &[u8], room: usize) -> Option<Vec<u8>> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
@@ -194,12 +194,12 @@ mod tests {
 
     #[test]
     fn what_was_packed_is_unpacked() {
-        let mut dice = Dice::new(1, "lzf", 0);
+        let mut rng = SimRng::new(1, "lzf", 0);
         let mut packed_some = 0;
         for _ in 0..2_000 {
-            let letters = 1 + dice.below(6);
-            let len = 5 + dice.below(600) as usize;
-            let text: Vec<u8> = (0..len).map(|_| b'a' + dice.below(letters) as u8).collect();
+            let letters = 1 + rng.range(6);
+            let len = 5 + rng.range(600) as usize;
+            let text: Vec<u8> = (0..len).map(|_| b'a' + rng.range(letters) as u8).collect();
             if let Some(packed) = compress(&text, len - 4) {
                 packed_some += 1;
                 assert!(packed.len() <= len);
@@ -211,10 +211,10 @@ mod tests {
 
     #[test]
     fn bytes_that_are_no_packed_text_are_refused() {
-        let mut dice = Dice::new(2, "lzf", 0);
+        let mut rng = SimRng::new(2, "lzf", 0);
         for _ in 0..5_000 {
-            let len = dice.below(40) as usize;
-            let bytes: Vec<u8> = (0..len).map(|_| dice.bits() as u8).collect();
+            let len = rng.range(40) as usize;
+            let bytes: Vec<u8> = (0..len).map(|_| rng.next_u64() as u8).collect();
             if let Some(text) = decompress(&bytes, 64) {
                 assert_eq!(text.len(), 64);
             }

@@ -22,7 +22,7 @@ use bytes::Bytes;
 use crc::{CRC_64_REDIS, Crc};
 
 use crate::number::parse_integer;
-use crate::{Sizes, Value};
+use crate::{EncodingLimits, Value};
 use load::load;
 
 const RDB_VERSION: u16 = 10;
@@ -48,7 +48,7 @@ pub(crate) static CRC: Crc<u64> = Crc::<u64>::new(&CRC_64_REDIS);
 
 /// The reason a DUMP payload is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Unreadable {
+pub(crate) enum PayloadError {
     /// The footer is missing, has a newer version, or has the wrong checksum.
     Footer,
     /// The data before the footer is not a valid value.
@@ -56,23 +56,23 @@ pub(crate) enum Unreadable {
 }
 
 /// Serializes `value` as a DUMP payload with RDB version `version`.
-pub(crate) fn encode_in(value: &Value, version: u16) -> Bytes {
+pub(crate) fn encode_payload(value: &Value, version: u16) -> Bytes {
     let mut bytes = vec![value.rdb_type()];
     value.save(&mut bytes);
-    seal_in(bytes, version)
+    append_footer_for(bytes, version)
 }
 
 /// Whether `payload` ends in a valid DUMP footer; the body is not validated.
-pub fn is_sealed(payload: &[u8]) -> bool {
+pub fn has_valid_footer(payload: &[u8]) -> bool {
     verify_footer(payload, RDB_VERSION).is_some()
 }
 
 /// Appends the DUMP footer (RDB version and CRC64) to `bytes`.
-pub fn seal(bytes: Vec<u8>) -> Bytes {
-    seal_in(bytes, RDB_VERSION)
+pub fn append_footer(bytes: Vec<u8>) -> Bytes {
+    append_footer_for(bytes, RDB_VERSION)
 }
 
-fn seal_in(mut bytes: Vec<u8>, version: u16) -> Bytes {
+fn append_footer_for(mut bytes: Vec<u8>, version: u16) -> Bytes {
     bytes.extend(version.to_le_bytes());
     bytes.extend(CRC.checksum(&bytes).to_le_bytes());
     bytes.into()
@@ -132,10 +132,14 @@ pub(crate) fn encode_number(number: u64, bytes: &mut Vec<u8>) {
 
 /// Decodes a DUMP payload of RDB version `version` or older; `sizes` selects the in-memory
 /// encoding.
-pub(crate) fn decode(payload: &[u8], sizes: &Sizes, version: u16) -> Result<Value, Unreadable> {
-    verify_footer(payload, version).ok_or(Unreadable::Footer)?;
+pub(crate) fn decode(
+    payload: &[u8],
+    sizes: &EncodingLimits,
+    version: u16,
+) -> Result<Value, PayloadError> {
+    verify_footer(payload, version).ok_or(PayloadError::Footer)?;
     let mut reader = Reader::new(payload);
-    load(&mut reader, sizes).ok_or(Unreadable::Format)
+    load(&mut reader, sizes).ok_or(PayloadError::Format)
 }
 
 fn verify_footer(payload: &[u8], version_max: u16) -> Option<()> {
@@ -173,13 +177,13 @@ impl<'a> Reader<'a> {
             Prefix::Encoded(AS_INT8) => i32::from(i8::from_le_bytes(self.array()?)),
             Prefix::Encoded(AS_INT16) => i32::from(i16::from_le_bytes(self.array()?)),
             Prefix::Encoded(AS_INT32) => i32::from_le_bytes(self.array()?),
-            Prefix::Encoded(AS_LZF) => return self.packed(),
+            Prefix::Encoded(AS_LZF) => return self.lzf_string(),
             Prefix::Encoded(_) => return None,
         };
         Some(integer.to_string().into())
     }
 
-    fn packed(&mut self) -> Option<Bytes> {
+    fn lzf_string(&mut self) -> Option<Bytes> {
         let (packed_len, len) = (self.plain_len()?, self.plain_len()?);
         let packed = self.take(packed_len)?;
         lzf::decompress(packed, usize::try_from(len).ok()?).map(Bytes::from)
@@ -222,7 +226,7 @@ impl<'a> Reader<'a> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
@@ -230,8 +234,8 @@ mod tests {
         Value::String(bytes.into())
     }
 
-    fn read(payload: &[u8]) -> Result<Value, Unreadable> {
-        decode(payload, &Sizes::USUAL, RDB_VERSION)
+    fn read(payload: &[u8]) -> Result<Value, PayloadError> {
+        decode(payload, &EncodingLimits::DEFAULT, RDB_VERSION)
     }
 
     /// Returns `value` followed by a valid footer.
@@ -248,46 +252,48 @@ mod tests {
             ("10", &b"\x00\xc0\n\n\x00n\x9fWE\x0e\xaec\xbb"[..]),
             ("hello", b"\x00\x05hello\n\x00cr\xdfve4 \n"),
         ] {
-            assert_eq!(encode_in(&text(value), RDB_VERSION), payload);
+            assert_eq!(encode_payload(&text(value), RDB_VERSION), payload);
             assert_eq!(read(payload), Ok(text(value)));
         }
     }
 
     #[test]
     fn every_string_comes_back() {
-        let mut dice = Dice::new(1, "payload", 0);
+        let mut rng = SimRng::new(1, "payload", 0);
         for len in [0, 1, 11, 12, 20, 21, 63, 64, 255, 16_383, 16_384, 70_000] {
             for letters in [1, 4, 256] {
-                let bytes: Vec<u8> = (0..len).map(|_| dice.below(letters) as u8).collect();
+                let bytes: Vec<u8> = (0..len).map(|_| rng.range(letters) as u8).collect();
                 let value = text(bytes);
-                assert_eq!(read(&encode_in(&value, RDB_VERSION)), Ok(value));
+                assert_eq!(read(&encode_payload(&value, RDB_VERSION)), Ok(value));
             }
         }
         for integer in [0, -1, 127, 128, -128, -129, 32_767, 32_768, -32_769, i32::MAX, i32::MIN] {
             let value = text(integer.to_string());
-            assert!(encode_in(&value, RDB_VERSION).len() <= 16);
-            assert_eq!(read(&encode_in(&value, RDB_VERSION)), Ok(value));
+            assert!(encode_payload(&value, RDB_VERSION).len() <= 16);
+            assert_eq!(read(&encode_payload(&value, RDB_VERSION)), Ok(value));
         }
     }
 
     #[test]
     fn a_changed_payload_is_refused() {
-        let payload =
-            encode_in(&text("some text that is a little longer, a little longer"), RDB_VERSION);
+        let payload = encode_payload(
+            &text("some text that is a little longer, a little longer"),
+            RDB_VERSION,
+        );
         for at in 0..payload.len() {
             let mut changed = payload.to_vec();
             changed[at] ^= 1;
-            assert_eq!(read(&changed), Err(Unreadable::Footer));
+            assert_eq!(read(&changed), Err(PayloadError::Footer));
         }
-        assert_eq!(read(b""), Err(Unreadable::Footer));
-        assert_eq!(read(&framed(11, b"\x00\x01a")), Err(Unreadable::Footer));
+        assert_eq!(read(b""), Err(PayloadError::Footer));
+        assert_eq!(read(&framed(11, b"\x00\x01a")), Err(PayloadError::Footer));
         assert_eq!(read(&framed(6, b"\x00\x01a")), Ok(text("a")));
     }
 
     #[test]
     fn what_is_no_string_is_a_bad_format() {
         for value in [&b"\x01\x00"[..], b"\x00\x40", b"\x00\xc4", b"\x00\x82", b"\x00\x3f", b""] {
-            assert_eq!(read(&framed(10, value)), Err(Unreadable::Format), "{value:?}");
+            assert_eq!(read(&framed(10, value)), Err(PayloadError::Format), "{value:?}");
         }
     }
 }

@@ -36,11 +36,11 @@ pub(super) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
 
 /// Reads one entry and checks that its `prevlen` equals `before`.
 fn entry(reader: &mut Reader<'_>, before: usize) -> Option<Bytes> {
-    let told = match reader.byte()? {
+    let prevlen = match reader.byte()? {
         WIDE => u32::from_le_bytes(reader.array()?) as usize,
         short => usize::from(short),
     };
-    if told != before {
+    if prevlen != before {
         return None;
     }
     let first = reader.byte()?;
@@ -75,7 +75,7 @@ fn text(reader: &mut Reader<'_>, len: u32) -> Option<Bytes> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
@@ -133,12 +133,12 @@ mod tests {
             changed[at] = byte;
             assert_eq!(unpack(&changed), None, "{at}");
         }
-        let mut dice = Dice::new(1, "ziplist", 0);
+        let mut rng = SimRng::new(1, "ziplist", 0);
         for _ in 0..20_000 {
             let mut changed = bytes.clone();
             for _ in 0..2 {
-                let at = dice.below(changed.len() as u64) as usize;
-                changed[at] = dice.bits() as u8;
+                let at = rng.range(changed.len() as u64) as usize;
+                changed[at] = rng.next_u64() as u8;
             }
             unpack(&changed);
         }

@@ -25,8 +25,8 @@ const ARGS_MAX: i64 = i32::MAX as i64;
 const BIG_ARG_BYTES: usize = 32 * 1024;
 /// A command within these limits is copied in one allocation that its arguments share; the limits
 /// bound the memory that a retained argument pins.
-const SMALL_CALL_ARGS_MAX: usize = 8;
-const SMALL_CALL_BYTES_MAX: usize = 512;
+const SMALL_COMMAND_ARGS_MAX: usize = 8;
+const SMALL_COMMAND_BYTES_MAX: usize = 512;
 /// The memory overhead of one argument.
 const ARG_OVERHEAD_BYTES: usize = size_of::<Bytes>();
 
@@ -79,22 +79,22 @@ impl Default for Limits {
 }
 
 /// Encodes a command as an array of bulk strings.
-pub fn encode_call(args: &[Bytes]) -> Bytes {
-    let mut out = BytesMut::with_capacity(call_len(args) as usize);
-    push_call(args, &mut out);
+pub fn encode_command(args: &[Bytes]) -> Bytes {
+    let mut out = BytesMut::with_capacity(command_len(args) as usize);
+    push_command(args, &mut out);
     out.freeze()
 }
 
-/// Appends a command to `out`, encoded as by [`encode_call`].
-pub fn push_call(args: &[Bytes], out: &mut BytesMut) {
-    out.reserve(call_len(args) as usize);
+/// Appends a command to `out`, encoded as by [`encode_command`].
+pub fn push_command(args: &[Bytes], out: &mut BytesMut) {
+    out.reserve(command_len(args) as usize);
     push_head(out, '*', args.len());
     args.iter().for_each(|arg| push_bulk(out, arg));
 }
 
 /// Passes the encoding of a command to `show` in the chunks in which a master writes it: headers,
 /// arguments and their CRLFs.
-pub fn each_piece(args: &[Bytes], mut show: impl FnMut(&[u8])) {
+pub fn for_each_chunk(args: &[Bytes], mut show: impl FnMut(&[u8])) {
     let mut head = BytesMut::new();
     push_head(&mut head, '*', args.len());
     show(&head);
@@ -106,7 +106,7 @@ pub fn each_piece(args: &[Bytes], mut show: impl FnMut(&[u8])) {
 }
 
 /// Returns the encoded length of a command, by which it advances the replication offset.
-pub fn call_len(args: &[Bytes]) -> u64 {
+pub fn command_len(args: &[Bytes]) -> u64 {
     let head = |len: usize| 3 + len.checked_ilog10().map_or(1, |digits| u64::from(digits) + 1);
     let arg_len = |arg: &Bytes| head(arg.len()) + arg.len() as u64 + 2;
     head(args.len()) + args.iter().map(arg_len).sum::<u64>()
@@ -114,18 +114,18 @@ pub fn call_len(args: &[Bytes]) -> u64 {
 
 /// An incremental command parser; it does not re-parse the arguments already read.
 #[derive(Clone, Debug, Default)]
-pub struct CallReader {
+pub struct CommandReader {
     args: Vec<Bytes>,
     /// The number of arguments still to be read.
     missing: i64,
     /// The memory used by the arguments read so far.
-    held: usize,
+    buffered_bytes: usize,
 }
 
-impl CallReader {
+impl CommandReader {
     /// The bytes of memory used by the partially read command.
-    pub fn held(&self) -> usize {
-        self.held
+    pub fn buffered_bytes(&self) -> usize {
+        self.buffered_bytes
     }
 
     /// Consumes the next complete command from `input`; `None` if more bytes are needed. A command
@@ -145,7 +145,7 @@ impl CallReader {
                     input.advance(head.end);
                 }
                 Some(_) => {
-                    let Some((args, used)) = read_line(input)? else { return Ok(None) };
+                    let Some((args, used)) = read_inline(input)? else { return Ok(None) };
                     input.advance(used);
                     if !args.is_empty() {
                         return Ok(Some(args.into()));
@@ -153,7 +153,7 @@ impl CallReader {
                 }
             }
         }
-        match self.take_small_call(input, limits) {
+        match self.take_small_command(input, limits) {
             Some(args) => Ok(Some(args)),
             None => self.read_args(input, limits),
         }
@@ -161,19 +161,19 @@ impl CallReader {
 
     /// Fast path: consumes a command whose header alone has been read, if it is complete, valid and
     /// small.
-    fn take_small_call(&mut self, input: &mut BytesMut, limits: Limits) -> Option<Args> {
-        let mut places: [Range<usize>; SMALL_CALL_ARGS_MAX] = Default::default();
-        let places = places.get_mut(..self.missing as usize).filter(|_| self.args.is_empty())?;
+    fn take_small_command(&mut self, input: &mut BytesMut, limits: Limits) -> Option<Args> {
+        let mut ranges: [Range<usize>; SMALL_COMMAND_ARGS_MAX] = Default::default();
+        let ranges = ranges.get_mut(..self.missing as usize).filter(|_| self.args.is_empty())?;
         let mut next = 0;
-        for place in &mut *places {
-            *place = read_bulk_head(input, next, limits).ok().flatten()?;
-            next = place.end + 2;
-            if next > input.len().min(SMALL_CALL_BYTES_MAX) {
+        for range in &mut *ranges {
+            *range = read_bulk_head(input, next, limits).ok().flatten()?;
+            next = range.end + 2;
+            if next > input.len().min(SMALL_COMMAND_BYTES_MAX) {
                 return None;
             }
         }
         let copy = Bytes::copy_from_slice(&input[..next]);
-        let args = places.iter().map(|place| copy.slice(place.clone())).collect();
+        let args = ranges.iter().map(|range| copy.slice(range.clone())).collect();
         input.advance(next);
         self.missing = 0;
         Some(args)
@@ -186,42 +186,42 @@ impl CallReader {
     ) -> Result<Option<Args>, ProtocolError> {
         let mut at = 0;
         while self.missing > 0 {
-            let Some(place) = read_bulk_head(input, at, limits)? else { break };
-            if input.len() < place.end + 2 {
+            let Some(range) = read_bulk_head(input, at, limits)? else { break };
+            if input.len() < range.end + 2 {
                 break;
             }
-            at = self.take_arg(input, place);
+            at = self.take_arg(input, range);
         }
         input.advance(at);
         if self.missing > 0 {
             return Ok(None);
         }
-        self.held = 0;
+        self.buffered_bytes = 0;
         Ok(Some(std::mem::take(&mut self.args).into()))
     }
 
     /// Takes the argument at this byte range and returns the offset of the next one. The two bytes
     /// after it are not checked.
-    fn take_arg(&mut self, input: &mut BytesMut, place: Range<usize>) -> usize {
-        let len = place.len();
+    fn take_arg(&mut self, input: &mut BytesMut, range: Range<usize>) -> usize {
+        let len = range.len();
         let cuts = len >= BIG_ARG_BYTES && len * 2 >= input.capacity();
         let (arg, next) = if cuts {
-            input.advance(place.start);
+            input.advance(range.start);
             (input.split_to(len).freeze(), 2)
         } else {
-            (Bytes::copy_from_slice(&input[place.clone()]), place.end + 2)
+            (Bytes::copy_from_slice(&input[range.clone()]), range.end + 2)
         };
         self.args.push(arg);
         self.missing -= 1;
-        self.held += len + ARG_OVERHEAD_BYTES;
+        self.buffered_bytes += len + ARG_OVERHEAD_BYTES;
         next
     }
 }
 
-/// Consumes the first complete command from `input`, like [`CallReader::next`] with the default
+/// Consumes the first complete command from `input`, like [`CommandReader::next`] with the default
 /// limits.
-pub fn decode_call(input: &mut BytesMut) -> Result<Option<Vec<Bytes>>, ProtocolError> {
-    let call = CallReader::default().next(input, Limits::default())?;
+pub fn decode_command(input: &mut BytesMut) -> Result<Option<Vec<Bytes>>, ProtocolError> {
+    let call = CommandReader::default().next(input, Limits::default())?;
     Ok(call.map(|args| args.to_vec()))
 }
 
@@ -229,7 +229,7 @@ pub fn decode_call(input: &mut BytesMut) -> Result<Option<Vec<Bytes>>, ProtocolE
 type Read = Result<Option<(Vec<Bytes>, usize)>, ProtocolError>;
 
 /// Parses an inline command. As in C, a line that contains a NUL byte never ends.
-fn read_line(input: &[u8]) -> Read {
+fn read_inline(input: &[u8]) -> Read {
     let end = input.iter().position(|&byte| matches!(byte, b'\n' | 0));
     let Some(end) = end.filter(|&end| input[end] == b'\n') else {
         if input.len() > LINE_BYTES_MAX {
@@ -261,7 +261,7 @@ fn read_bulk_head(
 }
 
 /// A parsed header line: a type byte and a length.
-struct Head {
+struct Header {
     /// The length; `None` if it is not a valid integer.
     length: Option<i64>,
     /// The offset just past the line.
@@ -269,11 +269,11 @@ struct Head {
 }
 
 /// Parses the header line at `at`. The byte after its CR must have arrived, but is not checked.
-fn read_length(input: &[u8], at: usize, too_big: &str) -> Result<Option<Head>, ProtocolError> {
+fn read_length(input: &[u8], at: usize, too_big: &str) -> Result<Option<Header>, ProtocolError> {
     let rest = &input[at..];
     match rest.iter().position(|&byte| byte == b'\r') {
         Some(end) if end + 2 <= rest.len() => {
-            Ok(Some(Head { length: rest.get(1..end).and_then(parse_integer), end: at + end + 2 }))
+            Ok(Some(Header { length: rest.get(1..end).and_then(parse_integer), end: at + end + 2 }))
         }
         None if rest.len() > LINE_BYTES_MAX => Err(ProtocolError::new(too_big)),
         _ => Ok(None),
@@ -297,22 +297,22 @@ mod tests {
             vec![Bytes::from_static(b"SET"), long.clone(), long],
             vec![Bytes::from_static(b"x"); 100],
         ] {
-            let bytes = encode_call(&args);
-            assert_eq!(call_len(&args), bytes.len() as u64);
+            let bytes = encode_command(&args);
+            assert_eq!(command_len(&args), bytes.len() as u64);
             let mut pieces = Vec::new();
-            each_piece(&args, |piece| pieces.extend_from_slice(piece));
+            for_each_chunk(&args, |piece| pieces.extend_from_slice(piece));
             assert_eq!(pieces, bytes);
             for part in 0..bytes.len().min(60) {
-                let (mut reader, limits) = (CallReader::default(), Limits::default());
+                let (mut reader, limits) = (CommandReader::default(), Limits::default());
                 let mut input = BytesMut::from(&bytes[..part]);
                 assert_eq!(reader.next(&mut input, limits), Ok(None));
                 input.extend_from_slice(&bytes[part..]);
                 assert_eq!(reader.next(&mut input, limits), Ok(Some(args.clone().into())));
-                assert!(input.is_empty() && reader.held() == 0);
+                assert!(input.is_empty() && reader.buffered_bytes() == 0);
             }
             let mut input = BytesMut::from(&bytes[..]);
             input.extend_from_slice(b"*");
-            assert_eq!(decode_call(&mut input), Ok(Some(args)));
+            assert_eq!(decode_command(&mut input), Ok(Some(args)));
             assert_eq!(input, &b"*"[..]);
         }
     }
@@ -332,19 +332,19 @@ mod tests {
             (b"$3\r\n", call(&[b"$3"])),
         ] {
             let mut input = BytesMut::from(sent);
-            assert_eq!(decode_call(&mut input), Ok(Some(args)), "{}", sent.escape_ascii());
+            assert_eq!(decode_command(&mut input), Ok(Some(args)), "{}", sent.escape_ascii());
             assert!(input.is_empty());
         }
         for sent in [&b"ECHO a\0b\r\n"[..], b"*1048577\r\n", b"*1\r\n$536870912\r\n"] {
             let mut input = BytesMut::from(sent);
-            assert_eq!(decode_call(&mut input), Ok(None), "{}", sent.escape_ascii());
+            assert_eq!(decode_command(&mut input), Ok(None), "{}", sent.escape_ascii());
         }
     }
 
     #[test]
-    fn who_is_not_known_may_send_little() {
+    fn unauthenticated_peers_have_lower_limits() {
         let limits = Limits { peer: Peer::Unknown, ..Limits::default() };
-        let next = |sent: &str| CallReader::default().next(&mut BytesMut::from(sent), limits);
+        let next = |sent: &str| CommandReader::default().next(&mut BytesMut::from(sent), limits);
         for allowed in ["*10\r\n", "*1\r\n$16384\r\n"] {
             assert_eq!(next(allowed), Ok(None), "{allowed:?}");
         }
@@ -358,10 +358,10 @@ mod tests {
 
     #[test]
     fn a_call_that_is_announced_and_not_sent_takes_no_memory() {
-        let (mut reader, mut input) = (CallReader::default(), BytesMut::new());
+        let (mut reader, mut input) = (CommandReader::default(), BytesMut::new());
         input.extend_from_slice(b"*2147483647\r\n$3\r\nSET\r\n$536870912\r\nx");
         assert_eq!(reader.next(&mut input, Limits::default()), Ok(None));
-        assert!(reader.held() < 100 && reader.args.capacity() < 100);
+        assert!(reader.buffered_bytes() < 100 && reader.args.capacity() < 100);
         assert!(input.capacity() < 100);
     }
 
@@ -369,10 +369,10 @@ mod tests {
     fn a_big_argument_is_not_copied() {
         let big = Bytes::from(vec![b'x'; 1_000_000]);
         let args = vec![Bytes::from_static(b"ECHO"), big];
-        let mut input = BytesMut::from(&encode_call(&args)[..]);
+        let mut input = BytesMut::from(&encode_command(&args)[..]);
         input.extend_from_slice(b"PING\r\n");
-        assert_eq!(decode_call(&mut input), Ok(Some(args)));
-        assert_eq!(decode_call(&mut input), Ok(Some(call(&[b"PING"]))));
+        assert_eq!(decode_command(&mut input), Ok(Some(args)));
+        assert_eq!(decode_command(&mut input), Ok(Some(call(&[b"PING"]))));
     }
 
     #[test]
@@ -396,7 +396,7 @@ mod tests {
         ] {
             let mut input = BytesMut::from(sent);
             let expected = Err(ProtocolError::new(error));
-            assert_eq!(decode_call(&mut input), expected, "{error}");
+            assert_eq!(decode_command(&mut input), expected, "{error}");
         }
     }
 }

@@ -77,7 +77,7 @@ fn encode_resp2(reply: &Reply, out: &mut BytesMut) {
                 encode_resp2(value, out);
             }
         }
-        Reply::Table(pairs) => push_apart(out, pairs, encode_resp2),
+        Reply::Table(pairs) => push_nested_pairs(out, pairs, encode_resp2),
     }
 }
 
@@ -104,7 +104,7 @@ fn encode_resp3(reply: &Reply, out: &mut BytesMut) {
                 encode_resp3(value, out);
             }
         }
-        Reply::Pairs(pairs) => push_apart(out, pairs, encode_resp3),
+        Reply::Pairs(pairs) => push_nested_pairs(out, pairs, encode_resp3),
         Reply::Simple(_) | Reply::Error(_) | Reply::Integer(_) | Reply::Bulk(_) => {
             encode_resp2(reply, out);
         }
@@ -112,7 +112,11 @@ fn encode_resp3(reply: &Reply, out: &mut BytesMut) {
 }
 
 /// Appends pairs as an array of two-element arrays.
-fn push_apart(out: &mut BytesMut, pairs: &[(Reply, Reply)], encode: fn(&Reply, &mut BytesMut)) {
+fn push_nested_pairs(
+    out: &mut BytesMut,
+    pairs: &[(Reply, Reply)],
+    encode: fn(&Reply, &mut BytesMut),
+) {
     push_head(out, '*', pairs.len());
     for (one, other) in pairs {
         push_head(out, '*', 2);
@@ -346,10 +350,10 @@ fn as_map(items: Vec<Reply>) -> Reply {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
-    use crate::decode_call;
+    use crate::decode_command;
 
     fn every_kind() -> Reply {
         Reply::Array(vec![
@@ -450,9 +454,9 @@ mod tests {
             "*", "$", "%", "~", ">", "=", "!", "(", ",", "#", "_", ":", "+", "-", "|", "?", "1",
             "2", "3", "-1", "txt:", "t", "inf", "a", "\r\n", "\r\n", "\r", "H", "EN",
         ];
-        let mut dice = Dice::new(1, "resp", 0);
+        let mut rng = SimRng::new(1, "resp", 0);
         for _ in 0..50_000 {
-            let words = (0..dice.below(12)).map(|_| parts[dice.below(parts.len() as u64) as usize]);
+            let words = (0..rng.range(12)).map(|_| parts[rng.range(parts.len() as u64) as usize]);
             let text: String = words.collect();
             let mut bytes = BytesMut::from(text.as_str());
             while let Ok(Some(reply)) = decode_reply(&mut bytes) {
@@ -460,7 +464,7 @@ mod tests {
                 encoded(&reply, Protocol::Resp3);
             }
             let mut bytes = BytesMut::from(text.as_str());
-            while let Ok(Some(args)) = decode_call(&mut bytes) {
+            while let Ok(Some(args)) = decode_command(&mut bytes) {
                 assert!(!args.is_empty());
             }
         }

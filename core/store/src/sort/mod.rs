@@ -21,18 +21,18 @@ use std::cmp::Ordering;
 use bytes::Bytes;
 
 use crate::dialect::SortedNumbers;
-use crate::double::{Range, Read, read_double};
-use crate::execute::{Call, Done, wrong_type};
+use crate::double::{Parsed, Range, strtod};
+use crate::execute::{Call, CommandResult, wrong_type};
 use crate::types::list::List;
 use crate::types::string::{STRING, WRITE_GROW};
 use crate::types::zset::Zset;
-use crate::value::Held;
+use crate::value::Collection;
 use crate::{
-    Begin, Categories, Classes, Find, Flags, Group, KeyRule, KeyUse, Outcome, Reply, Row, Spec,
-    Value, c_text,
+    BeginSearch, Categories, DataCommand, EventClasses, FindKeys, Flags, Group, KeyRule, KeyUse,
+    Outcome, Reply, Spec, Value, c_text,
 };
-use options::{Compared, Direction, Options, Variant, places_of_keys};
-use pattern::value_by;
+use options::{Comparison, Direction, Options, Variant, sort_get_keys};
+use pattern::lookup_by_pattern;
 
 /// The key spec for the keys that BY and GET patterns read.
 const BY_PATTERN: KeyRule = KeyRule {
@@ -43,8 +43,8 @@ const BY_PATTERN: KeyRule = KeyRule {
         ),
         ..KeyUse::READS
     },
-    begin: Begin::Unknown,
-    find: Find::Unknown,
+    begin: BeginSearch::Unknown,
+    find: FindKeys::Unknown,
 };
 
 const STORED: KeyRule = KeyRule {
@@ -55,15 +55,15 @@ const STORED: KeyRule = KeyRule {
         ),
         ..KeyUse::REPLACES
     },
-    begin: Begin::Unknown,
-    find: Find::Unknown,
+    begin: BeginSearch::Unknown,
+    find: FindKeys::Unknown,
 };
 
 /// The defaults for the specs of SORT and SORT_RO.
 const SORT: Spec = Spec {
     arity: -2,
     group: Group::Generic,
-    finds: Some(places_of_keys),
+    finds: Some(sort_get_keys),
     categories: Some(
         Categories::SET
             .with(Categories::SORTED_SET)
@@ -73,8 +73,8 @@ const SORT: Spec = Spec {
     ..STRING
 };
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
+pub(super) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "sort",
             flags: WRITE_GROW.with(Flags::MOVABLE_KEYS).with(Flags::READS_OTHERS),
@@ -86,7 +86,7 @@ pub(super) const ROWS: &[Row] = &[
         },
         run: |call| sort(call, Variant::Writes),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sort_ro",
             flags: Flags::READONLY.with(Flags::MOVABLE_KEYS),
@@ -98,35 +98,37 @@ pub(super) const ROWS: &[Row] = &[
             finds: None,
             ..SORT
         },
-        run: |call| sort(call, Variant::OnlyReads),
+        run: |call| sort(call, Variant::ReadOnly),
     },
 ];
 
-fn sort(call: &mut Call, variant: Variant) -> Done {
+fn sort(call: &mut Call, variant: Variant) -> CommandResult {
     let args = call.args;
-    let mut options = Options::read(&args[2..], call.context, variant)?;
+    let mut options = Options::parse(&args[2..], call.context, variant)?;
     let key = &args[1];
     let value = call.lookup(key).cloned();
     if !matches!(value, None | Some(Value::List(_) | Value::Set(_) | Value::Zset(_))) {
         return Err(wrong_type());
     }
     if matches!(value, Some(Value::Zset(_))) {
-        call.keyspace.change(key, |value| Zset::of_mut(value).map(Zset::become_skiplist));
+        call.keyspace.modify(key, |value| Zset::of_mut(value).map(Zset::convert_to_skiplist));
     }
     let is_stored_set = options.store.is_some() && matches!(value, Some(Value::Set(_)));
-    if is_stored_set && options.compared == Compared::NotAtAll {
-        (options.compared, options.by) = (Compared::Texts, None);
+    if is_stored_set && options.comparison == Comparison::NoSort {
+        (options.comparison, options.by) = (Comparison::Alpha, None);
     }
-    let elements = match (value, options.compared) {
+    let elements = match (value, options.comparison) {
         (None, _) => Vec::new(),
-        (Some(value), Compared::NotAtAll) => unsorted(&value, &options),
+        (Some(value), Comparison::NoSort) => unsorted(&value, &options),
         (Some(value), _) => sorted(call, elements(&value, 0..usize::MAX), &options)?,
     };
     let mut found = Vec::new();
     for element in elements {
         match &options.gets[..] {
             [] => found.push(Some(element)),
-            gets => found.extend(gets.iter().map(|pattern| value_by(call, pattern, &element))),
+            gets => {
+                found.extend(gets.iter().map(|pattern| lookup_by_pattern(call, pattern, &element)))
+            }
         }
     }
     if let Some(key) = options.store {
@@ -137,11 +139,11 @@ fn sort(call: &mut Call, variant: Variant) -> Done {
 }
 
 /// Returns the elements in a range of indexes, in their natural order.
-fn elements(value: &Value, places: std::ops::Range<usize>) -> Vec<Bytes> {
+fn elements(value: &Value, indexes: std::ops::Range<usize>) -> Vec<Bytes> {
     match value {
-        Value::List(list) => list.0.range(places).cloned().collect(),
-        Value::Set(set) => set.iter().skip(places.start).take(places.len()).collect(),
-        Value::Zset(zset) => zset.range(places).map(|one| one.member.clone()).collect(),
+        Value::List(list) => list.0.range(indexes).cloned().collect(),
+        Value::Set(set) => set.iter().skip(indexes.start).take(indexes.len()).collect(),
+        Value::Zset(zset) => zset.range(indexes).map(|one| one.member.clone()).collect(),
         _ => Vec::new(),
     }
 }
@@ -151,14 +153,14 @@ fn unsorted(value: &Value, options: &Options) -> Vec<Bytes> {
     let len = match value {
         Value::List(list) => list.0.len(),
         Value::Zset(zset) => zset.len(),
-        Value::Set(set) => return elements(value, options.places(set.len())),
+        Value::Set(set) => return elements(value, options.limit_range(set.len())),
         _ => 0,
     };
-    let places = options.places(len);
+    let indexes = options.limit_range(len);
     match options.direction {
-        Direction::Up => elements(value, places),
-        Direction::Down => {
-            let mut elements = elements(value, len - places.end..len - places.start);
+        Direction::Asc => elements(value, indexes),
+        Direction::Desc => {
+            let mut elements = elements(value, len - indexes.end..len - indexes.start);
             elements.reverse();
             elements
         }
@@ -173,8 +175,8 @@ enum Weight {
 
 impl Weight {
     fn of(text: Option<Bytes>, options: &Options) -> Result<Weight, Reply> {
-        Ok(match (options.compared, text) {
-            (Compared::Numbers, text) => {
+        Ok(match (options.comparison, text) {
+            (Comparison::Numeric, text) => {
                 Weight::Number(text.map_or(Ok(0.0), |text| number(&text, options.numbers))?)
             }
             // Redis compares C strings for a reply, but all bytes for STORE.
@@ -194,7 +196,7 @@ fn number(text: &[u8], numbers: SortedNumbers) -> Result<f64, Reply> {
         SortedNumbers::DecimalOrNothing => !is_hex,
         SortedNumbers::Decimal => !is_hex && !text.is_empty(),
     };
-    let Read { value, rest, range } = read_double(c_text(text, text.len()));
+    let Parsed { value, rest, range } = strtod(c_text(text, text.len()));
     if rest.is_empty() && is_taken && range == Range::Within && !value.is_nan() {
         return Ok(value);
     }
@@ -215,20 +217,20 @@ fn order(one: &(Weight, Bytes), other: &(Weight, Bytes)) -> Ordering {
 
 /// Sorts `elements` and applies LIMIT.
 fn sorted(call: &mut Call, elements: Vec<Bytes>, options: &Options) -> Result<Vec<Bytes>, Reply> {
-    let places = options.places(elements.len());
+    let indexes = options.limit_range(elements.len());
     let weigh = |element: Bytes| {
         let text = match options.by {
-            Some(pattern) => value_by(call, pattern, &element),
+            Some(pattern) => lookup_by_pattern(call, pattern, &element),
             None => Some(element.clone()),
         };
         Ok((Weight::of(text, options)?, element))
     };
     let mut weighed = elements.into_iter().map(weigh).collect::<Result<Vec<_>, Reply>>()?;
     weighed.sort_by(|one, other| match options.direction {
-        Direction::Up => order(one, other),
-        Direction::Down => order(other, one),
+        Direction::Asc => order(one, other),
+        Direction::Desc => order(other, one),
     });
-    Ok(weighed.drain(places).map(|(_, element)| element).collect())
+    Ok(weighed.drain(indexes).map(|(_, element)| element).collect())
 }
 
 /// Stores the result as a list at `key`, or deletes the key if the result is empty.
@@ -237,9 +239,9 @@ fn store(call: &mut Call, key: &Bytes, found: Vec<Option<Bytes>>) -> Outcome {
     if !found.is_empty() {
         let elements = found.into_iter().map(Option::unwrap_or_default).collect();
         call.store(key, List::of(elements, &call.context.sizes).into_value());
-        call.notify(Classes::LIST, "sortstore", key);
+        call.notify(EventClasses::LIST, "sortstore", key);
     } else if call.remove(key).is_some() {
-        call.notify(Classes::GENERIC, "del", key);
+        call.notify(EventClasses::GENERIC, "del", key);
     } else {
         return reply.into();
     }
@@ -258,13 +260,13 @@ mod tests {
     ];
 
     #[test]
-    fn who_only_reads_has_one_key() {
-        let places = |line: &str| {
+    fn sort_ro_has_one_key() {
+        let indexes = |line: &str| {
             let args = hashslot_base::split_bytes(line.as_bytes()).unwrap();
-            crate::row(&args[0]).unwrap().key_positions(&args).collect::<Vec<_>>()
+            crate::find_data_command(&args[0]).unwrap().key_positions(&args).collect::<Vec<_>>()
         };
-        assert_eq!(places("SORT a STORE b"), [1, 3]);
-        assert_eq!(places("SORT_RO a STORE b"), [1]);
+        assert_eq!(indexes("SORT a STORE b"), [1, 3]);
+        assert_eq!(indexes("SORT_RO a STORE b"), [1]);
     }
 
     #[test]
@@ -304,7 +306,7 @@ mod tests {
 
     #[test]
     fn patterns_lead_to_weights_and_values() {
-        Server::alone().replies(&[
+        Server::standalone().replies(&[
             ("RPUSH i a b c", "(integer) 3"),
             ("MSET wa 3 wb 1 {x}c no", "OK"),
             ("SORT i BY w*", "1) \"c\"\n2) \"b\"\n3) \"a\""),
@@ -323,8 +325,8 @@ mod tests {
     }
 
     #[test]
-    fn what_is_stored_is_told() {
-        Server::master().tells(&[
+    fn store_is_notified_and_propagated() {
+        Server::master().emits(&[
             ("RPUSH l 2 1", "new l | rpush l"),
             ("SORT l STORE s", "new s | sortstore s"),
             ("SORT l STORE s", "sortstore s"),

@@ -12,35 +12,35 @@ use bytes::Bytes;
 use super::pattern::star;
 use crate::dialect::SortedNumbers;
 use crate::number::integer_argument;
-use crate::{Context, Reply, Role, Sight};
+use crate::{Context, KeyAccess, Reply, Role};
 
 /// SORT, which accepts STORE, or SORT_RO.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Variant {
     Writes,
-    OnlyReads,
+    ReadOnly,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Direction {
     #[default]
-    Up,
-    Down,
+    Asc,
+    Desc,
 }
 
 /// How weights are compared: numerically, as strings (ALPHA), or not at all.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Compared {
+pub(super) enum Comparison {
     #[default]
-    Numbers,
-    Texts,
-    NotAtAll,
+    Numeric,
+    Alpha,
+    NoSort,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Options<'a> {
     pub direction: Direction,
-    pub compared: Compared,
+    pub comparison: Comparison,
     pub by: Option<&'a Bytes>,
     pub gets: Vec<&'a Bytes>,
     pub store: Option<&'a Bytes>,
@@ -51,7 +51,7 @@ pub(super) struct Options<'a> {
 }
 
 impl<'a> Options<'a> {
-    pub fn read(
+    pub fn parse(
         mut words: &'a [Bytes],
         context: &Context,
         variant: Variant,
@@ -62,9 +62,9 @@ impl<'a> Options<'a> {
         while let [word, rest @ ..] = words {
             words = rest;
             match (word.to_ascii_uppercase().as_slice(), rest) {
-                (b"ASC", _) => options.direction = Direction::Up,
-                (b"DESC", _) => options.direction = Direction::Down,
-                (b"ALPHA", _) => options.compared = Compared::Texts,
+                (b"ASC", _) => options.direction = Direction::Asc,
+                (b"DESC", _) => options.direction = Direction::Desc,
+                (b"ALPHA", _) => options.comparison = Comparison::Alpha,
                 (b"LIMIT", [offset, count, rest @ ..]) => {
                     options.offset = integer_argument(offset)?;
                     options.count = integer_argument(count)?;
@@ -76,14 +76,14 @@ impl<'a> Options<'a> {
                 }
                 (b"BY", [pattern, rest @ ..]) => {
                     match star(pattern) {
-                        Some(_) => check_place(context, "BY")?,
+                        Some(_) => check_pattern_allowed(context, "BY")?,
                         None => is_sorted = false,
                     }
                     options.by = Some(pattern);
                     words = rest;
                 }
                 (b"GET", [pattern, rest @ ..]) => {
-                    check_place(context, "GET")?;
+                    check_pattern_allowed(context, "GET")?;
                     options.gets.push(pattern);
                     words = rest;
                 }
@@ -91,13 +91,13 @@ impl<'a> Options<'a> {
             }
         }
         if !is_sorted {
-            options.compared = Compared::NotAtAll;
+            options.comparison = Comparison::NoSort;
         }
         Ok(options)
     }
 
     /// Returns the index range that LIMIT selects from `len` elements.
-    pub fn places(&self, len: usize) -> Range<usize> {
+    pub fn limit_range(&self, len: usize) -> Range<usize> {
         let within = |number: i64| usize::try_from(number).unwrap_or(usize::MAX).min(len);
         let begin = within(self.offset.max(0));
         let count = if self.count < 0 { len } else { within(self.count) };
@@ -108,10 +108,10 @@ impl<'a> Options<'a> {
 /// Rejects a pattern option in cluster mode, or if the user may not read all keys. A standalone
 /// server is recognized by its single database. The cluster check is skipped for commands from the
 /// master.
-fn check_place(context: &Context, option: &str) -> Result<(), Reply> {
+fn check_pattern_allowed(context: &Context, option: &str) -> Result<(), Reply> {
     let why = if context.databases != 1 && context.role != Role::Applying {
         "in Cluster mode"
-    } else if context.sight == Sight::NamedKeys {
+    } else if context.sight == KeyAccess::NamedKeys {
         "due to insufficient ACL permissions"
     } else {
         return Ok(());
@@ -121,7 +121,7 @@ fn check_place(context: &Context, option: &str) -> Result<(), Reply> {
 
 /// Returns the positions of the sorted key and of the last STORE destination. Other options'
 /// arguments are skipped, but the key after STORE is also examined as an option.
-pub(super) fn places_of_keys(args: &[Bytes]) -> Vec<usize> {
+pub(super) fn sort_get_keys(args: &[Bytes]) -> Vec<usize> {
     let (mut stored, mut at) = (None, 2);
     while let Some(word) = args.get(at) {
         at += match word.to_ascii_uppercase().as_slice() {
@@ -155,7 +155,7 @@ mod tests {
             ("sort a store", &[1]),
             ("sort a store store", &[1, 3]),
         ] {
-            assert_eq!(places_of_keys(&split_bytes(line.as_bytes()).unwrap()), places, "{line}");
+            assert_eq!(sort_get_keys(&split_bytes(line.as_bytes()).unwrap()), places, "{line}");
         }
     }
 

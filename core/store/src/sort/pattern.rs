@@ -11,17 +11,17 @@ use crate::{Value, c_text};
 
 /// Returns the position of the pattern's first `*`.
 pub(super) fn star(pattern: &[u8]) -> Option<usize> {
-    seen_in_c(pattern).iter().position(|&byte| byte == b'*')
+    until_nul(pattern).iter().position(|&byte| byte == b'*')
 }
 
 /// Looks up the string or hash field that `pattern` names for `element`.
-pub(super) fn value_by(call: &mut Call, pattern: &[u8], element: &Bytes) -> Option<Bytes> {
-    if seen_in_c(pattern) == b"#" {
+pub(super) fn lookup_by_pattern(call: &mut Call, pattern: &[u8], element: &Bytes) -> Option<Bytes> {
+    if until_nul(pattern) == b"#" {
         return Some(element.clone());
     }
     let star = star(pattern)?;
     let (before, after) = (&pattern[..star], &pattern[star + 1..]);
-    let seen = seen_in_c(after);
+    let seen = until_nul(after);
     let arrow = seen.windows(2).position(|two| two == b"->").filter(|at| at + 2 < seen.len());
     let key = [before, element, &after[..arrow.unwrap_or(after.len())]].concat();
     match (call.lookup(&key)?, arrow) {
@@ -31,6 +31,6 @@ pub(super) fn value_by(call: &mut Call, pattern: &[u8], element: &Bytes) -> Opti
     }
 }
 
-fn seen_in_c(text: &[u8]) -> &[u8] {
+fn until_nul(text: &[u8]) -> &[u8] {
     c_text(text, text.len())
 }

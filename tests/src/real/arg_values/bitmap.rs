@@ -1,11 +1,11 @@
 //! Argument values for bitmap commands: bit offsets and integer types, often at byte or type
 //! boundaries.
 
-use super::Words;
+use super::ArgValues;
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["bits", "more bits"],
-    texts: &[
+    values: &[
         (
             "offset",
             &[
@@ -59,5 +59,5 @@ pub const WORDS: Words = Words {
         ("start", &["0", "0", "1", "2", "-1", "-2", "-3", "7", "8", "-9", "100", "-100", "x", ""]),
         ("end", &["0", "-1", "-1", "1", "2", "-2", "-3", "7", "9", "-9", "100", "-100", "x"]),
     ],
-    alike: &[],
+    comparisons: &[],
 };

@@ -1,10 +1,10 @@
 //! Argument values for generic key commands and string commands.
 
-use super::{Alike, Words};
+use super::{ArgValues, Comparison};
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &[],
-    texts: &[
+    values: &[
         (
             "pattern",
             &[
@@ -15,26 +15,27 @@ pub const WORDS: Words = Words {
         ),
         ("type", &["string", "STRING", "list", "set", "zset", "hash", "none", "nope", ""]),
     ],
-    alike: &[
-        ("keys", Alike::InAnyOrder),
-        ("scan", Alike::Pages(1)),
-        ("dump", Alike::Dumped),
-        ("sort", Alike::Sorted),
-        ("sort_ro", Alike::Sorted),
-        ("ttl", Alike::Near(2)),
-        ("pttl", Alike::Near(2_000)),
-        ("expiretime", Alike::Moment(2)),
-        ("pexpiretime", Alike::Moment(2_000)),
+    comparisons: &[
+        ("keys", Comparison::InAnyOrder),
+        ("scan", Comparison::Scan(1)),
+        ("dump", Comparison::Dumped),
+        ("sort", Comparison::Sorted),
+        ("sort_ro", Comparison::Sorted),
+        ("ttl", Comparison::Near(2)),
+        ("pttl", Comparison::Near(2_000)),
+        ("expiretime", Comparison::Timestamp(2)),
+        ("pexpiretime", Comparison::Timestamp(2_000)),
         // These depend on the clock or on the value's history.
-        ("time", Alike::NotAtAll),
-        ("object|refcount", Alike::NotAtAll),
-        ("object|idletime", Alike::NotAtAll),
-        ("memory|usage", Alike::NotAtAll),
+        ("time", Comparison::Ignored),
+        ("object|refcount", Comparison::Ignored),
+        ("object|idletime", Comparison::Ignored),
+        ("memory|usage", Comparison::Ignored),
     ],
 };
 
 /// String commands use the default argument values.
-pub const STRINGS: Words = Words { keys: &["a", "b", "c", "{t}1"], texts: &[], alike: &[] };
+pub const STRINGS: ArgValues =
+    ArgValues { keys: &["a", "b", "c", "{t}1"], values: &[], comparisons: &[] };
 
 /// DUMP payloads from a real server: lists of key names, of numbers and of odd strings; sets and a
 /// sorted set of key names; hashes whose fields are key names; and values too large for a compact

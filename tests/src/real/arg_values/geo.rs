@@ -1,6 +1,6 @@
 //! Argument values for geo commands.
 
-use super::Words;
+use super::ArgValues;
 
 #[rustfmt::skip]
 const NAMES: &[&str] = &[
@@ -47,9 +47,9 @@ const UNITS: &[&str] =
 const COUNTS: &[&str] =
     &["1", "2", "3", "4", "5", "8", "10", "12", "20", "25", "40", "9223372036854775807", "0", "x"];
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["g", "g", "f"],
-    texts: &[
+    values: &[
         ("member", NAMES),
         ("member1", NAMES),
         ("member2", NAMES),
@@ -62,5 +62,5 @@ pub const WORDS: Words = Words {
         ("M|KM|FT|MI", UNITS),
         ("count", COUNTS),
     ],
-    alike: &[],
+    comparisons: &[],
 };

@@ -3,11 +3,11 @@
 
 use hashslot_core::store::Reply;
 
-use super::{Alike, Words, list_all};
+use super::{ArgValues, Comparison, list_all};
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["h", "h", "i"],
-    texts: &[
+    values: &[
         (
             "field",
             &[
@@ -67,21 +67,21 @@ pub const WORDS: Words = Words {
             ],
         ),
     ],
-    alike: &[
-        ("hgetall", Alike::PairsInAnyOrder),
-        ("hkeys", Alike::InAnyOrder),
-        ("hvals", Alike::InAnyOrder),
-        ("hrandfield", Alike::Drawn(|key| list_all("HGETALL key", key))),
-        ("hscan", Alike::Pages(2)),
-        ("httl", Alike::After(has_time)),
-        ("hpttl", Alike::After(has_time)),
-        ("hexpiretime", Alike::After(has_time)),
-        ("hpexpiretime", Alike::After(has_time)),
+    comparisons: &[
+        ("hgetall", Comparison::PairsInAnyOrder),
+        ("hkeys", Comparison::InAnyOrder),
+        ("hvals", Comparison::InAnyOrder),
+        ("hrandfield", Comparison::Sample(|key| list_all("HGETALL key", key))),
+        ("hscan", Comparison::Scan(2)),
+        ("httl", Comparison::Normalized(has_ttl)),
+        ("hpttl", Comparison::Normalized(has_ttl)),
+        ("hexpiretime", Comparison::Normalized(has_ttl)),
+        ("hpexpiretime", Comparison::Normalized(has_ttl)),
     ],
 };
 
 /// Reduces each field's TTL to whether it has one, since the clocks differ.
-fn has_time(reply: &Reply) -> Reply {
+fn has_ttl(reply: &Reply) -> Reply {
     let coarse = |reply: &Reply| match reply {
         Reply::Integer(time) if *time > 0 => Reply::Integer(1),
         other => other.clone(),

@@ -1,11 +1,11 @@
 //! Argument values for HyperLogLog commands and PFDEBUG. The elements are few; another test adds
 //! thousands.
 
-use super::Words;
+use super::ArgValues;
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["p", "q", "r"],
-    texts: &[
+    values: &[
         (
             "element",
             &[
@@ -60,5 +60,5 @@ pub const WORDS: Words = Words {
             &["getreg", "GETREG", "todense", "encoding", "decode", "decode", "nope", ""],
         ),
     ],
-    alike: &[],
+    comparisons: &[],
 };

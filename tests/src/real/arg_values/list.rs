@@ -3,7 +3,7 @@
 //! Elements are few, so that searches often match, and indexes are mostly in range. Blocking
 //! commands get very short timeouts.
 
-use super::Words;
+use super::ArgValues;
 
 const ELEMENTS: &[&str] = &[
     "a",
@@ -20,7 +20,7 @@ const ELEMENTS: &[&str] = &[
     "an element that is longer than sixty-three bytes, which takes one more byte to say",
 ];
 
-const PLACES: &[&str] = &[
+const INDEXES: &[&str] = &[
     "0",
     "1",
     "2",
@@ -38,14 +38,14 @@ const PLACES: &[&str] = &[
 
 const NUMBERS: &[&str] = &["0", "1", "1", "2", "3", "100", "9223372036854775807", "-1", "x", "01"];
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["l", "l", "m"],
-    texts: &[
+    values: &[
         ("element", ELEMENTS),
         ("pivot", ELEMENTS),
-        ("index", PLACES),
-        ("start", PLACES),
-        ("stop", PLACES),
+        ("index", INDEXES),
+        ("start", INDEXES),
+        ("stop", INDEXES),
         ("count", &["0", "1", "2", "-1", "-2", "100", "-9223372036854775808", "x", ""]),
         ("rank", &["1", "1", "2", "3", "-1", "-1", "-2", "0", "-9223372036854775808", "x"]),
         ("num-matches", NUMBERS),
@@ -55,5 +55,5 @@ pub const WORDS: Words = Words {
         ("LEFT|RIGHT", &["LEFT", "LEFT", "left", "RIGHT", "RIGHT", "Right", "MIDDLE"]),
         ("BEFORE|AFTER", &["BEFORE", "before", "AFTER", "After", "BEHIND"]),
     ],
-    alike: &[],
+    comparisons: &[],
 };

@@ -22,32 +22,32 @@ use super::version;
 pub use generic::PAYLOADS;
 
 /// The argument values and comparison rules of one data type.
-pub struct Words {
+pub struct ArgValues {
     /// The keys that usually hold this type, so that type errors are rare. Empty for commands that
     /// accept any type.
     pub keys: &'static [&'static str],
     /// Each argument name with its possible values, mostly valid and sometimes invalid.
-    pub texts: &'static [(&'static str, &'static [&'static str])],
+    pub values: &'static [(&'static str, &'static [&'static str])],
     /// The commands whose replies are not compared byte for byte, each with its rule.
-    pub alike: &'static [(&'static str, Alike)],
+    pub comparisons: &'static [(&'static str, Comparison)],
 }
 
 /// The preferred keys of each data type.
 pub const KEYS: [&[&str]; 9] = [
     generic::STRINGS.keys,
-    list::WORDS.keys,
-    set::WORDS.keys,
-    zset::WORDS.keys,
-    hash::WORDS.keys,
-    stream::WORDS.keys,
-    bitmap::WORDS.keys,
-    hyperloglog::WORDS.keys,
-    geo::WORDS.keys,
+    list::ARG_VALUES.keys,
+    set::ARG_VALUES.keys,
+    zset::ARG_VALUES.keys,
+    hash::ARG_VALUES.keys,
+    stream::ARG_VALUES.keys,
+    bitmap::ARG_VALUES.keys,
+    hyperloglog::ARG_VALUES.keys,
+    geo::ARG_VALUES.keys,
 ];
 
 /// How two successful replies are compared. Errors must always be equal.
 #[derive(Clone, Copy)]
-pub enum Alike {
+pub enum Comparison {
     /// Byte for byte.
     Exactly,
     /// The same elements in any order.
@@ -55,31 +55,33 @@ pub enum Alike {
     /// The same pairs of elements in any order.
     PairsInAnyOrder,
     /// Equally large samples of the elements that the given command lists.
-    Drawn(fn(&Bytes) -> Vec<Bytes>),
+    Sample(fn(&Bytes) -> Vec<Bytes>),
     /// Durations that differ by at most this much, to allow for clock skew.
     Near(u64),
     /// Timestamps that differ by at most this much; exactly equal if a command gave them.
-    Moment(u64),
+    Timestamp(u64),
     /// Complete scans; the cursor is the argument at this index.
-    Pages(usize),
+    Scan(usize),
     /// DUMP payloads, with the members of hash tables in any order.
     Dumped,
     /// Byte for byte, unless the order is that of a hash table.
     Sorted,
     /// Equal after this normalization is applied to both.
-    After(fn(&Reply) -> Reply),
+    Normalized(fn(&Reply) -> Reply),
     /// Not compared.
-    NotAtAll,
+    Ignored,
     /// The real result is unpredictable. The function builds, from the command and the real reply,
     /// a command that gives the simulated server the same effect.
-    Follows(fn(&[Bytes], &Reply) -> Vec<Bytes>),
+    Mirrored(fn(&[Bytes], &Reply) -> Vec<Bytes>),
 }
 
 /// The comparison rule for a command's replies.
-pub fn likeness(name: &str) -> Alike {
-    let row = Version::ALL.into_iter().flat_map(version::rows).find(|row| row.name == name);
-    let own = row.and_then(|row| of(row.group).alike.iter().find(|(known, _)| *known == name));
-    own.map_or(Alike::Exactly, |(_, alike)| *alike)
+pub fn comparison_of(name: &str) -> Comparison {
+    let row =
+        Version::ALL.into_iter().flat_map(version::command_specs).find(|row| row.name == name);
+    let own =
+        row.and_then(|row| of(row.group).comparisons.iter().find(|(known, _)| *known == name));
+    own.map_or(Comparison::Exactly, |(_, alike)| *alike)
 }
 
 /// Builds a command from a template, substituting `key`.
@@ -89,17 +91,17 @@ pub fn list_all(words: &str, key: &Bytes) -> Vec<Bytes> {
 }
 
 /// The argument values for a command group.
-pub fn of(group: Group) -> &'static Words {
+pub fn of(group: Group) -> &'static ArgValues {
     match group {
-        Group::List => &list::WORDS,
-        Group::Set => &set::WORDS,
-        Group::SortedSet => &zset::WORDS,
-        Group::Hash => &hash::WORDS,
-        Group::Stream => &stream::WORDS,
-        Group::Bitmap => &bitmap::WORDS,
-        Group::HyperLogLog => &hyperloglog::WORDS,
-        Group::Geo => &geo::WORDS,
+        Group::List => &list::ARG_VALUES,
+        Group::Set => &set::ARG_VALUES,
+        Group::SortedSet => &zset::ARG_VALUES,
+        Group::Hash => &hash::ARG_VALUES,
+        Group::Stream => &stream::ARG_VALUES,
+        Group::Bitmap => &bitmap::ARG_VALUES,
+        Group::HyperLogLog => &hyperloglog::ARG_VALUES,
+        Group::Geo => &geo::ARG_VALUES,
         Group::String => &generic::STRINGS,
-        _ => &generic::WORDS,
+        _ => &generic::ARG_VALUES,
     }
 }

@@ -3,11 +3,11 @@
 use bytes::Bytes;
 use hashslot_core::store::Reply;
 
-use super::{Alike, Words, list_all};
+use super::{ArgValues, Comparison, list_all};
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["s", "s", "t", "u"],
-    texts: &[
+    values: &[
         (
             "member",
             &[
@@ -45,14 +45,14 @@ pub const WORDS: Words = Words {
         ("count", &["1", "1", "2", "3", "4", "-4", "100", "9223372036854775807", "0", "-1", "x"]),
         ("limit", &["0", "1", "1", "2", "100", "-1", "x"]),
     ],
-    alike: &[
-        ("smembers", Alike::InAnyOrder),
-        ("sunion", Alike::InAnyOrder),
-        ("sinter", Alike::InAnyOrder),
-        ("sdiff", Alike::InAnyOrder),
-        ("srandmember", Alike::Drawn(|key| list_all("SMEMBERS key", key))),
-        ("sscan", Alike::Pages(2)),
-        ("spop", Alike::Follows(removal)),
+    comparisons: &[
+        ("smembers", Comparison::InAnyOrder),
+        ("sunion", Comparison::InAnyOrder),
+        ("sinter", Comparison::InAnyOrder),
+        ("sdiff", Comparison::InAnyOrder),
+        ("srandmember", Comparison::Sample(|key| list_all("SMEMBERS key", key))),
+        ("sscan", Comparison::Scan(2)),
+        ("spop", Comparison::Mirrored(removal)),
     ],
 };
 

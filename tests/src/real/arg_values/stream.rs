@@ -7,7 +7,7 @@
 use bytes::Bytes;
 use hashslot_core::store::Reply;
 
-use super::{Alike, Words};
+use super::{ArgValues, Comparison};
 
 const IDS: &[&str] = &[
     "5-1", "5-2", "5-3", "5-4", "5-5", "5-6", "5-7", "5-8", "5-9", "5-10", "5-12", "5-15", "5-20",
@@ -18,7 +18,7 @@ const IDS: &[&str] = &[
 /// Values for the last ID of a stream or a group.
 const LAST_IDS: &[&str] = &["5-1", "5-3", "5-5", "5-9", "5-15", "4", "0", "5-30", "x"];
 
-const EDGES: &[&str] = &[
+const RANGE_BOUNDS: &[&str] = &[
     "-",
     "-",
     "-",
@@ -44,7 +44,7 @@ const EDGES: &[&str] = &[
     "(18446744073709551615-18446744073709551615",
 ];
 
-const SPANS: &[&str] =
+const IDLE_TIMES: &[&str] =
     &["0", "0", "0", "0", "0", "0", "0", "0", "500000000", "500000000", "500000000", "-1", "x"];
 
 const COUNTS: &[&str] =
@@ -54,9 +54,9 @@ const GROUPS: &[&str] = &["g", "g", "g", "g", "g", "g", "g", "g", "g", "g", "h",
 
 const READ: &[&str] = &["0", "1", "2", "5", "-1", "-2", "x", "9223372036854775807"];
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["x", "x", "x", "x", "v"],
-    texts: &[
+    values: &[
         ("*", &["5-*", "5-*", "5-*", "5-*", "5-*", "5-*", "5-*", "5-*", "4-*", "0-*"]),
         ("=", &["="]),
         ("~", &["~"]),
@@ -64,8 +64,8 @@ pub const WORDS: Words = Words {
         ("id", IDS),
         ("last-id", LAST_IDS),
         ("max-deleted-id", LAST_IDS),
-        ("start", EDGES),
-        ("end", EDGES),
+        ("start", RANGE_BOUNDS),
+        ("end", RANGE_BOUNDS),
         (
             "threshold",
             &["0", "1", "2", "3", "4", "5", "6", "8", "10", "15", "20", "2", "3", "5-5", "x"],
@@ -75,17 +75,17 @@ pub const WORDS: Words = Words {
         ("consumer", &["c", "c", "c", "d", "d", ""]),
         ("count", COUNTS),
         ("milliseconds", &["1", "1", "1", "1", "1", "1", "1", "1", "2", "2", "-1", "x"]),
-        ("min-idle-time", SPANS),
+        ("min-idle-time", IDLE_TIMES),
         ("ms", &["0", "1000000000", "5000000000", "-1", "9223372036854775807", "x"]),
         ("unix-time-milliseconds", &["1", "0", "1000000000", "-1", "9999999999999", "x"]),
         ("entries-read", READ),
         ("entries-added", READ),
     ],
-    alike: &[
-        ("xadd", Alike::Follows(with_given_id)),
-        ("xpending", Alike::After(without_clocks)),
-        ("xinfo|stream", Alike::After(without_clocks)),
-        ("xinfo|consumers", Alike::After(without_clocks)),
+    comparisons: &[
+        ("xadd", Comparison::Mirrored(with_given_id)),
+        ("xpending", Comparison::Normalized(without_clocks)),
+        ("xinfo|stream", Comparison::Normalized(without_clocks)),
+        ("xinfo|consumers", Comparison::Normalized(without_clocks)),
     ],
 };
 

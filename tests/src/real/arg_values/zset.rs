@@ -4,7 +4,7 @@
 //! scores and lexicographically. Members are short, because lexicographic ranges on a skiplist with
 //! mixed scores are unpredictable on a real server.
 
-use super::{Alike, Words, list_all};
+use super::{ArgValues, Comparison, list_all};
 
 const MEMBERS: &[&str] =
     &["0", "1", "10", "2", "2.5", "25", "3", "30", "a", "", "-1", "07", "ß", "2\0b", "(1"];
@@ -42,7 +42,7 @@ const SCORES: &[&str] = &[
     " 1",
 ];
 
-const ENDS: &[&str] = &[
+const RANGE_BOUNDS: &[&str] = &[
     "(0", "(1", "(1", "(2", "(2", "(2.5", "(3", "(3", "(", "0", "1", "2", "3", "-1", "-inf",
     "+inf", "[1", "[2", "[3", "[", "-", "-", "+", "+", "1e999", "0x2", "", " 3", "x", "nan", "-x",
 ];
@@ -76,15 +76,15 @@ const RANKS: &[&str] = &[
     "x",
 ];
 
-pub const WORDS: Words = Words {
+pub const ARG_VALUES: ArgValues = ArgValues {
     keys: &["z", "z", "y", "w"],
-    texts: &[
+    values: &[
         ("member", MEMBERS),
         ("score", SCORES),
         ("increment", SCORES),
         ("weight", &["1", "1", "1", "2", "2", "0", "-1", "0.1", "0.3", "inf", "-inf", "x"]),
-        ("min", ENDS),
-        ("max", ENDS),
+        ("min", RANGE_BOUNDS),
+        ("max", RANGE_BOUNDS),
         ("start", RANKS),
         ("stop", RANKS),
         ("offset", &["0", "0", "0", "1", "1", "2", "100", "-1", "x"]),
@@ -94,8 +94,8 @@ pub const WORDS: Words = Words {
         ("timeout", &["0.001", "0.001", "0.001", "0.001", "0.002", "0x1p-9", "-1", "inf", "x", ""]),
         ("MIN|MAX", &["MIN", "MAX", "min", "max", "Min", "MAX", "MID"]),
     ],
-    alike: &[
-        ("zrandmember", Alike::Drawn(|key| list_all("ZRANGE key 0 -1 WITHSCORES", key))),
-        ("zscan", Alike::Pages(2)),
+    comparisons: &[
+        ("zrandmember", Comparison::Sample(|key| list_all("ZRANGE key 0 -1 WITHSCORES", key))),
+        ("zscan", Comparison::Scan(2)),
     ],
 };

@@ -2,7 +2,7 @@
 
 use hashslot_core::base::SlotRange;
 use hashslot_core::node::Opinion;
-use hashslot_core::view::{BeliefOf, Beliefs, RoleOnStage, Truth, spoken_ms};
+use hashslot_core::view::{BeliefOf, Beliefs, ProcessStatus, RoleOnStage, format_ms};
 use yew::prelude::*;
 
 /// The number of steps in which the arc around an icon fills up; a full arc means node-timeout.
@@ -17,7 +17,7 @@ pub enum Cell {
     Unknown,
     /// The row node's process is stopped, so it has no view.
     Gone,
-    Held {
+    Known {
         opinion: Opinion,
         stale: u8,
         is_outdated: bool,
@@ -29,14 +29,14 @@ impl Cell {
         if row.by == port {
             return Cell::Own;
         }
-        if row.truth == Truth::Gone {
+        if row.truth == ProcessStatus::Gone {
             return Cell::Gone;
         }
         let Some(belief) = of(row, port) else { return Cell::Unknown };
         let part = belief.opinion.silent_ms * u64::from(STALE_MAX) / node_timeout_ms.max(1);
         let stale = u8::try_from(part).unwrap_or(STALE_MAX).min(STALE_MAX);
         let (opinion, is_outdated) = (belief.opinion.opinion, belief.is_outdated);
-        Cell::Held { opinion, stale, is_outdated }
+        Cell::Known { opinion, stale, is_outdated }
     }
 
     pub fn class(self) -> &'static str {
@@ -44,16 +44,16 @@ impl Cell {
             Cell::Own => "own",
             Cell::Unknown => "unknown",
             Cell::Gone => "gone",
-            Cell::Held { opinion: Opinion::Pfail | Opinion::Sdown, .. } => "pfail",
-            Cell::Held { opinion: Opinion::Fail | Opinion::Odown, .. } => "fail",
-            Cell::Held { opinion: Opinion::Ok, .. } => "ok",
-            Cell::Held { opinion: Opinion::Handshake, .. } => "handshake",
+            Cell::Known { opinion: Opinion::Pfail | Opinion::Sdown, .. } => "pfail",
+            Cell::Known { opinion: Opinion::Fail | Opinion::Odown, .. } => "fail",
+            Cell::Known { opinion: Opinion::Ok, .. } => "ok",
+            Cell::Known { opinion: Opinion::Handshake, .. } => "handshake",
         }
     }
 
     /// Renders the cell's icon, in the style of the stage.
     pub fn mark(self) -> Html {
-        let Cell::Held { opinion, stale, is_outdated } = self else { return Html::default() };
+        let Cell::Known { opinion, stale, is_outdated } = self else { return Html::default() };
         let arc = format!("{stale} {STALE_MAX}");
         let sign = match opinion {
             Opinion::Ok => html! { <circle class="dot" r="3.2" /> },
@@ -90,17 +90,17 @@ pub fn of(row: &Beliefs, port: u16) -> Option<&BeliefOf> {
 }
 
 /// Describes how node `by` sees node `port`, and when it last heard from it.
-pub fn words(rows: &[Beliefs], by: u16, port: u16) -> String {
+pub fn describe(rows: &[Beliefs], by: u16, port: u16) -> String {
     let Some(row) = rows.iter().find(|row| row.by == by) else {
         return format!("{by} does not exist at this moment.");
     };
-    if row.truth == Truth::Gone && by != port {
+    if row.truth == ProcessStatus::Gone && by != port {
         return format!("The process of {by} is gone: it believes nothing.");
     }
     let Some(belief) = of(row, port) else { return format!("{by} does not know {port}.") };
     let held = held(belief);
     if by == port {
-        let is_was = if row.truth == Truth::Gone { "was, when it ended," } else { "is" };
+        let is_was = if row.truth == ProcessStatus::Gone { "was, when it ended," } else { "is" };
         return format!("{by} itself {is_was} {held}.");
     }
     let judged = match belief.opinion.opinion {
@@ -111,7 +111,7 @@ pub fn words(rows: &[Beliefs], by: u16, port: u16) -> String {
         Opinion::Sdown => ", SDOWN",
         Opinion::Odown => ", ODOWN",
     };
-    let heard = spoken_ms(belief.opinion.silent_ms);
+    let heard = format_ms(belief.opinion.silent_ms);
     format!("{by} thinks of {port}: {held}{judged}; last heard from {heard} ago.")
 }
 
@@ -136,15 +136,15 @@ fn held(belief: &BeliefOf) -> String {
 }
 
 /// The maximum number of slot ranges listed; the rest are only counted.
-const RUNS_MAX: usize = 3;
+const RANGES_MAX: usize = 3;
 
 fn slots(ranges: &[SlotRange]) -> String {
     if ranges.is_empty() {
         return "no slots".to_owned();
     }
-    let mut named: Vec<String> = ranges.iter().take(RUNS_MAX).map(ToString::to_string).collect();
-    if ranges.len() > RUNS_MAX {
-        named.push(format!("and {} more ranges", ranges.len() - RUNS_MAX));
+    let mut named: Vec<String> = ranges.iter().take(RANGES_MAX).map(ToString::to_string).collect();
+    if ranges.len() > RANGES_MAX {
+        named.push(format!("and {} more ranges", ranges.len() - RANGES_MAX));
     }
     format!("slots {}", named.join(", "))
 }
@@ -152,29 +152,29 @@ fn slots(ranges: &[SlotRange]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{Answer, Ask, Lab, Request};
+    use crate::lab::{Lab, Request, RequestKind, ResponseKind};
 
     /// Runs script lines and returns every node's view.
     fn rows(lines: &[&str]) -> Vec<Beliefs> {
         let mut lab = Lab::default();
-        let mut ask = |ask: Ask| lab.handle(Request { id: 1, ask }).remove(0).answer;
-        ask(Ask::Open { lesson: "a-master-dies".to_owned() });
+        let mut ask = |ask: RequestKind| lab.handle(Request { id: 1, ask }).remove(0).answer;
+        ask(RequestKind::Open { lesson: "a-master-dies".to_owned() });
         for line in lines {
-            ask(Ask::Do { line: (*line).to_owned() });
+            ask(RequestKind::Do { line: (*line).to_owned() });
         }
-        ask(Ask::Seek { elapsed: hashslot_core::base::Span::MAX });
-        match ask(Ask::Beliefs) {
-            Answer::Beliefs(rows) => rows,
+        ask(RequestKind::Seek { elapsed: hashslot_core::base::SimDuration::MAX });
+        match ask(RequestKind::Beliefs) {
+            ResponseKind::Beliefs(rows) => rows,
             other => panic!("expected beliefs, got {other:?}"),
         }
     }
 
     #[test]
     fn a_cell_says_whose_belief_it_is() {
-        let said = words(&rows(&[]), 7000, 7001);
+        let said = describe(&rows(&[]), 7000, 7001);
         let lead = "7000 thinks of 7001: master, epoch 2, slots 5461-10922; last heard from ";
         assert!(said.starts_with(lead), "{said}");
-        assert!(words(&rows(&[]), 7000, 7000).starts_with("7000 itself is master"));
+        assert!(describe(&rows(&[]), 7000, 7000).starts_with("7000 itself is master"));
     }
 
     #[test]
@@ -183,8 +183,8 @@ mod tests {
         let row = |by: u16| rows.iter().find(|row| row.by == by).unwrap();
         assert_eq!(Cell::of(row(7001), 7000, 5_000), Cell::Gone);
         assert_eq!(Cell::of(row(7000), 7001, 5_000).class(), "fail");
-        assert!(words(&rows, 7001, 7000).contains("believes nothing"));
-        assert!(words(&rows, 7000, 7001).contains("FAIL"));
+        assert!(describe(&rows, 7001, 7000).contains("believes nothing"));
+        assert!(describe(&rows, 7000, 7001).contains("FAIL"));
     }
 
     #[test]

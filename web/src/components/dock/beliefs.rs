@@ -6,33 +6,33 @@
 use std::rc::Rc;
 
 use gloo::utils::document;
-use hashslot_core::lesson::Sight;
-use hashslot_core::view::{Beliefs, Truth};
+use hashslot_core::lesson::LookTarget;
+use hashslot_core::view::{Beliefs, ProcessStatus};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::belief::{self, Cell};
-use super::grid_keys::moved;
+use super::grid_keys::navigate;
 use super::moment;
-use crate::lab::{Answer, Ask, Shown};
-use crate::lab_client::{use_answer, use_asker};
+use crate::lab::{RequestKind, ResponseKind, ViewState};
+use crate::lab_client::{use_lab_client, use_response};
 
 /// Above this many nodes, cells are small and column headers are vertical.
 const ROOMY_MAX: usize = 7;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
-    pub ringed: Rc<Vec<Sight>>,
+    pub shown: Rc<ViewState>,
+    pub ringed: Rc<Vec<LookTarget>>,
 }
 
 #[component]
 pub fn BeliefsTab(props: &Props) -> Html {
-    let answer = use_answer(Some(Ask::Beliefs), moment(&props.shown));
+    let answer = use_response(Some(RequestKind::Beliefs), moment(&props.shown));
     let picked = use_state_eq(|| None::<(u16, u16)>);
     let on_pick = use_callback(picked.setter(), |cell: (u16, u16), setter| setter.set(Some(cell)));
-    let Some(Answer::Beliefs(rows)) = answer.as_deref() else {
+    let Some(ResponseKind::Beliefs(rows)) = answer.as_deref() else {
         return html! { <p class="empty" role="status">{ "Asking the nodes ..." }</p> };
     };
     let pointed: Vec<u16> = props.ringed.iter().filter_map(row_of).collect();
@@ -55,9 +55,9 @@ pub fn BeliefsTab(props: &Props) -> Html {
 }
 
 /// The matrix row that a `look` target highlights, if any.
-fn row_of(sight: &Sight) -> Option<u16> {
+fn row_of(sight: &LookTarget) -> Option<u16> {
     match sight {
-        Sight::Beliefs(port) => Some(port.number()),
+        LookTarget::Beliefs(port) => Some(port.number()),
         _ => None,
     }
 }
@@ -81,7 +81,7 @@ fn Matrix(props: &MatrixProps) -> Html {
             let place = |port: u16| ports.iter().position(|&known| known == port);
             let Some(at) = place(row).zip(place(column)) else { return };
             let size = (ports.len(), ports.len());
-            let Some((row, column)) = moved(at, size, &event.key()) else { return };
+            let Some((row, column)) = navigate(at, size, &event.key()) else { return };
             event.prevent_default();
             let to = (ports[row], ports[column]);
             on_pick.emit(to);
@@ -97,7 +97,7 @@ fn Matrix(props: &MatrixProps) -> Html {
             .collect::<Vec<_>>();
         let chosen = (props.at.0 == row.by).then_some(props.at.1);
         html! {
-            <Row key={row.by} by={row.by} is_gone={row.truth == Truth::Gone} {cells} {chosen}
+            <Row key={row.by} by={row.by} is_gone={row.truth == ProcessStatus::Gone} {cells} {chosen}
                 ports={ports.clone()} on_pick={props.on_pick.clone()}
                 is_pointed={props.pointed.contains(&row.by)} />
         }
@@ -171,7 +171,7 @@ fn label(cell: Cell, by: u16, port: u16) -> String {
         Cell::Own => format!("{by} itself"),
         Cell::Unknown => format!("{by} does not know {port}"),
         Cell::Gone => format!("{by} is gone"),
-        Cell::Held { is_outdated, .. } => {
+        Cell::Known { is_outdated, .. } => {
             let outdated = if is_outdated { ", outdated" } else { "" };
             format!("{by} of {port}: {}{outdated}", cell.class())
         }
@@ -207,21 +207,28 @@ struct ChosenProps {
 /// The description of the selected cell, with its "Why" button.
 #[component]
 fn Chosen(props: &ChosenProps) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let (by, of) = props.at;
     let is_belief = props.rows.iter().any(|row| {
-        row.by == by && by != of && row.truth != Truth::Gone && belief::of(row, of).is_some()
+        row.by == by
+            && by != of
+            && row.truth != ProcessStatus::Gone
+            && belief::of(row, of).is_some()
     });
     let on_why = {
-        let asker = asker.clone();
+        let client = client.clone();
         move |_: MouseEvent| {
-            asker.look(if by == of { Ask::WhyNode { node: by } } else { Ask::WhyBelief { by, of } })
+            client.look(if by == of {
+                RequestKind::WhyNode { node: by }
+            } else {
+                RequestKind::WhyBelief { by, of }
+            })
         }
     };
-    let on_see = move |_: MouseEvent| asker.look(Ask::See { by: Some(by) });
+    let on_see = move |_: MouseEvent| client.look(RequestKind::See { by: Some(by) });
     html! {
         <div class="chosen">
-            <p aria-live="polite">{ belief::words(&props.rows, by, of) }</p>
+            <p aria-live="polite">{ belief::describe(&props.rows, by, of) }</p>
             if let Some(correction) = belief::correction(&props.rows, by, of) {
                 <p class="wrong">{ correction }</p>
             }
@@ -243,7 +250,7 @@ fn Chosen(props: &ChosenProps) -> Html {
 
 fn legend(is_open: bool) -> Html {
     use hashslot_core::node::Opinion::{Fail, Handshake, Ok, Pfail};
-    let sample = |opinion, stale, is_outdated| Cell::Held { opinion, stale, is_outdated };
+    let sample = |opinion, stale, is_outdated| Cell::Known { opinion, stale, is_outdated };
     let item = |cell: Cell, text: &'static str| {
         html! { <li class={cell.class()}>{ cell.mark() }{ text }</li> }
     };

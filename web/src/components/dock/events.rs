@@ -3,24 +3,24 @@
 
 use std::rc::Rc;
 
-use hashslot_core::view::{EventKinds, EventList, Told};
+use hashslot_core::view::{EventDescription, EventKinds, EventList};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::moment;
-use crate::components::{chosen, spoken};
-use crate::lab::{Answer, Ask, Shown};
-use crate::lab_client::{Asker, use_answer, use_asker};
+use crate::components::{format_time, selected_value};
+use crate::lab::{RequestKind, ResponseKind, ViewState};
+use crate::lab_client::{LabClient, use_lab_client, use_response};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
+    pub shown: Rc<ViewState>,
 }
 
 /// The filter settings of the event list.
 #[derive(Clone, Default, PartialEq)]
-struct Wanted {
+struct EventFilter {
     kinds: EventKinds,
     of: Option<String>,
     text: String,
@@ -28,18 +28,18 @@ struct Wanted {
 
 #[component]
 pub fn EventsTab(props: &Props) -> Html {
-    let asker = use_asker();
-    let wanted = use_state_eq(Wanted::default);
-    let Wanted { kinds, of, text } = (*wanted).clone();
-    let answer = use_answer(Some(Ask::Events { kinds, of, text }), moment(&props.shown));
-    let here = props.shown.now.as_ref().map(|told| told.position);
+    let client = use_lab_client();
+    let wanted = use_state_eq(EventFilter::default);
+    let EventFilter { kinds, of, text } = (*wanted).clone();
+    let answer = use_response(Some(RequestKind::Events { kinds, of, text }), moment(&props.shown));
+    let here = props.shown.now.as_ref().map(|entry| entry.position);
     let on_clear = {
         let wanted = wanted.clone();
-        move |_: MouseEvent| wanted.set(Wanted::default())
+        move |_: MouseEvent| wanted.set(EventFilter::default())
     };
     let list = use_node_ref();
     let rows = match answer.as_deref() {
-        Some(Answer::Events(list)) => list.rows.len(),
+        Some(ResponseKind::Events(list)) => list.rows.len(),
         _ => 0,
     };
     use_in_view(&list, (here, rows));
@@ -48,11 +48,11 @@ pub fn EventsTab(props: &Props) -> Html {
             <Filters wanted={(*wanted).clone()} shown={props.shown.clone()}
                 on_change={let wanted = wanted.clone(); move |to| wanted.set(to)} />
             <div class="rows" ref={list}>
-                if let Some(Answer::Events(found)) = answer.as_deref() {
+                if let Some(ResponseKind::Events(found)) = answer.as_deref() {
                     if found.rows.is_empty() {
-                        { nothing(&wanted, on_clear) }
+                        { empty_message(&wanted, on_clear) }
                     } else {
-                        { rows_of(found, here, &asker) }
+                        { rows_of(found, here, &client) }
                     }
                 }
             </div>
@@ -75,18 +75,18 @@ fn use_in_view(list: &NodeRef, deps: (Option<usize>, usize)) {
     });
 }
 
-fn rows_of(found: &EventList, here: Option<usize>, asker: &Asker) -> Html {
-    let row = |told: &Told| {
-        let position = told.position;
-        let asker = asker.clone();
-        let on_click = move |_: MouseEvent| asker.look(Ask::ShowEvent { position });
+fn rows_of(found: &EventList, here: Option<usize>, client: &LabClient) -> Html {
+    let row = |entry: &EventDescription| {
+        let position = entry.position;
+        let client = client.clone();
+        let on_click = move |_: MouseEvent| client.look(RequestKind::ShowEvent { position });
         let is_later = here.is_none_or(|here| position > here);
         html! {
             <li key={position} class={classes!(is_later.then_some("later"))}>
                 <button type="button" class="told" onclick={on_click}
                     aria-current={(here == Some(position)).then_some("step")}>
-                    <time>{ spoken(told.elapsed) }</time>
-                    <span>{ &told.text }</span>
+                    <time>{ format_time(entry.elapsed) }</time>
+                    <span>{ &entry.text }</span>
                 </button>
             </li>
         }
@@ -103,8 +103,8 @@ fn rows_of(found: &EventList, here: Option<usize>, asker: &Asker) -> Html {
     }
 }
 
-fn nothing(wanted: &Wanted, on_clear: impl Fn(MouseEvent) + 'static) -> Html {
-    if *wanted == Wanted::default() {
+fn empty_message(wanted: &EventFilter, on_clear: impl Fn(MouseEvent) + 'static) -> Html {
+    if *wanted == EventFilter::default() {
         return html! {
             <p class="empty">
                 { "Nothing has happened yet, except heartbeats, which are not listed. " }
@@ -122,9 +122,9 @@ fn nothing(wanted: &Wanted, on_clear: impl Fn(MouseEvent) + 'static) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct FilterProps {
-    wanted: Wanted,
-    shown: Rc<Shown>,
-    on_change: Callback<Wanted>,
+    wanted: EventFilter,
+    shown: Rc<ViewState>,
+    on_change: Callback<EventFilter>,
 }
 
 #[component]
@@ -132,18 +132,18 @@ fn Filters(props: &FilterProps) -> Html {
     let FilterProps { wanted, shown, on_change } = props;
     let chip = |&kinds: &EventKinds| {
         let on_change = on_change.clone();
-        let to = Wanted { kinds, ..wanted.clone() };
+        let to = EventFilter { kinds, ..wanted.clone() };
         let on_click = move |_: MouseEvent| on_change.emit(to.clone());
         html! {
             <button type="button" class="chip" onclick={on_click}
-                aria-pressed={(wanted.kinds == kinds).to_string()}>{ named(kinds) }</button>
+                aria-pressed={(wanted.kinds == kinds).to_string()}>{ kinds_label(kinds) }</button>
         }
     };
     let on_of = {
         let (on_change, wanted) = (on_change.clone(), wanted.clone());
         move |event: Event| {
-            let of = chosen(&event).filter(|name| !name.is_empty());
-            on_change.emit(Wanted { of, ..wanted.clone() });
+            let of = selected_value(&event).filter(|name| !name.is_empty());
+            on_change.emit(EventFilter { of, ..wanted.clone() });
         }
     };
     let on_text = {
@@ -151,7 +151,7 @@ fn Filters(props: &FilterProps) -> Html {
         move |event: InputEvent| {
             let field = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             if let Some(field) = field {
-                on_change.emit(Wanted { text: field.value(), ..wanted.clone() });
+                on_change.emit(EventFilter { text: field.value(), ..wanted.clone() });
             }
         }
     };
@@ -173,7 +173,7 @@ fn Filters(props: &FilterProps) -> Html {
     }
 }
 
-fn named(kinds: EventKinds) -> &'static str {
+fn kinds_label(kinds: EventKinds) -> &'static str {
     match kinds {
         EventKinds::All => "All",
         EventKinds::Steps => "Your steps",

@@ -2,7 +2,7 @@
 
 /// Returns the cell that `key` moves to from `at`, clamped to the grid; `None` if it is not a
 /// navigation key.
-pub fn moved(
+pub fn navigate(
     at: (usize, usize),
     (rows, columns): (usize, usize),
     key: &str,
@@ -29,13 +29,13 @@ mod tests {
     #[test]
     fn keys_move_inside_of_the_table() {
         let size = (3, 4);
-        assert_eq!(moved((1, 1), size, "ArrowUp"), Some((0, 1)));
-        assert_eq!(moved((0, 1), size, "ArrowUp"), Some((0, 1)));
-        assert_eq!(moved((2, 3), size, "ArrowDown"), Some((2, 3)));
-        assert_eq!(moved((2, 3), size, "ArrowRight"), Some((2, 3)));
-        assert_eq!(moved((2, 3), size, "Home"), Some((2, 0)));
-        assert_eq!(moved((2, 0), size, "End"), Some((2, 3)));
-        assert_eq!(moved((2, 0), size, "x"), None);
-        assert_eq!(moved((0, 0), (0, 0), "End"), Some((0, 0)));
+        assert_eq!(navigate((1, 1), size, "ArrowUp"), Some((0, 1)));
+        assert_eq!(navigate((0, 1), size, "ArrowUp"), Some((0, 1)));
+        assert_eq!(navigate((2, 3), size, "ArrowDown"), Some((2, 3)));
+        assert_eq!(navigate((2, 3), size, "ArrowRight"), Some((2, 3)));
+        assert_eq!(navigate((2, 3), size, "Home"), Some((2, 0)));
+        assert_eq!(navigate((2, 0), size, "End"), Some((2, 3)));
+        assert_eq!(navigate((2, 0), size, "x"), None);
+        assert_eq!(navigate((0, 0), (0, 0), "End"), Some((0, 0)));
     }
 }

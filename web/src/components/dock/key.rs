@@ -4,14 +4,14 @@
 use std::rc::Rc;
 
 use hashslot_core::base::{SLOT_COUNT, Slot, split_args};
-use hashslot_core::view::{Arc, Hashing, POLYNOMIAL, hashing, owner_in, shifts};
+use hashslot_core::view::{Hashing, POLYNOMIAL, SlotArc, hashing, owner_in, shifts};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub ring: Rc<Vec<Arc>>,
+    pub ring: Rc<Vec<SlotArc>>,
     /// Called with the slot of the typed key; `None` if the field is empty.
     pub on_slot: Callback<Option<Slot>>,
 }
@@ -36,7 +36,7 @@ pub fn KeyField(props: &Props) -> Html {
                 placeholder="{user:1000}.cart" autocapitalize="off" autocomplete="off"
                 spellcheck="false" />
             if !typed.is_empty() {
-                <Way key_bytes={key_of(&typed)} ring={props.ring.clone()} />
+                <HashSteps key_bytes={key_of(&typed)} ring={props.ring.clone()} />
             }
         </div>
     }
@@ -52,14 +52,14 @@ fn key_of(text: &str) -> Vec<u8> {
 }
 
 #[derive(Properties, PartialEq)]
-struct WayProps {
+struct HashStepsProps {
     key_bytes: Vec<u8>,
-    ring: Rc<Vec<Arc>>,
+    ring: Rc<Vec<SlotArc>>,
 }
 
 /// Shows each step of computing a key's slot.
 #[component]
-fn Way(props: &WayProps) -> Html {
+fn HashSteps(props: &HashStepsProps) -> Html {
     let way = hashing(&props.key_bytes);
     let owner = match owner_in(&props.ring, way.slot) {
         Some(owner) => format!("owned by {owner}"),
@@ -101,7 +101,7 @@ fn by_bytes(way: &Hashing) -> Html {
             <li key={index}>
                 <details>
                     <summary>
-                        <code class="byte">{ shown(byte) }</code>
+                        <code class="byte">{ byte_label(byte) }</code>
                         <code>{ format!("0x{byte:02X}") }</code>
                         <code>{ format!("-> 0x{after:04X}") }</code>
                     </summary>
@@ -146,7 +146,7 @@ fn by_bits(register: u16, byte: u8) -> Html {
 }
 
 /// Formats a byte as its ASCII character, or as a dot if it is not printable.
-fn shown(byte: u8) -> String {
+fn byte_label(byte: u8) -> String {
     match byte {
         b' ' => "space".to_owned(),
         0x21..=0x7E => char::from(byte).to_string(),
@@ -165,7 +165,7 @@ mod tests {
         assert_eq!(key_of("\"open"), b"\"open");
         assert_eq!(key_of("\""), b"\"");
         assert_eq!(
-            (shown(b'a'), shown(b' '), shown(0)),
+            (byte_label(b'a'), byte_label(b' '), byte_label(0)),
             ("a".into(), "space".into(), "\u{b7}".into())
         );
     }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use hashslot_core::base::{Slot, SlotRange};
-use hashslot_core::view::Arc;
+use hashslot_core::view::SlotArc;
 use yew::prelude::*;
 
 use super::hue;
@@ -15,8 +15,8 @@ use super::hue;
 pub const SIDE: u16 = 128;
 
 /// The inputs of the slot map drawing.
-pub struct Picture<'a> {
-    pub ring: &'a [Arc],
+pub struct SlotGrid<'a> {
+    pub ring: &'a [SlotArc],
     pub keys: &'a [(Slot, u64)],
     /// The ports of the owners whose process is stopped.
     pub gone: &'a [u16],
@@ -26,7 +26,7 @@ pub struct Picture<'a> {
     pub ringed: Option<u16>,
 }
 
-impl Picture<'_> {
+impl SlotGrid<'_> {
     pub fn draw(&self) -> Html {
         let mut shapes: BTreeMap<u16, String> = BTreeMap::default();
         for arc in self.ring {

@@ -17,13 +17,13 @@ mod writes;
 
 use std::rc::Rc;
 
-use hashslot_core::base::Span;
-use hashslot_core::lesson::Sight;
+use hashslot_core::base::SimDuration;
+use hashslot_core::lesson::LookTarget;
 use yew::prelude::*;
 
-use crate::lab::{Reason, Shown};
+use crate::lab::{Reason, ViewState};
 use crate::model::Tab;
-use crate::polling::present;
+use crate::polling::live_status;
 use beliefs::BeliefsTab;
 use events::EventsTab;
 use slots::SlotsTab;
@@ -35,11 +35,11 @@ use writes::WritesTab;
 pub struct Props {
     /// The open tab; `None` if the dock is closed.
     pub tab: Option<Tab>,
-    pub shown: Option<Rc<Shown>>,
+    pub shown: Option<Rc<ViewState>>,
     pub why: Option<Rc<Vec<Reason>>>,
     /// The cluster's initial number of masters, which is the number of shard colours.
     pub masters: u16,
-    pub ringed: Rc<Vec<Sight>>,
+    pub ringed: Rc<Vec<LookTarget>>,
 }
 
 #[component]
@@ -70,16 +70,16 @@ pub fn Dock(props: &Props) -> Html {
 }
 
 /// Identifies the shown state; a tab requests its data again when this changes.
-pub type Moment = (Span, Option<usize>, Span, usize, Option<u16>);
+pub type RefreshKey = (SimDuration, Option<usize>, SimDuration, usize, Option<u16>);
 
-pub fn moment(shown: &Shown) -> Moment {
+pub fn moment(shown: &ViewState) -> RefreshKey {
     // A running served cluster is polled periodically, not ten times a second.
-    if let Some(served) = present(shown) {
+    if let Some(served) = live_status(shown) {
         let step = REFRESH_MICROS * u64::from(served.speed_percent.max(1)) / 100;
-        let elapsed = Span::from_micros(shown.elapsed.micros() / step * step);
-        return (elapsed, None, Span::ZERO, 0, shown.stage.seen_by);
+        let elapsed = SimDuration::from_micros(shown.elapsed.micros() / step * step);
+        return (elapsed, None, SimDuration::ZERO, 0, shown.stage.seen_by);
     }
-    let position = shown.now.as_ref().map(|told| told.position);
+    let position = shown.now.as_ref().map(|entry| entry.position);
     let branch = shown.lanes.iter().find(|lane| lane.is_current).map_or(0, |lane| lane.branch);
     (shown.elapsed, position, shown.present, branch, shown.stage.seen_by)
 }

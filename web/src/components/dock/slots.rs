@@ -5,39 +5,39 @@ use std::rc::Rc;
 
 use hashslot_core::base::Slot;
 use hashslot_core::node::Open;
-use hashslot_core::view::{Arc, SlotMap, Truth, counted, owner_in};
+use hashslot_core::view::{ProcessStatus, SlotArc, SlotMap, counted, owner_in};
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
-use super::grid_keys::moved;
+use super::grid_keys::navigate;
 use super::key::KeyField;
-use super::map::{Picture, SIDE, slot_at};
+use super::map::{SIDE, SlotGrid, slot_at};
 use super::{hue, moment};
-use crate::lab::{Answer, Ask, Shown};
-use crate::lab_client::use_answer;
+use crate::lab::{RequestKind, ResponseKind, ViewState};
+use crate::lab_client::use_response;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
+    pub shown: Rc<ViewState>,
     pub masters: u16,
 }
 
 #[component]
 pub fn SlotsTab(props: &Props) -> Html {
-    let answer = use_answer(Some(Ask::Slots), moment(&props.shown));
+    let answer = use_response(Some(RequestKind::Slots), moment(&props.shown));
     let pointed = use_state_eq(|| None::<u16>);
     let ringed = use_state_eq(|| None::<u16>);
-    let Some(Answer::Slots(map)) = answer.as_deref() else {
+    let Some(ResponseKind::Slots(map)) = answer.as_deref() else {
         return html! { <p class="empty" role="status">{ "Reading the map ..." }</p> };
     };
     let nodes = props.shown.stage.nodes.iter();
     let gone: Vec<u16> =
-        nodes.filter(|node| node.truth == Truth::Gone).map(|node| node.port).collect();
+        nodes.filter(|node| node.truth == ProcessStatus::Gone).map(|node| node.port).collect();
     let on_slot = {
         let ringed = ringed.clone();
         Callback::from(move |slot: Option<Slot>| ringed.set(slot.map(Slot::number)))
     };
-    let picture = Picture {
+    let picture = SlotGrid {
         ring: &map.ring,
         keys: &map.keys,
         gone: &gone,
@@ -45,13 +45,13 @@ pub fn SlotsTab(props: &Props) -> Html {
         pointed: *pointed,
         ringed: *ringed,
     };
-    let told = (*pointed).or(*ringed);
+    let entry = (*pointed).or(*ringed);
     html! {
         <div class="slots">
             <Map on_point={let pointed = pointed.clone(); move |slot| pointed.set(slot)}
-                at={*pointed} picture={picture.draw()} label={described(map)} />
+                at={*pointed} picture={picture.draw()} label={map_label(map)} />
             <p class="named" aria-live="polite">
-                if let Some(slot) = told {
+                if let Some(slot) = entry {
                     { named(slot, map) }
                 } else {
                     { "Each cell is a slot. Point at one." }
@@ -93,7 +93,7 @@ fn Map(props: &MapProps) -> Html {
         move |event: KeyboardEvent| {
             let side = usize::from(SIDE);
             let place = (usize::from(at / SIDE), usize::from(at % SIDE));
-            let Some((row, column)) = moved(place, (side, side), &event.key()) else { return };
+            let Some((row, column)) = navigate(place, (side, side), &event.key()) else { return };
             event.prevent_default();
             on_point.emit(u16::try_from(row * side + column).ok());
         }
@@ -132,13 +132,13 @@ fn named(number: u16, map: &SlotMap) -> String {
         .collect();
     let open = map.open.iter().filter(|(_, known, _)| *known == slot);
     let others: Vec<String> =
-        open.map(|(by, _, open)| format!("{by} {}", way(*open))).chain(others).collect();
+        open.map(|(by, _, open)| format!("{by} {}", migration(*open))).chain(others).collect();
     let others = if others.is_empty() { String::new() } else { format!("; {}", others.join(", ")) };
     format!("Slot {number}: {owner}, {keys}{others}.")
 }
 
 /// Describes the migrating or importing state of an open slot.
-fn way(open: Open<Option<u16>>) -> String {
+fn migration(open: Open<Option<u16>>) -> String {
     let port = |port: Option<u16>| port.map_or("a node that is gone".to_owned(), |p| p.to_string());
     match open {
         Open::MigratingTo(to) => format!("migrates it to {}", port(to)),
@@ -147,7 +147,7 @@ fn way(open: Open<Option<u16>>) -> String {
 }
 
 /// The `aria-label` of the map.
-fn described(map: &SlotMap) -> String {
+fn map_label(map: &SlotMap) -> String {
     let keys: u64 = map.keys.iter().map(|&(_, count)| count).sum();
     let runs = map.ring.len();
     format!(
@@ -164,7 +164,7 @@ fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
     owners.sort();
     owners.dedup();
     let owner = |owner: &Option<u16>| {
-        let own: Vec<&Arc> = map.ring.iter().filter(|arc| arc.owner == *owner).collect();
+        let own: Vec<&SlotArc> = map.ring.iter().filter(|arc| arc.owner == *owner).collect();
         let count: u32 = own.iter().map(|arc| size(arc)).sum();
         let (class, name) = match owner {
             Some(port) if gone.contains(port) => (hue(*port, masters), format!("{port} (gone)")),
@@ -179,8 +179,8 @@ fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
             </tr>
         }
     };
-    let differing = |(by, arcs): &(u16, Vec<Arc>)| {
-        let own: Vec<&Arc> = arcs.iter().collect();
+    let differing = |(by, arcs): &(u16, Vec<SlotArc>)| {
+        let own: Vec<&SlotArc> = arcs.iter().collect();
         let count: u32 = own.iter().map(|arc| size(arc)).sum();
         let whose = match arcs.first().and_then(|arc| arc.owner) {
             Some(owner) => format!("belong to {owner}"),
@@ -201,7 +201,7 @@ fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
                 <h3>{ "Open slots" }</h3>
                 <ul class="otherwise">
                     { for map.open.iter().take(OPEN_MAX).map(|(by, slot, open)| html! {
-                        <li>{ format!("Slot {slot}: {by} {}.", way(*open)) }</li>
+                        <li>{ format!("Slot {slot}: {by} {}.", migration(*open)) }</li>
                     }) }
                     if map.open.len() > OPEN_MAX {
                         <li>{ format!("And {} more.", map.open.len() - OPEN_MAX) }</li>
@@ -218,7 +218,7 @@ fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
     }
 }
 
-fn size(arc: &Arc) -> u32 {
+fn size(arc: &SlotArc) -> u32 {
     u32::from(arc.slots.last.number() - arc.slots.first.number()) + 1
 }
 
@@ -226,13 +226,13 @@ fn size(arc: &Arc) -> u32 {
 const OPEN_MAX: usize = 12;
 
 /// The maximum number of slot ranges listed; the rest are only counted.
-const RUNS_MAX: usize = 4;
+const RANGES_MAX: usize = 4;
 
-fn runs(arcs: &[&Arc]) -> String {
+fn runs(arcs: &[&SlotArc]) -> String {
     let mut named: Vec<String> =
-        arcs.iter().take(RUNS_MAX).map(|arc| arc.slots.to_string()).collect();
-    if arcs.len() > RUNS_MAX {
-        named.push(format!("and {} more", arcs.len() - RUNS_MAX));
+        arcs.iter().take(RANGES_MAX).map(|arc| arc.slots.to_string()).collect();
+    if arcs.len() > RANGES_MAX {
+        named.push(format!("and {} more", arcs.len() - RANGES_MAX));
     }
     named.join(", ")
 }

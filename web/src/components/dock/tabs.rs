@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
-use crate::lab_client::use_asker;
+use crate::lab_client::use_lab_client;
 use crate::model::{Action, Tab};
 
 /// The tabs in order. `None` is the lesson, which is a tab only on narrow screens.
@@ -28,21 +28,21 @@ pub struct Props {
 
 #[component]
 pub fn Tabs(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let open = props.open;
     let on_key = {
-        let asker = asker.clone();
+        let client = client.clone();
         move |event: KeyboardEvent| {
             let Some(next) = next_tab(focused(), &event.key(), open.is_some()) else { return };
             event.prevent_default();
             if open.is_some() {
-                asker.tell(Action::OpenTab(next));
+                client.dispatch(Action::OpenTab(next));
             }
             focus(next);
         }
     };
     let on_close = move |_: MouseEvent| {
-        asker.tell(Action::OpenTab(None));
+        client.dispatch(Action::OpenTab(None));
         focus_id("why");
     };
     use_effect_with(open, |open| {
@@ -59,7 +59,7 @@ pub fn Tabs(props: &Props) -> Html {
             <div class="dock-tabs" role="tablist" aria-label="Dock" onkeydown={on_key}>
                 { for TABS.iter().map(|&(tab, name)| {
                     let name = if tab.is_none() { props.column } else { name };
-                    html! { <One {tab} {name} {open} /> }
+                    html! { <TabButton {tab} {name} {open} /> }
                 }) }
             </div>
             if open.is_some() {
@@ -71,20 +71,20 @@ pub fn Tabs(props: &Props) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct OneProps {
+struct TabButtonProps {
     tab: Option<Tab>,
     name: &'static str,
     open: Option<Tab>,
 }
 
 #[component]
-fn One(props: &OneProps) -> Html {
-    let asker = use_asker();
+fn TabButton(props: &TabButtonProps) -> Html {
+    let client = use_lab_client();
     let tab = props.tab;
     let is_selected = props.open == tab;
     // If no tab is open, the first one is the strip's tab stop.
     let is_entry = is_selected || props.open.is_none() && tab == Some(Tab::Events);
-    let on_click = move |_: MouseEvent| asker.tell(Action::OpenTab(tab));
+    let on_click = move |_: MouseEvent| client.dispatch(Action::OpenTab(tab));
     html! {
         <button id={id_of(tab)} class={classes!(tab.is_none().then_some("lesson-tab"))}
             type="button" role="tab" aria-selected={is_selected.to_string()}
@@ -100,7 +100,7 @@ pub fn id_of(tab: Option<Tab>) -> String {
 
 /// Returns the tab that `key` moves to. The lesson tab is skipped unless its button is visible.
 fn next_tab(from: Option<usize>, key: &str, is_open: bool) -> Option<Option<Tab>> {
-    let first = usize::from(!is_open || !is_seen(None));
+    let first = usize::from(!is_open || !is_visible(None));
     let (from, last) = (from?, TABS.len() - 1);
     let to = match key {
         "ArrowRight" if from < last => from + 1,
@@ -116,7 +116,7 @@ fn element(tab: Option<Tab>) -> Option<HtmlElement> {
     document().get_element_by_id(&id_of(tab))?.dyn_into().ok()
 }
 
-fn is_seen(tab: Option<Tab>) -> bool {
+fn is_visible(tab: Option<Tab>) -> bool {
     element(tab).is_some_and(|element| element.offset_width() > 0)
 }
 

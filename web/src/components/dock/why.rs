@@ -3,28 +3,28 @@
 
 use std::rc::Rc;
 
-use hashslot_core::lesson::Sight;
+use hashslot_core::lesson::LookTarget;
 use hashslot_core::sim::step::Port;
-use hashslot_core::view::Told;
+use hashslot_core::view::EventDescription;
 use yew::prelude::*;
 
-use crate::components::spoken;
-use crate::lab::{Ask, Reason, Shown};
-use crate::lab_client::{Asker, use_asker};
+use crate::components::format_time;
+use crate::lab::{Reason, RequestKind, ViewState};
+use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
+    pub shown: Rc<ViewState>,
     /// The causal chain that was requested last; `None` before the first request.
     pub reasons: Option<Rc<Vec<Reason>>>,
 }
 
 #[component]
 pub fn Why(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let is_story = use_state_eq(|| false);
-    let position = props.shown.now.as_ref().map(|told| told.position);
+    let position = props.shown.now.as_ref().map(|entry| entry.position);
     let on_story = {
         let is_story = is_story.clone();
         move |_: Event| is_story.set(!*is_story)
@@ -49,28 +49,28 @@ pub fn Why(props: &Props) -> Html {
                     <input type="checkbox" checked={*is_story} onchange={on_story} />
                     { "causes first" }
                 </label>
-                { chain(reasons, *is_story, position, &asker) }
+                { chain(reasons, *is_story, position, &client) }
             </>
         },
     };
     html! {
         <div class="why">
             { content }
-            { askers(&props.shown, position, &asker) }
+            { why_buttons(&props.shown, position, &client) }
         </div>
     }
 }
 
 /// Renders the buttons that request the causes of the shown event and of each node's state.
-fn askers(shown: &Shown, position: Option<usize>, asker: &Asker) -> Html {
-    let ask = |ask: Ask| {
-        let asker = asker.clone();
-        move |_: MouseEvent| asker.look(ask.clone())
+fn why_buttons(shown: &ViewState, position: Option<usize>, client: &LabClient) -> Html {
+    let ask = |ask: RequestKind| {
+        let client = client.clone();
+        move |_: MouseEvent| client.look(ask.clone())
     };
     let node = |&node: &u16| {
         html! {
             <li>
-                <button type="button" onclick={ask(Ask::WhyNode { node })}
+                <button type="button" onclick={ask(RequestKind::WhyNode { node })}
                     aria-label={format!("Why is {node} in this state?")}>{ node }</button>
             </li>
         }
@@ -80,7 +80,7 @@ fn askers(shown: &Shown, position: Option<usize>, asker: &Asker) -> Html {
             <p>{ "Why is a node in its current state?" }</p>
             <ul>{ for shown.ports.iter().map(node) }</ul>
             if let Some(position) = position {
-                <button type="button" onclick={ask(Ask::Why { position })}>
+                <button type="button" onclick={ask(RequestKind::Why { position })}>
                     { "Why did the shown event happen?" }
                 </button>
             }
@@ -91,7 +91,7 @@ fn askers(shown: &Shown, position: Option<usize>, asker: &Asker) -> Html {
 const RULE_TITLE: &str =
     "The Redis function that decides this. docs/FIDELITY.md says how it is modelled.";
 
-fn chain(reasons: &[Reason], is_story: bool, shown: Option<usize>, asker: &Asker) -> Html {
+fn chain(reasons: &[Reason], is_story: bool, shown: Option<usize>, client: &LabClient) -> Html {
     let line = |(index, reason): (usize, &Reason)| {
         let lead = match (index, is_story) {
             (0, _) => "",
@@ -100,13 +100,13 @@ fn chain(reasons: &[Reason], is_story: bool, shown: Option<usize>, asker: &Asker
         };
         html! {
             <li key={reason.told.position}>
-                { told_button(&reason.told, lead, shown, asker) }
+                { event_button(&reason.told, lead, shown, client) }
                 if let Some(rule) = &reason.rule {
                     <p class="rule" title={RULE_TITLE}>
                         { "rule: " }<code>{ rule }</code>
                     </p>
                 }
-                { beside(&reason.also, shown, asker) }
+                { other_causes(&reason.also, shown, client) }
             </li>
         }
     };
@@ -117,38 +117,43 @@ fn chain(reasons: &[Reason], is_story: bool, shown: Option<usize>, asker: &Asker
     html! { <ol id="because">{ for ordered.into_iter().enumerate().map(line) }</ol> }
 }
 
-fn told_button(told: &Told, lead: &'static str, shown: Option<usize>, asker: &Asker) -> Html {
-    let position = told.position;
+fn event_button(
+    entry: &EventDescription,
+    lead: &'static str,
+    shown: Option<usize>,
+    client: &LabClient,
+) -> Html {
+    let position = entry.position;
     let on_click = {
-        let (asker, sights) = (asker.clone(), sights(told));
+        let (client, sights) = (client.clone(), sights(entry));
         move |_: MouseEvent| {
-            asker.look(Ask::ShowEvent { position });
-            asker.tell(Action::Ring(sights.clone()));
+            client.look(RequestKind::ShowEvent { position });
+            client.dispatch(Action::Highlight(sights.clone()));
         }
     };
     html! {
         <button type="button" class="told" onclick={on_click}
             aria-current={(shown == Some(position)).then_some("step")}>
-            <time>{ spoken(told.elapsed) }</time>
+            <time>{ format_time(entry.elapsed) }</time>
             <span>
                 if !lead.is_empty() { <em>{ lead }</em> }
-                { &told.text }
+                { &entry.text }
             </span>
         </button>
     }
 }
 
 /// Renders the contributing causes: a single event inline, several in a collapsed list.
-fn beside(also: &[Told], shown: Option<usize>, asker: &Asker) -> Html {
+fn other_causes(also: &[EventDescription], shown: Option<usize>, client: &LabClient) -> Html {
     match also {
         [] => Html::default(),
-        [one] => html! { <div class="also">{ told_button(one, "and ", shown, asker) }</div> },
+        [one] => html! { <div class="also">{ event_button(one, "and ", shown, client) }</div> },
         many => {
-            let is_shown = many.iter().any(|told| shown == Some(told.position));
+            let is_shown = many.iter().any(|entry| shown == Some(entry.position));
             html! {
                 <details class="also" open={is_shown}>
-                    <summary>{ folded(many) }</summary>
-                    { for many.iter().map(|told| told_button(told, "", shown, asker)) }
+                    <summary>{ summarize(many) }</summary>
+                    { for many.iter().map(|entry| event_button(entry, "", shown, client)) }
                 </details>
             }
         }
@@ -156,48 +161,49 @@ fn beside(also: &[Told], shown: Option<usize>, asker: &Asker) -> Html {
 }
 
 /// The nodes to highlight for an event: the node where it happened, and the sender.
-fn sights(told: &Told) -> Vec<Sight> {
-    let names = [Some(&told.node), told.from.as_ref()];
-    names.into_iter().flatten().filter_map(|name| Port::parse(name)).map(Sight::Node).collect()
+fn sights(entry: &EventDescription) -> Vec<LookTarget> {
+    let names = [Some(&entry.node), entry.from.as_ref()];
+    names.into_iter().flatten().filter_map(|name| Port::parse(name)).map(LookTarget::Node).collect()
 }
 
 /// Summarizes parallel causes in one line, e.g. `2 votes: 7000, 7002`.
-fn folded(many: &[Told]) -> String {
+fn summarize(many: &[EventDescription]) -> String {
     let kinds = [("vote-received", "vote", "peer"), ("vote-refused", "refusal", "node")];
     let rest = ("", "more reason", "node");
     let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
-    for told in many {
-        let is_kind = |(lead, ..): &&(&str, &str, &str)| told.sentence.key.starts_with(lead);
+    for entry in many {
+        let is_kind = |(lead, ..): &&(&str, &str, &str)| entry.sentence.key.starts_with(lead);
         let (_, noun, field) = kinds.iter().find(is_kind).copied().unwrap_or(rest);
-        let mut fields = told.sentence.fields.iter();
-        let who = fields.find(|(name, _)| name == field).map_or(told.node.as_str(), |(_, who)| who);
+        let mut fields = entry.sentence.fields.iter();
+        let who =
+            fields.find(|(name, _)| name == field).map_or(entry.node.as_str(), |(_, who)| who);
         match groups.iter_mut().find(|(known, _)| *known == noun) {
             Some((_, names)) => names.push(who),
             None => groups.push((noun, vec![who])),
         }
     }
-    let said = |(noun, names): &(&str, Vec<&str>)| {
+    let describe = |(noun, names): &(&str, Vec<&str>)| {
         let counted = hashslot_core::view::counted(names.len() as u64, noun);
         format!("{counted}: {}", names.join(", "))
     };
-    groups.iter().map(said).collect::<Vec<_>>().join("; ")
+    groups.iter().map(describe).collect::<Vec<_>>().join("; ")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{Answer, Lab, Request};
+    use crate::lab::{Lab, Request, ResponseKind};
 
     fn why(lines: &[&str], node: u16) -> Vec<Reason> {
         let mut lab = Lab::default();
-        let mut ask = |ask: Ask| lab.handle(Request { id: 1, ask }).remove(0).answer;
-        ask(Ask::Open { lesson: "a-master-dies".to_owned() });
+        let mut ask = |ask: RequestKind| lab.handle(Request { id: 1, ask }).remove(0).answer;
+        ask(RequestKind::Open { lesson: "a-master-dies".to_owned() });
         for line in lines {
-            ask(Ask::Do { line: (*line).to_owned() });
+            ask(RequestKind::Do { line: (*line).to_owned() });
         }
-        ask(Ask::Seek { elapsed: hashslot_core::base::Span::MAX });
-        match ask(Ask::WhyNode { node }) {
-            Answer::Why(reasons) => reasons,
+        ask(RequestKind::Seek { elapsed: hashslot_core::base::SimDuration::MAX });
+        match ask(RequestKind::WhyNode { node }) {
+            ResponseKind::Why(reasons) => reasons,
             other => panic!("expected reasons, got {other:?}"),
         }
     }
@@ -206,11 +212,14 @@ mod tests {
     fn votes_are_folded_and_rules_are_named() {
         let reasons = why(&["$ kill 7001", "$ run until 7004 is master"], 7004);
         let votes = reasons.iter().find(|reason| reason.also.len() == 2).unwrap();
-        let said = folded(&votes.also);
-        assert!(said == "2 votes: 7000, 7002" || said == "2 votes: 7002, 7000", "{said}");
+        let describe = summarize(&votes.also);
+        assert!(
+            describe == "2 votes: 7000, 7002" || describe == "2 votes: 7002, 7000",
+            "{describe}"
+        );
         let rule = |reason: &Reason| reason.rule.clone().unwrap_or_default();
         assert_eq!(rule(&reasons[0]), "clusterFailoverReplaceYourMaster");
-        assert!(sights(&reasons[0].told).contains(&Sight::Node(Port::new(7004).unwrap())));
+        assert!(sights(&reasons[0].told).contains(&LookTarget::Node(Port::new(7004).unwrap())));
     }
 
     #[test]

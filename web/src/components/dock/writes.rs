@@ -3,31 +3,32 @@
 use std::rc::Rc;
 
 use hashslot_core::view::{
-    Copies, Fate, Follower, Nature, OwnWrite, Stream, Told, Truth, Writes, counted,
+    EventDescription, KeyCopies, KeyInfo, OwnWrite, ProcessStatus, ReplStream, ReplicaProgress,
+    WriteStatus, Writes, counted,
 };
 use yew::prelude::*;
 
 use super::moment;
-use crate::components::spoken;
-use crate::lab::{Answer, Ask, Shown};
-use crate::lab_client::{Asker, use_answer, use_asker};
+use crate::components::format_time;
+use crate::lab::{RequestKind, ResponseKind, ViewState};
+use crate::lab_client::{LabClient, use_lab_client, use_response};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Rc<Shown>,
+    pub shown: Rc<ViewState>,
 }
 
 #[component]
 pub fn WritesTab(props: &Props) -> Html {
-    let asker = use_asker();
-    let answer = use_answer(Some(Ask::Writes), moment(&props.shown));
-    let Some(Answer::Writes(writes)) = answer.as_deref() else {
+    let client = use_lab_client();
+    let answer = use_response(Some(RequestKind::Writes), moment(&props.shown));
+    let Some(ResponseKind::Writes(writes)) = answer.as_deref() else {
         return html! { <p class="empty" role="status">{ "Reading the writes ..." }</p> };
     };
     html! {
         <div class="writes">
-            { own(writes, &asker) }
-            { workload(writes, &asker) }
+            { own_writes(writes, &client) }
+            { workload(writes, &client) }
             { streams(&writes.streams) }
             { keys(writes) }
         </div>
@@ -35,20 +36,20 @@ pub fn WritesTab(props: &Props) -> Html {
 }
 
 /// Renders the learner's own writes, newest first.
-fn own(writes: &Writes, asker: &Asker) -> Html {
+fn own_writes(writes: &Writes, client: &LabClient) -> Html {
     let is_nothing = writes.own.is_empty() && !writes.is_loaded && writes.key_count == 0;
     let row = |write: &OwnWrite| {
         let position = write.position;
-        let asker = asker.clone();
-        let on_click = move |_: MouseEvent| asker.look(Ask::ShowEvent { position });
-        let (class, said) = fate(&write.fate);
+        let client = client.clone();
+        let on_click = move |_: MouseEvent| client.look(RequestKind::ShowEvent { position });
+        let (class, outcome) = describe_outcome(&write.fate);
         html! {
             <li key={position} class={class}>
                 <button type="button" class="told" onclick={on_click}>
-                    <time>{ spoken(write.elapsed) }</time>
+                    <time>{ format_time(write.elapsed) }</time>
                     <span>
                         <code>{ &write.command }</code>
-                        <span class="fate">{ said }</span>
+                        <span class="fate">{ outcome }</span>
                     </span>
                 </button>
             </li>
@@ -73,26 +74,26 @@ fn own(writes: &Writes, asker: &Asker) -> Html {
 }
 
 /// The CSS class and the description of a write's outcome.
-fn fate(fate: &Fate) -> (&'static str, String) {
+fn describe_outcome(fate: &WriteStatus) -> (&'static str, String) {
     match fate {
-        Fate::Open => ("open", "No answer yet.".to_owned()),
-        Fate::Refused(why) => ("refused", format!("Not written: {why}")),
-        Fate::Unanswered => (
+        WriteStatus::Open => ("open", "No answer yet.".to_owned()),
+        WriteStatus::Refused(why) => ("refused", format!("Not written: {why}")),
+        WriteStatus::Unanswered => (
             "open",
             "The connection ended first: the write may or may not have happened.".to_owned(),
         ),
-        Fate::Acknowledged { by } => ("kept", format!("{by} acknowledged it.")),
-        Fate::Replaced { by } => {
+        WriteStatus::Acknowledged { by } => ("kept", format!("{by} acknowledged it.")),
+        WriteStatus::Replaced { by } => {
             ("past", format!("{by} acknowledged it; a later write replaced it."))
         }
-        Fate::Kept { owner, copies } if copies.is_empty() => {
+        WriteStatus::Kept { owner, copies } if copies.is_empty() => {
             ("alone", format!("Acknowledged; only {owner} has it, no replica."))
         }
-        Fate::Kept { owner, copies } => {
+        WriteStatus::Kept { owner, copies } => {
             let replicas = counted(copies.len() as u64, "replica");
             ("kept", format!("Acknowledged; {owner} has it, and {replicas}: {}.", list(copies)))
         }
-        Fate::Lost { by, owner, copies } => {
+        WriteStatus::Lost { by, owner, copies } => {
             let owner = match owner {
                 Some(owner) => format!("{owner}, which owns the slot now, does not have it"),
                 None => "its slot has no owner now".to_owned(),
@@ -111,18 +112,18 @@ fn list(ports: &[u16]) -> String {
 }
 
 /// Renders the workload's count of acknowledged writes and lists the lost ones.
-fn workload(writes: &Writes, asker: &Asker) -> Html {
+fn workload(writes: &Writes, client: &LabClient) -> Html {
     if !writes.is_loaded {
         return Html::default();
     }
-    let row = |told: &Told| {
-        let position = told.position;
-        let asker = asker.clone();
-        let on_click = move |_: MouseEvent| asker.look(Ask::ShowEvent { position });
+    let row = |entry: &EventDescription| {
+        let position = entry.position;
+        let client = client.clone();
+        let on_click = move |_: MouseEvent| client.look(RequestKind::ShowEvent { position });
         html! {
             <li key={position} class="lost">
                 <button type="button" class="told" onclick={on_click}>
-                    <time>{ spoken(told.elapsed) }</time><span>{ &told.text }</span>
+                    <time>{ format_time(entry.elapsed) }</time><span>{ &entry.text }</span>
                 </button>
             </li>
         }
@@ -141,14 +142,14 @@ fn workload(writes: &Writes, asker: &Asker) -> Html {
 }
 
 /// Renders the replication offset of each node and the lag of each replica.
-fn streams(streams: &[Stream]) -> Html {
-    let follower = |stream: &Stream, follower: &Follower| {
+fn streams(streams: &[ReplStream]) -> Html {
+    let follower = |stream: &ReplStream, follower: &ReplicaProgress| {
         let lag = stream.offset.saturating_sub(follower.offset);
         let state = match (follower.truth, follower.is_linked) {
-            (Truth::Gone, _) => "gone",
-            (Truth::Paused, _) => "paused",
-            (Truth::Running, true) => "link up",
-            (Truth::Running, false) => "link down",
+            (ProcessStatus::Gone, _) => "gone",
+            (ProcessStatus::Paused, _) => "paused",
+            (ProcessStatus::Running, true) => "link up",
+            (ProcessStatus::Running, false) => "link down",
         };
         let behind = match lag {
             0 => "none".to_owned(),
@@ -162,11 +163,11 @@ fn streams(streams: &[Stream]) -> Html {
             </tr>
         }
     };
-    let one = |stream: &Stream| {
+    let one = |stream: &ReplStream| {
         let state = match stream.truth {
-            Truth::Gone => "gone",
-            Truth::Paused => "paused",
-            Truth::Running => "",
+            ProcessStatus::Gone => "gone",
+            ProcessStatus::Paused => "paused",
+            ProcessStatus::Running => "",
         };
         html! {
             <tbody key={stream.master}>
@@ -194,16 +195,16 @@ fn streams(streams: &[Stream]) -> Html {
 }
 
 /// Formats a key's type, encoding and time to live, as reported by TYPE, OBJECT ENCODING and TTL.
-fn described(nature: &Nature) -> String {
-    let Nature { type_name, encoding, left } = nature;
+fn describe_key(nature: &KeyInfo) -> String {
+    let KeyInfo { type_name, encoding, left } = nature;
     let form = if type_name == encoding { String::new() } else { format!(", {encoding}") };
-    let left = left.map_or(String::new(), |left| format!(", {} left", spoken(left)));
+    let left = left.map_or(String::new(), |left| format!(", {} left", format_time(left)));
     format!("{type_name}{form}{left}")
 }
 
 /// Renders each key with its value on every node that holds it.
 fn keys(writes: &Writes) -> Html {
-    let row = |copies: &Copies| {
+    let row = |copies: &KeyCopies| {
         let owners = copies.held.iter().find(|(port, _)| Some(*port) == copies.owner);
         let value = owners.map(|(_, value)| value);
         let holder = |(port, held): &(u16, String)| {
@@ -219,7 +220,7 @@ fn keys(writes: &Writes) -> Html {
             <tr key={copies.key.clone()}>
                 <th scope="row">
                     <code>{ &copies.key }</code><span>{ format!("slot {}", copies.slot) }</span>
-                    if let Some(nature) = &copies.nature { <span>{ described(nature) }</span> }
+                    if let Some(nature) = &copies.nature { <span>{ describe_key(nature) }</span> }
                 </th>
                 <td>
                     <ul>{ for copies.held.iter().map(holder) }</ul>

@@ -2,42 +2,42 @@
 
 use hashslot_core::base::{Layer, Slot};
 use hashslot_core::view::scene::{KeyFocus, MessageKind};
-use hashslot_core::view::{Arc, Truth};
+use hashslot_core::view::{ProcessStatus, SlotArc};
 use yew::prelude::*;
 
 use super::columns::hue_class;
-use super::geometry::{Area, Place, px};
+use super::geometry::{Point, Rect, px};
 use super::labels::{Labels, rect, text};
 use super::layers::Sources;
 use super::layout::Layout;
 use super::text::Font;
 
 /// The minimum width of a slot range, in pixels, so that a single slot is visible.
-const RUN_MIN: f64 = 4.0;
+const RANGE_WIDTH_MIN: f64 = 4.0;
 const FUNNELS_MAX: usize = 24;
 const PINS_MAX: usize = 3;
 
 pub fn bar(sources: &Sources, layout: &Layout) -> Html {
     let ring = &sources.stage.ring;
     let has_funnels = layout.is_one_band && ring.len() <= FUNNELS_MAX;
-    let width = |arc: &&Arc| arc.slots.last.number() - arc.slots.first.number();
-    let mut arcs: Vec<&Arc> = ring.iter().collect();
+    let width = |arc: &&SlotArc| arc.slots.last.number() - arc.slots.first.number();
+    let mut arcs: Vec<&SlotArc> = ring.iter().collect();
     // Narrow ranges are drawn last, on top of their neighbours.
     arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
-    let runs = arcs.into_iter().map(|arc| run(sources, layout, arc, has_funnels));
+    let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, arc, has_funnels));
     html! { <g class="slots" aria-hidden="true">{ for runs }</g> }
 }
 
-fn run(sources: &Sources, layout: &Layout, arc: &Arc, has_funnel: bool) -> Html {
+fn slot_range(sources: &Sources, layout: &Layout, arc: &SlotArc, has_funnel: bool) -> Html {
     let (first, last) = (arc.slots.first.number(), arc.slots.last.number());
     let (left, right) = (layout.slot_x(first.into()), layout.slot_x(u32::from(last) + 1));
-    let area = Area::around(
-        Area { left, right, ..layout.bar }.centre(),
-        (right - left - 2.0).max(RUN_MIN),
+    let area = Rect::around(
+        Rect { left, right, ..layout.bar }.centre(),
+        (right - left - 2.0).max(RANGE_WIDTH_MIN),
         layout.bar.height(),
     );
     let owner = arc.owner.and_then(|owner| sources.node(owner));
-    let is_down = owner.is_some_and(|node| sources.truth_of(node) == Some(Truth::Gone));
+    let is_down = owner.is_some_and(|node| sources.truth_of(node) == Some(ProcessStatus::Gone));
     let (class, state) = match owner {
         None => (Some("unowned"), ": no owner"),
         Some(_) if is_down => (Some("unowned"), ": owner is down"),
@@ -88,8 +88,8 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
         }
     }
     let size = layout.metrics.font;
-    let head = |slot: &Slot| Place::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0);
-    pins.iter().for_each(|(slot, _)| labels.reserve(Area::around(head(slot), 8.0, 8.0)));
+    let head = |slot: &Slot| Point::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0);
+    pins.iter().for_each(|(slot, _)| labels.reserve(Rect::around(head(slot), 8.0, 8.0)));
     let pin = |(slot, wordings): &(Slot, [String; 2])| {
         let head = head(slot);
         let choices = wordings.iter().skip(usize::from(layout.is_narrow()));
@@ -97,7 +97,7 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
             let wording = Font::Bold.fit(wording, size, layout.bar.width() * 0.7);
             let width = Font::Bold.width(&wording, size);
             let beside = [1.0, -1.0].map(|side| head.plus(side * (width / 2.0 + 9.0), -1.0));
-            let fits = |it: &Place| (width / 2.0..layout.size.width - width / 2.0).contains(&it.x);
+            let fits = |it: &Point| (width / 2.0..layout.size.width - width / 2.0).contains(&it.x);
             let places = beside.into_iter().filter(fits).chain([head.plus(0.0, -size - 6.0)]);
             let area = labels.place((width, size + 4.0), places)?;
             Some(text(&wording, Font::Bold, size, area.centre(), "middle"))

@@ -18,13 +18,13 @@ use super::sprites::{SPRITES_MAX, Sprite};
 
 /// The animation state, shared by clones. The stage adds sprites and the canvas paints them.
 #[derive(Clone, Default)]
-pub struct Sky(Rc<Scene>);
+pub struct Animator(Rc<AnimatorState>);
 
 /// A `requestAnimationFrame` callback.
 type OnFrame = Closure<dyn FnMut(f64)>;
 
 #[derive(Default)]
-struct Scene {
+struct AnimatorState {
     sprites: RefCell<Vec<Sprite>>,
     canvas: RefCell<Option<HtmlCanvasElement>>,
     /// The `color` of the canvas, read when dots are added.
@@ -33,13 +33,13 @@ struct Scene {
     on_frame: RefCell<Option<OnFrame>>,
 }
 
-impl PartialEq for Sky {
-    fn eq(&self, other: &Sky) -> bool {
+impl PartialEq for Animator {
+    fn eq(&self, other: &Animator) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Sky {
+impl Animator {
     /// The current time on the clock of animation frames (`performance.now()`), in ms.
     pub fn now_ms() -> f64 {
         window().performance().map_or(0.0, |performance| performance.now())
@@ -56,16 +56,16 @@ impl Sky {
         let over = all.len().saturating_sub(SPRITES_MAX);
         all.drain(..over);
         drop(all);
-        self.0.ask_for_frame();
+        self.0.request_frame();
     }
 
     /// Removes all sprites.
     pub fn clear(&self) {
         self.0.sprites.borrow_mut().clear();
-        self.0.ask_for_frame();
+        self.0.request_frame();
     }
 
-    fn begin(&self, canvas: Option<HtmlCanvasElement>) {
+    fn attach(&self, canvas: Option<HtmlCanvasElement>) {
         *self.0.canvas.borrow_mut() = canvas;
         let scene = Rc::downgrade(&self.0);
         let on_frame = Closure::new(move |now_ms: f64| {
@@ -77,7 +77,7 @@ impl Sky {
         *self.0.on_frame.borrow_mut() = Some(on_frame);
     }
 
-    fn end(&self) {
+    fn detach(&self) {
         if let Some(frame) = self.0.frame.take() {
             // A frame that is cancelled too late does no harm.
             window().cancel_animation_frame(frame).ok();
@@ -87,8 +87,8 @@ impl Sky {
     }
 }
 
-impl Scene {
-    fn ask_for_frame(&self) {
+impl AnimatorState {
+    fn request_frame(&self) {
         if self.frame.get().is_some() {
             return;
         }
@@ -123,7 +123,7 @@ impl Scene {
             context.fill();
         }
         drop(sprites);
-        self.ask_for_frame();
+        self.request_frame();
     }
 }
 
@@ -137,7 +137,7 @@ fn colour_of(canvas: &HtmlCanvasElement) -> Option<String> {
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub sky: Sky,
+    pub sky: Animator,
     pub size: Size,
 }
 
@@ -147,9 +147,9 @@ pub fn Canvas(props: &Props) -> Html {
     {
         let canvas = canvas.clone();
         use_effect_with(props.sky.clone(), move |sky| {
-            sky.begin(canvas.cast());
+            sky.attach(canvas.cast());
             let sky = sky.clone();
-            move || sky.end()
+            move || sky.detach()
         });
     }
     let scale = window().device_pixel_ratio().clamp(1.0, 3.0);

@@ -2,15 +2,15 @@
 //! from the layers. When the stage shows one node's view, the other cards show only that view.
 
 use hashslot_core::node::Opinion;
-use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use super::columns::hue_class;
-use super::geometry::{Area, Place, px};
+use super::geometry::{Point, Rect, px};
 use super::labels::{rect, text};
 use super::layers::Sources;
-use super::layout::{LABELLED_MIN, Metrics, Spot};
+use super::layout::{LABELLED_MIN, Metrics, Placement};
 use super::rows::{self, Row};
 use super::text::Font;
 
@@ -18,11 +18,11 @@ use super::text::Font;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Card {
     pub port: u16,
-    pub area: Area,
+    pub area: Rect,
     pub hue: Option<u16>,
     pub role: RoleOnStage,
     /// The actual process state; `None` if the stage shows another node's view.
-    pub truth: Option<Truth>,
+    pub truth: Option<ProcessStatus>,
     /// The lesson's name for the node; `server` for a standalone node without one.
     pub name: Option<String>,
     /// The right part of the header, and a shorter wording.
@@ -38,7 +38,12 @@ pub struct Card {
 }
 
 impl Card {
-    pub fn of(sources: &Sources, node: &NodeOnStage, spot: Spot, metrics: Option<Metrics>) -> Card {
+    pub fn of(
+        sources: &Sources,
+        node: &NodeOnStage,
+        spot: Placement,
+        metrics: Option<Metrics>,
+    ) -> Card {
         let truth = sources.truth_of(node);
         let all = sources.rows_of(node);
         let rows = rows::most_important(&all, metrics.map_or(0, |it| it.rows(spot.area.height())));
@@ -55,22 +60,24 @@ impl Card {
             sources.name_of(&node.port.to_string()).or(is_alone.then(|| "server".to_owned()));
         let called =
             name.as_ref().map_or(node.port.to_string(), |it| format!("{} ({it})", node.port));
-        let role = said_role(node.role);
+        let role = describe_role(node.role);
         let state = match truth {
-            Some(Truth::Running) => format!("{called} is running, {role}."),
-            Some(Truth::Paused) => format!("{called} is paused, {role}."),
-            Some(Truth::Gone) => format!("The process of {called} is stopped; it was {role}."),
+            Some(ProcessStatus::Running) => format!("{called} is running, {role}."),
+            Some(ProcessStatus::Paused) => format!("{called} is paused, {role}."),
+            Some(ProcessStatus::Gone) => {
+                format!("The process of {called} is stopped; it was {role}.")
+            }
             None => format!("{called}, believed to be {role}."),
         };
         Card {
             port: node.port,
-            area: Area { bottom: spot.area.top + height, ..spot.area },
+            area: Rect { bottom: spot.area.top + height, ..spot.area },
             hue: spot.hue,
             role: node.role,
             truth,
             name,
             note: note(sources, node, truth),
-            description: all.iter().fold(state, |text, row| format!("{text} {}", row.spoken())),
+            description: all.iter().fold(state, |text, row| format!("{text} {}", row.aria_text())),
             rows,
             flagged_by: [[Opinion::Pfail, Opinion::Sdown], [Opinion::Fail, Opinion::Odown]]
                 .map(flagged),
@@ -85,26 +92,26 @@ impl Card {
         let mut x = metrics.padding + Font::Bold.width(&port, size + 4.0) + size / 2.0;
         let role = self.name.as_deref().unwrap_or(role_class(self.role));
         // That a process is not running matters more than its role.
-        let is_halted = matches!(self.truth, Some(Truth::Gone | Truth::Paused));
+        let is_halted = matches!(self.truth, Some(ProcessStatus::Gone | ProcessStatus::Paused));
         let both = Font::Sans.width(role, size) + Font::Sans.width(&self.note[1], size) + size;
         let role = if is_halted && x + both > end { "" } else { role };
         let role =
             Font::Sans.choose(&[role, if self.name.is_some() { role } else { "" }], size, end - x);
-        let role_at = Place::new(x, y);
+        let role_at = Point::new(x, y);
         x += if role.is_empty() { 0.0 } else { Font::Sans.width(&role, size) + size * 0.8 };
         let note = Font::Sans.choose(&[&self.note[0], &self.note[1], ""], size, end - x);
         html! {
             <g class="header">
-                { text(&port, Font::Bold, size + 4.0, Place::new(metrics.padding, y), "port") }
+                { text(&port, Font::Bold, size + 4.0, Point::new(metrics.padding, y), "port") }
                 { text(&role, Font::Sans, size, role_at, "role") }
-                { text(&note, Font::Sans, size, Place::new(end, y), "end") }
+                { text(&note, Font::Sans, size, Point::new(end, y), "end") }
             </g>
         }
     }
 
     /// Renders the card with its top left corner at the origin.
     pub fn body(&self, metrics: Metrics) -> Html {
-        let whole = Area::at(0.0, 0.0, self.area.width(), self.area.height());
+        let whole = Rect::at(0.0, 0.0, self.area.width(), self.area.height());
         if self.is_tile {
             let size = (whole.width() / 3.4).min(15.0);
             let [suspected, failed] = self.flagged_by.each_ref().map(|by| !by.is_empty());
@@ -164,15 +171,17 @@ impl Card {
     }
 }
 
-fn note(sources: &Sources, node: &NodeOnStage, truth: Option<Truth>) -> [String; 2] {
+fn note(sources: &Sources, node: &NodeOnStage, truth: Option<ProcessStatus>) -> [String; 2] {
     let is_busy = sources.scene.node(node.port).is_some_and(|it| it.opinions.is_busy);
     let slots: u32 =
         node.slots.iter().map(|it| u32::from(it.last.number() - it.first.number()) + 1).sum();
     let same = |text: String| [text.clone(), text];
     match (truth, node.role) {
-        (Some(Truth::Gone), _) => ["process stopped", "stopped"].map(str::to_owned),
-        (Some(Truth::Paused), _) if is_busy => ["busy with one command", "busy"].map(str::to_owned),
-        (Some(Truth::Paused), _) => same("paused".to_owned()),
+        (Some(ProcessStatus::Gone), _) => ["process stopped", "stopped"].map(str::to_owned),
+        (Some(ProcessStatus::Paused), _) if is_busy => {
+            ["busy with one command", "busy"].map(str::to_owned)
+        }
+        (Some(ProcessStatus::Paused), _) => same("paused".to_owned()),
         (_, RoleOnStage::Replica { of: Some(master) }) => same(format!("of {master}")),
         (_, RoleOnStage::Master) if !sources.stage.ring.is_empty() => same(match slots {
             0 => "no slots".to_owned(),
@@ -209,7 +218,7 @@ pub fn Node(props: &Props) -> Html {
         .flagged_by
         .each_ref()
         .map(|ports| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "));
-    let ring = Area::at(0.0, 0.0, card.area.width(), card.area.height()).grown(3.5);
+    let ring = Rect::at(0.0, 0.0, card.area.width(), card.area.height()).grown(3.5);
     html! {
         <g class={classes!("node", card.classes())} transform={card.transform()} role="button"
             tabindex={if *is_tab_stop { "0" } else { "-1" }} aria-haspopup="menu"
@@ -231,16 +240,16 @@ fn role_class(role: RoleOnStage) -> &'static str {
     }
 }
 
-fn truth_class(truth: Option<Truth>) -> &'static str {
+fn truth_class(truth: Option<ProcessStatus>) -> &'static str {
     match truth {
-        Some(Truth::Running) => "running",
-        Some(Truth::Paused) => "paused",
-        Some(Truth::Gone) => "gone",
+        Some(ProcessStatus::Running) => "running",
+        Some(ProcessStatus::Paused) => "paused",
+        Some(ProcessStatus::Gone) => "gone",
         None => "unknown",
     }
 }
 
-pub fn said_role(role: RoleOnStage) -> String {
+pub fn describe_role(role: RoleOnStage) -> String {
     match role {
         RoleOnStage::Master => "a master".to_owned(),
         RoleOnStage::Replica { of: Some(of) } => format!("a replica of {of}"),

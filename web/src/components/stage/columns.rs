@@ -1,9 +1,9 @@
 //! Arranges shards as columns, and assigns each node its position and colour.
 
-use hashslot_core::lesson::Stage as Founding;
+use hashslot_core::lesson::Stage as LessonStage;
 use hashslot_core::view::{NodeOnStage, RoleOnStage};
 
-use crate::lab::Shown;
+use crate::lab::ViewState;
 
 /// The number of shard colours. Further shards repeat them.
 const HUES: u16 = 6;
@@ -12,7 +12,7 @@ const UNWRAPPED_MAX: usize = 4;
 
 /// A node in its column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seat {
+pub struct ColumnEntry {
     pub port: u16,
     /// The shard colour; `None` for a Sentinel, and for a new cluster node until it owns slots.
     pub hue: Option<u16>,
@@ -20,10 +20,10 @@ pub struct Seat {
 
 /// The columns from left to right. In each, the owner of the slots comes first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Columns(pub Vec<Vec<Seat>>);
+pub struct Columns(pub Vec<Vec<ColumnEntry>>);
 
 impl Columns {
-    pub fn of(shown: &Shown, founding: &Founding) -> Columns {
+    pub fn of(shown: &ViewState, founding: &LessonStage) -> Columns {
         let stage = &shown.stage;
         let owns = |port: u16| stage.ring.iter().any(|arc| arc.owner == Some(port));
         let sentinel = stage.nodes.iter().find(|node| node.role == RoleOnStage::Sentinel);
@@ -52,7 +52,10 @@ impl Columns {
                     (!owns_none || is_server).then(|| founding.masters.saturating_add(added))
                 }
             };
-            members.iter().map(|it| Seat { port: it.3, hue: hue.map(|hue| hue % HUES) }).collect()
+            members
+                .iter()
+                .map(|it| ColumnEntry { port: it.3, hue: hue.map(|hue| hue % HUES) })
+                .collect()
         };
         let mut columns = Columns(nodes.chunk_by(|a, b| a.0 == b.0).map(column).collect());
         if stage.nodes.len() > UNWRAPPED_MAX {
@@ -78,21 +81,21 @@ impl Columns {
         }
     }
 
-    pub fn seats(&self) -> impl Iterator<Item = Seat> + '_ {
+    pub fn entries(&self) -> impl Iterator<Item = ColumnEntry> + '_ {
         self.0.iter().flatten().copied()
     }
 
     pub fn hue(&self, port: u16) -> Option<u16> {
-        self.seats().find(|seat| seat.port == port)?.hue
+        self.entries().find(|seat| seat.port == port)?.hue
     }
 }
 
 /// Whether a master outside of a cluster has no replica while another master of its shard has been
 /// promoted: then it is stopped, or about to be demoted.
-fn is_replaced(shown: &Shown, port: u16) -> bool {
+fn is_replaced(shown: &ViewState, port: u16) -> bool {
     let follows = |node: &NodeOnStage| node.role == RoleOnStage::Replica { of: Some(port) };
     let node = shown.stage.nodes.iter().find(|node| node.port == port);
-    let is_gone = node.is_some_and(|node| node.truth == hashslot_core::view::Truth::Gone);
+    let is_gone = node.is_some_and(|node| node.truth == hashslot_core::view::ProcessStatus::Gone);
     is_gone || !shown.stage.nodes.iter().any(follows)
 }
 
@@ -110,7 +113,7 @@ mod tests {
 
     fn seats(lines: &[&str]) -> Vec<Vec<(u16, Option<u16>)>> {
         let (shown, founding) = shown(3, 1, lines);
-        let column = |seats: &Vec<Seat>| seats.iter().map(|it| (it.port, it.hue)).collect();
+        let column = |seats: &Vec<ColumnEntry>| seats.iter().map(|it| (it.port, it.hue)).collect();
         Columns::of(&shown, &founding).0.iter().map(column).collect()
     }
 

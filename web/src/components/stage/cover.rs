@@ -6,7 +6,7 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{ClientName, Step};
 use hashslot_core::view::{RoleOnStage, owner_in};
 
-use crate::lab::Shown;
+use crate::lab::ViewState;
 
 /// The information to hide while a prediction is open. Lost writes are always hidden.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub struct Cover {
 }
 
 impl Cover {
-    pub fn of(predict: &Predict, shown: &Shown) -> Cover {
+    pub fn of(predict: &Predict, shown: &ViewState) -> Cover {
         let lines = || predict.options.iter().flat_map(|option| &option.output);
         let offers = |word: &str| lines().any(|line| line.text.contains(word));
         let (ports, keys) = read(&predict.step, shown).unwrap_or_default();
@@ -32,7 +32,7 @@ impl Cover {
 
 /// The nodes and keys that a step reads; `None` if it writes, or is sent to a node of another
 /// shard.
-fn read(step: &Step, shown: &Shown) -> Option<(Vec<u16>, Vec<String>)> {
+fn read(step: &Step, shown: &ViewState) -> Option<(Vec<u16>, Vec<String>)> {
     let Step::Command { client, args, .. } = step else { return None };
     let spec = spec_of(args).filter(|spec| !spec.is_write())?;
     let keys: Vec<_> = spec.keys_of(args).collect();

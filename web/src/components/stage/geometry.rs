@@ -1,31 +1,31 @@
 //! Points, rectangles and paths, in CSS pixels. `y` grows downwards.
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Place {
+pub struct Point {
     pub x: f64,
     pub y: f64,
 }
 
-impl Place {
-    pub fn new(x: f64, y: f64) -> Place {
-        Place { x, y }
+impl Point {
+    pub fn new(x: f64, y: f64) -> Point {
+        Point { x, y }
     }
 
-    pub fn plus(self, x: f64, y: f64) -> Place {
-        Place { x: self.x + x, y: self.y + y }
+    pub fn plus(self, x: f64, y: f64) -> Point {
+        Point { x: self.x + x, y: self.y + y }
     }
 
-    pub fn distance(self, other: Place) -> f64 {
+    pub fn distance(self, other: Point) -> f64 {
         (self.x - other.x).hypot(self.y - other.y)
     }
 
     /// Linear interpolation.
-    pub fn toward(self, other: Place, part: f64) -> Place {
+    pub fn lerp(self, other: Point, part: f64) -> Point {
         self.plus((other.x - self.x) * part, (other.y - self.y) * part)
     }
 
     /// Whether the point lies to the left of the line from `from` to `to`.
-    pub fn is_left_of(self, from: Place, to: Place) -> bool {
+    pub fn is_left_of(self, from: Point, to: Point) -> bool {
         (to.x - from.x) * (self.y - from.y) < (to.y - from.y) * (self.x - from.x)
     }
 }
@@ -38,24 +38,24 @@ pub struct Size {
 
 /// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Area {
+pub struct Rect {
     pub left: f64,
     pub top: f64,
     pub right: f64,
     pub bottom: f64,
 }
 
-impl Area {
-    pub fn at(left: f64, top: f64, width: f64, height: f64) -> Area {
-        Area { left, top, right: left + width, bottom: top + height }
+impl Rect {
+    pub fn at(left: f64, top: f64, width: f64, height: f64) -> Rect {
+        Rect { left, top, right: left + width, bottom: top + height }
     }
 
-    pub fn around(centre: Place, width: f64, height: f64) -> Area {
-        Area::at(centre.x - width / 2.0, centre.y - height / 2.0, width, height)
+    pub fn around(centre: Point, width: f64, height: f64) -> Rect {
+        Rect::at(centre.x - width / 2.0, centre.y - height / 2.0, width, height)
     }
 
-    pub fn of(size: Size) -> Area {
-        Area::at(0.0, 0.0, size.width, size.height)
+    pub fn of(size: Size) -> Rect {
+        Rect::at(0.0, 0.0, size.width, size.height)
     }
 
     pub fn width(self) -> f64 {
@@ -66,8 +66,8 @@ impl Area {
         self.bottom - self.top
     }
 
-    pub fn centre(self) -> Place {
-        Place::new(self.x_at(0.5), f64::midpoint(self.top, self.bottom))
+    pub fn centre(self) -> Point {
+        Point::new(self.x_at(0.5), f64::midpoint(self.top, self.bottom))
     }
 
     /// The x coordinate at a fraction of the width.
@@ -75,22 +75,22 @@ impl Area {
         self.left + self.width() * part
     }
 
-    pub fn grown(self, by: f64) -> Area {
-        Area::around(self.centre(), self.width() + 2.0 * by, self.height() + 2.0 * by)
+    pub fn grown(self, by: f64) -> Rect {
+        Rect::around(self.centre(), self.width() + 2.0 * by, self.height() + 2.0 * by)
     }
 
-    pub fn moved(self, x: f64, y: f64) -> Area {
-        Area::at(self.left + x, self.top + y, self.width(), self.height())
+    pub fn moved(self, x: f64, y: f64) -> Rect {
+        Rect::at(self.left + x, self.top + y, self.width(), self.height())
     }
 
-    pub fn lies_in(self, other: Area) -> bool {
+    pub fn is_inside(self, other: Rect) -> bool {
         self.left >= other.left
             && self.right <= other.right
             && self.top >= other.top
             && self.bottom <= other.bottom
     }
 
-    pub fn overlaps(self, other: Area) -> bool {
+    pub fn overlaps(self, other: Rect) -> bool {
         self.left < other.right
             && other.left < self.right
             && self.top < other.bottom
@@ -98,8 +98,8 @@ impl Area {
     }
 
     /// The bounding box of `self` and `other`.
-    pub fn with(self, other: Area) -> Area {
-        Area {
+    pub fn union(self, other: Rect) -> Rect {
+        Rect {
             left: self.left.min(other.left),
             top: self.top.min(other.top),
             right: self.right.max(other.right),
@@ -110,32 +110,32 @@ impl Area {
 
 /// A chain of cubic Bézier segments: a start, then two control points and an end for each.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Route(Vec<Place>);
+pub struct Route(Vec<Point>);
 
 impl Route {
-    pub fn from(start: Place) -> Route {
+    pub fn from(start: Point) -> Route {
         Route(vec![start])
     }
 
-    pub fn end(&self) -> Place {
+    pub fn end(&self) -> Point {
         self.0[self.0.len() - 1]
     }
 
-    pub fn curve(mut self, first: Place, second: Place, to: Place) -> Route {
+    pub fn curve(mut self, first: Point, second: Point, to: Point) -> Route {
         self.0.extend([first, second, to]);
         self
     }
 
     /// Continues to a point, leaving and arriving vertically.
-    pub fn descend(self, to: Place) -> Route {
+    pub fn descend(self, to: Point) -> Route {
         let (from, middle) = (self.end(), f64::midpoint(self.end().y, to.y));
-        self.curve(Place::new(from.x, middle), Place::new(to.x, middle), to)
+        self.curve(Point::new(from.x, middle), Point::new(to.x, middle), to)
     }
 
     /// Continues to a point, leaving vertically and arriving horizontally.
-    pub fn turn(self, to: Place) -> Route {
-        let corner = Place::new(self.end().x, to.y);
-        self.curve(corner, corner.toward(to, 0.1), to)
+    pub fn turn(self, to: Point) -> Route {
+        let corner = Point::new(self.end().x, to.y);
+        self.curve(corner, corner.lerp(to, 0.1), to)
     }
 
     pub fn reversed(mut self) -> Route {
@@ -144,21 +144,21 @@ impl Route {
     }
 
     /// The point at a fraction of the route. Each segment takes an equal share.
-    pub fn at(&self, part: f64) -> Place {
+    pub fn at(&self, part: f64) -> Point {
         let segments = self.0.len() / 3;
         let scaled = part.clamp(0.0, 0.999_9) * segments as f64;
         let Some(&[a, b, c, d]) = self.0.get(scaled as usize * 3..scaled as usize * 3 + 4) else {
             return self.end();
         };
         let t = scaled.fract();
-        let (ab, bc, cd) = (a.toward(b, t), b.toward(c, t), c.toward(d, t));
-        ab.toward(bc, t).toward(bc.toward(cd, t), t)
+        let (ab, bc, cd) = (a.lerp(b, t), b.lerp(c, t), c.lerp(d, t));
+        ab.lerp(bc, t).lerp(bc.lerp(cd, t), t)
     }
 
     /// The segment that covers the greatest horizontal distance: it has the most room for a label.
     pub fn widest(&self) -> Route {
         let segments = self.0.windows(4).step_by(3);
-        let width = |it: &&[Place]| ((it[0].x - it[3].x).abs() * 10.0) as u32;
+        let width = |it: &&[Point]| ((it[0].x - it[3].x).abs() * 10.0) as u32;
         segments.max_by_key(width).map_or_else(|| self.clone(), |points| Route(points.to_vec()))
     }
 
@@ -173,7 +173,7 @@ impl Route {
     pub fn head(&self, size: f64) -> String {
         let tip = self.end();
         let before = self.0.iter().rev().find(|it| it.distance(tip) > 0.5).unwrap_or(&tip);
-        let base = tip.toward(*before, size / before.distance(tip).max(0.5));
+        let base = tip.lerp(*before, size / before.distance(tip).max(0.5));
         let (x, y) = ((tip.y - base.y) / 2.0, (base.x - tip.x) / 2.0);
         let corners = [tip, base.plus(x, y), base.plus(-x, -y)];
         format!("M{}z", corners.map(|it| format!("{} {}", px(it.x), px(it.y))).join(" "))
@@ -197,11 +197,11 @@ mod tests {
 
     #[test]
     fn a_route_runs_from_its_start_to_its_end() {
-        let route = Route::from(Place::new(0.0, 0.0)).descend(Place::new(40.0, 100.0));
-        assert_eq!(route.at(0.5), Place::new(20.0, 50.0));
+        let route = Route::from(Point::new(0.0, 0.0)).descend(Point::new(40.0, 100.0));
+        assert_eq!(route.at(0.5), Point::new(20.0, 50.0));
         assert_eq!(route.path(), "M0 0C0 50 40 50 40 100");
         assert_eq!(route.head(8.0), "M40 100 44 92 36 92z");
-        assert_eq!(route.reversed().end(), Place::new(0.0, 0.0));
+        assert_eq!(route.reversed().end(), Point::new(0.0, 0.0));
     }
 
     #[test]

@@ -2,14 +2,14 @@
 
 use yew::prelude::*;
 
-use super::geometry::{Area, Place, Route, px};
+use super::geometry::{Point, Rect, Route, px};
 use super::text::Font;
 
 /// A label placer, which tracks the occupied areas.
 #[derive(Clone)]
 pub struct Labels {
-    bounds: Area,
-    taken: Vec<Area>,
+    bounds: Rect,
+    taken: Vec<Rect>,
     pub font: f64,
 }
 
@@ -17,11 +17,11 @@ pub struct Labels {
 const ALONG: [f64; 11] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82, 0.1, 0.9];
 
 impl Labels {
-    pub fn new(bounds: Area, font: f64) -> Labels {
+    pub fn new(bounds: Rect, font: f64) -> Labels {
         Labels { bounds, taken: Vec::new(), font }
     }
 
-    pub fn reserve(&mut self, area: Area) {
+    pub fn reserve(&mut self, area: Rect) {
         self.taken.push(area);
     }
 
@@ -30,13 +30,13 @@ impl Labels {
     pub fn place(
         &mut self,
         (width, height): (f64, f64),
-        candidates: impl IntoIterator<Item = Place>,
-    ) -> Option<Area> {
+        candidates: impl IntoIterator<Item = Point>,
+    ) -> Option<Rect> {
         let (least, most) = (self.bounds.left + width / 2.0, self.bounds.right - width / 2.0);
         let area =
-            |it: Place| Area::around(Place::new(it.x.min(most).max(least), it.y), width, height);
-        let is_free = |area: &Area| {
-            area.lies_in(self.bounds.grown(0.5))
+            |it: Point| Rect::around(Point::new(it.x.min(most).max(least), it.y), width, height);
+        let is_free = |area: &Rect| {
+            area.is_inside(self.bounds.grown(0.5))
                 && !self.taken.iter().any(|other| other.overlaps(area.grown(1.0)))
         };
         let found = candidates.into_iter().map(area).find(is_free)?;
@@ -68,7 +68,7 @@ impl Labels {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Pill {
     text: String,
-    area: Area,
+    area: Rect,
     font: f64,
 }
 
@@ -84,7 +84,7 @@ impl Pill {
     }
 }
 
-pub fn rect(class: &'static str, area: Area, radius: f64) -> Html {
+pub fn rect(class: &'static str, area: Rect, radius: f64) -> Html {
     html! {
         <rect {class} x={px(area.left)} y={px(area.top)} width={px(area.width().max(0.0))}
             height={px(area.height().max(0.0))} rx={px(radius)} />
@@ -93,7 +93,7 @@ pub fn rect(class: &'static str, area: Area, radius: f64) -> Html {
 
 /// Renders a line of text, vertically centred on `at`. `classes` may include `middle` or `end` to
 /// set the anchor.
-pub fn text(text: &str, font: Font, size: f64, at: Place, classes: &'static str) -> Html {
+pub fn text(text: &str, font: Font, size: f64, at: Point, classes: &'static str) -> Html {
     if text.is_empty() {
         return Html::default();
     }

@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::view::scene::DETAILED_NODES_MAX;
 
-use super::columns::{Columns, Seat};
-use super::geometry::{Area, Place, Size};
+use super::columns::{ColumnEntry, Columns};
+use super::geometry::{Point, Rect, Size};
 
 /// The elements besides the nodes that need space.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Needs {
+pub struct LayoutOptions {
     pub has_bar: bool,
     pub has_clients: bool,
     /// Whether client cards have more than a header.
@@ -59,8 +59,8 @@ impl Metrics {
 
 /// The area and colour assigned to a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Spot {
-    pub area: Area,
+pub struct Placement {
+    pub area: Rect,
     pub hue: Option<u16>,
     /// 0 for the top of its column.
     pub row: usize,
@@ -71,12 +71,12 @@ pub struct Layout {
     pub size: Size,
     pub density: Density,
     pub metrics: Metrics,
-    pub spots: BTreeMap<u16, Spot>,
+    pub spots: BTreeMap<u16, Placement>,
     /// The band of the client cards.
-    pub clients: Area,
-    pub bar: Area,
+    pub clients: Rect,
+    pub bar: Rect,
     /// The band for the selected shard's cards, used with [`Density::Cells`].
-    pub detail: Area,
+    pub detail: Rect,
     /// The distance between two columns.
     pub gutter: f64,
     /// Whether all columns fit side by side, so that each can be joined to its slots.
@@ -105,7 +105,7 @@ const TILES: [(f64, f64); 9] = [
 pub const LABELLED_MIN: f64 = 36.0;
 
 impl Layout {
-    pub fn of(columns: &Columns, needs: Needs, size: Size) -> Layout {
+    pub fn of(columns: &Columns, needs: LayoutOptions, size: Size) -> Layout {
         let is_narrow = size.width < NARROW;
         let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
         let metrics = match size.height {
@@ -118,7 +118,7 @@ impl Layout {
         let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
         let margin = margin.max((size.width - WIDTH_MAX) / 2.0).round();
         let (left, right) = (margin, size.width - margin);
-        let band = |top: f64, height: f64| Area { left, top, right, bottom: top + height };
+        let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
 
         let top = if is_narrow { 6.0 } else { eased(40.0, 48.0) };
         let client_rows =
@@ -136,7 +136,7 @@ impl Layout {
         };
         let bar = band(clients.bottom + lane, if needs.has_bar { metrics.font + 9.0 } else { 0.0 });
         let funnel = eased(if is_narrow { 12.0 } else { 26.0 }, 48.0);
-        let room = Area { left, right, top: bar.bottom + funnel, bottom: size.height - 8.0 };
+        let room = Rect { left, right, top: bar.bottom + funnel, bottom: size.height - 8.0 };
         let mut layout = Layout {
             size,
             density: Density::Cards,
@@ -144,19 +144,20 @@ impl Layout {
             spots: BTreeMap::new(),
             clients,
             bar,
-            detail: Area::default(),
+            detail: Rect::default(),
             gutter: 0.0,
             is_one_band: true,
         };
         let gap = eased(if is_narrow { 16.0 } else { 28.0 }, 64.0);
-        if columns.seats().count() > DETAILED_NODES_MAX || !layout.place_cards(columns, room, gap) {
+        if columns.entries().count() > DETAILED_NODES_MAX || !layout.place_cards(columns, room, gap)
+        {
             layout.place_tiles(columns, room);
         }
         layout
     }
 
     /// Places the nodes as cards. Returns `false` if they do not fit.
-    fn place_cards(&mut self, columns: &Columns, room: Area, gap: f64) -> bool {
+    fn place_cards(&mut self, columns: &Columns, room: Rect, gap: f64) -> bool {
         let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
         let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
         let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
@@ -181,21 +182,21 @@ impl Layout {
             let (left, mut top) = ((first + step * index as f64).round(), room.top);
             for (row, &seat) in column.iter().enumerate() {
                 let height = heights[row.min(1)];
-                self.seat(seat, Area::at(left, top, width, height), row);
+                self.seat(seat, Rect::at(left, top, width, height), row);
                 top += height + gap;
             }
         }
         true
     }
 
-    fn place_tiles(&mut self, columns: &Columns, mut room: Area) {
-        let count = columns.seats().count();
+    fn place_tiles(&mut self, columns: &Columns, mut room: Rect) {
+        let count = columns.entries().count();
         self.density = if count > TILED_NODES_MAX { Density::Cells } else { Density::Tiles };
         if self.density == Density::Cells && room.height() > 2.5 * self.metrics.height(2) {
-            self.detail = Area { top: room.bottom - self.metrics.height(2), ..room };
+            self.detail = Rect { top: room.bottom - self.metrics.height(2), ..room };
             room.bottom = self.detail.top - 10.0;
         }
-        let singles = Columns(columns.seats().map(|seat| vec![seat]).collect());
+        let singles = Columns(columns.entries().map(|seat| vec![seat]).collect());
         let sizes = || TILES.into_iter();
         let mut tries = sizes().map(|it| (columns, it)).chain(sizes().map(|it| (&singles, it)));
         if !tries.any(|(columns, tile)| self.place_bands(columns, room, tile, false)) {
@@ -205,7 +206,7 @@ impl Layout {
 
     /// Places the columns as wrapped bands of tiles. Returns `false` if they do not fit, unless
     /// `must` is set.
-    fn place_bands(&mut self, columns: &Columns, room: Area, tile: (f64, f64), must: bool) -> bool {
+    fn place_bands(&mut self, columns: &Columns, room: Rect, tile: (f64, f64), must: bool) -> bool {
         let ((width, height), count) = (tile, columns.0.len().max(1));
         let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1) as f64;
         let space = (height / 6.0).ceil();
@@ -221,17 +222,17 @@ impl Layout {
             let left = room.left + step * (index % per_band) as f64 + self.gutter / 2.0;
             for (row, &seat) in column.iter().enumerate() {
                 let top = (index / per_band) as f64 * band_height + row as f64 * (height + space);
-                self.seat(seat, Area::at(left.round(), room.top + top, width, height), row);
+                self.seat(seat, Rect::at(left.round(), room.top + top, width, height), row);
             }
         }
         true
     }
 
-    fn seat(&mut self, seat: Seat, area: Area, row: usize) {
-        self.spots.insert(seat.port, Spot { area, hue: seat.hue, row });
+    fn seat(&mut self, seat: ColumnEntry, area: Rect, row: usize) {
+        self.spots.insert(seat.port, Placement { area, hue: seat.hue, row });
     }
 
-    pub fn area(&self, port: u16) -> Option<Area> {
+    pub fn area(&self, port: u16) -> Option<Rect> {
         self.spots.get(&port).map(|spot| spot.area)
     }
 
@@ -250,9 +251,9 @@ impl Layout {
 
     /// The nearest node in a direction.
     pub fn neighbour(&self, port: u16, x: f64, y: f64) -> Option<u16> {
-        let corner = |area: Area| Place::new(area.left, area.top);
+        let corner = |area: Rect| Point::new(area.left, area.top);
         let from = corner(self.area(port)?);
-        let cost = |place: Place| {
+        let cost = |place: Point| {
             let (dx, dy) = (place.x - from.x, place.y - from.y);
             let (ahead, aside) = (dx * x + dy * y, (dx * y).abs() + (dy * x).abs());
             (ahead > 1.0).then_some(ahead + 4.0 * aside)
@@ -264,24 +265,26 @@ impl Layout {
 }
 
 /// `count` areas side by side, centred in a band and no wider than a card.
-pub fn side_by_side(band: Area, count: usize) -> impl Iterator<Item = Area> {
+pub fn side_by_side(band: Rect, count: usize) -> impl Iterator<Item = Rect> {
     let (gap, cards) = (if band.width() < NARROW { 6.0 } else { 14.0 }, count.max(1) as f64);
     let width = ((band.width() - gap * (cards - 1.0)) / cards).min(CARD_WIDTHS.1).floor();
     let first = (band.left + (band.width() - width * cards - gap * (cards - 1.0)) / 2.0).round();
     (0..count)
-        .map(move |it| Area::at(first + (width + gap) * it as f64, band.top, width, band.height()))
+        .map(move |it| Rect::at(first + (width + gap) * it as f64, band.top, width, band.height()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const ALL: Needs = Needs { has_bar: true, has_clients: true, has_client_rows: true };
+    const ALL: LayoutOptions =
+        LayoutOptions { has_bar: true, has_clients: true, has_client_rows: true };
     const SIZES: [(f64, f64); 4] =
         [(1020.0, 726.0), (946.0, 480.0), (390.0, 340.0), (683.0, 240.0)];
 
     fn layout(masters: u16, replicas: u16, (width, height): (f64, f64)) -> Layout {
-        let seat = |index, row| Seat { port: 7000 + index + row * masters, hue: Some(index) };
+        let seat =
+            |index, row| ColumnEntry { port: 7000 + index + row * masters, hue: Some(index) };
         let column = |index| (0..=replicas).map(|row| seat(index, row)).collect();
         Layout::of(&Columns((0..masters).map(column).collect()), ALL, Size { width, height })
     }
@@ -293,10 +296,10 @@ mod tests {
             clusters.iter().flat_map(|&it| SIZES.map(|size| (it, size)))
         {
             let layout = layout(masters, replicas, size);
-            let areas: Vec<Area> = layout.spots.values().map(|spot| spot.area).collect();
+            let areas: Vec<Rect> = layout.spots.values().map(|spot| spot.area).collect();
             assert_eq!(areas.len(), usize::from(masters * (replicas + 1)));
             for (index, area) in areas.iter().enumerate() {
-                assert!(area.lies_in(Area::of(layout.size)), "{masters}x{replicas} at {size:?}");
+                assert!(area.is_inside(Rect::of(layout.size)), "{masters}x{replicas} at {size:?}");
                 assert!(!areas[..index].iter().any(|other| other.overlaps(*area)));
             }
         }

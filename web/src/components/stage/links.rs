@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use hashslot_core::lesson::Sight;
+use hashslot_core::lesson::LookTarget;
 use hashslot_core::view::{Fault, NodeOnStage, RoleOnStage, Stage};
 use yew::prelude::*;
 
 use super::columns::hue_class;
-use super::geometry::{Area, Place, Route};
+use super::geometry::{Point, Rect, Route};
 use super::labels::{Labels, rect, text};
 use super::layers::{Sources, link_state};
 use super::layout::{Density, Layout};
@@ -29,7 +29,7 @@ pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> H
         let width = Font::Sans.width(&state, size);
         let left =
             if to.row == from.row + 1 { to.area.x_at(0.5) + 9.0 } else { to.area.left + 4.0 };
-        let place = Place::new(left + width / 2.0, to.area.top - size - 2.0);
+        let place = Point::new(left + width / 2.0, to.area.top - size - 2.0);
         let has_label = !layout.is_narrow() && !state.is_empty();
         let label = has_label.then(|| labels.place((width, size + 3.0), [place])).flatten();
         Some(html! {
@@ -55,7 +55,7 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html,
         let outlines = outlines(layout, group);
         let words = format!("network split: {} of {} nodes", group.len(), stage.nodes.len());
         let pill = outlines.first().and_then(|area| {
-            let edge = |part| Place::new(area.x_at(part), area.bottom + labels.font - 3.0);
+            let edge = |part| Point::new(area.x_at(part), area.bottom + labels.font - 3.0);
             let route = Route::from(edge(0.1)).descend(edge(0.9));
             labels.pill(if layout.is_narrow() { "cut off" } else { &words }, &route)
         });
@@ -67,7 +67,7 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html,
     let mut drawn: Vec<(u16, u16, Option<String>)> = Vec::new();
     for fault in stage.faults.iter().filter(is_drawn) {
         let back = stage.faults.iter().find(|it| (it.from, it.to) == (fault.to, fault.from));
-        let is_mutual = back.is_some_and(|back| what(back) == what(fault));
+        let is_mutual = back.is_some_and(|back| fault_label(back) == fault_label(fault));
         let follows = |one, other| {
             sources.node(one).is_some_and(|it| it.role == RoleOnStage::Replica { of: Some(other) })
         };
@@ -79,12 +79,12 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html,
             drawn.push((
                 fault.from,
                 fault.to,
-                Some(format!("{} {}{way}{}", what(fault), fault.from, fault.to)),
+                Some(format!("{} {}{way}{}", fault_label(fault), fault.from, fault.to)),
             ));
         }
     }
     drawn.extend(sources.sights.iter().filter_map(|sight| match sight {
-        Sight::Link(one, other) => Some((one.number(), other.number(), None)),
+        LookTarget::Link(one, other) => Some((one.number(), other.number(), None)),
         _ => None,
     }));
     for (from, to, words) in drawn {
@@ -105,7 +105,7 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html,
     (group(lines), group(pills))
 }
 
-fn what(fault: &Fault) -> String {
+fn fault_label(fault: &Fault) -> String {
     let slow = fault.latency.map(|latency| format!("{} ms", latency.millis()));
     let drops = (!fault.drops.is_empty())
         .then(|| format!("no {}", fault.drops.join(", ").to_ascii_uppercase()));
@@ -116,11 +116,11 @@ fn what(fault: &Fault) -> String {
 }
 
 /// One outline around a group, or one around each of its nodes if other nodes lie between them.
-fn outlines(layout: &Layout, group: &[u16]) -> Vec<Area> {
+fn outlines(layout: &Layout, group: &[u16]) -> Vec<Rect> {
     let margin = (layout.gutter / 2.0 - 1.0).clamp(1.0, 7.0);
-    let areas: Vec<Area> =
+    let areas: Vec<Rect> =
         group.iter().filter_map(|&port| Some(layout.area(port)?.grown(margin))).collect();
-    let Some(whole) = areas.iter().copied().reduce(Area::with) else { return areas };
+    let Some(whole) = areas.iter().copied().reduce(Rect::union) else { return areas };
     let mut others = layout.spots.iter().filter(|(port, _)| !group.contains(port));
     if others.any(|(_, spot)| spot.area.overlaps(whole)) { areas } else { vec![whole] }
 }

@@ -9,9 +9,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::geometry::Area;
+use super::geometry::Rect;
 use super::measure::focus;
-use super::menu_items::{Deed, Item};
+use super::menu_items::{Item, MenuAction};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -19,8 +19,8 @@ pub struct Props {
     pub facts: Vec<(&'static str, String)>,
     pub items: Vec<Item>,
     /// The area on the stage that the menu belongs to.
-    pub anchor: Area,
-    pub on_pick: Callback<Deed>,
+    pub anchor: Rect,
+    pub on_pick: Callback<MenuAction>,
     pub on_close: Callback<()>,
 }
 
@@ -43,10 +43,10 @@ pub fn Menu(props: &Props) -> Html {
             event.stop_propagation();
             match event.key().as_str() {
                 "Escape" | "Tab" => on_close.emit(()),
-                "ArrowDown" => walk(&menu, |at, count| (at + 1) % count),
-                "ArrowUp" => walk(&menu, |at, count| (at + count - 1) % count),
-                "Home" => walk(&menu, |_, _| 0),
-                "End" => walk(&menu, |_, count| count - 1),
+                "ArrowDown" => move_focus(&menu, |at, count| (at + 1) % count),
+                "ArrowUp" => move_focus(&menu, |at, count| (at + count - 1) % count),
+                "Home" => move_focus(&menu, |_, _| 0),
+                "End" => move_focus(&menu, |_, count| count - 1),
                 _ => return,
             }
             event.prevent_default();
@@ -56,8 +56,8 @@ pub fn Menu(props: &Props) -> Html {
         html! { <div><dt>{ *name }</dt><dd>{ value }</dd></div> }
     };
     let item = |item: &Item| {
-        let deed = item.deed.clone();
-        let onclick = props.on_pick.reform(move |_: MouseEvent| deed.clone());
+        let action = item.action.clone();
+        let onclick = props.on_pick.reform(move |_: MouseEvent| action.clone());
         let class = classes!(item.is_first.then_some("first"));
         html! {
             <button type="button" role="menuitem" tabindex="-1" {class} {onclick}>
@@ -83,7 +83,7 @@ pub fn Menu(props: &Props) -> Html {
 
 /// Moves the focus to another item; `to` maps the current index and the item count to the new
 /// index.
-fn walk(menu: &NodeRef, to: impl Fn(u32, u32) -> u32) {
+fn move_focus(menu: &NodeRef, to: impl Fn(u32, u32) -> u32) {
     let Some(menu) = menu.cast::<Element>() else { return };
     let Ok(items) = menu.query_selector_all("[role=menuitem]") else { return };
     let active = document().active_element();
@@ -105,7 +105,7 @@ const MARGIN: f64 = 8.0;
 const NARROW: f64 = 760.0;
 
 /// Positions the menu to the right of its anchor, or else to the left, within the viewport.
-fn place(menu: &NodeRef, anchor: Area) {
+fn place(menu: &NodeRef, anchor: Rect) {
     let Some(menu) = menu.cast::<HtmlElement>() else { return };
     let number = |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|it| it.as_f64());
     let page = number(window().inner_width()).zip(number(window().inner_height()));

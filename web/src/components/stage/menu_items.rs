@@ -6,15 +6,15 @@
 
 use hashslot_core::base::SlotRange;
 use hashslot_core::node::Health;
-use hashslot_core::view::{NodeOnStage, Stage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, Stage};
 use yew::AttrValue;
 
-use super::card::said_role;
+use super::card::describe_role;
 use super::layers::flag_name;
 
 /// Which menu is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Open {
+pub enum MenuKind {
     Node(u16),
     /// The list of a node's links.
     Peers(u16),
@@ -23,30 +23,30 @@ pub enum Open {
 
 /// The action of a menu item.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Deed {
+pub enum MenuAction {
     Line(String),
     See(Option<u16>),
     Why(u16),
-    Open(Open),
+    Open(MenuKind),
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
     pub text: AttrValue,
-    pub deed: Deed,
+    pub action: MenuAction,
     /// Whether the item starts a new section of the menu.
     pub is_first: bool,
 }
 
-fn item(text: impl Into<AttrValue>, deed: Deed) -> Item {
-    Item { text: text.into(), deed, is_first: false }
+fn item(text: impl Into<AttrValue>, action: MenuAction) -> Item {
+    Item { text: text.into(), action, is_first: false }
 }
 
 fn line(text: impl Into<AttrValue>, line: String) -> Item {
-    item(text, Deed::Line(line))
+    item(text, MenuAction::Line(line))
 }
 
-fn begin(mut part: Vec<Item>) -> Vec<Item> {
+fn section(mut part: Vec<Item>) -> Vec<Item> {
     if let Some(item) = part.first_mut() {
         item.is_first = true;
     }
@@ -57,22 +57,22 @@ fn begin(mut part: Vec<Item>) -> Vec<Item> {
 pub fn of_node(stage: &Stage, ports: &[u16], port: u16) -> Vec<Item> {
     let truth = stage.nodes.iter().find(|node| node.port == port).map(|node| node.truth);
     let truth = truth.filter(|_| stage.seen_by.is_none_or(|viewer| viewer == port));
-    let mut eyes = Vec::new();
-    if stage.seen_by != Some(port) && truth != Some(Truth::Gone) {
-        eyes.push(item(format!("See as {port} sees it"), Deed::See(Some(port))));
+    let mut views = Vec::new();
+    if stage.seen_by != Some(port) && truth != Some(ProcessStatus::Gone) {
+        views.push(item(format!("See as {port} sees it"), MenuAction::See(Some(port))));
     }
     if stage.seen_by.is_some() {
-        eyes.push(item("Show the real state", Deed::See(None)));
+        views.push(item("Show the real state", MenuAction::See(None)));
     }
-    eyes.push(item("Why is it in this state?", Deed::Why(port)));
+    views.push(item("Why is it in this state?", MenuAction::Why(port)));
     let offered: &[(&str, &str)] = match truth {
-        Some(Truth::Running) => {
+        Some(ProcessStatus::Running) => {
             &[("Stop process", "kill"), ("Power off", "crash"), ("Pause", "pause")]
         }
-        Some(Truth::Paused) => {
+        Some(ProcessStatus::Paused) => {
             &[("Resume", "resume"), ("Stop process", "kill"), ("Power off", "crash")]
         }
-        Some(Truth::Gone) => &[("Restart", "restart")],
+        Some(ProcessStatus::Gone) => &[("Restart", "restart")],
         None => &[
             ("Stop process", "kill"),
             ("Power off", "crash"),
@@ -81,15 +81,15 @@ pub fn of_node(stage: &Stage, ports: &[u16], port: u16) -> Vec<Item> {
             ("Resume", "resume"),
         ],
     };
-    let does = offered.iter().map(|(text, verb)| line(*text, format!("$ {verb} {port}")));
+    let process = offered.iter().map(|(text, verb)| line(*text, format!("$ {verb} {port}")));
     let mut network = Vec::new();
     if ports.len() > 1 {
         network.push(line("Cut off from all", partition(&[port], ports)));
-        network.push(item(format!("Links of {port} ..."), Deed::Open(Open::Peers(port))));
+        network.push(item(format!("Links of {port} ..."), MenuAction::Open(MenuKind::Peers(port))));
     }
     let free = ports.iter().max().map_or(7000, |last| last.saturating_add(1));
     network.push(line(format!("Add a node, {free}"), format!("$ add node {free}")));
-    [eyes, begin(does.collect()), begin(network)].concat()
+    [views, section(process.collect()), section(network)].concat()
 }
 
 /// The script line that partitions `group` from all other nodes.
@@ -107,8 +107,9 @@ pub fn partition(group: &[u16], ports: &[u16]) -> String {
 /// The items of a node's list of links; each opens a link's menu.
 pub fn of_peers(ports: &[u16], port: u16) -> Vec<Item> {
     let others = ports.iter().filter(|other| **other != port);
-    let open =
-        |other: &u16| item(format!("{port} and {other}"), Deed::Open(Open::Link(port, *other)));
+    let open = |other: &u16| {
+        item(format!("{port} and {other}"), MenuAction::Open(MenuKind::Link(port, *other)))
+    };
     others.map(open).collect()
 }
 
@@ -147,16 +148,16 @@ pub fn of_link(stage: &Stage, one: u16, other: u16) -> Vec<Item> {
     if stage.faults.iter().any(|fault| !fault.drops.is_empty()) {
         heals.push(line("Stop dropping messages", "$ drop none".to_owned()));
     }
-    [begin(heals), begin(cuts), begin(drops)].concat()
+    [section(heals), section(cuts), section(drops)].concat()
 }
 
 /// The properties shown in a node's menu, as name/value pairs.
 pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(&'static str, String)> {
     let is_known = stage.seen_by.is_none_or(|viewer| viewer == node.port);
     let truth = match node.truth {
-        Truth::Running => "runs",
-        Truth::Paused => "is paused",
-        Truth::Gone => "is stopped",
+        ProcessStatus::Running => "runs",
+        ProcessStatus::Paused => "is paused",
+        ProcessStatus::Gone => "is stopped",
     };
     let mut facts = Vec::new();
     match (is_known, node.opinions.first()) {
@@ -167,7 +168,7 @@ pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(&'static str, String)> {
         }
         (false, None) => {}
     }
-    facts.push(("role", said_role(node.role)));
+    facts.push(("role", describe_role(node.role)));
     let is_in_cluster = !stage.ring.is_empty();
     if is_in_cluster {
         facts.push(("slots", slots(&node.slots)));
@@ -208,8 +209,8 @@ mod tests {
     use crate::components::stage::tests::shown;
 
     fn lines(items: &[Item]) -> Vec<String> {
-        let line = |item: &Item| match &item.deed {
-            Deed::Line(line) => Some(line.clone()),
+        let line = |item: &Item| match &item.action {
+            MenuAction::Line(line) => Some(line.clone()),
             _ => None,
         };
         items.iter().filter_map(line).collect()

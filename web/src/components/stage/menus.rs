@@ -11,36 +11,36 @@ use yew::prelude::*;
 use super::layout::Layout;
 use super::measure::focus;
 use super::menu::Menu;
-use super::menu_items::{self, Deed, Open};
+use super::menu_items::{self, MenuAction, MenuKind};
 use super::tools::refusal;
-use crate::lab::{Ask, Shown};
-use crate::lab_client::{Asker, use_asker};
+use crate::lab::{RequestKind, ViewState};
+use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub which: Open,
-    pub shown: Rc<Shown>,
+    pub which: MenuKind,
+    pub shown: Rc<ViewState>,
     pub layout: Rc<Layout>,
-    pub on_open: Callback<Option<Open>>,
+    pub on_open: Callback<Option<MenuKind>>,
 }
 
 /// Renders the open context menu.
 #[component]
 pub fn OpenMenu(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let Props { which, shown, layout, on_open } = props;
     let (stage, ports) = (&shown.stage, &shown.ports);
     let node = |port: u16| stage.nodes.iter().find(|node| node.port == port);
     let (title, facts, items, back) = match *which {
-        Open::Node(port) => {
+        MenuKind::Node(port) => {
             let facts = node(port).map_or_else(Vec::new, |node| menu_items::facts(stage, node));
             (port.to_string(), facts, menu_items::of_node(stage, ports, port), port)
         }
-        Open::Peers(port) => {
+        MenuKind::Peers(port) => {
             (format!("Links of {port}"), Vec::new(), menu_items::of_peers(ports, port), port)
         }
-        Open::Link(one, other) => {
+        MenuKind::Link(one, other) => {
             let items = menu_items::of_link(stage, one, other);
             (format!("{one} and {other}"), Vec::new(), items, one)
         }
@@ -59,11 +59,11 @@ pub fn OpenMenu(props: &Props) -> Html {
     };
     let on_pick = {
         let on_open = on_open.clone();
-        Callback::from(move |deed: Deed| match deed {
-            Deed::Open(which) => on_open.emit(Some(which)),
-            deed => {
+        Callback::from(move |action: MenuAction| match action {
+            MenuAction::Open(which) => on_open.emit(Some(which)),
+            action => {
                 close();
-                perform(&asker, deed);
+                perform(&client, action);
             }
         })
     };
@@ -71,20 +71,20 @@ pub fn OpenMenu(props: &Props) -> Html {
 }
 
 /// Performs a menu action. A rejection is shown in the status line.
-fn perform(asker: &Asker, deed: Deed) {
-    match deed {
-        Deed::Line(line) => {
-            let teller = asker.clone();
-            asker.act_then(Ask::Do { line }, move |answer| {
+fn perform(client: &LabClient, action: MenuAction) {
+    match action {
+        MenuAction::Line(line) => {
+            let handle = client.clone();
+            client.act_then(RequestKind::Do { line }, move |answer| {
                 if let Some(why) = refusal(answer) {
                     // Deferred, because the state update that follows would clear the message.
-                    Timeout::new(0, move || teller.tell(Action::Say(why.into()))).forget();
+                    Timeout::new(0, move || handle.dispatch(Action::Status(why.into()))).forget();
                 }
             });
         }
-        Deed::See(by) => asker.look(Ask::See { by }),
-        Deed::Why(node) => asker.look(Ask::WhyNode { node }),
-        Deed::Open(_) => {}
+        MenuAction::See(by) => client.look(RequestKind::See { by }),
+        MenuAction::Why(node) => client.look(RequestKind::WhyNode { node }),
+        MenuAction::Open(_) => {}
     }
 }
 

@@ -4,19 +4,19 @@ use hashslot_core::base::{Layer, Layers};
 use hashslot_core::view::scene::{Message, MessageKind, Party};
 use yew::prelude::*;
 
-use super::geometry::{Area, Route};
+use super::geometry::{Rect, Route};
 use super::labels::{Labels, Pill};
 use super::layers::clients::Client;
 use super::layout::Layout;
 use super::routes;
-use crate::lab::{Redirected, Shown};
-use crate::polling::present;
+use crate::lab::{Redirected, ViewState};
+use crate::polling::live_status;
 
 /// For how long a redirect of a real client is shown, in microseconds of real time.
 const REDIRECT_SHOWN: u64 = 1_500_000;
 
 /// The messages of the active layers. For a served cluster, also a recent redirect from each node.
-pub fn visible(shown: &Shown, layers: Layers, redirects: &[Redirected]) -> Vec<Message> {
+pub fn visible(shown: &ViewState, layers: Layers, redirects: &[Redirected]) -> Vec<Message> {
     let is_on = |message: &&Message| match (message.kind, &message.from, &message.to) {
         (_, Party::Client(_), _) | (_, _, Party::Client(_)) => layers.has(Layer::Clients),
         (MessageKind::Keys, ..) => layers.has(Layer::Keys),
@@ -25,7 +25,7 @@ pub fn visible(shown: &Shown, layers: Layers, redirects: &[Redirected]) -> Vec<M
         _ => layers.has(Layer::Messages) || layers.has(Layer::Opinions),
     };
     let mut messages: Vec<Message> = shown.scene.messages.iter().filter(is_on).cloned().collect();
-    let Some(served) = present(shown).filter(|_| layers.has(Layer::Clients)) else {
+    let Some(served) = live_status(shown).filter(|_| layers.has(Layer::Clients)) else {
         return messages;
     };
     let age_max = REDIRECT_SHOWN * u64::from(served.speed_percent) / 100;
@@ -88,7 +88,7 @@ pub fn draw(
         let mut tried = labels.clone();
         routed[skipped..]
             .iter()
-            .for_each(|(.., route)| tried.reserve(Area::around(route.end(), 8.0, 14.0)));
+            .for_each(|(.., route)| tried.reserve(Rect::around(route.end(), 8.0, 14.0)));
         let place = |(_, words, route): &(&Message, String, Route)| tried.pill(words, route);
         let pills: Option<Vec<Pill>> = routed[skipped..].iter().map(place).collect();
         Some((skipped, pills?, tried))

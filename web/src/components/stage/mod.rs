@@ -34,26 +34,26 @@ use std::sync::Arc;
 
 use gloo::utils::window;
 use hashslot_core::base::{Layer, Layers};
-use hashslot_core::lesson::{Block, Predict, Sight};
+use hashslot_core::lesson::{Block, LookTarget, Predict};
 use hashslot_core::sim::step::{Line, Step};
 use hashslot_core::view::scene::{ClientRole, Message};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use crate::components::prediction::option_naming;
-use crate::lab::{Lesson, Redirected, Shown};
-use crate::lab_client::use_asker;
-use crate::model::{Action, Motion, Pace};
-use crate::polling::present;
-use canvas::{Canvas, Sky};
+use crate::lab::{Lesson, Redirected, ViewState};
+use crate::lab_client::use_lab_client;
+use crate::model::{Action, Pace, Playback};
+use crate::polling::live_status;
+use canvas::{Animator, Canvas};
 pub use columns::{Columns, hue_class};
 use cover::Cover;
 use geometry::Size;
 use layers::Sources;
 pub use layers::duration;
-use layout::{Density, Layout, Needs};
+use layout::{Density, Layout, LayoutOptions};
 pub use measure::use_size;
-use menu_items::Open;
+use menu_items::MenuKind;
 use menus::{OpenMenu, focus_node};
 use picture::Picture;
 pub use text::Font;
@@ -62,29 +62,29 @@ use tools::Tools;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub shown: Option<Rc<Shown>>,
+    pub shown: Option<Rc<ViewState>>,
     pub lesson: Option<Arc<Lesson>>,
-    pub motion: Motion,
+    pub motion: Playback,
     pub pace: Pace,
     /// The layers that the learner chose; `None` for those of the lesson.
     pub layers: Option<Layers>,
     /// The block index of the unanswered prediction, if any.
     pub question: Option<usize>,
     /// The targets to highlight.
-    pub ringed: Rc<Vec<Sight>>,
+    pub ringed: Rc<Vec<LookTarget>>,
     /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
 }
 
 #[component]
 pub fn StagePanel(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let root = use_node_ref();
     let size = use_size(&root);
-    let open = use_state_eq(|| None::<Open>);
+    let open = use_state_eq(|| None::<MenuKind>);
     let chosen = use_state_eq(|| None::<u16>);
     let is_splitting = use_state_eq(|| false);
-    let sky = use_memo((), |()| Sky::default());
+    let sky = use_memo((), |()| Animator::default());
     let identity = props.lesson.as_ref().map(|lesson| Arc::as_ptr(lesson) as usize);
     let (initial, has_client_rows, has_caches) = *use_memo(identity, |_| {
         props
@@ -97,7 +97,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let inputs = found.zip(size).map(|((shown, lesson), size)| {
         let has_state = |role| !matches!(role, ClientRole::Prompt | ClientRole::Outside);
-        let needs = Needs {
+        let needs = LayoutOptions {
             has_bar: !shown.stage.ring.is_empty(),
             has_clients: layers.has(Layer::Clients),
             has_client_rows: has_client_rows
@@ -111,12 +111,12 @@ pub fn StagePanel(props: &Props) -> Html {
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
     let on_node = use_callback(question.cloned(), {
-        let (asker, open, chosen) = (asker.clone(), open.setter(), chosen.setter());
+        let (client, open, chosen) = (client.clone(), open.setter(), chosen.setter());
         move |port: u16, question| {
             chosen.set(Some(port));
             match question.as_ref().and_then(|predict| option_naming(predict, port)) {
-                Some(option) => asker.tell(Action::Pick(option)),
-                None => open.set(Some(Open::Node(port))),
+                Some(option) => client.dispatch(Action::Pick(option)),
+                None => open.set(Some(MenuKind::Node(port))),
             }
         }
     });
@@ -124,7 +124,7 @@ pub fn StagePanel(props: &Props) -> Html {
         let is_splitting = is_splitting.setter();
         move |(), ()| is_splitting.set(true)
     });
-    let painted = use_mut_ref(|| (None::<Rc<Shown>>, Motion::Still));
+    let painted = use_mut_ref(|| (None::<Rc<ViewState>>, Playback::Paused));
 
     let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
         return html! { <section class="stage" aria-label="Stage" ref={root} /> };
@@ -141,17 +141,17 @@ pub fn StagePanel(props: &Props) -> Html {
         has_caches,
     };
     let outside = shown.live.map(|live| live.served.clients);
-    let speaker = shown.now.as_ref().and_then(|told| told.node.parse().ok());
+    let speaker = shown.now.as_ref().and_then(|entry| entry.node.parse().ok());
     let picture = Picture::of(&sources, layout, outside, chosen.or(speaker));
     let messages = messages::visible(shown, layers, &props.redirects);
     let (before, motion) = painted.replace((Some(shown.clone()), props.motion));
     if before.is_none_or(|before| !Rc::ptr_eq(&before, shown)) {
-        launch(&sky, shown, &picture, motion, props.pace);
+        start_sprites(&sky, shown, &picture, motion, props.pace);
     }
 
     let Size { width, height } = layout.size;
     // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
-    let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &asker));
+    let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
     let is_large = layout.density != Density::Cards;
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
@@ -197,13 +197,19 @@ fn has_client_state(lesson: &Lesson) -> bool {
 
 /// Starts the sprites for a newly shown state during playback; clears them if paused or if the user
 /// prefers reduced motion.
-fn launch(sky: &Sky, shown: &Shown, picture: &Picture, motion: Motion, pace: Pace) {
-    let is_live = present(shown).is_some();
-    if motion == Motion::Still && !is_live || prefers_reduced_motion() {
+fn start_sprites(
+    sky: &Animator,
+    shown: &ViewState,
+    picture: &Picture,
+    motion: Playback,
+    pace: Pace,
+) {
+    let is_live = live_status(shown).is_some();
+    if motion == Playback::Paused && !is_live || prefers_reduced_motion() {
         return sky.clear();
     }
     let length_ms = if is_live || matches!(pace, Pace::Steady(_)) { 100.0 } else { 300.0 };
-    sky.add(sprites::sprites(shown, picture, Sky::now_ms(), length_ms));
+    sky.add(sprites::sprites(shown, picture, Animator::now_ms(), length_ms));
 }
 
 fn prefers_reduced_motion() -> bool {
@@ -232,7 +238,7 @@ fn on_arrow_key(layout: &Rc<Layout>) -> Callback<KeyboardEvent> {
 }
 
 /// The stage's `aria-label`: the information that the cards' own labels do not cover.
-fn describe(shown: &Shown, messages: &[Message]) -> String {
+fn describe(shown: &ViewState, messages: &[Message]) -> String {
     const LISTED_MAX: usize = 12;
     let stage = &shown.stage;
     let whose = stage.seen_by.map_or(String::new(), |port| format!(", as {port} sees them"));

@@ -5,11 +5,11 @@ use hashslot_core::view::scene::Message;
 use yew::prelude::*;
 
 use super::card::{Card, Node};
-use super::geometry::Area;
+use super::geometry::Rect;
 use super::labels::Labels;
 use super::layers::Sources;
 use super::layers::clients::{self, Client};
-use super::layout::{Density, Layout, Spot, side_by_side};
+use super::layout::{Density, Layout, Placement, side_by_side};
 use super::{bar, links, messages};
 
 /// The cards of one state, and a layout in which each has its actual height.
@@ -53,10 +53,10 @@ impl Picture {
 
     pub fn draw(&self, sources: &Sources, shown: &[Message], on_node: &Callback<u16>) -> Html {
         let (layout, metrics) = (&self.layout, self.layout.metrics);
-        let mut labels = Labels::new(Area::of(layout.size).grown(-3.0), metrics.font);
+        let mut labels = Labels::new(Rect::of(layout.size).grown(-3.0), metrics.font);
         let toolbar = match layout.is_narrow() {
-            true => Area::at(layout.size.width - 48.0, 0.0, 48.0, 48.0),
-            false => Area::at(0.0, 0.0, layout.size.width, TOOLBAR_HEIGHT),
+            true => Rect::at(layout.size.width - 48.0, 0.0, 48.0, 48.0),
+            false => Rect::at(0.0, 0.0, layout.size.width, TOOLBAR_HEIGHT),
         };
         let cards = self.cards.iter().chain(&self.details).map(|card| card.area);
         let clients = self.clients.iter().map(|client| client.area);
@@ -107,11 +107,11 @@ fn details(sources: &Sources, layout: &Layout, chosen: Option<u16>) -> Vec<Card>
     let members = shards.iter().filter(|it| it.1 == shard).filter_map(|it| sources.node(it.0));
     let members: Vec<_> = members.take(DETAILS_MAX).collect();
     let areas = side_by_side(layout.detail, members.len());
-    let card = |(node, area): (&&hashslot_core::view::NodeOnStage, Area)| {
+    let card = |(node, area): (&&hashslot_core::view::NodeOnStage, Rect)| {
         Card::of(
             sources,
             node,
-            Spot { area, hue: layout.hue(node.port), row: 0 },
+            Placement { area, hue: layout.hue(node.port), row: 0 },
             Some(layout.metrics),
         )
     };

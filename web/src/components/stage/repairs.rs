@@ -4,16 +4,16 @@ use hashslot_core::view::Stage;
 use yew::prelude::*;
 
 use crate::components::header::close_menu;
-use crate::lab::Ask;
-use crate::lab_client::Asker;
+use crate::lab::RequestKind;
+use crate::lab_client::LabClient;
 
 /// Renders one button for each kind of fault that is in effect.
-pub fn buttons(stage: &Stage, asker: &Asker) -> Html {
+pub fn buttons(stage: &Stage, client: &LabClient) -> Html {
     let repair = |line: &'static str| {
-        let asker = asker.clone();
+        let client = client.clone();
         move |_: MouseEvent| {
             close_menu();
-            asker.act(Ask::Do { line: line.to_owned() });
+            client.act(RequestKind::Do { line: line.to_owned() });
         }
     };
     html! {

@@ -1,38 +1,38 @@
 //! The paths of messages and links between cards. They keep to the lanes and gutters.
 
-use super::geometry::{Area, Place, Route};
-use super::layout::{Layout, Spot};
+use super::geometry::{Point, Rect, Route};
+use super::layout::{Layout, Placement};
 
 /// The distance between an arrowhead and the card that it points at.
 const CLEARANCE: f64 = 2.0;
 
 /// The route from a client to a node. Requests use the left side of both cards, and replies the
 /// right.
-pub fn to_node(layout: &Layout, client: Area, node: Spot, is_reply: bool) -> Route {
+pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -> Route {
     let side = if is_reply { 1.0 } else { -1.0 };
     let lean =
         (1.2 * (node.area.x_at(0.5) - client.x_at(0.5)) / layout.size.width).clamp(-0.38, 0.38);
     let apart = if lean.abs() < 0.1 { 0.2 } else { 0.07 };
-    let start = Place::new(client.x_at(0.5 + lean + apart * side), client.bottom + CLEARANCE);
+    let start = Point::new(client.x_at(0.5 + lean + apart * side), client.bottom + CLEARANCE);
     let route = Route::from(start);
     if node.row == 0 {
         let x = node.area.x_at(0.5 + 0.39 * side);
-        let above_bar = Place::new(x, layout.bar.top + 4.0);
-        return route.descend(above_bar).descend(Place::new(x, node.area.top - CLEARANCE));
+        let above_bar = Point::new(x, layout.bar.top + 4.0);
+        return route.descend(above_bar).descend(Point::new(x, node.area.top - CLEARANCE));
     }
     let (gutter, edge) = beside(layout, node.area, side);
-    let route = route.descend(Place::new(gutter, layout.bar.top + 4.0));
-    route.turn(Place::new(edge, node.area.top + layout.metrics.header / 2.0))
+    let route = route.descend(Point::new(gutter, layout.bar.top + 4.0));
+    route.turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
 }
 
 /// The x coordinates of the gutter on one side of a card, and of that edge.
-fn beside(layout: &Layout, area: Area, side: f64) -> (f64, f64) {
+fn beside(layout: &Layout, area: Rect, side: f64) -> (f64, f64) {
     let edge = if side < 0.0 { area.left } else { area.right };
     (edge + side * (layout.gutter / 2.0).clamp(6.0, 22.0), edge + side * CLEARANCE)
 }
 
 /// The route between two nodes.
-pub fn between(layout: &Layout, from: Spot, to: Spot) -> Route {
+pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
     let (a, b) = (from.area, to.area);
     let toward = if (a.left - b.left).abs() < 1.0 { 0.0 } else { (b.left - a.left).signum() };
     if a.top > b.top + 1.0 {
@@ -41,15 +41,15 @@ pub fn between(layout: &Layout, from: Spot, to: Spot) -> Route {
     if a.top < b.top - 1.0 {
         return down(layout, from, to, toward, -1.0);
     }
-    let start = Place::new(a.x_at(0.5 + 0.22 * toward), a.top - CLEARANCE);
-    let end = Place::new(b.x_at(0.5 - 0.22 * toward), b.top - CLEARANCE);
+    let start = Point::new(a.x_at(0.5 + 0.22 * toward), a.top - CLEARANCE);
+    let end = Point::new(b.x_at(0.5 - 0.22 * toward), b.top - CLEARANCE);
     let rise = (start.distance(end) / 6.0).clamp(14.0, 34.0);
     Route::from(start).curve(start.plus(0.0, -rise), end.plus(0.0, -rise), end)
 }
 
 /// The route from an upper card to a lower one. Within a column, `side` keeps the two directions
 /// apart.
-fn down(layout: &Layout, upper: Spot, lower: Spot, toward: f64, side: f64) -> Route {
+fn down(layout: &Layout, upper: Placement, lower: Placement, toward: f64, side: f64) -> Route {
     if toward == 0.0 && lower.row > upper.row + 1 {
         return around(layout, upper, lower, 1.0);
     }
@@ -57,21 +57,21 @@ fn down(layout: &Layout, upper: Spot, lower: Spot, toward: f64, side: f64) -> Ro
         0.0 => (-0.3 + 0.08 * side, -0.3 + 0.08 * side),
         _ => (0.36 * toward, -0.36 * toward),
     };
-    let start = Place::new(upper.area.x_at(0.5 + out), upper.area.bottom + CLEARANCE);
-    Route::from(start).descend(Place::new(lower.area.x_at(0.5 + into), lower.area.top - CLEARANCE))
+    let start = Point::new(upper.area.x_at(0.5 + out), upper.area.bottom + CLEARANCE);
+    Route::from(start).descend(Point::new(lower.area.x_at(0.5 + into), lower.area.top - CLEARANCE))
 }
 
 /// The route through the gutter between two non-adjacent cards of one column.
-fn around(layout: &Layout, upper: Spot, lower: Spot, side: f64) -> Route {
+fn around(layout: &Layout, upper: Placement, lower: Placement, side: f64) -> Route {
     let (gutter, edge) = beside(layout, upper.area, side);
     let [top, bottom] = [upper, lower].map(|it| it.area.top + layout.metrics.header / 2.0);
     let (corner, middle) =
-        (Place::new(gutter, top), Place::new(gutter, f64::midpoint(top, bottom)));
-    Route::from(Place::new(edge, top)).curve(corner, corner, middle).turn(Place::new(edge, bottom))
+        (Point::new(gutter, top), Point::new(gutter, f64::midpoint(top, bottom)));
+    Route::from(Point::new(edge, top)).curve(corner, corner, middle).turn(Point::new(edge, bottom))
 }
 
 /// The replication link from a master to a replica.
-pub fn replication(layout: &Layout, master: Spot, replica: Spot) -> Route {
+pub fn replication(layout: &Layout, master: Placement, replica: Placement) -> Route {
     if master.area.left != replica.area.left || master.row > replica.row {
         return between(layout, master, replica);
     }
@@ -79,6 +79,6 @@ pub fn replication(layout: &Layout, master: Spot, replica: Spot) -> Route {
         return around(layout, master, replica, -1.0);
     }
     let x = master.area.x_at(0.5);
-    Route::from(Place::new(x, master.area.bottom))
-        .descend(Place::new(x, replica.area.top - CLEARANCE))
+    Route::from(Point::new(x, master.area.bottom))
+        .descend(Point::new(x, replica.area.top - CLEARANCE))
 }

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::columns::hue_class;
-use super::geometry::{Area, Place};
+use super::geometry::{Point, Rect};
 use super::labels::{rect, text};
 use super::layout::Metrics;
 use super::text::Font;
@@ -84,7 +84,7 @@ impl Row {
     }
 
     /// The row as a sentence for screen readers.
-    pub fn spoken(&self) -> String {
+    pub fn aria_text(&self) -> String {
         format!("{} {}", self.left, self.right).trim().to_owned() + "."
     }
 
@@ -128,7 +128,7 @@ impl Row {
         (left_font.fit(short, size, room - right_font.width(&right, size) - gap), right)
     }
 
-    fn draw(&self, area: Area, metrics: Metrics) -> Html {
+    fn draw(&self, area: Rect, metrics: Metrics) -> Html {
         let size = metrics.font;
         let is_boxed = matches!(self.kind, Kind::Tag | Kind::Key(_));
         let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
@@ -140,8 +140,8 @@ impl Row {
             Kind::Key(state) => (classes!("key", *state), rect("box", area, 6.0)),
             Kind::Gauge(percent) => {
                 y -= 3.0;
-                let rail = Area { top: area.bottom - 3.0, bottom: area.bottom + 1.0, ..area };
-                let level = Area { right: rail.x_at(f64::from(*percent) / 100.0), ..rail };
+                let rail = Rect { top: area.bottom - 3.0, bottom: area.bottom + 1.0, ..area };
+                let level = Rect { right: rail.x_at(f64::from(*percent) / 100.0), ..rail };
                 (
                     classes!("gauge"),
                     html! { <>{ rect("rail", rail, 2.0) }{ rect("level", level, 2.0) }</> },
@@ -149,11 +149,11 @@ impl Row {
             }
             Kind::Map(runs) => {
                 let taken = self.fonts().0.width(&left, size) + size / 2.0;
-                let strip = Area { left: area.left + taken, top: y - 4.0, bottom: y + 4.0, ..area };
+                let strip = Rect { left: area.left + taken, top: y - 4.0, bottom: y + 4.0, ..area };
                 let run = |&(from, to, hue): &(f64, f64, Option<u16>)| {
                     let left = strip.x_at(from);
                     let area =
-                        Area { left, right: (strip.x_at(to) - 1.5).max(left + 2.0), ..strip };
+                        Rect { left, right: (strip.x_at(to) - 1.5).max(left + 2.0), ..strip };
                     html! { <g class={hue_class(hue)}>{ rect("run", area, 3.0) }</g> }
                 };
                 (classes!("map"), runs.iter().map(run).collect())
@@ -164,8 +164,8 @@ impl Row {
         html! {
             <g class={classes!("row", class, self.tone.class())} data-ref={reference}>
                 { ground }
-                { text(&left, left_font, size, Place::new(area.left + inner, y), "left") }
-                { text(&right, right_font, size, Place::new(area.right - inner, y), "end") }
+                { text(&left, left_font, size, Point::new(area.left + inner, y), "left") }
+                { text(&right, right_font, size, Point::new(area.right - inner, y), "end") }
             </g>
         }
     }
@@ -186,7 +186,7 @@ pub fn draw(rows: &[Row], width: f64, metrics: Metrics) -> Html {
     let row = |(index, row): (usize, &Row)| {
         let top = metrics.header + metrics.padding / 2.0 + index as f64 * metrics.pitch + gap / 2.0;
         row.draw(
-            Area::at(metrics.padding, top, width - 2.0 * metrics.padding, metrics.pitch - gap),
+            Rect::at(metrics.padding, top, width - 2.0 * metrics.padding, metrics.pitch - gap),
             metrics,
         )
     };

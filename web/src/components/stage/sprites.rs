@@ -2,14 +2,14 @@
 //!
 //! A message takes a fraction of a millisecond, so each is stretched until it can be seen.
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::view::Flight;
 use hashslot_core::view::scene::Party;
 
-use super::geometry::{Place, Route};
+use super::geometry::{Point, Route};
 use super::messages::route;
 use super::picture::Picture;
-use crate::lab::Shown;
+use crate::lab::ViewState;
 
 /// The shortest time that a dot travels.
 const TRAVEL_MS: f64 = 350.0;
@@ -25,7 +25,7 @@ pub struct Sprite {
 
 impl Sprite {
     /// The sprite's position and opacity; `None` before it starts and after it has arrived.
-    pub fn at(&self, now_ms: f64) -> Option<(Place, f64)> {
+    pub fn at(&self, now_ms: f64) -> Option<(Point, f64)> {
         let part = (now_ms - self.start_ms) / TRAVEL_MS;
         (0.0..1.0).contains(&part).then(|| match self.is_lost {
             true => (self.route.at(part / 2.0), 1.0 - part),
@@ -40,8 +40,8 @@ impl Sprite {
 
 /// Creates the sprites for the interval just shown, with start times spread over the next
 /// `length_ms`.
-pub fn sprites(shown: &Shown, picture: &Picture, now_ms: f64, length_ms: f64) -> Vec<Sprite> {
-    let passed = shown.passed.unwrap_or(Span::ZERO).micros().max(1);
+pub fn sprites(shown: &ViewState, picture: &Picture, now_ms: f64, length_ms: f64) -> Vec<Sprite> {
+    let passed = shown.passed.unwrap_or(SimDuration::ZERO).micros().max(1);
     let begin = shown.elapsed.micros().saturating_sub(passed);
     let party =
         |name: &str| name.parse().map_or_else(|_| Party::Client(name.to_owned()), Party::Node);
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn a_lost_message_fades_out_half_way() {
-        let route = Route::from(Place::new(0.0, 0.0)).descend(Place::new(0.0, 100.0));
+        let route = Route::from(Point::new(0.0, 0.0)).descend(Point::new(0.0, 100.0));
         let lost = Sprite { route, start_ms: 0.0, is_lost: true };
         let (place, opacity) = lost.at(TRAVEL_MS - 1.0).unwrap();
         assert!(place.y < 50.0 && opacity < 0.1);

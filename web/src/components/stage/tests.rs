@@ -1,12 +1,12 @@
 //! Test fixtures for the stage: the shown state of small clusters.
 
-use hashslot_core::base::Span;
-use hashslot_core::lesson::Stage as Founding;
+use hashslot_core::base::SimDuration;
+use hashslot_core::lesson::Stage as LessonStage;
 
-use crate::lab::{Answer, Ask, Lab, Request, Shown};
+use crate::lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
 
 /// Creates a cluster, runs `lines`, and returns the shown state and the cluster's initial layout.
-pub fn shown(masters: u16, replicas: u16, lines: &[&str]) -> (Shown, Founding) {
+pub fn shown(masters: u16, replicas: u16, lines: &[&str]) -> (ViewState, LessonStage) {
     let source = format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
          misconception: \"M.\"\ncluster: {{ masters: {masters}, replicas: {replicas}, \
@@ -14,14 +14,16 @@ pub fn shown(masters: u16, replicas: u16, lines: &[&str]) -> (Shown, Founding) {
     );
     let mut lab = Lab::default();
     let mut ask = |ask| lab.handle(Request { id: 1, ask }).remove(0).answer;
-    let opened = ask(Ask::OpenText { file: "t.md".to_owned(), source });
-    let Answer::Opened { lesson, mut shown, .. } = opened else { panic!("it opens: {opened:?}") };
+    let opened = ask(RequestKind::OpenText { file: "t.md".to_owned(), source });
+    let ResponseKind::Opened { lesson, mut shown, .. } = opened else {
+        panic!("it opens: {opened:?}")
+    };
     for line in lines {
-        match ask(Ask::Do { line: (*line).to_owned() }) {
-            Answer::Did { .. } => {}
+        match ask(RequestKind::Do { line: (*line).to_owned() }) {
+            ResponseKind::Did { .. } => {}
             other => panic!("{line}: {other:?}"),
         }
-        let Answer::Shown(now) = ask(Ask::Seek { elapsed: Span::MAX }) else {
+        let ResponseKind::Shown(now) = ask(RequestKind::Seek { elapsed: SimDuration::MAX }) else {
             panic!("the present is shown")
         };
         shown = now;

@@ -7,10 +7,10 @@ use hashslot_core::base::{Layer, Layers};
 use hashslot_core::view::Traffic;
 use yew::prelude::*;
 
-use crate::components::chosen;
 use crate::components::header::close_menu;
-use crate::lab::Ask;
-use crate::lab_client::use_asker;
+use crate::components::selected_value;
+use crate::lab::RequestKind;
+use crate::lab_client::use_lab_client;
 use crate::model::Action;
 
 /// The number of layer buttons in the toolbar; the rest are only in the panel.
@@ -34,29 +34,34 @@ pub struct Props {
 
 #[component]
 pub fn Toolbar(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let toggle = |layer: Layer| {
-        let (asker, layers) = (asker.clone(), props.layers.toggled(layer));
+        let (client, layers) = (client.clone(), props.layers.toggled(layer));
         let name = layer.name();
         html! {
             <button type="button" class="layer" data-layer={name}
                 aria-pressed={props.layers.has(layer).to_string()}
-                onclick={move |_| asker.tell(Action::ShowLayers(layers))}>
+                onclick={move |_| client.dispatch(Action::ShowLayers(layers))}>
                 { name[..1].to_ascii_uppercase() + &name[1..] }
             </button>
         }
     };
     let on_see = {
-        let asker = asker.clone();
+        let client = client.clone();
         move |event: Event| {
-            asker.play(Ask::See { by: chosen(&event).and_then(|it| it.parse().ok()) })
+            client.play(RequestKind::See {
+                by: selected_value(&event).and_then(|it| it.parse().ok()),
+            })
         }
     };
     let on_traffic = {
-        let asker = asker.clone();
+        let client = client.clone();
         move |event: Event| {
-            let found = TRAFFICS.iter().find(|(name, _)| chosen(&event).as_deref() == Some(*name));
-            found.into_iter().for_each(|&(_, traffic)| asker.play(Ask::ShowTraffic { traffic }));
+            let found =
+                TRAFFICS.iter().find(|(name, _)| selected_value(&event).as_deref() == Some(*name));
+            found
+                .into_iter()
+                .for_each(|&(_, traffic)| client.play(RequestKind::ShowTraffic { traffic }));
         }
     };
     let on_split = props.on_split.reform(|_: MouseEvent| _ = close_menu());

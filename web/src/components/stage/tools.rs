@@ -12,12 +12,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
-use super::geometry::{Place, px};
+use super::geometry::{Point, px};
 use super::layout::Layout;
 use super::measure::focus;
 use super::menu_items::partition;
-use crate::lab::{Answer, Ask};
-use crate::lab_client::use_asker;
+use crate::lab::{RequestKind, ResponseKind};
+use crate::lab_client::use_lab_client;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -31,28 +31,28 @@ pub struct Props {
 }
 
 /// The minimum length of a drag, in pixels; shorter ones are ignored.
-const SHORTEST: f64 = 24.0;
-const START: &str = "$ partition ";
+const DRAG_MIN: f64 = 24.0;
+const STEP_PREFIX: &str = "$ partition ";
 
 /// The two ends of the line while it is drawn.
-type Drag = Option<(Place, Place)>;
+type Drag = Option<(Point, Point)>;
 
 #[component]
 pub fn Tools(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let is_cutting = props.is_cutting.clone();
     let drag = use_state_eq(|| Drag::None);
     let text = use_state_eq(String::new);
-    let trouble = use_state_eq(|| None::<AttrValue>);
+    let error = use_state_eq(|| None::<AttrValue>);
     let root = use_node_ref();
     let toggle = {
         let (is_cutting, drag) = (is_cutting.clone(), drag.setter());
-        let (text, trouble) = (text.setter(), trouble.setter());
+        let (text, error) = (text.setter(), error.setter());
         Callback::from(move |wanted: bool| {
             is_cutting.set(wanted);
             drag.set(None);
             text.set(String::new());
-            trouble.set(None);
+            error.set(None);
         })
     };
     use_key(*is_cutting, &toggle);
@@ -65,11 +65,11 @@ pub fn Tools(props: &Props) -> Html {
         });
     }
     let perform = {
-        let (asker, toggle, trouble) = (asker.clone(), toggle.clone(), trouble.setter());
+        let (client, toggle, error) = (client.clone(), toggle.clone(), error.setter());
         Callback::from(move |line: String| {
-            let (toggle, trouble) = (toggle.clone(), trouble.clone());
-            asker.act_then(Ask::Do { line }, move |answer| match refusal(answer) {
-                Some(why) => trouble.set(Some(why.into())),
+            let (toggle, error) = (toggle.clone(), error.clone());
+            client.act_then(RequestKind::Do { line }, move |answer| match refusal(answer) {
+                Some(why) => error.set(Some(why.into())),
                 None => toggle.emit(false),
             });
         })
@@ -79,16 +79,16 @@ pub fn Tools(props: &Props) -> Html {
         Callback::from(move |_: MouseEvent| toggle.emit(false))
     };
     let on_reality = {
-        let asker = asker.clone();
-        move |_: MouseEvent| asker.play(Ask::See { by: None })
+        let client = client.clone();
+        move |_: MouseEvent| client.play(RequestKind::See { by: None })
     };
     html! {
         <div class={classes!("stage-tools", is_cutting.then_some("cutting"))} ref={root}>
             if *is_cutting {
                 <Drawing layout={props.layout.clone()} ports={props.ports.clone()}
                     drag={*drag} on_drag={set(&drag)} on_text={set(&text)}
-                    on_draw={perform.clone()} on_trouble={set(&trouble)} />
-                { form(&text, &trouble, &perform) }
+                    on_draw={perform.clone()} on_trouble={set(&error)} />
+                { form(&text, &error, &perform) }
             }
             <div class="corner">
                 if *is_cutting {
@@ -111,10 +111,10 @@ fn set<T: 'static>(state: &UseStateHandle<T>) -> Callback<T> {
 }
 
 /// The reason why a script line was rejected; `None` if it ran.
-pub fn refusal(answer: &Answer) -> Option<String> {
+pub fn refusal(answer: &ResponseKind) -> Option<String> {
     match answer {
-        Answer::Refused { hint } => Some(hint.clone()),
-        Answer::Did { printed, .. } => {
+        ResponseKind::Refused { hint } => Some(hint.clone()),
+        ResponseKind::Did { printed, .. } => {
             let lead = "(refused) ";
             printed.iter().find_map(|line| line.strip_prefix(lead)).map(str::to_owned)
         }
@@ -125,22 +125,22 @@ pub fn refusal(answer: &Answer) -> Option<String> {
 /// Renders the form in which the partition's groups are typed.
 fn form(
     text: &UseStateHandle<String>,
-    trouble: &UseStateHandle<Option<AttrValue>>,
+    error: &UseStateHandle<Option<AttrValue>>,
     perform: &Callback<String>,
 ) -> Html {
     let oninput = {
-        let (text, trouble) = (text.setter(), trouble.setter());
+        let (text, error) = (text.setter(), error.setter());
         Callback::from(move |event: InputEvent| {
             let field = event.target_dyn_into::<HtmlInputElement>();
             text.set(field.map(|field| field.value()).unwrap_or_default());
-            trouble.set(None);
+            error.set(None);
         })
     };
     let onsubmit = {
         let (text, perform) = (text.clone(), perform.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            perform.emit(format!("{START}{}", text.trim()));
+            perform.emit(format!("{STEP_PREFIX}{}", text.trim()));
         })
     };
     html! {
@@ -149,10 +149,10 @@ fn form(
             <div>
                 <input type="text" id="cut-groups" value={(**text).clone()} {oninput}
                     autocomplete="off" spellcheck="false" placeholder="7001 | 7000 7002"
-                    aria-describedby="cut-trouble" aria-invalid={trouble.is_some().to_string()} />
+                    aria-describedby="cut-trouble" aria-invalid={error.is_some().to_string()} />
                 <button type="submit">{ "Split" }</button>
             </div>
-            <p id="cut-trouble" role="status">{ for (**trouble).iter().cloned() }</p>
+            <p id="cut-trouble" role="status">{ for (**error).iter().cloned() }</p>
         </form>
     }
 }
@@ -207,7 +207,7 @@ fn Drawing(props: &DrawingProps) -> Html {
         move |event: &PointerEvent| {
             let area = ground.cast::<Element>().map(|ground| ground.get_bounding_client_rect());
             let (left, top) = area.map_or((0.0, 0.0), |area| (area.left(), area.top()));
-            Place::new(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
+            Point::new(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
         }
     };
     let onpointerdown = {
@@ -229,8 +229,8 @@ fn Drawing(props: &DrawingProps) -> Html {
             let Some((from, _)) = drag else { return };
             let to = place_of(&event);
             on_drag.emit(Some((from, to)));
-            if let Some(line) = parted(from, to, &layout, &ports) {
-                on_text.emit(line.strip_prefix(START).unwrap_or(&line).to_owned());
+            if let Some(line) = split_step(from, to, &layout, &ports) {
+                on_text.emit(line.strip_prefix(STEP_PREFIX).unwrap_or(&line).to_owned());
             }
         })
     };
@@ -240,10 +240,10 @@ fn Drawing(props: &DrawingProps) -> Html {
         let on_trouble = props.on_trouble.clone();
         Callback::from(move |_: PointerEvent| {
             on_drag.emit(None);
-            let Some((from, to)) = drag.filter(|(from, to)| from.distance(*to) >= SHORTEST) else {
+            let Some((from, to)) = drag.filter(|(from, to)| from.distance(*to) >= DRAG_MIN) else {
                 return;
             };
-            match parted(from, to, &layout, &ports) {
+            match split_step(from, to, &layout, &ports) {
                 Some(line) => on_draw.emit(line),
                 None => on_trouble.emit(Some(
                     "All nodes are on one side of that line: draw it between them.".into(),
@@ -252,7 +252,7 @@ fn Drawing(props: &DrawingProps) -> Html {
         })
     };
     let oncancel = props.on_drag.reform(|_: PointerEvent| None);
-    let drawn = props.drag.filter(|(from, to)| from.distance(*to) >= SHORTEST);
+    let drawn = props.drag.filter(|(from, to)| from.distance(*to) >= DRAG_MIN);
     let band = drawn.map(|(from, to)| {
         let d = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
         html! { <path class="stroke" {d} /> }
@@ -269,7 +269,7 @@ fn Drawing(props: &DrawingProps) -> Html {
 }
 
 /// The step that partitions the nodes along a line; `None` if all are on one side.
-fn parted(from: Place, to: Place, layout: &Layout, ports: &[u16]) -> Option<String> {
+fn split_step(from: Point, to: Point, layout: &Layout, ports: &[u16]) -> Option<String> {
     let is_left =
         |port: &u16| layout.area(*port).is_some_and(|it| it.centre().is_left_of(from, to));
     let placed: Vec<u16> =
@@ -284,27 +284,27 @@ mod tests {
     use super::*;
     use crate::components::stage::columns::Columns;
     use crate::components::stage::geometry::Size;
-    use crate::components::stage::layout::Needs;
+    use crate::components::stage::layout::LayoutOptions;
     use crate::components::stage::tests::shown;
 
     #[test]
     fn a_line_across_the_stage_parts_who_is_on_either_side() {
         let (shown, founding) = shown(3, 1, &[]);
         let size = Size { width: 1000.0, height: 660.0 };
-        let needs = Needs { has_bar: true, has_clients: true, has_client_rows: false };
+        let needs = LayoutOptions { has_bar: true, has_clients: true, has_client_rows: false };
         let layout = Layout::of(&Columns::of(&shown, &founding), needs, size);
         let x = layout.area(7000).unwrap().right + 5.0;
-        let across = (Place::new(x, 10.0), Place::new(x, 600.0));
-        let line = parted(across.0, across.1, &layout, &shown.ports);
+        let across = (Point::new(x, 10.0), Point::new(x, 600.0));
+        let line = split_step(across.0, across.1, &layout, &shown.ports);
         assert_eq!(line.as_deref(), Some("$ partition 7000 7003 | 7001 7002 7004 7005"));
-        let beside = (Place::new(1.0, 1.0), Place::new(1.0, 600.0));
-        assert_eq!(parted(beside.0, beside.1, &layout, &shown.ports), None);
+        let beside = (Point::new(1.0, 1.0), Point::new(1.0, 600.0));
+        assert_eq!(split_step(beside.0, beside.1, &layout, &shown.ports), None);
     }
 
     #[test]
     fn what_was_refused_is_said() {
-        let refused = Answer::Refused { hint: "no".to_owned() };
+        let refused = ResponseKind::Refused { hint: "no".to_owned() };
         assert_eq!(refusal(&refused).as_deref(), Some("no"));
-        assert_eq!(refusal(&Answer::Why(Vec::new())), None);
+        assert_eq!(refusal(&ResponseKind::Why(Vec::new())), None);
     }
 }

@@ -15,51 +15,51 @@ use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::{chosen, spoken};
-use crate::lab::{Ask, Pause, RunnerAsk, Shown};
-use crate::lab_client::{Asker, use_asker};
-use crate::model::{Action, Motion};
-use crate::polling::present;
-use screen::{Deed, Mistake, Row, Screen, mistake_in};
-use sender::Speaker;
+use super::{format_time, selected_value};
+use crate::lab::{Pause, RequestKind, RunnerRequest, ViewState};
+use crate::lab_client::{LabClient, use_lab_client};
+use crate::model::{Action, Playback};
+use crate::polling::live_status;
+use screen::{InputError, Row, Screen, ScreenAction, syntax_error};
+use sender::Sender;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub is_open: bool,
-    pub shown: Option<Rc<Shown>>,
+    pub shown: Option<Rc<ViewState>>,
     /// The key of the open lesson. Another lesson has another cluster, so a change drops the pasted
     /// lines.
     pub lesson: Option<AttrValue>,
-    pub motion: Motion,
+    pub motion: Playback,
 }
 
 #[component]
 pub fn Terminal(props: &Props) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let screen = use_reducer(Screen::default);
     let field = use_node_ref();
     use_focus(props.is_open, &field);
     {
         let dispatch = screen.dispatcher();
-        use_effect_with(props.lesson.clone(), move |_| dispatch.dispatch(Deed::Reset));
+        use_effect_with(props.lesson.clone(), move |_| dispatch.dispatch(ScreenAction::Reset));
     }
     let Some(shown) = props.shown.as_ref().filter(|_| props.is_open) else {
         return Html::default();
     };
     let ports = Rc::new(shown.ports.clone());
-    let is_moving = props.motion != Motion::Still;
-    let is_past = !shown.is_present && !is_moving && present(shown).is_none();
+    let is_moving = props.motion != Playback::Paused;
+    let is_past = !shown.is_present && !is_moving && live_status(shown).is_none();
     let on_speaker = {
         let (screen, field) = (screen.clone(), field.clone());
         move |event: Event| {
-            let value = chosen(&event).unwrap_or_default();
-            screen.dispatch(Deed::Speak(Speaker::parse(&value)));
+            let value = selected_value(&event).unwrap_or_default();
+            screen.dispatch(ScreenAction::SetSender(Sender::parse(&value)));
             focus(&field);
         }
     };
     let on_close = {
-        let asker = asker.clone();
-        move |_: MouseEvent| asker.tell(Action::ToggleTerminal)
+        let client = client.clone();
+        move |_: MouseEvent| client.dispatch(Action::ToggleTerminal)
     };
     html! {
         <section class="terminal" id="terminal" aria-label="Terminal">
@@ -67,7 +67,7 @@ pub fn Terminal(props: &Props) -> Html {
                 <label>
                     { "Terminal " }
                     <select aria-label="Who asks" onchange={on_speaker}>
-                        { for speakers(shown, &screen.speaker) }
+                        { for sender_options(shown, &screen.sender) }
                     </select>
                 </label>
                 <button class="close" type="button" aria-label="Close the terminal"
@@ -76,19 +76,21 @@ pub fn Terminal(props: &Props) -> Html {
             <Log rows={screen.rows.clone()} />
             <Prompt screen={screen.clone()} {ports} {field} follower_at={shown.cli_at} />
             <p class={classes!("aside", is_past.then_some("past"))}>
-                { where_it_acts(shown, is_past) }
+                { effect_note(shown, is_past) }
             </p>
         </section>
     }
 }
 
 /// The note below the prompt that explains how an entered line will affect the run.
-fn where_it_acts(shown: &Shown, is_past: bool) -> String {
-    if present(shown).is_some() {
+fn effect_note(shown: &ViewState, is_past: bool) -> String {
+    if live_status(shown).is_some() {
         return "Your line acts on the served cluster itself: its clients notice.".to_owned();
     }
     let moment = match is_past {
-        true => format!("Your line acts at the moment that is shown, +{}. ", spoken(shown.elapsed)),
+        true => {
+            format!("Your line acts at the moment that is shown, +{}. ", format_time(shown.elapsed))
+        }
         false => String::new(),
     };
     let run = match shown.branch() {
@@ -104,8 +106,8 @@ fn where_it_acts(shown: &Shown, is_past: bool) -> String {
     moment + run
 }
 
-fn is_at_goal(shown: &Shown) -> bool {
-    let is_goal = matches!(shown.lesson.ask, RunnerAsk::Goal { .. });
+fn is_at_goal(shown: &ViewState) -> bool {
+    let is_goal = matches!(shown.lesson.ask, RunnerRequest::Goal { .. });
     is_goal && shown.lesson.pause == Pause::Waiting
 }
 
@@ -133,19 +135,19 @@ fn focus(field: &NodeRef) {
 }
 
 /// Renders the options of the client selector.
-fn speakers(shown: &Shown, current: &Speaker) -> Vec<Html> {
+fn sender_options(shown: &ViewState, current: &Sender) -> Vec<Html> {
     let is_own = |name: &&String| {
         let is_port = name.parse::<u16>().is_ok() || name.starts_with("client of");
         !is_port && !matches!(name.as_str(), "cli" | Party::OUTSIDE)
     };
-    let mut all = vec![(Speaker::Follow, "redis-cli -c".to_owned())];
-    all.push((Speaker::Hand, "$ the world".to_owned()));
+    let mut all = vec![(Sender::Follow, "redis-cli -c".to_owned())];
+    all.push((Sender::World, "$ the world".to_owned()));
     let plain =
-        shown.ports.iter().map(|&port| (Speaker::Node(port), format!("redis-cli -p {port}")));
+        shown.ports.iter().map(|&port| (Sender::Node(port), format!("redis-cli -p {port}")));
     all.extend(plain);
     let named = shown.clients.iter().filter(is_own);
-    all.extend(named.map(|name| (Speaker::Named(name.clone()), format!("client {name}"))));
-    let option = |(speaker, text): (Speaker, String)| {
+    all.extend(named.map(|name| (Sender::Named(name.clone()), format!("client {name}"))));
+    let option = |(speaker, text): (Sender, String)| {
         let is_chosen = speaker == *current;
         html! { <option value={speaker.value()} selected={is_chosen}>{ text }</option> }
     };
@@ -195,15 +197,15 @@ struct PromptProps {
 /// The prompt and its input field.
 #[component]
 fn Prompt(props: &PromptProps) -> Html {
-    let asker = use_asker();
+    let client = use_lab_client();
     let screen = &props.screen;
-    let prompt = screen.speaker.prompt(props.follower_at);
+    let prompt = screen.sender.prompt(props.follower_at);
     {
-        let (screen, prompt, asker) = (screen.clone(), prompt.clone(), asker.clone());
+        let (screen, prompt, client) = (screen.clone(), prompt.clone(), client.clone());
         use_effect_with((screen.pasted.len(), screen.is_waiting), move |_| {
             if let Some(line) = screen.pasted.front().filter(|_| !screen.is_waiting) {
-                screen.dispatch(Deed::TakePasted);
-                enter(&screen, line, &prompt, &asker);
+                screen.dispatch(ScreenAction::TakePasted);
+                enter(&screen, line, &prompt, &client);
             }
         });
     }
@@ -214,7 +216,7 @@ fn Prompt(props: &PromptProps) -> Html {
             let text = data.and_then(|it| it.get_data("text").ok()).unwrap_or_default();
             if text.trim().contains(['\n', '\r']) {
                 event.prevent_default();
-                screen.dispatch(Deed::Paste(text));
+                screen.dispatch(ScreenAction::Paste(text));
             }
         }
     };
@@ -223,40 +225,40 @@ fn Prompt(props: &PromptProps) -> Html {
         move |event: InputEvent| {
             let field = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
             if let Some(field) = field {
-                screen.dispatch(Deed::Type(field.value()));
+                screen.dispatch(ScreenAction::Type(field.value()));
             }
         }
     };
     let on_key = {
         let (screen, ports, prompt) = (screen.clone(), props.ports.clone(), prompt.clone());
         move |event: KeyboardEvent| {
-            let deed = match (event.key().as_str(), event.ctrl_key()) {
-                ("l", true) => Deed::Clear,
+            let action = match (event.key().as_str(), event.ctrl_key()) {
+                ("l", true) => ScreenAction::Clear,
                 // With a selection, Ctrl+C copies instead.
-                ("c", true) if !is_selecting(&event) => Deed::Cancel(prompt.clone()),
-                ("ArrowUp", _) => Deed::Older,
-                ("ArrowDown", _) => Deed::Newer,
+                ("c", true) if !is_selecting(&event) => ScreenAction::Cancel(prompt.clone()),
+                ("ArrowUp", _) => ScreenAction::Older,
+                ("ArrowDown", _) => ScreenAction::Newer,
                 ("Tab", _) if !event.shift_key() && !screen.typed.is_empty() => {
-                    Deed::Complete(ports.clone())
+                    ScreenAction::Complete(ports.clone())
                 }
                 ("`", _) if screen.typed.is_empty() => {
                     event.prevent_default();
-                    return asker.tell(Action::ToggleTerminal);
+                    return client.dispatch(Action::ToggleTerminal);
                 }
                 ("Enter", _) if !event.is_composing() => {
                     event.prevent_default();
-                    return enter(&screen, &screen.typed, &prompt, &asker);
+                    return enter(&screen, &screen.typed, &prompt, &client);
                 }
                 _ => return,
             };
             event.prevent_default();
-            screen.dispatch(deed);
+            screen.dispatch(action);
         }
     };
-    let hint = screen.speaker.hint(&screen.typed);
+    let hint = screen.sender.hint(&screen.typed);
     html! {
         <>
-            if let Some(mistake) = &screen.mistake { { wrong(mistake) } }
+            if let Some(mistake) = &screen.mistake { { error_view(mistake) } }
             <div class="entry">
                 <label for="terminal-line">{ &prompt }</label>
                 <div class="field">
@@ -277,7 +279,7 @@ fn Prompt(props: &PromptProps) -> Html {
     }
 }
 
-fn wrong(mistake: &Mistake) -> Html {
+fn error_view(mistake: &InputError) -> Html {
     html! {
         <div class="mistake" role="alert">
             if let Some((line, marks)) = &mistake.place {
@@ -290,29 +292,29 @@ fn wrong(mistake: &Mistake) -> Html {
 
 /// Handles an entered line: runs a built-in such as `help` or `clear`, or parses it and sends it to
 /// the lab.
-fn enter(screen: &UseReducerHandle<Screen>, typed: &str, prompt: &str, asker: &Asker) {
+fn enter(screen: &UseReducerHandle<Screen>, typed: &str, prompt: &str, client: &LabClient) {
     let typed = typed.trim();
     let own = typed.strip_prefix("$ ").filter(|it| it.starts_with("help")).unwrap_or(typed);
     let (word, rest) = own.split_once(' ').unwrap_or((own, ""));
     let prompt = prompt.to_owned();
     match word.to_ascii_lowercase().as_str() {
         _ if screen.is_waiting => {}
-        "" => screen.dispatch(Deed::Blank(prompt)),
-        "clear" if rest.is_empty() => screen.dispatch(Deed::Clear),
+        "" => screen.dispatch(ScreenAction::Blank(prompt)),
+        "clear" if rest.is_empty() => screen.dispatch(ScreenAction::Clear),
         "exit" | "quit" if rest.is_empty() => {
-            screen.dispatch(Deed::Type(String::new()));
-            asker.tell(Action::ToggleTerminal);
+            screen.dispatch(ScreenAction::Type(String::new()));
+            client.dispatch(Action::ToggleTerminal);
         }
-        "help" | "?" => screen.dispatch(Deed::Help(prompt, rest.to_owned())),
+        "help" | "?" => screen.dispatch(ScreenAction::Help(prompt, rest.to_owned())),
         _ => {
-            let line = screen.speaker.line(typed);
-            if let Some(mistake) = mistake_in(&line) {
-                return screen.dispatch(Deed::Wrong(prompt, mistake));
+            let line = screen.sender.line(typed);
+            if let Some(mistake) = syntax_error(&line) {
+                return screen.dispatch(ScreenAction::Invalid(prompt, mistake));
             }
-            screen.dispatch(Deed::Enter(prompt));
+            screen.dispatch(ScreenAction::Enter(prompt));
             let dispatch = screen.dispatcher();
-            asker.act_then(Ask::Do { line }, move |answer| {
-                dispatch.dispatch(Deed::Heard(answer.clone()));
+            client.act_then(RequestKind::Do { line }, move |answer| {
+                dispatch.dispatch(ScreenAction::Response(answer.clone()));
             });
         }
     }

@@ -8,8 +8,8 @@ use hashslot_core::sim::step::Line;
 use yew::prelude::*;
 
 use super::history::History;
-use super::sender::{Completion, Speaker, help};
-use crate::lab::Answer;
+use super::sender::{Completion, Sender, help};
+use crate::lab::ResponseKind;
 
 /// The maximum number of scrollback lines.
 const LINES_MAX: usize = 1_000;
@@ -28,7 +28,7 @@ pub struct Row {
 
 /// An error in an entered line.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Mistake {
+pub struct InputError {
     pub message: String,
     /// The parsed line and a row of carets under the error; `None` if the position is unknown.
     pub place: Option<(String, String)>,
@@ -38,19 +38,19 @@ pub struct Mistake {
 pub struct Screen {
     pub rows: Vec<Row>,
     pub typed: AttrValue,
-    pub speaker: Speaker,
+    pub sender: Sender,
     /// Pasted lines that have not run yet.
     pub pasted: VecDeque<String>,
-    pub mistake: Option<Mistake>,
+    pub mistake: Option<InputError>,
     pub is_waiting: bool,
     count: usize,
     history: History,
     completion: Option<Completion>,
 }
 
-pub enum Deed {
+pub enum ScreenAction {
     Type(String),
-    Speak(Speaker),
+    SetSender(Sender),
     Complete(Rc<Vec<u16>>),
     Older,
     Newer,
@@ -69,71 +69,73 @@ pub enum Deed {
     /// The built-in `help` was entered. Holds the prompt and the topic.
     Help(String, String),
     /// The entered line has a syntax error. Holds the prompt and the error.
-    Wrong(String, Mistake),
-    Heard(Answer),
+    Invalid(String, InputError),
+    Response(ResponseKind),
     /// Another lesson was opened: drops the pasted lines.
     Reset,
 }
 
 impl Reducible for Screen {
-    type Action = Deed;
+    type Action = ScreenAction;
 
-    fn reduce(self: Rc<Self>, deed: Deed) -> Rc<Self> {
+    fn reduce(self: Rc<Self>, action: ScreenAction) -> Rc<Self> {
         let mut screen = (*self).clone();
-        if !matches!(deed, Deed::Complete(_)) {
+        if !matches!(action, ScreenAction::Complete(_)) {
             screen.completion = None;
         }
-        match deed {
-            Deed::Type(text) => {
+        match action {
+            ScreenAction::Type(text) => {
                 screen.typed = text.into();
                 screen.mistake = None;
             }
-            Deed::Speak(speaker) => {
-                screen.speaker = speaker;
+            ScreenAction::SetSender(sender) => {
+                screen.sender = sender;
                 screen.mistake = None;
             }
-            Deed::Complete(ports) => screen.complete(&ports),
-            Deed::Older => {
+            ScreenAction::Complete(ports) => screen.complete(&ports),
+            ScreenAction::Older => {
                 if let Some(line) = screen.history.older(&self.typed) {
                     screen.typed = line.into();
                 }
             }
-            Deed::Newer => {
+            ScreenAction::Newer => {
                 if let Some(line) = screen.history.newer() {
                     screen.typed = line.into();
                 }
             }
-            Deed::Paste(text) => {
+            ScreenAction::Paste(text) => {
                 let whole = format!("{}{text}", std::mem::take(&mut screen.typed));
                 let lines = whole.split(['\n', '\r']).filter(|line| !line.trim().is_empty());
                 screen.pasted.extend(lines.map(str::to_owned));
             }
-            Deed::TakePasted => screen.typed = screen.pasted.pop_front().unwrap_or_default().into(),
-            Deed::Cancel(prompt) => {
+            ScreenAction::TakePasted => {
+                screen.typed = screen.pasted.pop_front().unwrap_or_default().into()
+            }
+            ScreenAction::Cancel(prompt) => {
                 screen.pasted.clear();
                 screen.push(Some(prompt), format!("{}^C", self.typed));
                 screen.typed = AttrValue::default();
                 screen.mistake = None;
             }
-            Deed::Clear => {
+            ScreenAction::Clear => {
                 screen.rows.clear();
                 screen.typed = AttrValue::default();
             }
-            Deed::Blank(prompt) => screen.push(Some(prompt), ""),
-            Deed::Enter(prompt) => {
+            ScreenAction::Blank(prompt) => screen.push(Some(prompt), ""),
+            ScreenAction::Enter(prompt) => {
                 screen.enter(prompt);
                 screen.is_waiting = true;
             }
-            Deed::Help(prompt, name) => {
+            ScreenAction::Help(prompt, name) => {
                 screen.enter(prompt);
                 help(&name).into_iter().for_each(|line| screen.push(None, line));
             }
-            Deed::Wrong(prompt, mistake) => {
+            ScreenAction::Invalid(prompt, mistake) => {
                 screen.enter(prompt);
-                screen.refuse(mistake);
+                screen.show_error(mistake);
             }
-            Deed::Heard(answer) => screen.hear(answer),
-            Deed::Reset => screen.pasted.clear(),
+            ScreenAction::Response(answer) => screen.on_response(answer),
+            ScreenAction::Reset => screen.pasted.clear(),
         }
         Rc::new(screen)
     }
@@ -155,7 +157,7 @@ impl Screen {
     }
 
     /// Shows an error. The remaining pasted lines are listed but not run.
-    fn refuse(&mut self, mistake: Mistake) {
+    fn show_error(&mut self, mistake: InputError) {
         self.mistake = Some(mistake);
         for line in std::mem::take(&mut self.pasted) {
             self.push(None, format!("(not run) {line}"));
@@ -165,17 +167,17 @@ impl Screen {
     fn complete(&mut self, ports: &[u16]) {
         match &mut self.completion {
             Some(completion) => completion.next(),
-            None => self.completion = Completion::begin(&self.speaker, &self.typed, ports),
+            None => self.completion = Completion::begin(&self.sender, &self.typed, ports),
         }
         if let Some(completion) = &self.completion {
             self.typed = completion.line().to_owned().into();
         }
     }
 
-    fn hear(&mut self, answer: Answer) {
+    fn on_response(&mut self, answer: ResponseKind) {
         self.is_waiting = false;
         match answer {
-            Answer::Did { printed, .. } => {
+            ResponseKind::Did { printed, .. } => {
                 // One output entry may span several lines.
                 let lines = printed.iter().flat_map(|text| text.split('\n'));
                 lines.for_each(|line| self.push(None, line.to_owned()));
@@ -187,14 +189,16 @@ impl Screen {
                     self.push(None, format!("(hint) {note}"));
                 }
             }
-            Answer::Refused { hint } => self.refuse(Mistake { message: hint, place: None }),
+            ResponseKind::Refused { hint } => {
+                self.show_error(InputError { message: hint, place: None })
+            }
             _ => {}
         }
     }
 }
 
 /// Parses a script line and returns its syntax error, if any.
-pub fn mistake_in(line: &str) -> Option<Mistake> {
+pub fn syntax_error(line: &str) -> Option<InputError> {
     let error = Line::parse(line).err()?;
     let marks = format!(
         "{}{}",
@@ -202,16 +206,16 @@ pub fn mistake_in(line: &str) -> Option<Mistake> {
         "^".repeat(error.length.max(1))
     );
     let message = format!("{}; {}", error.message, error.help);
-    Some(Mistake { message, place: Some((line.to_owned(), marks)) })
+    Some(InputError { message, place: Some((line.to_owned(), marks)) })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::{Ask, Lab, Request};
+    use crate::lab::{Lab, Request, RequestKind};
 
-    fn after(screen: Rc<Screen>, deed: Deed) -> Rc<Screen> {
-        screen.reduce(deed)
+    fn after(screen: Rc<Screen>, action: ScreenAction) -> Rc<Screen> {
+        screen.reduce(action)
     }
 
     fn texts(screen: &Screen) -> Vec<&str> {
@@ -221,37 +225,45 @@ mod tests {
     #[test]
     fn the_prompt_follows_the_following_client() {
         let mut lab = Lab::default();
-        let mut ask = |ask: Ask| lab.handle(Request { id: 1, ask }).remove(0).answer;
-        ask(Ask::Open { lesson: "a-master-dies".to_owned() });
-        let screen = after(Rc::new(Screen::default()), Deed::Type("SET foo 1".to_owned()));
-        let screen = after(screen, Deed::Enter("127.0.0.1:7000>".to_owned()));
-        let screen = after(screen, Deed::Heard(ask(Ask::Do { line: "> SET foo 1".to_owned() })));
+        let mut ask = |ask: RequestKind| lab.handle(Request { id: 1, ask }).remove(0).answer;
+        ask(RequestKind::Open { lesson: "a-master-dies".to_owned() });
+        let screen = after(Rc::new(Screen::default()), ScreenAction::Type("SET foo 1".to_owned()));
+        let screen = after(screen, ScreenAction::Enter("127.0.0.1:7000>".to_owned()));
+        let screen = after(
+            screen,
+            ScreenAction::Response(ask(RequestKind::Do { line: "> SET foo 1".to_owned() })),
+        );
         let redirected = "-> Redirected to slot [12182] located at 127.0.0.1:7002";
         assert_eq!(texts(&screen), ["SET foo 1", redirected, "OK"]);
-        let Answer::Shown(shown) = ask(Ask::CatchUp) else { panic!("the present is shown") };
-        assert_eq!(screen.speaker.prompt(shown.cli_at), "127.0.0.1:7002>");
+        let ResponseKind::Shown(shown) = ask(RequestKind::CatchUp) else {
+            panic!("the present is shown")
+        };
+        assert_eq!(screen.sender.prompt(shown.cli_at), "127.0.0.1:7002>");
         assert!(screen.typed.is_empty() && !screen.is_waiting);
     }
 
     #[test]
     fn a_wrong_line_leaves_the_field_and_is_in_the_history() {
-        let mistake = mistake_in("$ kil 7001").unwrap();
+        let mistake = syntax_error("$ kil 7001").unwrap();
         assert_eq!(mistake.place, Some(("$ kil 7001".to_owned(), "  ^^^".to_owned())));
         assert!(mistake.message.contains("kill"), "{}", mistake.message);
-        assert_eq!(mistake_in("> GET a"), None);
-        let screen = after(Rc::new(Screen::default()), Deed::Type("kil 7001".to_owned()));
-        let screen = after(screen, Deed::Wrong("$".to_owned(), mistake));
+        assert_eq!(syntax_error("> GET a"), None);
+        let screen = after(Rc::new(Screen::default()), ScreenAction::Type("kil 7001".to_owned()));
+        let screen = after(screen, ScreenAction::Invalid("$".to_owned(), mistake));
         assert!(screen.typed.is_empty() && screen.mistake.is_some());
-        assert_eq!(after(screen, Deed::Older).typed, "kil 7001");
+        assert_eq!(after(screen, ScreenAction::Older).typed, "kil 7001");
     }
 
     #[test]
     fn pasted_lines_wait_for_their_turn_and_stop_at_a_refusal() {
+        let screen = after(
+            Rc::new(Screen::default()),
+            ScreenAction::Paste("GET a\r\n\r\nGET b\n".to_owned()),
+        );
         let screen =
-            after(Rc::new(Screen::default()), Deed::Paste("GET a\r\n\r\nGET b\n".to_owned()));
-        let screen = after(after(screen, Deed::TakePasted), Deed::Enter(">".to_owned()));
-        let refused = Answer::Refused { hint: "it cannot be done".to_owned() };
-        let screen = after(screen, Deed::Heard(refused));
+            after(after(screen, ScreenAction::TakePasted), ScreenAction::Enter(">".to_owned()));
+        let refused = ResponseKind::Refused { hint: "it cannot be done".to_owned() };
+        let screen = after(screen, ScreenAction::Response(refused));
         assert_eq!(texts(&screen), ["GET a", "(not run) GET b"]);
         assert!(screen.typed.is_empty() && screen.pasted.is_empty());
     }

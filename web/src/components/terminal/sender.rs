@@ -3,12 +3,13 @@
 
 use hashslot_core::sim::step::{Line, VERBS};
 use hashslot_core::view::typing::{
-    beginning, command_help, command_usage, command_words, verb, verb_help, verb_usage, verb_words,
+    command_help, command_usage, command_words, verb, verb_help, verb_usage, verb_words,
+    with_prefix,
 };
 
 /// The client or prompt to which typed lines are attributed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Speaker {
+pub enum Sender {
     /// `redis-cli -c`, which follows redirects.
     #[default]
     Follow,
@@ -17,18 +18,18 @@ pub enum Speaker {
     /// A client created by `$ client`.
     Named(String),
     /// The `$` prompt, for simulator verbs such as `kill` and `run`.
-    Hand,
+    World,
 }
 
-impl Speaker {
+impl Sender {
     /// Parses the value of an option of the client selector.
-    pub fn parse(value: &str) -> Speaker {
+    pub fn parse(value: &str) -> Sender {
         match value {
-            ">" => Speaker::Follow,
-            "$" => Speaker::Hand,
+            ">" => Sender::Follow,
+            "$" => Sender::World,
             name => match name.parse() {
-                Ok(port) => Speaker::Node(port),
-                Err(_) => Speaker::Named(name.to_owned()),
+                Ok(port) => Sender::Node(port),
+                Err(_) => Sender::Named(name.to_owned()),
             },
         }
     }
@@ -36,10 +37,10 @@ impl Speaker {
     /// The value of this sender's option in the client selector.
     pub fn value(&self) -> String {
         match self {
-            Speaker::Follow => ">".to_owned(),
-            Speaker::Hand => "$".to_owned(),
-            Speaker::Node(port) => port.to_string(),
-            Speaker::Named(name) => name.clone(),
+            Sender::Follow => ">".to_owned(),
+            Sender::World => "$".to_owned(),
+            Sender::Node(port) => port.to_string(),
+            Sender::Named(name) => name.clone(),
         }
     }
 
@@ -47,10 +48,10 @@ impl Speaker {
     /// connected to.
     pub fn prompt(&self, follower_at: u16) -> String {
         match self {
-            Speaker::Follow => format!("127.0.0.1:{follower_at}>"),
-            Speaker::Node(port) => format!("127.0.0.1:{port}>"),
-            Speaker::Named(name) => format!("{name}>"),
-            Speaker::Hand => "$".to_owned(),
+            Sender::Follow => format!("127.0.0.1:{follower_at}>"),
+            Sender::Node(port) => format!("127.0.0.1:{port}>"),
+            Sender::Named(name) => format!("{name}>"),
+            Sender::World => "$".to_owned(),
         }
     }
 
@@ -62,19 +63,19 @@ impl Speaker {
                 typed.to_owned()
             }
             _ if is_only_a_verb(typed) => format!("$ {typed}"),
-            Speaker::Follow => format!("> {typed}"),
-            Speaker::Node(port) => format!("{port}> {typed}"),
-            Speaker::Named(name) => format!("{name}> {typed}"),
-            Speaker::Hand => format!("$ {typed}"),
+            Sender::Follow => format!("> {typed}"),
+            Sender::Node(port) => format!("{port}> {typed}"),
+            Sender::Named(name) => format!("{name}> {typed}"),
+            Sender::World => format!("$ {typed}"),
         }
     }
 
     /// The completion candidates for the word after `before`.
-    fn words(&self, before: &str, ports: &[u16]) -> Vec<String> {
-        let (hand, before) = self.meant(before);
+    fn candidates(&self, before: &str, ports: &[u16]) -> Vec<String> {
+        let (is_world, before) = self.split_prompt(before);
         let words: Vec<&str> = before.split_whitespace().collect();
         let own = ["clear", "exit", "help"].map(str::to_owned);
-        match (hand, words.as_slice()) {
+        match (is_world, words.as_slice()) {
             (true, []) => VERBS.iter().map(|verb| verb.name.to_owned()).chain(own).collect(),
             (true, [name, ..]) if *name != "help" => {
                 verb(name).map_or_else(Vec::new, |verb| verb_words(verb, ports))
@@ -87,21 +88,21 @@ impl Speaker {
     }
 
     /// Returns whether the line is for the `$` prompt, and the line without an explicit prompt.
-    fn meant<'a>(&self, typed: &'a str) -> (bool, &'a str) {
+    fn split_prompt<'a>(&self, typed: &'a str) -> (bool, &'a str) {
         if let Some(rest) = typed.strip_prefix("$ ") {
             return (true, rest);
         }
         match typed.split_once("> ") {
             Some((_, rest)) if Line::has_prompt(typed) => (false, rest),
-            _ => (*self == Speaker::Hand, typed),
+            _ => (*self == Sender::World, typed),
         }
     }
 
     /// The inline hint after a complete command name, as in redis-cli: the arguments not typed yet.
     pub fn hint(&self, typed: &str) -> Option<String> {
-        let (hand, line) = self.meant(typed);
+        let (is_world, line) = self.split_prompt(typed);
         let words: Vec<&str> = line.split_whitespace().collect();
-        let (usage, args) = match (hand, words.as_slice()) {
+        let (usage, args) = match (is_world, words.as_slice()) {
             (_, []) => return None,
             (true, [name, args @ ..]) => (verb_usage(name)?, args),
             (false, [parent, sub, args @ ..]) if command_usage(&[parent, sub]).is_some() => {
@@ -152,15 +153,15 @@ pub struct Completion {
 
 impl Completion {
     /// Starts completing the last word of `typed`; `None` if nothing matches.
-    pub fn begin(speaker: &Speaker, typed: &str, ports: &[u16]) -> Option<Completion> {
+    pub fn begin(sender: &Sender, typed: &str, ports: &[u16]) -> Option<Completion> {
         let start = typed.rfind(' ').map_or(0, |space| space + 1);
         let (before, word) = typed.split_at(start);
         if before.is_empty() && word.is_empty() {
             return None;
         }
-        let words = speaker.words(before, ports);
+        let words = sender.candidates(before, ports);
         let mut lines: Vec<String> =
-            beginning(&words, word).map(|word| format!("{before}{word}")).collect();
+            with_prefix(&words, word).map(|word| format!("{before}{word}")).collect();
         if lines.is_empty() {
             return None;
         }
@@ -208,47 +209,47 @@ fn is_command_too(name: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn completed(speaker: &Speaker, typed: &str, presses: usize) -> Option<String> {
-        let mut completion = Completion::begin(speaker, typed, &[7000, 7001])?;
+    fn completed(sender: &Sender, typed: &str, presses: usize) -> Option<String> {
+        let mut completion = Completion::begin(sender, typed, &[7000, 7001])?;
         (1..presses).for_each(|_| completion.next());
         Some(completion.line().to_owned())
     }
 
     #[test]
     fn what_is_typed_becomes_a_line_of_the_grammar() {
-        assert_eq!(Speaker::Follow.line(" SET a 1 "), "> SET a 1");
-        assert_eq!(Speaker::Node(7000).line("GET a"), "7000> GET a");
-        assert_eq!(Speaker::Hand.line("kill 7001"), "$ kill 7001");
-        assert_eq!(Speaker::Follow.line("$ kill 7001"), "$ kill 7001");
-        assert_eq!(Speaker::Node(7000).line("restart 7001"), "$ restart 7001");
-        assert_eq!(Speaker::Follow.line("config get save"), "> config get save");
-        assert_eq!(Speaker::Hand.line("7001> GET a"), "7001> GET a");
-        for speaker in [Speaker::Follow, Speaker::Hand, Speaker::Node(1), Speaker::parse("app")] {
-            assert_eq!(Speaker::parse(&speaker.value()), speaker);
+        assert_eq!(Sender::Follow.line(" SET a 1 "), "> SET a 1");
+        assert_eq!(Sender::Node(7000).line("GET a"), "7000> GET a");
+        assert_eq!(Sender::World.line("kill 7001"), "$ kill 7001");
+        assert_eq!(Sender::Follow.line("$ kill 7001"), "$ kill 7001");
+        assert_eq!(Sender::Node(7000).line("restart 7001"), "$ restart 7001");
+        assert_eq!(Sender::Follow.line("config get save"), "> config get save");
+        assert_eq!(Sender::World.line("7001> GET a"), "7001> GET a");
+        for sender in [Sender::Follow, Sender::World, Sender::Node(1), Sender::parse("app")] {
+            assert_eq!(Sender::parse(&sender.value()), sender);
         }
     }
 
     #[test]
     fn the_key_goes_round_what_fits() {
-        let at = |presses| completed(&Speaker::Follow, "get", presses).unwrap();
+        let at = |presses| completed(&Sender::Follow, "get", presses).unwrap();
         assert_eq!([at(1), at(2), at(6), at(7), at(8)], ["GET", "GETEX", "GETRANGE", "get", "GET"]);
-        assert_eq!(completed(&Speaker::Follow, "cluster no", 1).as_deref(), Some("cluster NODES"));
-        assert_eq!(completed(&Speaker::Hand, "kil", 1).as_deref(), Some("kill"));
-        assert_eq!(completed(&Speaker::Hand, "kill ", 2).as_deref(), Some("kill 7001"));
-        assert_eq!(completed(&Speaker::Follow, "$ kil", 1).as_deref(), Some("$ kill"));
-        assert_eq!(completed(&Speaker::Follow, "conquer", 1), None);
-        assert_eq!(completed(&Speaker::Follow, "", 1), None);
+        assert_eq!(completed(&Sender::Follow, "cluster no", 1).as_deref(), Some("cluster NODES"));
+        assert_eq!(completed(&Sender::World, "kil", 1).as_deref(), Some("kill"));
+        assert_eq!(completed(&Sender::World, "kill ", 2).as_deref(), Some("kill 7001"));
+        assert_eq!(completed(&Sender::Follow, "$ kil", 1).as_deref(), Some("$ kill"));
+        assert_eq!(completed(&Sender::Follow, "conquer", 1), None);
+        assert_eq!(completed(&Sender::Follow, "", 1), None);
     }
 
     #[test]
     fn hints_say_what_is_still_missing() {
-        let hint = |typed: &str| Speaker::Follow.hint(typed);
+        let hint = |typed: &str| Sender::Follow.hint(typed);
         assert_eq!(hint("get").as_deref(), Some(" key"));
         assert_eq!(hint("get ").as_deref(), Some("key"));
         assert_eq!(hint("get k"), None);
         assert!(hint("SET a ").unwrap().starts_with("value ["));
         assert_eq!(hint("cluster keyslot ").as_deref(), Some("key"));
-        assert_eq!(Speaker::Hand.hint("kill ").as_deref(), Some("PORT"));
+        assert_eq!(Sender::World.hint("kill ").as_deref(), Some("PORT"));
         assert_eq!(hint("conquer "), None);
     }
 

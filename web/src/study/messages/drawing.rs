@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use hashslot_core::analysis::diagram::{Diagram, Order, Row, Sieve, Topic};
-use hashslot_core::base::Span;
+use hashslot_core::analysis::diagram::{CausalOrder, Diagram, DiagramFilter, DiagramRow, Topic};
+use hashslot_core::base::SimDuration;
 use yew::prelude::*;
 
 /// The heights of the lane header and of a line, in pixels.
@@ -23,8 +23,8 @@ pub struct Chart {
 }
 
 impl Chart {
-    pub fn new(diagram: Arc<Diagram>, sieve: &Sieve, lane_width: usize) -> Chart {
-        let places = sieve.rows(&diagram);
+    pub fn new(diagram: Arc<Diagram>, filter: &DiagramFilter, lane_width: usize) -> Chart {
+        let places = filter.rows(&diagram);
         let mut is_used = vec![false; diagram.lanes().len()];
         for &place in &places {
             is_used[usize::from(diagram.rows()[place as usize].lane)] = true;
@@ -53,13 +53,13 @@ impl Chart {
     }
 
     /// The first line at or after a time.
-    pub fn line_at(&self, elapsed: Span) -> usize {
+    pub fn line_at(&self, elapsed: SimDuration) -> usize {
         self.places.partition_point(|&place| self.row(place).elapsed < elapsed)
     }
 
     /// Draws `count` lines starting at `first`. `orders` gives each row's causal order relative to
     /// the selected one.
-    pub fn draw(&self, first: usize, count: usize, orders: Option<&[Order]>) -> Html {
+    pub fn draw(&self, first: usize, count: usize, orders: Option<&[CausalOrder]>) -> Html {
         let (width, height) = (self.words_x() + WORDS, HEAD + count * ROW);
         let rails: String =
             self.lanes.iter().map(|&lane| format!("M{} 0V{height}", self.x(lane))).collect();
@@ -87,15 +87,15 @@ impl Chart {
         }
     }
 
-    fn line(&self, line: usize, (first, end): (usize, usize), order: Option<Order>) -> Html {
+    fn line(&self, line: usize, (first, end): (usize, usize), order: Option<CausalOrder>) -> Html {
         const DOT: &str = "m-4 0a4 4 0 1 0 8 0a4 4 0 1 0 -8 0";
         let row = self.row(self.places[line]);
         let (class, sign) = match order {
             None => ("", DOT),
-            Some(Order::Before) => ("before", "m0 -6l6 10h-12z"),
-            Some(Order::Chosen) => ("chosen", "m-6 -6h12v12h-12z"),
-            Some(Order::After) => ("after", "m0 6l6 -10h-12z"),
-            Some(Order::Concurrent) => ("concurrent", DOT),
+            Some(CausalOrder::Before) => ("before", "m0 -6l6 10h-12z"),
+            Some(CausalOrder::Chosen) => ("chosen", "m-6 -6h12v12h-12z"),
+            Some(CausalOrder::After) => ("after", "m0 6l6 -10h-12z"),
+            Some(CausalOrder::Concurrent) => ("concurrent", DOT),
         };
         let here = (self.x(row.lane) as f64, 0.0);
         // An arrow is drawn with its receive event, or with its send event if the former is out of
@@ -125,7 +125,7 @@ impl Chart {
         }
     }
 
-    fn row(&self, place: u32) -> &Row {
+    fn row(&self, place: u32) -> &DiagramRow {
         &self.diagram.rows()[place as usize]
     }
 

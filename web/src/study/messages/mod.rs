@@ -8,37 +8,38 @@ mod scroll;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_core::analysis::diagram::{Diagram, Sieve, Topic};
-use hashslot_core::analysis::{Job, Once, Outcome};
-use hashslot_core::base::Span;
+use hashslot_core::analysis::diagram::{Diagram, DiagramFilter, Topic};
+use hashslot_core::analysis::{Job, Outcome, SingleJob};
+use hashslot_core::base::SimDuration;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::form::form;
 use super::picture;
-use super::sheet::OfRun;
-use super::work::use_work;
-use crate::components::chosen;
+use super::sheet::RunProps;
+use super::work::use_study;
+use crate::components::selected_value;
 use crate::hooks::use_is_narrow;
 use drawing::Chart;
 use scroll::Scroll;
 
 #[component]
-pub fn Messages(props: &OfRun) -> Html {
-    let work = use_work::<Once, _>(props.run.clone());
+pub fn Messages(props: &RunProps) -> Html {
+    let work = use_study::<SingleJob, _>(props.run.clone());
     let begun = work.clone();
     use_effect_with(props.run.clone(), move |run| {
-        begun.begin(Ok(Once::new(Job::Draw(run.clone()))))
+        begun.begin(Ok(SingleJob::new(Job::Draw(run.clone()))))
     });
-    match work.study().as_deref().and_then(Once::outcome) {
+    match work.study().as_deref().and_then(SingleJob::outcome) {
         Some(Outcome::Drawn(diagram)) => html! {
             <Drawn diagram={diagram.clone()} elapsed={props.elapsed} on_show={&props.on_show} />
         },
         _ if work.is_working() => work.status(),
         _ => {
             let run = props.run.clone();
-            let again =
-                form(&work, [], "Draw the diagram", move |_| Ok(Once::new(Job::Draw(run.clone()))));
+            let again = form(&work, [], "Draw the diagram", move |_| {
+                Ok(SingleJob::new(Job::Draw(run.clone())))
+            });
             html! { <>{ work.status() }{ again }</> }
         }
     }
@@ -47,18 +48,18 @@ pub fn Messages(props: &OfRun) -> Html {
 #[derive(Properties, PartialEq)]
 struct Props {
     diagram: Arc<Diagram>,
-    elapsed: Span,
-    on_show: Callback<Span>,
+    elapsed: SimDuration,
+    on_show: Callback<SimDuration>,
 }
 
 /// The view of one diagram. A new run mounts a new instance.
 #[component]
 fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
-    let sieve = use_state_eq(Sieve::default);
+    let filter = use_state_eq(DiagramFilter::default);
     let chosen = use_state_eq(|| None::<u32>);
     let lane_width = if use_is_narrow() { 38 } else { 58 };
-    let chart: Rc<Chart> = use_memo(((*sieve).clone(), lane_width), |(sieve, width)| {
-        Chart::new(diagram.clone(), sieve, *width)
+    let chart: Rc<Chart> = use_memo(((*filter).clone(), lane_width), |(filter, width)| {
+        Chart::new(diagram.clone(), filter, *width)
     });
     let row = chosen.map(|place| diagram.rows()[place as usize]);
     let setter = chosen.setter();
@@ -69,7 +70,7 @@ fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
     }
     html! {
         <>
-            { filters(diagram, &sieve) }
+            { filters(diagram, &filter) }
             <Scroll {chart} chosen={*chosen} elapsed={*elapsed} {on_choose} />
             <p class="saves chosen-event">
                 <span role="status">
@@ -94,23 +95,23 @@ fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
     }
 }
 
-fn filters(diagram: &Diagram, sieve: &UseStateHandle<Sieve>) -> Html {
+fn filters(diagram: &Diagram, filter: &UseStateHandle<DiagramFilter>) -> Html {
     let topics = Topic::ALL.map(|(topic, name)| {
-        let checked = sieve.topics.contains(&topic);
-        let onchange = changing(sieve, move |sieve, _: Event| match checked {
-            true => sieve.topics.retain(|&other| other != topic),
-            false => sieve.topics.push(topic),
+        let checked = filter.topics.contains(&topic);
+        let onchange = changing(filter, move |filter, _: Event| match checked {
+            true => filter.topics.retain(|&other| other != topic),
+            false => filter.topics.push(topic),
         });
         html! { <label><input type="checkbox" {name} {checked} {onchange} />{ name }</label> }
     });
     let lanes = diagram.lanes().iter().enumerate().map(|(lane, name)| {
         html! { <option value={lane.to_string()}>{ name }</option> }
     });
-    let onchange = changing(sieve, |sieve, event: Event| {
-        sieve.lane = chosen(&event).and_then(|lane| lane.parse().ok())
+    let onchange = changing(filter, |filter, event: Event| {
+        filter.lane = selected_value(&event).and_then(|lane| lane.parse().ok())
     });
-    let oninput = changing(sieve, |sieve, event: InputEvent| {
-        sieve.words = event.target_unchecked_into::<HtmlInputElement>().value()
+    let oninput = changing(filter, |filter, event: InputEvent| {
+        filter.words = event.target_unchecked_into::<HtmlInputElement>().value()
     });
     html! {
         <div class="sieve" role="group" aria-label="Filters">
@@ -126,13 +127,13 @@ fn filters(diagram: &Diagram, sieve: &UseStateHandle<Sieve>) -> Html {
 }
 
 fn changing<E: 'static>(
-    sieve: &UseStateHandle<Sieve>,
-    change: impl Fn(&mut Sieve, E) + 'static,
+    filter: &UseStateHandle<DiagramFilter>,
+    change: impl Fn(&mut DiagramFilter, E) + 'static,
 ) -> Callback<E> {
-    let sieve = sieve.clone();
+    let filter = filter.clone();
     Callback::from(move |event| {
-        let mut changed = (*sieve).clone();
+        let mut changed = (*filter).clone();
         change(&mut changed, event);
-        sieve.set(changed);
+        filter.set(changed);
     })
 }

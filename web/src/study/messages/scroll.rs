@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -16,7 +16,7 @@ pub struct Props {
     /// The selected row, as an index into all rows.
     pub chosen: Option<u32>,
     /// The simulated time shown on the stage.
-    pub elapsed: Span,
+    pub elapsed: SimDuration,
     pub on_choose: Callback<u32>,
 }
 

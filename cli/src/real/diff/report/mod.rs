@@ -12,13 +12,13 @@ use serde::Serialize;
 use super::difference::{Difference, differences};
 use super::recording::Recording;
 use super::snapshot::SHARD_IDS;
-use super::{Plan, SEEDS, Taken};
+use super::{Plan, RecordedStep, SEEDS};
 pub use html::page;
 pub use text::Paint;
 
 /// A description of the real target that a lesson ran on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Against {
+pub struct TargetInfo {
     /// The kind of target, such as `processes`.
     pub target: String,
     /// The target's Redis version.
@@ -29,7 +29,7 @@ pub struct Against {
 
 /// A step that the target could not execute.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct NotDone {
+pub struct SkippedStep {
     pub line: usize,
     pub action: String,
     pub why: String,
@@ -51,7 +51,7 @@ pub enum Outcome {
 pub struct Report {
     pub lesson: String,
     pub title: String,
-    pub against: Against,
+    pub against: TargetInfo,
     pub node_timeout_ms: u64,
     /// Whether the node-timeout is shorter than that of the lesson.
     pub is_fast: bool,
@@ -62,7 +62,7 @@ pub struct Report {
     pub differences: Vec<Difference>,
     /// Differences that a rule explains.
     pub explained: Vec<Difference>,
-    pub not_done: Vec<NotDone>,
+    pub not_done: Vec<SkippedStep>,
     /// Deviations of the target from the lesson's expected output. Empty in a fast run.
     pub findings: Vec<Diagnostic>,
     /// The command that repeats the comparison.
@@ -83,7 +83,7 @@ impl Report {
         let all = differences(real, simulated, profile, &leaves_out);
         let (explained, differences): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|one| one.is_explained);
-        let not_done: Vec<NotDone> = real.steps.iter().filter_map(NotDone::of).collect();
+        let not_done: Vec<SkippedStep> = real.steps.iter().filter_map(SkippedStep::of).collect();
         let findings = match plan.pace.is_fast() {
             true => Vec::new(),
             false => real.findings.iter().map(|one| one.diagnostic(plan.lesson)).collect(),
@@ -116,10 +116,10 @@ impl Report {
     }
 }
 
-impl NotDone {
-    fn of(taken: &Taken) -> Option<NotDone> {
+impl SkippedStep {
+    fn of(taken: &RecordedStep) -> Option<SkippedStep> {
         let why = taken.came.not_done.clone()?;
-        Some(NotDone { line: taken.line, action: taken.action.to_string(), why })
+        Some(SkippedStep { line: taken.line, action: taken.action.to_string(), why })
     }
 }
 

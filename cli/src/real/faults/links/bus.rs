@@ -29,7 +29,7 @@ pub fn packet_type(kind: MessageKind) -> Option<u16> {
 
 /// A unit of proxied traffic.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Piece {
+pub enum Frame {
     /// A complete bus message and its type number.
     Message { number: u16, bytes: Bytes },
     /// Unframed bytes.
@@ -38,17 +38,17 @@ pub enum Piece {
 
 /// Splits the next complete bus message off `stream`; `None` if more bytes are needed. Data that is
 /// not a bus message is passed through unframed.
-pub fn take_message(stream: &mut BytesMut) -> Option<Piece> {
+pub fn take_message(stream: &mut BytesMut) -> Option<Frame> {
     if stream.len() < HEAD {
         return None;
     }
     let length = (&stream[LENGTH_AT..]).get_u32() as usize;
     let number = (&stream[TYPE_AT..]).get_u16();
     if !stream.starts_with(SIGNATURE) || length < HEAD {
-        return Some(Piece::Plain(stream.split().freeze()));
+        return Some(Frame::Plain(stream.split().freeze()));
     }
     let is_whole = stream.len() >= length;
-    is_whole.then(|| Piece::Message { number, bytes: stream.split_to(length).freeze() })
+    is_whole.then(|| Frame::Message { number, bytes: stream.split_to(length).freeze() })
 }
 
 #[cfg(test)]
@@ -73,12 +73,12 @@ mod tests {
         let whole = [message(3, b"abc"), message(10, b"")].concat();
         for cut in 0..whole.len() {
             let mut stream = BytesMut::from(&whole[..cut]);
-            let mut taken: Vec<Piece> = std::iter::from_fn(|| take_message(&mut stream)).collect();
+            let mut taken: Vec<Frame> = std::iter::from_fn(|| take_message(&mut stream)).collect();
             stream.extend_from_slice(&whole[cut..]);
             taken.extend(std::iter::from_fn(|| take_message(&mut stream)));
             let expected = [(3, message(3, b"abc")), (10, message(10, b""))];
             let expected =
-                expected.map(|(number, bytes)| Piece::Message { number, bytes: bytes.into() });
+                expected.map(|(number, bytes)| Frame::Message { number, bytes: bytes.into() });
             assert_eq!(taken, expected, "cut at {cut}");
         }
     }
@@ -88,11 +88,11 @@ mod tests {
         let mut stream = BytesMut::from(&b"*1\r\n$4\r\nPING\r\n"[..]);
         assert_eq!(
             take_message(&mut stream),
-            Some(Piece::Plain(Bytes::from_static(b"*1\r\n$4\r\nPING\r\n")))
+            Some(Frame::Plain(Bytes::from_static(b"*1\r\n$4\r\nPING\r\n")))
         );
         let mut stream = BytesMut::from(&b"RCmb\0\0\0\x01\0\0\0\0\0\0"[..]);
         assert!(
-            matches!(take_message(&mut stream), Some(Piece::Plain(_))),
+            matches!(take_message(&mut stream), Some(Frame::Plain(_))),
             "shorter than its head"
         );
     }

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use hashslot_core::base::Span;
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::step::Port;
 
 /// The latency, loss and message filter of one direction of a link.
 #[derive(Clone, Debug, Default)]
-pub struct Sky {
-    pub latency: Span,
-    pub jitter: Span,
+pub struct Impairment {
+    pub latency: SimDuration,
+    pub jitter: SimDuration,
     pub loss_percent: u8,
     /// The wire numbers of the bus message types to drop.
     pub dropped: BTreeSet<u16>,
@@ -18,51 +18,51 @@ pub struct Sky {
 
 /// The impairments of all links in a cluster. A link without an entry is unimpaired.
 #[derive(Debug, Default)]
-pub struct Weather {
-    skies: Mutex<BTreeMap<(Port, Port), Sky>>,
+pub struct LinkConditions {
+    links: Mutex<BTreeMap<(Port, Port), Impairment>>,
 }
 
-impl Weather {
-    pub fn sky(&self, from: Port, to: Port) -> Sky {
-        self.skies().get(&(from, to)).cloned().unwrap_or_default()
+impl LinkConditions {
+    pub fn get(&self, from: Port, to: Port) -> Impairment {
+        self.links().get(&(from, to)).cloned().unwrap_or_default()
     }
 
-    pub fn slow(&self, from: Port, to: Port, latency: Span, jitter: Span) {
-        let mut skies = self.skies();
-        let sky = skies.entry((from, to)).or_default();
-        (sky.latency, sky.jitter) = (latency, jitter);
+    pub fn slow(&self, from: Port, to: Port, latency: SimDuration, jitter: SimDuration) {
+        let mut links = self.links();
+        let link = links.entry((from, to)).or_default();
+        (link.latency, link.jitter) = (latency, jitter);
     }
 
     pub fn lose(&self, from: Port, to: Port, percent: u8) {
-        self.skies().entry((from, to)).or_default().loss_percent = percent;
+        self.links().entry((from, to)).or_default().loss_percent = percent;
     }
 
     pub fn drop_type(&self, from: Port, to: Port, number: u16) {
-        self.skies().entry((from, to)).or_default().dropped.insert(number);
+        self.links().entry((from, to)).or_default().dropped.insert(number);
     }
 
     /// Removes latency and loss from the link from `from` to `to`. Its message type filter stays.
     pub fn heal(&self, from: Port, to: Port) {
-        if let Some(sky) = self.skies().get_mut(&(from, to)) {
-            heal(sky);
+        if let Some(link) = self.links().get_mut(&(from, to)) {
+            heal(link);
         }
     }
 
     pub fn heal_all(&self) {
-        self.skies().values_mut().for_each(heal);
+        self.links().values_mut().for_each(heal);
     }
 
     pub fn drop_none(&self) {
-        self.skies().values_mut().for_each(|sky| sky.dropped.clear());
+        self.links().values_mut().for_each(|link| link.dropped.clear());
     }
 
-    fn skies(&self) -> MutexGuard<'_, BTreeMap<(Port, Port), Sky>> {
-        self.skies.lock().unwrap_or_else(PoisonError::into_inner)
+    fn links(&self) -> MutexGuard<'_, BTreeMap<(Port, Port), Impairment>> {
+        self.links.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-fn heal(sky: &mut Sky) {
-    (sky.latency, sky.jitter, sky.loss_percent) = (Span::ZERO, Span::ZERO, 0);
+fn heal(link: &mut Impairment) {
+    (link.latency, link.jitter, link.loss_percent) = (SimDuration::ZERO, SimDuration::ZERO, 0);
 }
 
 #[cfg(test)]
@@ -72,17 +72,17 @@ mod tests {
     #[test]
     fn a_path_heals_in_one_direction_and_still_drops() {
         let [one, other] = [7000, 7001].map(|number| Port::new(number).unwrap());
-        let weather = Weather::default();
-        weather.slow(one, other, Span::from_millis(50), Span::ZERO);
+        let weather = LinkConditions::default();
+        weather.slow(one, other, SimDuration::from_millis(50), SimDuration::ZERO);
         weather.lose(other, one, 10);
         weather.drop_type(one, other, 3);
         weather.heal(one, other);
-        let sky = weather.sky(one, other);
-        assert_eq!((sky.latency, sky.dropped.len()), (Span::ZERO, 1));
-        assert_eq!(weather.sky(other, one).loss_percent, 10);
+        let link = weather.get(one, other);
+        assert_eq!((link.latency, link.dropped.len()), (SimDuration::ZERO, 1));
+        assert_eq!(weather.get(other, one).loss_percent, 10);
         weather.heal_all();
         weather.drop_none();
-        assert_eq!(weather.sky(other, one).loss_percent, 0);
-        assert!(weather.sky(one, other).dropped.is_empty());
+        assert_eq!(weather.get(other, one).loss_percent, 0);
+        assert!(weather.get(one, other).dropped.is_empty());
     }
 }

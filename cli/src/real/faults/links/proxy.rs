@@ -16,21 +16,21 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::sync::oneshot;
 
-use super::End;
-use super::conditions::Weather;
+use super::LinkEnd;
+use super::conditions::LinkConditions;
 use super::pump::{Direction, pump};
-use crate::real::Trouble;
+use crate::real::LiveError;
 
 /// The source ports of proxy connections, above the kernel's ephemeral range of 32768 to 60999.
-pub const OWN_PORTS: Range<u16> = 61_000..65_000;
+pub const PROXY_PORTS: Range<u16> = 61_000..65_000;
 /// The timeout for connecting to the peer.
-const PATIENCE: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A running proxy. Dropping it stops the proxy and closes its connections.
 pub struct Proxy {
     from: Port,
     ip: Ipv4Addr,
-    weather: Arc<Weather>,
+    conditions: Arc<LinkConditions>,
     handle: Handle,
     _end: oneshot::Sender<()>,
 }
@@ -44,13 +44,13 @@ struct Route {
 }
 
 impl Proxy {
-    pub fn start(of: &End, weather: Arc<Weather>) -> Result<Proxy, Trouble> {
-        let (tell, told) = mpsc::channel();
+    pub fn start(of: &LinkEnd, conditions: Arc<LinkConditions>) -> Result<Proxy, LiveError> {
+        let (tx, rx) = mpsc::channel();
         let (end, ended) = oneshot::channel::<()>();
         let namespace = of.namespace.clone();
-        let live = move || match settle(namespace.as_deref()) {
+        let live = move || match runtime_in(namespace.as_deref()) {
             Ok(runtime) => {
-                let is_heard = tell.send(Ok(runtime.handle().clone())).is_ok();
+                let is_heard = tx.send(Ok(runtime.handle().clone())).is_ok();
                 if is_heard {
                     // Returns when the `Proxy`, which holds the sender, is dropped.
                     let _ = runtime.block_on(ended);
@@ -58,19 +58,19 @@ impl Proxy {
             }
             Err(error) => {
                 // A failed send means that the caller is no longer waiting.
-                let _ = tell.send(Err(error));
+                let _ = tx.send(Err(error));
             }
         };
         let spawned = thread::Builder::new().name(format!("proxy of {}", of.port)).spawn(live);
-        let handle = spawned.and_then(|_| told.recv().map_err(io::Error::other)?);
+        let handle = spawned.and_then(|_| rx.recv().map_err(io::Error::other)?);
         let handle = handle.map_err(|error| {
             let port = of.port;
-            Trouble::new(format!(
+            LiveError::new(format!(
                 "no proxy can be started for the connections of {port}: {error}; in the network of \
                  a container, this needs root"
             ))
         })?;
-        Ok(Proxy { from: of.port, ip: of.ip, weather, handle, _end: end })
+        Ok(Proxy { from: of.port, ip: of.ip, conditions, handle, _end: end })
     }
 
     /// Starts a listener that forwards to `sink` on node `to`, and returns the listener's address.
@@ -79,32 +79,32 @@ impl Proxy {
         to: Port,
         sink: SocketAddrV4,
         is_bus: bool,
-    ) -> Result<SocketAddrV4, Trouble> {
-        let weather = Arc::clone(&self.weather);
-        let out = Direction { weather, from: self.from, to, is_bus };
+    ) -> Result<SocketAddrV4, LiveError> {
+        let conditions = Arc::clone(&self.conditions);
+        let out = Direction { weather: conditions, from: self.from, to, is_bus };
         let route = Route { out, source: self.ip, sink };
-        let (tell, told) = mpsc::channel();
+        let (tx, rx) = mpsc::channel();
         let ip = self.ip;
         // Bind on the proxy's thread, which is in the node's network namespace.
         self.handle.spawn(async move {
             match bind(ip).await {
-                Ok((listener, place)) => {
+                Ok((listener, addr)) => {
                     // A failed send means that the caller is no longer waiting.
-                    let _ = tell.send(Ok(place));
+                    let _ = tx.send(Ok(addr));
                     accept(listener, route).await;
                 }
                 Err(error) => {
-                    let _ = tell.send(Err(error));
+                    let _ = tx.send(Err(error));
                 }
             }
         });
-        let place = told.recv().map_err(io::Error::other).flatten();
-        place.map_err(|error| Trouble::new(format!("a proxy cannot listen at {ip}: {error}")))
+        let addr = rx.recv().map_err(io::Error::other).flatten();
+        addr.map_err(|error| LiveError::new(format!("a proxy cannot listen at {ip}: {error}")))
     }
 }
 
 /// Enters the network namespace, if any, and builds a runtime on the current thread.
-fn settle(namespace: Option<&Path>) -> io::Result<Runtime> {
+fn runtime_in(namespace: Option<&Path>) -> io::Result<Runtime> {
     if let Some(namespace) = namespace {
         enter(namespace)?;
     }
@@ -131,20 +131,20 @@ fn enter(_: &Path) -> io::Result<()> {
 async fn bind(ip: Ipv4Addr) -> io::Result<(TcpListener, SocketAddrV4)> {
     let listener = TcpListener::bind((ip, 0)).await?;
     match listener.local_addr()? {
-        SocketAddr::V4(place) => Ok((listener, place)),
+        SocketAddr::V4(addr) => Ok((listener, addr)),
         SocketAddr::V6(_) => Err(io::ErrorKind::AddrNotAvailable.into()),
     }
 }
 
 async fn accept(listener: TcpListener, route: Route) {
     while let Ok((near, _)) = listener.accept().await {
-        tokio::spawn(carry(near, route.clone()));
+        tokio::spawn(forward(near, route.clone()));
     }
 }
 
 /// Forwards one accepted connection in both directions until it closes.
-async fn carry(near: TcpStream, route: Route) {
-    let opened = tokio::time::timeout(PATIENCE, open(route.source, route.sink)).await;
+async fn forward(near: TcpStream, route: Route) {
+    let opened = tokio::time::timeout(CONNECT_TIMEOUT, open(route.source, route.sink)).await;
     let Ok(Ok(far)) = opened else {
         // The connection is already accepted, so a reset is the closest thing to a refusal.
         let _ = near.set_zero_linger();
@@ -156,10 +156,10 @@ async fn carry(near: TcpStream, route: Route) {
     tokio::join!(pump(out, near_in, far_out), pump(back, far_in, near_out));
 }
 
-/// Connects to `sink` from the first free port in [`OWN_PORTS`].
+/// Connects to `sink` from the first free port in [`PROXY_PORTS`].
 async fn open(source: Ipv4Addr, sink: SocketAddrV4) -> io::Result<TcpStream> {
     let mut error = io::ErrorKind::AddrInUse.into();
-    for port in OWN_PORTS {
+    for port in PROXY_PORTS {
         let socket = TcpSocket::new_v4()?;
         socket.set_nodelay(true)?;
         if let Err(why) = socket.bind((source, port).into()) {

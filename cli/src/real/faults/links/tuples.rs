@@ -4,8 +4,8 @@ use std::fs;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 
-use super::End;
-use crate::real::Trouble;
+use super::LinkEnd;
+use crate::real::LiveError;
 
 /// The local and remote addresses of a connection.
 pub type Tuple = (SocketAddrV4, SocketAddrV4);
@@ -14,14 +14,14 @@ pub type Tuple = (SocketAddrV4, SocketAddrV4);
 const ESTABLISHED: &str = "01";
 
 /// Returns the established connections between two nodes, as seen from `one`.
-pub fn between(one: &End, other: &End) -> Result<Vec<Tuple>, Trouble> {
+pub fn between(one: &LinkEnd, other: &LinkEnd) -> Result<Vec<Tuple>, LiveError> {
     let path = match &one.namespace {
         None => PathBuf::from("/proc/net/tcp"),
-        Some(namespace) => list_beside(namespace),
+        Some(namespace) => tcp_table_of(namespace),
     };
     let text = fs::read_to_string(&path);
     let text = text.map_err(|error| {
-        Trouble::new(format!(
+        LiveError::new(format!(
             "{} cannot be read: {error}; connections can be found on Linux only, as root",
             path.display()
         ))
@@ -31,19 +31,19 @@ pub fn between(one: &End, other: &End) -> Result<Vec<Tuple>, Trouble> {
 }
 
 /// Returns the TCP table of a namespace: `/proc/PID/net/tcp` for `/proc/PID/ns/net`.
-fn list_beside(namespace: &Path) -> PathBuf {
+fn tcp_table_of(namespace: &Path) -> PathBuf {
     let process = namespace.ancestors().nth(2).unwrap_or(namespace);
     process.join("net/tcp")
 }
 
 fn read(line: &str) -> Option<Tuple> {
     let mut words = line.split_whitespace().skip(1);
-    let (from, to) = (place(words.next()?)?, place(words.next()?)?);
+    let (from, to) = (parse_addr(words.next()?)?, parse_addr(words.next()?)?);
     (words.next()? == ESTABLISHED).then_some((from, to))
 }
 
 /// Parses an address such as `0100007F:1B58`: the IP as a native-endian hex word, and a hex port.
-fn place(text: &str) -> Option<SocketAddrV4> {
+fn parse_addr(text: &str) -> Option<SocketAddrV4> {
     let (ip, port) = text.split_once(':')?;
     let ip = Ipv4Addr::from(u32::from_be(u32::from_str_radix(ip, 16).ok()?));
     Some(SocketAddrV4::new(ip, u16::from_str_radix(port, 16).ok()?))

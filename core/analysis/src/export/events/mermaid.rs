@@ -4,38 +4,40 @@ use std::collections::BTreeSet;
 
 use hashslot_base::ActorId;
 use hashslot_lab::view::named;
-use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
 
 use super::Events;
 use crate::export::escape::escape_controls;
 
-pub fn write(story: &Events<'_>) -> String {
+pub fn write(export: &Events<'_>) -> String {
     let mut text = "sequenceDiagram\n".to_owned();
-    let all: BTreeSet<ActorId> = story.events.iter().flat_map(|event| takers_part(event)).collect();
+    let all: BTreeSet<ActorId> =
+        export.events.iter().flat_map(|event| participants(event)).collect();
     for actor in all {
-        let is_known = story.session.world().actors().any(|known| known == actor);
-        let name = if is_known { plain(story.names.actor(actor)) } else { "you".to_owned() };
+        let is_known = export.session.world().actors().any(|known| known == actor);
+        let name =
+            if is_known { escape_mermaid(export.names.actor(actor)) } else { "you".to_owned() };
         text += &format!("    participant {} as {name}\n", id(actor));
     }
-    for event in &story.events {
+    for event in &export.events {
         let owner = id(event.id.owner);
-        let line = story.line(event);
+        let line = export.line(event);
         text += &match &event.kind {
             EventKind::Received { from: Some(from), what, .. } => {
-                format!("    {}->>{owner}: {}\n", id(*from), plain(&named(what)))
+                format!("    {}->>{owner}: {}\n", id(*from), escape_mermaid(&named(what)))
             }
             // The arrow is drawn for the arrival.
             EventKind::Sent { .. } => String::new(),
-            EventKind::Life(Life::Killed | Life::Crashed) => {
-                format!("    Note over {owner}: {} ✕ {}\n", line.time(), plain(&line.text))
+            EventKind::Life(Lifecycle::Killed | Lifecycle::Crashed) => {
+                format!("    Note over {owner}: {} ✕ {}\n", line.time(), escape_mermaid(&line.text))
             }
-            _ => format!("    Note over {owner}: {} {}\n", line.time(), plain(&line.text)),
+            _ => format!("    Note over {owner}: {} {}\n", line.time(), escape_mermaid(&line.text)),
         };
     }
     text
 }
 
-fn takers_part(event: &Event) -> Vec<ActorId> {
+fn participants(event: &Event) -> Vec<ActorId> {
     match event.kind {
         EventKind::Received { from: Some(from), .. } => vec![from, event.id.owner],
         _ => vec![event.id.owner],
@@ -47,7 +49,7 @@ fn id(actor: ActorId) -> String {
 }
 
 /// Escapes the characters that Mermaid treats specially.
-fn plain(text: &str) -> String {
+fn escape_mermaid(text: &str) -> String {
     let letter = |c: char| match c {
         '#' | ';' | '<' | '>' | '&' | '%' => format!("#{};", u32::from(c)),
         _ => c.to_string(),

@@ -6,11 +6,11 @@ mod transcript;
 
 use std::ops::RangeInclusive;
 
-use hashslot_base::{Span, Time};
-use hashslot_lab::view::{Names, is_news, sentence_of};
+use hashslot_base::{SimDuration, Time};
+use hashslot_lab::view::{Names, is_notable, sentence_of};
 use hashslot_node::Kind;
 use hashslot_sim::Session;
-use hashslot_sim::event::{Event, EventKind, What};
+use hashslot_sim::event::{Event, EventKind, PacketSummary};
 use serde::Serialize;
 
 use super::escape::escape_controls;
@@ -34,29 +34,29 @@ pub enum Detail {
 /// The error when the trace has discarded some of the requested events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this run has too many events, and only those from {kept_from} on are kept")]
-pub struct TooOld {
+pub struct EventsDiscarded {
     /// The first whole second whose events are all retained.
-    pub kept_from: Span,
+    pub kept_from: SimDuration,
 }
 
 impl<'a> Events<'a> {
     /// Selects the events in a time range, counted from cluster formation.
     pub fn of(
         session: &'a Session,
-        time: RangeInclusive<Span>,
+        time: RangeInclusive<SimDuration>,
         detail: Detail,
-    ) -> Result<Events<'a>, TooOld> {
+    ) -> Result<Events<'a>, EventsDiscarded> {
         let trace = session.trace();
         if let Some(first) = trace.get(trace.start()).filter(|_| trace.start() > 0) {
             let oldest = first.at.since(session.world().origin());
-            let kept_from = Span::from_secs(oldest.millis() / 1_000 + 1);
+            let kept_from = SimDuration::from_secs(oldest.millis() / 1_000 + 1);
             if *time.start() < kept_from {
-                return Err(TooOld { kept_from });
+                return Err(EventsDiscarded { kept_from });
             }
         }
         let is_wanted = |event: &&Event| {
             time.contains(&event.at.since(session.world().origin()))
-                && (detail == Detail::All || is_news(event) || is_rare_message(event))
+                && (detail == Detail::All || is_notable(event) || is_rare_message(event))
         };
         let events = trace.from(0).filter(is_wanted).collect();
         Ok(Events { session, names: Names::of(session.world()), events })
@@ -99,7 +99,7 @@ impl<'a> Events<'a> {
         Line { at_us: self.since_begin(event.at).micros(), who, text }
     }
 
-    fn since_begin(&self, at: Time) -> Span {
+    fn since_begin(&self, at: Time) -> SimDuration {
         at.since(self.session.world().origin())
     }
 }
@@ -107,10 +107,10 @@ impl<'a> Events<'a> {
 /// Returns whether the event is the arrival of a bus message other than a ping or pong.
 fn is_rare_message(event: &Event) -> bool {
     match &event.kind {
-        EventKind::Received { what: What::Bus { kind, .. }, .. } => {
+        EventKind::Received { what: PacketSummary::Bus { kind, .. }, .. } => {
             !matches!(kind, Kind::Ping | Kind::Pong)
         }
-        EventKind::Received { what: What::News(_), .. } => true,
+        EventKind::Received { what: PacketSummary::News(_), .. } => true,
         _ => false,
     }
 }

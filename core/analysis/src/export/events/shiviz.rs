@@ -15,15 +15,16 @@ type Clock = BTreeMap<ActorId, u64>;
 /// ShiViz reads line 1 as the pattern of an entry, and line 2 as the delimiter between executions.
 const HEADER: &str = concat!(r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)", "\n\n");
 
-pub fn write(story: &Events<'_>) -> String {
-    let wanted: BTreeSet<EventId> = story.events.iter().map(|event| event.id).collect();
+pub fn write(export: &Events<'_>) -> String {
+    let wanted: BTreeSet<EventId> = export.events.iter().map(|event| event.id).collect();
     let mut clocks: BTreeMap<ActorId, Clock> = BTreeMap::new();
     // The clocks of the events that may be causes: sends and exported events.
-    let mut told: BTreeMap<EventId, Clock> = BTreeMap::new();
+    let mut cause_clocks: BTreeMap<EventId, Clock> = BTreeMap::new();
     let mut text = HEADER.to_owned();
-    for event in story.session.trace().from(0) {
+    for event in export.session.trace().from(0) {
         let owner = event.id.owner;
-        let known = event.cause.and_then(|cause| told.get(&cause).cloned()).unwrap_or_default();
+        let known =
+            event.cause.and_then(|cause| cause_clocks.get(&cause).cloned()).unwrap_or_default();
         let clock = clocks.entry(owner).or_default();
         for (actor, count) in known {
             let own = clock.entry(actor).or_default();
@@ -32,18 +33,18 @@ pub fn write(story: &Events<'_>) -> String {
         let is_wanted = wanted.contains(&event.id);
         if is_wanted {
             *clock.entry(owner).or_default() += 1;
-            text += &entry(story, clock, owner, &story.line(event).text);
+            text += &entry(export, clock, owner, &export.line(event).text);
         }
         if is_wanted || matches!(event.kind, EventKind::Sent { .. }) {
-            told.insert(event.id, clock.clone());
+            cause_clocks.insert(event.id, clock.clone());
         }
     }
     text
 }
 
 /// Formats one log entry: a line with the actor and its clock, and a line with the description.
-fn entry(story: &Events<'_>, clock: &Clock, owner: ActorId, what: &str) -> String {
-    let name = |actor: ActorId| story.names.actor(actor).replace(' ', "-");
+fn entry(export: &Events<'_>, clock: &Clock, owner: ActorId, what: &str) -> String {
+    let name = |actor: ActorId| export.names.actor(actor).replace(' ', "-");
     let counts: BTreeMap<String, u64> =
         clock.iter().map(|(&actor, &count)| (name(actor), count)).collect();
     let counts = serde_json::to_string(&counts).expect("a clock has only names and numbers");

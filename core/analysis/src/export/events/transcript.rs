@@ -10,21 +10,21 @@ use hashslot_sim::step::Step;
 use super::Events;
 use crate::export::escape_lines;
 
-pub fn write(story: &Events<'_>) -> String {
-    let world = story.session.world();
+pub fn write(export: &Events<'_>) -> String {
+    let world = export.session.world();
     let mut lines = Vec::new();
-    for (place, event) in story.events.iter().enumerate() {
+    for (place, event) in export.events.iter().enumerate() {
         let EventKind::Step(step) = &event.kind else {
             lines.extend(lines_of(world, event));
             continue;
         };
         let Step::Command { client, args, .. } = &**step else {
-            lines.push(format!("# {}: {step}", story.line(event).time()));
+            lines.push(format!("# {}: {step}", export.line(event).time()));
             continue;
         };
         // The prompt shows the node to which the client first sends the command.
         let actor = world.client(client).map(|(actor, _)| actor);
-        let next = story.events[place..].iter().find(|later| {
+        let next = export.events[place..].iter().find(|later| {
             Some(later.id.owner) == actor && matches!(later.kind, EventKind::Client(_))
         });
         let node = next.and_then(|next| match &next.kind {

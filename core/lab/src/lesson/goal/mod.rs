@@ -10,7 +10,7 @@
 mod read;
 mod tool;
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::step::{ClientName, Line, Step};
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::answer::{is_answer, is_redirect_note};
 use super::expected::{ExpectedLine, Ids};
 use super::markdown::Markdown;
-use super::predict::Counter;
+use super::predict::LessonStep;
 pub(super) use read::read;
 pub use tool::Tool;
 
@@ -34,11 +34,11 @@ pub struct Goal {
     /// The maximum number of tool steps.
     pub budget: Budget,
     /// The conditions, which must all hold at the same time.
-    pub wanted: Vec<Wanted>,
+    pub wanted: Vec<GoalCondition>,
     /// Hints, revealed one at a time.
     pub hints: Vec<Markdown>,
     /// The steps of the reference solution.
-    pub solution: Vec<Counter>,
+    pub solution: Vec<LessonStep>,
 }
 
 /// A goal's limit on the number of steps that use a tool.
@@ -74,20 +74,20 @@ impl Unit {
 
 /// A condition of a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Wanted {
+pub struct GoalCondition {
     /// The 1-based line number of the `when:` line.
     pub line: usize,
     /// The condition as written in the lesson.
     pub text: String,
     /// The parsed condition.
-    pub what: What,
+    pub what: ConditionKind,
 }
 
 /// The kind of a goal condition: a world state or a command's reply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum What {
+pub enum ConditionKind {
     /// `condition` has held continuously for `held`.
-    State { condition: Condition, held: Span },
+    State { condition: Condition, held: SimDuration },
     /// The learner has sent a command that starts with `words`, through `client` if given, and its
     /// reply matched `output`.
     Answer { client: Option<ClientName>, words: Vec<String>, output: Vec<ExpectedLine> },
@@ -95,7 +95,7 @@ pub enum What {
 
 /// How a goal treats a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Use {
+pub enum StepUse {
     /// The step uses a tool and counts against the budget.
     Tool,
     /// The step is free: it advances time, creates a client or only reads.
@@ -106,23 +106,24 @@ pub enum Use {
 
 impl Goal {
     /// Classifies `step` as a tool use, free or forbidden.
-    pub fn use_of(&self, step: &Step) -> Use {
+    pub fn use_of(&self, step: &Step) -> StepUse {
         match step {
-            _ if self.tools.iter().any(|tool| tool.covers(step)) => Use::Tool,
-            _ if tool::only_looks(step) => Use::Free,
-            _ => Use::Forbidden,
+            _ if self.tools.iter().any(|tool| tool.covers(step)) => StepUse::Tool,
+            _ if tool::is_free_step(step) => StepUse::Free,
+            _ => StepUse::Forbidden,
         }
     }
 
     /// Returns the cost of `step`, given its output. A rejected step costs nothing.
     pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
         let is_refused = printed.iter().any(|line| line.starts_with("(refused) "));
-        if is_refused || self.use_of(step) != Use::Tool {
+        if is_refused || self.use_of(step) != StepUse::Tool {
             return 0;
         }
         // If the goal names the node that must reply, finding that node is not the task, so
         // redirects are free.
-        let names_node = |it: &Wanted| matches!(it.what, What::Answer { client: Some(_), .. });
+        let names_node =
+            |it: &GoalCondition| matches!(it.what, ConditionKind::Answer { client: Some(_), .. });
         if self.wanted.iter().any(names_node) {
             return 1;
         }
@@ -134,14 +135,14 @@ impl Goal {
     pub fn refusal(&self, line: &Line, spent: u32) -> Option<(String, String)> {
         let Line::Step(step) = line else { return None };
         match self.use_of(step) {
-            Use::Free => None,
-            Use::Tool if spent < self.budget.most => None,
-            Use::Tool => {
+            StepUse::Free => None,
+            StepUse::Tool if spent < self.budget.most => None,
+            StepUse::Tool => {
                 let all = self.budget.unit.counted(self.budget.most);
                 let help = "begin it again, or go back in time";
                 Some((format!("this goal allows only {all}"), help.to_owned()))
             }
-            Use::Forbidden => {
+            StepUse::Forbidden => {
                 let help = format!("use {}, let time pass, or look", self.tools_in_words());
                 Some(("this goal does not allow that".to_owned(), help))
             }
@@ -160,7 +161,7 @@ impl Goal {
 
     /// The cost of the reference solution, which must be minimal.
     pub fn par(&self) -> u32 {
-        let counts = |counter: &&Counter| self.use_of(&counter.step) == Use::Tool;
+        let counts = |counter: &&LessonStep| self.use_of(&counter.step) == StepUse::Tool;
         self.solution.iter().filter(counts).count() as u32
     }
 
@@ -175,11 +176,11 @@ impl Goal {
     }
 }
 
-impl Wanted {
+impl GoalCondition {
     /// Whether `step` and its output satisfy this reply condition. Always `false` for a state
     /// condition.
     pub fn is_answered_by(&self, step: &Step, printed: &[String]) -> bool {
-        let What::Answer { client, words, output } = &self.what else { return false };
+        let ConditionKind::Answer { client, words, output } = &self.what else { return false };
         let Step::Command { client: by, args, .. } = step else { return false };
         client.as_ref().is_none_or(|client| client == by)
             && tool::begins_with(args, words)

@@ -1,17 +1,17 @@
 //! Parser for `goal` blocks: the task, then `KEY: VALUE` lines.
 
-use hashslot_base::{Span, TextError, nearest};
+use hashslot_base::{SimDuration, TextError, nearest};
 use hashslot_sim::condition::Condition;
 use hashslot_sim::step::{Line, Step};
 
-use super::{Budget, Goal, Tool, Unit, Use, Wanted, What};
+use super::{Budget, ConditionKind, Goal, GoalCondition, StepUse, Tool, Unit};
 use crate::lesson::Block;
-use crate::lesson::blocks::{Fence, Row};
-use crate::lesson::diagnostic::Findings;
+use crate::lesson::blocks::{Fence, SourceLine};
+use crate::lesson::diagnostic::Diagnostics;
 use crate::lesson::expected::ExpectedLine;
 use crate::lesson::markdown::Markdown;
 use crate::lesson::names::Names;
-use crate::lesson::predict::{Counter, read_counter};
+use crate::lesson::predict::{LessonStep, read_counter};
 use crate::lesson::spacing::push_line;
 
 /// A partially parsed goal.
@@ -22,59 +22,59 @@ struct Draft<'a> {
     key: Option<&'static str>,
     tools: Option<Vec<Tool>>,
     budget: Option<Budget>,
-    wanted: Vec<(Row<'a>, Wanted)>,
+    wanted: Vec<(SourceLine<'a>, GoalCondition)>,
     hints: Vec<String>,
-    solution: Vec<(Row<'a>, Counter)>,
+    solution: Vec<(SourceLine<'a>, LessonStep)>,
     /// Whether a keyed line failed to parse. Suppresses errors about missing keys.
-    is_broken: bool,
+    has_errors: bool,
 }
 
-type Read = for<'a> fn(&mut Draft<'a>, Row<'a>, &'a str) -> Result<(), TextError>;
+type Read = for<'a> fn(&mut Draft<'a>, SourceLine<'a>, &'a str) -> Result<(), TextError>;
 
 /// The keys of a goal, each with the parser of its value. Error columns are relative to the value.
 const KEYS: &[(&str, Read)] = &[
     ("tools", read_tools),
     ("faults", |draft, row, text| read_budget(draft, row, text, Unit::Faults)),
     ("limit", |draft, row, text| read_budget(draft, row, text, Unit::Steps)),
-    ("when", read_wanted),
+    ("when", read_condition),
     ("hint", |draft, _, text| {
         draft.hints.push(text.to_owned());
         Ok(())
     }),
     ("solution", |draft, row, text| {
         let (line, step) = (row.number, read_counter("solution", text)?);
-        draft.solution.push((row, Counter { line, step }));
+        draft.solution.push((row, LessonStep { line, step }));
         Ok(())
     }),
 ];
 
-pub fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) -> Option<Block> {
+pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
     let mut draft = Draft::default();
     for row in fence.rows() {
-        read_row(&mut draft, row, findings);
+        read_row(&mut draft, row, diagnostics);
     }
-    finish(draft, fence.line, findings, names)
+    finish(draft, fence.line, diagnostics, names)
 }
 
-fn read_row<'a>(draft: &mut Draft<'a>, row: Row<'a>, findings: &mut Findings) {
-    let Row { number, text } = row;
+fn read_row<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, diagnostics: &mut Diagnostics) {
+    let SourceLine { number, text } = row;
     let (word, value) = text.split_once(':').unwrap_or((text, ""));
     if let Some((key, read)) = KEYS.iter().find(|(key, _)| *key == word) {
         draft.key = Some(key);
         let column = text.chars().count() - value.trim_start().chars().count();
         if let Err(error) = read(draft, row, value.trim()) {
-            draft.is_broken = true;
-            findings.add(number, error.shifted(column));
+            draft.has_errors = true;
+            diagnostics.add(number, error.shifted(column));
         }
     } else if let Some(error) = wrong_key(text, word) {
-        draft.is_broken = true;
-        findings.add(number, error);
+        draft.has_errors = true;
+        diagnostics.add(number, error);
     } else if draft.key.is_none() {
         draft.task.push(text);
-    } else if !text.trim().is_empty() && !go_on(draft, row) {
+    } else if !text.trim().is_empty() && !read_continuation(draft, row) {
         let keys: Vec<&str> = KEYS.iter().map(|(key, _)| *key).collect();
         let help = format!("after the task, a line begins with one of: {}:", keys.join(":, "));
-        findings.add_line(number, "this is not part of a goal", help);
+        diagnostics.add_line(number, "this is not part of a goal", help);
     }
 }
 
@@ -93,8 +93,8 @@ fn wrong_key(text: &str, word: &str) -> Option<TextError> {
 
 /// Appends an indented continuation line to the last hint or expected reply. Returns `false` if
 /// `row` is not one.
-fn go_on(draft: &mut Draft, row: Row) -> bool {
-    let Row { number, text } = row;
+fn read_continuation(draft: &mut Draft, row: SourceLine) -> bool {
+    let SourceLine { number, text } = row;
     let indent = text.len() - text.trim_start_matches(' ').len();
     match (draft.key, draft.hints.last_mut(), draft.wanted.last_mut()) {
         _ if indent < 2 => false,
@@ -105,7 +105,7 @@ fn go_on(draft: &mut Draft, row: Row) -> bool {
         (
             Some("when"),
             _,
-            Some((_, Wanted { what: What::Answer { output, .. }, text: all, .. })),
+            Some((_, GoalCondition { what: ConditionKind::Answer { output, .. }, text: all, .. })),
         ) => {
             let line = &text[indent.min(4)..];
             output.push(ExpectedLine::parse(number, line));
@@ -117,7 +117,7 @@ fn go_on(draft: &mut Draft, row: Row) -> bool {
     }
 }
 
-fn read_tools(draft: &mut Draft, _: Row, text: &str) -> Result<(), TextError> {
+fn read_tools(draft: &mut Draft, _: SourceLine, text: &str) -> Result<(), TextError> {
     let tools = draft.tools.get_or_insert_default();
     let mut column = 0;
     for part in text.split(',') {
@@ -132,7 +132,12 @@ fn read_tools(draft: &mut Draft, _: Row, text: &str) -> Result<(), TextError> {
     Ok(())
 }
 
-fn read_budget(draft: &mut Draft, row: Row, text: &str, unit: Unit) -> Result<(), TextError> {
+fn read_budget(
+    draft: &mut Draft,
+    row: SourceLine,
+    text: &str,
+    unit: Unit,
+) -> Result<(), TextError> {
     let wrong =
         |message: String, help: &str| Err(TextError::new(1, text.chars().count(), message, help));
     if let Some(budget) = draft.budget {
@@ -150,7 +155,11 @@ fn read_budget(draft: &mut Draft, row: Row, text: &str, unit: Unit) -> Result<()
 
 const BUDGET_MAX: u32 = 99;
 
-fn read_wanted<'a>(draft: &mut Draft<'a>, row: Row<'a>, text: &'a str) -> Result<(), TextError> {
+fn read_condition<'a>(
+    draft: &mut Draft<'a>,
+    row: SourceLine<'a>,
+    text: &'a str,
+) -> Result<(), TextError> {
     if let Some(error) = joined_conditions(text) {
         return Err(error);
     }
@@ -158,7 +167,7 @@ fn read_wanted<'a>(draft: &mut Draft<'a>, row: Row<'a>, text: &'a str) -> Result
         Some((asked, answer)) => read_answer(row, asked, answer)?,
         None => read_state(text)?,
     };
-    draft.wanted.push((row, Wanted { line: row.number, text: text.to_owned(), what }));
+    draft.wanted.push((row, GoalCondition { line: row.number, text: text.to_owned(), what }));
     Ok(())
 }
 
@@ -179,22 +188,25 @@ fn joined_conditions(text: &str) -> Option<TextError> {
 }
 
 /// Parses `CONDITION` or `CONDITION for DURATION`.
-fn read_state(text: &str) -> Result<What, TextError> {
+fn read_state(text: &str) -> Result<ConditionKind, TextError> {
     let Some((condition, span)) = text.rsplit_once(" for ") else {
-        return Ok(What::State { condition: Condition::parse(text)?, held: Span::ZERO });
+        return Ok(ConditionKind::State {
+            condition: Condition::parse(text)?,
+            held: SimDuration::ZERO,
+        });
     };
     let condition_read = Condition::parse(condition)?;
-    let held = span.trim().parse::<Span>().ok().filter(|&held| held <= Step::RUN_MAX);
+    let held = span.trim().parse::<SimDuration>().ok().filter(|&held| held <= Step::RUN_MAX);
     let held = held.ok_or_else(|| {
         let column = condition.chars().count() + " for ".chars().count() + 1;
         let message = format!("`{span}` is not a duration of at most 1h");
         TextError::new(column, span.chars().count(), message, "write it as in `for 30s`")
     })?;
-    Ok(What::State { condition: condition_read, held })
+    Ok(ConditionKind::State { condition: condition_read, held })
 }
 
 /// Parses `[PROMPT] COMMAND answers OUTPUT`.
-fn read_answer(row: Row, asked: &str, answer: &str) -> Result<What, TextError> {
+fn read_answer(row: SourceLine, asked: &str, answer: &str) -> Result<ConditionKind, TextError> {
     let any_client = "> ";
     let (line, lead) = match Line::has_prompt(asked) {
         true => (asked.to_owned(), 0),
@@ -212,21 +224,26 @@ fn read_answer(row: Row, asked: &str, answer: &str) -> Result<What, TextError> {
     }
     let words = args.iter().map(|arg| String::from_utf8_lossy(arg).into_owned()).collect();
     let output = vec![ExpectedLine::parse(row.number, answer)];
-    Ok(What::Answer { client: (lead == 0).then_some(client), words, output })
+    Ok(ConditionKind::Answer { client: (lead == 0).then_some(client), words, output })
 }
 
-fn finish(draft: Draft, line: usize, findings: &mut Findings, names: &Names) -> Option<Block> {
+fn finish(
+    draft: Draft,
+    line: usize,
+    diagnostics: &mut Diagnostics,
+    names: &Names,
+) -> Option<Block> {
     let task = draft.task.join("\n");
     if task.trim().is_empty() {
-        findings.add_line(line, "this goal has no task", "write first what is to be reached");
+        diagnostics.add_line(line, "this goal has no task", "write first what is to be reached");
     }
     // The solution may make nodes and clients that the conditions name.
     let mut names = names.clone();
     for (row, counter) in &draft.solution {
-        names.check(&Line::Step(counter.step.clone()), *row, findings);
+        names.check(&Line::Step(counter.step.clone()), *row, diagnostics);
     }
     for (row, wanted) in &draft.wanted {
-        names.check_nodes(&ports_of(&wanted.what), *row, findings);
+        names.check_nodes(&ports_of(&wanted.what), *row, diagnostics);
     }
     let missing = [
         (draft.tools.is_none(), "no tools", "write what may be used, as in `tools: kill, cut`"),
@@ -235,8 +252,8 @@ fn finish(draft: Draft, line: usize, findings: &mut Findings, names: &Names) -> 
         (draft.solution.is_empty(), "no solution", "write its steps, as in `solution: kill 7001`"),
     ];
     for (is_missing, what, help) in missing {
-        if is_missing && !draft.is_broken {
-            findings.add_line(line, format!("this goal has {what}"), help);
+        if is_missing && !draft.has_errors {
+            diagnostics.add_line(line, format!("this goal has {what}"), help);
         }
     }
     let goal = Goal {
@@ -248,34 +265,36 @@ fn finish(draft: Draft, line: usize, findings: &mut Findings, names: &Names) -> 
         hints: draft.hints.iter().map(|hint| Markdown::parse(hint)).collect(),
         solution: draft.solution.into_iter().map(|(_, counter)| counter).collect(),
     };
-    check(&goal, findings);
+    check(&goal, diagnostics);
     Some(Block::Goal(goal))
 }
 
-fn ports_of(what: &What) -> Vec<hashslot_sim::step::Port> {
+fn ports_of(what: &ConditionKind) -> Vec<hashslot_sim::step::Port> {
     match what {
-        What::State { condition, .. } => condition.ports(),
-        What::Answer { client: Some(hashslot_sim::step::ClientName::Node(node)), .. } => {
+        ConditionKind::State { condition, .. } => condition.ports(),
+        ConditionKind::Answer {
+            client: Some(hashslot_sim::step::ClientName::Node(node)), ..
+        } => {
             vec![*node]
         }
-        What::Answer { .. } => Vec::new(),
+        ConditionKind::Answer { .. } => Vec::new(),
     }
 }
 
 /// Checks that a goal's tools, budget and solution are consistent.
-fn check(goal: &Goal, findings: &mut Findings) {
+fn check(goal: &Goal, diagnostics: &mut Diagnostics) {
     let is_command = |tool: &&Tool| matches!(tool, Tool::Command(_));
     if let (Unit::Faults, Some(tool)) = (goal.budget.unit, goal.tools.iter().find(is_command)) {
         let help = format!("write `limit: {}`", goal.budget.most);
-        findings.add_line(goal.budget.line, format!("`{tool}` is not a fault"), help);
+        diagnostics.add_line(goal.budget.line, format!("`{tool}` is not a fault"), help);
     }
-    let forbidden = |counter: &&Counter| goal.use_of(&counter.step) == Use::Forbidden;
+    let forbidden = |counter: &&LessonStep| goal.use_of(&counter.step) == StepUse::Forbidden;
     for counter in goal.solution.iter().filter(forbidden) {
         let help = format!("the tools are {}", goal.tools_in_words());
-        findings.add_line(counter.line, "the solution uses something that is no tool", help);
+        diagnostics.add_line(counter.line, "the solution uses something that is no tool", help);
     }
     if goal.par() > goal.budget.most {
         let help = format!("the solution takes {}", goal.budget.unit.counted(goal.par()));
-        findings.add_line(goal.budget.line, "the solution is beyond this budget", help);
+        diagnostics.add_line(goal.budget.line, "the solution is beyond this budget", help);
     }
 }

@@ -65,35 +65,35 @@ fn is_command(words: &[String]) -> bool {
     let args: Vec<Bytes> = words.iter().map(|word| Bytes::from(word.clone())).collect();
     let spec = spec_of(&args);
     spec.is_some_and(|spec| spec.name.split('|').count() == words.len())
-        || matches!(words, [name] if is_family(name))
+        || matches!(words, [name] if is_container(name))
 }
 
-fn is_family(name: &str) -> bool {
+fn is_container(name: &str) -> bool {
     let is_of_it = |(family, _): (&str, &str)| family.eq_ignore_ascii_case(name);
-    hashslot_node::specs_ever().any(|spec| spec.name.split_once('|').is_some_and(is_of_it))
+    hashslot_node::all_specs().any(|spec| spec.name.split_once('|').is_some_and(is_of_it))
 }
 
 /// Whether the command `args` starts with `words`. Command and subcommand names are
 /// case-insensitive.
 pub(super) fn begins_with(args: &[Bytes], words: &[String]) -> bool {
     let names = spec_of(args).map_or(1, |spec| spec.name.split('|').count());
-    let is_said = |(at, word): (usize, &String)| {
+    let word_matches = |(at, word): (usize, &String)| {
         let arg = args.get(at).map(Bytes::as_ref).unwrap_or_default();
         arg == word.as_bytes() || at < names && arg.eq_ignore_ascii_case(word.as_bytes())
     };
-    args.len() >= words.len() && words.iter().enumerate().all(is_said)
+    args.len() >= words.len() && words.iter().enumerate().all(word_matches)
 }
 
 /// Whether the verb in `example` is always allowed, because it only reads or advances time.
 fn is_free_verb(example: &str) -> bool {
     match Line::parse(example) {
-        Ok(Line::Step(step)) => only_looks(&step),
+        Ok(Line::Step(step)) => is_free_step(&step),
         Ok(Line::Ask(_)) | Err(_) => true,
     }
 }
 
 /// Whether `step` is free: it advances time, creates a client, or sends a read-only command.
-pub(super) fn only_looks(step: &Step) -> bool {
+pub(super) fn is_free_step(step: &Step) -> bool {
     const CHANGES: [Flags; 3] = [Flags::WRITE, Flags::ADMIN, Flags::MAY_REPLICATE];
     match step {
         Step::Run(_) | Step::RunUntil { .. } | Step::Client { .. } => true,

@@ -26,7 +26,7 @@ use serde::{Deserialize, Serialize};
 
 use super::expected::Ids;
 use super::finding::{Finding, Mismatch};
-use super::{Block, Lab, Lesson, Where};
+use super::{Block, BlockTarget, Lab, Lesson};
 use predict::Question;
 
 /// Whether a lesson is played interactively or as a test.
@@ -50,7 +50,7 @@ pub enum Target {
 
 /// A request from the runner to its driver. Each variant names the `Observation` that it expects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RunnerAsk {
+pub enum RunnerRequest {
     /// Show the prose of `block`. Expects `Seen`.
     Show { block: usize },
     /// Highlight the targets of the `look` block `block`. Expects `Seen`.
@@ -187,7 +187,7 @@ impl Runner {
     /// fit the lesson.
     pub fn resume(lesson: Arc<Lesson>, progress: Progress) -> Runner {
         let mut runner = Runner { lesson, progress };
-        if !runner.fits() {
+        if !runner.is_valid() {
             runner.enter(0);
         }
         runner
@@ -214,32 +214,32 @@ impl Runner {
     }
 
     /// Returns the pending request without changing any state.
-    pub fn next(&self) -> RunnerAsk {
+    pub fn next(&self) -> RunnerRequest {
         if let Some(finding) = self.progress.findings.get(self.progress.told) {
-            return RunnerAsk::Finding(finding.clone());
+            return RunnerRequest::Finding(finding.clone());
         }
         let block = self.progress.block;
         let Some(content) = self.lesson.blocks.get(block) else {
-            return RunnerAsk::Done;
+            return RunnerRequest::Done;
         };
         match (content, &self.progress.position) {
             (Block::Lab(lab), Position::Exchange(index)) => perform(lab, *index),
             (Block::Predict(predict), Position::Question(question)) => {
                 question.next(predict, block)
             }
-            (Block::Quiz(quiz), Position::QuizVerdict(chosen)) => RunnerAsk::QuizVerdict {
+            (Block::Quiz(quiz), Position::QuizVerdict(chosen)) => RunnerRequest::QuizVerdict {
                 block,
                 chosen: chosen.clone(),
                 is_right: quiz.is_right(chosen),
             },
-            (Block::Quiz(_), _) => RunnerAsk::Quiz { block },
+            (Block::Quiz(_), _) => RunnerRequest::Quiz { block },
             (Block::Goal(_), Position::GoalVerdict(spent)) => {
-                RunnerAsk::GoalVerdict { block, spent: *spent }
+                RunnerRequest::GoalVerdict { block, spent: *spent }
             }
-            (Block::Goal(_), _) => RunnerAsk::Goal { block },
-            (Block::Look(_), _) => RunnerAsk::Look { block },
-            (Block::Prose(_), _) => RunnerAsk::Show { block },
-            _ => RunnerAsk::Done,
+            (Block::Goal(_), _) => RunnerRequest::Goal { block },
+            (Block::Look(_), _) => RunnerRequest::Look { block },
+            (Block::Prose(_), _) => RunnerRequest::Show { block },
+            _ => RunnerRequest::Done,
         }
     }
 
@@ -248,13 +248,13 @@ impl Runner {
     pub fn answer(&mut self, observation: Observation) -> Result<(), Unexpected> {
         let ask = self.next();
         let is_taken = match (&ask, &observation) {
-            (RunnerAsk::Done, _) => false,
-            (RunnerAsk::Finding(_), Observation::Seen) => {
+            (RunnerRequest::Done, _) => false,
+            (RunnerRequest::Finding(_), Observation::Seen) => {
                 self.progress.told += 1;
                 true
             }
-            (RunnerAsk::Finding(_), _) => false,
-            _ => self.take(&observation),
+            (RunnerRequest::Finding(_), _) => false,
+            _ => self.advance(&observation),
         };
         match is_taken {
             true => Ok(()),
@@ -263,7 +263,7 @@ impl Runner {
     }
 
     /// Advances by `observation`; returns `false` if it does not fit the current position.
-    fn take(&mut self, observation: &Observation) -> bool {
+    fn advance(&mut self, observation: &Observation) -> bool {
         let lesson = Arc::clone(&self.lesson);
         let Some(content) = lesson.blocks.get(self.progress.block) else {
             return false;
@@ -324,7 +324,7 @@ impl Runner {
         mut question: Question,
         observation: &Observation,
     ) -> bool {
-        let is_taken = question.take(predict, observation, &mut self.progress);
+        let is_taken = question.advance(predict, observation, &mut self.progress);
         let is_over = question.is_over();
         self.progress.position = Position::Question(question);
         if is_over {
@@ -356,7 +356,8 @@ impl Runner {
         let progress = &self.progress;
         match block {
             Block::Lab(lab) => {
-                let is_left_out = lab.place == Where::Simulator && progress.target == Target::Live;
+                let is_left_out =
+                    lab.place == BlockTarget::Simulator && progress.target == Target::Live;
                 let is_empty = lab.exchanges.is_empty();
                 (!is_left_out && !is_empty).then_some(Position::Exchange(0))
             }
@@ -370,12 +371,14 @@ impl Runner {
     }
 
     /// Whether the progress is valid for this lesson.
-    fn fits(&self) -> bool {
+    fn is_valid(&self) -> bool {
         let block = self.lesson.blocks.get(self.progress.block);
         match (block, &self.progress.position) {
             (None, Position::Done) => self.progress.block == self.lesson.blocks.len(),
             (Some(Block::Lab(lab)), Position::Exchange(index)) => *index < lab.exchanges.len(),
-            (Some(Block::Predict(predict)), Position::Question(question)) => question.fits(predict),
+            (Some(Block::Predict(predict)), Position::Question(question)) => {
+                question.is_valid_for(predict)
+            }
             (Some(Block::Quiz(_)), Position::QuizVerdict(_) | Position::Whole)
             | (Some(Block::Goal(_)), Position::GoalVerdict(_) | Position::Whole)
             | (Some(Block::Prose(_) | Block::Look(_)), Position::Whole) => true,
@@ -384,11 +387,11 @@ impl Runner {
     }
 }
 
-fn perform(lab: &Lab, index: usize) -> RunnerAsk {
+fn perform(lab: &Lab, index: usize) -> RunnerRequest {
     match lab.exchanges.get(index) {
-        None => RunnerAsk::Done,
+        None => RunnerRequest::Done,
         Some(exchange) => {
-            RunnerAsk::Perform { line: exchange.line, action: exchange.action.clone() }
+            RunnerRequest::Perform { line: exchange.line, action: exchange.action.clone() }
         }
     }
 }

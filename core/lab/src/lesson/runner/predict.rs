@@ -3,8 +3,8 @@
 use hashslot_sim::step::Line;
 use serde::{Deserialize, Serialize};
 
-use super::{CounterRun, Mode, Observation, Progress, RunnerAsk};
-use crate::lesson::answer::{has_other_slot, is_answer, is_right_option, right_options};
+use super::{CounterRun, Mode, Observation, Progress, RunnerRequest};
+use crate::lesson::answer::{has_other_slot, is_answer, matching_options, option_matches};
 use crate::lesson::expected::trimmed;
 use crate::lesson::{Finding, Predict, error_of};
 
@@ -65,34 +65,37 @@ impl Question {
         self.stage == Stage::Over
     }
 
-    pub fn next(&self, predict: &Predict, block: usize) -> RunnerAsk {
+    pub fn next(&self, predict: &Predict, block: usize) -> RunnerRequest {
         match self.stage {
-            Stage::Ask => RunnerAsk::Predict { block },
-            Stage::Mark => RunnerAsk::Mark,
-            Stage::Step | Stage::CounterEnd(_) => RunnerAsk::Perform {
+            Stage::Ask => RunnerRequest::Predict { block },
+            Stage::Mark => RunnerRequest::Mark,
+            Stage::Step | Stage::CounterEnd(_) => RunnerRequest::Perform {
                 line: predict.step_line,
                 action: Line::Step(predict.step.clone()),
             },
-            Stage::Verdict => RunnerAsk::Verdict {
+            Stage::Verdict => RunnerRequest::Verdict {
                 block,
                 chosen: self.chosen,
                 right: self.right,
                 got: self.got.clone(),
                 counter: self.counter.clone(),
             },
-            Stage::Fork(option) => RunnerAsk::Fork { option },
+            Stage::Fork(option) => RunnerRequest::Fork { option },
             Stage::CounterStep { option, index } => {
                 let counter = &predict.options[option].counters[index];
-                RunnerAsk::Perform { line: counter.line, action: Line::Step(counter.step.clone()) }
+                RunnerRequest::Perform {
+                    line: counter.line,
+                    action: Line::Step(counter.step.clone()),
+                }
             }
-            Stage::Back(_) => RunnerAsk::Back,
-            Stage::Over => RunnerAsk::Done,
+            Stage::Back(_) => RunnerRequest::Back,
+            Stage::Over => RunnerRequest::Done,
         }
     }
 
     /// Advances by `observation`; returns `false` if it does not fit. Changes only the ids and
     /// findings of `progress`.
-    pub fn take(
+    pub fn advance(
         &mut self,
         predict: &Predict,
         observation: &Observation,
@@ -109,8 +112,8 @@ impl Question {
                 Stage::Step
             }
             (Stage::Step, Observation::Printed(got)) => {
-                self.judge(predict, got, progress);
-                self.after_judging(predict, progress.mode)
+                self.evaluate(predict, got, progress);
+                self.next_stage(predict, progress.mode)
             }
             (Stage::Verdict, Observation::Seen) => Stage::Over,
             (Stage::Verdict, Observation::WhatIf(option)) if self.has_counter(predict, *option) => {
@@ -119,7 +122,7 @@ impl Question {
             (Stage::Fork(option), Observation::Seen) => Stage::CounterStep { option, index: 0 },
             (Stage::Fork(_), Observation::Impossible) => {
                 self.can_fork = false;
-                self.after_judging(predict, progress.mode)
+                self.next_stage(predict, progress.mode)
             }
             (Stage::CounterStep { option, index }, Observation::Printed(got)) => {
                 let counter = &predict.options[option].counters[index];
@@ -131,7 +134,7 @@ impl Question {
                 }
             }
             (Stage::CounterEnd(option), Observation::Printed(got)) => {
-                self.judge_counter(predict, option, got, progress);
+                self.evaluate_counter(predict, option, got, progress);
                 Stage::Back(option)
             }
             (Stage::Back(option), Observation::Seen) => match progress.mode {
@@ -145,10 +148,10 @@ impl Question {
     }
 
     /// Matches the step's output against every option and records the findings.
-    fn judge(&mut self, predict: &Predict, got: &[String], progress: &mut Progress) {
+    fn evaluate(&mut self, predict: &Predict, got: &[String], progress: &mut Progress) {
         let Progress { ids, findings, .. } = progress;
         let got = trimmed(got).to_vec();
-        let right = right_options(&predict.options, &got, ids);
+        let right = matching_options(&predict.options, &got, ids);
         self.right = right.first().copied();
         if right.is_empty() {
             findings.push(Finding::NoOption { line: predict.step_line, got: got.clone() });
@@ -172,7 +175,7 @@ impl Question {
         self.got = got;
     }
 
-    fn judge_counter(
+    fn evaluate_counter(
         &mut self,
         predict: &Predict,
         option: usize,
@@ -181,7 +184,7 @@ impl Question {
     ) {
         let choice = &predict.options[option];
         let got = trimmed(got).to_vec();
-        let came_true = is_right_option(&predict.options, option, &got, &progress.ids);
+        let came_true = option_matches(&predict.options, option, &got, &progress.ids);
         let error = self.counter_error.take();
         if let (false, Some(last)) = (came_true, choice.counters.last()) {
             progress.findings.push(match error {
@@ -192,7 +195,7 @@ impl Question {
         self.counter = Some(CounterRun { option, got, came_true });
     }
 
-    fn after_judging(&self, predict: &Predict, mode: Mode) -> Stage {
+    fn next_stage(&self, predict: &Predict, mode: Mode) -> Stage {
         match mode {
             Mode::Learn => Stage::Verdict,
             Mode::Test => self.counter_from(predict, 0),
@@ -214,7 +217,7 @@ impl Question {
     }
 
     /// Whether this state is valid for `predict`.
-    pub fn fits(&self, predict: &Predict) -> bool {
+    pub fn is_valid_for(&self, predict: &Predict) -> bool {
         let is_option = |option: usize| option < predict.options.len();
         let is_stage = match self.stage {
             Stage::Fork(option) | Stage::CounterEnd(option) | Stage::Back(option) => {

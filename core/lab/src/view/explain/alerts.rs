@@ -6,19 +6,19 @@
 use hashslot_base::{ActorId, NodeId};
 use hashslot_node::{Alert, Fact, Figure, Reassignment, Signal};
 
-use crate::view::lookback::{Back, Reason, fact_of};
+use crate::view::lookback::{Lookback, Reason, fact_of};
 
-pub(super) fn reason(back: &Back, alert: &Alert) -> Reason {
+pub(super) fn reason(back: &Lookback, alert: &Alert) -> Reason {
     let own = |signals: &[Signal]| last(back, back.owner, |it| signals.contains(&it.signal));
     let same = |signal| last(back, back.owner, |it| it.signal == signal && it.about == alert.about);
     let peer = alert.about.map(NodeId::at);
     let actor = peer.and_then(|peer| back.names.actor_of(peer));
     let next = match alert.signal {
-        Signal::Sdown => peer.and_then(|peer| back.silence_of(peer)),
-        Signal::SdownOver | Signal::Reboot => peer.and_then(|peer| back.return_of(peer)),
+        Signal::Sdown => peer.and_then(|peer| back.outage_of(peer)),
+        Signal::SdownOver | Signal::Reboot => peer.and_then(|peer| back.recovery_of(peer)),
         Signal::Odown => same(Signal::Sdown),
         Signal::OdownOver => same(Signal::SdownOver).filter(|&at| Some(at) > same(Signal::Odown)),
-        Signal::Tilt => back.lost_time(),
+        Signal::Tilt => back.clock_jump(),
         Signal::TiltOver => own(&[Signal::Tilt]),
         Signal::Try => own(&[Signal::Odown, Signal::Forced]),
         Signal::Vote => actor.and_then(|by| last(back, by, |it| it.signal == Signal::Try)),
@@ -52,8 +52,8 @@ pub(super) fn reason(back: &Back, alert: &Alert) -> Reason {
 }
 
 /// Finds the FAILOVER command for which the owner is still pausing writes.
-pub(super) fn open_swap(back: &Back) -> Option<usize> {
-    let at = back.own(|fact| matches!(fact, Fact::Reassigned { .. }))?;
+pub(super) fn pending_failover(back: &Lookback) -> Option<usize> {
+    let at = back.own_fact(|fact| matches!(fact, Fact::Reassigned { .. }))?;
     let is_open = matches!(
         fact_of(back.trace.get(at)?)?,
         Fact::Reassigned { how: Reassignment::SwapBegun, .. }
@@ -69,7 +69,7 @@ pub(super) fn is_change(fact: &Fact) -> bool {
 }
 
 /// Returns the instance whose status `fact` changes in a Sentinel's view.
-pub(super) fn thought_of(fact: &Fact) -> Option<NodeId> {
+pub(super) fn view_subject(fact: &Fact) -> Option<NodeId> {
     use Signal::{Fellow, Odown, OdownOver, Replica, Sdown, SdownOver, Switch};
     let Alert { signal, about, .. } = fact.alert()?;
     let is_new =
@@ -81,13 +81,13 @@ pub(super) fn is_new_role(fact: &Fact) -> bool {
     matches!(fact, Fact::Reassigned { how: Reassignment::Leads | Reassignment::Follows(_), .. })
 }
 
-fn last(back: &Back, owner: ActorId, found: impl Fn(&Alert) -> bool) -> Option<usize> {
+fn last(back: &Lookback, owner: ActorId, found: impl Fn(&Alert) -> bool) -> Option<usize> {
     back.last_fact(owner, |fact| fact.alert().is_some_and(&found))
 }
 
 /// Returns the trace positions of the votes cast in the epoch of the failover attempt at `attempt`,
 /// since it began.
-fn votes(back: &Back, attempt: usize) -> Option<Vec<usize>> {
+fn votes(back: &Lookback, attempt: usize) -> Option<Vec<usize>> {
     let alert_at = |at| fact_of(back.trace.get(at)?)?.alert();
     let epoch: Figure = alert_at(attempt)?.figure;
     let is_vote = |it: &Alert| it.signal == Signal::Vote && it.figure == epoch;

@@ -13,13 +13,13 @@ use hashslot_node::{
     ElectionImpossible, Fact, Health, ReplicaReason, StateHeld, StateReason, Topic, UpdateIgnored,
     VoteIgnored, VoteRefused,
 };
-use hashslot_sim::checker::hazard::{Hazard, LostHow};
+use hashslot_sim::checker::hazard::{Hazard, WriteLossCause};
 use hashslot_sim::client::ClientNote;
-use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
 use hashslot_sim::trace::Trace;
 use hashslot_store::Reply;
 
-use super::lookback::{Back, Reason, fact_of};
+use super::lookback::{Lookback, Reason, fact_of};
 use super::names::Names;
 
 /// The maximum length of a causal chain.
@@ -42,7 +42,7 @@ pub fn why(trace: &Trace, names: &Names, position: usize) -> Vec<Because> {
     while let Some(position) = next {
         let Some(event) = trace.get(position) else { break };
         let reason = reason_of(trace, names, position, event);
-        if is_worth_saying(event) || chain.is_empty() {
+        if is_reportable(event) || chain.is_empty() {
             chain.push(Because { position, also: reason.beside });
         }
         if chain.len() == LINES_MAX {
@@ -77,11 +77,11 @@ pub fn why_belief(
     (by, of): (ActorId, ActorId),
     until: usize,
 ) -> Option<usize> {
-    let last = |changed_mind: fn(&Fact) -> Option<NodeId>| {
+    let last = |subject_of: fn(&Fact) -> Option<NodeId>| {
         let mut past = (trace.start()..until.min(trace.len())).rev();
         past.find(|&at| {
             let event = trace.get(at).filter(|event| event.id.owner == by);
-            let peer = event.and_then(fact_of).and_then(changed_mind);
+            let peer = event.and_then(fact_of).and_then(subject_of);
             peer.is_some_and(|peer| names.actor_of(peer) == Some(of))
         })
     };
@@ -89,11 +89,11 @@ pub fn why_belief(
         let fact = trace.get(at).and_then(fact_of);
         matches!(fact, Some(Fact::PfailCleared { .. } | Fact::FailCleared { .. }))
     };
-    last(doubted).filter(|&at| !trusts(at)).or_else(|| last(thought_of))
+    last(health_subject).filter(|&at| !trusts(at)).or_else(|| last(view_subject))
 }
 
 /// Returns the peer whose PFAIL or FAIL flag `fact` changes.
-fn doubted(fact: &Fact) -> Option<NodeId> {
+fn health_subject(fact: &Fact) -> Option<NodeId> {
     match fact {
         Fact::PfailSet { peer, .. }
         | Fact::PfailCleared { peer }
@@ -105,13 +105,13 @@ fn doubted(fact: &Fact) -> Option<NodeId> {
 }
 
 /// Returns the peer whose role, slots or health `fact` changes in the node's view.
-fn thought_of(fact: &Fact) -> Option<NodeId> {
+fn view_subject(fact: &Fact) -> Option<NodeId> {
     match fact {
         Fact::PeerRoleChanged { peer, .. }
         | Fact::PeerLearned { peer, .. }
         | Fact::SlotsMoved { to: peer, .. } => Some(*peer),
-        Fact::Alert(_) => alerts::thought_of(fact),
-        _ => doubted(fact),
+        Fact::Alert(_) => alerts::view_subject(fact),
+        _ => health_subject(fact),
     }
 }
 
@@ -121,7 +121,7 @@ fn is_change_of_role(event: &Event) -> bool {
 
 fn is_change(event: &Event) -> bool {
     match &event.kind {
-        EventKind::Life(life) => !matches!(life, Life::Started),
+        EventKind::Life(life) => !matches!(life, Lifecycle::Started),
         EventKind::Fact(fact) => match **fact {
             Fact::BecameMaster { .. }
             | Fact::BecameReplica { .. }
@@ -139,7 +139,7 @@ fn is_change(event: &Event) -> bool {
 }
 
 /// Whether `event` gets a line in an explanation. Network traffic does not: it only carries news.
-fn is_worth_saying(event: &Event) -> bool {
+fn is_reportable(event: &Event) -> bool {
     match &event.kind {
         EventKind::Fact(fact) => !matches!(**fact, Fact::ConfigEpochLearned { .. }),
         EventKind::Step(_) | EventKind::Refused(_) | EventKind::Life(_) => true,
@@ -149,7 +149,7 @@ fn is_worth_saying(event: &Event) -> bool {
 }
 
 fn reason_of(trace: &Trace, names: &Names, position: usize, event: &Event) -> Reason {
-    let back = Back { trace, names, position, owner: event.id.owner };
+    let back = Lookback { trace, names, position, owner: event.id.owner };
     let mut reason = match &event.kind {
         EventKind::Fact(fact) => match fact.topic() {
             Topic::Elections => of_election(&back, fact),
@@ -166,19 +166,19 @@ fn reason_of(trace: &Trace, names: &Names, position: usize, event: &Event) -> Re
 
 /// Finds the reason for a fact outside elections and manual failover. If there is none, the caller
 /// uses the recorded cause.
-fn of_fact(back: &Back, fact: &Fact) -> Reason {
+fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
     match fact {
         Fact::Alert(alert) => alerts::reason(back, alert),
-        Fact::Reassigned { .. } => alerts::open_swap(back).into(),
+        Fact::Reassigned { .. } => alerts::pending_failover(back).into(),
         Fact::BecameReplica { of, why: ReplicaReason::Migration } => {
-            back.own(|fact| matches!(fact, Fact::OrphanSeen { master } if master == of)).into()
+            back.own_fact(|fact| matches!(fact, Fact::OrphanSeen { master } if master == of)).into()
         }
         Fact::OrphanSeen { .. } | Fact::MigrationRefused { .. } => back.last_failure().into(),
-        Fact::FailHeard { peer, .. } => back.verdict_on(*peer).into(),
-        Fact::FailSet { peer, .. } | Fact::QuorumMissed { peer, .. } => back.suspicions(*peer),
+        Fact::FailHeard { peer, .. } => back.fail_quorum_on(*peer).into(),
+        Fact::FailSet { peer, .. } | Fact::QuorumMissed { peer, .. } => back.failure_reports(*peer),
         Fact::FailKept { peer, .. } => back.failure_of(*peer).into(),
         Fact::FailCleared { peer, .. } | Fact::PfailCleared { peer } => {
-            back.return_of(*peer).into()
+            back.recovery_of(*peer).into()
         }
         Fact::ReportAdded { peer, by, .. } => back.pfail_at(*by, *peer).into(),
         Fact::PfailSet { peer, .. }
@@ -186,15 +186,15 @@ fn of_fact(back: &Back, fact: &Fact) -> Reason {
         | Fact::LinkRefused { peer }
         | Fact::LinkLost { peer }
         | Fact::MasterLinkLost { of: peer, .. }
-        | Fact::MasterTimedOut { of: peer } => back.silence_of(*peer).into(),
+        | Fact::MasterTimedOut { of: peer } => back.outage_of(*peer).into(),
         Fact::StateChanged { to: Health::Fail, why: StateReason::OwnerFailed(peer) } => {
             back.failure_of(*peer).into()
         }
         Fact::StateChanged { to: Health::Fail, why: StateReason::Minority { .. } } => {
-            back.own(|fact| matches!(fact, Fact::PfailSet { .. })).into()
+            back.own_fact(|fact| matches!(fact, Fact::PfailSet { .. })).into()
         }
-        Fact::StateChanged { to: Health::Ok, .. } => back.own(is_relief).into(),
-        Fact::StateHeld { why: StateHeld::Rejoin, .. } => back.own(is_down).into(),
+        Fact::StateChanged { to: Health::Ok, .. } => back.own_fact(is_recovery).into(),
+        Fact::StateHeld { why: StateHeld::Rejoin, .. } => back.own_fact(is_down).into(),
         Fact::StateHeld { why: StateHeld::Writable, .. } => {
             back.start_of_process(back.owner).into()
         }
@@ -203,33 +203,35 @@ fn of_fact(back: &Back, fact: &Fact) -> Reason {
         | Fact::PeerRoleChanged { peer, master: None } => back.promotion_of(*peer).into(),
         Fact::PeerRoleChanged { peer, master: Some(_) } => back.demotion_of(*peer).into(),
         Fact::UpdateIgnored { about, why: UpdateIgnored::NotNewer { .. } } => back
-            .own(|fact| matches!(fact, Fact::SlotsMoved { to, .. } if to == about))
+            .own_fact(|fact| matches!(fact, Fact::SlotsMoved { to, .. } if to == about))
             .or_else(|| back.promotion_of(*about))
             .into(),
-        Fact::KeysDropped { .. } => back.own(|fact| matches!(fact, Fact::SlotsMoved { .. })).into(),
+        Fact::KeysDropped { .. } => {
+            back.own_fact(|fact| matches!(fact, Fact::SlotsMoved { .. })).into()
+        }
         _ => Reason::default(),
     }
 }
 
 /// Finds the reason for an election fact, such as the request behind a vote or the grounds for a
 /// denial.
-fn of_election(back: &Back, fact: &Fact) -> Reason {
-    let scheduled = || back.own(|fact| matches!(fact, Fact::ElectionScheduled { .. }));
+fn of_election(back: &Lookback, fact: &Fact) -> Reason {
+    let scheduled = || back.own_fact(|fact| matches!(fact, Fact::ElectionScheduled { .. }));
     match fact {
         Fact::ElectionWon { epoch, .. } => back.election(*epoch),
         Fact::ElectionExpired { epoch, .. } => back.failed_election(*epoch),
-        Fact::ElectionStarted { .. } => back.command().or_else(scheduled).into(),
+        Fact::ElectionStarted { .. } => back.manual_failover().or_else(scheduled).into(),
         Fact::RankRaised { .. } | Fact::ElectionMoved { .. } => scheduled().into(),
         Fact::ElectionScheduled { master, .. } => {
-            back.command().or_else(|| back.failure_of(*master)).into()
+            back.manual_failover().or_else(|| back.failure_of(*master)).into()
         }
-        Fact::ElectionStalled { why, .. } => back.same_hindrance(*why).into(),
+        Fact::ElectionStalled { why, .. } => back.same_election_blocker(*why).into(),
         Fact::ElectionImpossible { master, why } => {
             let found = match why {
                 ElectionImpossible::NoFailover => back.setting("cluster-replica-no-failover"),
                 ElectionImpossible::WaitingDelay { .. } => scheduled(),
                 ElectionImpossible::WaitingVotes { .. } => {
-                    back.own(|fact| matches!(fact, Fact::ElectionStarted { .. }))
+                    back.own_fact(|fact| matches!(fact, Fact::ElectionStarted { .. }))
                 }
                 ElectionImpossible::DataTooOld { .. }
                 | ElectionImpossible::MasterWithoutSlots
@@ -237,18 +239,18 @@ fn of_election(back: &Back, fact: &Fact) -> Reason {
             };
             found.or_else(|| back.failure_of(*master)).into()
         }
-        Fact::VoteGranted { to, .. } => back.request_of(*to).into(),
+        Fact::VoteGranted { to, .. } => back.vote_request_of(*to).into(),
         Fact::VoteReceived { from, epoch, .. } => back.vote_of(*from, *epoch).into(),
         Fact::VoteRefused { to, why } => {
             let found = why_refused(back, *why);
-            let request = back.request_of(*to);
+            let request = back.vote_request_of(*to);
             match found {
                 Some(found) => Reason { next: Some(found), beside: request.into_iter().collect() },
                 None => request.into(),
             }
         }
         Fact::VoteIgnored { why, .. } => back
-            .own(|fact| match why {
+            .own_fact(|fact| match why {
                 VoteIgnored::OldEpoch { .. } => matches!(fact, Fact::ElectionStarted { .. }),
                 VoteIgnored::NoElection | VoteIgnored::NotAVoter => {
                     matches!(fact, Fact::ElectionWon { .. } | Fact::ElectionExpired { .. })
@@ -260,21 +262,21 @@ fn of_election(back: &Back, fact: &Fact) -> Reason {
 }
 
 /// Finds the reason for a manual failover fact: the command, or the master's response to it.
-fn of_manual_failover(back: &Back, fact: &Fact) -> Reason {
+fn of_manual_failover(back: &Lookback, fact: &Fact) -> Reason {
     match fact {
         Fact::CaughtUp { master, .. } => {
-            let paused = back.own(|fact| matches!(fact, Fact::MasterPaused { .. }));
+            let paused = back.own_fact(|fact| matches!(fact, Fact::MasterPaused { .. }));
             Reason { next: back.handover_of(*master), beside: paused.into_iter().collect() }
         }
         Fact::MasterPaused { master, .. } => back.handover_of(*master).into(),
         Fact::HandoverBegun { replica: by, .. } | Fact::HandoverRefused { by, .. } => {
-            back.wish_of(*by).into()
+            back.failover_command_of(*by).into()
         }
         Fact::FailoverTimedOut { .. } => {
-            let own = back.own(|fact| {
+            let own = back.own_fact(|fact| {
                 matches!(fact, Fact::HandoverBegun { .. } | Fact::FailoverAccepted { .. })
             });
-            let hindered = back.own(|fact| matches!(fact, Fact::ElectionImpossible { .. }));
+            let hindered = back.own_fact(|fact| matches!(fact, Fact::ElectionImpossible { .. }));
             let beside = hindered.filter(|&at| own.is_some_and(|own| own < at));
             Reason { next: own, beside: beside.into_iter().collect() }
         }
@@ -283,47 +285,46 @@ fn of_manual_failover(back: &Back, fact: &Fact) -> Reason {
 }
 
 /// Finds the voter's earlier fact that made it deny a vote.
-fn why_refused(back: &Back, why: VoteRefused) -> Option<usize> {
+fn why_refused(back: &Lookback, why: VoteRefused) -> Option<usize> {
     match why {
         VoteRefused::OldEpoch { mine, .. } => {
-            back.own(|fact| matches!(fact, Fact::EpochRaised { to, .. } if *to == mine))
+            back.own_fact(|fact| matches!(fact, Fact::EpochRaised { to, .. } if *to == mine))
         }
-        VoteRefused::AlreadyVoted { epoch } => {
-            back.own(|fact| matches!(fact, Fact::VoteGranted { epoch: of, .. } if *of == epoch))
-        }
+        VoteRefused::AlreadyVoted { epoch } => back
+            .own_fact(|fact| matches!(fact, Fact::VoteGranted { epoch: of, .. } if *of == epoch)),
         VoteRefused::VotedRecently { .. } => {
-            back.own(|fact| matches!(fact, Fact::VoteGranted { .. }))
+            back.own_fact(|fact| matches!(fact, Fact::VoteGranted { .. }))
         }
-        VoteRefused::MasterUp { master } => back.own(|fact| {
+        VoteRefused::MasterUp { master } => back.own_fact(|fact| {
             matches!(fact, Fact::QuorumMissed { peer, .. }
                 | Fact::FailCleared { peer, .. }
                 | Fact::PfailCleared { peer } if *peer == master)
         }),
         VoteRefused::SlotEpoch { owner, .. } => {
-            back.own(|fact| matches!(fact, Fact::SlotsMoved { epoch, .. } if *epoch == owner))
+            back.own_fact(|fact| matches!(fact, Fact::SlotsMoved { epoch, .. } if *epoch == owner))
         }
-        VoteRefused::NoSlots => back.own(|fact| matches!(fact, Fact::BecameReplica { .. })),
+        VoteRefused::NoSlots => back.own_fact(|fact| matches!(fact, Fact::BecameReplica { .. })),
         VoteRefused::JustStarted | VoteRefused::IsMaster | VoteRefused::UnknownMaster => None,
     }
 }
 
 /// Finds why a client got an error, a redirect or no reply.
-fn of_note(back: &Back, note: &ClientNote) -> Option<usize> {
+fn of_note(back: &Lookback, note: &ClientNote) -> Option<usize> {
     match note {
         ClientNote::Answered { node, reply: Reply::Error(text), .. } => {
-            refusal(back, back.names.actor_named(&node.port().to_string())?, text)
+            error_cause(back, back.names.actor_named(&node.port().to_string())?, text)
         }
-        ClientNote::Redirected { .. } => refusal(back, back.asked()?, "MOVED"),
-        ClientNote::Waiting { .. } => back.end_of(back.asked()?),
+        ClientNote::Redirected { .. } => error_cause(back, back.last_target()?, "MOVED"),
+        ClientNote::Waiting { .. } => back.stop_of(back.last_target()?),
         ClientNote::Failed { node, .. } => {
-            back.end_of(back.names.actor_named(&node.port().to_string())?)
+            back.stop_of(back.names.actor_named(&node.port().to_string())?)
         }
         _ => None,
     }
 }
 
 /// Finds why `node` replied with the error `text`: why it is not serving, or where the slot went.
-fn refusal(back: &Back, node: ActorId, text: &str) -> Option<usize> {
+fn error_cause(back: &Lookback, node: ActorId, text: &str) -> Option<usize> {
     let last = |found: fn(&Fact) -> bool| back.last_fact(node, found);
     let demoted = || last(|fact| matches!(fact, Fact::BecameReplica { .. }));
     match text.split(' ').next()? {
@@ -344,12 +345,12 @@ fn refusal(back: &Back, node: ActorId, text: &str) -> Option<usize> {
 }
 
 /// Finds the promotion or restart that caused a hazard.
-fn of_hazard(back: &Back, hazard: &Hazard) -> Option<usize> {
+fn of_hazard(back: &Lookback, hazard: &Hazard) -> Option<usize> {
     match hazard {
         Hazard::WriteLost { owner, how, .. } => match how {
-            LostHow::Promotion | LostHow::OutdatedMaster => back.promotion_of(*owner),
-            LostHow::Given => None,
-            LostHow::FullSync | LostHow::Restart => {
+            WriteLossCause::Promotion | WriteLossCause::OutdatedMaster => back.promotion_of(*owner),
+            WriteLossCause::Given => None,
+            WriteLossCause::FullSync | WriteLossCause::Restart => {
                 back.start_of_process(back.names.actor_of(*owner)?)
             }
         },
@@ -365,7 +366,7 @@ fn is_down(fact: &Fact) -> bool {
 }
 
 /// Whether `fact` can return the cluster state to ok.
-fn is_relief(fact: &Fact) -> bool {
+fn is_recovery(fact: &Fact) -> bool {
     matches!(fact, Fact::SlotsMoved { .. } | Fact::BecameMaster { .. } | Fact::FailCleared { .. })
 }
 

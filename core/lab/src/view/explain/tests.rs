@@ -87,7 +87,7 @@ fn an_election_that_may_not_be_leads_to_the_setting_that_forbids_it() {
 }
 
 #[test]
-fn an_answer_that_nobody_wants_has_a_reason() {
+fn an_error_reply_has_a_reason() {
     let down = ["$ kill 7001", "$ run until 7000 cluster fail", "7000> GET foo"];
     let found = chain(3, 0, &down, "gets an answer: (error) CLUSTERDOWN");
     has(&found, &["CLUSTERDOWN", "7001 has failed", "marks 7001 as FAIL", "PFAIL", "is killed"]);
@@ -101,7 +101,7 @@ fn an_answer_that_nobody_wants_has_a_reason() {
 }
 
 #[test]
-fn a_redirect_in_a_migration_leads_to_the_keys_that_went_and_to_the_word_of_a_person() {
+fn a_migration_redirect_leads_to_the_moved_keys_and_the_command() {
     let id = |port: u16| {
         let setup = Setup { masters: 3, replicas: 0, seed: 7, ..Setup::default() };
         let session = Session::new(setup);

@@ -3,14 +3,14 @@
 use hashslot_base::NodeId;
 use hashslot_node::{ElectionImpossible, Fact, VoteIgnored, VoteRefused};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, WARNING};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, counted, spoken_ms};
+use crate::view::sentence::{Sentence, TemplateTable, counted, format_ms};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     let over = |key: &str, epoch: &u64, have: &u64, needed: &u64| {
         let say = by.say(key).with("epoch", epoch);
         say.with("have", counted(*have, "vote")).with("needed", needed)
@@ -18,17 +18,17 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
     match fact {
         Fact::ElectionScheduled { delay_ms, rank, offset, .. } => by
             .say("election-scheduled")
-            .with("delay", spoken_ms(*delay_ms))
+            .with("delay", format_ms(*delay_ms))
             .with("rank", rank)
             .with("offset", offset),
         Fact::RankRaised { rank, added_ms } => {
-            by.say("rank-raised").with("rank", rank).with("added", spoken_ms(*added_ms))
+            by.say("rank-raised").with("rank", rank).with("added", format_ms(*added_ms))
         }
         Fact::ElectionMoved { rank, shards, left_ms } => by
             .say("election-moved")
             .with("rank", rank)
             .with("shards", counted(*shards, "shard"))
-            .with("left", spoken_ms(*left_ms)),
+            .with("left", format_ms(*left_ms)),
         Fact::ElectionImpossible { master, why } => impossible(*master, *why, by),
         Fact::ElectionStalled { why, .. } => {
             by.say("election-stalled").with("why", why.log_text().unwrap_or_default())
@@ -55,26 +55,26 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
     }
 }
 
-fn impossible(master: NodeId, why: ElectionImpossible, by: &Speaker) -> Sentence {
+fn impossible(master: NodeId, why: ElectionImpossible, by: &Reporter) -> Sentence {
     match why {
         ElectionImpossible::DataTooOld { age_ms, limit_ms } => {
-            by.say("data-too-old").with("age", spoken_ms(age_ms)).with("limit", spoken_ms(limit_ms))
+            by.say("data-too-old").with("age", format_ms(age_ms)).with("limit", format_ms(limit_ms))
         }
         ElectionImpossible::NoFailover => by.say("election-no-failover"),
         ElectionImpossible::MasterWithoutSlots => by.about("election-no-slots", master),
         ElectionImpossible::WaitingDelay { left_ms } => {
-            by.say("election-waits-delay").with("left", spoken_ms(left_ms))
+            by.say("election-waits-delay").with("left", format_ms(left_ms))
         }
         ElectionImpossible::WaitingVotes { have, needed } => {
             by.say("election-waits-votes").with("have", have).with("needed", needed)
         }
         ElectionImpossible::Expired { retry_in_ms } => {
-            by.say("election-expired-wait").with("left", spoken_ms(retry_in_ms))
+            by.say("election-expired-wait").with("left", format_ms(retry_in_ms))
         }
     }
 }
 
-fn refused(to: NodeId, why: VoteRefused, by: &Speaker) -> Sentence {
+fn refused(to: NodeId, why: VoteRefused, by: &Reporter) -> Sentence {
     match why {
         VoteRefused::NoSlots => return by.say("vote-refused-slots"),
         VoteRefused::JustStarted => by.say("vote-refused-started"),
@@ -90,7 +90,7 @@ fn refused(to: NodeId, why: VoteRefused, by: &Speaker) -> Sentence {
         VoteRefused::VotedRecently { master, wait_ms } => by
             .say("vote-refused-recent")
             .with("master", by.name(master))
-            .with("wait", spoken_ms(wait_ms)),
+            .with("wait", format_ms(wait_ms)),
         VoteRefused::SlotEpoch { slot, owner, request } => by
             .say("vote-refused-slot")
             .with("slot", slot)
@@ -104,7 +104,7 @@ fn rule(fact: &Fact) -> Option<&'static str> {
     Some(match fact {
         Fact::VoteGranted { .. } | Fact::VoteRefused { .. } => rules::VOTE,
         Fact::VoteReceived { .. } | Fact::VoteIgnored { .. } => rules::PACKET,
-        Fact::ElectionStalled { .. } => rules::HINDRANCE,
+        Fact::ElectionStalled { .. } => rules::CANT_FAILOVER,
         Fact::ElectionScheduled { .. }
         | Fact::RankRaised { .. }
         | Fact::ElectionMoved { .. }
@@ -141,7 +141,7 @@ fn lines(fact: &Fact) -> Vec<Line> {
         },
         _ => return Vec::new(),
     };
-    WARNING.says(text)
+    WARNING.log(text)
 }
 
 fn denied(why: VoteRefused) -> Option<String> {
@@ -164,7 +164,7 @@ fn denied(why: VoteRefused) -> Option<String> {
     })
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("data-too-old", "{node} cannot ask for votes: its data is {age} old, the limit is {limit}."),
     (
         "election-expired",

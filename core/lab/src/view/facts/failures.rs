@@ -3,20 +3,20 @@
 use hashslot_base::NodeId;
 use hashslot_node::{Fact, FailCleared, Health, StateHeld, StateReason};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, NOTICE, VERBOSE, WARNING};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, counted, spoken_ms};
+use crate::view::sentence::{Sentence, TemplateTable, counted, format_ms};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     let quorum = |key: &str, peer: &NodeId, have: &u64, needed: &u64| {
         by.about(key, *peer).with("have", counted(*have, "master")).with("needed", needed)
     };
     match fact {
         Fact::PfailSet { peer, silent_ms, .. } => {
-            by.about("pfail-set", *peer).with("silent", spoken_ms(*silent_ms))
+            by.about("pfail-set", *peer).with("silent", format_ms(*silent_ms))
         }
         Fact::PfailCleared { peer } => by.about("pfail-cleared", *peer),
         Fact::ReportAdded { peer, by: told, .. } => {
@@ -45,7 +45,7 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
     }
 }
 
-fn state(to: Health, why: StateReason, by: &Speaker) -> Sentence {
+fn state(to: Health, why: StateReason, by: &Reporter) -> Sentence {
     match (to, why) {
         (Health::Ok, _) | (Health::Fail, StateReason::AllCovered) => by.say("state-ok"),
         (Health::Fail, StateReason::SlotUnassigned(slot)) => {
@@ -76,24 +76,24 @@ fn rule(fact: &Fact) -> Option<&'static str> {
 fn lines(fact: &Fact) -> Vec<Line> {
     match fact {
         Fact::ReportAdded { peer, by, .. } => {
-            VERBOSE.says(format!("Node {by} reported node {peer} as not reachable."))
+            VERBOSE.log(format!("Node {by} reported node {peer} as not reachable."))
         }
         Fact::ReportDropped { peer, by } => {
-            VERBOSE.says(format!("Node {by} reported node {peer} is back online."))
+            VERBOSE.log(format!("Node {by} reported node {peer} is back online."))
         }
         Fact::FailSet { peer, .. } => {
-            NOTICE.says(format!("Marking node {peer} as failing (quorum reached)."))
+            NOTICE.log(format!("Marking node {peer} as failing (quorum reached)."))
         }
         Fact::FailHeard { peer, from } => {
-            NOTICE.says(format!("FAIL message received from {from} about {peer}"))
+            NOTICE.log(format!("FAIL message received from {from} about {peer}"))
         }
         Fact::FailIgnored { from, about } => {
-            NOTICE.says(format!("Ignoring FAIL message from unknown node {from} about {about}"))
+            NOTICE.log(format!("Ignoring FAIL message from unknown node {from} about {about}"))
         }
-        Fact::FailCleared { peer, why } => NOTICE.says(cleared(*peer, *why)),
+        Fact::FailCleared { peer, why } => NOTICE.log(cleared(*peer, *why)),
         Fact::StateChanged { to, .. } => {
             let state = if *to == Health::Ok { "ok" } else { "fail" };
-            WARNING.says(format!("Cluster state changed: {state}"))
+            WARNING.log(format!("Cluster state changed: {state}"))
         }
         _ => Vec::new(),
     }
@@ -110,7 +110,7 @@ fn cleared(peer: NodeId, why: FailCleared) -> String {
     format!("Clear FAIL state for node {peer}: {what}")
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     (
         "fail-cleared-nobody",
         "{peer} answers {node} again and nobody took its slots: no longer FAIL.",

@@ -2,14 +2,14 @@
 
 use hashslot_node::{Fact, FailoverWay, HandoverRefused};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, WARNING};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words};
+use crate::view::sentence::{Sentence, TemplateTable};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     match fact {
         Fact::FailoverAccepted { master, way } => match way {
             FailoverWay::Plain => by.say("failover-accepted-plain"),
@@ -64,10 +64,10 @@ fn lines(fact: &Fact) -> Vec<Line> {
         Fact::FailoverTimedOut { .. } => "Manual failover timed out.".to_owned(),
         _ => return Vec::new(),
     };
-    WARNING.says(text)
+    WARNING.log(text)
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("caught-up", "{node} has all data of {peer}, up to offset {offset}: it can ask for votes."),
     (
         "failover-accepted-force",

@@ -2,14 +2,14 @@
 
 use hashslot_node::{Fact, ResetKind};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, WARNING, addr};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, spoken_ms};
+use crate::view::sentence::{Sentence, TemplateTable, format_ms};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     match fact {
         Fact::HandshakeStarted { with } => by.say("handshake-started").with("peer", with.port),
         Fact::HandshakeExpired { with } => by.say("handshake-expired").with("peer", with.port),
@@ -35,12 +35,12 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
             by.about("hostname-heard", *peer).with("hostname", hostname)
         }
         Fact::HostnameHeard { peer, hostname: None } => by.about("hostname-gone", *peer),
-        Fact::FellAsleep { span_ms } => by.say("fell-asleep").with("span", spoken_ms(*span_ms)),
+        Fact::FellAsleep { span_ms } => by.say("fell-asleep").with("span", format_ms(*span_ms)),
         Fact::LinkLost { peer } => by.about("link-lost", *peer),
         Fact::LinkRefused { peer } => by.about("link-refused", *peer),
         Fact::LinkRestored { peer } => by.about("link-restored", *peer),
         Fact::LinkDropped { peer, silent_ms } => {
-            by.about("link-dropped", *peer).with("silent", spoken_ms(*silent_ms))
+            by.about("link-dropped", *peer).with("silent", format_ms(*silent_ms))
         }
         other => unreachable!("{other:?} is no fact about links"),
     }
@@ -65,13 +65,13 @@ fn rule(fact: &Fact) -> Option<&'static str> {
 fn lines(fact: &Fact) -> Vec<Line> {
     match fact {
         Fact::AddressChanged { peer, to, by: None } => {
-            WARNING.says(format!("Address updated for node {peer}, now {}", addr(*to)))
+            WARNING.log(format!("Address updated for node {peer}, now {}", addr(*to)))
         }
         _ => Vec::new(),
     }
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("address-changed", "{node} hears that {peer} is at {to} now."),
     ("address-told", "{by} tells {node} that {peer} is at {to} now."),
     ("fell-asleep", "{node} gets DEBUG SLEEP: it does nothing for {span}."),

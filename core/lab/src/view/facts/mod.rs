@@ -17,12 +17,12 @@ use hashslot_node::{Fact, Topic};
 
 use super::log::{Line, of_notice};
 use super::names::Names;
-use super::sentence::{Sentence, Words};
+use super::sentence::{Sentence, TemplateTable};
 
 /// The formatters and templates for the facts of one topic.
-struct Account {
-    sentence: fn(&Fact, &Speaker) -> Sentence,
-    words: Words,
+struct Presenter {
+    sentence: fn(&Fact, &Reporter) -> Sentence,
+    templates: TemplateTable,
     /// Returns the Redis function that decides a fact; `None` if the node only observes it.
     rule: fn(&Fact) -> Option<&'static str>,
     /// Returns a fact's log lines; empty if real Redis does not log it, or only at debug level.
@@ -30,12 +30,12 @@ struct Account {
 }
 
 /// The context for phrasing a fact: the name of the reporting node, and the names of all others.
-struct Speaker<'a> {
+struct Reporter<'a> {
     node: &'a str,
     names: &'a Names,
 }
 
-impl Speaker<'_> {
+impl Reporter<'_> {
     fn say(&self, key: &str) -> Sentence {
         Sentence::new(key).with("node", self.node)
     }
@@ -50,46 +50,46 @@ impl Speaker<'_> {
     }
 }
 
-const NOTICES: Account = Account {
+const NOTICES: Presenter = Presenter {
     sentence: |_, by| by.say("logged"),
-    words: &[("logged", "{node} writes a line in its log.")],
+    templates: &[("logged", "{node} writes a line in its log.")],
     rule: |_| None,
     lines: |_| Vec::new(),
 };
 
-fn account(topic: Topic) -> &'static Account {
+fn presenter(topic: Topic) -> &'static Presenter {
     match topic {
-        Topic::Meeting => &membership::ACCOUNT,
-        Topic::Failures => &failures::ACCOUNT,
-        Topic::Elections => &elections::ACCOUNT,
-        Topic::Handover => &manual_failover::ACCOUNT,
-        Topic::Owners => &owners::ACCOUNT,
-        Topic::Moves => &slot_migration::ACCOUNT,
-        Topic::Replication => &replication::ACCOUNT,
-        Topic::Standalone => &standalone::ACCOUNT,
+        Topic::Meeting => &membership::PRESENTER,
+        Topic::Failures => &failures::PRESENTER,
+        Topic::Elections => &elections::PRESENTER,
+        Topic::Handover => &manual_failover::PRESENTER,
+        Topic::Owners => &owners::PRESENTER,
+        Topic::Moves => &slot_migration::PRESENTER,
+        Topic::Replication => &replication::PRESENTER,
+        Topic::Standalone => &standalone::PRESENTER,
         Topic::Notices => &NOTICES,
     }
 }
 
 /// Returns the sentence that describes a fact reported by `node`.
 pub fn sentence_of(fact: &Fact, node: &str, names: &Names) -> Sentence {
-    (account(fact.topic()).sentence)(fact, &Speaker { node, names })
+    (presenter(fact.topic()).sentence)(fact, &Reporter { node, names })
 }
 
 /// Returns the Redis function that decides `fact`, if any.
 pub fn rule_of(fact: &Fact) -> Option<&'static str> {
-    (account(fact.topic()).rule)(fact)
+    (presenter(fact.topic()).rule)(fact)
 }
 
 /// Returns the log lines for `fact` on the node that listens on `port`.
 pub fn lines_of(fact: &Fact, port: u16) -> Vec<Line> {
     match fact {
         Fact::Logged(notice) => of_notice(notice, port),
-        _ => (account(fact.topic()).lines)(fact),
+        _ => (presenter(fact.topic()).lines)(fact),
     }
 }
 
 /// Returns the template tables of all fact topics, each sorted by key.
-pub fn words() -> impl Iterator<Item = Words> {
-    Topic::ALL.into_iter().map(|topic| account(topic).words)
+pub fn templates() -> impl Iterator<Item = TemplateTable> {
+    Topic::ALL.into_iter().map(|topic| presenter(topic).templates)
 }

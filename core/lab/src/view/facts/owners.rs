@@ -3,14 +3,14 @@
 use hashslot_base::NodeId;
 use hashslot_node::{EpochSet, Fact, ReplicaReason, UpdateIgnored};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, NOTICE, VERBOSE, WARNING, stale_claim};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, counted};
+use crate::view::sentence::{Sentence, TemplateTable, counted};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     match fact {
         Fact::EpochRaised { from, to, by: peer } => {
             by.say("epoch-raised").with("from", from).with("to", to).with("peer", by.name(*peer))
@@ -81,7 +81,7 @@ fn rule(fact: &Fact) -> Option<&'static str> {
     Some(match fact {
         Fact::ConfigEpochSet { why, .. } => match why {
             EpochSet::ByCommand => rules::COMMAND,
-            EpochSet::Alone => rules::ALONE,
+            EpochSet::Alone => rules::BUMP_EPOCH,
             EpochSet::Won => rules::ELECTION,
             EpochSet::Collision { .. } => rules::COLLISION,
         },
@@ -109,12 +109,12 @@ fn lines(fact: &Fact) -> Vec<Line> {
         Fact::ConfigEpochSet { epoch, why } => epoch_set(*epoch, *why),
         Fact::UpdateSent { to, about } => stale_claim(*to, *about),
         Fact::UpdateIgnored { why: UpdateIgnored::AboutMyself, .. } => {
-            WARNING.says("Discarding UPDATE message about myself.")
+            WARNING.log("Discarding UPDATE message about myself.")
         }
         Fact::BecameReplica { of, why } => became_replica(*of, *why),
         Fact::FileRewritten { .. } => [
-            NOTICE.says("Background AOF rewrite terminated with success"),
-            NOTICE.says("Background AOF rewrite finished successfully"),
+            NOTICE.log("Background AOF rewrite terminated with success"),
+            NOTICE.log("Background AOF rewrite finished successfully"),
         ]
         .concat(),
         _ => Vec::new(),
@@ -124,20 +124,20 @@ fn lines(fact: &Fact) -> Vec<Line> {
 fn epoch_set(epoch: u64, why: EpochSet) -> Vec<Line> {
     match why {
         EpochSet::ByCommand => {
-            WARNING.says(format!("configEpoch set to {epoch} via CLUSTER SET-CONFIG-EPOCH"))
+            WARNING.log(format!("configEpoch set to {epoch} via CLUSTER SET-CONFIG-EPOCH"))
         }
-        EpochSet::Alone => WARNING.says(format!("New configEpoch set to {epoch}")),
+        EpochSet::Alone => WARNING.log(format!("New configEpoch set to {epoch}")),
         EpochSet::Won => {
-            WARNING.says(format!("configEpoch set to {epoch} after successful failover"))
+            WARNING.log(format!("configEpoch set to {epoch} after successful failover"))
         }
-        EpochSet::Collision { with } => VERBOSE.says(format!(
+        EpochSet::Collision { with } => VERBOSE.log(format!(
             "WARNING: configEpoch collision with node {with}. configEpoch set to {epoch}"
         )),
     }
 }
 
 fn became_replica(of: NodeId, why: ReplicaReason) -> Vec<Line> {
-    WARNING.says(match why {
+    WARNING.log(match why {
         ReplicaReason::ByCommand => return Vec::new(),
         ReplicaReason::SlotsTaken => {
             format!("Configuration change detected. Reconfiguring myself as a replica of {of}")
@@ -149,7 +149,7 @@ fn became_replica(of: NodeId, why: ReplicaReason) -> Vec<Line> {
     })
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("became-master", "{node} is now master in place of {peer}, with {slots} and epoch {epoch}."),
     ("became-replica-command", "{node} becomes a replica of {peer}, by command."),
     ("became-replica-migration", "{node} becomes a replica of {peer}, which had no replica left."),

@@ -2,15 +2,15 @@
 
 use hashslot_node::{Fact, FullSyncReason, MigrationRefused};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, NOTICE, WARNING, addr, link_ended, snapshot_read};
 use crate::view::names::Names;
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, counted};
+use crate::view::sentence::{Sentence, TemplateTable, counted};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     match fact {
         Fact::OrphanSeen { master } => by.about("orphan-seen", *master),
         Fact::MigrationRefused { master, why } => match why {
@@ -68,16 +68,16 @@ fn rule(fact: &Fact) -> Option<&'static str> {
 fn lines(fact: &Fact) -> Vec<Line> {
     match fact {
         Fact::SyncAsked { replid: Some(replid), offset, .. } => NOTICE
-            .says(format!("Trying a partial resynchronization (request {replid}:{}).", offset + 1)),
+            .log(format!("Trying a partial resynchronization (request {replid}:{}).", offset + 1)),
         Fact::SyncAsked { replid: None, .. } => {
-            NOTICE.says("Partial resynchronization not possible (no cached master)")
+            NOTICE.log("Partial resynchronization not possible (no cached master)")
         }
         Fact::FullSyncStarted { replica, .. } => {
-            NOTICE.says(format!("Replica {} asks for synchronization", addr(*replica)))
+            NOTICE.log(format!("Replica {} asks for synchronization", addr(*replica)))
         }
         Fact::PartialSyncGranted { replica, from, missing } => [
-            NOTICE.says(format!("Replica {} asks for synchronization", addr(*replica))),
-            NOTICE.says(format!(
+            NOTICE.log(format!("Replica {} asks for synchronization", addr(*replica))),
+            NOTICE.log(format!(
                 "Partial resynchronization request from {} accepted. \
                  Sending {missing} bytes of backlog starting from offset {}.",
                 addr(*replica),
@@ -86,28 +86,28 @@ fn lines(fact: &Fact) -> Vec<Line> {
         ]
         .concat(),
         Fact::FullSyncDone { keys, .. } => [
-            NOTICE.says("MASTER <-> REPLICA sync: Flushing old data"),
-            NOTICE.says("MASTER <-> REPLICA sync: Loading DB in memory"),
+            NOTICE.log("MASTER <-> REPLICA sync: Flushing old data"),
+            NOTICE.log("MASTER <-> REPLICA sync: Loading DB in memory"),
             snapshot_read(*keys),
-            NOTICE.says("MASTER <-> REPLICA sync: Finished with success"),
+            NOTICE.log("MASTER <-> REPLICA sync: Finished with success"),
         ]
         .concat(),
         Fact::PartialSyncDone { .. } => {
-            NOTICE.says("MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.")
+            NOTICE.log("MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.")
         }
         Fact::ReplicaOnline { replica } => {
-            NOTICE.says(format!("Synchronization with replica {} succeeded", addr(*replica)))
+            NOTICE.log(format!("Synchronization with replica {} succeeded", addr(*replica)))
         }
         Fact::ReplicaLost { replica } => {
-            WARNING.says(format!("Connection with replica {} lost.", addr(*replica)))
+            WARNING.log(format!("Connection with replica {} lost.", addr(*replica)))
         }
         Fact::MasterLinkLost { .. } => link_ended(),
-        Fact::MasterTimedOut { .. } => WARNING.says("MASTER timeout: no data nor PING received..."),
+        Fact::MasterTimedOut { .. } => WARNING.log("MASTER timeout: no data nor PING received..."),
         _ => Vec::new(),
     }
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("full-sync-backlog", "{node} will send {peer} a full copy: the backlog is too short."),
     ("full-sync-done", "{node} has a full copy of {peer}'s data: {keys}, offset {offset}."),
     ("full-sync-first", "{node} will send {peer} a full copy: it has no data to continue from."),

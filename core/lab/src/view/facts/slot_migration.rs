@@ -3,14 +3,14 @@
 use hashslot_base::{NodeId, Slot};
 use hashslot_node::{Fact, ImportReason, MigrationFailure};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, WARNING};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, counted};
+use crate::view::sentence::{Sentence, TemplateTable, counted};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     let keys = |key: &str, slot: &Slot, to_port: &u16, count: &u64| {
         let say = by.say(key).with("slot", slot).with("peer", to_port);
         say.with("keys", counted(*count, "key"))
@@ -73,8 +73,8 @@ fn rule(fact: &Fact) -> Option<&'static str> {
 fn lines(fact: &Fact) -> Vec<Line> {
     match fact {
         Fact::SlotTakenForKeys { slot } => WARNING
-            .says(format!("I have keys for unassigned slot {slot}. Taking responsibility for it.")),
-        Fact::SlotImporting { slot, why: ImportReason::KeysFound, .. } => WARNING.says(format!(
+            .log(format!("I have keys for unassigned slot {slot}. Taking responsibility for it.")),
+        Fact::SlotImporting { slot, why: ImportReason::KeysFound, .. } => WARNING.log(format!(
             "I have keys for slot {slot}, but the slot is assigned to another node. \
              Setting it to importing state."
         )),
@@ -82,7 +82,7 @@ fn lines(fact: &Fact) -> Vec<Line> {
     }
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("keys-copied", "{node} has copied {keys} of slot {slot} to {peer}."),
     ("keys-migrated", "{node} deletes {keys} of slot {slot}: {peer} has them now."),
     ("migration-refused", "{peer} does not take all keys of slot {slot} from {node}."),

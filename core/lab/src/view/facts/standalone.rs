@@ -2,15 +2,15 @@
 
 use hashslot_node::{Alert, Fact, Figure, Reassignment, Signal};
 
-use super::{Account, Speaker};
+use super::{Presenter, Reporter};
 use crate::view::log::{Line, NOTICE, VERBOSE, WARNING, calendar_text};
 use crate::view::names::Names;
 use crate::view::rules;
-use crate::view::sentence::{Sentence, Words, spoken_ms};
+use crate::view::sentence::{Sentence, TemplateTable, format_ms};
 
-pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
-fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     match fact {
         Fact::Alert(alert) => of_alert(alert, by),
         Fact::Reassigned { how, .. } => match how {
@@ -23,7 +23,7 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
     }
 }
 
-fn of_alert(&Alert { signal, about, figure, .. }: &Alert, by: &Speaker) -> Sentence {
+fn of_alert(&Alert { signal, about, figure, .. }: &Alert, by: &Reporter) -> Sentence {
     let said = by.say(&format!("sentinel:{}", signal.name()));
     let said = match (signal, about, figure) {
         _ if signal.is_logged_only() => return by.say("logged"),
@@ -36,13 +36,13 @@ fn of_alert(&Alert { signal, about, figure, .. }: &Alert, by: &Speaker) -> Sente
         Figure::None => said,
         Figure::Epoch(epoch) => said.with("epoch", epoch),
         Figure::Count { have, needed } => said.with("have", have).with("needed", needed),
-        Figure::Wait { left_ms, .. } => said.with("wait", spoken_ms(left_ms)),
+        Figure::Wait { left_ms, .. } => said.with("wait", format_ms(left_ms)),
     }
 }
 
 fn rule(fact: &Fact) -> Option<&'static str> {
     use Signal::*;
-    let Fact::Alert(alert) = fact else { return Some(rules::OWN_ROLE) };
+    let Fact::Alert(alert) = fact else { return Some(rules::REPLICAOF) };
     Some(match alert.signal {
         Monitor | Removed | Set | Reset | Forced => rules::SENTINEL_COMMAND,
         Fellow | FellowMoved | FellowReplaced | Update => rules::SENTINEL_HELLO,
@@ -66,7 +66,7 @@ fn lines(fact: &Fact) -> Vec<Line> {
     use Signal::*;
     let Alert { signal, figure, text, .. } = match fact {
         Fact::Alert(alert) => alert,
-        Fact::Reassigned { line, .. } => return NOTICE.says(&**line),
+        Fact::Reassigned { line, .. } => return NOTICE.log(&**line),
         _ => return Vec::new(),
     };
     let level = match signal {
@@ -76,14 +76,14 @@ fn lines(fact: &Fact) -> Vec<Line> {
         | Fix | Saved => NOTICE,
         _ => WARNING,
     };
-    level.says(match figure {
+    level.log(match figure {
         Figure::Wait { until_ms, .. } => format!("{text} {}", calendar_text(*until_ms)),
         _ if signal.is_published() => format!("{} {text}", signal.name()),
         _ => text.to_string(),
     })
 }
 
-const WORDS: Words = &[
+const TEMPLATES: TemplateTable = &[
     ("role-follows", "{node} becomes a replica of {peer}."),
     ("role-leads", "{node} stops following its master, and is a master now."),
     ("role-swap", "{node} holds writes back until a replica has all of them."),

@@ -11,37 +11,37 @@ use super::lines::{Line, NOTICE, WARNING, addr, snapshot_read};
 pub(super) fn of_disk(notice: &Notice, port: u16) -> Vec<Line> {
     match notice {
         Notice::SavePoint { changes, seconds } => {
-            NOTICE.says(format!("{changes} changes in {seconds} seconds. Saving..."))
+            NOTICE.log(format!("{changes} changes in {seconds} seconds. Saving..."))
         }
         Notice::SaveBegun => {
-            NOTICE.says(format!("Background saving started by pid {}", child(port)))
+            NOTICE.log(format!("Background saving started by pid {}", child_pid(port)))
         }
-        Notice::SaveDone => NOTICE.says("Background saving terminated with success"),
-        Notice::Saved => NOTICE.says("DB saved on disk"),
+        Notice::SaveDone => NOTICE.log("Background saving terminated with success"),
+        Notice::Saved => NOTICE.log("DB saved on disk"),
         Notice::Loaded { keys, from: LoadedFrom::Snapshot } => {
-            [snapshot_read(*keys), NOTICE.says("DB loaded from disk: 0.000 seconds")].concat()
+            [snapshot_read(*keys), NOTICE.log("DB loaded from disk: 0.000 seconds")].concat()
         }
         Notice::Loaded { from: LoadedFrom::AppendOnlyFile, .. } => {
-            NOTICE.says("DB loaded from append only file: 0.000 seconds")
+            NOTICE.log("DB loaded from append only file: 0.000 seconds")
         }
-        Notice::ShutdownAsked => WARNING.says("User requested shutdown..."),
-        Notice::WaitsForReplicas => NOTICE.says("Waiting for replicas before shutting down."),
-        Notice::ReplicaLags { replica, behind, lag_s, state } => NOTICE.says(format!(
+        Notice::ShutdownAsked => WARNING.log("User requested shutdown..."),
+        Notice::WaitsForReplicas => NOTICE.log("Waiting for replicas before shutting down."),
+        Notice::ReplicaLags { replica, behind, lag_s, state } => NOTICE.log(format!(
             "Lagging replica {} reported offset {behind} behind master, lag={lag_s}, state={}.",
             addr(*replica),
             state.name()
         )),
         Notice::ReplicasInSync { ready, all } => {
-            NOTICE.says(format!("{ready} of {all} replicas are in sync when shutting down."))
+            NOTICE.log(format!("{ready} of {all} replicas are in sync when shutting down."))
         }
-        Notice::AofForced => NOTICE.says("Calling fsync() on the AOF file."),
-        Notice::FinalSave => NOTICE.says("Saving the final RDB snapshot before exiting."),
-        Notice::Bye => WARNING.says("Redis is now ready to exit, bye bye..."),
+        Notice::AofForced => NOTICE.log("Calling fsync() on the AOF file."),
+        Notice::FinalSave => NOTICE.log("Saving the final RDB snapshot before exiting."),
+        Notice::Bye => WARNING.log("Redis is now ready to exit, bye bye..."),
         _ => Vec::new(),
     }
 }
 
 /// Returns the synthetic PID of a forked child.
-pub(super) fn child(port: u16) -> u16 {
+pub(super) fn child_pid(port: u16) -> u16 {
     40_000 + port % 10_000
 }

@@ -22,7 +22,7 @@ impl Level {
     }
 
     /// Returns a single log line at this level.
-    pub fn says(self, text: impl Into<String>) -> Vec<Line> {
+    pub fn log(self, text: impl Into<String>) -> Vec<Line> {
         vec![(self, text.into())]
     }
 }
@@ -35,24 +35,24 @@ pub fn addr(addr: Addr) -> String {
 
 /// The line logged before an UPDATE, whether or not there is a link to send it on.
 pub fn stale_claim(to: NodeId, about: NodeId) -> Vec<Line> {
-    VERBOSE.says(format!(
+    VERBOSE.log(format!(
         "Node {to} has old slots configuration, sending an UPDATE message about {about}"
     ))
 }
 
 /// The lines that a replica logs when either side closes the link to its master.
 pub fn link_ended() -> Vec<Line> {
-    let cached = NOTICE.says("Caching the disconnected master state.");
-    [WARNING.says("Connection with master lost."), cached].concat()
+    let cached = NOTICE.log("Caching the disconnected master state.");
+    [WARNING.log("Connection with master lost."), cached].concat()
 }
 
 /// The lines logged while loading an RDB snapshot; the memory size is synthetic.
 pub fn snapshot_read(keys: u64) -> Vec<Line> {
     [
-        NOTICE.says("Loading RDB produced by version 7.0.15"),
-        NOTICE.says("RDB age 0 seconds"),
-        NOTICE.says("RDB memory usage when created 1.75 Mb"),
-        NOTICE.says(format!("Done loading RDB, keys loaded: {keys}, keys expired: 0.")),
+        NOTICE.log("Loading RDB produced by version 7.0.15"),
+        NOTICE.log("RDB age 0 seconds"),
+        NOTICE.log("RDB memory usage when created 1.75 Mb"),
+        NOTICE.log(format!("Done loading RDB, keys loaded: {keys}, keys expired: 0.")),
     ]
     .concat()
 }

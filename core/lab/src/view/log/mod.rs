@@ -25,7 +25,7 @@ use std::collections::BTreeMap;
 use hashslot_base::{ActorId, Addr, ConnId, Time};
 use hashslot_node::{Fact, Notice, Service, process_id};
 use hashslot_sim::World;
-use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
 use hashslot_sim::trace::Trace;
 
 use super::facts::lines_of;
@@ -38,12 +38,12 @@ pub fn log_of(world: &World, trace: &Trace, owner: ActorId, port: u16) -> Vec<St
     let role_now = if server.is_some_and(|server| !server.node.is_master()) { 'S' } else { 'M' };
     let role = own().find_map(role_before).unwrap_or(role_now);
     // Count the process starts that precede the retained trace.
-    let later = own().filter(|event| matches!(event.kind, EventKind::Life(Life::Started)));
+    let later = own().filter(|event| matches!(event.kind, EventKind::Life(Lifecycle::Started)));
     let now = server.map_or(0, |server| server.incarnation);
     let starts = (now + 1).saturating_sub(later.count() as u32);
     let is_sentinel = server.is_some_and(|server| server.node.is_sentinel());
     let mut writer = Writer { world, port, starts, role, is_sentinel, peers, lines };
-    own().for_each(|event| writer.take(event));
+    own().for_each(|event| writer.log_event(event));
     writer.lines
 }
 
@@ -85,21 +85,21 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    fn take(&mut self, event: &Event) {
+    fn log_event(&mut self, event: &Event) {
         match &event.kind {
-            EventKind::Life(Life::Started) => self.start(event.at),
-            EventKind::Life(Life::Failed) => {
+            EventKind::Life(Lifecycle::Started) => self.start(event.at),
+            EventKind::Life(Lifecycle::Failed) => {
                 self.start(event.at);
-                let line = WARNING.says("Unrecoverable error: corrupted cluster config file.");
+                let line = WARNING.log("Unrecoverable error: corrupted cluster config file.");
                 self.write(event.at, line);
                 self.starts -= 1;
             }
             EventKind::Accepted { conn, service: Service::Bus, .. } => {
-                let text = format!("Accepting cluster node connection from {}", from(*conn));
-                self.write(event.at, VERBOSE.says(text));
+                let text = format!("Accepting cluster node connection from {}", remote_addr(*conn));
+                self.write(event.at, VERBOSE.log(text));
             }
             EventKind::Accepted { conn, service: Service::Client, .. } => {
-                self.write(event.at, VERBOSE.says(format!("Accepted {}", from(*conn))));
+                self.write(event.at, VERBOSE.log(format!("Accepted {}", remote_addr(*conn))));
             }
             EventKind::Connecting { conn, to: Some(to), service: Service::Bus } => {
                 self.peers.insert(*conn, *to);
@@ -123,11 +123,11 @@ impl Writer<'_> {
         self.role = 'C';
         let version = "version=7.0.15, bits=64, commit=00000000, modified=0";
         let started = format!("Redis {version}, pid={}, just started", self.pid());
-        self.write(at, WARNING.says("oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo"));
-        self.write(at, WARNING.says(started));
-        self.write(at, WARNING.says("Configuration loaded"));
+        self.write(at, WARNING.log("oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo"));
+        self.write(at, WARNING.log(started));
+        self.write(at, WARNING.log("Configuration loaded"));
         self.role = 'M';
-        self.write(at, NOTICE.says("monotonic clock: POSIX clock_gettime"));
+        self.write(at, NOTICE.log("monotonic clock: POSIX clock_gettime"));
     }
 
     /// Returns the log line for a refused connection to a peer's bus port.
@@ -136,7 +136,7 @@ impl Writer<'_> {
         let (id, at) = (server.node.id(), Addr::loopback(port.number()));
         let (ip, port) = (at.ip, at.bus_port);
         let text = format!("Connection with Node {id} at {ip}:{port} failed: Connection refused");
-        Some(VERBOSE.says(text))
+        Some(VERBOSE.log(text))
     }
 
     /// Updates the role letter. A process counts as a replica from the moment it is given a master.
@@ -163,7 +163,7 @@ impl Writer<'_> {
 }
 
 /// Returns a synthetic remote address for a connection.
-fn from(conn: ConnId) -> String {
+fn remote_addr(conn: ConnId) -> String {
     const FIRST: u32 = 32_768;
     format!("127.0.0.1:{}", FIRST + conn.0 % 28_000)
 }

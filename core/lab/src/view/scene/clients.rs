@@ -1,18 +1,18 @@
 //! The clients layer: each client's state, derived from its own commands and replies.
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, Span, quote_arg, slot_of_key};
+use hashslot_base::{ActorId, SimDuration, quote_arg, slot_of_key};
 use hashslot_sim::client::{Client, ClientNote};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{ClientKind, ClientName};
 use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
-use super::history::{Call, Outcome};
+use super::history::{Outcome, SentCommand};
 use super::messages::command_text;
 use super::{Context, Subject};
 use crate::view::preview::quoted;
-use crate::view::{Arc, owner_in};
+use crate::view::{SlotArc, owner_in};
 
 /// The displayed state of one client.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -26,11 +26,11 @@ pub struct ClientCard {
     /// The trace position of the client's last command; 0 before the first.
     pub last_call: usize,
     /// The client's cached slot map; empty unless it is cluster-aware.
-    pub map: Vec<Arc>,
+    pub map: Vec<SlotArc>,
     /// Whether `map` differs from the cluster's current slot owners.
     pub is_map_stale: bool,
     /// The command whose reply is overdue, and how long the client has waited.
-    pub waits_for: Option<(String, Span)>,
+    pub waits_for: Option<(String, SimDuration)>,
     /// The commands queued since MULTI; `None` outside of a transaction.
     pub queue: Option<Vec<String>>,
     /// The keys watched with WATCH.
@@ -100,7 +100,7 @@ pub struct Access {
 pub(super) const PROMPT: &str = "client";
 const COPIES_MAX: usize = 2;
 /// The shortest wait that is displayed; anything less is an ordinary round trip.
-const WAIT_MIN: Span = Span::from_millis(100);
+const WAIT_MIN: SimDuration = SimDuration::from_millis(100);
 
 pub(super) fn access(node: &Subject) -> Access {
     let config = node.server.node.config();
@@ -153,16 +153,17 @@ pub(super) fn of(context: &Context) -> Vec<ClientCard> {
         let (acknowledged, lost) = (workload.ledger().count(), world.hazards().lost().count());
         other(actor, ClientRole::Workload { acknowledged, lost: lost as u64 })
     }));
-    cards.extend(world.outside().map(|actor| other(actor, ClientRole::Outside)));
+    cards.extend(world.external_actor().map(|actor| other(actor, ClientRole::Outside)));
     cards
 }
 
 fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) -> ClientCard {
-    let calls: Vec<&Call> = context.history.calls.iter().filter(|it| it.client == actor).collect();
+    let calls: Vec<&SentCommand> =
+        context.history.calls.iter().filter(|it| it.client == actor).collect();
     let runs = client.cache().runs().iter();
-    let map: Vec<Arc> =
-        runs.map(|run| Arc { slots: run.slots, owner: Some(run.by.port()) }).collect();
-    let differs = |arc: &Arc| {
+    let map: Vec<SlotArc> =
+        runs.map(|run| SlotArc { slots: run.slots, owner: Some(run.by.port()) }).collect();
+    let differs = |arc: &SlotArc| {
         owner_in(&map, arc.slots.first) != owner_in(&context.stage.ring, arc.slots.first)
     };
     let last = calls.last();
@@ -181,7 +182,7 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
         map,
         ..ClientCard::default()
     };
-    calls.iter().for_each(|call| card.follow_connection(call));
+    calls.iter().for_each(|call| card.apply_command(call));
     if role == ClientRole::Named {
         card.copies = copies(context, actor, &calls);
         card.lock = lock(context, &calls);
@@ -191,7 +192,7 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
 
 impl ClientCard {
     /// Applies a command to the per-connection state that the server keeps.
-    fn follow_connection(&mut self, call: &Call) {
+    fn apply_command(&mut self, call: &SentCommand) {
         let names = || call.args[1..].iter().map(|arg| quote_arg(arg));
         let is_replied = matches!(call.outcome, Outcome::Replied(_));
         if matches!(call.outcome, Outcome::Failed | Outcome::Redirected) || call.is(&["reset"]) {
@@ -230,7 +231,7 @@ fn stored<'a>(context: &Context<'a>, asked: u16, key: &Bytes) -> Option<&'a Byte
     context.server(port)?.node.keyspace().get_stored(key)?.text()
 }
 
-fn copies(context: &Context, actor: ActorId, calls: &[&Call]) -> Vec<LocalCopy> {
+fn copies(context: &Context, actor: ActorId, calls: &[&SentCommand]) -> Vec<LocalCopy> {
     let mut copies: Vec<LocalCopy> = Vec::new();
     for call in calls.iter().rev().filter(|call| call.is(&["get"])) {
         let (value, key) = match (call.success(), call.keys.first()) {
@@ -262,15 +263,15 @@ fn invalidates(push: &Reply, key: &Bytes) -> bool {
         && (texts.len() == 1 || texts[1..].contains(&quote_arg(key)))
 }
 
-fn lock(context: &Context, calls: &[&Call]) -> Option<HeldLock> {
-    let is_taken = |call: &&Call| {
+fn lock(context: &Context, calls: &[&SentCommand]) -> Option<HeldLock> {
+    let is_taken = |call: &&SentCommand| {
         let is_lock = call.is(&["set"]) && call.option("nx").is_some() && call.ttl().is_some();
         is_lock && call.success() == Some(&Reply::ok())
     };
     let place = calls.iter().rposition(is_taken)?;
     let (taken, key) = (calls[place], *calls[place].keys.first()?);
     let releases =
-        |call: &&Call| call.is_any(&["del", "unlink", "eval"]) && call.keys.contains(&key);
+        |call: &&SentCommand| call.is_any(&["del", "unlink", "eval"]) && call.keys.contains(&key);
     let is_valid = stored(context, taken.node, key) == taken.args.get(2);
     (!calls[place..].iter().any(releases)).then(|| HeldLock { key: quote_arg(key), is_valid })
 }

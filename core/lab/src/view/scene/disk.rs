@@ -36,12 +36,12 @@ pub(super) fn of(followed: &Followed, subject: &Subject) -> Disk {
     };
     let node = &subject.server.node;
     let known_nodes = || {
-        let text = node.durable().text();
+        let text = node.nodes_conf().text();
         text.lines().filter(|line| !line.starts_with("vars ")).count() as u64
     };
     Disk {
         snapshot: file(&subject.gauges.snapshot),
         append_only: subject.gauges.appended.as_ref().map(file),
-        known_nodes: (!node.is_alone()).then(known_nodes),
+        known_nodes: (!node.is_standalone()).then(known_nodes),
     }
 }

@@ -1,7 +1,7 @@
 //! The recent history before the displayed event: commands of scripted clients, and indexed facts.
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, Span, Time};
+use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_node::Fact;
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
@@ -15,7 +15,7 @@ use super::journal::Journal;
 const WINDOW: usize = 2_000;
 
 /// How long a finished exchange stays on the stage, in simulated time.
-const EXCHANGE_SHOWN: Span = Span::from_millis(2_500);
+const EXCHANGE_SHOWN: SimDuration = SimDuration::from_millis(2_500);
 
 pub(super) struct History<'a> {
     pub trace: &'a Trace,
@@ -23,12 +23,12 @@ pub(super) struct History<'a> {
     /// Steps and scripted clients' events, oldest first, with their trace positions.
     pub notes: Vec<(usize, &'a Event)>,
     pub facts: Vec<(usize, &'a Event)>,
-    pub calls: Vec<Call<'a>>,
+    pub calls: Vec<SentCommand<'a>>,
     now: Time,
 }
 
 /// One command, sent to one node.
-pub(super) struct Call<'a> {
+pub(super) struct SentCommand<'a> {
     pub position: usize,
     pub at: Time,
     pub client: ActorId,
@@ -81,7 +81,7 @@ impl<'a> History<'a> {
     }
 
     /// The last command of [`History::exchange`].
-    pub fn current_call(&self) -> Option<&Call<'a>> {
+    pub fn current_call(&self) -> Option<&SentCommand<'a>> {
         let &(first, _) = self.exchange().first()?;
         self.calls.last().filter(|call| call.position >= first)
     }
@@ -92,7 +92,7 @@ impl<'a> History<'a> {
         for (_, event) in self.facts.iter().filter(|(_, event)| event.id.owner == node) {
             match &event.kind {
                 EventKind::Fact(fact) => facts.push((*event, &**fact)),
-                EventKind::Life(hashslot_sim::event::Life::Started) => facts.clear(),
+                EventKind::Life(hashslot_sim::event::Lifecycle::Started) => facts.clear(),
                 _ => {}
             }
         }
@@ -100,15 +100,15 @@ impl<'a> History<'a> {
     }
 }
 
-fn calls<'a>(notes: &[(usize, &'a Event)]) -> Vec<Call<'a>> {
-    let mut calls: Vec<Call> = Vec::new();
+fn calls<'a>(notes: &[(usize, &'a Event)]) -> Vec<SentCommand<'a>> {
+    let mut calls: Vec<SentCommand> = Vec::new();
     for &(position, event) in notes {
         let EventKind::Client(note) = &event.kind else { continue };
         let client = event.id.owner;
         let outcome = match &**note {
             ClientNote::Asked { node, args } => {
                 let spec = hashslot_node::spec_of(args);
-                calls.push(Call {
+                calls.push(SentCommand {
                     position,
                     at: event.at,
                     client,
@@ -133,7 +133,7 @@ fn calls<'a>(notes: &[(usize, &'a Event)]) -> Vec<Call<'a>> {
     calls
 }
 
-impl<'a> Call<'a> {
+impl<'a> SentCommand<'a> {
     /// Whether the command starts with `words`, ignoring case.
     pub fn is(&self, words: &[&str]) -> bool {
         let is_same = |(arg, word): (&Bytes, &&str)| arg.eq_ignore_ascii_case(word.as_bytes());
@@ -159,7 +159,7 @@ impl<'a> Call<'a> {
     }
 
     /// The relative time to live that the command gives its key.
-    pub fn ttl(&self) -> Option<Span> {
+    pub fn ttl(&self) -> Option<SimDuration> {
         let (place, unit_ms) = match () {
             () if self.is_any(&["expire", "setex"]) => (2, 1_000),
             () if self.is_any(&["pexpire", "psetex"]) => (2, 1),
@@ -170,6 +170,6 @@ impl<'a> Call<'a> {
             () => return None,
         };
         let count = u32::try_from(hashslot_store::parse_integer(self.args.get(place)?)?).ok()?;
-        Some(Span::from_millis(u64::from(count) * unit_ms))
+        Some(SimDuration::from_millis(u64::from(count) * unit_ms))
     }
 }

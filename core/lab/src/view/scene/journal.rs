@@ -15,12 +15,12 @@ pub struct Journal {
     /// changes.
     pub(super) facts: Vec<usize>,
     /// Every change of a node's master. Kept when the trace is trimmed.
-    pub(super) adoptions: Vec<Adoption>,
+    pub(super) master_changes: Vec<MasterChange>,
 }
 
 /// A record of a node becoming the replica of `master`.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Adoption {
+pub(super) struct MasterChange {
     pub position: usize,
     pub replica: ActorId,
     pub master: NodeId,
@@ -40,8 +40,8 @@ impl Journal {
                 }
                 let replica = event.id.owner;
                 let adoption =
-                    new_master(fact).map(|master| Adoption { position, replica, master });
-                self.adoptions.extend(adoption);
+                    new_master(fact).map(|master| MasterChange { position, replica, master });
+                self.master_changes.extend(adoption);
             }
             _ => {}
         }

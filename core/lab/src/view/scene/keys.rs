@@ -1,15 +1,15 @@
 //! The keys layer: the keys that each node stores, and what happened to those it no longer has.
 
 use bytes::Bytes;
-use hashslot_base::{Slot, Span, quote_arg, slot_of_key};
+use hashslot_base::{SimDuration, Slot, quote_arg, slot_of_key};
 use hashslot_node::Open;
 use hashslot_store::{Keyspace, Reply};
 use serde::{Deserialize, Serialize};
 
-use super::history::Call;
+use super::history::SentCommand;
 use super::{Context, Subject};
 use crate::view::own_writes::{LostWrite, lost_writes};
-use crate::view::preview::{nature, summary};
+use crate::view::preview::{key_info, summary};
 use crate::view::{RoleOnStage, hashing};
 
 /// The keys of one node.
@@ -36,7 +36,7 @@ pub struct KeyChip {
     /// The encoding, as reported by OBJECT ENCODING; empty if the key is absent.
     pub encoding: String,
     /// The remaining time to live.
-    pub ttl: Option<Span>,
+    pub ttl: Option<SimDuration>,
     /// Whether the key is present, or why it is not.
     pub state: KeyState,
     /// A sort key that orders chips by the first use of their keys.
@@ -139,7 +139,8 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
             state,
             order: first_use(context, key),
         };
-        let gone = gone(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
+        let gone =
+            removal_reason(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
         if let Some(lost) = lost.filter(|_| gone.is_none()) {
             let has_it = keyspace.get_stored(key).and_then(|it| it.text()) == Some(&lost.bytes);
             let state = if has_it { KeyState::Stranded } else { KeyState::Lost };
@@ -151,7 +152,7 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
         let clock = node.server.clock(context.world.epoch(), context.world.now());
         match (summary(keyspace, key), gone) {
             (Some(value), _) => {
-                let ttl = nature(keyspace, key, clock).and_then(|nature| nature.left);
+                let ttl = key_info(keyspace, key, clock).and_then(|nature| nature.left);
                 let state = match is_stale(context, node, key, &value) {
                     true => KeyState::Stale,
                     false => KeyState::Present,
@@ -185,9 +186,9 @@ fn is_stale(context: &Context, node: &Subject, key: &Bytes, value: &str) -> bool
 
 /// Infers why a node no longer has a key that a client wrote there. `None` if the recent commands
 /// do not show it, or if the reason is no longer displayed.
-fn gone(context: &Context, node: &Subject, key: &Bytes) -> Option<KeyState> {
+fn removal_reason(context: &Context, node: &Subject, key: &Bytes) -> Option<KeyState> {
     let history = &context.history;
-    let is_change = |call: &&Call| {
+    let is_change = |call: &&SentCommand| {
         let is_about_key = call.keys.contains(&key) || call.is_any(&["flushall", "flushdb"]);
         let has_effect = !matches!(call.success(), None | Some(Reply::Null));
         call.node == node.port && call.is_write && is_about_key && has_effect

@@ -1,10 +1,10 @@
 //! The messages layer: the messages that led to the shown event, each with its content.
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, NodeId, Span, quote_arg};
+use hashslot_base::{ActorId, NodeId, SimDuration, quote_arg};
 use hashslot_node::{Fact, Kind, Signal};
 use hashslot_sim::client::{ClientNote, Failure, Redirect};
-use hashslot_sim::event::{Event, EventKind, ReplicationPart, What};
+use hashslot_sim::event::{Event, EventKind, PacketSummary, ReplicationPart};
 use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
@@ -67,7 +67,7 @@ pub enum MessageKind {
 
 const MESSAGES_MAX: usize = 4;
 /// How long the message behind a fact stays on the stage, in simulated time.
-const FACT_SHOWN: Span = Span::from_millis(900);
+const FACT_SHOWN: SimDuration = SimDuration::from_millis(900);
 pub(super) const TEXT_MAX: usize = 80;
 /// How many causes are followed back to find the message behind an event.
 const CAUSES_MAX: usize = 6;
@@ -121,7 +121,7 @@ fn of_exchange(context: &Context) -> Vec<Message> {
                 (node.port(), reply_kind(reply), reply_text(reply))
             }
             ClientNote::Pushed { node, news, .. } => {
-                messages.extend(brought(context, position, event, None));
+                messages.extend(causing_message(context, position, event, None));
                 (node.port(), MessageKind::Push, shortened(&texts(news).join(" "), TEXT_MAX))
             }
             ClientNote::CacheRefreshed { from, .. } => {
@@ -196,7 +196,7 @@ fn of_shown_fact(context: &Context) -> Vec<Message> {
             let pair = from.zip(to).filter(|(from, to)| from != to);
             Vec::from_iter(pair.map(|(from, to)| Message { position, from, to, kind, text }))
         }
-        fact => Vec::from_iter(brought(context, position, event, Some(fact))),
+        fact => Vec::from_iter(causing_message(context, position, event, Some(fact))),
     }
 }
 
@@ -207,7 +207,9 @@ fn between(context: &Context, from: ActorId, to: ActorId) -> Option<(Party, Part
 /// Returns a candidate's vote requests to the masters that can vote.
 fn vote_requests(context: &Context, position: usize, started: &Event) -> Vec<Message> {
     let request = |event: &Event| {
-        let EventKind::Sent { to: Some(to), what: What::Bus { kind, .. }, .. } = event.kind else {
+        let EventKind::Sent { to: Some(to), what: PacketSummary::Bus { kind, .. }, .. } =
+            event.kind
+        else {
             return None;
         };
         let is_voter = !context.world.server(to)?.node.own_slots().is_empty();
@@ -232,7 +234,7 @@ fn votes(context: &Context, epoch: u64) -> Vec<Message> {
 }
 
 /// Returns the bus or replication message that caused `event`.
-fn brought(
+fn causing_message(
     context: &Context,
     position: usize,
     event: &Event,
@@ -251,22 +253,28 @@ fn brought(
     })
 }
 
-fn content(context: &Context, what: &What, fact: Option<&Fact>) -> Option<(MessageKind, String)> {
+fn content(
+    context: &Context,
+    what: &PacketSummary,
+    fact: Option<&Fact>,
+) -> Option<(MessageKind, String)> {
     let name = |id: NodeId| context.ports.get(id).map_or("a node".to_owned(), |it| it.to_string());
     let bus = |text: String| (MessageKind::Bus, text);
     Some(match what {
-        What::News(news) if news.kind == Kind::Fail => {
+        PacketSummary::News(news) if news.kind == Kind::Fail => {
             (MessageKind::Fail, format!("FAIL {}", name(news.about)))
         }
-        What::News(news) => bus(format!("UPDATE: {} has these slots", name(news.about))),
-        What::Bus { kind: Kind::AuthRequest, .. } => {
+        PacketSummary::News(news) => bus(format!("UPDATE: {} has these slots", name(news.about))),
+        PacketSummary::Bus { kind: Kind::AuthRequest, .. } => {
             (MessageKind::VoteRequest, "Vote for me?".to_owned())
         }
-        What::Bus { kind: Kind::AuthAck, .. } => (MessageKind::Vote, "vote".to_owned()),
-        What::Bus { kind: Kind::Publish, .. } => bus("PUBLISH, to every node".to_owned()),
-        What::Bus { kind: Kind::PublishShard, .. } => bus("SPUBLISH, to this shard".to_owned()),
-        What::Bus { kind: Kind::MfStart, .. } => bus("Pause your writes".to_owned()),
-        What::Bus { kind: kind @ (Kind::Ping | Kind::Pong), .. } => bus(match fact {
+        PacketSummary::Bus { kind: Kind::AuthAck, .. } => (MessageKind::Vote, "vote".to_owned()),
+        PacketSummary::Bus { kind: Kind::Publish, .. } => bus("PUBLISH, to every node".to_owned()),
+        PacketSummary::Bus { kind: Kind::PublishShard, .. } => {
+            bus("SPUBLISH, to this shard".to_owned())
+        }
+        PacketSummary::Bus { kind: Kind::MfStart, .. } => bus("Pause your writes".to_owned()),
+        PacketSummary::Bus { kind: kind @ (Kind::Ping | Kind::Pong), .. } => bus(match fact {
             Some(
                 Fact::ReportAdded { peer, .. }
                 | Fact::FailSet { peer, .. }
@@ -290,8 +298,8 @@ fn content(context: &Context, what: &What, fact: Option<&Fact>) -> Option<(Messa
             Some(Fact::MasterPaused { offset, .. }) => format!("I paused at offset {offset}"),
             _ => kind.name().to_ascii_uppercase(),
         }),
-        What::Bus { kind, .. } => bus(kind.name().to_ascii_uppercase()),
-        What::Replication { part, offset } => (
+        PacketSummary::Bus { kind, .. } => bus(kind.name().to_ascii_uppercase()),
+        PacketSummary::Replication { part, offset } => (
             MessageKind::Replication,
             match part {
                 ReplicationPart::Psync if *offset == 0 => "PSYNC: send everything".to_owned(),
@@ -302,6 +310,6 @@ fn content(context: &Context, what: &What, fact: Option<&Fact>) -> Option<(Messa
                 _ => return None,
             },
         ),
-        What::Client { .. } | What::End => return None,
+        PacketSummary::Client { .. } | PacketSummary::End => return None,
     })
 }

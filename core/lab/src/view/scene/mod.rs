@@ -36,7 +36,7 @@ use hashslot_sim::actor::Server;
 use hashslot_sim::trace::Trace;
 
 use super::stage::Ports;
-use super::{Moments, Stage};
+use super::{Milestones, Stage};
 use history::History;
 
 /// The contents of all layers at one instant.
@@ -109,7 +109,7 @@ impl Scene {
 /// `follow` lists keys to show before all others.
 pub fn scene(
     (world, trace): (&World, &Trace),
-    moments: &Moments,
+    moments: &Milestones,
     stage: &Stage,
     until: usize,
     follow: &[String],

@@ -1,7 +1,7 @@
 //! The opinions layer: a node's view of its peers, its failure detector, and its part in an
 //! election. The PFAIL and FAIL flags themselves are in [`Stage`](crate::view::Stage).
 
-use hashslot_base::{Span, Time};
+use hashslot_base::{SimDuration, Time};
 use hashslot_node::{ElectionImpossible, Fact, Figure, Opinion, Signal};
 use hashslot_sim::actor::Process;
 use hashslot_sim::event::Event;
@@ -15,9 +15,9 @@ pub struct Opinions {
     /// The ports of the other nodes that this node knows, sorted.
     pub knows: Vec<u16>,
     /// Forgotten peers that are still blacklisted, with the time left.
-    pub bans: Vec<(u16, Span)>,
+    pub bans: Vec<(u16, SimDuration)>,
     /// The unflagged peer whose pong has been outstanding longest, and for how long.
-    pub awaits: Option<(u16, Span)>,
+    pub awaits: Option<(u16, SimDuration)>,
     /// The node's `cluster-node-timeout`, in milliseconds.
     pub timeout_ms: u64,
     /// The state of the node's own current or recent election.
@@ -32,7 +32,7 @@ pub struct Opinions {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Candidacy {
     /// The replica, of this `rank`, will request votes after `left`.
-    Waiting { rank: u64, left: Span },
+    Waiting { rank: u64, left: SimDuration },
     /// Collecting votes. `needed` is 0 while unknown, as for a Sentinel before the count.
     Asking { epoch: u64, votes: u64, needed: u64 },
     /// The election was won.
@@ -55,12 +55,12 @@ pub enum Vote {
 /// The shortest wait for a pong that is displayed; anything less is an ordinary round trip.
 const AWAITED_MIN_MS: u64 = 300;
 /// How long a vote or a won election is displayed.
-const RESULT_SHOWN: Span = Span::from_secs(3);
+const RESULT_SHOWN: SimDuration = SimDuration::from_secs(3);
 /// How long an election is displayed if the master is not flagged FAIL: the manual failover
 /// timeout.
-const MANUAL_SHOWN: Span = Span::from_secs(5);
+const MANUAL_SHOWN: SimDuration = SimDuration::from_secs(5);
 /// `CLUSTER_BLACKLIST_TTL`.
-const BAN: Span = Span::from_secs(60);
+const BLACKLIST_TTL: SimDuration = SimDuration::from_secs(60);
 
 pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
     let (world, node) = (context.world, &subject.server.node);
@@ -70,14 +70,14 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
     let clock_ms = subject.server.clock(world.epoch(), world.now()).millis();
     let mut opinions =
         Opinions { timeout_ms: node.config().node_timeout_ms, ..Opinions::default() };
-    for belief in node.beliefs().filter(|belief| belief.id != node.known_as()) {
+    for belief in node.peer_views().filter(|belief| belief.id != node.known_as()) {
         let Some(port) = context.ports.get(belief.id) else { continue };
         opinions.knows.push(port);
         let waited_ms = clock_ms.saturating_sub(belief.ping_sent_ms.max(belief.heard_ms));
         let is_awaited = belief.ping_sent_ms != 0 && belief.opinion == Opinion::Ok;
         let is_longest = opinions.awaits.is_none_or(|(_, it)| it.millis() < waited_ms);
         if is_awaited && is_longest && waited_ms >= AWAITED_MIN_MS && subject.server.is_running() {
-            opinions.awaits = Some((port, Span::from_millis(waited_ms)));
+            opinions.awaits = Some((port, SimDuration::from_millis(waited_ms)));
         }
     }
     opinions.knows.sort();
@@ -96,7 +96,7 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
         opinions.note_vote_or_ban(context, subject.port, event, fact);
     }
     let age = world.now().since(changed_at);
-    let master = node.master().and_then(|id| node.belief_about(id));
+    let master = node.master().and_then(|id| node.peer_view(id));
     let is_needed = master.is_some_and(|master| master.opinion == Opinion::Fail);
     opinions.candidacy = opinions.candidacy.filter(|candidacy| match candidacy {
         Candidacy::Won { .. } => age < RESULT_SHOWN,
@@ -119,8 +119,8 @@ impl Opinions {
                 }
                 _ => None,
             },
-            Fact::PeerForgotten { peer } if age < BAN => {
-                let left = Span::from_micros(BAN.micros() - age.micros());
+            Fact::PeerForgotten { peer } if age < BLACKLIST_TTL => {
+                let left = SimDuration::from_micros(BLACKLIST_TTL.micros() - age.micros());
                 self.bans.extend(context.ports.get(*peer).map(|port| (port, left)));
                 None
             }
@@ -133,11 +133,11 @@ impl Opinions {
 }
 
 /// Returns the election state after applying `fact`, which occurred `age` ago.
-fn candidacy_after(before: Option<Candidacy>, fact: &Fact, age: Span) -> Option<Candidacy> {
+fn candidacy_after(before: Option<Candidacy>, fact: &Fact, age: SimDuration) -> Option<Candidacy> {
     Some(match *fact {
         Fact::ElectionScheduled { rank, delay_ms, .. } => Candidacy::Waiting {
             rank,
-            left: Span::from_millis(delay_ms.saturating_sub(age.millis())),
+            left: SimDuration::from_millis(delay_ms.saturating_sub(age.millis())),
         },
         Fact::ElectionStarted { epoch, needed } => Candidacy::Asking { epoch, votes: 0, needed },
         Fact::VoteReceived { epoch, have: votes, needed, .. } => {

@@ -1,6 +1,6 @@
 //! The replication layer: offsets, lag, the backlog, and the kind of the last resync.
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_node::{Fact, LinkPhase};
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +42,7 @@ pub enum Resync {
 }
 
 /// How long a completed resync is displayed.
-const RESYNC_SHOWN: Span = Span::from_secs(2);
+const RESYNC_SHOWN: SimDuration = SimDuration::from_secs(2);
 
 pub(super) fn of(context: &Context, subject: &Subject) -> Replication {
     let node = &subject.server.node;

@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_reply_is_reduced_to_what_it_tells() {
+    fn a_long_reply_is_summarized() {
         let bulk = |text: &'static str| Reply::Bulk(text.into());
         let info = bulk("cluster_state:ok\r\ncluster_size:3\r\ncluster_known_nodes:7\r\n");
         assert_eq!(reply_text(&info), "state:ok known_nodes:7");

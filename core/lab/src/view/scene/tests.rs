@@ -16,7 +16,7 @@ fn after(lines: &[&str]) -> Scene {
         session.apply(&Step::parse(line).unwrap());
     }
     let (world, trace) = (session.world(), session.trace());
-    let mut moments = Moments::default();
+    let mut moments = Milestones::default();
     moments.read(trace);
     scene((world, trace), &moments, &stage(world), trace.len(), &[])
 }

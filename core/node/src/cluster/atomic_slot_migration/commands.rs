@@ -4,14 +4,14 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, NodeId, Slot};
 use hashslot_store::{Reply, Spec};
 
-use super::job::{Job, Part, Ranges, State};
-use crate::cluster::Member;
-use crate::cluster::commands::{MemberRow, Replied, parse_slot, shows, spec};
+use super::job::{Direction, Job, Ranges, State};
+use crate::cluster::Cluster;
+use crate::cluster::commands::{CommandResult, Subcommand, parse_slot, spec, varying_query};
 use crate::cluster::peers::{MYSELF, PeerIdx};
 use crate::server::Server;
 
-pub(in crate::cluster) const ROWS: &[MemberRow] = &[
-    MemberRow {
+pub(in crate::cluster) const SUBCOMMANDS: &[Subcommand] = &[
+    Subcommand {
         spec: since_9(spec(
             "cluster|migrateslots",
             -4,
@@ -20,20 +20,22 @@ pub(in crate::cluster) const ROWS: &[MemberRow] = &[
         )),
         run: migrate_slots,
     },
-    MemberRow {
-        spec: since_9(shows(spec(
+    Subcommand {
+        spec: since_9(varying_query(spec(
             "cluster|getslotmigrations",
             2,
             "",
             "The moves of slots, and how far they are.",
         ))),
-        run: |member, _, _, _| Ok(Reply::Array(member.jobs.all().iter().map(Job::reply).collect())),
+        run: |cluster, _, _, _| {
+            Ok(Reply::Array(cluster.slot_migrations.all().iter().map(Job::reply).collect()))
+        },
     },
-    MemberRow {
+    Subcommand {
         spec: since_9(spec("cluster|cancelslotmigrations", 2, "", "Stop moving slots away.")),
         run: cancel,
     },
-    MemberRow {
+    Subcommand {
         spec: since_9(spec("cluster|syncslots", -3, "", "For nodes that move slots.")),
         run: sync_slots,
     },
@@ -50,30 +52,35 @@ fn error<T>(text: impl Into<String>) -> Result<T, Reply> {
     Err(Reply::error(format!("ERR {}", text.into())))
 }
 
-fn unless_hindered(member: &Member) -> Result<(), Reply> {
-    if !member.is_master() {
+fn check_can_migrate(cluster: &Cluster) -> Result<(), Reply> {
+    if !cluster.is_master() {
         return error("Slot migration can only be used on primary nodes.");
     }
-    if !member.open.importing.is_empty() {
+    if !cluster.open.importing.is_empty() {
         return error("Slots are being manually imported");
     }
-    if !member.open.migrating.is_empty() {
+    if !cluster.open.migrating.is_empty() {
         return error("Slots are being manually migrated");
     }
     Ok(())
 }
 
-fn migrate_slots(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
-    unless_hindered(member)?;
-    let mut orders: Vec<(Ranges, PeerIdx)> = Vec::new();
-    let mut words = &args[2..];
-    while let [word, rest @ ..] = words {
+fn migrate_slots(
+    cluster: &mut Cluster,
+    _: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
+    check_can_migrate(cluster)?;
+    let mut requests: Vec<(Ranges, PeerIdx)> = Vec::new();
+    let mut remaining = &args[2..];
+    while let [word, rest @ ..] = remaining {
         if !word.eq_ignore_ascii_case(b"SLOTSRANGE") {
             return Err(Reply::syntax_error());
         }
-        let (ranges, rest) = read_ranges(rest)?;
-        unless_moving(member, &ranges)?;
-        let before = orders.iter().flat_map(|(ranges, _)| ranges);
+        let (ranges, rest) = parse_ranges(rest)?;
+        check_exportable(cluster, &ranges)?;
+        let before = requests.iter().flat_map(|(ranges, _)| ranges);
         if before.into_iter().any(|range| ranges.iter().any(|other| overlap(range, other))) {
             return error("Slot ranges in migrations overlap");
         }
@@ -81,23 +88,23 @@ fn migrate_slots(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Se
         if !word.eq_ignore_ascii_case(b"NODE") {
             return Err(Reply::syntax_error());
         }
-        orders.push((ranges, find_target(member, id)?));
-        words = rest;
+        requests.push((ranges, find_target(cluster, id)?));
+        remaining = rest;
     }
-    for (ranges, to) in orders {
-        let name = NodeId::random(server.dice());
-        let nodes = (member.id(), member.peers[to].id);
-        let part = Part::Export { conn: ConnId(0), ends_ms: 0 };
-        let job = Job::new(name, ranges, nodes, part, server.now().seconds());
-        member.begin_export(job, to, server);
+    for (ranges, to) in requests {
+        let name = NodeId::random(server.rng());
+        let nodes = (cluster.id(), cluster.peers[to].id);
+        let direction = Direction::Export { conn: ConnId(0), ends_ms: 0 };
+        let job = Job::new(name, ranges, nodes, direction, server.now().seconds());
+        cluster.begin_export(job, to, server);
     }
     Ok(Reply::ok())
 }
 
 /// Parses the leading slot ranges of the arguments, and returns them with the remaining arguments.
-fn read_ranges(mut words: &[Bytes]) -> Result<(Ranges, &[Bytes]), Reply> {
+fn parse_ranges(mut remaining: &[Bytes]) -> Result<(Ranges, &[Bytes]), Reply> {
     let mut ranges: Ranges = Vec::new();
-    while let [first, rest @ ..] = words
+    while let [first, rest @ ..] = remaining
         && hashslot_store::parse_integer(first).is_some()
     {
         let first = parse_slot(first)?;
@@ -116,9 +123,9 @@ fn read_ranges(mut words: &[Bytes]) -> Result<(Ranges, &[Bytes]), Reply> {
             ));
         }
         ranges.push(range);
-        words = rest;
+        remaining = rest;
     }
-    if ranges.is_empty() { error("No slot ranges specified") } else { Ok((ranges, words)) }
+    if ranges.is_empty() { error("No slot ranges specified") } else { Ok((ranges, remaining)) }
 }
 
 fn overlap(one: &(Slot, Slot), other: &(Slot, Slot)) -> bool {
@@ -126,12 +133,12 @@ fn overlap(one: &(Slot, Slot), other: &(Slot, Slot)) -> bool {
 }
 
 /// Checks that this node owns all the slots and is not already exporting any of them.
-fn unless_moving(member: &Member, ranges: &[(Slot, Slot)]) -> Result<(), Reply> {
+fn check_exportable(cluster: &Cluster, ranges: &[(Slot, Slot)]) -> Result<(), Reply> {
     let all =
         || Slot::all().filter(|slot| ranges.iter().any(|range| overlap(range, &(*slot, *slot))));
     let mut owner = None;
     for slot in all() {
-        match (member.slots.owner(slot), owner) {
+        match (cluster.slots.owner(slot), owner) {
             (None, _) => return error(format!("Slot {slot} has no node served.")),
             (Some(one), Some(other)) if one != other => {
                 return error("Requested slots span multiple shards");
@@ -142,34 +149,42 @@ fn unless_moving(member: &Member, ranges: &[(Slot, Slot)]) -> Result<(), Reply> 
     if owner != Some(MYSELF) {
         return error("Slots are not served by this node.");
     }
-    match all().find(|&slot| member.jobs.operation_on(slot) == Some("export")) {
+    match all().find(|&slot| cluster.slot_migrations.operation_on(slot) == Some("export")) {
         Some(slot) => error(format!("I am already migrating slot {slot}.")),
         None => Ok(()),
     }
 }
 
-fn find_target(member: &Member, id: &[u8]) -> Result<PeerIdx, Reply> {
+fn find_target(cluster: &Cluster, id: &[u8]) -> Result<PeerIdx, Reply> {
     let typed = String::from_utf8_lossy(id);
     if id.len() != ID_LEN {
         return error(format!("Invalid node name: {typed}"));
     }
-    match NodeId::parse(id).and_then(|id| member.peers.find(id)) {
+    match NodeId::parse(id).and_then(|id| cluster.peers.find(id)) {
         None => error(format!("Unknown node name: {typed}")),
         Some(MYSELF) => error("Target node can not be this node."),
         Some(index) => Ok(index),
     }
 }
 
-fn cancel(member: &mut Member, _: ConnId, _: &[Bytes], server: &mut Server) -> Replied {
+fn cancel(cluster: &mut Cluster, _: ConnId, _: &[Bytes], server: &mut Server) -> CommandResult {
     let now_s = server.now().seconds();
-    let exports = member.jobs.under_way().filter(|job| matches!(job.part, Part::Export { .. }));
-    let cancelled = exports.map(|job| job.enter(State::Cancelled, now_s)).count();
+    let exports = cluster
+        .slot_migrations
+        .in_progress()
+        .filter(|job| matches!(job.direction, Direction::Export { .. }));
+    let cancelled = exports.map(|job| job.set_state(State::Cancelled, now_s)).count();
     if cancelled == 0 { error("No migrations ongoing") } else { Ok(Reply::ok()) }
 }
 
 /// CLUSTER SYNCSLOTS, sent by the source: ESTABLISH announces the slots, CALL carries a command
 /// that restores a key, and FAILOVER-GRANTED hands the slots over.
-fn sync_slots(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
+fn sync_slots(
+    cluster: &mut Cluster,
+    conn: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
     match &args[2..] {
         [word, from, source, called, name, slots, ranges @ ..]
             if word.eq_ignore_ascii_case(b"ESTABLISH")
@@ -177,20 +192,26 @@ fn sync_slots(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Se
                 && called.eq_ignore_ascii_case(b"NAME")
                 && slots.eq_ignore_ascii_case(b"SLOTSRANGE") =>
         {
-            unless_hindered(member)?;
+            check_can_migrate(cluster)?;
             let ids = NodeId::parse(source).zip(NodeId::parse(name));
             let (source, name) = ids.ok_or_else(Reply::syntax_error)?;
-            let (ranges, []) = read_ranges(ranges)? else { return Err(Reply::syntax_error()) };
-            let part = Part::Import { from: conn, calls: Vec::new() };
-            let nodes = (source, member.id());
-            member.jobs.add(Job::new(name, ranges, nodes, part, server.now().seconds()));
+            let (ranges, []) = parse_ranges(ranges)? else { return Err(Reply::syntax_error()) };
+            let direction = Direction::Import { from: conn, buffered: Vec::new() };
+            let nodes = (source, cluster.id());
+            cluster.slot_migrations.add(Job::new(
+                name,
+                ranges,
+                nodes,
+                direction,
+                server.now().seconds(),
+            ));
         }
-        [word, call @ ..] if word.eq_ignore_ascii_case(b"CALL") => {
-            let job = member.jobs.import_on(conn);
-            job.and_then(|job| job.keep(call)).ok_or_else(Reply::syntax_error)?;
+        [word, command @ ..] if word.eq_ignore_ascii_case(b"CALL") => {
+            let job = cluster.slot_migrations.import_on(conn);
+            job.and_then(|job| job.buffer_command(command)).ok_or_else(Reply::syntax_error)?;
         }
         [word] if word.eq_ignore_ascii_case(b"FAILOVER-GRANTED") => {
-            member.take_slots(conn, server);
+            cluster.finish_import(conn, server);
         }
         _ => return Err(Reply::syntax_error()),
     }

@@ -24,96 +24,107 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, Slot};
 use hashslot_store::Reply;
 
-use super::Member;
+use super::Cluster;
 use super::peers::{MYSELF, PeerIdx};
 use crate::io::fact::Fact;
-use crate::server::{Heard, Held as Hold, Purpose, Server};
+use crate::server::{PauseKind, PausePurpose, Server, TargetEvent};
 
-pub(super) use commands::ROWS;
+pub(super) use commands::SUBCOMMANDS;
 pub(super) use job::Jobs;
-use job::{Job, Part, State};
+use job::{Direction, Job, State};
 
-const FIRST_WORDS: [Bytes; 2] = [Bytes::from_static(b"CLUSTER"), Bytes::from_static(b"SYNCSLOTS")];
+const SYNCSLOTS: [Bytes; 2] = [Bytes::from_static(b"CLUSTER"), Bytes::from_static(b"SYNCSLOTS")];
 
-impl Member {
+impl Cluster {
     /// Starts an export job by connecting to the target (rule 1).
     fn begin_export(&mut self, mut job: Job, to: PeerIdx, server: &mut Server) {
         let (first, count, target) = (job.ranges[0].0, job.slots().count() as u16, job.target);
         let scope = server.out().begin(Fact::SlotsLeaving { count, first, to: target });
-        job.part = Part::Export { conn: server.open_to_taker(self.peers[to].addr), ends_ms: 0 };
+        job.direction =
+            Direction::Export { conn: server.connect_slot_target(self.peers[to].addr), ends_ms: 0 };
         server.out().end(scope);
-        self.jobs.add(job);
+        self.slot_migrations.add(job);
     }
 
     /// Advances an export job after a reply or connection event from its target.
-    pub(super) fn hear_taker(&mut self, conn: ConnId, heard: Heard, server: &mut Server) {
-        let Some(job) = self.jobs.export_on(conn) else { return };
+    pub(super) fn on_export_event(
+        &mut self,
+        conn: ConnId,
+        event: TargetEvent,
+        server: &mut Server,
+    ) {
+        let Some(job) = self.slot_migrations.export_on(conn) else { return };
         let now_s = server.now().seconds();
-        match (heard, job.state) {
-            (Heard::LinkUp, _) => {
-                let is_known = !server.log_in_at_taker(conn);
-                job.enter(if is_known { State::Asks } else { State::LogsIn }, now_s);
+        match (event, job.state) {
+            (TargetEvent::LinkUp, _) => {
+                let is_known = !server.auth_with_slot_target(conn);
+                job.set_state(
+                    if is_known { State::Establishing } else { State::Authenticating },
+                    now_s,
+                );
                 if is_known {
-                    let call = job.request();
-                    server.say_to_taker(conn, &call);
+                    let command = job.establish_command();
+                    server.send_to_slot_target(conn, &command);
                 }
             }
-            (Heard::Said(Reply::Error(error)), State::LogsIn) => {
+            (TargetEvent::Said(Reply::Error(error)), State::Authenticating) => {
                 job.fail(format!("Failed to AUTH to target node: -{error}"), now_s);
             }
-            (Heard::Said(Reply::Error(error)), State::Asks) => {
+            (TargetEvent::Said(Reply::Error(error)), State::Establishing) => {
                 // Valkey includes the trailing CRLF in the message.
                 let why = format!("Received error during handshake to target: -{error}\r\n");
                 job.fail(why, now_s);
             }
-            (Heard::Said(_), State::LogsIn) => {
-                job.enter(State::Asks, now_s);
-                let call = job.request();
-                server.say_to_taker(conn, &call);
+            (TargetEvent::Said(_), State::Authenticating) => {
+                job.set_state(State::Establishing, now_s);
+                let command = job.establish_command();
+                server.send_to_slot_target(conn, &command);
             }
-            (Heard::Said(_), State::Asks) => self.hand_over(conn, server),
-            (Heard::Ended, State::Connects) => {
+            (TargetEvent::Said(_), State::Establishing) => self.export_slots(conn, server),
+            (TargetEvent::Ended, State::Connecting) => {
                 job.fail("Unable to connect to target node: Connection refused".into(), now_s);
             }
-            (Heard::Ended, State::LogsIn | State::Asks) => {
+            (TargetEvent::Ended, State::Authenticating | State::Establishing) => {
                 job.fail("Connection lost to target".into(), now_s);
             }
-            (Heard::Said(_) | Heard::Ended, _) => {}
+            (TargetEvent::Said(_) | TargetEvent::Ended, _) => {}
         }
     }
 
     /// Pauses writes, sends all keys of the slots, and grants the failover to the target (rule 2).
-    fn hand_over(&mut self, conn: ConnId, server: &mut Server) {
-        let Some(job) = self.jobs.export_on(conn) else { return };
+    fn export_slots(&mut self, conn: ConnId, server: &mut Server) {
+        let Some(job) = self.slot_migrations.export_on(conn) else { return };
         let profile = server.profile();
         let until_ms = server.now_ms() + profile.manual_failover_ms * profile.manual_pause_factor;
-        server.pause_clients(Purpose::Slots, Hold::Writes, until_ms);
+        server.pause_clients(PausePurpose::Slots, PauseKind::Writes, until_ms);
         let slots: Vec<Slot> = job.slots().collect();
-        for call in
-            slots.into_iter().flat_map(|slot| server.calls_for_slot(slot)).collect::<Vec<_>>()
+        for command in slots
+            .into_iter()
+            .flat_map(|slot| server.restore_commands_for_slot(slot))
+            .collect::<Vec<_>>()
         {
-            let words = [&FIRST_WORDS[..], &[Bytes::from_static(b"CALL")], &call].concat();
-            server.say_to_taker(conn, &words);
+            let args = [&SYNCSLOTS[..], &[Bytes::from_static(b"CALL")], &command].concat();
+            server.send_to_slot_target(conn, &args);
         }
-        let granted = [&FIRST_WORDS[..], &[Bytes::from_static(b"FAILOVER-GRANTED")]].concat();
-        server.say_to_taker(conn, &granted);
-        job.part = Part::Export { conn, ends_ms: until_ms };
-        job.enter(State::Granted, server.now().seconds());
+        let granted = [&SYNCSLOTS[..], &[Bytes::from_static(b"FAILOVER-GRANTED")]].concat();
+        server.send_to_slot_target(conn, &granted);
+        job.direction = Direction::Export { conn, ends_ms: until_ms };
+        job.set_state(State::FailoverGranted, server.now().seconds());
     }
 
     /// Applies the buffered commands on the target and claims the slots with a new config epoch
     /// (rule 3).
-    fn take_slots(&mut self, conn: ConnId, server: &mut Server) {
-        let Some(job) = self.jobs.import_on(conn) else { return };
-        let Part::Import { calls, .. } = &mut job.part else { return };
-        let calls = std::mem::take(calls);
-        job.enter(State::Success, server.now().seconds());
+    fn finish_import(&mut self, conn: ConnId, server: &mut Server) {
+        let Some(job) = self.slot_migrations.import_on(conn) else { return };
+        let Direction::Import { buffered, .. } = &mut job.direction else { return };
+        let buffered = std::mem::take(buffered);
+        job.set_state(State::Success, server.now().seconds());
         let (slots, source): (Vec<Slot>, _) = (job.slots().collect(), job.source);
-        server.run_for_itself(calls);
+        server.execute_internal(buffered);
         for &slot in &slots {
             self.slots.bind(&mut self.peers, slot, MYSELF);
         }
-        self.bump_epoch_alone(server);
+        self.bump_epoch_without_consensus(server);
         let epoch = self.peers.cold(MYSELF).config_epoch;
         let (from, to, count) = (Some(source), self.id(), slots.len() as u16);
         let moved = Fact::SlotsMoved { from, to, count, first: slots[0], epoch };
@@ -125,40 +136,40 @@ impl Member {
 
     /// Ends the migrations that have succeeded, timed out or lost their source (rule 4). Called
     /// from `before_sleep`.
-    pub(super) fn see_to_jobs(&mut self, server: &mut Server) {
+    pub(super) fn poll_slot_migrations(&mut self, server: &mut Server) {
         let (now_ms, now_s) = (server.now_ms(), server.now().seconds());
-        for job in self.jobs.under_way() {
+        for job in self.slot_migrations.in_progress() {
             let is_mine = |slot| self.slots.owner(slot) == Some(MYSELF);
-            match job.part {
-                Part::Export { ends_ms, .. } if job.state == State::Granted => {
+            match job.direction {
+                Direction::Export { ends_ms, .. } if job.state == State::FailoverGranted => {
                     if !job.slots().any(is_mine) {
-                        job.enter(State::Success, now_s);
+                        job.set_state(State::Success, now_s);
                     } else if ends_ms < now_ms {
                         let why = "Unpaused before migration completed (migration may have \
                                    succeeded with lost writes)";
                         job.fail(why.into(), now_s);
                     }
                 }
-                Part::Import { from, .. } if server.client(from).is_none() => {
+                Direction::Import { from, .. } if server.client(from).is_none() => {
                     job.fail("Connection lost to source".into(), now_s);
                 }
-                Part::Export { .. } | Part::Import { .. } => {}
+                Direction::Export { .. } | Direction::Import { .. } => {}
             }
         }
         self.close_ended_exports(server);
     }
 
     fn close_ended_exports(&mut self, server: &mut Server) {
-        for conn in self.jobs.take_ended() {
-            let ended = self.jobs.all().iter().find(|job| job.is_export_on(conn));
+        for conn in self.slot_migrations.take_ended() {
+            let ended = self.slot_migrations.all().iter().find(|job| job.is_export_on(conn));
             if let Some(job) = ended.filter(|job| job.state != State::Success) {
                 let (count, first) = (job.slots().count() as u16, job.ranges[0].0);
                 server.out().note(Fact::SlotsKept { count, first, to: job.target });
             }
-            server.close_to_taker(conn);
+            server.close_slot_target(conn);
         }
-        if !self.jobs.is_any(State::Granted) {
-            server.unpause_clients(Purpose::Slots);
+        if !self.slot_migrations.is_any(State::FailoverGranted) {
+            server.unpause_clients(PausePurpose::Slots);
         }
     }
 }

@@ -9,45 +9,46 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
-use super::{Replied, find_node};
-use crate::cluster::Member;
+use super::{CommandResult, find_node};
+use crate::cluster::Cluster;
 use crate::io::bus_message::Kind;
 use crate::server::Server;
 
 /// Runs a DEBUG subcommand for the cluster bus; `None` for any other subcommand.
 pub(in crate::cluster) fn debug(
-    member: &mut Member,
+    cluster: &mut Cluster,
     client: ConnId,
     args: &[Bytes],
     server: &mut Server,
 ) -> Option<Reply> {
     let is = |arg: &Bytes, word: &str| arg.eq_ignore_ascii_case(word.as_bytes());
     let replied = match &args[1..] {
-        [name, number] if is(name, "drop-cluster-packet-filter") => drop_filter(member, number),
+        [name, number] if is(name, "drop-cluster-packet-filter") => drop_filter(cluster, number),
         [name, kill, direction, id] if is(name, "clusterlink") && is(kill, "kill") => {
-            kill_link(member, client, direction, id, server)
+            kill_link(cluster, client, direction, id, server)
         }
         _ => return None,
     };
     Some(replied.unwrap_or_else(|error| error))
 }
 
-fn drop_filter(member: &mut Member, number: &[u8]) -> Replied {
+fn drop_filter(cluster: &mut Cluster, number: &[u8]) -> CommandResult {
     let number = hashslot_store::integer_argument(number)?;
-    member.deaf_to = Kind::ALL.into_iter().find(|kind| i64::from(kind.number()) == number);
+    cluster.drop_packet_filter =
+        Kind::ALL.into_iter().find(|kind| i64::from(kind.number()) == number);
     Ok(Reply::ok())
 }
 
 /// DEBUG CLUSTERLINK KILL. As in Redis, an unknown direction gets an error reply followed by OK.
 fn kill_link(
-    member: &mut Member,
+    cluster: &mut Cluster,
     client: ConnId,
     direction: &[u8],
     id: &[u8],
     server: &mut Server,
-) -> Replied {
-    let index = find_node(member, id)?;
-    let (to, from) = (member.peers[index].link, member.peers.cold(index).inbound);
+) -> CommandResult {
+    let index = find_node(cluster, id)?;
+    let (to, from) = (cluster.peers[index].link, cluster.peers.cold(index).inbound);
     let ends = match &*direction.to_ascii_lowercase() {
         b"to" => [to, None],
         b"from" => [None, from],
@@ -60,7 +61,7 @@ fn kill_link(
         }
     };
     for link in ends.into_iter().flatten() {
-        member.free_link(link, server);
+        cluster.free_link(link, server);
     }
     Ok(Reply::ok())
 }

@@ -11,58 +11,62 @@ use hashslot_store::{Flags, Group, Reply, Spec};
 
 use crate::cluster::peers::{MYSELF, PeerIdx};
 use crate::cluster::{
-    Member, add_slots, atomic_slot_migration, forget_reset, introspection, manual_failover,
+    Cluster, add_slots, atomic_slot_migration, forget_reset, introspection, manual_failover,
     set_slot,
 };
 use crate::io::fact::{EpochSet, Fact, ReplicaReason};
 use crate::server::{Profile, Server};
 
 /// The result of a subcommand; `Err` is an error reply.
-pub(super) type Replied = Result<Reply, Reply>;
+pub(super) type CommandResult = Result<Reply, Reply>;
 
 /// A CLUSTER subcommand: its spec and its handler.
-pub(super) struct MemberRow {
+pub(super) struct Subcommand {
     pub spec: Spec,
-    pub run: fn(&mut Member, ConnId, &[Bytes], &mut Server) -> Replied,
+    pub run: fn(&mut Cluster, ConnId, &[Bytes], &mut Server) -> CommandResult,
 }
 
 /// Tests whether a version has a subcommand.
-type HasIt = fn(&Profile) -> bool;
+type VersionCheck = fn(&Profile) -> bool;
 
 /// Subcommands added after Redis 7.0.
-static NEWER: &[(HasIt, MemberRow)] = &[(
+static NEWER_SUBCOMMANDS: &[(VersionCheck, Subcommand)] = &[(
     |profile| profile.shards_have_ids,
-    MemberRow {
-        spec: asks(spec("cluster|myshardid", 2, "", "The id of this node's shard.")).since("7.2.0"),
-        run: |member, _, _, _| {
-            Ok(member.shard_of(MYSELF).map_or(Reply::Null, |id| Reply::bulk(id.to_string())))
+    Subcommand {
+        spec: query(spec("cluster|myshardid", 2, "", "The id of this node's shard."))
+            .since("7.2.0"),
+        run: |cluster, _, _, _| {
+            Ok(cluster.shard_of(MYSELF).map_or(Reply::Null, |id| Reply::bulk(id.to_string())))
         },
     },
 )];
 
 /// The CLUSTER subcommands of a version.
-pub(super) fn rows_of(profile: &Profile) -> impl Iterator<Item = &'static MemberRow> {
-    let newer = NEWER.iter().filter(|(has_it, _)| has_it(profile));
-    let of_whole_slots = if profile.moves_whole_slots { atomic_slot_migration::ROWS } else { &[] };
-    rows().chain(newer.map(|(_, row)| row)).chain(of_whole_slots)
+pub(super) fn subcommands_of(profile: &Profile) -> impl Iterator<Item = &'static Subcommand> {
+    let newer = NEWER_SUBCOMMANDS.iter().filter(|(is_supported, _)| is_supported(profile));
+    let atomic_migration =
+        if profile.moves_whole_slots { atomic_slot_migration::SUBCOMMANDS } else { &[] };
+    subcommands().chain(newer.map(|(_, entry)| entry)).chain(atomic_migration)
 }
 
-pub(super) fn rows() -> impl Iterator<Item = &'static MemberRow> {
-    [ROWS, add_slots::ROWS, forget_reset::ROWS, set_slot::ROWS].into_iter().flatten()
+pub(super) fn subcommands() -> impl Iterator<Item = &'static Subcommand> {
+    [SUBCOMMANDS, add_slots::SUBCOMMANDS, forget_reset::SUBCOMMANDS, set_slot::SUBCOMMANDS]
+        .into_iter()
+        .flatten()
 }
 
 /// The specs of the CLUSTER subcommands of Redis 7.0.
 pub fn specs() -> impl Iterator<Item = &'static Spec> {
-    rows().map(|row| &row.spec)
+    subcommands().map(|entry| &entry.spec)
 }
 
 /// The specs of the CLUSTER subcommands of a version.
 pub fn specs_of(profile: &Profile) -> impl Iterator<Item = &'static Spec> {
-    rows_of(profile).map(|row| &row.spec)
+    subcommands_of(profile).map(|entry| &entry.spec)
 }
 
 /// The command flags of a subcommand that changes the configuration.
-const CHANGES: Flags = Flags::ADMIN.with(Flags::STALE).with(Flags::NO_ASYNC_LOADING);
+const ADMIN_FLAGS: Flags = Flags::ADMIN.with(Flags::STALE).with(Flags::NO_ASYNC_LOADING);
 
 /// Builds the spec of an admin subcommand that changes the configuration.
 pub(super) const fn spec(
@@ -74,7 +78,7 @@ pub(super) const fn spec(
     Spec {
         name,
         arity,
-        flags: CHANGES,
+        flags: ADMIN_FLAGS,
         usage,
         summary,
         since: "3.0.0",
@@ -84,103 +88,127 @@ pub(super) const fn spec(
 }
 
 /// Marks a spec as a non-admin query.
-const fn asks(spec: Spec) -> Spec {
+const fn query(spec: Spec) -> Spec {
     Spec { flags: Flags::STALE, ..spec }
 }
 
 /// Marks a spec as a non-admin query with nondeterministic output.
-pub(super) const fn shows(spec: Spec) -> Spec {
-    asks(spec).tips(VARIES)
+pub(super) const fn varying_query(spec: Spec) -> Spec {
+    query(spec).tips(NONDETERMINISTIC)
 }
 
 /// Builds the spec of an admin query that takes a node id.
-const fn looks_at(name: &'static str, summary: &'static str) -> Spec {
+const fn admin_query(name: &'static str, summary: &'static str) -> Spec {
     let flags = Flags::ADMIN.with(Flags::STALE);
-    Spec { flags, ..spec(name, 3, "node-id", summary) }.tips(VARIES)
+    Spec { flags, ..spec(name, 3, "node-id", summary) }.tips(NONDETERMINISTIC)
 }
 
-const VARIES: &[&str] = &["nondeterministic_output"];
+const NONDETERMINISTIC: &[&str] = &["nondeterministic_output"];
 
-static ROWS: &[MemberRow] = &[
-    MemberRow {
-        spec: shows(spec("cluster|info", 2, "", "The state of the cluster, as this node sees it.")),
-        run: |member, _, _, server| Ok(introspection::info(member, server)),
+static SUBCOMMANDS: &[Subcommand] = &[
+    Subcommand {
+        spec: varying_query(spec(
+            "cluster|info",
+            2,
+            "",
+            "The state of the cluster, as this node sees it.",
+        )),
+        run: |cluster, _, _, server| Ok(introspection::info(cluster, server)),
     },
-    MemberRow {
-        spec: shows(spec("cluster|nodes", 2, "", "What this node believes of every node.")),
-        run: |member, client, _, server| Ok(introspection::nodes(member, client, server)),
+    Subcommand {
+        spec: varying_query(spec("cluster|nodes", 2, "", "What this node believes of every node.")),
+        run: |cluster, client, _, server| Ok(introspection::nodes(cluster, client, server)),
     },
-    MemberRow {
-        spec: shows(spec("cluster|slots", 2, "", "Who serves which slots, as this node believes.")),
-        run: |member, client, _, server| Ok(introspection::slots(member, client, server)),
+    Subcommand {
+        spec: varying_query(spec(
+            "cluster|slots",
+            2,
+            "",
+            "Who serves which slots, as this node believes.",
+        )),
+        run: |cluster, client, _, server| Ok(introspection::slots(cluster, client, server)),
     },
-    MemberRow {
-        spec: shows(spec("cluster|shards", 2, "", "The masters, their slots and their replicas."))
-            .since("7.0.0"),
-        run: |member, client, _, server| Ok(introspection::shards(member, client, server)),
+    Subcommand {
+        spec: varying_query(spec(
+            "cluster|shards",
+            2,
+            "",
+            "The masters, their slots and their replicas.",
+        ))
+        .since("7.0.0"),
+        run: |cluster, client, _, server| Ok(introspection::shards(cluster, client, server)),
     },
-    MemberRow {
-        spec: asks(spec("cluster|myid", 2, "", "This node's id.")),
-        run: |member, _, _, _| Ok(Reply::bulk(member.id().to_string())),
+    Subcommand {
+        spec: query(spec("cluster|myid", 2, "", "This node's id.")),
+        run: |cluster, _, _, _| Ok(Reply::bulk(cluster.id().to_string())),
     },
-    MemberRow {
-        spec: asks(spec("cluster|keyslot", 3, "key", "The hash slot of a key.")),
+    Subcommand {
+        spec: query(spec("cluster|keyslot", 3, "key", "The hash slot of a key.")),
         run: |_, _, args, _| Ok(Reply::Integer(i64::from(slot_of_key(&args[2]).number()))),
     },
-    MemberRow {
-        spec: asks(spec("cluster|countkeysinslot", 3, "slot", "How many keys of a slot are here.")),
+    Subcommand {
+        spec: query(spec(
+            "cluster|countkeysinslot",
+            3,
+            "slot",
+            "How many keys of a slot are here.",
+        )),
         run: |_, _, args, server| {
             let slot = slot_numbered(hashslot_store::integer_argument(&args[2])?);
             let slot = slot.ok_or_else(|| Reply::error("ERR Invalid slot"))?;
             Ok(Reply::Integer(server.keyspace().count_in_slot(slot) as i64))
         },
     },
-    MemberRow {
-        spec: shows(spec("cluster|getkeysinslot", 4, "slot count", "Some keys of a slot.")),
+    Subcommand {
+        spec: varying_query(spec("cluster|getkeysinslot", 4, "slot count", "Some keys of a slot.")),
         run: get_keys_in_slot,
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|meet", -4, "ip port [cluster-bus-port]", "Greet another node."),
         run: super::meet::meet,
     },
-    MemberRow {
-        spec: looks_at("cluster|count-failure-reports", "How many others say that a node fails."),
+    Subcommand {
+        spec: admin_query(
+            "cluster|count-failure-reports",
+            "How many others say that a node fails.",
+        ),
         // This node's own PFAIL flag is not counted.
-        run: |member, _, args, server| {
-            let index = find_node(member, &args[2])?;
-            Ok(Reply::Integer(member.valid_reports(index, server) as i64))
+        run: |cluster, _, args, server| {
+            let index = find_node(cluster, &args[2])?;
+            Ok(Reply::Integer(cluster.failure_reports_count(index, server) as i64))
         },
     },
-    MemberRow {
-        spec: looks_at("cluster|replicas", "What this node believes of the replicas.")
+    Subcommand {
+        spec: admin_query("cluster|replicas", "What this node believes of the replicas.")
             .since("5.0.0"),
         run: replicas,
     },
-    MemberRow {
-        spec: looks_at("cluster|slaves", "The same as REPLICAS, by its older name."),
+    Subcommand {
+        spec: admin_query("cluster|slaves", "The same as REPLICAS, by its older name."),
         run: replicas,
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|replicate", 3, "node-id", "Become a replica of a master."),
         run: replicate,
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|bumpepoch", 2, "", "Take a greater config epoch, asking nobody.")
-            .tips(VARIES),
-        run: |member, _, _, server| {
-            let word = if member.bump_epoch_alone(server) { "BUMPED" } else { "STILL" };
-            let epoch = member.peers.cold(MYSELF).config_epoch;
+            .tips(NONDETERMINISTIC),
+        run: |cluster, _, _, server| {
+            let word =
+                if cluster.bump_epoch_without_consensus(server) { "BUMPED" } else { "STILL" };
+            let epoch = cluster.peers.cold(MYSELF).config_epoch;
             Ok(Reply::Simple(format!("{word} {epoch}").into()))
         },
     },
-    MemberRow {
+    Subcommand {
         spec: Spec {
-            flags: CHANGES.with(Flags::CHANGES_MASTERS),
+            flags: ADMIN_FLAGS.with(Flags::CHANGES_MASTERS),
             ..spec("cluster|failover", -2, "[FORCE | TAKEOVER]", "Take over from the master.")
         },
         run: manual_failover::command,
     },
-    MemberRow {
+    Subcommand {
         spec: spec("cluster|set-config-epoch", 3, "config-epoch", "Give a new node its epoch."),
         run: set_config_epoch,
     },
@@ -195,7 +223,12 @@ pub(super) fn parse_slot(arg: &[u8]) -> Result<Slot, Reply> {
     slot.ok_or_else(|| Reply::error("ERR Invalid or out of range slot"))
 }
 
-fn get_keys_in_slot(_: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
+fn get_keys_in_slot(
+    _: &mut Cluster,
+    _: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
     let (slot, most) =
         (hashslot_store::integer_argument(&args[2])?, hashslot_store::integer_argument(&args[3])?);
     let (Some(slot), Ok(most)) = (slot_numbered(slot), u64::try_from(most)) else {
@@ -206,65 +239,75 @@ fn get_keys_in_slot(_: &mut Member, _: ConnId, args: &[Bytes], server: &mut Serv
 }
 
 /// Looks up a node by its id argument; the error is the "Unknown node" reply.
-pub(super) fn find_node(member: &Member, id: &[u8]) -> Result<PeerIdx, Reply> {
-    find_or(member, id, "Unknown node")
+pub(super) fn find_node(cluster: &Cluster, id: &[u8]) -> Result<PeerIdx, Reply> {
+    find_node_or(cluster, id, "Unknown node")
 }
 
 /// Looks up a node by its id argument; the error reply is `ERR <error> <id>`.
-pub(super) fn find_or(member: &Member, id: &[u8], error: &str) -> Result<PeerIdx, Reply> {
-    NodeId::parse(id).and_then(|id| member.peers.find(id)).ok_or_else(|| {
+pub(super) fn find_node_or(cluster: &Cluster, id: &[u8], error: &str) -> Result<PeerIdx, Reply> {
+    NodeId::parse(id).and_then(|id| cluster.peers.find(id)).ok_or_else(|| {
         let typed = String::from_utf8_lossy(hashslot_store::c_text(id, id.len()));
         Reply::error(format!("ERR {error} {typed}"))
     })
 }
 
-fn replicas(member: &mut Member, client: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
-    let index = find_node(member, &args[2])?;
-    if member.peers[index].is_replica() {
+fn replicas(
+    cluster: &mut Cluster,
+    client: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
+    let index = find_node(cluster, &args[2])?;
+    if cluster.peers[index].is_replica() {
         return Err(Reply::error("ERR The specified node is not a master"));
     }
-    Ok(introspection::replicas(member, index, client, server))
+    Ok(introspection::replicas(cluster, index, client, server))
 }
 
-fn replicate(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
-    let index = find_node(member, &args[2])?;
+fn replicate(
+    cluster: &mut Cluster,
+    _: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> CommandResult {
+    let index = find_node(cluster, &args[2])?;
     if index == MYSELF {
         return Err(Reply::error("ERR Can't replicate myself"));
     }
-    if member.peers[index].is_replica() {
+    if cluster.peers[index].is_replica() {
         return Err(Reply::error("ERR I can only replicate a master, not a replica."));
     }
-    let serves = member.peers[MYSELF].serves() || !server.keyspace().is_empty();
-    if member.is_master() && serves {
+    let serves = cluster.peers[MYSELF].has_slots() || !server.keyspace().is_empty();
+    if cluster.is_master() && serves {
         let error = "ERR To set a master the node must be empty and without assigned slots.";
         return Err(Reply::error(error));
     }
-    member.become_replica_of(index, ReplicaReason::ByCommand, server);
+    cluster.become_replica_of(index, ReplicaReason::ByCommand, server);
     Ok(Reply::ok())
 }
 
 fn set_config_epoch(
-    member: &mut Member,
+    cluster: &mut Cluster,
     _: ConnId,
     args: &[Bytes],
     server: &mut Server,
-) -> Replied {
+) -> CommandResult {
     let epoch = hashslot_store::integer_argument(&args[2])?;
     let Ok(epoch) = u64::try_from(epoch) else {
         return Err(Reply::error(format!("ERR Invalid config epoch specified: {epoch}")));
     };
-    if member.peers.len() > 1 {
+    if cluster.peers.len() > 1 {
         return Err(Reply::error(
             "ERR The user can assign a config epoch only when \
              the node does not know any other node.",
         ));
     }
-    if member.peers.cold(MYSELF).config_epoch != 0 {
+    if cluster.peers.cold(MYSELF).config_epoch != 0 {
         return Err(Reply::error("ERR Node config epoch is already non-zero"));
     }
-    member.peers.cold_mut(MYSELF).config_epoch = epoch;
-    member.epochs.current = member.epochs.current.max(epoch);
+    cluster.peers.cold_mut(MYSELF).config_epoch = epoch;
+    cluster.epochs.current = cluster.epochs.current.max(epoch);
     server.out().note(Fact::ConfigEpochSet { epoch, why: EpochSet::ByCommand });
-    member.todo.update_state_and_save();
+    cluster.todo.update_state_and_save();
     Ok(Reply::ok())
 }

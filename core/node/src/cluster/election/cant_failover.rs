@@ -19,35 +19,35 @@ use crate::io::fact::ElectionImpossible;
 
 /// The last reasons that a replica reported for not failing over (`cant_failover_reason`).
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::cluster) struct Hindrance {
+pub(in crate::cluster) struct CantFailover {
     noted: Option<Discriminant<ElectionImpossible>>,
     reason: Option<Discriminant<ElectionImpossible>>,
     /// When a reason was last logged, in seconds.
-    written_s: u64,
+    logged_s: u64,
 }
 
 /// The conditions under which a reason is not logged.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::cluster) struct Pause {
+pub(in crate::cluster) struct LogThrottle {
     /// Whether the master failed too recently for anything to be logged.
     pub quiet: bool,
-    pub again_s: u64,
+    pub relog_period_s: u64,
 }
 
-impl Hindrance {
+impl CantFailover {
     /// Whether no reason is recorded.
-    pub(in crate::cluster) fn is_over(&self) -> bool {
+    pub(in crate::cluster) fn is_clear(&self) -> bool {
         self.noted.is_none() && self.reason.is_none()
     }
 
     /// Clears the recorded reasons, when there is no master to replace.
-    pub(in crate::cluster) fn end(&mut self) {
+    pub(in crate::cluster) fn clear(&mut self) {
         self.noted = None;
         self.reason = None;
     }
 
     /// Whether `why` is the last reason emitted as a fact.
-    pub(in crate::cluster) fn was(&self, why: &ElectionImpossible) -> bool {
+    pub(in crate::cluster) fn was_noted(&self, why: &ElectionImpossible) -> bool {
         self.noted == Some(discriminant(why))
     }
 
@@ -58,25 +58,25 @@ impl Hindrance {
     }
 
     /// Applies rules 1 to 3 and returns whether to log `why` now.
-    pub(in crate::cluster) fn is_written(
+    pub(in crate::cluster) fn should_log(
         &mut self,
         why: &ElectionImpossible,
         now_s: u64,
-        pause: Pause,
+        throttle: LogThrottle,
     ) -> bool {
         if why.log_text().is_none() {
             self.reason = None;
             return false;
         }
         let same = self.reason == Some(discriminant(why));
-        if same && now_s.saturating_sub(self.written_s) < pause.again_s {
+        if same && now_s.saturating_sub(self.logged_s) < throttle.relog_period_s {
             return false;
         }
         self.reason = Some(discriminant(why));
-        if pause.quiet {
+        if throttle.quiet {
             return false;
         }
-        self.written_s = now_s;
+        self.logged_s = now_s;
         true
     }
 }
@@ -87,12 +87,12 @@ mod tests {
 
     const VOTES: ElectionImpossible = ElectionImpossible::WaitingVotes { have: 0, needed: 2 };
     const EXPIRED: ElectionImpossible = ElectionImpossible::Expired { retry_in_ms: 1 };
-    const LOUD: Pause = Pause { quiet: false, again_s: 300 };
+    const LOUD: LogThrottle = LogThrottle { quiet: false, relog_period_s: 300 };
 
     #[test]
     fn the_same_reason_is_written_again_after_five_minutes() {
-        let mut hindrance = Hindrance::default();
-        let mut written = |why, now_s| hindrance.is_written(&why, now_s, LOUD);
+        let mut hindrance = CantFailover::default();
+        let mut written = |why, now_s| hindrance.should_log(&why, now_s, LOUD);
         assert!(written(VOTES, 1_000));
         assert!(!written(VOTES, 1_299));
         assert!(written(VOTES, 1_300));
@@ -101,10 +101,10 @@ mod tests {
 
     #[test]
     fn soon_after_the_failure_nothing_is_written_but_kept_in_mind() {
-        let mut hindrance = Hindrance::default();
-        assert!(!hindrance.is_written(&VOTES, 1_000, Pause { quiet: true, ..LOUD }));
-        assert!(hindrance.is_written(&VOTES, 1_007, LOUD), "nothing was written for long");
-        assert!(!hindrance.is_written(&EXPIRED, 1_008, Pause { quiet: true, ..LOUD }));
-        assert!(!hindrance.is_written(&EXPIRED, 1_020, LOUD), "something was, 13 s ago");
+        let mut hindrance = CantFailover::default();
+        assert!(!hindrance.should_log(&VOTES, 1_000, LogThrottle { quiet: true, ..LOUD }));
+        assert!(hindrance.should_log(&VOTES, 1_007, LOUD), "nothing was written for long");
+        assert!(!hindrance.should_log(&EXPIRED, 1_008, LogThrottle { quiet: true, ..LOUD }));
+        assert!(!hindrance.should_log(&EXPIRED, 1_020, LOUD), "something was, 13 s ago");
     }
 }

@@ -27,90 +27,94 @@ use std::sync::Arc;
 
 use hashslot_store::Role;
 
-use super::Member;
+use super::Cluster;
 use super::peers::{Flags, MYSELF, PeerIdx};
-use crate::io::bus_message::{Body, Kind, Manual, Message, Shared};
+use crate::io::bus_message::{Body, Kind, Manual, Message, SharedMessage};
 use crate::io::fact::{ElectionImpossible, EpochSet, Fact, VoteIgnored};
 use crate::server::{BrokenRule, Server};
-use cant_failover::{Hindrance, Pause};
+use cant_failover::{CantFailover, LogThrottle};
 
 /// A replica's election state (`failover_auth_*` in `clusterState`).
 #[derive(Clone, Debug, Default)]
 pub struct Election {
     /// When votes are, or were, requested, in ms; 0 if no election was ever scheduled.
-    at_ms: u64,
+    auth_time_ms: u64,
     sent: bool,
     votes: u64,
     rank: u64,
     /// The number of other failed shards that hold their elections first.
-    shards: u64,
+    shard_rank: u64,
     epoch: u64,
     /// Overrides the random delay of the next scheduled election, in ms.
-    forced_ms: Option<u64>,
-    pub(super) hindrance: Hindrance,
+    forced_delay_ms: Option<u64>,
+    pub(super) cant_failover: CantFailover,
 }
 
-impl Member {
+impl Cluster {
     /// Replaces the fixed and random delay of the next scheduled election. The rank delay is still
     /// added.
     pub fn force_election_delay(&mut self, delay_ms: u64) {
-        self.election.forced_ms = Some(delay_ms);
+        self.election.forced_delay_ms = Some(delay_ms);
     }
 
     /// Runs the failover election, rules 1 to 6 (`clusterHandleSlaveFailover`). Called in every
     /// cron run of a replica and after each vote.
-    pub(super) fn handle_election(&mut self, server: &mut Server) {
-        let Some(master) = self.master_to_succeed() else {
-            self.election.hindrance.end();
+    pub(super) fn handle_replica_failover(&mut self, server: &mut Server) {
+        let Some(master) = self.master_to_replace() else {
+            self.election.cant_failover.clear();
             return;
         };
-        if let Err(why) = self.may_stand(master, server) {
-            return self.note_hindrance(master, why, server);
+        if let Err(why) = self.check_failover_allowed(master, server) {
+            return self.log_cant_failover(master, why, server);
         }
         let expires_ms = (2 * server.config().node_timeout_ms).max(2_000);
         let retry_ms = 2 * expires_ms;
         let now_ms = server.now_ms();
-        if now_ms > self.election.at_ms + retry_ms {
+        if now_ms > self.election.auth_time_ms + retry_ms {
             self.schedule_election(master, server);
-            if now_ms < self.election.at_ms || !server.profile().asks_in_same_turn {
+            if now_ms < self.election.auth_time_ms || !server.profile().asks_in_same_turn {
                 return;
             }
         }
         if !self.election.sent && self.manual.is_none() {
-            self.follow_ranks(master, server);
+            self.update_rank(master, server);
         }
-        if now_ms < self.election.at_ms {
-            let left_ms = self.election.at_ms - now_ms;
+        if now_ms < self.election.auth_time_ms {
+            let left_ms = self.election.auth_time_ms - now_ms;
             let why = ElectionImpossible::WaitingDelay { left_ms };
-            return self.note_hindrance(master, why, server);
+            return self.log_cant_failover(master, why, server);
         }
-        if now_ms > self.election.at_ms + expires_ms {
+        if now_ms > self.election.auth_time_ms + expires_ms {
             return self.note_expiry(master, retry_ms, server);
         }
         if !self.election.sent {
-            return self.ask_for_votes(server);
+            return self.request_failover_auth(server);
         }
         let (have, needed) = (self.election.votes, self.majority());
         if have < needed {
             let why = ElectionImpossible::WaitingVotes { have, needed };
-            return self.note_hindrance(master, why, server);
+            return self.log_cant_failover(master, why, server);
         }
         self.win_election(master, have, needed, server);
     }
 
     /// This replica's master, if it is flagged FAIL or a manual failover can start (rule 1).
-    fn master_to_succeed(&self) -> Option<PeerIdx> {
-        let master = self.peers.me().master?;
-        (self.peers[master].is_fail() || self.may_start_at_once()).then_some(master)
+    fn master_to_replace(&self) -> Option<PeerIdx> {
+        let master = self.peers.myself().master?;
+        (self.peers[master].is_fail() || self.manual_failover_can_start()).then_some(master)
     }
 
     /// Checks `no-failover`, the master's slots and the age of the data (rules 1 and 2).
-    fn may_stand(&self, master: PeerIdx, server: &Server) -> Result<(), ElectionImpossible> {
-        let by_command = self.may_start_at_once();
-        if server.config().replica_no_failover.is_on() && !by_command {
+    fn check_failover_allowed(
+        &self,
+        master: PeerIdx,
+        server: &Server,
+    ) -> Result<(), ElectionImpossible> {
+        let is_manual = self.manual_failover_can_start();
+        if server.config().replica_no_failover.is_on() && !is_manual {
             return Err(ElectionImpossible::NoFailover);
         }
-        if !self.peers[master].serves() {
+        if !self.peers[master].has_slots() {
             return Err(ElectionImpossible::MasterWithoutSlots);
         }
         let timeout_ms = server.config().node_timeout_ms;
@@ -120,7 +124,7 @@ impl Member {
         }
         let factor = server.config().replica_validity_factor;
         let limit_ms = server.config().repl_ping_period_s * 1_000 + timeout_ms * factor;
-        if factor != 0 && age_ms > limit_ms && !by_command {
+        if factor != 0 && age_ms > limit_ms && !is_manual {
             return Err(ElectionImpossible::DataTooOld { age_ms, limit_ms });
         }
         Ok(())
@@ -128,10 +132,10 @@ impl Member {
 
     /// Syncs this node's NOFAILOVER flag with its configuration (`clusterUpdateMyselfFlags`), at
     /// startup and after a change.
-    pub(super) fn update_own_flags(&mut self, server: &Server) {
-        let never_stands = server.config().replica_no_failover.is_on();
-        let said = if never_stands { Flags::NOFAILOVER } else { Flags::NONE };
-        if self.peers.copy_flag(MYSELF, Flags::NOFAILOVER, said) {
+    pub(super) fn update_myself_flags(&mut self, server: &Server) {
+        let no_failover = server.config().replica_no_failover.is_on();
+        let wanted = if no_failover { Flags::NOFAILOVER } else { Flags::NONE };
+        if self.peers.copy_flag(MYSELF, Flags::NOFAILOVER, wanted) {
             self.todo.update_state_and_save();
         }
     }
@@ -139,27 +143,27 @@ impl Member {
     /// Schedules an election after a delay that depends on the replica's rank (rule 3).
     fn schedule_election(&mut self, master: PeerIdx, server: &mut Server) {
         let profile = *server.profile();
-        let jitter_ms = wait_ms(profile.election_jitter_ms, server).max(1);
-        let random_ms = server.dice().below(jitter_ms);
-        let drawn_ms = wait_ms(profile.election_delay_ms, server) + random_ms;
-        let forced_ms = self.election.forced_ms.take_if(|_| self.manual.is_none());
-        (self.election.rank, self.election.shards) = match self.manual {
+        let jitter_ms = scaled_delay_ms(profile.election_jitter_ms, server).max(1);
+        let random_ms = server.rng().range(jitter_ms);
+        let base_ms = scaled_delay_ms(profile.election_delay_ms, server) + random_ms;
+        let forced_ms = self.election.forced_delay_ms.take_if(|_| self.manual.is_none());
+        (self.election.rank, self.election.shard_rank) = match self.manual {
             Some(_) => (0, 0),
-            None => (self.rank(server), self.shard_rank(server)),
+            None => (self.replica_rank(server), self.shard_rank(server)),
         };
-        let delay_ms = if self.manual.is_some() || self.is_best(master, server) {
+        let delay_ms = if self.manual.is_some() || self.is_best_candidate(master, server) {
             self.todo.election = true;
             0
         } else {
             let is_blank = server.replication().offset() == 0;
             let blank_ms = if is_blank { profile.blank_delay_ms } else { 0 };
-            forced_ms.unwrap_or(drawn_ms) + self.ranks_ms(server) + blank_ms
+            forced_ms.unwrap_or(base_ms) + self.rank_delay_ms(server) + blank_ms
         };
         let rank = self.election.rank;
         // `ElectionScheduled` below already reports the delay.
-        self.election.hindrance.note(&ElectionImpossible::WaitingDelay { left_ms: delay_ms });
-        let at_ms = server.now_ms() + delay_ms;
-        self.election = Election { at_ms, sent: false, votes: 0, ..self.election };
+        self.election.cant_failover.note(&ElectionImpossible::WaitingDelay { left_ms: delay_ms });
+        let auth_time_ms = server.now_ms() + delay_ms;
+        self.election = Election { auth_time_ms, sent: false, votes: 0, ..self.election };
         let (master, offset) = (self.peers[master].id, server.replication().offset());
         let scope = server.out().begin(Fact::ElectionScheduled { master, delay_ms, rank, offset });
         self.pong_to_local_replicas(server);
@@ -168,56 +172,58 @@ impl Member {
 
     /// The number of sibling replicas that reported a greater replication offset
     /// (`clusterGetSlaveRank`). With strict ranks, the smaller id wins a tie.
-    fn rank(&self, server: &Server) -> u64 {
-        let Some(master) = self.peers.me().master else { return 0 };
+    fn replica_rank(&self, server: &Server) -> u64 {
+        let Some(master) = self.peers.myself().master else { return 0 };
         let mine = server.replication().offset();
         let is_strict = server.profile().ranks_are_strict;
         let ahead = |&index: &PeerIdx| {
             let (peer, offset) = (&self.peers[index], self.peers.cold(index).repl_offset);
-            let is_equal = is_strict && offset == mine && peer.id < self.peers.me().id;
+            let is_equal = is_strict && offset == mine && peer.id < self.peers.myself().id;
             index != MYSELF && !peer.flags.any(Flags::NOFAILOVER) && (offset > mine || is_equal)
         };
         self.peers.replicas_of(master).filter(ahead).count() as u64
     }
 
     /// The election delay that the replica's rank and shard rank add, in ms.
-    fn ranks_ms(&self, server: &Server) -> u64 {
+    fn rank_delay_ms(&self, server: &Server) -> u64 {
         let profile = server.profile();
-        self.election.rank * wait_ms(profile.rank_delay_ms, server)
-            + self.election.shards * wait_ms(profile.shard_delay_ms, server)
+        self.election.rank * scaled_delay_ms(profile.rank_delay_ms, server)
+            + self.election.shard_rank * scaled_delay_ms(profile.shard_delay_ms, server)
     }
 
     /// Whether this replica may skip the election delay: it has the best rank, and all replicas
     /// have flagged the master as failed.
-    fn is_best(&self, master: PeerIdx, server: &Server) -> bool {
+    fn is_best_candidate(&self, master: PeerIdx, server: &Server) -> bool {
         server.profile().best_starts_at_once
             && self.manual.is_none()
             && server.replication().offset() != 0
-            && (self.election.rank, self.election.shards) == (0, 0)
-            && self.all_replicas_know_of_failure(master)
+            && (self.election.rank, self.election.shard_rank) == (0, 0)
+            && self.all_replicas_think_master_failed(master)
     }
 
     /// Recomputes the rank while waiting, and moves the election time accordingly (rule 4).
-    fn follow_ranks(&mut self, master: PeerIdx, server: &mut Server) {
-        let (rank, before) = (self.rank(server), self.election.rank);
+    fn update_rank(&mut self, master: PeerIdx, server: &mut Server) {
+        let (rank, before) = (self.replica_rank(server), self.election.rank);
         if !server.profile().ranks_are_strict {
             if rank > before {
                 let added_ms = (rank - before) * server.profile().rank_delay_ms;
-                self.election.at_ms += added_ms;
+                self.election.auth_time_ms += added_ms;
                 self.election.rank = rank;
                 server.out().note(Fact::RankRaised { rank, added_ms });
             }
             return;
         }
-        let (shards, before_ms) = (self.shard_rank(server), self.ranks_ms(server));
-        let has_changed = (rank, shards) != (before, self.election.shards);
-        (self.election.rank, self.election.shards) = (rank, shards);
+        let (shards, before_ms) = (self.shard_rank(server), self.rank_delay_ms(server));
+        let has_changed = (rank, shards) != (before, self.election.shard_rank);
+        (self.election.rank, self.election.shard_rank) = (rank, shards);
         let now_ms = server.now_ms();
-        let waits = self.election.at_ms > now_ms;
-        let at_ms = (self.election.at_ms + self.ranks_ms(server)).saturating_sub(before_ms);
-        self.election.at_ms = if waits && self.is_best(master, server) { now_ms } else { at_ms };
-        if has_changed || at_ms != self.election.at_ms {
-            let left_ms = self.election.at_ms.saturating_sub(now_ms);
+        let waits = self.election.auth_time_ms > now_ms;
+        let at_ms =
+            (self.election.auth_time_ms + self.rank_delay_ms(server)).saturating_sub(before_ms);
+        self.election.auth_time_ms =
+            if waits && self.is_best_candidate(master, server) { now_ms } else { at_ms };
+        if has_changed || at_ms != self.election.auth_time_ms {
+            let left_ms = self.election.auth_time_ms.saturating_sub(now_ms);
             server.out().note(Fact::ElectionMoved { rank, shards, left_ms });
         }
     }
@@ -225,9 +231,9 @@ impl Member {
     /// Sends a PONG to the sibling replicas and to this node's own replicas (`clusterBroadcastPong`
     /// with CLUSTER_BROADCAST_LOCAL_SLAVES).
     fn pong_to_local_replicas(&mut self, server: &mut Server) {
-        let Some(master) = self.peers.me().master else { return };
-        let fellows = self.peers.replicas_of(master);
-        for index in fellows.chain(self.peers.replicas_of(MYSELF)).collect::<Vec<_>>() {
+        let Some(master) = self.peers.myself().master else { return };
+        let siblings = self.peers.replicas_of(master);
+        for index in siblings.chain(self.peers.replicas_of(MYSELF)).collect::<Vec<_>>() {
             if let (Some(link), true) = (self.peers[index].link, index != MYSELF) {
                 self.send_ping(link, Kind::Pong, server);
             }
@@ -235,7 +241,7 @@ impl Member {
     }
 
     /// Increments the current epoch and broadcasts a vote request (rule 5).
-    fn ask_for_votes(&mut self, server: &mut Server) {
+    fn request_failover_auth(&mut self, server: &mut Server) {
         let cheats = server.profile().breaks(BrokenRule::ElectsItself);
         let epoch = if cheats { self.epochs.current } else { self.epochs.advance() };
         self.election.epoch = epoch;
@@ -252,8 +258,8 @@ impl Member {
     }
 
     /// Builds a FAILOVER_AUTH_REQUEST, with FORCEACK in a manual failover.
-    fn vote_request(&self, server: &Server) -> Shared {
-        let mut header = self.header(server);
+    fn vote_request(&self, server: &Server) -> SharedMessage {
+        let mut header = self.build_header(server);
         if self.manual.is_some() {
             header.manual = Manual::ForceAck;
         }
@@ -263,12 +269,12 @@ impl Member {
 
     /// Handles FAILOVER_AUTH_ACK. The vote counts if the sender is a master with slots and its
     /// epoch is at least the election's.
-    pub(super) fn on_vote(&mut self, sender: PeerIdx, epoch: u64, server: &mut Server) {
+    pub(super) fn on_auth_ack(&mut self, sender: PeerIdx, epoch: u64, server: &mut Server) {
         let from = self.peers[sender].id;
-        let voter = self.peers[sender].is_master() && self.peers[sender].serves();
+        let voter = self.peers[sender].is_master() && self.peers[sender].has_slots();
         let election = self.election.epoch;
-        let stands = self.election.sent && self.peers.me().is_replica();
-        let why = match (voter, stands, epoch >= election) {
+        let is_candidate = self.election.sent && self.peers.myself().is_replica();
+        let why = match (voter, is_candidate, epoch >= election) {
             (false, _, _) => Some(VoteIgnored::NotAVoter),
             (true, false, _) => Some(VoteIgnored::NoElection),
             (true, true, false) => Some(VoteIgnored::OldEpoch { vote: epoch, election }),
@@ -302,15 +308,15 @@ impl Member {
         let of = self.peers[master].id;
         let slots = self.peers.cold(master).slots().clone();
         self.peers.set_master(MYSELF, None);
-        self.take_part(Role::Master, server);
+        self.set_role(Role::Master, server);
         let epoch = self.peers.cold(MYSELF).config_epoch;
         let scope = server.out().begin(Fact::BecameMaster { of, epoch, slots: slots.len() });
-        server.stop_replicating();
+        server.unset_master();
         self.slots.bind_all(&mut self.peers, &slots, MYSELF);
         self.update_state(server);
-        self.save();
+        self.save_config();
         self.broadcast_pong(server);
-        self.end_manual_failover(server);
+        self.reset_manual_failover(server);
         server.out().end(scope);
     }
 
@@ -326,36 +332,36 @@ impl Member {
     }
 
     fn note_expiry(&mut self, master: PeerIdx, retry_ms: u64, server: &mut Server) {
-        let retry_in_ms = (self.election.at_ms + retry_ms).saturating_sub(server.now_ms());
+        let retry_in_ms = (self.election.auth_time_ms + retry_ms).saturating_sub(server.now_ms());
         let why = ElectionImpossible::Expired { retry_in_ms };
         let (have, needed) = (self.election.votes, self.majority());
         let lost = self.election.sent && have < needed;
-        if lost && !self.election.hindrance.was(&why) {
+        if lost && !self.election.cant_failover.was_noted(&why) {
             server.out().note(Fact::ElectionExpired { epoch: self.election.epoch, have, needed });
         }
-        self.note_hindrance(master, why, server);
+        self.log_cant_failover(master, why, server);
     }
 
     /// Reports why the failover cannot proceed: as a fact once per reason, and in the log at a
     /// limited rate (`clusterLogCantFailover`).
-    fn note_hindrance(&mut self, master: PeerIdx, why: ElectionImpossible, server: &mut Server) {
+    fn log_cant_failover(&mut self, master: PeerIdx, why: ElectionImpossible, server: &mut Server) {
         let id = self.peers[master].id;
-        if self.election.hindrance.note(&why) {
+        if self.election.cant_failover.note(&why) {
             server.out().note(Fact::ElectionImpossible { master: id, why });
         }
         let quiet_ms = server.config().node_timeout_ms + server.profile().hindrance_quiet_ms;
-        let failed_ms = self.peers.cold(master).seldom().fail_time_ms;
+        let failed_ms = self.peers.cold(master).extra().fail_time_ms;
         let quiet = self.peers[master].is_fail() && server.now_ms() < failed_ms + quiet_ms;
-        let pause = Pause { quiet, again_s: server.profile().hindrance_again_s };
-        if self.election.hindrance.is_written(&why, server.now().seconds(), pause) {
+        let throttle = LogThrottle { quiet, relog_period_s: server.profile().hindrance_again_s };
+        if self.election.cant_failover.should_log(&why, server.now().seconds(), throttle) {
             server.out().note(Fact::ElectionStalled { master: id, why });
         }
     }
 }
 
 /// Scales an election delay to the server's node timeout, as its version does.
-fn wait_ms(ms: u64, server: &Server) -> u64 {
-    server.profile().before_election_ms(ms, server.config().node_timeout_ms)
+fn scaled_delay_ms(ms: u64, server: &Server) -> u64 {
+    server.profile().scale_election_delay_ms(ms, server.config().node_timeout_ms)
 }
 
 #[cfg(test)]
@@ -363,7 +369,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::cluster::{Durable, test_support};
+    use crate::cluster::{NodesConf, test_support};
 
     /// The replica was loaded with a master whose address is lost, so it does not replicate.
     #[test]
@@ -374,12 +380,12 @@ mod tests {
              {me} 127.0.0.1:7001@17001 myself,slave {master} 0 0 0 connected\n\
              vars currentEpoch 7 lastVoteEpoch 0\n"
         );
-        let durable = Durable::parse(&file).expect("it is as nodes write it");
-        let (member, mut server) = test_support::member(7001, Some(Arc::new(durable)));
-        let master = member.peers.me().master.expect("it was loaded");
-        let found = member.may_stand(master, &server);
+        let durable = NodesConf::parse(&file).expect("it is as nodes write it");
+        let (cluster, mut server) = test_support::new_node(7001, Some(Arc::new(durable)));
+        let master = cluster.peers.myself().master.expect("it was loaded");
+        let found = cluster.check_failover_allowed(master, &server);
         assert!(matches!(found, Err(ElectionImpossible::DataTooOld { .. })), "{found:?}");
-        server.stop_replicating();
+        server.unset_master();
         assert!(server.out().is_empty(), "there is no history to end: {:?}", server.out());
     }
 }

@@ -15,10 +15,10 @@ pub struct Counters {
 
 impl Counters {
     /// Adds the pings and pongs exchanged during a fast-forward.
-    pub(in crate::cluster) fn add(&mut self, exchanged: &Exchanged) {
+    pub(in crate::cluster) fn add(&mut self, counts: &Exchanged) {
         for kind in [Kind::Ping as usize, Kind::Pong as usize] {
-            self.sent[kind] += u64::from(exchanged.sent[kind]);
-            self.received[kind] += u64::from(exchanged.received[kind]);
+            self.sent[kind] += u64::from(counts.sent[kind]);
+            self.received[kind] += u64::from(counts.received[kind]);
         }
     }
 }

@@ -5,20 +5,20 @@ use std::fmt::Write;
 use hashslot_store::Reply;
 
 use super::Counters;
-use crate::cluster::Member;
+use crate::cluster::Cluster;
 use crate::cluster::peers::{Flags, Peer};
 use crate::io::bus_message::{Health, Kind};
 use crate::server::Server;
 
 /// Builds the CLUSTER INFO reply: the cluster state in this node's view, and its message counters.
-pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
+pub(in crate::cluster) fn info(cluster: &Cluster, server: &Server) -> Reply {
     let mut text = String::new();
     let mut line = |name: &str, value: &dyn std::fmt::Display| {
         write!(text, "{name}:{value}\r\n").expect("a String takes all that is written");
     };
-    let health = member.state.health;
-    let (pfail, fail) = suspected_slots(member);
-    let assigned = u64::from(member.slots.assigned());
+    let health = cluster.state.health;
+    let (pfail, fail) = suspected_slots(cluster);
+    let assigned = u64::from(cluster.slots.assigned());
     line("cluster_state", &if health == Health::Ok { "ok" } else { "fail" });
     line("cluster_slots_assigned", &assigned);
     line("cluster_slots_ok", &(assigned - pfail - fail));
@@ -26,18 +26,18 @@ pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
     line("cluster_slots_fail", &fail);
     if server.profile().info_counts_failures {
         for (name, flag) in [("pfail", Flags::PFAIL), ("fail", Flags::FAIL)] {
-            line(&format!("cluster_nodes_{name}"), &count(member, flag, |_| true));
+            line(&format!("cluster_nodes_{name}"), &count(cluster, flag, |_| true));
         }
         for (name, flag) in [("pfail", Flags::PFAIL), ("fail", Flags::FAIL)] {
-            let votes = |peer: &Peer| peer.is_master() && peer.serves();
-            line(&format!("cluster_voting_nodes_{name}"), &count(member, flag, votes));
+            let votes = |peer: &Peer| peer.is_master() && peer.has_slots();
+            line(&format!("cluster_voting_nodes_{name}"), &count(cluster, flag, votes));
         }
     }
-    line("cluster_known_nodes", &member.peers.len());
-    line("cluster_size", &member.state.size);
-    line("cluster_current_epoch", &member.epochs.current);
-    line("cluster_my_epoch", &member.config_epoch());
-    let Counters { sent, received } = &member.counters;
+    line("cluster_known_nodes", &cluster.peers.len());
+    line("cluster_size", &cluster.state.size);
+    line("cluster_current_epoch", &cluster.epochs.current);
+    line("cluster_my_epoch", &cluster.config_epoch());
+    let Counters { sent, received } = &cluster.counters;
     for (way, counts) in [("sent", sent), ("received", received)] {
         for (kind, count) in Kind::ALL.into_iter().zip(counts).filter(|(_, count)| **count > 0) {
             line(&format!("cluster_stats_messages_{}_{way}", kind.name()), count);
@@ -56,19 +56,19 @@ pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
 }
 
 /// Counts the known nodes that have `flag` and satisfy the predicate.
-fn count(member: &Member, flag: Flags, holds: fn(&Peer) -> bool) -> usize {
-    let peers = member.peers.indices().iter().map(|&index| &member.peers[index]);
+fn count(cluster: &Cluster, flag: Flags, holds: fn(&Peer) -> bool) -> usize {
+    let peers = cluster.peers.indices().iter().map(|&index| &cluster.peers[index]);
     peers.filter(|peer| peer.flags.any(flag) && holds(peer)).count()
 }
 
 /// The numbers of slots whose owner is flagged PFAIL and FAIL, in this order.
-fn suspected_slots(member: &Member) -> (u64, u64) {
+fn suspected_slots(cluster: &Cluster) -> (u64, u64) {
     let mut sums = (0, 0);
-    for &index in member.peers.indices() {
-        let count = u64::from(member.peers.cold(index).slots().len());
-        if member.peers[index].is_fail() {
+    for &index in cluster.peers.indices() {
+        let count = u64::from(cluster.peers.cold(index).slots().len());
+        if cluster.peers[index].is_fail() {
             sums.1 += count;
-        } else if member.peers[index].is_pfail() {
+        } else if cluster.peers[index].is_pfail() {
             sums.0 += count;
         }
     }

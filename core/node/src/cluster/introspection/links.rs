@@ -3,17 +3,17 @@
 use hashslot_base::{ConnId, NodeId};
 use hashslot_store::Reply;
 
-use crate::cluster::Member;
+use crate::cluster::Cluster;
 use crate::cluster::bus_links::{Link, LinkState};
 use crate::server::Server;
 
 /// Builds the CLUSTER LINKS reply: each peer's outbound link, then its inbound link.
-pub(in crate::cluster) fn links(member: &Member, server: &Server) -> Reply {
+pub(in crate::cluster) fn links(cluster: &Cluster, server: &Server) -> Reply {
     let mut list = Vec::new();
-    for &index in member.peers.indices() {
-        let (id, inbound) = (member.peers[index].id, member.peers.cold(index).inbound);
-        let ends = member.peers[index].link.into_iter().chain(inbound);
-        list.extend(ends.filter_map(|conn| describe(member, id, conn, server)));
+    for &index in cluster.peers.indices() {
+        let (id, inbound) = (cluster.peers[index].id, cluster.peers.cold(index).inbound);
+        let ends = cluster.peers[index].link.into_iter().chain(inbound);
+        list.extend(ends.filter_map(|conn| describe(cluster, id, conn, server)));
     }
     Reply::Array(list)
 }
@@ -21,11 +21,11 @@ pub(in crate::cluster) fn links(member: &Member, server: &Server) -> Reply {
 /// Describes one link. Sends are instantaneous here, so the buffers are those of a link that has
 /// been idle since the last cron run: empty and shrunk. A link that is still connecting has no
 /// events.
-fn describe(member: &Member, id: NodeId, conn: ConnId, server: &Server) -> Option<Reply> {
-    let (direction, created_ms, events) = match *member.links.get(conn)? {
-        Link::ToPeer { created_ms, state: LinkState::Up, .. } => ("to", created_ms, "r"),
-        Link::ToPeer { created_ms, state: LinkState::Connecting, .. } => ("to", created_ms, ""),
-        Link::FromPeer { created_ms, .. } => ("from", created_ms, "r"),
+fn describe(cluster: &Cluster, id: NodeId, conn: ConnId, server: &Server) -> Option<Reply> {
+    let (direction, created_ms, events) = match *cluster.links.get(conn)? {
+        Link::Outbound { created_ms, state: LinkState::Up, .. } => ("to", created_ms, "r"),
+        Link::Outbound { created_ms, state: LinkState::Connecting, .. } => ("to", created_ms, ""),
+        Link::Inbound { created_ms, .. } => ("from", created_ms, "r"),
     };
     let field = |name: &'static str, value: Reply| (Reply::bulk(name), value);
     Some(Reply::Map(vec![

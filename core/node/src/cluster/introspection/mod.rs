@@ -14,18 +14,18 @@ pub(super) use counters::Counters;
 pub(super) use help::CLUSTER as HELP;
 pub(super) use info::info;
 pub(super) use links::links;
-pub(super) use nodes::{flag_names, flags_named, nodes, replicas};
+pub(super) use nodes::{flag_names, nodes, parse_flags, replicas};
 pub(super) use shards::shards;
 pub(super) use slots::slots;
 
-use super::Member;
+use super::Cluster;
 use super::peers::{MYSELF, PeerIdx};
 use crate::server::Server;
 
 /// A node's replication offset in this node's view.
-fn offset_of(member: &Member, index: PeerIdx, server: &Server) -> u64 {
+fn offset_of(cluster: &Cluster, index: PeerIdx, server: &Server) -> u64 {
     match index {
         MYSELF => server.replication().offset(),
-        _ => member.peers.cold(index).repl_offset,
+        _ => cluster.peers.cold(index).repl_offset,
     }
 }

@@ -4,8 +4,8 @@
 use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
-use crate::cluster::Member;
-use crate::cluster::nodes_conf::Saved;
+use crate::cluster::Cluster;
+use crate::cluster::nodes_conf::SavedNode;
 use crate::cluster::peers::{Flags, MYSELF, PeerIdx};
 use crate::server::Server;
 
@@ -22,10 +22,10 @@ const FLAG_NAMES: [(Flags, &str); 8] = [
 ];
 
 /// Builds the CLUSTER NODES reply: one line per known node.
-pub(in crate::cluster) fn nodes(member: &Member, client: ConnId, server: &Server) -> Reply {
+pub(in crate::cluster) fn nodes(cluster: &Cluster, client: ConnId, server: &Server) -> Reply {
     let mut text = String::new();
-    for &index in member.peers.indices() {
-        line(member, index, client, &mut text, server);
+    for &index in cluster.peers.indices() {
+        write_node_line(cluster, index, client, &mut text, server);
         text.push('\n');
     }
     Reply::verbatim(text)
@@ -33,25 +33,31 @@ pub(in crate::cluster) fn nodes(member: &Member, client: ConnId, server: &Server
 
 /// Builds the CLUSTER REPLICAS reply: the CLUSTER NODES line of each replica of `master`.
 pub(in crate::cluster) fn replicas(
-    member: &Member,
+    cluster: &Cluster,
     master: PeerIdx,
     client: ConnId,
     server: &Server,
 ) -> Reply {
-    let lines = member.peers.replicas_of(master).map(|index| {
+    let lines = cluster.peers.replicas_of(master).map(|index| {
         let mut text = String::new();
-        line(member, index, client, &mut text, server);
+        write_node_line(cluster, index, client, &mut text, server);
         Reply::bulk(text)
     });
     Reply::Array(lines.collect())
 }
 
-fn line(member: &Member, index: PeerIdx, client: ConnId, text: &mut String, server: &Server) {
-    let mut shown = Saved::of(&member.peers, index);
+fn write_node_line(
+    cluster: &Cluster,
+    index: PeerIdx,
+    client: ConnId,
+    text: &mut String,
+    server: &Server,
+) {
+    let mut shown = SavedNode::of(&cluster.peers, index);
     if index == MYSELF {
-        shown.hostname = member.announced_hostname(server);
+        shown.hostname = cluster.announced_hostname(server);
     }
-    let open = member.open_slots().filter(|_| index == MYSELF);
+    let open = cluster.open_slots().filter(|_| index == MYSELF);
     shown.write(&server.ip_for(client, shown.addr), None, open, text);
 }
 
@@ -62,7 +68,7 @@ pub(in crate::cluster) fn flag_names(flags: Flags) -> String {
 }
 
 /// Parses a comma-separated list of flag names; `None` if one is unknown.
-pub(in crate::cluster) fn flags_named(names: &str) -> Option<Flags> {
+pub(in crate::cluster) fn parse_flags(names: &str) -> Option<Flags> {
     let mut flags = Flags::NONE;
     for name in names.split(',').filter(|name| *name != "noflags") {
         let (flag, _) = FLAG_NAMES.iter().find(|(_, known)| *known == name)?;

@@ -4,53 +4,53 @@ use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
 use super::offset_of;
-use crate::cluster::Member;
+use crate::cluster::Cluster;
 use crate::cluster::peers::PeerIdx;
 use crate::server::Server;
 
 /// Builds the CLUSTER SHARDS reply: one shard per known master, listed before its replicas. With
 /// shard ids, a replaced master that has not yet become a replica is listed in its successor's
 /// shard.
-pub(in crate::cluster) fn shards(member: &Member, client: ConnId, server: &Server) -> Reply {
-    let known = member.peers.indices().iter().copied();
-    let masters: Vec<PeerIdx> = known.filter(|&index| member.peers[index].is_master()).collect();
-    let heir_of = |old: PeerIdx| {
+pub(in crate::cluster) fn shards(cluster: &Cluster, client: ConnId, server: &Server) -> Reply {
+    let known = cluster.peers.indices().iter().copied();
+    let masters: Vec<PeerIdx> = known.filter(|&index| cluster.peers[index].is_master()).collect();
+    let successor_of = |old: PeerIdx| {
         let mut others = masters.iter().copied().filter(|&one| one != old);
-        let is_old = !member.peers[old].serves();
-        others.find(|&one| is_old && member.peers[one].serves() && member.are_one_shard(one, old))
+        let is_old = !cluster.peers[old].has_slots();
+        others.find(|&one| is_old && cluster.peers[one].has_slots() && cluster.same_shard(one, old))
     };
-    let shards = masters.iter().filter(|&&master| heir_of(master).is_none()).map(|&master| {
-        let old = masters.iter().copied().filter(|&old| heir_of(old) == Some(master));
-        shard(member, master, old.collect(), (client, server))
+    let shards = masters.iter().filter(|&&master| successor_of(master).is_none()).map(|&master| {
+        let old = masters.iter().copied().filter(|&old| successor_of(old) == Some(master));
+        shard(cluster, master, old.collect(), (client, server))
     });
     Reply::Array(shards.collect())
 }
 
 fn shard(
-    member: &Member,
+    cluster: &Cluster,
     master: PeerIdx,
     old: Vec<PeerIdx>,
     (client, server): (ConnId, &Server),
 ) -> Reply {
-    let cold = member.peers.cold(master);
+    let cold = cluster.peers.cold(master);
     let bounds = cold.slots().ranges().into_iter().flat_map(|range| [range.first, range.last]);
     let bounds = bounds.map(|slot| Reply::Integer(i64::from(slot.number()))).collect();
-    let members = std::iter::once(master).chain(member.peers.replicas_of(master)).chain(old);
-    let members = members.map(|index| describe(member, index, client, server)).collect();
+    let members = std::iter::once(master).chain(cluster.peers.replicas_of(master)).chain(old);
+    let members = members.map(|index| describe(cluster, index, client, server)).collect();
     let mut fields = vec![
         (Reply::bulk("slots"), Reply::Array(bounds)),
         (Reply::bulk("nodes"), Reply::Array(members)),
     ];
     if server.profile().shards_show_ids {
-        let id = member.shard_of(master).map_or(Reply::Null, |id| Reply::bulk(id.to_string()));
+        let id = cluster.shard_of(master).map_or(Reply::Null, |id| Reply::bulk(id.to_string()));
         fields.push((Reply::bulk("id"), id));
     }
     Reply::Map(fields)
 }
 
-fn describe(member: &Member, index: PeerIdx, client: ConnId, server: &Server) -> Reply {
-    let peer = &member.peers[index];
-    let offset = offset_of(member, index, server);
+fn describe(cluster: &Cluster, index: PeerIdx, client: ConnId, server: &Server) -> Reply {
+    let peer = &cluster.peers[index];
+    let offset = offset_of(cluster, index, server);
     let health = match (peer.is_fail(), peer.is_replica() && offset == 0) {
         (true, _) => "fail",
         (false, true) => "loading",
@@ -64,9 +64,9 @@ fn describe(member: &Member, index: PeerIdx, client: ConnId, server: &Server) ->
     }
     fields.extend([
         field("ip", Reply::bulk(server.ip_for(client, peer.addr))),
-        field("endpoint", Reply::bulk(member.endpoint_of(index, client, server))),
+        field("endpoint", Reply::bulk(cluster.preferred_endpoint(index, client, server))),
     ]);
-    if let Some(hostname) = member.hostname_of(index, server) {
+    if let Some(hostname) = cluster.hostname_of(index, server) {
         fields.push(field("hostname", Reply::bulk(hostname.to_owned())));
     }
     fields.extend([

@@ -1,7 +1,7 @@
 //! The text format of nodes.conf: writer and parser.
 //!
 //! The simulated file must match the real one, and a corrupt file must have the same consequences.
-//! So the saved state ([`Durable`]) is serialized to this text, and a restart reads only the text.
+//! So the saved state ([`NodesConf`]) is serialized to this text, and a restart reads only the text.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterSaveConfig, clusterLoadConfig`): a line for each node as
 //! in CLUSTER NODES, then `vars currentEpoch N lastVoteEpoch N`. Parsing:
@@ -19,19 +19,19 @@ use std::net::Ipv4Addr;
 
 use hashslot_base::{Addr, NodeId, Slot, SlotSet};
 
-use super::{Durable, Saved};
-use crate::cluster::endpoint::BUS_PORT_DISTANCE;
-use crate::cluster::introspection::{flag_names, flags_named};
+use super::{NodesConf, SavedNode};
+use crate::cluster::endpoint::BUS_PORT_OFFSET;
+use crate::cluster::introspection::{flag_names, parse_flags};
 use crate::cluster::peers::{Flags, Open};
 use crate::server::ip_text;
 
 /// The error for a nodes.conf that cannot be parsed. It aborts the node's startup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Corrupt;
+pub struct CorruptNodesConf;
 
 const FIELDS_MIN: usize = 8;
 
-impl Durable {
+impl NodesConf {
     /// Serializes the contents in the nodes.conf format.
     pub fn text(&self) -> String {
         let mut text = String::new();
@@ -47,26 +47,26 @@ impl Durable {
     }
 
     /// Parses the text of a nodes.conf file.
-    pub fn parse(text: &str) -> Result<Durable, Corrupt> {
-        let mut durable = Durable::default();
+    pub fn parse(text: &str) -> Result<NodesConf, CorruptNodesConf> {
+        let mut durable = NodesConf::default();
         for line in text.lines().filter(|line| !line.is_empty()) {
             let fields: Vec<&str> = line.split_ascii_whitespace().collect();
             match fields.first() {
                 None => {}
-                Some(&"vars") => durable.read_vars(&fields[1..])?,
-                Some(_) if fields.len() < FIELDS_MIN => return Err(Corrupt),
-                Some(_) => durable.read_node(&fields)?,
+                Some(&"vars") => durable.parse_vars(&fields[1..])?,
+                Some(_) if fields.len() < FIELDS_MIN => return Err(CorruptNodesConf),
+                Some(_) => durable.parse_node(&fields)?,
             }
         }
-        let is_me = |saved: &Saved| saved.flags.any(Flags::MYSELF);
-        let me = durable.nodes.iter().position(is_me).ok_or(Corrupt)?;
+        let is_me = |saved: &SavedNode| saved.flags.any(Flags::MYSELF);
+        let me = durable.nodes.iter().position(is_me).ok_or(CorruptNodesConf)?;
         durable.nodes.bring_to_front(me);
         Ok(durable)
     }
 
-    fn read_vars(&mut self, pairs: &[&str]) -> Result<(), Corrupt> {
+    fn parse_vars(&mut self, pairs: &[&str]) -> Result<(), CorruptNodesConf> {
         for pair in pairs.chunks(2) {
-            let &[name, value] = pair else { return Err(Corrupt) };
+            let &[name, value] = pair else { return Err(CorruptNodesConf) };
             match name {
                 "currentEpoch" => self.epochs.current = leading_number(value),
                 "lastVoteEpoch" => self.epochs.last_vote = leading_number(value),
@@ -76,25 +76,25 @@ impl Durable {
         Ok(())
     }
 
-    fn read_node(&mut self, fields: &[&str]) -> Result<(), Corrupt> {
-        let id = NodeId::parse(fields[0].as_bytes()).ok_or(Corrupt)?;
+    fn parse_node(&mut self, fields: &[&str]) -> Result<(), CorruptNodesConf> {
+        let id = NodeId::parse(fields[0].as_bytes()).ok_or(CorruptNodesConf)?;
         let master = match fields[3] {
             none if none.starts_with('-') => None,
-            id => Some(NodeId::parse(id.as_bytes()).ok_or(Corrupt)?),
+            id => Some(NodeId::parse(id.as_bytes()).ok_or(CorruptNodesConf)?),
         };
         let mut slots = SlotSet::default();
         for field in &fields[FIELDS_MIN..] {
             match field.strip_prefix('[') {
-                Some(open) => self.open.push(read_open(open)?),
-                None => read_range(field, &mut slots)?,
+                Some(open) => self.open.push(parse_open_slot(open)?),
+                None => parse_range(field, &mut slots)?,
             }
         }
-        self.nodes.push(Saved {
+        self.nodes.push(SavedNode {
             id,
-            addr: read_addr(fields[1])?,
+            addr: parse_addr(fields[1])?,
             hostname: fields[1].split(',').nth(1).filter(|name| !name.is_empty()).map(Into::into),
-            shard: read_shard(fields[1])?,
-            flags: flags_named(fields[2]).ok_or(Corrupt)?,
+            shard: parse_shard_id(fields[1])?,
+            flags: parse_flags(fields[2]).ok_or(CorruptNodesConf)?,
             master,
             config_epoch: leading_number(fields[6]),
             slots,
@@ -106,7 +106,7 @@ impl Durable {
     }
 }
 
-impl Saved {
+impl SavedNode {
     /// Appends the node's line for CLUSTER NODES or nodes.conf, without a newline. `ip` is the
     /// address to show; `more` holds the auxiliary fields that only the file has.
     pub(in crate::cluster) fn write(
@@ -150,46 +150,50 @@ impl Saved {
 }
 
 /// Parses the optional `shard-id=` from the auxiliary fields of the address.
-fn read_shard(text: &str) -> Result<Option<NodeId>, Corrupt> {
+fn parse_shard_id(text: &str) -> Result<Option<NodeId>, CorruptNodesConf> {
     let id = text.split(',').find_map(|word| word.strip_prefix("shard-id="));
-    id.map(|id| NodeId::parse(id.as_bytes()).ok_or(Corrupt)).transpose()
+    id.map(|id| NodeId::parse(id.as_bytes()).ok_or(CorruptNodesConf)).transpose()
 }
 
 /// Parses `SLOT->-ID]` or `SLOT-<-ID]`; the opening bracket is already stripped.
-fn read_open(text: &str) -> Result<(Slot, Open<NodeId>), Corrupt> {
-    let (slot, other) = text.split_once('-').ok_or(Corrupt)?;
-    let slot = Slot::new(leading_number(slot)).ok_or(Corrupt)?;
-    let id = other.get(2..).and_then(|id| id.strip_suffix(']')).ok_or(Corrupt)?;
-    let id = NodeId::parse(id.as_bytes()).ok_or(Corrupt)?;
+fn parse_open_slot(text: &str) -> Result<(Slot, Open<NodeId>), CorruptNodesConf> {
+    let (slot, other) = text.split_once('-').ok_or(CorruptNodesConf)?;
+    let slot = Slot::new(leading_number(slot)).ok_or(CorruptNodesConf)?;
+    let id = other.get(2..).and_then(|id| id.strip_suffix(']')).ok_or(CorruptNodesConf)?;
+    let id = NodeId::parse(id.as_bytes()).ok_or(CorruptNodesConf)?;
     let open = if other.starts_with('>') { Open::MigratingTo(id) } else { Open::ImportingFrom(id) };
     Ok((slot, open))
 }
 
 /// Parses `N` or `N-N` and adds the slots to `slots`.
-fn read_range(text: &str, slots: &mut SlotSet) -> Result<(), Corrupt> {
+fn parse_range(text: &str, slots: &mut SlotSet) -> Result<(), CorruptNodesConf> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
-    let slot = |number: &str| Slot::new(leading_number(number)).ok_or(Corrupt);
+    let slot = |number: &str| Slot::new(leading_number(number)).ok_or(CorruptNodesConf);
     for number in slot(first)?.number()..=slot(last)?.number() {
-        slots.insert(Slot::new(u64::from(number)).ok_or(Corrupt)?);
+        slots.insert(Slot::new(u64::from(number)).ok_or(CorruptNodesConf)?);
     }
     Ok(())
 }
 
 /// Parses `IP:PORT@BUSPORT`, ignoring anything after a comma. The IP may be empty.
-fn read_addr(text: &str) -> Result<Addr, Corrupt> {
+fn parse_addr(text: &str) -> Result<Addr, CorruptNodesConf> {
     let address = text.split(',').next().unwrap_or_default();
-    let (ip, ports) = address.rsplit_once(':').ok_or(Corrupt)?;
+    let (ip, ports) = address.rsplit_once(':').ok_or(CorruptNodesConf)?;
     let (port, bus_port) = match ports.split_once('@') {
         Some((port, bus_port)) => (port, Some(bus_port)),
         None => (ports, None),
     };
-    let number = |text: &str| u16::try_from(leading_number(text)).map_err(|_| Corrupt);
+    let number = |text: &str| u16::try_from(leading_number(text)).map_err(|_| CorruptNodesConf);
     let port = number(port)?;
     let bus_port = match bus_port {
         Some(text) => number(text)?,
-        None => port.saturating_add(BUS_PORT_DISTANCE),
+        None => port.saturating_add(BUS_PORT_OFFSET),
     };
-    let ip = if ip.is_empty() { Ipv4Addr::UNSPECIFIED } else { ip.parse().map_err(|_| Corrupt)? };
+    let ip = if ip.is_empty() {
+        Ipv4Addr::UNSPECIFIED
+    } else {
+        ip.parse().map_err(|_| CorruptNodesConf)?
+    };
     Ok(Addr { ip, port, bus_port })
 }
 
@@ -217,10 +221,10 @@ mod tests {
 
     #[test]
     fn what_is_read_is_written_again() {
-        let durable = Durable::parse(&file()).unwrap();
+        let durable = NodesConf::parse(&file()).unwrap();
         let text = durable.text();
         assert_eq!(text.lines().next(), file().lines().nth(1), "a node tells of itself first");
-        assert_eq!(Durable::parse(&text).unwrap().text(), text);
+        assert_eq!(NodesConf::parse(&text).unwrap().text(), text);
         let mut lines: Vec<&str> = text.lines().collect();
         lines.swap(0, 1);
         assert_eq!(lines.join("\n") + "\n", file());
@@ -241,7 +245,7 @@ mod tests {
         ] {
             assert!(file.contains(from));
             let changed = file.replace(from, to);
-            assert_eq!(Durable::parse(&changed).err(), Some(Corrupt), "{from} -> {to}");
+            assert_eq!(NodesConf::parse(&changed).err(), Some(CorruptNodesConf), "{from} -> {to}");
         }
     }
 
@@ -249,7 +253,7 @@ mod tests {
     fn a_file_without_its_last_line_can_be_read() {
         let file = file();
         let cut = &file[..file.find("vars").unwrap()];
-        assert_eq!(Durable::parse(cut).unwrap().epochs.current, 0);
-        assert!(Durable::parse(&file.replace("lastVote", "other")).is_ok());
+        assert_eq!(NodesConf::parse(cut).unwrap().epochs.current, 0);
+        assert!(NodesConf::parse(&file.replace("lastVote", "other")).is_ok());
     }
 }

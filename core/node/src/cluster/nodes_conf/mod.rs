@@ -12,49 +12,49 @@ mod saved_nodes;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use hashslot_base::{Addr, Dice, NodeId, Slot, SlotSet};
+use hashslot_base::{Addr, NodeId, SimRng, Slot, SlotSet};
 use hashslot_store::Role;
 
 use super::epoch::Epochs;
-use super::peers::{Cold, Flags, MYSELF, Open, OpenSlots, Peer, PeerIdx, Peers, SlotTable};
+use super::peers::{Flags, MYSELF, Open, OpenSlots, Peer, PeerCold, PeerIdx, Peers, SlotTable};
 
-pub use format::Corrupt;
+pub use format::CorruptNodesConf;
 
-use saved_nodes::Kept;
+use saved_nodes::SavedNodes;
 
 /// The contents of a node's nodes.conf.
 #[derive(Clone, Debug, Default)]
-pub struct Durable {
-    nodes: Kept,
+pub struct NodesConf {
+    nodes: SavedNodes,
     open: Vec<(Slot, Open<NodeId>)>,
     pub(crate) epochs: Epochs,
 }
 
 /// A node's cluster state at startup.
 #[derive(Default)]
-pub struct Beginning {
+pub struct InitialState {
     pub(super) peers: Peers,
     pub(super) slots: SlotTable,
     pub(super) open: OpenSlots,
     pub(super) epochs: Epochs,
-    pub(super) saved: Arc<Durable>,
+    pub(super) saved: Arc<NodesConf>,
 }
 
-impl Beginning {
+impl InitialState {
     /// Loads the state from nodes.conf, or creates a new master with a random id if there is no
     /// file.
-    pub fn new(saved: Option<Arc<Durable>>, addr: Addr, now_ms: u64, dice: &mut Dice) -> Self {
+    pub fn new(saved: Option<Arc<NodesConf>>, addr: Addr, now_ms: u64, rng: &mut SimRng) -> Self {
         if let Some(saved) = saved {
-            return Beginning::load(saved, now_ms);
+            return InitialState::load(saved, now_ms);
         }
         // A new node: a random id, and no IP address yet.
         let addr = Addr { ip: Ipv4Addr::UNSPECIFIED, ..addr };
-        let myself = Peer::new(NodeId::random(dice), addr, Flags::MYSELF.with(Flags::MASTER));
-        Beginning { peers: Peers::new(myself, Cold::new(now_ms)), ..Beginning::default() }
+        let myself = Peer::new(NodeId::random(rng), addr, Flags::MYSELF.with(Flags::MASTER));
+        InitialState { peers: Peers::new(myself, PeerCold::new(now_ms)), ..InitialState::default() }
     }
 
     /// Restores the state from nodes.conf at `now_ms` of the node's clock (`clusterLoadConfig`).
-    fn load(saved: Arc<Durable>, now_ms: u64) -> Beginning {
+    fn load(saved: Arc<NodesConf>, now_ms: u64) -> InitialState {
         let mut others = saved.nodes.iter();
         let me = others.next().expect("a node saves itself first");
         let mut peers = Peers::new(me.peer(now_ms), me.cold(now_ms));
@@ -80,17 +80,17 @@ impl Beginning {
                 Open::ImportingFrom(from) => open.importing.extend(known(from)),
             }
         }
-        Beginning { peers, slots, open, epochs, saved }
+        InitialState { peers, slots, open, epochs, saved }
     }
 
-    pub fn part(&self) -> Role {
-        if self.peers.me().is_master() { Role::Master } else { Role::Replica }
+    pub fn role(&self) -> Role {
+        if self.peers.myself().is_master() { Role::Master } else { Role::Replica }
     }
 }
 
 /// One node's entry in nodes.conf or CLUSTER NODES.
 #[derive(Clone, Debug)]
-pub(super) struct Saved {
+pub(super) struct SavedNode {
     pub id: NodeId,
     pub addr: Addr,
     pub flags: Flags,
@@ -106,7 +106,7 @@ pub(super) struct Saved {
     pub linked: bool,
 }
 
-impl Durable {
+impl NodesConf {
     /// Updates the contents from the node's current state.
     pub(super) fn update(
         &mut self,
@@ -119,15 +119,15 @@ impl Durable {
     }
 }
 
-impl Saved {
-    pub(super) fn of(peers: &Peers, index: PeerIdx) -> Saved {
+impl SavedNode {
+    pub(super) fn of(peers: &Peers, index: PeerIdx) -> SavedNode {
         let (peer, cold) = (&peers[index], peers.cold(index));
         let shard = peers.shard_master(index).unwrap_or(index);
-        Saved {
+        SavedNode {
             id: peer.id,
             addr: peer.addr,
-            hostname: cold.seldom().hostname.clone(),
-            shard: cold.seldom().shard,
+            hostname: cold.extra().hostname.clone(),
+            shard: cold.extra().shard,
             flags: peer.flags.without(Flags::MEET),
             master: peer.master.map(|master| peers[master].id),
             config_epoch: peers.cold(shard).config_epoch,
@@ -147,16 +147,16 @@ impl Saved {
         peer
     }
 
-    fn cold(&self, now_ms: u64) -> Cold {
-        let mut cold = Cold::new(now_ms);
+    fn cold(&self, now_ms: u64) -> PeerCold {
+        let mut cold = PeerCold::new(now_ms);
         let follows = self.flags.any(Flags::REPLICA) && self.master.is_some();
         cold.config_epoch = if follows { 0 } else { self.config_epoch };
         if self.flags.any(Flags::FAIL) {
-            cold.seldom_mut().fail_time_ms = now_ms;
+            cold.extra_mut().fail_time_ms = now_ms;
         }
         if self.hostname.is_some() || self.shard.is_some() {
-            let seldom = cold.seldom_mut();
-            (seldom.hostname, seldom.shard) = (self.hostname.clone(), self.shard);
+            let extra = cold.extra_mut();
+            (extra.hostname, extra.shard) = (self.hostname.clone(), self.shard);
         }
         cold
     }

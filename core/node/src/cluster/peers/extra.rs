@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hashslot_base::NodeId;
 
 #[derive(Clone, Debug, Default)]
-pub struct Seldom {
+pub struct PeerExtra {
     pub fail_time_ms: u64,
     pub voted_time_ms: u64,
     /// When this master was first seen orphaned, in ms, as of the last replica migration check.
@@ -26,7 +26,7 @@ pub struct Seldom {
 }
 
 /// The defaults for a peer that has no extra fields allocated.
-pub static NOTHING: Seldom = Seldom {
+pub static NO_EXTRA: PeerExtra = PeerExtra {
     fail_time_ms: 0,
     voted_time_ms: 0,
     orphaned_ms: None,

@@ -10,36 +10,36 @@ use super::PeerIdx;
 
 /// An open-addressing hash table from node id to peer table row.
 #[derive(Clone, Debug, Default)]
-pub(in crate::cluster) struct Roster {
+pub(in crate::cluster) struct NodeIdIndex {
     /// The length is a power of two.
-    places: Vec<Place>,
+    buckets: Vec<Bucket>,
     count: usize,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Place {
+struct Bucket {
     /// Further bits of the id, which rule out most mismatches without reading the row.
     tag: u16,
     row: Option<PeerIdx>,
 }
 
 /// Returns an id's hash (its first two bytes) and tag (the next two).
-fn home_and_tag(id: NodeId) -> (usize, u16) {
+fn hash_and_tag(id: NodeId) -> (usize, u16) {
     let [a, b, c, d, ..] = *id.as_bytes();
     (usize::from(u16::from_le_bytes([a, b])), u16::from_le_bytes([c, d]))
 }
 
 /// In all methods, `id_of` returns the id stored in a row.
-impl Roster {
+impl NodeIdIndex {
     /// Returns the row of the node with this id.
     pub fn find(&self, id: NodeId, id_of: impl Fn(PeerIdx) -> NodeId) -> Option<PeerIdx> {
-        let mask = self.places.len().checked_sub(1)?;
-        let (home, tag) = home_and_tag(id);
+        let mask = self.buckets.len().checked_sub(1)?;
+        let (home, tag) = hash_and_tag(id);
         let mut at = home & mask;
         loop {
-            let place = self.places[at];
-            let row = place.row?;
-            if place.tag == tag && id_of(row) == id {
+            let bucket = self.buckets[at];
+            let row = bucket.row?;
+            if bucket.tag == tag && id_of(row) == id {
                 return Some(row);
             }
             at = (at + 1) & mask;
@@ -48,10 +48,10 @@ impl Roster {
 
     /// Inserts a node, which must not be present.
     pub fn add(&mut self, id: NodeId, row: PeerIdx, id_of: impl Fn(PeerIdx) -> NodeId) {
-        if 2 * (self.count + 1) > self.places.len() {
-            let larger = vec![Place::default(); (2 * self.places.len()).max(16)];
-            let places = std::mem::replace(&mut self.places, larger);
-            let rows = places.into_iter().filter_map(|place| place.row);
+        if 2 * (self.count + 1) > self.buckets.len() {
+            let larger = vec![Bucket::default(); (2 * self.buckets.len()).max(16)];
+            let buckets = std::mem::replace(&mut self.buckets, larger);
+            let rows = buckets.into_iter().filter_map(|bucket| bucket.row);
             rows.for_each(|row| self.put(id_of(row), row));
         }
         self.put(id, row);
@@ -59,69 +59,69 @@ impl Roster {
     }
 
     fn put(&mut self, id: NodeId, row: PeerIdx) {
-        let mask = self.places.len() - 1;
-        let (home, tag) = home_and_tag(id);
+        let mask = self.buckets.len() - 1;
+        let (home, tag) = hash_and_tag(id);
         let mut at = home & mask;
-        while self.places[at].row.is_some() {
+        while self.buckets[at].row.is_some() {
             at = (at + 1) & mask;
         }
-        self.places[at] = Place { tag, row: Some(row) };
+        self.buckets[at] = Bucket { tag, row: Some(row) };
     }
 
     /// Removes a node, which must be present, using backward-shift deletion.
     pub fn remove(&mut self, id: NodeId, row: PeerIdx, id_of: impl Fn(PeerIdx) -> NodeId) {
-        let mask = self.places.len() - 1;
-        let mut hole = home_and_tag(id).0 & mask;
-        while self.places[hole].row != Some(row) {
-            assert!(self.places[hole].row.is_some(), "only who is in it is taken out");
+        let mask = self.buckets.len() - 1;
+        let mut hole = hash_and_tag(id).0 & mask;
+        while self.buckets[hole].row != Some(row) {
+            assert!(self.buckets[hole].row.is_some(), "only who is in it is taken out");
             hole = (hole + 1) & mask;
         }
         let mut at = hole;
         loop {
             at = (at + 1) & mask;
-            let place = self.places[at];
-            let Some(row) = place.row else { break };
-            let from_home = at.wrapping_sub(home_and_tag(id_of(row)).0) & mask;
+            let bucket = self.buckets[at];
+            let Some(row) = bucket.row else { break };
+            let from_home = at.wrapping_sub(hash_and_tag(id_of(row)).0) & mask;
             if from_home >= at.wrapping_sub(hole) & mask {
-                self.places[hole] = place;
+                self.buckets[hole] = bucket;
                 hole = at;
             }
         }
-        self.places[hole] = Place::default();
+        self.buckets[hole] = Bucket::default();
         self.count -= 1;
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
     /// Compares thousands of random insertions and removals with a linear search.
     #[test]
-    fn a_roster_finds_who_is_in_it_and_nobody_else() {
-        let mut dice = Dice::new(7, "roster", 0);
-        let mut roster = Roster::default();
+    fn the_index_finds_exactly_the_inserted_ids() {
+        let mut rng = SimRng::new(7, "roster", 0);
+        let mut id_index = NodeIdIndex::default();
         let mut ids: Vec<(NodeId, bool)> = Vec::new();
         for _ in 0..6_000 {
-            if ids.is_empty() || dice.below(3) > 0 {
-                let id = NodeId::random(&mut dice);
+            if ids.is_empty() || rng.range(3) > 0 {
+                let id = NodeId::random(&mut rng);
                 ids.push((id, true));
-                roster.add(id, PeerIdx::of_row(ids.len() - 1), |known| ids[known.row()].0);
+                id_index.add(id, PeerIdx::of_row(ids.len() - 1), |known| ids[known.row()].0);
             } else {
-                let at = dice.below(ids.len() as u64) as usize;
+                let at = rng.range(ids.len() as u64) as usize;
                 if std::mem::take(&mut ids[at].1) {
                     let row = PeerIdx::of_row(at);
-                    roster.remove(ids[at].0, row, |known| ids[known.row()].0);
+                    id_index.remove(ids[at].0, row, |known| ids[known.row()].0);
                 }
             }
         }
         for (row, &(id, is_in)) in ids.iter().enumerate() {
-            let found = roster.find(id, |known| ids[known.row()].0);
+            let found = id_index.find(id, |known| ids[known.row()].0);
             assert_eq!(found, is_in.then(|| PeerIdx::of_row(row)));
         }
-        let stranger = NodeId::random(&mut dice);
-        assert_eq!(roster.find(stranger, |known| ids[known.row()].0), None);
+        let stranger = NodeId::random(&mut rng);
+        assert_eq!(id_index.find(stranger, |known| ids[known.row()].0), None);
     }
 }

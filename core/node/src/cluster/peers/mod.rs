@@ -24,12 +24,12 @@ use hashslot_store::Role;
 pub use crate::io::flags::Flags;
 pub use open_slots::Open;
 pub(super) use open_slots::OpenSlots;
-pub use reports::Reports;
+pub use reports::FailureReports;
 pub use slots::SlotTable;
 
-use extra::{NOTHING, Seldom};
-use id_index::Roster;
-use peer_set::Rows;
+use extra::{NO_EXTRA, PeerExtra};
+use id_index::NodeIdIndex;
+use peer_set::PeerSet;
 use replicas::Replicas;
 
 /// An index into the peer table, stored plus one so that `Option<PeerIdx>` needs no extra space.
@@ -68,14 +68,14 @@ pub struct Peer {
     /// The outbound bus link to the node.
     pub link: Option<ConnId>,
     /// The sequence number of the last gossip section that included the node.
-    told: u32,
-    serves: bool,
+    last_in_ping_gossip: u32,
+    has_slots: bool,
 }
 
 /// The cold fields of a known node, which only its own messages change. Fits in one cache line.
 #[derive(Clone, Debug, Default)]
 #[repr(align(64))]
-pub struct Cold {
+pub struct PeerCold {
     pub config_epoch: u64,
     slots: SlotSet,
     pub created_ms: u64,
@@ -84,13 +84,13 @@ pub struct Cold {
     pub data_received_ms: u64,
     /// The inbound bus link from the node.
     pub inbound: Option<ConnId>,
-    seldom: Option<Box<Seldom>>,
+    extra: Option<Box<PeerExtra>>,
 }
 
-impl Cold {
+impl PeerCold {
     /// Creates the cold fields of a node added at `created_ms`.
-    pub fn new(created_ms: u64) -> Cold {
-        Cold { created_ms, ..Cold::default() }
+    pub fn new(created_ms: u64) -> PeerCold {
+        PeerCold { created_ms, ..PeerCold::default() }
     }
 
     /// The node's slots. They are changed only through `SlotTable`.
@@ -98,13 +98,13 @@ impl Cold {
         &self.slots
     }
 
-    pub fn seldom(&self) -> &Seldom {
-        self.seldom.as_deref().unwrap_or(&NOTHING)
+    pub fn extra(&self) -> &PeerExtra {
+        self.extra.as_deref().unwrap_or(&NO_EXTRA)
     }
 
     /// Returns the rarely used fields, allocating them on first use. Call only to write.
-    pub fn seldom_mut(&mut self) -> &mut Seldom {
-        self.seldom.get_or_insert_default()
+    pub fn extra_mut(&mut self) -> &mut PeerExtra {
+        self.extra.get_or_insert_default()
     }
 }
 
@@ -118,8 +118,8 @@ impl Peer {
             ping_sent_ms: 0,
             pong_received_ms: 0,
             link: None,
-            told: 0,
-            serves: false,
+            last_in_ping_gossip: 0,
+            has_slots: false,
         }
     }
 
@@ -135,8 +135,8 @@ impl Peer {
     }
 
     /// Whether the node owns at least one slot.
-    pub fn serves(&self) -> bool {
-        self.serves
+    pub fn has_slots(&self) -> bool {
+        self.has_slots
     }
 
     pub fn is_master(&self) -> bool {
@@ -161,41 +161,41 @@ impl Peer {
 }
 
 /// Whether a sampled node goes into the gossip section being built.
-pub enum Telling<'a> {
-    First(&'a Peer),
+pub enum GossipCandidate<'a> {
+    Eligible(&'a Peer),
     /// The node is already in this section.
-    Again,
+    Duplicate,
     /// The node is in handshake, has no address, or has neither a link nor slots.
-    Unfit,
+    Ineligible,
     /// The local node, or a PFAIL node, which is appended separately.
-    Elsewhere,
+    Excluded,
 }
 
 /// A node's table of all known nodes, including itself.
 #[derive(Clone, Debug, Default)]
 pub struct Peers {
     rows: Vec<Peer>,
-    cold: Vec<Cold>,
+    cold: Vec<PeerCold>,
     replicas: Replicas,
     /// The rows in use, in the order in which they were added; row 0 first.
     live: Vec<PeerIdx>,
     free: Vec<PeerIdx>,
-    roster: Roster,
+    by_id: NodeIdIndex,
     /// The failure reports about all nodes.
-    pub reports: Reports,
+    pub reports: FailureReports,
     /// The sequence number of the gossip section being built.
-    telling: u32,
+    gossip_seq: u32,
     /// The rows that may have changed since nodes.conf was saved. The next field holds those with
     /// new ping or pong times.
-    changed: Rows,
-    aged: Rows,
+    dirty: PeerSet,
+    times_dirty: PeerSet,
     /// Incremented on every change, except to heartbeat times and offsets.
     version: u64,
 }
 
 impl Peers {
     /// Creates a table that contains only `myself`.
-    pub fn new(myself: Peer, cold: Cold) -> Peers {
+    pub fn new(myself: Peer, cold: PeerCold) -> Peers {
         let mut peers = Peers::default();
         peers.add(myself, cold);
         peers
@@ -212,15 +212,15 @@ impl Peers {
     }
 
     pub fn find(&self, id: NodeId) -> Option<PeerIdx> {
-        self.roster.find(id, |row| self[row].id)
+        self.by_id.find(id, |row| self[row].id)
     }
 
-    pub fn me(&self) -> &Peer {
+    pub fn myself(&self) -> &Peer {
         &self.rows[0]
     }
 
     /// Adds a node. Its id must not be in the table yet.
-    pub fn add(&mut self, peer: Peer, cold: Cold) -> PeerIdx {
+    pub fn add(&mut self, peer: Peer, cold: PeerCold) -> PeerIdx {
         let id = peer.id;
         let index = match self.free.pop() {
             Some(index) => {
@@ -234,9 +234,9 @@ impl Peers {
                 PeerIdx::of_row(self.rows.len() - 1)
             }
         };
-        self.change(index);
+        self.mark_dirty(index);
         self.live.push(index);
-        self.roster.add(id, index, |row| self.rows[row.row()].id);
+        self.by_id.add(id, index, |row| self.rows[row.row()].id);
         index
     }
 
@@ -245,15 +245,15 @@ impl Peers {
     pub fn remove(&mut self, index: PeerIdx) {
         assert!(index != MYSELF, "a node does not forget itself");
         self.set_master(index, None);
-        self.replicas.forget_those_of(index);
-        for place in 0..self.live.len() {
-            let other = self.live[place];
+        self.replicas.clear_master(index);
+        for position in 0..self.live.len() {
+            let other = self.live[position];
             if self[other].master == Some(index) {
                 self[other].master = None;
             }
         }
         self.reports.forget(index);
-        self.roster.remove(self[index].id, index, |row| self.rows[row.row()].id);
+        self.by_id.remove(self[index].id, index, |row| self.rows[row.row()].id);
         self.live.retain(|&live| live != index);
         self.free.push(index);
         self.version += 1;
@@ -261,9 +261,9 @@ impl Peers {
 
     /// Changes a node's id, as at the end of a handshake (`clusterRenameNode`).
     pub fn rename(&mut self, index: PeerIdx, id: NodeId) {
-        self.roster.remove(self[index].id, index, |row| self.rows[row.row()].id);
+        self.by_id.remove(self[index].id, index, |row| self.rows[row.row()].id);
         self[index].id = id;
-        self.roster.add(id, index, |row| self.rows[row.row()].id);
+        self.by_id.add(id, index, |row| self.rows[row.row()].id);
     }
 
     /// Sets or clears a node's master (`clusterNodeAddSlave`, `clusterNodeRemoveSlave`). A master
@@ -291,40 +291,40 @@ impl Peers {
         self.replicas.of(master)
     }
 
-    pub fn cold(&self, index: PeerIdx) -> &Cold {
+    pub fn cold(&self, index: PeerIdx) -> &PeerCold {
         &self.cold[index.row()]
     }
 
-    pub fn cold_mut(&mut self, index: PeerIdx) -> &mut Cold {
-        self.change(index);
+    pub fn cold_mut(&mut self, index: PeerIdx) -> &mut PeerCold {
+        self.mark_dirty(index);
         &mut self.cold[index.row()]
     }
 
     /// Sets the time of the pending ping to a node; 0 means none.
-    pub fn ping(&mut self, index: PeerIdx, now_ms: u64) {
-        self.aged.add(index);
+    pub fn set_ping_sent(&mut self, index: PeerIdx, now_ms: u64) {
+        self.times_dirty.add(index);
         self.rows[index.row()].ping_sent_ms = now_ms;
     }
 
     /// Records a pong from a node and clears its pending ping.
-    pub fn pong(&mut self, index: PeerIdx, now_ms: u64) {
-        self.refresh(index, now_ms);
+    pub fn record_pong(&mut self, index: PeerIdx, now_ms: u64) {
+        self.set_pong_received(index, now_ms);
         self.rows[index.row()].ping_sent_ms = 0;
     }
 
     /// Sets the time of a node's last pong, leaving any pending ping unchanged.
-    pub fn refresh(&mut self, index: PeerIdx, pong_ms: u64) {
-        self.aged.add(index);
+    pub fn set_pong_received(&mut self, index: PeerIdx, pong_ms: u64) {
+        self.times_dirty.add(index);
         self.rows[index.row()].pong_received_ms = pong_ms;
     }
 
     /// Sets the time at which data was last received from a node.
-    pub fn hear(&mut self, index: PeerIdx, now_ms: u64) {
+    pub fn set_data_received(&mut self, index: PeerIdx, now_ms: u64) {
         self.cold[index.row()].data_received_ms = now_ms;
     }
 
     /// Sets a node's reported replication offset.
-    pub fn hear_offset(&mut self, index: PeerIdx, offset: u64) {
+    pub fn set_repl_offset(&mut self, index: PeerIdx, offset: u64) {
         self.cold[index.row()].repl_offset = offset;
     }
 
@@ -340,22 +340,23 @@ impl Peers {
 
     pub fn add_slot(&mut self, index: PeerIdx, slot: Slot) {
         self.cold_mut(index).slots.insert(slot);
-        self.rows[index.row()].serves = true;
+        self.rows[index.row()].has_slots = true;
     }
 
     pub fn remove_slot(&mut self, index: PeerIdx, slot: Slot) {
         self.cold_mut(index).slots.remove(slot);
-        self.rows[index.row()].serves = !self.cold(index).slots.is_empty();
+        self.rows[index.row()].has_slots = !self.cold(index).slots.is_empty();
     }
 
     fn set_slots(&mut self, index: PeerIdx, slots: SlotSet) {
-        self.rows[index.row()].serves = !slots.is_empty();
+        self.rows[index.row()].has_slots = !slots.is_empty();
         self.cold_mut(index).slots = slots;
     }
 
-    /// Whether a node owns exactly `slots`; see [`SlotSet::is_or_becomes`].
-    pub fn serves_just(&mut self, index: PeerIdx, slots: &SlotSet) -> bool {
-        self.cold(index).slots.shares_with(slots) || self.cold_mut(index).slots.is_or_becomes(slots)
+    /// Whether a node owns exactly `slots`; see [`SlotSet::share_if_equal`].
+    pub fn slots_match(&mut self, index: PeerIdx, slots: &SlotSet) -> bool {
+        self.cold(index).slots.shares_with(slots)
+            || self.cold_mut(index).slots.share_if_equal(slots)
     }
 
     /// The master of a node's shard: the node itself, or its master; `None` if unknown.
@@ -374,46 +375,46 @@ impl Peers {
     }
 
     /// The rows that may have changed since nodes.conf was saved.
-    pub fn changed(&self) -> impl Iterator<Item = PeerIdx> + '_ {
-        self.changed.iter()
+    pub fn dirty(&self) -> impl Iterator<Item = PeerIdx> + '_ {
+        self.dirty.iter()
     }
 
     /// The rows whose ping or pong time may have changed since nodes.conf was saved.
-    pub fn aged(&self) -> impl Iterator<Item = PeerIdx> + '_ {
-        self.aged.iter()
+    pub fn times_dirty(&self) -> impl Iterator<Item = PeerIdx> + '_ {
+        self.times_dirty.iter()
     }
 
     /// Clears both dirty sets, after nodes.conf was saved.
-    pub fn all_kept(&mut self) {
-        self.changed.clear();
-        self.aged.clear();
+    pub fn clear_dirty(&mut self) {
+        self.dirty.clear();
+        self.times_dirty.clear();
     }
 
-    fn change(&mut self, index: PeerIdx) {
-        self.changed.add(index);
+    fn mark_dirty(&mut self, index: PeerIdx) {
+        self.dirty.add(index);
         self.version += 1;
     }
 
     /// Starts a new gossip section, which resets the duplicate detection of `tell`.
-    pub fn begin_telling(&mut self) {
-        self.telling = self.telling.wrapping_add(1);
+    pub fn begin_gossip_section(&mut self) {
+        self.gossip_seq = self.gossip_seq.wrapping_add(1);
     }
 
     /// Classifies the node at a position of `indices` for the current gossip section, and marks it
     /// as included if it is eligible.
-    pub fn tell(&mut self, place: usize) -> Telling<'_> {
-        let index = self.live[place];
+    pub fn pick_for_gossip(&mut self, position: usize) -> GossipCandidate<'_> {
+        let index = self.live[position];
         let peer = &mut self.rows[index.row()];
         if index == MYSELF || peer.is_pfail() {
-            return Telling::Elsewhere;
+            return GossipCandidate::Excluded;
         }
-        let is_strange = peer.flags.any(Flags::HANDSHAKE.with(Flags::NOADDR));
-        if is_strange || peer.link.is_none() && !peer.serves {
-            return Telling::Unfit;
+        let is_unconfirmed = peer.flags.any(Flags::HANDSHAKE.with(Flags::NOADDR));
+        if is_unconfirmed || peer.link.is_none() && !peer.has_slots {
+            return GossipCandidate::Ineligible;
         }
-        match std::mem::replace(&mut peer.told, self.telling) == self.telling {
-            true => Telling::Again,
-            false => Telling::First(peer),
+        match std::mem::replace(&mut peer.last_in_ping_gossip, self.gossip_seq) == self.gossip_seq {
+            true => GossipCandidate::Duplicate,
+            false => GossipCandidate::Eligible(peer),
         }
     }
 }
@@ -428,7 +429,7 @@ impl std::ops::Index<PeerIdx> for Peers {
 
 impl std::ops::IndexMut<PeerIdx> for Peers {
     fn index_mut(&mut self, index: PeerIdx) -> &mut Peer {
-        self.change(index);
+        self.mark_dirty(index);
         &mut self.rows[index.row()]
     }
 }
@@ -439,6 +440,6 @@ mod tests {
 
     #[test]
     fn a_row_is_a_line_of_the_cache() {
-        assert_eq!((size_of::<Peer>(), size_of::<Cold>()), (64, 64));
+        assert_eq!((size_of::<Peer>(), size_of::<PeerCold>()), (64, 64));
     }
 }

@@ -53,7 +53,7 @@ impl OpenSlots {
     }
 
     /// The target or source node of every open slot, mutably.
-    pub fn other_sides(&mut self) -> impl Iterator<Item = &mut PeerIdx> {
+    pub fn peers_mut(&mut self) -> impl Iterator<Item = &mut PeerIdx> {
         let (migrating, importing) = (self.migrating.iter_mut(), self.importing.iter_mut());
         migrating.chain(importing).map(|(_, other)| other)
     }

@@ -3,9 +3,9 @@
 use super::PeerIdx;
 
 #[derive(Clone, Debug, Default)]
-pub(in crate::cluster) struct Rows(Vec<u64>);
+pub(in crate::cluster) struct PeerSet(Vec<u64>);
 
-impl Rows {
+impl PeerSet {
     pub fn add(&mut self, index: PeerIdx) {
         let (word, bit) = (index.row() / 64, index.row() % 64);
         if self.0.len() <= word {

@@ -6,11 +6,11 @@
 use super::PeerIdx;
 
 #[derive(Clone, Debug, Default)]
-pub(in crate::cluster) struct Replicas(Vec<Link>);
+pub(in crate::cluster) struct Replicas(Vec<ListEntry>);
 
 /// One row's list pointers, as a master and as a replica.
 #[derive(Clone, Copy, Debug, Default)]
-struct Link {
+struct ListEntry {
     /// The head of this node's own replica list.
     first: Option<PeerIdx>,
     last: Option<PeerIdx>,
@@ -46,19 +46,19 @@ impl Replicas {
     }
 
     /// Empties the list of a master that is being removed.
-    pub fn forget_those_of(&mut self, master: PeerIdx) {
+    pub fn clear_master(&mut self, master: PeerIdx) {
         let link = self.link_mut(master);
         (link.first, link.last) = (None, None);
     }
 
-    fn link(&self, index: PeerIdx) -> Link {
+    fn link(&self, index: PeerIdx) -> ListEntry {
         self.0.get(index.row()).copied().unwrap_or_default()
     }
 
-    fn link_mut(&mut self, index: PeerIdx) -> &mut Link {
+    fn link_mut(&mut self, index: PeerIdx) -> &mut ListEntry {
         let row = index.row();
         if self.0.len() <= row {
-            self.0.resize(row + 1, Link::default());
+            self.0.resize(row + 1, ListEntry::default());
         }
         &mut self.0[row]
     }
@@ -66,23 +66,23 @@ impl Replicas {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
     /// Compares thousands of random moves between a few masters with plain vectors.
     #[test]
     fn each_master_has_its_replicas_in_the_order_in_which_they_came() {
-        let mut dice = Dice::new(5, "replicas", 0);
+        let mut rng = SimRng::new(5, "replicas", 0);
         let mut replicas = Replicas::default();
         let mut lists: [Vec<PeerIdx>; 4] = Default::default();
         for _ in 0..4_000 {
-            let replica = PeerIdx::of_row(4 + dice.below(12) as usize);
+            let replica = PeerIdx::of_row(4 + rng.range(12) as usize);
             if let Some(master) = lists.iter().position(|list| list.contains(&replica)) {
                 lists[master].retain(|&other| other != replica);
                 replicas.remove(PeerIdx::of_row(master), replica);
             } else {
-                let master = dice.below(4) as usize;
+                let master = rng.range(4) as usize;
                 lists[master].push(replica);
                 replicas.add(PeerIdx::of_row(master), replica);
             }

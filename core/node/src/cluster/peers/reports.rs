@@ -9,12 +9,12 @@ use super::PeerIdx;
 
 /// The failure reports about all nodes (`clusterNodeFailReport`).
 #[derive(Clone, Debug, Default)]
-pub struct Reports {
+pub struct FailureReports {
     /// The reporters and report times (ms) by reported node. No list is empty.
     about: BTreeMap<PeerIdx, Vec<(PeerIdx, u64)>>,
 }
 
-impl Reports {
+impl FailureReports {
     /// Whether there are no reports about any node.
     pub fn is_empty(&self) -> bool {
         self.about.is_empty()
@@ -51,10 +51,10 @@ impl Reports {
     }
 
     /// Removes all reports by and about a node.
-    pub fn forget(&mut self, member: PeerIdx) {
-        self.about.remove(&member);
+    pub fn forget(&mut self, node: PeerIdx) {
+        self.about.remove(&node);
         self.about.retain(|_, reports| {
-            reports.retain(|&(by, _)| by != member);
+            reports.retain(|&(by, _)| by != node);
             !reports.is_empty()
         });
     }

@@ -20,14 +20,14 @@ pub struct SlotTable {
     pub unclaimed: SlotSet,
     assigned: u16,
     /// Slots removed from this node's shard whose shard channels are still to be unsubscribed.
-    left: SlotSet,
+    removed_from_shard: SlotSet,
 }
 
 impl Default for SlotTable {
     fn default() -> Self {
         let owners = vec![None; usize::from(SLOT_COUNT)].into();
         let none = SlotSet::default();
-        SlotTable { owners, unclaimed: none.clone(), assigned: 0, left: none }
+        SlotTable { owners, unclaimed: none.clone(), assigned: 0, removed_from_shard: none }
     }
 }
 
@@ -48,7 +48,7 @@ impl SlotTable {
         self.free(peers, slot);
         Arc::make_mut(&mut self.owners)[slot.index()] = Some(owner);
         self.assigned += 1;
-        let first = !peers[owner].serves();
+        let first = !peers[owner].has_slots();
         peers.add_slot(owner, slot);
         if first && some_master_has_replicas(peers) {
             peers[owner].flags.set(Flags::MIGRATE_TO);
@@ -63,7 +63,7 @@ impl SlotTable {
             Some(old) => self.free_all_of(peers, old),
             None => slots.iter().for_each(|slot| self.free(peers, slot)),
         }
-        if !peers[owner].serves() && some_master_has_replicas(peers) {
+        if !peers[owner].has_slots() && some_master_has_replicas(peers) {
             peers[owner].flags.set(Flags::MIGRATE_TO);
         }
         self.write(slots, Some(owner));
@@ -77,15 +77,15 @@ impl SlotTable {
         Arc::make_mut(&mut self.owners)[slot.index()] = None;
         self.assigned -= 1;
         peers.remove_slot(owner, slot);
-        if owner == MYSELF || peers.me().master == Some(owner) {
-            self.left.insert(slot);
+        if owner == MYSELF || peers.myself().master == Some(owner) {
+            self.removed_from_shard.insert(slot);
         }
     }
 
     /// Takes the slots removed from this node's shard since the last call; `None` if there are
     /// none.
-    pub fn take_left(&mut self) -> Option<SlotSet> {
-        (!self.left.is_empty()).then(|| std::mem::take(&mut self.left))
+    pub fn take_removed_from_shard(&mut self) -> Option<SlotSet> {
+        (!self.removed_from_shard.is_empty()).then(|| std::mem::take(&mut self.removed_from_shard))
     }
 
     /// Unassigns all slots of a node (`clusterDelNodeSlots`).
@@ -97,8 +97,8 @@ impl SlotTable {
         self.write(&slots, None);
         self.assigned -= slots.len();
         peers.set_slots(owner, SlotSet::EMPTY);
-        if owner == MYSELF || peers.me().master == Some(owner) {
-            self.left = self.left.with(&slots);
+        if owner == MYSELF || peers.myself().master == Some(owner) {
+            self.removed_from_shard = self.removed_from_shard.with(&slots);
         }
     }
 

@@ -9,14 +9,14 @@ use hashslot_store::Reply;
 
 use super::{Group, MASTER};
 use crate::io::alert::{Alert, Signal};
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::{Fields, Instance, Kind};
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::{Fields, Instance, InstanceKind};
 
 /// A Sentinel's view of one instance. Times are in milliseconds of the Sentinel's clock.
 #[derive(Clone, Copy, Debug)]
-pub struct Sighting {
+pub struct InstanceView {
     pub addr: Addr,
-    pub kind: Kind,
+    pub kind: InstanceKind,
     /// The address of the master of the instance's group.
     pub master: Addr,
     pub config_epoch: u64,
@@ -35,22 +35,22 @@ pub enum Down {
 }
 
 impl Group {
-    pub fn sightings(&self) -> impl Iterator<Item = Sighting> {
-        self.instances.iter().map(|instance| Sighting {
+    pub fn instance_views(&self) -> impl Iterator<Item = InstanceView> {
+        self.instances.iter().map(|instance| InstanceView {
             addr: instance.addr(),
             kind: instance.kind(),
             master: self.master().addr(),
             config_epoch: self.config_epoch,
             down: self.down(instance),
             offset: instance.report().offset,
-            heard_ms: instance.health().good_reply_ms(),
-            ping_sent_ms: instance.health().waits_since_ms(),
+            heard_ms: instance.health().last_avail_ms(),
+            ping_sent_ms: instance.health().pending_ping_ms(),
             is_connected: instance.is_connected(),
         })
     }
 
     /// The group's `masterN` line in INFO.
-    pub fn summary(&self, client: ConnId, turn: &mut Turn) -> String {
+    pub fn info_line(&self, client: ConnId, ctx: &mut SentinelContext) -> String {
         let status = match self.down(self.master()) {
             Down::No => "ok",
             Down::Subjectively => "sdown",
@@ -59,19 +59,24 @@ impl Group {
         format!(
             "name={},status={status},address={}:{},slaves={},sentinels={}",
             self.name,
-            turn.server().ip_for(client, self.master().addr()),
+            ctx.server().ip_for(client, self.master().addr()),
             self.master().addr().port,
-            self.all(Kind::Replica).len(),
-            self.all(Kind::Sentinel).len() + 1
+            self.all(InstanceKind::Replica).len(),
+            self.all(InstanceKind::Sentinel).len() + 1
         )
     }
 
-    pub fn describe_master(&self, client: ConnId, turn: &mut Turn) -> Reply {
-        self.describe(MASTER, client, turn)
+    pub fn describe_master(&self, client: ConnId, ctx: &mut SentinelContext) -> Reply {
+        self.describe(MASTER, client, ctx)
     }
 
-    pub fn describe_all(&self, kind: Kind, client: ConnId, turn: &mut Turn) -> Reply {
-        Reply::Array(self.places(kind).map(|at| self.describe(at, client, turn)).collect())
+    pub fn describe_all(
+        &self,
+        kind: InstanceKind,
+        client: ConnId,
+        ctx: &mut SentinelContext,
+    ) -> Reply {
+        Reply::Array(self.indices(kind).map(|at| self.describe(at, client, ctx)).collect())
     }
 
     /// Builds an event whose message names the instance at index `at` and its master, as
@@ -83,39 +88,39 @@ impl Group {
         };
         let instance = &self.instances[at];
         let alert = Alert::new(signal, Some(instance.addr()), instance.kind().name());
-        let alert = alert.saying(named(instance));
-        if at == MASTER { alert } else { alert.saying("@").saying(named(self.master())) }
+        let alert = alert.append(named(instance));
+        if at == MASTER { alert } else { alert.append("@").append(named(self.master())) }
     }
 
-    fn describe(&self, at: usize, client: ConnId, turn: &mut Turn) -> Reply {
+    fn describe(&self, at: usize, client: ConnId, ctx: &mut SentinelContext) -> Reply {
         let (instance, mut fields) = (&self.instances[at], Fields::default());
-        let ip = turn.server().ip_for(client, instance.addr());
+        let ip = ctx.server().ip_for(client, instance.addr());
         fields.add("name", self.name_of(instance, &ip));
         fields.add("ip", ip);
         fields.add("port", instance.addr().port);
         fields.add("runid", instance.id().unwrap_or_default());
         fields.add("flags", self.flags(at));
-        instance.show_link(&mut fields);
+        instance.add_link_fields(&mut fields);
         if let Some(failover) = self.failover.filter(|_| at == MASTER) {
-            fields.add("failover-state", failover.stage_name());
+            fields.add("failover-state", failover.state_name());
         }
-        instance.show_health(&mut fields, turn);
+        instance.add_health_fields(&mut fields, ctx);
         if let Some(since_ms) = self.quorum.reached_ms().filter(|_| at == MASTER) {
-            fields.add("o-down-time", turn.age_ms(since_ms));
+            fields.add("o-down-time", ctx.age_ms(since_ms));
         }
         fields.add("down-after-milliseconds", self.settings.down_after_ms);
-        instance.show_report(&mut fields, client, turn);
+        instance.add_info_fields(&mut fields, client, ctx);
         match instance.kind() {
-            Kind::Master => {
+            InstanceKind::Master => {
                 fields.add("config-epoch", self.config_epoch);
-                fields.add("num-slaves", self.all(Kind::Replica).len());
-                fields.add("num-other-sentinels", self.all(Kind::Sentinel).len());
+                fields.add("num-slaves", self.all(InstanceKind::Replica).len());
+                fields.add("num-other-sentinels", self.all(InstanceKind::Sentinel).len());
                 fields.add("quorum", self.settings.quorum);
                 fields.add("failover-timeout", self.settings.failover_timeout_ms);
                 fields.add("parallel-syncs", self.settings.parallel_syncs);
             }
-            Kind::Replica => {}
-            Kind::Sentinel => {
+            InstanceKind::Replica => {}
+            InstanceKind::Sentinel => {
                 let vote = self.quorum.vote_of(instance.addr());
                 fields.add("voted-leader", vote.leader.as_deref().unwrap_or("?"));
                 fields.add("voted-leader-epoch", vote.epoch);
@@ -132,9 +137,9 @@ impl Group {
             (self.down(instance) == Down::Objectively).then_some("o_down"),
             Some(instance.kind().name()),
             (!instance.is_connected()).then_some("disconnected"),
-            self.quorum.includes(instance.addr()).then_some("master_down"),
+            self.quorum.reports_down(instance.addr()).then_some("master_down"),
             failover.map(|_| "failover_in_progress"),
-            (self.chosen() == Some(at)).then_some("promoted"),
+            (self.promoted_replica() == Some(at)).then_some("promoted"),
             self.reconf.flag(at),
             failover.filter(|failover| failover.is_forced()).map(|_| "force_failover"),
             instance.health().has_killed_script().then_some("script_kill_sent"),
@@ -144,15 +149,15 @@ impl Group {
 
     fn name_of(&self, instance: &Instance, ip: &str) -> String {
         match instance.kind() {
-            Kind::Master => self.name.clone(),
-            Kind::Replica => format!("{ip}:{}", instance.addr().port),
-            Kind::Sentinel => instance.id().unwrap_or_default().to_owned(),
+            InstanceKind::Master => self.name.clone(),
+            InstanceKind::Replica => format!("{ip}:{}", instance.addr().port),
+            InstanceKind::Sentinel => instance.id().unwrap_or_default().to_owned(),
         }
     }
 
     fn down(&self, instance: &Instance) -> Down {
         match instance.is_down() {
-            true if instance.kind() == Kind::Master && self.quorum.is_reached() => {
+            true if instance.kind() == InstanceKind::Master && self.quorum.is_reached() => {
                 Down::Objectively
             }
             true => Down::Subjectively,

@@ -11,14 +11,14 @@
 //! 3. A leader needs a majority of all known Sentinels, and at least `quorum` votes.
 //! 4. A candidate gives up after ten seconds, or after `failover-timeout` if this is shorter.
 
-use super::failover::Mandate;
+use super::failover::Trigger;
 use super::{Group, MASTER};
 use crate::io::alert::{Alert, Figure, Signal};
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::Kind;
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::InstanceKind;
 
 const JITTER_MS: u64 = 1_000;
-const PATIENCE_MS: u64 = 10_000;
+const ELECTION_TIMEOUT_MS: u64 = 10_000;
 
 /// The last vote of a Sentinel.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,56 +33,56 @@ pub(super) struct Election {
     /// When this Sentinel last started a failover or voted for another, plus jitter
     /// (`failover_start_time`).
     attempt_ms: Option<u64>,
-    has_told_delay: bool,
+    delay_logged: bool,
 }
 
 impl Election {
     /// Returns a fresh election state that keeps only the epoch of the last vote, which must never
     /// be lost.
-    pub fn renewed(&self) -> Election {
+    pub fn cleared(&self) -> Election {
         Election { vote: Vote { leader: None, epoch: self.vote.epoch }, ..Election::default() }
     }
 
-    pub fn note_attempt(&mut self, turn: &mut Turn) {
-        self.attempt_ms = Some(turn.now_ms() + turn.server().dice().below(JITTER_MS));
-        self.has_told_delay = false;
+    pub fn note_attempt(&mut self, ctx: &mut SentinelContext) {
+        self.attempt_ms = Some(ctx.now_ms() + ctx.server().rng().range(JITTER_MS));
+        self.delay_logged = false;
     }
 }
 
 impl Group {
     /// Starts a failover if the master is ODOWN and the last attempt is old enough
     /// (`sentinelStartFailoverIfNeeded`, rule 1).
-    pub(super) fn consider_failover(&mut self, turn: &mut Turn) {
+    pub(super) fn start_failover_if_needed(&mut self, ctx: &mut SentinelContext) {
         if !self.quorum.is_reached() || self.failover.is_some() {
             return;
         }
         let pause_ms = 2 * self.settings.failover_timeout_ms;
         let until_ms = self.election.attempt_ms.map_or(0, |ms| ms.saturating_add(pause_ms));
-        let left_ms = until_ms.saturating_sub(turn.now_ms());
+        let left_ms = until_ms.saturating_sub(ctx.now_ms());
         if left_ms == 0 {
-            self.begin_failover(Mandate::Votes, turn);
-        } else if !std::mem::replace(&mut self.election.has_told_delay, true) {
+            self.begin_failover(Trigger::Automatic, ctx);
+        } else if !std::mem::replace(&mut self.election.delay_logged, true) {
             let text = "Next failover delay: I will not start a failover before";
             let delayed = Alert::new(Signal::Delayed, Some(self.master().addr()), text);
-            turn.tell(delayed.with(Figure::Wait { left_ms, until_ms }));
+            ctx.emit(delayed.with(Figure::Wait { left_ms, until_ms }));
         }
     }
 
     /// Votes for `candidate` unless this Sentinel has voted in `epoch` or is past it
     /// (`sentinelVoteLeader`, rule 2). Returns the last vote, which may be for another candidate.
-    pub fn vote(&mut self, candidate: &str, epoch: u64, turn: &mut Turn) -> Vote {
-        turn.hear_epoch(epoch);
-        if self.election.vote.epoch < epoch && turn.epoch() == epoch {
+    pub fn vote_leader(&mut self, candidate: &str, epoch: u64, ctx: &mut SentinelContext) -> Vote {
+        ctx.observe_epoch(epoch);
+        if self.election.vote.epoch < epoch && ctx.epoch() == epoch {
             self.election.vote = Vote { leader: Some(candidate.to_owned()), epoch };
-            let addr = if candidate == turn.id() {
-                Some(turn.server().listens_at())
+            let addr = if candidate == ctx.id() {
+                Some(ctx.server().listen_addr())
             } else {
-                self.election.note_attempt(turn);
-                self.fellow(candidate).map(|at| self.instances[at].addr())
+                self.election.note_attempt(ctx);
+                self.find_sentinel(candidate).map(|at| self.instances[at].addr())
             };
-            turn.save();
+            ctx.flush_config();
             let vote = Alert::new(Signal::Vote, addr, format!("{candidate} {epoch}"));
-            turn.tell(vote.with(Figure::Epoch(epoch)));
+            ctx.emit(vote.with(Figure::Epoch(epoch)));
         }
         self.election.vote.clone()
     }
@@ -92,29 +92,30 @@ impl Group {
     pub(super) fn count_votes(
         &mut self,
         epoch: u64,
-        by: Mandate,
-        turn: &mut Turn,
+        by: Trigger,
+        ctx: &mut SentinelContext,
     ) -> Option<Alert> {
-        let (id, current) = (turn.id(), turn.epoch());
+        let (id, current) = (ctx.id(), ctx.epoch());
         let for_me = |epoch| Vote { leader: Some(id.clone()), epoch };
-        let own = u64::from(self.vote(&id, epoch, turn) == for_me(epoch));
-        let votes = self.all(Kind::Sentinel).iter().map(|one| self.quorum.vote_of(one.addr()));
+        let own = u64::from(self.vote_leader(&id, epoch, ctx) == for_me(epoch));
+        let votes =
+            self.all(InstanceKind::Sentinel).iter().map(|one| self.quorum.vote_of(one.addr()));
         let have = own + votes.filter(|vote| *vote == for_me(current)).count() as u64;
         let needed = match by {
-            Mandate::Votes => self.majority().max(self.settings.quorum),
-            Mandate::Command => 0,
+            Trigger::Automatic => self.majority().max(self.settings.quorum),
+            Trigger::Forced => 0,
         };
-        let patience_ms = PATIENCE_MS.min(self.settings.failover_timeout_ms);
+        let timeout_ms = ELECTION_TIMEOUT_MS.min(self.settings.failover_timeout_ms);
         let signal = match have >= needed {
             true => Signal::Elected,
-            false if turn.is_older(self.election.attempt_ms, patience_ms) => Signal::NotElected,
+            false if ctx.is_older(self.election.attempt_ms, timeout_ms) => Signal::NotElected,
             false => return None,
         };
         Some(self.alert(signal, MASTER).with(Figure::Count { have, needed }))
     }
 
     pub(super) fn majority(&self) -> u64 {
-        let voters = 1 + self.all(Kind::Sentinel).len() as u64;
+        let voters = 1 + self.all(InstanceKind::Sentinel).len() as u64;
         voters / 2 + 1
     }
 }

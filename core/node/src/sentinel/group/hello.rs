@@ -9,8 +9,8 @@ use hashslot_base::Addr;
 
 use super::{Group, MASTER};
 use crate::io::alert::{Figure, Signal};
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::{Instance, Kind};
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::{Instance, InstanceKind};
 
 pub struct Hello {
     from: Addr,
@@ -39,49 +39,50 @@ impl Hello {
 }
 
 impl Group {
-    pub(super) fn hello(&self, turn: &mut Turn) -> String {
-        let (own, master) = (turn.server().listens_at(), self.announced());
-        let sender = format!("{},{},{},{}", own.ip, own.port, turn.id(), turn.epoch());
+    pub(super) fn hello(&self, ctx: &mut SentinelContext) -> String {
+        let (own, master) = (ctx.server().listen_addr(), self.current_master_addr());
+        let sender = format!("{},{},{},{}", own.ip, own.port, ctx.id(), ctx.epoch());
         format!("{sender},{},{},{},{}", self.name, master.ip, master.port, self.config_epoch)
     }
 
-    pub fn on_hello(&mut self, hello: &Hello, turn: &mut Turn) {
+    pub fn on_hello(&mut self, hello: &Hello, ctx: &mut SentinelContext) {
         if hello.group != self.name {
             return;
         }
-        let known = self.fellow(&hello.id).filter(|&at| self.instances[at].addr() == hello.from);
-        let at = known.unwrap_or_else(|| self.meet(hello, turn));
-        self.instances[at].on_hello(turn.now_ms());
-        turn.hear_epoch(hello.epoch);
+        let known =
+            self.find_sentinel(&hello.id).filter(|&at| self.instances[at].addr() == hello.from);
+        let at = known.unwrap_or_else(|| self.add_sentinel(hello, ctx));
+        self.instances[at].on_hello(ctx.now_ms());
+        ctx.observe_epoch(hello.epoch);
         let is_newer = hello.config_epoch > self.config_epoch;
         self.config_epoch = self.config_epoch.max(hello.config_epoch);
         if is_newer && hello.master != self.master().addr() {
             let update = self.alert(Signal::Update, at).with(Figure::Epoch(hello.config_epoch));
-            turn.because_of(update, |turn| self.switch_master(hello.master, turn));
+            ctx.emit_then(update, |ctx| self.switch_master(hello.master, ctx));
         }
     }
 
     /// The index of the other Sentinel with this id.
-    pub(super) fn fellow(&self, id: &str) -> Option<usize> {
-        self.places(Kind::Sentinel).find(|&at| self.instances[at].id() == Some(id))
+    pub(super) fn find_sentinel(&self, id: &str) -> Option<usize> {
+        self.indices(InstanceKind::Sentinel).find(|&at| self.instances[at].id() == Some(id))
     }
 
-    fn meet(&mut self, Hello { from, id, .. }: &Hello, turn: &mut Turn) -> usize {
-        let moved = self.fellow(id);
+    fn add_sentinel(&mut self, Hello { from, id, .. }: &Hello, ctx: &mut SentinelContext) -> usize {
+        let moved = self.find_sentinel(id);
         if let Some(at) = moved {
-            self.forget_fellow(at, turn);
+            self.remove_sentinel(at, ctx);
             let place = format!("ip {} port {} for {id}", from.ip, from.port);
-            turn.tell(self.alert(Signal::FellowMoved, MASTER).saying(place));
+            ctx.emit(self.alert(Signal::FellowMoved, MASTER).append(place));
         }
-        if let Some(at) = self.find(Kind::Sentinel, *from) {
-            turn.tell(self.alert(Signal::FellowReplaced, at));
-            self.forget_fellow(at, turn);
+        if let Some(at) = self.find(InstanceKind::Sentinel, *from) {
+            ctx.emit(self.alert(Signal::FellowReplaced, at));
+            self.remove_sentinel(at, ctx);
         }
-        let at = self.add(Instance::fellow(id, *from, turn.now_ms()));
+        let at = self.add(Instance::sentinel(id, *from, ctx.now_ms()));
         if moved.is_none() {
-            turn.tell(self.alert(Signal::Fellow, at));
+            ctx.emit(self.alert(Signal::Fellow, at));
         }
-        turn.save();
+        ctx.flush_config();
         at
     }
 }

@@ -10,91 +10,95 @@ use hashslot_store::Reply;
 
 use super::{Group, MASTER, Reconf};
 use crate::io::alert::{Alert, Signal};
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::{Instance, Kind};
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::{Instance, InstanceKind};
 use crate::sentinel::settings::Changed;
 
 impl Group {
-    pub fn announce(&self, turn: &mut Turn) {
+    pub fn emit_monitor_event(&self, ctx: &mut SentinelContext) {
         let quorum = self.settings.quorum;
-        turn.tell(self.alert(Signal::Monitor, MASTER).saying(format_args!("quorum {quorum}")));
+        ctx.emit(self.alert(Signal::Monitor, MASTER).append(format_args!("quorum {quorum}")));
     }
 
     /// Returns the group as a restarted Sentinel would load it from its configuration file.
     pub fn restarted(&self, now_ms: u64) -> Group {
-        let master = self.announced();
+        let master = self.current_master_addr();
         let mut group = Group::new(self.name.clone(), master, self.settings.clone(), now_ms);
-        (group.config_epoch, group.election) = (self.config_epoch, self.election.renewed());
-        for addr in self.servers_but(master) {
-            group.add(Instance::new(Kind::Replica, addr, now_ms));
+        (group.config_epoch, group.election) = (self.config_epoch, self.election.cleared());
+        for addr in self.servers_except(master) {
+            group.add(Instance::new(InstanceKind::Replica, addr, now_ms));
         }
-        for fellow in self.all(Kind::Sentinel) {
-            group.add(Instance::fellow(fellow.id().unwrap_or_default(), fellow.addr(), now_ms));
+        for sentinel in self.all(InstanceKind::Sentinel) {
+            group.add(Instance::sentinel(
+                sentinel.id().unwrap_or_default(),
+                sentinel.addr(),
+                now_ms,
+            ));
         }
         group
     }
 
     /// Applies one option/value pair of SENTINEL SET; the error is the reply.
-    pub fn set(&mut self, pair: &[String], turn: &mut Turn) -> Result<(), Reply> {
+    pub fn set(&mut self, pair: &[String], ctx: &mut SentinelContext) -> Result<(), Reply> {
         let changed = self.settings.set(&pair[0], pair.get(1))?;
         if changed != Changed::Number {
-            self.disconnect_up_to(Kind::Replica, turn);
+            self.disconnect_up_to(InstanceKind::Replica, ctx);
         }
         let value = if changed == Changed::Password { "******" } else { &pair[1] };
-        turn.tell(self.alert(Signal::Set, MASTER).saying(&pair[0]).saying(value));
+        ctx.emit(self.alert(Signal::Set, MASTER).append(&pair[0]).append(value));
         Ok(())
     }
 
-    pub fn remove(mut self, turn: &mut Turn) {
-        turn.tell(self.alert(Signal::Removed, MASTER));
-        self.disconnect_up_to(Kind::Sentinel, turn);
+    pub fn remove(mut self, ctx: &mut SentinelContext) {
+        ctx.emit(self.alert(Signal::Removed, MASTER));
+        self.disconnect_up_to(InstanceKind::Sentinel, ctx);
     }
 
     /// Runs SENTINEL RESET: forgets the replicas, the other Sentinels and any failover, and keeps
     /// the master's address.
-    pub fn reset(&mut self, turn: &mut Turn) {
-        self.places(Kind::Sentinel).rev().for_each(|at| self.forget_fellow(at, turn));
-        self.begin_anew(self.master().addr(), turn);
-        turn.tell(self.alert(Signal::Reset, MASTER));
+    pub fn reset(&mut self, ctx: &mut SentinelContext) {
+        self.indices(InstanceKind::Sentinel).rev().for_each(|at| self.remove_sentinel(at, ctx));
+        self.reset_master(self.master().addr(), ctx);
+        ctx.emit(self.alert(Signal::Reset, MASTER));
     }
 
-    pub(super) fn switch_master(&mut self, to: Addr, turn: &mut Turn) {
-        let (from, replicas) = (self.master().addr(), self.servers_but(to));
+    pub(super) fn switch_master(&mut self, to: Addr, ctx: &mut SentinelContext) {
+        let (from, replicas) = (self.master().addr(), self.servers_except(to));
         let text = format!("{} {} {} {} {}", self.name, from.ip, from.port, to.ip, to.port);
-        turn.because_of(Alert::new(Signal::Switch, Some(to), text), |turn| {
-            self.begin_anew(to, turn);
-            replicas.into_iter().for_each(|addr| self.add_replica(addr, turn));
-            turn.save();
+        ctx.emit_then(Alert::new(Signal::Switch, Some(to), text), |ctx| {
+            self.reset_master(to, ctx);
+            replicas.into_iter().for_each(|addr| self.add_replica(addr, ctx));
+            ctx.flush_config();
         });
     }
 
-    pub(super) fn add_replica(&mut self, addr: Addr, turn: &mut Turn) {
-        let at = self.add(Instance::new(Kind::Replica, addr, turn.now_ms()));
-        turn.tell(self.alert(Signal::Replica, at));
+    pub(super) fn add_replica(&mut self, addr: Addr, ctx: &mut SentinelContext) {
+        let at = self.add(Instance::new(InstanceKind::Replica, addr, ctx.now_ms()));
+        ctx.emit(self.alert(Signal::Replica, at));
     }
 
-    pub(super) fn forget_fellow(&mut self, at: usize, turn: &mut Turn) {
-        let mut fellow = self.instances.remove(at);
-        fellow.disconnect(turn);
-        self.quorum.forget(fellow.addr());
+    pub(super) fn remove_sentinel(&mut self, at: usize, ctx: &mut SentinelContext) {
+        let mut sentinel = self.instances.remove(at);
+        sentinel.disconnect(ctx);
+        self.quorum.forget(sentinel.addr());
     }
 
-    fn begin_anew(&mut self, master: Addr, turn: &mut Turn) {
-        self.disconnect_up_to(Kind::Replica, turn);
-        self.instances.retain(|instance| instance.kind() != Kind::Replica);
-        self.instances[MASTER] = self.master().successor(master, turn.now_ms());
-        self.quorum.withdraw();
-        self.election = self.election.renewed();
+    fn reset_master(&mut self, master: Addr, ctx: &mut SentinelContext) {
+        self.disconnect_up_to(InstanceKind::Replica, ctx);
+        self.instances.retain(|instance| instance.kind() != InstanceKind::Replica);
+        self.instances[MASTER] = self.master().replacement(master, ctx.now_ms());
+        self.quorum.clear_odown();
+        self.election = self.election.cleared();
         (self.failover, self.reconf) = (None, Reconf::default());
     }
 
-    fn disconnect_up_to(&mut self, last: Kind, turn: &mut Turn) {
-        let end = self.places(last).end;
-        self.instances[..end].iter_mut().for_each(|instance| instance.disconnect(turn));
+    fn disconnect_up_to(&mut self, last: InstanceKind, ctx: &mut SentinelContext) {
+        let end = self.indices(last).end;
+        self.instances[..end].iter_mut().for_each(|instance| instance.disconnect(ctx));
     }
 
-    fn servers_but(&self, master: Addr) -> Vec<Addr> {
-        let servers = self.all(Kind::Replica).iter().chain([self.master()]);
+    fn servers_except(&self, master: Addr) -> Vec<Addr> {
+        let servers = self.all(InstanceKind::Replica).iter().chain([self.master()]);
         servers.map(Instance::addr).filter(|&addr| addr != master).collect()
     }
 }

@@ -13,8 +13,8 @@ mod timer;
 
 use hashslot_base::Addr;
 
-use super::context::Turn;
-use super::instance::{Heard, Instance, Kind};
+use super::context::SentinelContext;
+use super::instance::{Instance, InstanceKind, InstanceMessage};
 use super::settings::Settings;
 use crate::io::Input;
 use election::Election;
@@ -22,7 +22,7 @@ use failover::Failover;
 use quorum::Quorum;
 use reconf::Reconf;
 
-pub use describe::{Down, Sighting};
+pub use describe::{Down, InstanceView};
 pub(super) use hello::Hello;
 
 /// The index of the master in `instances`.
@@ -48,7 +48,7 @@ impl Group {
         Group {
             name,
             settings,
-            instances: vec![Instance::new(Kind::Master, master, now_ms)],
+            instances: vec![Instance::new(InstanceKind::Master, master, now_ms)],
             config_epoch: 0,
             quorum: Quorum::default(),
             election: Election::default(),
@@ -67,40 +67,40 @@ impl Group {
 
     /// Handles a connection input if it belongs to one of this group's instances. Returns the
     /// hellos received from other Sentinels, which may be about any group.
-    pub fn on_link(&mut self, input: &Input, turn: &mut Turn) -> Vec<Hello> {
+    pub fn on_link(&mut self, input: &Input, ctx: &mut SentinelContext) -> Vec<Hello> {
         let mut instances = self.instances.iter_mut().enumerate();
-        let found = instances.find_map(|(at, instance)| Some((at, instance.on_link(input, turn)?)));
+        let found = instances.find_map(|(at, instance)| Some((at, instance.on_link(input, ctx)?)));
         let (at, all) = found.unwrap_or_default();
         let mut hellos = Vec::new();
-        for heard in all {
-            match heard {
-                Heard::Info(info) => self.on_info(at, &info, turn),
-                Heard::Opinion(parts) => self.on_opinion(at, &parts, turn),
-                Heard::Hello(text) if text.contains(&turn.id()) => {}
-                Heard::Hello(text) => hellos.extend(Hello::parse(&text)),
+        for message in all {
+            match message {
+                InstanceMessage::Info(info) => self.on_info(at, &info, ctx),
+                InstanceMessage::MasterDown(parts) => self.on_master_down_reply(at, &parts, ctx),
+                InstanceMessage::Hello(text) if text.contains(&ctx.id()) => {}
+                InstanceMessage::Hello(text) => hellos.extend(Hello::parse(&text)),
             }
         }
         hellos
     }
 
     /// The index range of all instances of a kind.
-    fn places(&self, kind: Kind) -> std::ops::Range<usize> {
+    fn indices(&self, kind: InstanceKind) -> std::ops::Range<usize> {
         let first = self.instances.partition_point(|instance| instance.kind() < kind);
         first..self.instances.partition_point(|instance| instance.kind() <= kind)
     }
 
-    fn all(&self, kind: Kind) -> &[Instance] {
-        &self.instances[self.places(kind)]
+    fn all(&self, kind: InstanceKind) -> &[Instance] {
+        &self.instances[self.indices(kind)]
     }
 
-    fn find(&self, kind: Kind, addr: Addr) -> Option<usize> {
-        self.places(kind).find(|&at| self.instances[at].addr() == addr)
+    fn find(&self, kind: InstanceKind, addr: Addr) -> Option<usize> {
+        self.indices(kind).find(|&at| self.instances[at].addr() == addr)
     }
 
     /// Adds an instance and returns its index. The indices of the master and the replicas do not
     /// change.
     fn add(&mut self, instance: Instance) -> usize {
-        let at = self.places(instance.kind()).end;
+        let at = self.indices(instance.kind()).end;
         self.instances.insert(at, instance);
         at
     }

@@ -12,10 +12,10 @@ use std::collections::BTreeMap;
 
 use super::Group;
 use crate::io::alert::Signal;
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::Kind;
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::InstanceKind;
 
-const PATIENCE_MS: u64 = 10_000;
+const RECONF_TIMEOUT_MS: u64 = 10_000;
 
 /// The progress of each replica that was sent SLAVEOF, by instance index.
 #[derive(Clone, Debug, Default)]
@@ -24,7 +24,7 @@ pub(super) struct Reconf(BTreeMap<usize, Progress>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Progress {
     Sent { at_ms: u64 },
-    Begun,
+    InProgress,
     Done,
 }
 
@@ -33,7 +33,7 @@ impl Reconf {
     pub fn flag(&self, at: usize) -> Option<&'static str> {
         self.of(at).map(|progress| match progress {
             Progress::Sent { .. } => "reconf_sent",
-            Progress::Begun => "reconf_inprog",
+            Progress::InProgress => "reconf_inprog",
             Progress::Done => "reconf_done",
         })
     }
@@ -42,64 +42,69 @@ impl Reconf {
         self.0.get(&at).copied()
     }
 
-    fn under_way(&self) -> u64 {
+    fn in_progress(&self) -> u64 {
         self.0.values().filter(|&&progress| progress != Progress::Done).count() as u64
     }
 }
 
 impl Group {
-    pub(super) fn reconfigure_next(&mut self, turn: &mut Turn) {
-        for at in self.followers() {
-            if self.reconf.under_way() >= self.settings.parallel_syncs {
+    pub(super) fn reconfigure_next(&mut self, ctx: &mut SentinelContext) {
+        for at in self.other_replicas() {
+            if self.reconf.in_progress() >= self.settings.parallel_syncs {
                 return;
             }
             let is_connected = self.instances[at].is_connected();
             let next = match self.reconf.of(at) {
-                None if is_connected => Progress::Sent { at_ms: turn.now_ms() },
-                Some(Progress::Sent { at_ms }) if turn.age_ms(at_ms) > PATIENCE_MS => {
-                    turn.tell(self.alert(Signal::ReconfIgnored, at));
+                None if is_connected => Progress::Sent { at_ms: ctx.now_ms() },
+                Some(Progress::Sent { at_ms }) if ctx.age_ms(at_ms) > RECONF_TIMEOUT_MS => {
+                    ctx.emit(self.alert(Signal::ReconfIgnored, at));
                     Progress::Done
                 }
                 Some(_) | None => continue,
             };
             self.reconf.0.insert(at, next);
             if is_connected {
-                self.reassign(at, Some(self.announced()), Signal::ReconfSent, turn);
+                self.send_slaveof(at, Some(self.current_master_addr()), Signal::ReconfSent, ctx);
             }
         }
     }
 
-    pub(super) fn reconfigure_rest(&mut self, turn: &mut Turn) {
-        for at in self.followers() {
-            let is_left = matches!(self.reconf.of(at), None | Some(Progress::Begun));
+    pub(super) fn reconfigure_rest(&mut self, ctx: &mut SentinelContext) {
+        for at in self.other_replicas() {
+            let is_left = matches!(self.reconf.of(at), None | Some(Progress::InProgress));
             if is_left && self.instances[at].is_connected() {
-                self.reassign(at, Some(self.announced()), Signal::ReconfSentLate, turn);
+                self.send_slaveof(
+                    at,
+                    Some(self.current_master_addr()),
+                    Signal::ReconfSentLate,
+                    ctx,
+                );
             }
         }
     }
 
     pub(super) fn are_all_reconfigured(&self) -> bool {
         let is_done = |at| self.reconf.of(at) == Some(Progress::Done);
-        self.followers().all(|at| is_done(at) || self.instances[at].is_down())
+        self.other_replicas().all(|at| is_done(at) || self.instances[at].is_down())
     }
 
     /// Advances a replica's reconfiguration state from its latest INFO.
-    pub(super) fn note_progress(&mut self, at: usize, turn: &mut Turn) {
+    pub(super) fn update_reconf_progress(&mut self, at: usize, ctx: &mut SentinelContext) {
         let report = self.instances[at].report();
-        let was_told = matches!(self.reconf.of(at), Some(Progress::Sent { .. }));
-        if was_told && report.master == Some(self.announced()) {
-            self.reconf.0.insert(at, Progress::Begun);
-            turn.tell(self.alert(Signal::ReconfBegun, at));
+        let was_sent = matches!(self.reconf.of(at), Some(Progress::Sent { .. }));
+        if was_sent && report.master == Some(self.current_master_addr()) {
+            self.reconf.0.insert(at, Progress::InProgress);
+            ctx.emit(self.alert(Signal::ReconfBegun, at));
         }
-        if self.reconf.of(at) == Some(Progress::Begun) && report.is_linked {
+        if self.reconf.of(at) == Some(Progress::InProgress) && report.is_linked {
             self.reconf.0.insert(at, Progress::Done);
-            turn.tell(self.alert(Signal::ReconfDone, at));
+            ctx.emit(self.alert(Signal::ReconfDone, at));
         }
     }
 
     /// The indices of all replicas except the promoted one.
-    fn followers(&self) -> impl Iterator<Item = usize> + use<> {
-        let chosen = self.chosen();
-        self.places(Kind::Replica).filter(move |&at| Some(at) != chosen)
+    fn other_replicas(&self) -> impl Iterator<Item = usize> + use<> {
+        let chosen = self.promoted_replica();
+        self.indices(InstanceKind::Replica).filter(move |&at| Some(at) != chosen)
     }
 }

@@ -12,73 +12,73 @@ use hashslot_base::Addr;
 
 use super::{Group, MASTER};
 use crate::io::alert::Signal;
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::{HELLO_MS, INFO_MS, Kind};
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::{HELLO_PERIOD_MS, INFO_PERIOD_MS, InstanceKind};
 
 impl Group {
-    pub(super) fn on_info(&mut self, at: usize, info: &str, turn: &mut Turn) {
-        let changes = self.instances[at].on_info(info, turn.now_ms());
+    pub(super) fn on_info(&mut self, at: usize, info: &str, ctx: &mut SentinelContext) {
+        let changes = self.instances[at].on_info(info, ctx.now_ms());
         let (kind, role) = (self.instances[at].kind(), self.instances[at].report().role);
         if changes.has_restarted {
-            turn.tell(self.alert(Signal::Reboot, at));
+            ctx.emit(self.alert(Signal::Reboot, at));
         }
         if at == MASTER {
-            self.learn_replicas(turn);
+            self.discover_replicas(ctx);
         }
         if changes.has_other_role {
             let signal = if role == kind { Signal::ExpectedRole } else { Signal::UnexpectedRole };
-            turn.tell(self.alert(signal, at).saying("new reported role is").saying(role.name()));
+            ctx.emit(self.alert(signal, at).append("new reported role is").append(role.name()));
         }
-        if kind != Kind::Replica || turn.is_tilted() {
+        if kind != InstanceKind::Replica || ctx.is_tilted() {
             return;
         }
-        if role == Kind::Master && self.chosen() == Some(at) {
-            return self.on_promotion(at, turn);
+        if role == InstanceKind::Master && self.promoted_replica() == Some(at) {
+            return self.on_promotion(at, ctx);
         }
-        if let Some(signal) = self.correction(at, turn) {
-            self.reassign(at, Some(self.master().addr()), signal, turn);
+        if let Some(signal) = self.needed_correction(at, ctx) {
+            self.send_slaveof(at, Some(self.master().addr()), signal, ctx);
         }
-        if role == Kind::Replica {
-            self.note_progress(at, turn);
+        if role == InstanceKind::Replica {
+            self.update_reconf_progress(at, ctx);
         }
     }
 
     /// Emits the event `signal` and sends SLAVEOF to a server; `None` means NO ONE.
-    pub(super) fn reassign(
+    pub(super) fn send_slaveof(
         &mut self,
         at: usize,
         to: Option<Addr>,
         signal: Signal,
-        turn: &mut Turn,
+        ctx: &mut SentinelContext,
     ) {
-        turn.because_of(self.alert(signal, at), |turn| self.instances[at].reassign(to, turn));
+        ctx.emit_then(self.alert(signal, at), |ctx| self.instances[at].send_slaveof(to, ctx));
     }
 
-    fn learn_replicas(&mut self, turn: &mut Turn) {
+    fn discover_replicas(&mut self, ctx: &mut SentinelContext) {
         for addr in self.master().report().replicas.clone() {
-            if self.find(Kind::Replica, addr).is_none() {
-                self.add_replica(addr, turn);
-                turn.save();
+            if self.find(InstanceKind::Replica, addr).is_none() {
+                self.add_replica(addr, ctx);
+                ctx.flush_config();
             }
         }
     }
 
     /// The event (`Convert` or `Fix`) for a misconfigured replica that must be sent SLAVEOF now;
     /// `None` if no correction is due.
-    fn correction(&self, at: usize, turn: &Turn) -> Option<Signal> {
+    fn needed_correction(&self, at: usize, ctx: &SentinelContext) -> Option<Signal> {
         let (master, replica) = (self.master(), &self.instances[at]);
-        let (signal, wait_ms) = if replica.report().role == Kind::Master {
-            (Signal::Convert, 4 * HELLO_MS)
+        let (signal, wait_ms) = if replica.report().role == InstanceKind::Master {
+            (Signal::Convert, 4 * HELLO_PERIOD_MS)
         } else if replica.report().master != Some(master.addr()) {
             (Signal::Fix, self.settings.failover_timeout_ms)
         } else {
             return None;
         };
-        let is_master_well = master.report().role == Kind::Master
+        let master_looks_sane = master.report().role == InstanceKind::Master
             && !master.is_down()
-            && !turn.is_older(master.reported_ms(), 2 * INFO_MS);
-        let has_waited = turn.is_older(replica.health().marked_ms(), wait_ms)
-            && turn.age_ms(replica.follows_since_ms()) > wait_ms;
-        (is_master_well && has_waited).then_some(signal)
+            && !ctx.is_older(master.info_refresh_ms(), 2 * INFO_PERIOD_MS);
+        let has_waited = ctx.is_older(replica.health().last_sdown_ms(), wait_ms)
+            && ctx.age_ms(replica.conf_change_ms()) > wait_ms;
+        (master_looks_sane && has_waited).then_some(signal)
     }
 }

@@ -6,37 +6,37 @@
 //! down, the master is ODOWN, or a failover is in progress.
 
 use super::{Group, MASTER};
-use crate::sentinel::context::Turn;
-use crate::sentinel::instance::{INFO_MS, Kind, PING_MS};
+use crate::sentinel::context::SentinelContext;
+use crate::sentinel::instance::{INFO_PERIOD_MS, InstanceKind, PING_PERIOD_MS};
 
-const URGENT_INFO_MS: u64 = 1_000;
+const FAST_INFO_PERIOD_MS: u64 = 1_000;
 
 impl Group {
-    pub fn on_tick(&mut self, turn: &mut Turn) {
-        self.watch(MASTER, turn);
-        if !turn.is_tilted() {
-            self.check_quorum(turn);
-            self.consider_failover(turn);
-            self.advance_failover(turn);
-            self.refresh_opinions(turn);
+    pub fn on_tick(&mut self, ctx: &mut SentinelContext) {
+        self.monitor_instance(MASTER, ctx);
+        if !ctx.is_tilted() {
+            self.check_objectively_down(ctx);
+            self.start_failover_if_needed(ctx);
+            self.advance_failover(ctx);
+            self.ask_other_sentinels(ctx);
         }
-        (MASTER + 1..self.instances.len()).for_each(|at| self.watch(at, turn));
+        (MASTER + 1..self.instances.len()).for_each(|at| self.monitor_instance(at, ctx));
         if self.failover.is_some_and(|failover| failover.is_over()) {
-            self.switch_master(self.announced(), turn);
+            self.switch_master(self.current_master_addr(), ctx);
         }
     }
 
-    fn watch(&mut self, at: usize, turn: &mut Turn) {
+    fn monitor_instance(&mut self, at: usize, ctx: &mut SentinelContext) {
         let down_after_ms = self.settings.down_after_ms;
-        let periods = (down_after_ms.min(PING_MS), self.info_period_ms(at));
-        let hello = self.instances[at].is_hello_due(turn).then(|| self.hello(turn));
+        let periods = (down_after_ms.min(PING_PERIOD_MS), self.info_period_ms(at));
+        let hello = self.instances[at].is_hello_due(ctx).then(|| self.hello(ctx));
         let instance = &mut self.instances[at];
-        instance.connect(&self.settings, turn);
-        instance.poll(periods, hello.as_deref(), turn);
-        if !turn.is_tilted()
-            && let Some(signal) = instance.check_health(down_after_ms, turn)
+        instance.connect(&self.settings, ctx);
+        instance.send_periodic_commands(periods, hello.as_deref(), ctx);
+        if !ctx.is_tilted()
+            && let Some(signal) = instance.check_subjectively_down(down_after_ms, ctx)
         {
-            turn.tell(self.alert(signal, at));
+            ctx.emit(self.alert(signal, at));
         }
     }
 
@@ -45,6 +45,10 @@ impl Group {
         let is_urgent = self.quorum.is_reached()
             || self.failover.is_some()
             || instance.report().link_down_ms != 0;
-        if instance.kind() == Kind::Replica && is_urgent { URGENT_INFO_MS } else { INFO_MS }
+        if instance.kind() == InstanceKind::Replica && is_urgent {
+            FAST_INFO_PERIOD_MS
+        } else {
+            INFO_PERIOD_MS
+        }
     }
 }

@@ -7,8 +7,8 @@ use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
 use super::link::Link;
-use super::{Instance, Kind};
-use crate::sentinel::context::Turn;
+use super::{Instance, InstanceKind};
+use crate::sentinel::context::SentinelContext;
 
 #[derive(Default)]
 pub struct Fields(Vec<(Reply, Reply)>);
@@ -24,32 +24,32 @@ impl Fields {
 }
 
 impl Instance {
-    pub fn show_link(&self, fields: &mut Fields) {
-        fields.add("link-pending-commands", self.commands.as_ref().map_or(0, Link::pending));
+    pub fn add_link_fields(&self, fields: &mut Fields) {
+        fields.add("link-pending-commands", self.command_link.as_ref().map_or(0, Link::pending));
         fields.add("link-refcount", 1);
     }
 
-    pub fn show_health(&self, fields: &mut Fields, turn: &Turn) {
+    pub fn add_health_fields(&self, fields: &mut Fields, ctx: &SentinelContext) {
         let health = &self.health;
-        fields.add("last-ping-sent", health.waits_since_ms().map_or(0, |ms| turn.age_ms(ms)));
-        fields.add("last-ok-ping-reply", turn.age_ms(health.good_reply_ms()));
-        fields.add("last-ping-reply", turn.age_ms(health.replied_ms()));
+        fields.add("last-ping-sent", health.pending_ping_ms().map_or(0, |ms| ctx.age_ms(ms)));
+        fields.add("last-ok-ping-reply", ctx.age_ms(health.last_avail_ms()));
+        fields.add("last-ping-reply", ctx.age_ms(health.last_pong_ms()));
         if let Some(since_ms) = health.down_since_ms() {
-            fields.add("s-down-time", turn.age_ms(since_ms));
+            fields.add("s-down-time", ctx.age_ms(since_ms));
         }
     }
 
     /// Adds the fields from a server's last INFO, or the age of a Sentinel's last hello.
-    pub fn show_report(&self, fields: &mut Fields, client: ConnId, turn: &mut Turn) {
-        if self.kind == Kind::Sentinel {
-            return fields.add("last-hello-message", turn.age_ms(self.hello_ms));
+    pub fn add_info_fields(&self, fields: &mut Fields, client: ConnId, ctx: &mut SentinelContext) {
+        if self.kind == InstanceKind::Sentinel {
+            return fields.add("last-hello-message", ctx.age_ms(self.hello_received_ms));
         }
         let report = &self.report;
-        fields.add("info-refresh", self.reported_ms.map_or(0, |ms| turn.age_ms(ms)));
+        fields.add("info-refresh", self.info_refresh_ms.map_or(0, |ms| ctx.age_ms(ms)));
         fields.add("role-reported", report.role.name());
-        fields.add("role-reported-time", turn.age_ms(self.role_since_ms));
-        if self.kind == Kind::Replica {
-            let host = report.master.map(|master| turn.server().ip_for(client, master));
+        fields.add("role-reported-time", ctx.age_ms(self.role_since_ms));
+        if self.kind == InstanceKind::Replica {
+            let host = report.master.map(|master| ctx.server().ip_for(client, master));
             fields.add("master-link-down-time", report.link_down_ms);
             fields.add("master-link-status", if report.is_linked { "ok" } else { "err" });
             fields.add("master-host", host.as_deref().unwrap_or("?"));

@@ -12,23 +12,23 @@
 
 use hashslot_store::Reply;
 
-use super::link::{Link, Purpose};
-use super::{HELLO_MS, INFO_MS, Instance, Kind};
+use super::link::{Link, ReplyKind};
+use super::{HELLO_PERIOD_MS, INFO_PERIOD_MS, Instance, InstanceKind};
 use crate::io::alert::Signal;
-use crate::sentinel::context::Turn;
+use crate::sentinel::context::SentinelContext;
 
-const LINK_AGE_MS_MIN: u64 = 15_000;
+const MIN_LINK_RECONNECT_MS: u64 = 15_000;
 
 #[derive(Clone, Debug)]
 pub(in crate::sentinel) struct Health {
     /// When the oldest ping without a valid reply was sent (`act_ping_time`).
-    waits_since_ms: Option<u64>,
-    pinged_ms: Option<u64>,
-    replied_ms: u64,
-    good_reply_ms: u64,
+    pending_ping_ms: Option<u64>,
+    last_ping_ms: Option<u64>,
+    last_pong_ms: u64,
+    last_avail_ms: u64,
     state: State,
     /// When the instance last entered SDOWN.
-    marked_ms: Option<u64>,
+    last_sdown_ms: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,60 +42,60 @@ impl Health {
     /// Starts with a ping pending, so that an instance that never replies also becomes SDOWN.
     pub(super) fn new(now_ms: u64) -> Health {
         Health {
-            waits_since_ms: Some(now_ms),
-            pinged_ms: None,
-            replied_ms: now_ms,
-            good_reply_ms: now_ms,
+            pending_ping_ms: Some(now_ms),
+            last_ping_ms: None,
+            last_pong_ms: now_ms,
+            last_avail_ms: now_ms,
             state: State::Up,
-            marked_ms: None,
+            last_sdown_ms: None,
         }
     }
 
-    pub fn waits_since_ms(&self) -> Option<u64> {
-        self.waits_since_ms
+    pub fn pending_ping_ms(&self) -> Option<u64> {
+        self.pending_ping_ms
     }
 
-    pub fn replied_ms(&self) -> u64 {
-        self.replied_ms
+    pub fn last_pong_ms(&self) -> u64 {
+        self.last_pong_ms
     }
 
-    pub fn good_reply_ms(&self) -> u64 {
-        self.good_reply_ms
+    pub fn last_avail_ms(&self) -> u64 {
+        self.last_avail_ms
     }
 
-    pub fn marked_ms(&self) -> Option<u64> {
-        self.marked_ms
+    pub fn last_sdown_ms(&self) -> Option<u64> {
+        self.last_sdown_ms
     }
 
     pub fn down_since_ms(&self) -> Option<u64> {
-        self.marked_ms.filter(|_| self.state != State::Up)
+        self.last_sdown_ms.filter(|_| self.state != State::Up)
     }
 
     pub fn has_killed_script(&self) -> bool {
         self.state == State::ScriptKilled
     }
 
-    pub(super) fn is_ping_due(&self, period_ms: u64, turn: &Turn) -> bool {
-        turn.age_ms(self.replied_ms) > period_ms && turn.is_older(self.pinged_ms, period_ms / 2)
+    pub(super) fn is_ping_due(&self, period_ms: u64, ctx: &SentinelContext) -> bool {
+        ctx.age_ms(self.last_pong_ms) > period_ms && ctx.is_older(self.last_ping_ms, period_ms / 2)
     }
 
     pub(super) fn ping(&mut self, link: &mut Link, now_ms: u64) {
-        link.call(Purpose::Ping, &["PING"]);
-        self.pinged_ms = Some(now_ms);
-        self.waits_since_ms.get_or_insert(now_ms);
+        link.queue(ReplyKind::Ping, &["PING"]);
+        self.last_ping_ms = Some(now_ms);
+        self.pending_ping_ms.get_or_insert(now_ms);
     }
 
     pub(super) fn on_reply(&mut self, reply: &Reply, link: &mut Link, now_ms: u64) {
-        self.replied_ms = now_ms;
+        self.last_pong_ms = now_ms;
         let text = match reply {
             Reply::Simple(text) => text,
             Reply::Error(text) => text.as_str(),
             _ => "",
         };
         if ["PONG", "LOADING", "MASTERDOWN"].iter().any(|good| text.starts_with(good)) {
-            (self.good_reply_ms, self.waits_since_ms) = (now_ms, None);
+            (self.last_avail_ms, self.pending_ping_ms) = (now_ms, None);
         } else if text.starts_with("BUSY") && self.state == State::Down {
-            link.call(Purpose::Order, &["SCRIPT", "KILL"]);
+            link.queue(ReplyKind::Discard, &["SCRIPT", "KILL"]);
             self.state = State::ScriptKilled;
         }
     }
@@ -103,12 +103,16 @@ impl Health {
 
 impl Instance {
     /// Updates the SDOWN state (`sentinelCheckSubjectivelyDown`). Returns the event if it changed.
-    pub fn check_health(&mut self, down_after_ms: u64, turn: &mut Turn) -> Option<Signal> {
-        let seems_down = self.seems_down(down_after_ms, turn);
-        self.close_silent_links(down_after_ms / 2, turn);
+    pub fn check_subjectively_down(
+        &mut self,
+        down_after_ms: u64,
+        ctx: &mut SentinelContext,
+    ) -> Option<Signal> {
+        let seems_down = self.seems_down(down_after_ms, ctx);
+        self.close_silent_links(down_after_ms / 2, ctx);
         match (self.is_down(), seems_down) {
             (false, true) => {
-                (self.health.state, self.health.marked_ms) = (State::Down, Some(turn.now_ms()));
+                (self.health.state, self.health.last_sdown_ms) = (State::Down, Some(ctx.now_ms()));
                 Some(Signal::Sdown)
             }
             (true, false) => {
@@ -120,25 +124,28 @@ impl Instance {
     }
 
     /// Whether the instance meets a condition for SDOWN (rules 1 and 2).
-    fn seems_down(&self, down_after_ms: u64, turn: &Turn) -> bool {
-        let Health { waits_since_ms, good_reply_ms, .. } = self.health;
-        let silent_since_ms = waits_since_ms.or((!self.is_connected()).then_some(good_reply_ms));
-        let has_resigned = self.kind == Kind::Master && self.report.role == Kind::Replica;
-        silent_since_ms.is_some_and(|since_ms| turn.age_ms(since_ms) > down_after_ms)
-            || has_resigned && turn.age_ms(self.role_since_ms) > down_after_ms + 2 * INFO_MS
+    fn seems_down(&self, down_after_ms: u64, ctx: &SentinelContext) -> bool {
+        let Health { pending_ping_ms, last_avail_ms, .. } = self.health;
+        let silent_since_ms = pending_ping_ms.or((!self.is_connected()).then_some(last_avail_ms));
+        let reports_replica_role =
+            self.kind == InstanceKind::Master && self.report.role == InstanceKind::Replica;
+        silent_since_ms.is_some_and(|since_ms| ctx.age_ms(since_ms) > down_after_ms)
+            || reports_replica_role
+                && ctx.age_ms(self.role_since_ms) > down_after_ms + 2 * INFO_PERIOD_MS
     }
 
     /// Closes old connections that have gone silent, so that they are reopened (rule 3).
-    fn close_silent_links(&mut self, patience_ms: u64, turn: &mut Turn) {
-        let Health { waits_since_ms, replied_ms, .. } = self.health;
+    fn close_silent_links(&mut self, timeout_ms: u64, ctx: &mut SentinelContext) {
+        let Health { pending_ping_ms, last_pong_ms, .. } = self.health;
         let lacks_pong =
-            waits_since_ms.is_some_and(|at_ms| turn.age_ms(at_ms.max(replied_ms)) > patience_ms);
-        let lacks_hello = turn.age_ms(self.hello_ms) > 3 * HELLO_MS;
-        for (link, is_silent) in [(&mut self.commands, lacks_pong), (&mut self.hellos, lacks_hello)]
+            pending_ping_ms.is_some_and(|at_ms| ctx.age_ms(at_ms.max(last_pong_ms)) > timeout_ms);
+        let lacks_hello = ctx.age_ms(self.hello_received_ms) > 3 * HELLO_PERIOD_MS;
+        for (link, is_silent) in
+            [(&mut self.command_link, lacks_pong), (&mut self.pubsub_link, lacks_hello)]
         {
-            let is_old = |link: &Link| turn.age_ms(link.opened_ms()) > LINK_AGE_MS_MIN;
+            let is_old = |link: &Link| ctx.age_ms(link.opened_ms()) > MIN_LINK_RECONNECT_MS;
             if let Some(link) = link.take_if(|link| is_silent && is_old(link)) {
-                link.close(turn.server());
+                link.close(ctx.server());
             }
         }
     }

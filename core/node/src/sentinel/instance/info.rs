@@ -6,11 +6,11 @@
 
 use hashslot_base::Addr;
 
-use super::Kind;
+use super::InstanceKind;
 
 #[derive(Clone, Debug)]
-pub(in crate::sentinel) struct Report {
-    pub role: Kind,
+pub(in crate::sentinel) struct ServerInfo {
+    pub role: InstanceKind,
     pub replicas: Vec<Addr>,
     pub master: Option<Addr>,
     pub is_linked: bool,
@@ -21,19 +21,22 @@ pub(in crate::sentinel) struct Report {
     pub offset: u64,
 }
 
-impl Report {
+impl ServerInfo {
     /// The defaults for a server that has not replied to INFO yet.
-    pub(super) fn new(role: Kind) -> Report {
+    pub(super) fn new(role: InstanceKind) -> ServerInfo {
         let (replicas, master, is_linked) = (Vec::new(), None, false);
-        Report { role, replicas, master, is_linked, link_down_ms: 0, priority: 100, offset: 0 }
+        ServerInfo { role, replicas, master, is_linked, link_down_ms: 0, priority: 100, offset: 0 }
     }
 
-    pub(super) fn read(&mut self, info: &str) {
+    pub(super) fn update(&mut self, info: &str) {
         let info = info.split_once("# Replication").map_or("", |(_, section)| section);
         let number = |name| field(info, name)?.parse::<i64>().ok();
-        self.role =
-            if field(info, "role") == Some("master") { Kind::Master } else { Kind::Replica };
-        self.replicas = info.lines().filter_map(replica).collect();
+        self.role = if field(info, "role") == Some("master") {
+            InstanceKind::Master
+        } else {
+            InstanceKind::Replica
+        };
+        self.replicas = info.lines().filter_map(parse_replica_addr).collect();
         self.link_down_ms = number("master_link_down_since_seconds").unwrap_or(0) * 1_000;
         if let Some((host, port)) = field(info, "master_host").zip(field(info, "master_port")) {
             self.master = Addr::parse(host, port);
@@ -49,7 +52,7 @@ pub(super) fn field<'a>(info: &'a str, name: &str) -> Option<&'a str> {
 }
 
 /// Parses the address from a line such as `slave0:ip=127.0.0.1,port=7001,state=online`.
-fn replica(line: &str) -> Option<Addr> {
+fn parse_replica_addr(line: &str) -> Option<Addr> {
     let (_, rest) = line.strip_prefix("slave")?.split_once(":ip=")?;
     let (ip, rest) = rest.split_once(",port=")?;
     Addr::parse(ip, rest.split(',').next()?)

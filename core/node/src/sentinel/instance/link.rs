@@ -7,20 +7,20 @@ use std::collections::VecDeque;
 
 use bytes::{Bytes, BytesMut};
 use hashslot_base::{Addr, ConnId};
-use hashslot_store::{Reply, decode_reply, encode_call};
+use hashslot_store::{Reply, decode_reply, encode_command};
 
 use crate::io::{Effect, Packet, Service};
 use crate::server::Server;
 
 /// The kind of a pending command, which selects the handler of its reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Purpose {
+pub(super) enum ReplyKind {
     Ping,
     Info,
     Hello,
-    Opinion,
+    MasterDown,
     /// The reply is ignored.
-    Order,
+    Discard,
 }
 
 #[derive(Clone, Debug)]
@@ -28,18 +28,18 @@ pub(super) struct Link {
     conn: ConnId,
     opened_ms: u64,
     is_up: bool,
-    unsent: BytesMut,
-    unread: BytesMut,
-    pending: VecDeque<Purpose>,
+    write_buf: BytesMut,
+    read_buf: BytesMut,
+    pending: VecDeque<ReplyKind>,
 }
 
 impl Link {
     pub fn open(to: Addr, server: &mut Server) -> Link {
-        let conn = server.next_conn();
+        let conn = server.next_conn_id();
         let Addr { ip: to, port, .. } = to;
         server.out().push(Effect::Connect { conn, to, port, service: Service::Client });
-        let (unsent, unread, pending) = Default::default();
-        Link { conn, opened_ms: server.now_ms(), is_up: false, unsent, unread, pending }
+        let (write_buf, read_buf, pending) = Default::default();
+        Link { conn, opened_ms: server.now_ms(), is_up: false, write_buf, read_buf, pending }
     }
 
     pub fn close(self, server: &mut Server) {
@@ -60,15 +60,17 @@ impl Link {
     }
 
     /// Queues a command for the next [`Link::flush`].
-    pub fn call(&mut self, purpose: Purpose, words: &[&str]) {
-        let args: Vec<Bytes> = words.iter().map(|&word| word.to_owned().into()).collect();
-        self.unsent.extend_from_slice(&encode_call(&args));
-        self.pending.push_back(purpose);
+    pub fn queue(&mut self, kind: ReplyKind, command: &[&str]) {
+        let args: Vec<Bytes> = command.iter().map(|&word| word.to_owned().into()).collect();
+        self.write_buf.extend_from_slice(&encode_command(&args));
+        self.pending.push_back(kind);
     }
 
     pub fn flush(&mut self, server: &mut Server) {
-        if self.is_up && !self.unsent.is_empty() {
-            server.out().send(self.conn, Packet::Client(std::mem::take(&mut self.unsent).freeze()));
+        if self.is_up && !self.write_buf.is_empty() {
+            server
+                .out()
+                .send(self.conn, Packet::Client(std::mem::take(&mut self.write_buf).freeze()));
         }
     }
 
@@ -79,9 +81,9 @@ impl Link {
 
     /// Buffers `bytes` and returns the complete replies, each with its command's kind; `None` for a
     /// Pub/Sub message.
-    pub fn read(&mut self, bytes: &[u8]) -> Vec<(Option<Purpose>, Reply)> {
-        self.unread.extend_from_slice(bytes);
-        let replies = std::iter::from_fn(|| decode_reply(&mut self.unread).ok()?);
+    pub fn read(&mut self, bytes: &[u8]) -> Vec<(Option<ReplyKind>, Reply)> {
+        self.read_buf.extend_from_slice(bytes);
+        let replies = std::iter::from_fn(|| decode_reply(&mut self.read_buf).ok()?);
         replies.map(|reply| (self.pending.pop_front(), reply)).collect()
     }
 }

@@ -12,26 +12,28 @@ mod protocol;
 use hashslot_base::Addr;
 
 use health::Health;
-use info::Report;
+use info::ServerInfo;
 use link::Link;
 
 pub(super) use fields::Fields;
-pub(super) use protocol::{HELLO_CHANNEL, HELLO_MS, Heard, INFO_MS, PING_MS};
+pub(super) use protocol::{
+    HELLO_CHANNEL, HELLO_PERIOD_MS, INFO_PERIOD_MS, InstanceMessage, PING_PERIOD_MS,
+};
 
 /// The role that a Sentinel attributes to an instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum InstanceKind {
     Master,
     Replica,
     Sentinel,
 }
 
-impl Kind {
+impl InstanceKind {
     pub(super) const fn name(self) -> &'static str {
         match self {
-            Kind::Master => "master",
-            Kind::Replica => "slave",
-            Kind::Sentinel => "sentinel",
+            InstanceKind::Master => "master",
+            InstanceKind::Replica => "slave",
+            InstanceKind::Sentinel => "sentinel",
         }
     }
 }
@@ -40,63 +42,68 @@ impl Kind {
 /// the Sentinel's clock.
 #[derive(Clone, Debug)]
 pub(super) struct Instance {
-    kind: Kind,
+    kind: InstanceKind,
     addr: Addr,
     /// The run id of a server, or the id of a Sentinel.
     id: Option<String>,
-    commands: Option<Link>,
+    command_link: Option<Link>,
     /// The Pub/Sub connection to a server, subscribed to the hello channel.
-    hellos: Option<Link>,
+    pubsub_link: Option<Link>,
     connected_ms: Option<u64>,
     /// When the instance last acknowledged a hello published by this Sentinel.
-    greeted_ms: Option<u64>,
+    hello_sent_ms: Option<u64>,
     /// When a hello was last received from this Sentinel instance, or through this server.
-    hello_ms: u64,
+    hello_received_ms: u64,
     health: Health,
-    report: Report,
-    reported_ms: Option<u64>,
+    report: ServerInfo,
+    info_refresh_ms: Option<u64>,
     role_since_ms: u64,
     /// When the reported role or master last changed.
-    follows_since_ms: u64,
+    conf_change_ms: u64,
 }
 
 /// The differences between a server's latest INFO and its previous one.
-pub(super) struct Changes {
+pub(super) struct InfoChanges {
     pub has_restarted: bool,
     pub has_other_role: bool,
 }
 
 impl Instance {
-    pub fn new(kind: Kind, addr: Addr, now_ms: u64) -> Instance {
+    pub fn new(kind: InstanceKind, addr: Addr, now_ms: u64) -> Instance {
         Instance {
             kind,
             addr,
             id: None,
-            commands: None,
-            hellos: None,
+            command_link: None,
+            pubsub_link: None,
             connected_ms: None,
-            greeted_ms: None,
-            hello_ms: now_ms,
+            hello_sent_ms: None,
+            hello_received_ms: now_ms,
             health: Health::new(now_ms),
-            report: Report::new(kind),
-            reported_ms: None,
+            report: ServerInfo::new(kind),
+            info_refresh_ms: None,
             role_since_ms: now_ms,
-            follows_since_ms: now_ms,
+            conf_change_ms: now_ms,
         }
     }
 
-    pub fn fellow(id: &str, addr: Addr, now_ms: u64) -> Instance {
-        Instance { id: Some(id.to_owned()), ..Instance::new(Kind::Sentinel, addr, now_ms) }
+    pub fn sentinel(id: &str, addr: Addr, now_ms: u64) -> Instance {
+        Instance { id: Some(id.to_owned()), ..Instance::new(InstanceKind::Sentinel, addr, now_ms) }
     }
 
     /// Creates a fresh instance at `addr` that inherits this one's reconnect, hello and INFO
     /// timers.
-    pub fn successor(&self, addr: Addr, now_ms: u64) -> Instance {
-        let Instance { kind, connected_ms, greeted_ms, reported_ms, .. } = *self;
-        Instance { connected_ms, greeted_ms, reported_ms, ..Instance::new(kind, addr, now_ms) }
+    pub fn replacement(&self, addr: Addr, now_ms: u64) -> Instance {
+        let Instance { kind, connected_ms, hello_sent_ms, info_refresh_ms, .. } = *self;
+        Instance {
+            connected_ms,
+            hello_sent_ms,
+            info_refresh_ms,
+            ..Instance::new(kind, addr, now_ms)
+        }
     }
 
-    pub fn kind(&self) -> Kind {
+    pub fn kind(&self) -> InstanceKind {
         self.kind
     }
 
@@ -116,34 +123,34 @@ impl Instance {
         self.health.down_since_ms().is_some()
     }
 
-    pub fn report(&self) -> &Report {
+    pub fn report(&self) -> &ServerInfo {
         &self.report
     }
 
-    pub fn reported_ms(&self) -> Option<u64> {
-        self.reported_ms
+    pub fn info_refresh_ms(&self) -> Option<u64> {
+        self.info_refresh_ms
     }
 
-    pub fn follows_since_ms(&self) -> u64 {
-        self.follows_since_ms
+    pub fn conf_change_ms(&self) -> u64 {
+        self.conf_change_ms
     }
 
     pub fn on_hello(&mut self, now_ms: u64) {
-        self.hello_ms = now_ms;
+        self.hello_received_ms = now_ms;
     }
 
-    pub fn on_info(&mut self, info: &str, now_ms: u64) -> Changes {
+    pub fn on_info(&mut self, info: &str, now_ms: u64) -> InfoChanges {
         let id = std::mem::replace(&mut self.id, info::field(info, "run_id").map(str::to_owned));
-        let Report { role, master, .. } = self.report;
-        self.report.read(info);
-        self.reported_ms = Some(now_ms);
+        let ServerInfo { role, master, .. } = self.report;
+        self.report.update(info);
+        self.info_refresh_ms = Some(now_ms);
         let has_other_role = role != self.report.role;
         if has_other_role {
             self.role_since_ms = now_ms;
         }
         if has_other_role || master != self.report.master {
-            self.follows_since_ms = now_ms;
+            self.conf_change_ms = now_ms;
         }
-        Changes { has_restarted: id.is_some() && id != self.id, has_other_role }
+        InfoChanges { has_restarted: id.is_some() && id != self.id, has_other_role }
     }
 }

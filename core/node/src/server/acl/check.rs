@@ -11,30 +11,30 @@ use hashslot_store::{Flags, Reply, Spec, glob_matches};
 
 use super::selector::{Access, Allowed, Selector};
 use super::user::User;
-use crate::server::commands::introspection::uses_of_keys;
-use crate::server::commands::typed;
+use crate::server::commands::arg_text;
+use crate::server::commands::introspection::keys_with_flags;
 
 /// The reason for an ACL denial. `Key` and `Channel` hold the index of the offending argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::server) enum Lack {
+pub(in crate::server) enum AclDenied {
     Command,
     Key(usize),
     Channel(usize),
 }
 
-impl Lack {
+impl AclDenied {
     /// Returns the `NOPERM` error for a denied command.
-    pub fn refusal(self, spec: &Spec) -> Reply {
+    pub fn to_error(self, spec: &Spec) -> Reply {
         let name = spec.name;
         Reply::error(match self {
-            Lack::Command => {
+            AclDenied::Command => {
                 format!("NOPERM this user has no permissions to run the '{name}' command")
             }
-            Lack::Key(_) => {
+            AclDenied::Key(_) => {
                 "NOPERM this user has no permissions to access one of the keys used as arguments"
                     .to_owned()
             }
-            Lack::Channel(_) => {
+            AclDenied::Channel(_) => {
                 "NOPERM this user has no permissions to access one of the channels used as \
                  arguments"
                     .to_owned()
@@ -44,11 +44,13 @@ impl Lack {
 
     /// Returns the `NOPERM` error for a command that was allowed when queued but is denied at EXEC
     /// (`multi.c: execCommand`).
-    pub fn refusal_at_exec(self) -> Reply {
+    pub fn to_exec_error(self) -> Reply {
         let why = match self {
-            Lack::Command => "no permission to execute the command or subcommand",
-            Lack::Key(_) => "no permission to touch the specified keys",
-            Lack::Channel(_) => "no permission to access one of the channels used as arguments",
+            AclDenied::Command => "no permission to execute the command or subcommand",
+            AclDenied::Key(_) => "no permission to touch the specified keys",
+            AclDenied::Channel(_) => {
+                "no permission to access one of the channels used as arguments"
+            }
         };
         Reply::error(format!(
             "NOPERM ACLs rules changed between the moment the transaction was accumulated and the \
@@ -58,27 +60,29 @@ impl Lack {
 
     /// Returns the error text that follows `The user executing the script`
     /// (`acl.c: getAclErrorMessage`).
-    pub fn in_script(self) -> &'static str {
+    pub fn script_message(self) -> &'static str {
         match self {
-            Lack::Command => "can't run this command or subcommand",
-            Lack::Key(_) => {
+            AclDenied::Command => "can't run this command or subcommand",
+            AclDenied::Key(_) => {
                 "can't access at least one of the keys mentioned in the command arguments"
             }
-            Lack::Channel(_) => "can't publish to the channel mentioned in the command",
+            AclDenied::Channel(_) => "can't publish to the channel mentioned in the command",
         }
     }
 
     /// Returns the reply of ACL DRYRUN for this denial.
-    pub(super) fn in_dry_run(self, spec: &Spec, args: &[Bytes]) -> Reply {
+    pub(super) fn dry_run_reply(self, spec: &Spec, args: &[Bytes]) -> Reply {
         let name = spec.name;
         Reply::bulk(match self {
-            Lack::Command => format!("This user has no permissions to run the '{name}' command"),
-            Lack::Key(place) => {
-                let key = typed(&args[place]);
+            AclDenied::Command => {
+                format!("This user has no permissions to run the '{name}' command")
+            }
+            AclDenied::Key(index) => {
+                let key = arg_text(&args[index]);
                 format!("This user has no permissions to access the '{key}' key")
             }
-            Lack::Channel(place) => {
-                let channel = typed(&args[place]);
+            AclDenied::Channel(index) => {
+                let channel = arg_text(&args[index]);
                 format!("This user has no permissions to access the '{channel}' channel")
             }
         })
@@ -86,17 +90,17 @@ impl Lack {
 }
 
 /// Checks a command against all selectors of `user`. Returns `None` if it is allowed.
-pub(super) fn lack(user: &User, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
-    let mut furthest = Lack::Command;
+pub(super) fn check_user(user: &User, spec: &Spec, args: &[Bytes]) -> Option<AclDenied> {
+    let mut furthest = AclDenied::Command;
     for selector in user.selectors() {
-        furthest = furthest.max(lack_of(selector, spec, args)?);
+        furthest = furthest.max(check_selector(selector, spec, args)?);
     }
     Some(furthest)
 }
 
 /// Whether `user` may run the command with read access to all keys, including those not among its
 /// arguments (`acl.c: ACLUserCheckCmdWithUnrestrictedKeyAccess`).
-pub(super) fn reads_all_keys(user: &User, spec: &Spec, args: &[Bytes]) -> bool {
+pub(super) fn has_unrestricted_key_access(user: &User, spec: &Spec, args: &[Bytes]) -> bool {
     let reads_all = |selector: &Selector| match &selector.keys {
         Allowed::All => true,
         Allowed::Matching(known) => {
@@ -104,22 +108,23 @@ pub(super) fn reads_all_keys(user: &User, spec: &Spec, args: &[Bytes]) -> bool {
             known.iter().any(|keys| keys.access.covers(needed) && keys.pattern == "*")
         }
     };
-    user.selectors().any(|selector| lack_of(selector, spec, args).is_none() && reads_all(selector))
+    user.selectors()
+        .any(|selector| check_selector(selector, spec, args).is_none() && reads_all(selector))
 }
 
-fn lack_of(selector: &Selector, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
-    if !spec.flags.contains(Flags::NO_AUTH) && !selector.commands.allow(spec, args) {
-        return Some(Lack::Command);
+fn check_selector(selector: &Selector, spec: &Spec, args: &[Bytes]) -> Option<AclDenied> {
+    if !spec.flags.contains(Flags::NO_AUTH) && !selector.commands.allows(spec, args) {
+        return Some(AclDenied::Command);
     }
     if let Allowed::Matching(known) = &selector.keys {
         let is_allowed = |key: &Bytes, needed| {
             let fits = |pattern: &Bytes| glob_matches(pattern, key);
             known.iter().any(|keys| keys.access.covers(needed) && fits(&keys.pattern))
         };
-        let mut keys = uses_of_keys(spec, args).into_iter();
-        let lacking = keys.find(|&(at, flags)| !is_allowed(&args[at], Access::needed(flags)));
-        if let Some((place, _)) = lacking {
-            return Some(Lack::Key(place));
+        let mut keys = keys_with_flags(spec, args).into_iter();
+        let denied = keys.find(|&(at, flags)| !is_allowed(&args[at], Access::needed(flags)));
+        if let Some((index, _)) = denied {
+            return Some(AclDenied::Key(index));
         }
     }
     if let Allowed::Matching(known) = &selector.channels {
@@ -129,14 +134,14 @@ fn lack_of(selector: &Selector, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
                 _ => glob_matches(pattern, channel),
             })
         };
-        let lacking = channels(spec, args.len()).find(|&at| !is_allowed(&args[at]));
-        return lacking.map(Lack::Channel);
+        let denied = channel_indices(spec, args.len()).find(|&at| !is_allowed(&args[at]));
+        return denied.map(AclDenied::Channel);
     }
     None
 }
 
 /// Returns the indices of the channel arguments of a publish or subscribe command.
-fn channels(spec: &Spec, args_len: usize) -> std::ops::Range<usize> {
+fn channel_indices(spec: &Spec, args_len: usize) -> std::ops::Range<usize> {
     match spec.name {
         "subscribe" | "psubscribe" | "ssubscribe" => 1..args_len,
         "publish" | "spublish" => 1..2,
@@ -146,20 +151,20 @@ fn channels(spec: &Spec, args_len: usize) -> std::ops::Range<usize> {
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn one_selector_must_allow_all_of_a_call() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let conn = server.connect();
         for (user, rules) in [
             ("keys", "+@all %R~read* %W~write* ~both* &news* &a?"),
             ("commands", "~* +get +client|id +select|0"),
             ("apart", "(+@all %R~a) (+@all %W~b)"),
         ] {
-            assert_eq!(server.ask(conn, &format!("ACL SETUSER {user} {rules}")), "+OK\r\n");
+            assert_eq!(server.send(conn, &format!("ACL SETUSER {user} {rules}")), "+OK\r\n");
         }
-        for (call, lacking) in [
+        for (call, denied) in [
             ("keys GET read", ""),
             ("keys GET write", "access the 'write' key"),
             ("keys EXISTS write", ""),
@@ -190,11 +195,11 @@ mod tests {
             ("apart GET a", ""),
             ("apart COPY a b", "access the 'b' key"),
         ] {
-            let expected = match lacking {
+            let expected = match denied {
                 "" => "+OK".to_owned(),
-                lacking => format!("This user has no permissions to {lacking}"),
+                denied => format!("This user has no permissions to {denied}"),
             };
-            let reply = server.ask(conn, &format!("ACL DRYRUN {call}"));
+            let reply = server.send(conn, &format!("ACL DRYRUN {call}"));
             assert_eq!(reply.lines().last(), Some(&*expected), "{call}");
         }
     }

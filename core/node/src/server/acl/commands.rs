@@ -13,34 +13,34 @@ use hashslot_store::{Categories, Spec};
 
 /// Whether a command is allowed or denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Right {
+pub(super) enum Permission {
     Granted,
     Denied,
 }
 
-impl Right {
-    pub fn opposite(self) -> Right {
+impl Permission {
+    pub fn opposite(self) -> Permission {
         match self {
-            Right::Granted => Right::Denied,
-            Right::Denied => Right::Granted,
+            Permission::Granted => Permission::Denied,
+            Permission::Denied => Permission::Granted,
         }
     }
 
     /// Returns the prefix of a rule that sets this permission: `+` or `-`.
     pub fn sign(self) -> &'static str {
         match self {
-            Right::Granted => "+",
-            Right::Denied => "-",
+            Permission::Granted => "+",
+            Permission::Denied => "-",
         }
     }
 }
 
 /// The specs of all commands, each followed by its subcommands.
-pub(super) struct Table(Vec<&'static Spec>);
+pub(super) struct AclCommandTable(Vec<&'static Spec>);
 
-impl Table {
-    pub fn new(specs: impl Iterator<Item = &'static Spec>) -> Table {
-        Table(specs.collect())
+impl AclCommandTable {
+    pub fn new(specs: impl Iterator<Item = &'static Spec>) -> AclCommandTable {
+        AclCommandTable(specs.collect())
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &'static Spec> + '_ {
@@ -57,7 +57,7 @@ impl Table {
         self.iter().filter(move |spec| parent_of(spec) == Some(parent))
     }
 
-    pub fn within(&self, category: Categories) -> impl Iterator<Item = &'static Spec> + '_ {
+    pub fn in_category(&self, category: Categories) -> impl Iterator<Item = &'static Spec> + '_ {
         self.iter().filter(move |spec| spec.all_categories().contains(category))
     }
 }
@@ -69,71 +69,76 @@ pub(super) fn parent_of(spec: &Spec) -> Option<&'static str> {
 
 /// The commands that a selector allows, stored as a default plus exceptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Commands {
+pub(super) struct CommandPermissions {
     /// The permission of every command not listed in `others`.
-    usual: Right,
+    base: Permission,
     /// The names of the commands that have the opposite of the default permission.
-    others: BTreeSet<&'static str>,
+    exceptions: BTreeSet<&'static str>,
     /// For each denied command, the first arguments with which it is allowed anyway.
-    firsts: BTreeMap<&'static str, Vec<Bytes>>,
+    first_args: BTreeMap<&'static str, Vec<Bytes>>,
 }
 
-impl Commands {
-    /// Gives every command the permission `usual`.
-    pub fn all(usual: Right) -> Commands {
-        Commands { usual, others: BTreeSet::new(), firsts: BTreeMap::default() }
+impl CommandPermissions {
+    /// Gives every command the permission `base`.
+    pub fn all(base: Permission) -> CommandPermissions {
+        CommandPermissions { base, exceptions: BTreeSet::new(), first_args: BTreeMap::default() }
     }
 
-    pub fn usual(&self) -> Right {
-        self.usual
+    pub fn base(&self) -> Permission {
+        self.base
     }
 
-    pub fn right_to(&self, spec: &Spec) -> Right {
-        if self.others.contains(&spec.name) { self.usual.opposite() } else { self.usual }
+    pub fn permission(&self, spec: &Spec) -> Permission {
+        if self.exceptions.contains(&spec.name) { self.base.opposite() } else { self.base }
     }
 
     /// Whether every command is allowed.
-    pub fn are_free(&self) -> bool {
-        self.usual == Right::Granted && self.others.is_empty()
+    pub fn allows_all(&self) -> bool {
+        self.base == Permission::Granted && self.exceptions.is_empty()
     }
 
     /// Whether the command, or its first argument, is allowed. Keys and channels are not checked.
-    pub fn allow(&self, spec: &Spec, args: &[Bytes]) -> bool {
-        self.right_to(spec) == Right::Granted
-            || args
-                .get(1)
-                .is_some_and(|first| self.firsts_of(spec).iter().any(|known| is(known, first)))
+    pub fn allows(&self, spec: &Spec, args: &[Bytes]) -> bool {
+        self.permission(spec) == Permission::Granted
+            || args.get(1).is_some_and(|first| {
+                self.allowed_first_args(spec).iter().any(|known| eq_ignore_case(known, first))
+            })
     }
 
-    pub fn firsts_of(&self, spec: &Spec) -> &[Bytes] {
-        self.firsts.get(&spec.name).map_or(&[], Vec::as_slice)
+    pub fn allowed_first_args(&self, spec: &Spec) -> &[Bytes] {
+        self.first_args.get(&spec.name).map_or(&[], Vec::as_slice)
     }
 
     /// Sets the permission of a command and its subcommands, and clears its allowed first
     /// arguments.
-    pub fn set(&mut self, table: &Table, spec: &'static Spec, right: Right) {
-        self.firsts.remove(&spec.name);
+    pub fn set(&mut self, table: &AclCommandTable, spec: &'static Spec, permission: Permission) {
+        self.first_args.remove(&spec.name);
         for spec in std::iter::once(spec).chain(table.subcommands(spec)) {
-            if right == self.usual {
-                self.others.remove(&spec.name);
+            if permission == self.base {
+                self.exceptions.remove(&spec.name);
             } else {
-                self.others.insert(spec.name);
+                self.exceptions.insert(spec.name);
             }
         }
     }
 
-    pub fn set_category(&mut self, table: &Table, category: Categories, right: Right) {
-        table.within(category).for_each(|spec| self.set(table, spec, right));
+    pub fn set_category(
+        &mut self,
+        table: &AclCommandTable,
+        category: Categories,
+        permission: Permission,
+    ) {
+        table.in_category(category).for_each(|spec| self.set(table, spec, permission));
     }
 
-    pub fn allow_first(&mut self, spec: &'static Spec, first: Bytes) {
-        let firsts = self.firsts.entry(spec.name).or_default();
-        if !firsts.iter().any(|known| is(known, &first)) {
+    pub fn allow_first_arg(&mut self, spec: &'static Spec, first: Bytes) {
+        let firsts = self.first_args.entry(spec.name).or_default();
+        if !firsts.iter().any(|known| eq_ignore_case(known, &first)) {
             firsts.push(first);
         }
     }
 }
 
-fn is(known: &Bytes, word: &Bytes) -> bool {
+fn eq_ignore_case(known: &Bytes, word: &Bytes) -> bool {
     known.eq_ignore_ascii_case(word)
 }

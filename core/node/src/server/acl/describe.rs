@@ -11,26 +11,27 @@
 
 use hashslot_store::{Categories, Reply};
 
-use super::commands::{Commands, Right, Table};
-use super::selector::{Allowed, Keys, Selector};
-use super::user::{Passwords, Payloads, State, User};
+use super::commands::{AclCommandTable, CommandPermissions, Permission};
+use super::selector::{Allowed, KeyPattern, Selector};
+use super::user::{Passwords, SanitizePayload, State, User};
 
 /// Formats a user as a line of ACL LIST or of the configuration file.
-pub(super) fn line(table: &Table, name: &[u8], user: &User) -> Vec<u8> {
+pub(super) fn describe_user(table: &AclCommandTable, name: &[u8], user: &User) -> Vec<u8> {
     let mut words: Vec<Vec<u8>> = vec![b"user".into(), name.into()];
     words.extend(flags(user).map(Vec::from));
-    words.extend(digests(user).iter().map(|digest| format!("#{digest}").into_bytes()));
+    words.extend(password_hashes(user).iter().map(|digest| format!("#{digest}").into_bytes()));
     for (place, selector) in user.selectors().enumerate() {
-        let text = selector_line(table, selector);
+        let text = describe_selector(table, selector);
         words.push(if place == 0 { text } else { [b"(", &text[..], b")"].concat() });
     }
     words.join(&b' ')
 }
 
 /// Returns the reply of ACL GETUSER.
-pub(super) fn details(table: &Table, user: &User) -> Reply {
+pub(super) fn getuser_reply(table: &AclCommandTable, user: &User) -> Reply {
     let flags = flags(user).map(Reply::bulk).collect();
-    let passwords = digests(user).iter().map(|digest| Reply::bulk(digest.clone())).collect();
+    let passwords =
+        password_hashes(user).iter().map(|digest| Reply::bulk(digest.clone())).collect();
     let mut selectors = user.selectors().map(|selector| selector_details(table, selector));
     let own = selectors.next().expect("each user has one of its own");
     let mut pairs = vec![
@@ -50,49 +51,50 @@ fn flags(user: &User) -> impl Iterator<Item = &'static str> {
     };
     let password = (user.passwords == Passwords::Any).then_some("nopass");
     let payloads = match user.payloads {
-        Payloads::Unsaid => None,
-        Payloads::Trusted => Some("skip-sanitize-payload"),
-        Payloads::Checked => Some("sanitize-payload"),
+        SanitizePayload::Unset => None,
+        SanitizePayload::Trusted => Some("skip-sanitize-payload"),
+        SanitizePayload::Checked => Some("sanitize-payload"),
     };
     [Some(state), password, payloads].into_iter().flatten()
 }
 
-fn digests(user: &User) -> &[String] {
+fn password_hashes(user: &User) -> &[String] {
     match &user.passwords {
         Passwords::Any => &[],
         Passwords::OneOf(digests) => digests,
     }
 }
 
-fn selector_line(table: &Table, selector: &Selector) -> Vec<u8> {
-    let mut words = key_words(selector);
+fn describe_selector(table: &AclCommandTable, selector: &Selector) -> Vec<u8> {
+    let mut words = key_rules(selector);
     if let Allowed::Matching(_) = selector.channels {
         words.push(b"resetchannels".into());
     }
-    words.extend(channel_words(selector));
+    words.extend(channel_rules(selector));
     words.push(command_rules(table, &selector.commands));
     words.join(&b' ')
 }
 
-fn selector_details(table: &Table, selector: &Selector) -> [(Reply, Reply); 3] {
+fn selector_details(table: &AclCommandTable, selector: &Selector) -> [(Reply, Reply); 3] {
     [
         (Reply::bulk("commands"), Reply::bulk(command_rules(table, &selector.commands))),
-        (Reply::bulk("keys"), Reply::bulk(key_words(selector).join(&b' '))),
-        (Reply::bulk("channels"), Reply::bulk(channel_words(selector).join(&b' '))),
+        (Reply::bulk("keys"), Reply::bulk(key_rules(selector).join(&b' '))),
+        (Reply::bulk("channels"), Reply::bulk(channel_rules(selector).join(&b' '))),
     ]
 }
 
-fn key_words(selector: &Selector) -> Vec<Vec<u8>> {
+fn key_rules(selector: &Selector) -> Vec<Vec<u8>> {
     match &selector.keys {
         Allowed::All => vec![b"~*".into()],
         Allowed::Matching(patterns) => {
-            let word = |keys: &Keys| [keys.access.lead().as_bytes(), &keys.pattern].concat();
+            let word =
+                |keys: &KeyPattern| [keys.access.prefix().as_bytes(), &keys.pattern].concat();
             patterns.iter().map(word).collect()
         }
     }
 }
 
-fn channel_words(selector: &Selector) -> Vec<Vec<u8>> {
+fn channel_rules(selector: &Selector) -> Vec<Vec<u8>> {
     match &selector.channels {
         Allowed::All => vec![b"&*".into()],
         Allowed::Matching(patterns) => {
@@ -101,26 +103,27 @@ fn channel_words(selector: &Selector) -> Vec<Vec<u8>> {
     }
 }
 
-fn command_rules(table: &Table, commands: &Commands) -> Vec<u8> {
-    let usual = commands.usual();
-    let change = usual.opposite();
+fn command_rules(table: &AclCommandTable, commands: &CommandPermissions) -> Vec<u8> {
+    let base = commands.base();
+    let change = base.opposite();
     // The permissions described so far, and those still to be described.
-    let (mut told, mut left) = (Commands::all(usual), commands.clone());
-    let mut words = vec![format!("{}@all", usual.sign()).into_bytes()];
+    let (mut described, mut left) = (CommandPermissions::all(base), commands.clone());
+    let mut words = vec![format!("{}@all", base.sign()).into_bytes()];
     let mut categories: Vec<&str> = Categories::all_names().collect();
     while let Some((place, category)) = best_category(table, &left, &categories) {
-        told.set_category(table, category, change);
-        left.set_category(table, category, usual);
+        described.set_category(table, category, change);
+        left.set_category(table, category, base);
         let name = categories.remove(place);
         words.push(format!("{}@{name}", change.sign()).into_bytes());
     }
     for spec in table.iter() {
-        let right = commands.right_to(spec);
-        if told.right_to(spec) != right {
-            told.set(table, spec, right);
+        let right = commands.permission(spec);
+        if described.permission(spec) != right {
+            described.set(table, spec, right);
             words.push(format!("{}{}", right.sign(), spec.name).into_bytes());
         }
-        let firsts = commands.firsts_of(spec).iter().filter(|_| right == Right::Denied);
+        let firsts =
+            commands.allowed_first_args(spec).iter().filter(|_| right == Permission::Denied);
         words.extend(firsts.map(|first| [b"+", spec.name.as_bytes(), b"|", first].concat()));
     }
     words.join(&b' ')
@@ -128,11 +131,15 @@ fn command_rules(table: &Table, commands: &Commands) -> Vec<u8> {
 
 /// Picks the next category to emit: the one with the fewest commands that do not need the change,
 /// then the most that do. Returns it with its index in `names`.
-fn best_category(table: &Table, left: &Commands, names: &[&str]) -> Option<(usize, Categories)> {
+fn best_category(
+    table: &AclCommandTable,
+    left: &CommandPermissions,
+    names: &[&str],
+) -> Option<(usize, Categories)> {
     let counted = names.iter().enumerate().filter_map(|(place, name)| {
         let category = Categories::named(name.as_bytes())?;
-        let all = table.within(category).count();
-        let other = table.within(category).filter(|spec| left.right_to(spec) == left.usual());
+        let all = table.in_category(category).count();
+        let other = table.in_category(category).filter(|spec| left.permission(spec) == left.base());
         let other = other.count();
         let need_it = all - other;
         (need_it > other).then_some((other, usize::MAX - need_it, place, category))
@@ -143,24 +150,24 @@ fn best_category(table: &Table, left: &Commands, names: &[&str]) -> Option<(usiz
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     /// Applies `rules` with ACL SETUSER. Returns the user's ACL LIST line without the name, or the
     /// error.
-    fn after(rules: &str) -> String {
-        let mut server = Server::start();
+    fn describe_after(rules: &str) -> String {
+        let mut server = TestServer::start();
         let conn = server.connect();
-        let reply = server.ask(conn, &format!("ACL SETUSER u {rules}"));
+        let reply = server.send(conn, &format!("ACL SETUSER u {rules}"));
         if reply != "+OK\r\n" {
             return reply.trim_end().to_owned();
         }
-        let list = server.ask(conn, "ACL LIST");
+        let list = server.send(conn, "ACL LIST");
         let line = list.lines().find_map(|line| line.strip_prefix("user u "));
         line.expect("the user was made").to_owned()
     }
 
     #[test]
-    fn a_user_is_told_in_rules_that_make_it_again() {
+    fn a_user_is_described_by_rules_that_recreate_it() {
         const FOO: &str = "#2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae";
         let checked = "off sanitize-payload resetchannels -@all";
         for (rules, line) in [
@@ -191,7 +198,7 @@ mod tests {
             ),
             ("(+get) clearselectors", "off resetchannels -@all"),
         ] {
-            assert_eq!(after(rules), line, "{rules}");
+            assert_eq!(describe_after(rules), line, "{rules}");
         }
     }
 
@@ -214,7 +221,7 @@ mod tests {
             (")", "Syntax error"),
         ] {
             let error = format!("-ERR Error in ACL SETUSER modifier '{rule}': {why}");
-            assert_eq!(after(rule), error);
+            assert_eq!(describe_after(rule), error);
         }
         for (rules, start) in [
             ("#12", "-ERR Error in ACL SETUSER modifier '#12': The password hash must be"),
@@ -222,11 +229,11 @@ mod tests {
             ("&* &a", "-ERR Error in ACL SETUSER modifier '&a': Adding a pattern after the * "),
             ("(+get", "-ERR Unmatched parenthesis in acl selector starting at '(+get'."),
         ] {
-            assert!(after(rules).starts_with(start), "{rules}");
+            assert!(describe_after(rules).starts_with(start), "{rules}");
         }
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let conn = server.connect();
-        server.ask(conn, "ACL SETUSER u on nonsense");
-        assert_eq!(server.ask(conn, "ACL GETUSER u"), "$-1\r\n");
+        server.send(conn, "ACL SETUSER u on nonsense");
+        assert_eq!(server.send(conn, "ACL GETUSER u"), "$-1\r\n");
     }
 }

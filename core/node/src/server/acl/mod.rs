@@ -23,10 +23,10 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::Config;
-use super::auth::Login;
+use super::auth::AuthState;
 
-pub(super) use check::Lack;
-use log::Log;
+pub(super) use check::AclDenied;
+use log::AclLog;
 use user::{Passwords, State, User};
 
 /// The name of the user that always exists.
@@ -40,38 +40,39 @@ pub type Users = BTreeMap<Bytes, Arc<User>>;
 pub(super) struct Acl {
     users: Users,
     /// Whether any user lacks some permission. If not, ACL checks are skipped.
-    restrains: bool,
+    has_restrictions: bool,
     /// The authentication state in which new clients start.
-    newcomer: Login,
+    default_auth: AuthState,
     /// The value of `requirepass` that was last applied to the user `default`.
     require_pass: String,
-    log: Log,
+    log: AclLog,
 }
 
 impl Acl {
     /// Creates the ACL state of a server that starts with `config`.
     pub(super) fn new(config: &Config) -> Acl {
-        let users = if config.users.is_empty() { usual(config) } else { config.users.clone() };
+        let users =
+            if config.users.is_empty() { default_users(config) } else { config.users.clone() };
         let require_pass = config.require_pass.clone();
         let mut acl = Acl {
             users,
-            restrains: false,
-            newcomer: Login::Done,
+            has_restrictions: false,
+            default_auth: AuthState::Authenticated,
             require_pass,
-            log: Log::default(),
+            log: AclLog::default(),
         };
-        acl.settle();
+        acl.refresh_cache();
         acl
     }
 
     /// Returns the users for CONFIG REWRITE to persist; empty if `config` alone yields the same
     /// users.
-    pub(super) fn kept(&self, config: &Config) -> Users {
-        if self.users == usual(config) { Users::default() } else { self.users.clone() }
+    pub(super) fn users_to_persist(&self, config: &Config) -> Users {
+        if self.users == default_users(config) { Users::default() } else { self.users.clone() }
     }
 
     /// Applies a changed `requirepass` to the user `default`.
-    pub(super) fn follow(&mut self, config: &Config) {
+    pub(super) fn apply_config(&mut self, config: &Config) {
         if self.require_pass == config.require_pass {
             return;
         }
@@ -82,14 +83,14 @@ impl Acl {
     }
 
     /// Whether any user lacks some permission.
-    pub(super) fn restrains(&self) -> bool {
-        self.restrains
+    pub(super) fn has_restrictions(&self) -> bool {
+        self.has_restrictions
     }
 
     /// Returns the authentication state in which a new client starts
     /// (`networking.c: clientSetDefaultAuth`).
-    pub(super) fn newcomer(&self) -> Login {
-        self.newcomer
+    pub(super) fn default_auth(&self) -> AuthState {
+        self.default_auth
     }
 
     /// Whether `default` has a password.
@@ -116,36 +117,36 @@ impl Acl {
 
     fn put(&mut self, name: Bytes, user: User) {
         self.users.insert(name, Arc::new(user));
-        self.settle();
+        self.refresh_cache();
     }
 
     fn remove(&mut self, name: &Bytes) -> Option<Arc<User>> {
         let removed = self.users.remove(name);
-        self.settle();
+        self.refresh_cache();
         removed
     }
 
     /// Recomputes the cached `restrains` and `newcomer` after the users changed.
-    fn settle(&mut self) {
-        self.restrains = !self.users.values().all(|user| user.is_free());
+    fn refresh_cache(&mut self) {
+        self.has_restrictions = !self.users.values().all(|user| user.is_unrestricted());
         let is_open = !self.has_password() && self.default_user().state == State::On;
-        self.newcomer = if is_open { Login::Done } else { Login::Missing };
+        self.default_auth = if is_open { AuthState::Authenticated } else { AuthState::Required };
     }
 }
 
 /// Returns the users of a server without ACL rules: only `default`.
-fn usual(config: &Config) -> Users {
-    [(DEFAULT_USER, Arc::new(User::usual(&config.require_pass)))].into_iter().collect()
+fn default_users(config: &Config) -> Users {
+    [(DEFAULT_USER, Arc::new(User::default_user(&config.require_pass)))].into_iter().collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn the_password_of_the_default_user_follows_the_setting() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let conn = server.connect();
         for (line, reply) in [
             ("CONFIG SET requirepass a", "+OK\r\n"),
@@ -160,21 +161,21 @@ mod tests {
             ("AUTH c", "-WRONGPASS invalid username-password pair or user is disabled.\r\n"),
             ("PING", "+PONG\r\n"),
         ] {
-            assert_eq!(server.ask(conn, line), reply, "{line}");
+            assert_eq!(server.send(conn, line), reply, "{line}");
         }
         let late = server.connect();
-        assert_eq!(server.ask(late, "PING"), "-NOAUTH Authentication required.\r\n");
+        assert_eq!(server.send(late, "PING"), "-NOAUTH Authentication required.\r\n");
     }
 
     #[test]
     fn users_are_there_again_after_a_start() {
         let mut config = Config { require_pass: "a".to_owned(), ..Config::default() };
         let mut acl = Acl::new(&config);
-        assert!(acl.kept(&config).is_empty() && !acl.restrains());
-        let mut user = User::usual("b");
+        assert!(acl.users_to_persist(&config).is_empty() && !acl.has_restrictions());
+        let mut user = User::default_user("b");
         user.state = State::Off;
         acl.put(Bytes::from("bob"), user);
-        config.users = acl.kept(&config);
+        config.users = acl.users_to_persist(&config);
         let again = Acl::new(&config);
         assert_eq!(again.users, acl.users);
         assert!(again.accepts(b"default", b"a") && !again.accepts(b"bob", b"b"));

@@ -11,50 +11,50 @@
 use bytes::Bytes;
 use hashslot_store::{Categories, c_text};
 
-use super::commands::{Commands, Right, Table, parent_of};
+use super::commands::{AclCommandTable, CommandPermissions, Permission, parent_of};
 
 /// The server state needed to apply ACL rules.
-pub(super) struct Basis {
-    pub table: Table,
+pub(super) struct RuleContext {
+    pub table: AclCommandTable,
     /// The channels that a new user or selector may access (`acl-pubsub-default`).
     pub channels: Channels,
 }
 
 /// The reason why an ACL rule is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fault {
+pub(super) enum RuleError {
     Unknown,
     Syntax,
     AllKeys,
     AllChannels,
     NoSuchPassword,
-    NoHash,
+    InvalidHash,
     FirstOfSubcommand,
 }
 
-impl Fault {
+impl RuleError {
     /// Returns the error message (`acl.c: ACLSetUserStringError`).
-    pub fn text(self) -> &'static str {
+    pub fn message(self) -> &'static str {
         match self {
-            Fault::Unknown => "Unknown command or category name in ACL",
-            Fault::Syntax => "Syntax error",
-            Fault::AllKeys => {
+            RuleError::Unknown => "Unknown command or category name in ACL",
+            RuleError::Syntax => "Syntax error",
+            RuleError::AllKeys => {
                 "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and \
                  does not have any effect. Try 'resetkeys' to start with an empty list of patterns"
             }
-            Fault::AllChannels => {
+            RuleError::AllChannels => {
                 "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and \
                  does not have any effect. Try 'resetchannels' to start with an empty list of \
                  channels"
             }
-            Fault::NoSuchPassword => {
+            RuleError::NoSuchPassword => {
                 "The password you are trying to remove from the user does not exist"
             }
-            Fault::NoHash => {
+            RuleError::InvalidHash => {
                 "The password hash must be exactly 64 characters and contain only lowercase \
                  hexadecimal characters"
             }
-            Fault::FirstOfSubcommand => "Allowing first-arg of a subcommand is not supported",
+            RuleError::FirstOfSubcommand => "Allowing first-arg of a subcommand is not supported",
         }
     }
 }
@@ -87,7 +87,7 @@ impl Access {
     }
 
     /// Returns the prefix of a key pattern that grants these permissions.
-    pub fn lead(self) -> &'static str {
+    pub fn prefix(self) -> &'static str {
         match self {
             Access::READ => "%R~",
             Access::WRITE => "%W~",
@@ -98,7 +98,7 @@ impl Access {
 
 /// A key pattern with the permissions it grants.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Keys {
+pub(super) struct KeyPattern {
     pub access: Access,
     pub pattern: Bytes,
 }
@@ -118,67 +118,73 @@ impl<T> Allowed<T> {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Selector {
-    pub commands: Commands,
-    pub keys: Allowed<Keys>,
+    pub commands: CommandPermissions,
+    pub keys: Allowed<KeyPattern>,
     pub channels: Channels,
 }
 
 impl Selector {
     /// Creates a selector that allows no commands and no keys, only `channels`.
     pub fn new(channels: Channels) -> Selector {
-        let commands = Commands::all(Right::Denied);
+        let commands = CommandPermissions::all(Permission::Denied);
         Selector { commands, keys: Allowed::NOTHING, channels }
     }
 
     /// Creates a selector that allows all commands, keys and channels.
-    pub fn free() -> Selector {
-        let commands = Commands::all(Right::Granted);
+    pub fn unrestricted() -> Selector {
+        let commands = CommandPermissions::all(Permission::Granted);
         Selector { commands, keys: Allowed::All, channels: Allowed::All }
     }
 
-    pub fn is_free(&self) -> bool {
-        self.commands.are_free() && self.keys == Allowed::All && self.channels == Allowed::All
+    pub fn is_unrestricted(&self) -> bool {
+        self.commands.allows_all() && self.keys == Allowed::All && self.channels == Allowed::All
     }
 
     /// Applies one ACL rule.
-    pub fn set(&mut self, basis: &Basis, rule: &Bytes) -> Result<(), Fault> {
+    pub fn apply_rule(&mut self, context: &RuleContext, rule: &Bytes) -> Result<(), RuleError> {
         let word = c_text(rule, rule.len());
         match word.to_ascii_lowercase().as_slice() {
             b"allkeys" | b"~*" => self.keys = Allowed::All,
             b"resetkeys" => self.keys = Allowed::NOTHING,
             b"allchannels" | b"&*" => self.channels = Allowed::All,
             b"resetchannels" => self.channels = Allowed::NOTHING,
-            b"allcommands" | b"+@all" => self.commands = Commands::all(Right::Granted),
-            b"nocommands" | b"-@all" => self.commands = Commands::all(Right::Denied),
+            b"allcommands" | b"+@all" => {
+                self.commands = CommandPermissions::all(Permission::Granted)
+            }
+            b"nocommands" | b"-@all" => self.commands = CommandPermissions::all(Permission::Denied),
             [b'~' | b'%', ..] => return self.add_keys(rule),
             [b'&', ..] => return self.add_channels(rule),
             [b'+', b'@', name @ ..] => {
-                return self.set_category(&basis.table, name, Right::Granted);
+                return self.set_category(&context.table, name, Permission::Granted);
             }
-            [b'-', b'@', name @ ..] => return self.set_category(&basis.table, name, Right::Denied),
-            [b'+', ..] => return self.add_command(&basis.table, &rule.slice(1..word.len())),
+            [b'-', b'@', name @ ..] => {
+                return self.set_category(&context.table, name, Permission::Denied);
+            }
+            [b'+', ..] => return self.add_command(&context.table, &rule.slice(1..word.len())),
             [b'-', name @ ..] => {
-                let spec = basis.table.find(name).ok_or(Fault::Unknown)?;
-                self.commands.set(&basis.table, spec, Right::Denied);
+                let spec = context.table.find(name).ok_or(RuleError::Unknown)?;
+                self.commands.set(&context.table, spec, Permission::Denied);
             }
-            _ => return Err(Fault::Syntax),
+            _ => return Err(RuleError::Syntax),
         }
         Ok(())
     }
 
-    fn add_keys(&mut self, rule: &Bytes) -> Result<(), Fault> {
-        let Allowed::Matching(known) = &mut self.keys else { return Err(Fault::AllKeys) };
-        let (access, pattern) = read_keys(rule)?;
+    fn add_keys(&mut self, rule: &Bytes) -> Result<(), RuleError> {
+        let Allowed::Matching(known) = &mut self.keys else { return Err(RuleError::AllKeys) };
+        let (access, pattern) = parse_key_pattern(rule)?;
         check_pattern(&pattern)?;
         match known.iter_mut().find(|keys| keys.pattern == pattern) {
             Some(keys) => keys.access = keys.access.with(access),
-            None => known.push(Keys { access, pattern }),
+            None => known.push(KeyPattern { access, pattern }),
         }
         Ok(())
     }
 
-    fn add_channels(&mut self, rule: &Bytes) -> Result<(), Fault> {
-        let Allowed::Matching(known) = &mut self.channels else { return Err(Fault::AllChannels) };
+    fn add_channels(&mut self, rule: &Bytes) -> Result<(), RuleError> {
+        let Allowed::Matching(known) = &mut self.channels else {
+            return Err(RuleError::AllChannels);
+        };
         let pattern = rule.slice(1..);
         check_pattern(&pattern)?;
         if !known.contains(&pattern) {
@@ -187,36 +193,41 @@ impl Selector {
         Ok(())
     }
 
-    fn set_category(&mut self, table: &Table, name: &[u8], right: Right) -> Result<(), Fault> {
-        let category = Categories::named(name).ok_or(Fault::Unknown)?;
-        self.commands.set_category(table, category, right);
+    fn set_category(
+        &mut self,
+        table: &AclCommandTable,
+        name: &[u8],
+        permission: Permission,
+    ) -> Result<(), RuleError> {
+        let category = Categories::named(name).ok_or(RuleError::Unknown)?;
+        self.commands.set_category(table, category, permission);
         Ok(())
     }
 
     /// Applies `+name`, where `name` may end in `|subcommand` or `|first-arg`.
-    fn add_command(&mut self, table: &Table, name: &Bytes) -> Result<(), Fault> {
+    fn add_command(&mut self, table: &AclCommandTable, name: &Bytes) -> Result<(), RuleError> {
         if let Some(bar) = name.iter().rposition(|&byte| byte == b'|') {
-            let command = table.find(&name[..bar]).ok_or(Fault::Unknown)?;
+            let command = table.find(&name[..bar]).ok_or(RuleError::Unknown)?;
             if parent_of(command).is_some() {
-                return Err(Fault::FirstOfSubcommand);
+                return Err(RuleError::FirstOfSubcommand);
             }
             let first = name.slice(bar + 1..);
             if first.is_empty() {
-                return Err(Fault::Syntax);
+                return Err(RuleError::Syntax);
             }
             if table.subcommands(command).next().is_none() {
-                self.commands.allow_first(command, first);
+                self.commands.allow_first_arg(command, first);
                 return Ok(());
             }
         }
-        let spec = table.find(name).ok_or(Fault::Unknown)?;
-        self.commands.set(table, spec, Right::Granted);
+        let spec = table.find(name).ok_or(RuleError::Unknown)?;
+        self.commands.set(table, spec, Permission::Granted);
         Ok(())
     }
 }
 
 /// Parses a `~pattern` or `%RW~pattern` rule into its permissions and pattern.
-fn read_keys(rule: &Bytes) -> Result<(Access, Bytes), Fault> {
+fn parse_key_pattern(rule: &Bytes) -> Result<(Access, Bytes), RuleError> {
     if rule[0] == b'~' {
         return Ok((Access::ALL, rule.slice(1..)));
     }
@@ -226,21 +237,21 @@ fn read_keys(rule: &Bytes) -> Result<(Access, Bytes), Fault> {
         let more = match letter {
             b'r' | b'R' => Access::READ,
             b'w' | b'W' => Access::WRITE,
-            _ => return Err(Fault::Syntax),
+            _ => return Err(RuleError::Syntax),
         };
         if access.covers(more) {
-            return Err(Fault::Syntax);
+            return Err(RuleError::Syntax);
         }
         access = access.with(more);
     }
     if access == Access::NONE {
-        return Err(Fault::Syntax);
+        return Err(RuleError::Syntax);
     }
     Ok((access, rule.slice((end + 1).min(rule.len())..)))
 }
 
-fn check_pattern(pattern: &[u8]) -> Result<(), Fault> {
-    if has_spaces(pattern) { Err(Fault::Syntax) } else { Ok(()) }
+fn check_pattern(pattern: &[u8]) -> Result<(), RuleError> {
+    if has_spaces(pattern) { Err(RuleError::Syntax) } else { Ok(()) }
 }
 
 /// Whether `text` contains whitespace or NUL, which a rule line cannot represent

@@ -9,17 +9,17 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::{Categories, Flags, Group, Reply, Spec};
 
-use super::clients::cut_off_by;
-use super::commands::Table;
-use super::selector::{Allowed, Basis, has_spaces};
+use super::clients::clients_to_kill;
+use super::commands::AclCommandTable;
+use super::selector::{Allowed, RuleContext, has_spaces};
 use super::user::User;
 use super::{DEFAULT_USER, check, describe};
 use crate::server::Server;
 use crate::server::commands::{
-    self, ADMIN, ANY_DATA, CONNECTED, Done, Run, ServerRow, help, introspection, typed,
-    wrong_subcommand,
+    self, ADMIN, CONNECTED, CommandResult, Handler, LOADING_STALE, ServerCommand, arg_text, help,
+    introspection, subcommand_syntax_error,
 };
-use crate::server::connection::Answer;
+use crate::server::connection::Response;
 use crate::server::mode::Mode;
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
@@ -28,79 +28,88 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 }
 
 /// Removes the `admin` flag from a subcommand's spec.
-const fn common(spec: Spec) -> Spec {
-    Spec { flags: ANY_DATA.with(Flags::NOSCRIPT), ..spec }
+const fn non_admin(spec: Spec) -> Spec {
+    Spec { flags: LOADING_STALE.with(Flags::NOSCRIPT), ..spec }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
-        spec: common(spec("acl|cat", -2, "[category]", "The categories, or the commands in one.")),
-        run: Run::Asks(|_, mode, _, args| categories(mode, args)),
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
+        spec: non_admin(spec(
+            "acl|cat",
+            -2,
+            "[category]",
+            "The categories, or the commands in one.",
+        )),
+        run: Handler::WithMode(|_, mode, _, args| categories(mode, args)),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("acl|deluser", -3, "username [username ...]", "Remove users."),
-        run: Run::Answer(delete),
+        run: Handler::Response(deluser),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             since: "7.0.0",
             ..spec("acl|dryrun", -4, "username command [arg ...]", "Whether a user may say this.")
         },
-        run: Run::Asks(dry_run),
+        run: Handler::WithMode(dry_run),
     },
-    ServerRow {
-        spec: common(spec("acl|genpass", -2, "[bits]", "A password that is hard to guess.")),
-        run: Run::Reply(make_password),
+    ServerCommand {
+        spec: non_admin(spec("acl|genpass", -2, "[bits]", "A password that is hard to guess.")),
+        run: Handler::Reply(genpass),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("acl|getuser", 3, "username", "What is known of a user."),
-        run: Run::Asks(|server, mode, _, args| {
+        run: Handler::WithMode(|server, mode, _, args| {
             let user = server.acl.user(&args[2]);
-            Ok(user.map_or(Reply::Null, |user| describe::details(&table(mode), user)).into())
+            Ok(user.map_or(Reply::Null, |user| describe::getuser_reply(&table(mode), user)).into())
         }),
     },
-    ServerRow {
-        spec: Spec { flags: ANY_DATA, ..spec("acl|help", 2, "", "What there is of this command.") },
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::ACL))),
+    ServerCommand {
+        spec: Spec {
+            flags: LOADING_STALE,
+            ..spec("acl|help", 2, "", "What there is of this command.")
+        },
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::ACL))),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("acl|list", 2, "", "The rules of all users."),
-        run: Run::Asks(|server, mode, _, _| {
+        run: Handler::WithMode(|server, mode, _, _| {
             let table = table(mode);
             let users = server.acl.users.iter();
-            let lines = users.map(|(name, user)| Reply::bulk(describe::line(&table, name, user)));
+            let lines =
+                users.map(|(name, user)| Reply::bulk(describe::describe_user(&table, name, user)));
             Ok(Reply::Array(lines.collect()).into())
         }),
     },
-    ServerRow { spec: spec("acl|load", 2, "", "Read the users from a file."), run: no_file() },
-    ServerRow {
+    ServerCommand { spec: spec("acl|load", 2, "", "Read the users from a file."), run: no_file() },
+    ServerCommand {
         spec: spec("acl|log", -2, "[count|RESET]", "Who was refused, and why."),
-        run: Run::Reply(log),
+        run: Handler::Reply(log),
     },
-    ServerRow { spec: spec("acl|save", 2, "", "Write the users into a file."), run: no_file() },
-    ServerRow {
+    ServerCommand { spec: spec("acl|save", 2, "", "Write the users into a file."), run: no_file() },
+    ServerCommand {
         spec: Spec {
             hides: |_, place| place >= 2,
             ..spec("acl|setuser", -3, "username [rule [rule ...]]", "Make or change a user.")
         },
-        run: Run::Asks(set),
+        run: Handler::WithMode(setuser),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("acl|users", 2, "", "The names of all users."),
-        run: Run::Reply(|server, _, _| {
+        run: Handler::Reply(|server, _, _| {
             Ok(Reply::Array(server.acl.users.keys().cloned().map(Reply::Bulk).collect()))
         }),
     },
-    ServerRow {
-        spec: common(spec("acl|whoami", 2, "", "The user of this connection.")),
-        run: Run::Reply(|server, conn, _| {
+    ServerCommand {
+        spec: non_admin(spec("acl|whoami", 2, "", "The user of this connection.")),
+        run: Handler::Reply(|server, conn, _| {
             Ok(Reply::Bulk(server.client(conn).expect(CONNECTED).user.clone()))
         }),
     },
 ];
 
-const fn no_file() -> Run {
-    Run::Reply(|_, _, _| {
+const fn no_file() -> Handler {
+    Handler::Reply(|_, _, _| {
         Err(Reply::error(
             "ERR This Redis instance is not configured to use an ACL file. You may want to specify \
              users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have \
@@ -109,89 +118,95 @@ const fn no_file() -> Run {
     })
 }
 
-fn table(mode: &dyn Mode) -> Table {
-    Table::new(introspection::everything(mode))
+fn table(mode: &dyn Mode) -> AclCommandTable {
+    AclCommandTable::new(introspection::all_specs(mode))
 }
 
-fn categories(mode: &dyn Mode, args: &[Bytes]) -> Done {
+fn categories(mode: &dyn Mode, args: &[Bytes]) -> CommandResult {
     let names = match &args[2..] {
         [] => Categories::all_names().map(Reply::bulk).collect(),
         [name] => {
-            let unknown = || Reply::error(format!("ERR Unknown category '{}'", typed(name)));
+            let unknown = || Reply::error(format!("ERR Unknown category '{}'", arg_text(name)));
             introspection::names_in(mode, Categories::named(name).ok_or_else(unknown)?)
         }
-        _ => return Err(wrong_subcommand(args)),
+        _ => return Err(subcommand_syntax_error(args)),
     };
     Ok(Reply::Array(names).into())
 }
 
-fn set(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, args: &[Bytes]) -> Done {
+fn setuser(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    conn: ConnId,
+    args: &[Bytes],
+) -> CommandResult {
     let (name, rules) = (&args[2], &args[3..]);
     if has_spaces(name) {
         return Err(Reply::error("ERR Usernames can't contain spaces or null characters"));
     }
     let everywhere = server.config.shown.contains_key("acl-pubsub-default");
     let channels = if everywhere { Allowed::All } else { Allowed::NOTHING };
-    let basis = Basis { table: table(mode), channels };
+    let context = RuleContext { table: table(mode), channels };
     let before = server.acl.user(name);
-    let after = User::following(before, &basis, rules)?;
-    let lost = before.map(|before| cut_off_by(server, name, before, &after)).unwrap_or_default();
+    let after = User::with_rules(before, &context, rules)?;
+    let to_kill =
+        before.map(|before| clients_to_kill(server, name, before, &after)).unwrap_or_default();
     server.acl.put(name.clone(), after);
-    Ok(answer_and_end(server, conn, Reply::ok(), &lost))
+    Ok(reply_and_kill(server, conn, Reply::ok(), &to_kill))
 }
 
-fn delete(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
+fn deluser(server: &mut Server, conn: ConnId, args: &[Bytes]) -> CommandResult {
     let names = &args[2..];
     if names.contains(&DEFAULT_USER) {
         return Err(Reply::error("ERR The 'default' user cannot be removed"));
     }
     let mut deleted = 0;
-    let mut lost = Vec::new();
+    let mut to_kill = Vec::new();
     for name in names {
         if server.acl.remove(name).is_some() {
             deleted += 1;
-            lost.extend(server.clients_of(name));
+            to_kill.extend(server.clients_of(name));
         }
     }
-    Ok(answer_and_end(server, conn, Reply::Integer(deleted), &lost))
+    Ok(reply_and_kill(server, conn, Reply::Integer(deleted), &to_kill))
 }
 
-/// Replies to `conn` and closes the connections in `lost`. If `conn` is among them, it is closed
+/// Replies to `conn` and closes the connections in `to_kill`. If `conn` is among them, it is closed
 /// after the reply.
-fn answer_and_end(server: &mut Server, conn: ConnId, reply: Reply, lost: &[ConnId]) -> Answer {
-    lost.iter().filter(|&&other| other != conn).for_each(|&other| server.end_client(other));
-    if !lost.contains(&conn) {
+fn reply_and_kill(server: &mut Server, conn: ConnId, reply: Reply, to_kill: &[ConnId]) -> Response {
+    to_kill.iter().filter(|&&other| other != conn).for_each(|&other| server.kill_client(other));
+    if !to_kill.contains(&conn) {
         return reply.into();
     }
     server.reply_to_client(conn, &reply);
     server.close_after_reply(conn);
-    Answer::Nothing
+    Response::Nothing
 }
 
-fn dry_run(server: &mut Server, mode: &mut dyn Mode, _: ConnId, args: &[Bytes]) -> Done {
+fn dry_run(server: &mut Server, mode: &mut dyn Mode, _: ConnId, args: &[Bytes]) -> CommandResult {
     let call = &args[3..];
     let Some(user) = server.acl.user(&args[2]) else {
-        return Err(Reply::error(format!("ERR User '{}' not found", typed(&args[2]))));
+        return Err(Reply::error(format!("ERR User '{}' not found", arg_text(&args[2]))));
     };
-    let family = || commands::family(&call[0]).filter(|_| call.len() == 1);
-    let found = commands::find(call, Some(mode)).ok().map(commands::Command::spec);
+    let family = || commands::container(&call[0]).filter(|_| call.len() == 1);
+    let found = commands::lookup_command(call, Some(mode)).ok().map(commands::Command::spec);
     let Some(spec) = found.or_else(|| family().map(|family| &family.spec)) else {
-        return Err(Reply::error(format!("ERR Command '{}' not found", typed(&call[0]))));
+        return Err(Reply::error(format!("ERR Command '{}' not found", arg_text(&call[0]))));
     };
     if let Some(error) = spec.check_arity(call) {
         return Err(error);
     }
-    let lack = check::lack(user, spec, call);
-    Ok(lack.map_or(Reply::ok(), |lack| lack.in_dry_run(spec, call)).into())
+    let denial = check::check_user(user, spec, call);
+    Ok(denial.map_or(Reply::ok(), |denial| denial.dry_run_reply(spec, call)).into())
 }
 
-fn make_password(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn genpass(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     const BITS_MAX: i64 = 4096;
     const DIGITS_PER_DRAW: usize = 16;
     let bits = match &args[2..] {
         [] => 256,
         [bits] => hashslot_store::integer_argument(bits)?,
-        _ => return Err(wrong_subcommand(args)),
+        _ => return Err(subcommand_syntax_error(args)),
     };
     if !(1..=BITS_MAX).contains(&bits) {
         return Err(Reply::error(format!(
@@ -202,7 +217,7 @@ fn make_password(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply
     let digits = (bits as usize).div_ceil(4);
     let mut password = String::new();
     for _ in 0..digits.div_ceil(DIGITS_PER_DRAW) {
-        let drawn = server.key_dice.bits();
+        let drawn = server.key_rng.next_u64();
         write!(password, "{drawn:016x}").expect("a string takes all that is written");
     }
     password.truncate(digits);
@@ -210,26 +225,26 @@ fn make_password(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply
 }
 
 fn log(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
-    const TOLD_USUALLY: i64 = 10;
+    const DEFAULT_COUNT: i64 = 10;
     let count = match &args[2..] {
-        [] => TOLD_USUALLY,
+        [] => DEFAULT_COUNT,
         [word] if word.eq_ignore_ascii_case(b"reset") => {
             server.acl.log.clear();
             return Ok(Reply::ok());
         }
         [count] => hashslot_store::integer_argument(count)?,
-        _ => return Err(wrong_subcommand(args)),
+        _ => return Err(subcommand_syntax_error(args)),
     };
-    Ok(server.acl.log.tell(count.max(0) as usize, server.now))
+    Ok(server.acl.log.to_reply(count.max(0) as usize, server.now))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn a_password_has_as_many_bits_as_are_wanted() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let conn = server.connect();
         for (line, head) in [
             ("ACL GENPASS", "$64"),
@@ -243,8 +258,8 @@ mod tests {
                  positive number up to 4096",
             ),
         ] {
-            assert_eq!(server.ask(conn, line).lines().next(), Some(head), "{line}");
+            assert_eq!(server.send(conn, line).lines().next(), Some(head), "{line}");
         }
-        assert_ne!(server.ask(conn, "ACL GENPASS"), server.ask(conn, "ACL GENPASS"));
+        assert_ne!(server.send(conn, "ACL GENPASS"), server.send(conn, "ACL GENPASS"));
     }
 }

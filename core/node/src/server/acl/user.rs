@@ -9,17 +9,17 @@ use bytes::Bytes;
 use hashslot_base::split_bytes;
 use hashslot_store::Reply;
 
-use super::selector::{Allowed, Basis, Channels, Fault, Selector};
+use super::selector::{Allowed, Channels, RuleContext, RuleError, Selector};
 use super::sha256::hex_digest;
-use crate::server::commands::typed;
+use crate::server::commands::arg_text;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct User {
     pub(super) state: State,
     pub(super) passwords: Passwords,
-    pub(super) payloads: Payloads,
+    pub(super) payloads: SanitizePayload,
     /// The root selector, set by the rules outside parentheses.
-    own: Selector,
+    root: Selector,
     others: Vec<Selector>,
 }
 
@@ -41,8 +41,8 @@ pub(super) enum Passwords {
 /// The `sanitize-payload` / `skip-sanitize-payload` flag for RESTORE. It is stored but has no
 /// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Payloads {
-    Unsaid,
+pub(super) enum SanitizePayload {
+    Unset,
     Trusted,
     Checked,
 }
@@ -52,17 +52,17 @@ impl User {
         User {
             state: State::Off,
             passwords: Passwords::OneOf(Vec::new()),
-            payloads: Payloads::Unsaid,
-            own: Selector::new(channels),
+            payloads: SanitizePayload::Unset,
+            root: Selector::new(channels),
             others: Vec::new(),
         }
     }
 
     /// Creates the user `default` in its initial state, with `password` from `requirepass`.
-    pub(super) fn usual(password: &str) -> User {
+    pub(super) fn default_user(password: &str) -> User {
         let mut user = User::new(Allowed::All);
         user.state = State::On;
-        user.own = Selector::free();
+        user.root = Selector::unrestricted();
         user.set_only_password(password);
         user
     }
@@ -77,39 +77,39 @@ impl User {
     }
 
     /// Returns a copy of `before`, or a new user, with `rules` applied. `Err` is the error reply.
-    pub(super) fn following(
+    pub(super) fn with_rules(
         before: Option<&User>,
-        basis: &Basis,
+        context: &RuleContext,
         rules: &[Bytes],
     ) -> Result<User, Reply> {
-        let rules = joined(rules).map_err(|open| {
-            let open = typed(open);
+        let rules = merge_selector_arguments(rules).map_err(|open| {
+            let open = arg_text(open);
             let text = "ERR Unmatched parenthesis in acl selector starting at";
             Reply::error(format!("{text} '{open}'."))
         })?;
-        let mut user = before.cloned().unwrap_or_else(|| User::new(basis.channels.clone()));
+        let mut user = before.cloned().unwrap_or_else(|| User::new(context.channels.clone()));
         for rule in &rules {
-            user.set(basis, rule).map_err(|fault| {
-                let (rule, why) = (typed(rule), fault.text());
+            user.apply_rule(context, rule).map_err(|fault| {
+                let (rule, why) = (arg_text(rule), fault.message());
                 Reply::error(format!("ERR Error in ACL SETUSER modifier '{rule}': {why}"))
             })?;
         }
         Ok(user)
     }
 
-    fn set(&mut self, basis: &Basis, rule: &Bytes) -> Result<(), Fault> {
+    fn apply_rule(&mut self, context: &RuleContext, rule: &Bytes) -> Result<(), RuleError> {
         match rule.to_ascii_lowercase().as_slice() {
             b"" => {}
             b"on" => self.state = State::On,
             b"off" => self.state = State::Off,
-            b"skip-sanitize-payload" => self.payloads = Payloads::Trusted,
-            b"sanitize-payload" => self.payloads = Payloads::Checked,
+            b"skip-sanitize-payload" => self.payloads = SanitizePayload::Trusted,
+            b"sanitize-payload" => self.payloads = SanitizePayload::Checked,
             b"nopass" => self.passwords = Passwords::Any,
             b"resetpass" => self.passwords = Passwords::OneOf(Vec::new()),
             b"clearselectors" => self.others.clear(),
             b"reset" => {
-                *self = User::new(basis.channels.clone());
-                self.payloads = Payloads::Checked;
+                *self = User::new(context.channels.clone());
+                self.payloads = SanitizePayload::Checked;
             }
             [b'>' | b'#', ..] => self.add_password(digest(rule)?),
             [b'<' | b'!', ..] => return self.remove_password(&digest(rule)?),
@@ -117,11 +117,11 @@ impl User {
                 let inner = &rule[1..=inner.len()];
                 // Unbalanced quotes yield no rules, as in Redis.
                 let rules = split_bytes(inner).unwrap_or_default();
-                let mut selector = Selector::new(basis.channels.clone());
-                rules.iter().try_for_each(|rule| selector.set(basis, rule))?;
+                let mut selector = Selector::new(context.channels.clone());
+                rules.iter().try_for_each(|rule| selector.apply_rule(context, rule))?;
                 self.others.push(selector);
             }
-            _ => return self.own.set(basis, rule),
+            _ => return self.root.apply_rule(context, rule),
         }
         Ok(())
     }
@@ -134,12 +134,12 @@ impl User {
         }
     }
 
-    fn remove_password(&mut self, digest: &str) -> Result<(), Fault> {
+    fn remove_password(&mut self, digest: &str) -> Result<(), RuleError> {
         let Passwords::OneOf(known) = &mut self.passwords else {
-            return Err(Fault::NoSuchPassword);
+            return Err(RuleError::NoSuchPassword);
         };
         let place = known.iter().position(|known| known == digest);
-        known.remove(place.ok_or(Fault::NoSuchPassword)?);
+        known.remove(place.ok_or(RuleError::NoSuchPassword)?);
         Ok(())
     }
 
@@ -156,18 +156,18 @@ impl User {
 
     /// Returns all selectors, the root selector first.
     pub(super) fn selectors(&self) -> impl Iterator<Item = &Selector> {
-        std::iter::once(&self.own).chain(&self.others)
+        std::iter::once(&self.root).chain(&self.others)
     }
 
     /// Whether one selector allows all commands, keys and channels.
-    pub(super) fn is_free(&self) -> bool {
-        self.selectors().any(Selector::is_free)
+    pub(super) fn is_unrestricted(&self) -> bool {
+        self.selectors().any(Selector::is_unrestricted)
     }
 }
 
 /// Returns the password hash of a `>`, `<`, `#` or `!` rule, hashing the password if it is in clear
 /// text.
-fn digest(rule: &Bytes) -> Result<String, Fault> {
+fn digest(rule: &Bytes) -> Result<String, RuleError> {
     const DIGITS: usize = 64;
     let text = &rule[1..];
     if matches!(rule[0], b'>' | b'<') {
@@ -175,12 +175,16 @@ fn digest(rule: &Bytes) -> Result<String, Fault> {
     }
     let is_digit = |byte: &u8| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     let is_digest = text.len() == DIGITS && text.iter().all(is_digit);
-    if is_digest { Ok(String::from_utf8_lossy(text).into_owned()) } else { Err(Fault::NoHash) }
+    if is_digest {
+        Ok(String::from_utf8_lossy(text).into_owned())
+    } else {
+        Err(RuleError::InvalidHash)
+    }
 }
 
 /// Merges the arguments of each parenthesized selector into one rule. `Err` is the argument with
 /// the unmatched parenthesis.
-fn joined(rules: &[Bytes]) -> Result<Vec<Bytes>, &Bytes> {
+fn merge_selector_arguments(rules: &[Bytes]) -> Result<Vec<Bytes>, &Bytes> {
     let mut whole: Vec<Bytes> = Vec::new();
     let mut open: Option<(&Bytes, Vec<u8>)> = None;
     for rule in rules {

@@ -10,27 +10,27 @@
 //! 4. Inside a transaction a command never blocks: it replies as if it had timed out.
 //!
 //! How we differ: the blocked command itself is re-executed for the ready key, whereas Redis has a
-//! function per data type. `Waits` describes the differences.
+//! function per data type. `BlockRequest` describes the differences.
 
 use bytes::Bytes;
 use hashslot_base::ConnId;
-use hashslot_store::{Group, Reply, Row, Waits};
+use hashslot_store::{BlockRequest, DataCommand, Group, Reply};
 
-use super::{Awaits, Waiting};
-use crate::server::client::Call;
+use super::{BlockedClient, BlockedOn};
+use crate::server::client::Argv;
 use crate::server::mode::Mode;
 use crate::server::{Server, tracking};
 
 /// A command that is blocked on keys.
 #[derive(Clone, Debug)]
-pub(in crate::server) struct Awaited {
-    row: &'static Row,
+pub(in crate::server) struct KeyWait {
+    row: &'static DataCommand,
     /// The arguments as the client sent them.
-    args: Call,
-    waits: Waits,
+    args: Argv,
+    waits: BlockRequest,
 }
 
-impl Awaited {
+impl KeyWait {
     /// The name of the blocked command.
     pub fn command(&self) -> &'static str {
         self.row.name
@@ -41,66 +41,66 @@ impl Awaited {
     }
 
     /// The table entry and arguments of the blocked command.
-    pub fn call(&self) -> (&'static Row, &[Bytes]) {
+    pub fn call(&self) -> (&'static DataCommand, &[Bytes]) {
         (self.row, &self.args)
     }
 
-    pub fn is_for(&self, key: &Bytes) -> bool {
+    pub fn has_key(&self, key: &Bytes) -> bool {
         self.waits.keys.contains(key)
     }
 }
 
 impl Server {
     /// Blocks a client whose command found no data (`blockForKeys`).
-    pub(in crate::server) fn await_keys(
+    pub(in crate::server) fn block_for_keys(
         &mut self,
         conn: ConnId,
-        (row, args): (&'static Row, &Call),
-        waits: Waits,
+        (row, args): (&'static DataCommand, &Argv),
+        waits: BlockRequest,
     ) {
         let until_ms = waits.until_ms.unwrap_or(0);
-        let awaits = Awaits::Keys(Box::new(Awaited { row, args: args.clone(), waits }));
-        self.blocked.add(Waiting { conn, until_ms, awaits });
+        let blocked_on = BlockedOn::Keys(Box::new(KeyWait { row, args: args.clone(), waits }));
+        self.blocked.add(BlockedClient { conn, until_ms, blocked_on });
     }
 
     /// Serves the clients blocked on keys that became ready (rules 1 and 2).
-    pub(in crate::server) fn serve_ready_keys(&mut self) {
+    pub(in crate::server) fn handle_clients_blocked_on_keys(&mut self) {
         while let Some(key) = self.blocked.next_ready() {
-            let for_it = self.blocked.for_keys().filter(|(_, awaited)| awaited.is_for(&key));
-            let for_it: Vec<(ConnId, Awaited)> =
+            let for_it = self.blocked.on_keys().filter(|(_, awaited)| awaited.has_key(&key));
+            let for_it: Vec<(ConnId, KeyWait)> =
                 for_it.map(|(conn, awaited)| (conn, awaited.clone())).collect();
-            for (conn, Awaited { row, args, waits }) in for_it {
-                let mut context = self.call_context();
+            for (conn, KeyWait { row, args, waits }) in for_it {
+                let mut context = self.begin_context();
                 context.woken_by = Some(key.clone());
-                self.tracking.begin_call(conn);
+                self.tracking.begin_command(conn);
                 let outcome = row.execute(&mut self.keyspace, &mut context, &waits.again);
                 if outcome.waits.is_some() {
                     self.end_context(context);
-                    tracking::end_call(self);
+                    tracking::end_command(self);
                     continue;
                 }
-                let reply = self.take_outcome(outcome);
+                let reply = self.apply_outcome(outcome);
                 if reply.is_error() {
-                    self.stats.failed(row.name, &reply);
+                    self.stats.record_failure(row.name, &reply);
                 }
                 self.end_context(context);
-                self.propagate_unit();
-                self.wake_with(conn, &reply);
+                self.propagate_pending_commands();
+                self.unblock_with_reply(conn, &reply);
                 self.log_if_slow(conn, row, &args);
-                tracking::end_call(self);
+                tracking::end_command(self);
             }
         }
     }
 
     /// Unblocks, with a redirection error, the clients blocked on keys that this node no longer
     /// serves (rule 3).
-    pub fn turn_waiting_clients_away(&mut self, mode: &dyn Mode) {
-        let errors = self.blocked.for_keys().filter_map(|(conn, awaited)| {
+    pub fn redirect_blocked_clients(&mut self, mode: &dyn Mode) {
+        let errors = self.blocked.on_keys().filter_map(|(conn, awaited)| {
             let key = awaited.waits.keys.first()?;
-            Some((conn, mode.turns_away(self, conn, &awaited.row.spec, key)?))
+            Some((conn, mode.redirect_blocked_client(self, conn, &awaited.row.spec, key)?))
         });
         for (conn, error) in errors.collect::<Vec<(ConnId, Reply)>>() {
-            self.wake_with(conn, &error);
+            self.unblock_with_reply(conn, &error);
         }
     }
 }
@@ -109,68 +109,71 @@ impl Server {
 mod tests {
     use hashslot_base::ConnId;
 
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     const NOTHING: &str = "*-1\r\n";
 
     /// Connects one blocked client per command in `calls`, plus one client that is not blocked.
-    fn waiting<const N: usize>(server: &mut Server, calls: [&str; N]) -> ([ConnId; N], ConnId) {
+    fn blocked_clients<const N: usize>(
+        server: &mut TestServer,
+        calls: [&str; N],
+    ) -> ([ConnId; N], ConnId) {
         let clients = calls.map(|call| {
             let client = server.connect();
-            assert_eq!(server.ask(client, call), "", "{call}");
+            assert_eq!(server.send(client, call), "", "{call}");
             client
         });
         (clients, server.connect())
     }
 
     #[test]
-    fn who_waits_longest_is_served_first() {
-        let mut server = Server::start_alone();
+    fn blocked_clients_are_served_in_order() {
+        let mut server = TestServer::start_standalone();
         let calls = ["BLPOP k 1", "BZPOPMIN k 0", "BLPOP other k 0", "BLPOP k 0"];
-        let ([first, zset, second, third], writer) = waiting(&mut server, calls);
-        server.ask(writer, "RPUSH k a b");
-        assert_eq!(server.heard(first), "*2\r\n$1\r\nk\r\n$1\r\na\r\n");
-        assert_eq!(server.heard(second), "*2\r\n$1\r\nk\r\n$1\r\nb\r\n");
-        assert_eq!(server.ask(writer, "EXISTS k"), ":0\r\n");
-        server.ask(writer, "ZADD k 1 m");
-        assert_eq!(server.heard(zset), "*3\r\n$1\r\nk\r\n$1\r\nm\r\n$1\r\n1\r\n");
-        assert_eq!(server.heard(third), "");
+        let ([first, zset, second, third], writer) = blocked_clients(&mut server, calls);
+        server.send(writer, "RPUSH k a b");
+        assert_eq!(server.output(first), "*2\r\n$1\r\nk\r\n$1\r\na\r\n");
+        assert_eq!(server.output(second), "*2\r\n$1\r\nk\r\n$1\r\nb\r\n");
+        assert_eq!(server.send(writer, "EXISTS k"), ":0\r\n");
+        server.send(writer, "ZADD k 1 m");
+        assert_eq!(server.output(zset), "*3\r\n$1\r\nk\r\n$1\r\nm\r\n$1\r\n1\r\n");
+        assert_eq!(server.output(third), "");
     }
 
     #[test]
-    fn who_is_woken_in_vain_keeps_its_place_and_its_time() {
-        let mut server = Server::start_alone();
+    fn a_spurious_wakeup_keeps_position_and_timeout() {
+        let mut server = TestServer::start_standalone();
         let ([brief, first, second], writer) =
-            waiting(&mut server, ["BLMOVE k to LEFT LEFT 1", "BLPOP k 0", "BLPOP k 0"]);
+            blocked_clients(&mut server, ["BLMOVE k to LEFT LEFT 1", "BLPOP k 0", "BLPOP k 0"]);
         server.wait(900);
         for call in ["MULTI", "RPUSH k a", "DEL k", "EXEC"] {
-            server.ask(writer, call);
+            server.send(writer, call);
         }
         server.wait(200);
-        assert_eq!(server.heard(brief), NOTHING);
-        server.ask(writer, "RPUSH k a");
-        assert_eq!(server.heard(first), "*2\r\n$1\r\nk\r\n$1\r\na\r\n");
-        assert_eq!(server.heard(second), "");
+        assert_eq!(server.output(brief), NOTHING);
+        server.send(writer, "RPUSH k a");
+        assert_eq!(server.output(first), "*2\r\n$1\r\nk\r\n$1\r\na\r\n");
+        assert_eq!(server.output(second), "");
     }
 
     #[test]
     fn what_is_moved_serves_who_waits_for_it() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let calls = ["BLPOP c 0", "BRPOPLPUSH b c 0", "BLMOVE a b LEFT LEFT 0"];
-        let ([last, ..], writer) = waiting(&mut server, calls);
-        server.ask(writer, "RPUSH a x");
-        assert_eq!(server.heard(last), "*2\r\n$1\r\nc\r\n$1\r\nx\r\n");
-        assert_eq!(server.ask(writer, "DBSIZE"), ":0\r\n");
+        let ([last, ..], writer) = blocked_clients(&mut server, calls);
+        server.send(writer, "RPUSH a x");
+        assert_eq!(server.output(last), "*2\r\n$1\r\nc\r\n$1\r\nx\r\n");
+        assert_eq!(server.send(writer, "DBSIZE"), ":0\r\n");
     }
 
     #[test]
     fn a_move_to_no_list_is_an_error_also_later() {
-        let mut server = Server::start_alone();
-        let ([mover], writer) = waiting(&mut server, ["BLMOVE a b LEFT LEFT 0"]);
-        server.ask(writer, "SET b text");
-        server.ask(writer, "RPUSH a x");
-        assert!(server.heard(mover).starts_with("-WRONGTYPE "));
-        assert_eq!(server.ask(writer, "LLEN a"), ":1\r\n");
+        let mut server = TestServer::start_standalone();
+        let ([mover], writer) = blocked_clients(&mut server, ["BLMOVE a b LEFT LEFT 0"]);
+        server.send(writer, "SET b text");
+        server.send(writer, "RPUSH a x");
+        assert!(server.output(mover).starts_with("-WRONGTYPE "));
+        assert_eq!(server.send(writer, "LLEN a"), ":1\r\n");
     }
 
     #[test]
@@ -189,39 +192,40 @@ mod tests {
             ("XGROUP DESTROY s other", ""),
             ("XTRIM s MAXLEN 0", ""),
         ] {
-            let mut server = Server::start_alone();
+            let mut server = TestServer::start_standalone();
             let writer = server.connect();
-            server.ask(writer, "XGROUP CREATE s g $ MKSTREAM");
+            server.send(writer, "XGROUP CREATE s g $ MKSTREAM");
             let wait = "XREADGROUP GROUP g me BLOCK 0 STREAMS s >";
-            let ([consumer, reader], _) = waiting(&mut server, [wait, "XREAD BLOCK 0 STREAMS s $"]);
-            server.ask(writer, call);
+            let ([consumer, reader], _) =
+                blocked_clients(&mut server, [wait, "XREAD BLOCK 0 STREAMS s $"]);
+            server.send(writer, call);
             server.wait(200);
-            assert_eq!(server.heard(consumer), told, "{call}");
-            assert_eq!(server.heard(reader), "", "{call}");
+            assert_eq!(server.output(consumer), told, "{call}");
+            assert_eq!(server.output(reader), "", "{call}");
         }
     }
 
     #[test]
     fn only_a_new_entry_wakes_who_reads_a_stream() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let writer = server.connect();
-        server.ask(writer, "XADD s 5 f v");
-        server.ask(writer, "XDEL s 5");
-        let ([reader], _) = waiting(&mut server, ["XREAD BLOCK 0 STREAMS s 1"]);
-        server.ask(writer, "XSETID s 7");
-        server.ask(writer, "XGROUP CREATE s g $");
-        assert_eq!(server.heard(reader), "");
-        server.ask(writer, "XADD s 8 f v");
-        assert!(server.heard(reader).contains("8-0"));
+        server.send(writer, "XADD s 5 f v");
+        server.send(writer, "XDEL s 5");
+        let ([reader], _) = blocked_clients(&mut server, ["XREAD BLOCK 0 STREAMS s 1"]);
+        server.send(writer, "XSETID s 7");
+        server.send(writer, "XGROUP CREATE s g $");
+        assert_eq!(server.output(reader), "");
+        server.send(writer, "XADD s 8 f v");
+        assert!(server.output(reader).contains("8-0"));
     }
 
     #[test]
     fn nobody_waits_inside_of_a_transaction() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let client = server.connect();
         for call in ["MULTI", "BLPOP k 0", "BLMOVE k l LEFT LEFT 0", "BZPOPMIN k 0"] {
-            server.ask(client, call);
+            server.send(client, call);
         }
-        assert_eq!(server.ask(client, "EXEC"), "*3\r\n*-1\r\n$-1\r\n*-1\r\n");
+        assert_eq!(server.send(client, "EXEC"), "*3\r\n*-1\r\n$-1\r\n*-1\r\n");
     }
 }

@@ -15,26 +15,26 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use hashslot_base::ConnId;
-use hashslot_store::{Flags, Group, Reply, Waits};
+use hashslot_store::{BlockRequest, Flags, Group, Reply};
 
 use super::Server;
-use super::client::{Call, Serving};
-use super::commands::wrong_subcommand;
+use super::client::{Argv, ClientState};
+use super::commands::subcommand_syntax_error;
 use super::replication::Replication;
-use keys::Awaited;
+use keys::KeyWait;
 
 /// A blocked client.
 #[derive(Clone, Debug)]
-pub(super) struct Waiting {
+pub(super) struct BlockedClient {
     pub conn: ConnId,
     /// The deadline in Unix milliseconds; 0 or less means no timeout.
     pub until_ms: i64,
-    pub awaits: Awaits,
+    pub blocked_on: BlockedOn,
 }
 
 /// The condition on which a client is blocked.
 #[derive(Clone, Debug)]
-pub(super) enum Awaits {
+pub(super) enum BlockedOn {
     /// WAIT: `replicas` replicas must acknowledge `offset`.
     Acks {
         replicas: i64,
@@ -44,58 +44,58 @@ pub(super) enum Awaits {
     Confirmation {
         replicas: usize,
         offset: u64,
-        call: Call,
+        call: Argv,
     },
-    Keys(Box<Awaited>),
+    Keys(Box<KeyWait>),
 }
 
-impl Awaits {
+impl BlockedOn {
     /// The name of the blocked command.
     fn command(&self) -> &'static str {
         match self {
-            Awaits::Acks { .. } => "wait",
-            Awaits::Confirmation { .. } => "cluster|setslot",
-            Awaits::Keys(awaited) => awaited.command(),
+            BlockedOn::Acks { .. } => "wait",
+            BlockedOn::Confirmation { .. } => "cluster|setslot",
+            BlockedOn::Keys(awaited) => awaited.command(),
         }
     }
 }
 
 /// The blocked clients, in the order in which they blocked.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Blocked {
-    list: Vec<Waiting>,
+pub(super) struct BlockedClients {
+    list: Vec<BlockedClient>,
     /// Keys that became ready while a client was blocked on them.
     ready: VecDeque<Bytes>,
     /// Clients whose command the replicas have acknowledged; it runs when it is processed again.
     confirmed: Vec<ConnId>,
 }
 
-impl Blocked {
+impl BlockedClients {
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
     /// Returns the number of blocked clients that have a timeout.
-    pub fn timed(&self) -> usize {
+    pub fn count_with_timeout(&self) -> usize {
         self.list.iter().filter(|waiting| waiting.until_ms > 0).count()
     }
 
-    pub fn add(&mut self, waiting: Waiting) {
+    pub fn add(&mut self, waiting: BlockedClient) {
         self.list.push(waiting);
     }
 
-    pub fn forget(&mut self, conn: ConnId) {
+    pub fn remove(&mut self, conn: ConnId) {
         self.list.retain(|waiting| waiting.conn != conn);
         self.take_confirmed(conn);
     }
 
     /// Removes and returns the clients, with their commands, whose offset enough replicas have
     /// acknowledged.
-    pub fn confirmed(&mut self, replication: &Replication) -> Vec<(ConnId, Call)> {
+    pub fn confirmed(&mut self, replication: &Replication) -> Vec<(ConnId, Argv)> {
         let mut confirmed = Vec::new();
-        self.list.retain(|waiting| match &waiting.awaits {
-            Awaits::Confirmation { replicas, offset, call }
-                if replication.acked_by(*offset) >= *replicas =>
+        self.list.retain(|waiting| match &waiting.blocked_on {
+            BlockedOn::Confirmation { replicas, offset, call }
+                if replication.count_acks_by_offset(*offset) >= *replicas =>
             {
                 confirmed.push((waiting.conn, call.clone()));
                 false
@@ -113,27 +113,27 @@ impl Blocked {
         self.confirmed.len() < before
     }
 
-    pub(super) fn find(&self, conn: ConnId) -> Option<&Waiting> {
+    pub(super) fn find(&self, conn: ConnId) -> Option<&BlockedClient> {
         self.list.iter().find(|waiting| waiting.conn == conn)
     }
 
     /// Iterates over the clients blocked on keys.
-    pub fn for_keys(&self) -> impl Iterator<Item = (ConnId, &Awaited)> {
-        self.list.iter().filter_map(|waiting| match &waiting.awaits {
-            Awaits::Keys(awaited) => Some((waiting.conn, &**awaited)),
-            Awaits::Acks { .. } | Awaits::Confirmation { .. } => None,
+    pub fn on_keys(&self) -> impl Iterator<Item = (ConnId, &KeyWait)> {
+        self.list.iter().filter_map(|waiting| match &waiting.blocked_on {
+            BlockedOn::Keys(awaited) => Some((waiting.conn, &**awaited)),
+            BlockedOn::Acks { .. } | BlockedOn::Confirmation { .. } => None,
         })
     }
 
     /// Marks keys as ready. A key is skipped unless a client is blocked on it and some client is
     /// blocked in a command of the key's group (`blocked.c: signalKeyAsReady`).
-    pub fn touch(&mut self, ready: &[(Group, Bytes)]) {
+    pub fn signal_keys_as_ready(&mut self, ready: &[(Group, Bytes)]) {
         if self.list.is_empty() {
             return;
         }
         for (group, key) in ready {
-            let waits = self.for_keys().any(|(_, awaited)| awaited.group() == *group);
-            let is_awaited = waits && self.for_keys().any(|(_, awaited)| awaited.is_for(key));
+            let waits = self.on_keys().any(|(_, awaited)| awaited.group() == *group);
+            let is_awaited = waits && self.on_keys().any(|(_, awaited)| awaited.has_key(key));
             if is_awaited && !self.ready.contains(key) {
                 self.ready.push_back(key.clone());
             }
@@ -148,7 +148,7 @@ impl Blocked {
 /// CLIENT UNBLOCK (rule 2).
 pub(super) fn unblock(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     let as_timeout = match args.get(3) {
-        _ if args.len() > 4 => return Err(wrong_subcommand(args)),
+        _ if args.len() > 4 => return Err(subcommand_syntax_error(args)),
         None => true,
         Some(word) if word.eq_ignore_ascii_case(b"timeout") => true,
         Some(word) if word.eq_ignore_ascii_case(b"error") => false,
@@ -161,14 +161,14 @@ pub(super) fn unblock(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<
     let waiting = client.and_then(|(conn, _)| server.blocked.find(conn));
     let Some(waiting) = waiting else { return Ok(Reply::Integer(0)) };
     let reply = if as_timeout {
-        server.reply_when_over(waiting)
+        server.timeout_reply(waiting)
     } else {
         Reply::error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
     };
-    let Waiting { conn, awaits, .. } = waiting.clone();
-    server.stats.failed(awaits.command(), &reply);
-    server.wake_with(conn, &reply);
-    if let Awaits::Keys(awaited) = awaits {
+    let BlockedClient { conn, blocked_on, .. } = waiting.clone();
+    server.stats.record_failure(blocked_on.command(), &reply);
+    server.unblock_with_reply(conn, &reply);
+    if let BlockedOn::Keys(awaited) = blocked_on {
         let (row, args) = awaited.call();
         server.log_if_slow(conn, row, args);
     }
@@ -177,58 +177,58 @@ pub(super) fn unblock(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<
 
 impl Server {
     /// Unblocks the clients whose timeout has expired.
-    pub fn end_waits(&mut self) {
+    pub fn handle_blocked_clients_timeout(&mut self) {
         let now_ms = self.now_ms() as i64;
-        self.wake_those(|_, waiting| waiting.until_ms > 0 && waiting.until_ms < now_ms);
+        self.unblock_where(|_, waiting| waiting.until_ms > 0 && waiting.until_ms < now_ms);
     }
 
-    /// Unblocks the clients that satisfy `holds`, with their timeout reply.
-    pub(super) fn wake_those(&mut self, holds: impl Fn(&Server, &Waiting) -> bool) {
+    /// Unblocks the clients that satisfy `predicate`, with their timeout reply.
+    pub(super) fn unblock_where(&mut self, predicate: impl Fn(&Server, &BlockedClient) -> bool) {
         if self.blocked.list.is_empty() {
             return;
         }
-        let woken = self.blocked.list.iter().filter(|waiting| holds(self, waiting));
+        let woken = self.blocked.list.iter().filter(|waiting| predicate(self, waiting));
         let woken: Vec<(ConnId, Reply)> =
-            woken.map(|waiting| (waiting.conn, self.reply_when_over(waiting))).collect();
+            woken.map(|waiting| (waiting.conn, self.timeout_reply(waiting))).collect();
         for (conn, reply) in woken {
-            self.wake_with(conn, &reply);
+            self.unblock_with_reply(conn, &reply);
         }
     }
 
     /// Returns the reply that a blocked client gets on timeout.
-    fn reply_when_over(&self, waiting: &Waiting) -> Reply {
-        match &waiting.awaits {
-            Awaits::Acks { offset, .. } => {
-                Reply::Integer(self.replication.acked_by(*offset) as i64)
+    fn timeout_reply(&self, waiting: &BlockedClient) -> Reply {
+        match &waiting.blocked_on {
+            BlockedOn::Acks { offset, .. } => {
+                Reply::Integer(self.replication.count_acks_by_offset(*offset) as i64)
             }
-            Awaits::Confirmation { .. } => {
+            BlockedOn::Confirmation { .. } => {
                 Reply::error("NOREPLICAS Not enough good replicas to write.")
             }
-            Awaits::Keys(_) => Waits::OVER,
+            BlockedOn::Keys(_) => BlockRequest::TIMEOUT_REPLY,
         }
     }
 
     /// Replies to a blocked client and queues it to be served again in `before_sleep`.
-    pub(super) fn wake_with(&mut self, conn: ConnId, reply: &Reply) {
-        self.blocked.forget(conn);
+    pub(super) fn unblock_with_reply(&mut self, conn: ConnId, reply: &Reply) {
+        self.blocked.remove(conn);
         self.reply_to_client(conn, reply);
         if let Some(client) = self.client_mut(conn) {
-            client.end_call(Flags::NONE);
+            client.end_command(Flags::NONE);
         }
-        self.wake_client(conn);
+        self.unblock_client(conn);
     }
 
     /// Sends an error to all blocked clients and closes them (rule 3;
     /// `blocked.c: disconnectAllBlockedClients`).
-    pub(super) fn disconnect_blocked_clients(&mut self) {
-        let blocked = self.clients().filter(|(_, client)| client.serving == Serving::Blocked);
+    pub(super) fn disconnect_all_blocked_clients(&mut self) {
+        let blocked = self.clients().filter(|(_, client)| client.state == ClientState::Blocked);
         let blocked: Vec<ConnId> = blocked.map(|(conn, _)| conn).collect();
         let error = Reply::error(
             "UNBLOCKED force unblock from blocking operation, instance state changed (master -> \
              replica?)",
         );
         for conn in blocked {
-            self.blocked.forget(conn);
+            self.blocked.remove(conn);
             self.reply_to_client(conn, &error);
             self.close_after_reply(conn);
         }

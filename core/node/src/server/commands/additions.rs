@@ -4,17 +4,17 @@
 //! common tables.
 
 use bytes::Bytes;
-use hashslot_store::{NEWER, Row, Spec};
+use hashslot_store::{DataCommand, NEWER_COMMANDS, Spec};
 
-use super::{Command, ServerRow, client};
+use super::{Command, ServerCommand, client};
 
-const SINCE_7_2: &[&[ServerRow]] = &[client::SINCE_7_2];
+const SINCE_7_2: &[&[ServerCommand]] = &[client::SINCE_7_2];
 
 /// The extra command tables of one server version.
 #[derive(Clone, Copy)]
 pub struct Additions {
-    data: &'static [&'static [Row]],
-    server: &'static [&'static [ServerRow]],
+    data: &'static [&'static [DataCommand]],
+    server: &'static [&'static [ServerCommand]],
 }
 
 /// Compares the tables by address.
@@ -28,40 +28,40 @@ impl Eq for Additions {}
 
 impl Additions {
     pub const NONE: Additions = Additions { data: &[], server: &[] };
-    pub const REDIS_8_0: Additions = Additions { data: NEWER[0], server: SINCE_7_2 };
-    pub const VALKEY_8_1: Additions = Additions { data: NEWER[1], server: SINCE_7_2 };
-    pub const VALKEY_9: Additions = Additions { data: NEWER[2], server: SINCE_7_2 };
+    pub const REDIS_8_0: Additions = Additions { data: NEWER_COMMANDS[0], server: SINCE_7_2 };
+    pub const VALKEY_8_1: Additions = Additions { data: NEWER_COMMANDS[1], server: SINCE_7_2 };
+    pub const VALKEY_9: Additions = Additions { data: NEWER_COMMANDS[2], server: SINCE_7_2 };
 
     /// Iterates over the data commands.
-    pub fn rows(self) -> impl Iterator<Item = &'static Row> {
+    pub fn rows(self) -> impl Iterator<Item = &'static DataCommand> {
         self.data.iter().copied().flatten()
     }
 
-    fn server_rows(self) -> impl Iterator<Item = &'static ServerRow> {
+    fn server_commands(self) -> impl Iterator<Item = &'static ServerCommand> {
         self.server.iter().copied().flatten()
     }
 
     pub fn specs(self) -> impl Iterator<Item = &'static Spec> {
         let of_data = self.rows().map(|row| &row.spec);
-        of_data.chain(self.server_rows().map(|row| &row.spec))
+        of_data.chain(self.server_commands().map(|row| &row.spec))
     }
 
     /// Looks up the data command named by `call`.
-    pub fn row(self, call: &[Bytes]) -> Option<&'static Row> {
-        self.rows().find(|row| is_meant(&row.spec, call))
+    pub fn row(self, call: &[Bytes]) -> Option<&'static DataCommand> {
+        self.rows().find(|row| matches_command(&row.spec, call))
     }
 
     pub(in crate::server) fn find(self, call: &[Bytes]) -> Option<Command> {
-        let of_server = || self.server_rows().find(|row| is_meant(&row.spec, call));
+        let of_server = || self.server_commands().find(|row| matches_command(&row.spec, call));
         self.row(call).map(Command::Data).or_else(|| of_server().map(Command::Server))
     }
 }
 
 /// Whether `call` names the command or subcommand `spec`, ignoring case.
-pub fn is_meant(spec: &Spec, call: &[Bytes]) -> bool {
+pub fn matches_command(spec: &Spec, call: &[Bytes]) -> bool {
     let mut words = spec.name.split('|');
     words.all({
-        let mut said = call.iter();
-        move |word| said.next().is_some_and(|said| said.eq_ignore_ascii_case(word.as_bytes()))
+        let mut given = call.iter();
+        move |word| given.next().is_some_and(|given| given.eq_ignore_ascii_case(word.as_bytes()))
     })
 }

@@ -17,64 +17,64 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
-use super::client_memory::{Held, Stream};
-use super::{CONNECTED, Done, typed};
+use super::client_memory::{ClientMemory, ReplStream};
+use super::{CONNECTED, CommandResult, arg_text};
 use crate::io::Effect;
-use crate::server::client::{self, Client, Reads, Serving, Spared};
-use crate::server::connection::{Answer, Conn};
+use crate::server::client::{self, Client, ClientState, NoEvict, Reads};
+use crate::server::connection::{Conn, Response};
 use crate::server::{Refused, Server, pubsub};
 
 /// A client type, as in the TYPE filter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum ClientType {
     Normal,
     Master,
     Replica,
     PubSub,
 }
 
-impl Kind {
-    fn parse(name: &[u8]) -> Result<Kind, Reply> {
+impl ClientType {
+    fn parse(name: &[u8]) -> Result<ClientType, Reply> {
         match name.to_ascii_lowercase().as_slice() {
-            b"normal" => Ok(Kind::Normal),
-            b"master" => Ok(Kind::Master),
-            b"slave" | b"replica" => Ok(Kind::Replica),
-            b"pubsub" => Ok(Kind::PubSub),
-            _ => Err(Reply::error(format!("ERR Unknown client type '{}'", typed(name)))),
+            b"normal" => Ok(ClientType::Normal),
+            b"master" => Ok(ClientType::Master),
+            b"slave" | b"replica" => Ok(ClientType::Replica),
+            b"pubsub" => Ok(ClientType::PubSub),
+            _ => Err(Reply::error(format!("ERR Unknown client type '{}'", arg_text(name)))),
         }
     }
 }
 
 /// The filters of CLIENT KILL. A client must match all that are set.
 #[derive(Clone, Debug, Default)]
-struct Wanted {
+struct KillFilter {
     id: Option<u64>,
     user: Option<Bytes>,
-    kind: Option<Kind>,
+    kind: Option<ClientType>,
     addr: Option<Bytes>,
     local_addr: Option<Bytes>,
     /// The caller's connection, if SKIPME applies.
-    spares: Option<ConnId>,
+    skip: Option<ConnId>,
 }
 
 /// CLIENT INFO.
 pub(super) fn info(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
-    let mut row = server.row_of(conn, server.client(conn).expect(CONNECTED));
-    row.memory.call = args.to_vec();
+    let mut row = server.client_info(conn, server.client(conn).expect(CONNECTED));
+    row.memory.argv = args.to_vec();
     Ok(Reply::verbatim(row.line()))
 }
 
 /// CLIENT LIST.
 pub(super) fn list(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     let is = |word: &Bytes, name: &str| word.eq_ignore_ascii_case(name.as_bytes());
-    let mut rows = server.rows();
+    let mut rows = server.client_infos();
     if let Some(own) = rows.iter_mut().find(|row| row.conn == conn) {
-        own.memory.call = args.to_vec();
+        own.memory.argv = args.to_vec();
     }
-    let listed: Vec<&Row> = match &args[2..] {
+    let listed: Vec<&ClientInfo> = match &args[2..] {
         [] => rows.iter().collect(),
         [word, kind] if is(word, "type") => {
-            let kind = Kind::parse(kind)?;
+            let kind = ClientType::parse(kind)?;
             rows.iter().filter(|row| row.kind == kind).collect()
         }
         [word, ids @ ..] if is(word, "id") && !ids.is_empty() => {
@@ -86,78 +86,78 @@ pub(super) fn list(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<
         }
         _ => return Err(Reply::syntax_error()),
     };
-    Ok(Reply::verbatim(listed.into_iter().map(Row::line).collect::<String>()))
+    Ok(Reply::verbatim(listed.into_iter().map(ClientInfo::line).collect::<String>()))
 }
 
 /// CLIENT KILL.
-pub(super) fn kill(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
-    let older = args.len() == 3;
-    let wanted = if older {
-        Wanted { addr: Some(args[2].clone()), ..Wanted::default() }
+pub(super) fn kill(server: &mut Server, conn: ConnId, args: &[Bytes]) -> CommandResult {
+    let is_old_form = args.len() == 3;
+    let filter = if is_old_form {
+        KillFilter { addr: Some(args[2].clone()), ..KillFilter::default() }
     } else {
-        read_conditions(server, &args[2..], conn)?
+        parse_kill_filter(server, &args[2..], conn)?
     };
-    let rows = server.rows().into_iter().filter(|row| wanted.fits(row));
+    let rows = server.client_infos().into_iter().filter(|row| filter.matches(row));
     let found: Vec<ConnId> = rows.map(|row| row.conn).collect();
     let reply = match found.len() {
-        0 if older => Reply::error("ERR No such client"),
-        _ if older => Reply::ok(),
+        0 if is_old_form => Reply::error("ERR No such client"),
+        _ if is_old_form => Reply::ok(),
         count => Reply::Integer(count as i64),
     };
     for &other in found.iter().filter(|&&other| other != conn) {
-        server.end_client(other);
+        server.kill_client(other);
     }
     if !found.contains(&conn) {
         return Ok(reply.into());
     }
     server.reply_to_client(conn, &reply);
     server.close_after_reply(conn);
-    Ok(Answer::Nothing)
+    Ok(Response::Nothing)
 }
 
-fn read_conditions(server: &Server, words: &[Bytes], conn: ConnId) -> Result<Wanted, Reply> {
-    let mut wanted = Wanted { spares: Some(conn), ..Wanted::default() };
+fn parse_kill_filter(server: &Server, words: &[Bytes], conn: ConnId) -> Result<KillFilter, Reply> {
+    let mut filter = KillFilter { skip: Some(conn), ..KillFilter::default() };
     for pair in words.chunks(2) {
         let [name, value] = pair else { return Err(Reply::syntax_error()) };
         match name.to_ascii_lowercase().as_slice() {
-            b"id" => wanted.id = Some(read_id(value)?),
-            b"type" => wanted.kind = Some(Kind::parse(value)?),
-            b"addr" => wanted.addr = Some(value.clone()),
-            b"laddr" => wanted.local_addr = Some(value.clone()),
-            b"user" if server.acl.user(value).is_some() => wanted.user = Some(value.clone()),
+            b"id" => filter.id = Some(parse_id(value)?),
+            b"type" => filter.kind = Some(ClientType::parse(value)?),
+            b"addr" => filter.addr = Some(value.clone()),
+            b"laddr" => filter.local_addr = Some(value.clone()),
+            b"user" if server.acl.user(value).is_some() => filter.user = Some(value.clone()),
             b"user" => {
-                return Err(Reply::error(format!("ERR No such user '{}'", typed(value))));
+                return Err(Reply::error(format!("ERR No such user '{}'", arg_text(value))));
             }
-            b"skipme" if value.eq_ignore_ascii_case(b"yes") => wanted.spares = Some(conn),
-            b"skipme" if value.eq_ignore_ascii_case(b"no") => wanted.spares = None,
+            b"skipme" if value.eq_ignore_ascii_case(b"yes") => filter.skip = Some(conn),
+            b"skipme" if value.eq_ignore_ascii_case(b"no") => filter.skip = None,
             _ => return Err(Reply::syntax_error()),
         }
     }
-    Ok(wanted)
+    Ok(filter)
 }
 
-fn read_id(text: &[u8]) -> Result<u64, Reply> {
+fn parse_id(text: &[u8]) -> Result<u64, Reply> {
     let id = hashslot_store::parse_integer(text)
         .and_then(|id| u64::try_from(id).ok())
         .filter(|&id| id > 0);
     id.ok_or_else(|| Reply::error("ERR client-id should be greater than 0"))
 }
 
-impl Wanted {
-    fn fits(&self, row: &Row) -> bool {
+impl KillFilter {
+    fn matches(&self, row: &ClientInfo) -> bool {
         self.addr.as_ref().is_none_or(|addr| row.addr.as_bytes() == &addr[..])
             && self.local_addr.as_ref().is_none_or(|addr| row.local_addr.as_bytes() == &addr[..])
             && self.kind.is_none_or(|kind| row.kind == kind)
             && self.id.is_none_or(|id| row.id == id)
             && self.user.as_ref().is_none_or(|user| row.user.as_bytes() == &user[..])
-            && self.spares != Some(row.conn)
+            && self.skip != Some(row.conn)
     }
 }
 
 /// The fields of one CLIENT LIST line.
-struct Row {
+struct ClientInfo {
     conn: ConnId,
-    kind: Kind,
+    kind: ClientType,
     id: u64,
     addr: String,
     local_addr: String,
@@ -165,7 +165,7 @@ struct Row {
     flags: String,
     /// The `redir` field: the ID of the client that receives the tracking invalidations.
     redirection: i64,
-    memory: Held,
+    memory: ClientMemory,
     /// The number of queued commands; `None` outside a transaction.
     multi: Option<usize>,
     command: String,
@@ -173,9 +173,9 @@ struct Row {
     resp: u8,
 }
 
-impl Row {
+impl ClientInfo {
     fn line(&self) -> String {
-        let [channels, patterns, shard_channels] = self.memory.listens;
+        let [channels, patterns, shard_channels] = self.memory.subscriptions;
         format!(
             "id={id} addr={addr} laddr={local} fd={fd} name={name} age={age} idle={idle} \
              flags={flags} db=0 sub={channels} psub={patterns} ssub={shard_channels} \
@@ -213,9 +213,9 @@ impl Server {
     }
 
     /// Returns a client's CLIENT LIST line without the newline; empty for an unknown connection.
-    pub(in crate::server) fn line_of(&self, conn: ConnId) -> String {
+    pub(in crate::server) fn client_info_string(&self, conn: ConnId) -> String {
         let client = self.client_or_replica(conn);
-        let line = client.map_or_else(String::new, |client| self.row_of(conn, client).line());
+        let line = client.map_or_else(String::new, |client| self.client_info(conn, client).line());
         line.trim_end().to_owned()
     }
 
@@ -228,22 +228,24 @@ impl Server {
     }
 
     /// Returns the CLIENT LIST entries in ID order, including replicas and the master.
-    fn rows(&self) -> Vec<Row> {
+    fn client_infos(&self) -> Vec<ClientInfo> {
         let row = |(conn, kind): (ConnId, &Conn)| match kind {
-            Conn::FromClient(client) | Conn::FromReplica(client) => Some(self.row_of(conn, client)),
+            Conn::FromClient(client) | Conn::FromReplica(client) => {
+                Some(self.client_info(conn, client))
+            }
             _ => None,
         };
-        let mut rows: Vec<Row> = self.conns.iter().filter_map(row).collect();
-        rows.extend(self.row_of_master());
+        let mut rows: Vec<ClientInfo> = self.conns.iter().filter_map(row).collect();
+        rows.extend(self.master_client_info());
         rows.sort_by_key(|row| row.id);
         rows
     }
 
-    fn row_of(&self, conn: ConnId, client: &Client) -> Row {
+    fn client_info(&self, conn: ConnId, client: &Client) -> ClientInfo {
         let now_s = self.now.seconds();
-        let listens = |kind| self.pubsub.own(conn, kind);
-        let (kind, queue) = (self.kind_of(conn), client.queue());
-        Row {
+        let listens = |kind| self.pubsub.subscription_count(conn, kind);
+        let (kind, queue) = (self.client_type(conn), client.queue());
+        ClientInfo {
             conn,
             kind,
             id: client.id,
@@ -252,42 +254,46 @@ impl Server {
             name: String::from_utf8_lossy(&client.name).into_owned(),
             flags: flags(self, conn, client),
             redirection: self.tracking.redirection(client.id),
-            memory: Held {
-                age_s: now_s.saturating_sub(client.since_s),
-                idle_s: now_s.saturating_sub(client.spoke_s),
-                peaks: [client.heard, client.said].map(|peak| peak.at(now_s)),
-                unread: client.unread(),
-                queued: queue.map_or((0, 0), |queue| (queue.asked().count(), queue.bytes())),
-                listens: [pubsub::Kind::Channel, pubsub::Kind::Pattern, pubsub::Kind::Shard]
-                    .map(listens),
-                call: Vec::new(),
-                stream: if kind == Kind::Replica { Stream::Yes } else { Stream::No },
+            memory: ClientMemory {
+                age_s: now_s.saturating_sub(client.created_s),
+                idle_s: now_s.saturating_sub(client.last_interaction_s),
+                peaks: [client.input_peak, client.output_peak].map(|peak| peak.at(now_s)),
+                unread: client.input_len(),
+                queued: queue.map_or((0, 0), |queue| (queue.invocations().count(), queue.bytes())),
+                subscriptions: [
+                    pubsub::SubscriptionKind::Channel,
+                    pubsub::SubscriptionKind::Pattern,
+                    pubsub::SubscriptionKind::Shard,
+                ]
+                .map(listens),
+                argv: Vec::new(),
+                stream: if kind == ClientType::Replica { ReplStream::Yes } else { ReplStream::No },
             },
-            multi: queue.map(|queue| queue.asked().count()),
+            multi: queue.map(|queue| queue.invocations().count()),
             command: client.last_command.unwrap_or("NULL").to_owned(),
             user: String::from_utf8_lossy(&client.user).into_owned(),
             resp: client.resp(),
         }
     }
 
-    fn row_of_master(&self) -> Option<Row> {
+    fn master_client_info(&self) -> Option<ClientInfo> {
         let (conn, client) = self.replication.master_client()?;
-        let source = self.replication.source.as_ref()?;
+        let source = self.replication.master.as_ref()?;
         let now_s = self.now.seconds();
         let command = String::from_utf8_lossy(&client.last_command).to_ascii_lowercase();
-        Some(Row {
+        Some(ClientInfo {
             conn,
-            kind: Kind::Master,
+            kind: ClientType::Master,
             id: client.id,
             addr: format!("{}:{}", source.addr.ip, source.addr.port),
             local_addr: client::addr_of(self.own_ip(), client.id),
             name: String::new(),
             flags: "M".to_owned(),
             redirection: -1,
-            memory: Held {
+            memory: ClientMemory {
                 age_s: now_s.saturating_sub(client.since_s),
-                idle_s: source.silence_s(now_s),
-                ..Held::default()
+                idle_s: source.idle_s(now_s),
+                ..ClientMemory::default()
             },
             multi: None,
             command: if command.is_empty() { "NULL".to_owned() } else { command },
@@ -296,15 +302,15 @@ impl Server {
         })
     }
 
-    fn kind_of(&self, conn: ConnId) -> Kind {
+    fn client_type(&self, conn: ConnId) -> ClientType {
         if self.replication.has_replica(conn) {
-            return Kind::Replica;
+            return ClientType::Replica;
         }
-        if self.pubsub.listens(conn) { Kind::PubSub } else { Kind::Normal }
+        if self.pubsub.is_subscribed(conn) { ClientType::PubSub } else { ClientType::Normal }
     }
 
     /// Closes a listed connection. A replication link is handled like any other disconnect.
-    pub(in crate::server) fn end_client(&mut self, conn: ConnId) {
+    pub(in crate::server) fn kill_client(&mut self, conn: ConnId) {
         if self.client(conn).is_some() {
             return self.close_client(conn);
         }
@@ -314,31 +320,31 @@ impl Server {
 
     /// Returns the `laddr` field: this node's end of client connections.
     fn local_addr(&self) -> String {
-        format!("{}:{}", self.own_ip(), self.listens_at.port)
+        format!("{}:{}", self.own_ip(), self.listen_addr.port)
     }
 
     fn own_ip(&self) -> Ipv4Addr {
-        let ip = self.listens_at.ip;
+        let ip = self.listen_addr.ip;
         if ip.is_unspecified() { Ipv4Addr::LOCALHOST } else { ip }
     }
 }
 
 fn flags(server: &Server, conn: ConnId, client: &Client) -> String {
-    let blocked = matches!(client.serving, Serving::Blocked | Serving::Postponed(_));
-    let [tracks, misses_listener, gets_all] = server.tracking.letters(client.id);
+    let blocked = matches!(client.state, ClientState::Blocked | ClientState::Postponed(_));
+    let [tracks, misses_listener, gets_all] = server.tracking.client_flags(client.id);
     let rows = [
         (server.replication.has_replica(conn), 'S'),
         (server.monitors.contains(&conn), 'O'),
-        (server.pubsub.listens(conn), 'P'),
+        (server.pubsub.is_subscribed(conn), 'P'),
         (client.queue().is_some(), 'x'),
         (blocked, 'b'),
         tracks,
         misses_listener,
         gets_all,
-        (server.watches.is_marked(conn), 'd'),
-        (client.serving == Serving::Closes, 'c'),
+        (server.watches.is_dirty(conn), 'd'),
+        (client.state == ClientState::CloseAfterReply, 'c'),
         (client.reads == Reads::FromReplica, 'r'),
-        (client.spared == Spared::Yes, 'e'),
+        (client.no_evict == NoEvict::Yes, 'e'),
     ];
     let flags: String = rows.iter().filter(|(set, _)| *set).map(|&(_, flag)| flag).collect();
     if flags.is_empty() { "N".to_owned() } else { flags }

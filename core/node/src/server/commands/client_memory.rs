@@ -14,38 +14,38 @@ use bytes::Bytes;
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::server) struct Peak {
     bytes: u64,
-    over_at_s: u64,
+    expires_at_s: u64,
 }
 
 impl Peak {
     /// Returns the initial peak of a new client's reply buffer, which counts as full.
-    pub(in crate::server) fn of_newcomer(now_s: u64) -> Peak {
-        Peak { bytes: REPLIES_MOST, over_at_s: now_s + 1 }
+    pub(in crate::server) fn initial(now_s: u64) -> Peak {
+        Peak { bytes: REPLY_BUFFER_MAX, expires_at_s: now_s + 1 }
     }
 
-    /// Records the current size as the peak for `counts_s` seconds, unless the peak is higher.
-    pub(in crate::server) fn raise(&mut self, bytes: usize, now_s: u64, counts_s: u64) {
+    /// Records the current size as the peak for `ttl_s` seconds, unless the peak is higher.
+    pub(in crate::server) fn raise(&mut self, bytes: usize, now_s: u64, ttl_s: u64) {
         let bytes = bytes as u64;
         if bytes >= self.at(now_s) {
-            *self = Peak { bytes, over_at_s: now_s + counts_s };
+            *self = Peak { bytes, expires_at_s: now_s + ttl_s };
         }
     }
 
     pub(in crate::server) fn at(self, now_s: u64) -> u64 {
-        if now_s < self.over_at_s { self.bytes } else { 0 }
+        if now_s < self.expires_at_s { self.bytes } else { 0 }
     }
 }
 
-const REPLIES_LEAST: u64 = 1_024;
-const REPLIES_MOST: u64 = 16_384;
+const REPLY_BUFFER_MIN: u64 = 1_024;
+const REPLY_BUFFER_MAX: u64 = 16_384;
 
 /// The inputs from which a client's memory fields are computed.
 #[derive(Clone, Debug, Default)]
-pub(in crate::server) struct Held {
+pub(in crate::server) struct ClientMemory {
     pub age_s: u64,
     pub idle_s: u64,
     /// The arguments of the running command.
-    pub call: Vec<Bytes>,
+    pub argv: Vec<Bytes>,
     /// The recent peak sizes of the query buffer and the reply buffer.
     pub peaks: [u64; 2],
     /// The number of unparsed bytes in the query buffer.
@@ -53,20 +53,20 @@ pub(in crate::server) struct Held {
     /// The number of commands queued for EXEC, and the total size of their arguments in bytes.
     pub queued: (usize, u64),
     /// The number of subscribed channels, patterns and shard channels.
-    pub listens: [usize; 3],
+    pub subscriptions: [usize; 3],
     /// Whether the client references the shared replication buffer.
-    pub stream: Stream,
+    pub stream: ReplStream,
 }
 
 /// Whether a client receives the replication stream.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum Stream {
+pub(in crate::server) enum ReplStream {
     #[default]
     No,
     Yes,
 }
 
-impl Held {
+impl ClientMemory {
     /// Formats the CLIENT LIST fields from `qbuf` to `tot-mem`.
     pub(in crate::server) fn fields(&self) -> String {
         const CLIENT: u64 = 768;
@@ -74,21 +74,21 @@ impl Held {
         const INPUT_HEAD: u64 = 6;
         const NO_INPUT: u64 = 8;
         const INPUT_BIG: u64 = 32_768;
-        const SILENT_S: u64 = 2;
-        let [heard, said] = self.peaks;
-        let call = &self.call;
-        let input =
-            self.unread as u64 + if call.is_empty() { 0 } else { hashslot_store::call_len(call) };
+        const IDLE_S: u64 = 2;
+        let [input_peak, output_peak] = self.peaks;
+        let call = &self.argv;
+        let input = self.unread as u64
+            + if call.is_empty() { 0 } else { hashslot_store::command_len(call) };
         let args: u64 = call.iter().map(|arg| arg.len() as u64).sum();
-        let big = if heard > INPUT_BIG { heard } else { 0 };
-        let room = if self.idle_s > SILENT_S { 0 } else { INPUT.max(input).max(big) };
+        let big = if input_peak > INPUT_BIG { input_peak } else { 0 };
+        let room = if self.idle_s > IDLE_S { 0 } else { INPUT.max(input).max(big) };
         let allocated = if room == 0 { NO_INPUT } else { room + INPUT_HEAD };
-        let peak = said.min(REPLIES_MOST);
-        let replies = peak.next_power_of_two().max(REPLIES_LEAST);
-        let (blocks, in_blocks) = if self.stream == Stream::Yes { (1, 20_504) } else { (0, 0) };
+        let peak = output_peak.min(REPLY_BUFFER_MAX);
+        let replies = peak.next_power_of_two().max(REPLY_BUFFER_MIN);
+        let (blocks, in_blocks) = if self.stream == ReplStream::Yes { (1, 20_504) } else { (0, 0) };
         let (calls, queued) = self.queued;
         let total = CLIENT + allocated + replies + in_blocks + args + 8 * call.len() as u64;
-        let total = total + queued + queue(calls) + self.listens();
+        let total = total + queued + multi_queue_bytes(calls) + self.subscriptions();
         format!(
             "qbuf={input} qbuf-free={free} argv-mem={args} multi-mem={queued} rbs={replies} \
              rbp={peak} obl=0 oll={blocks} omem={in_blocks} tot-mem={total}",
@@ -96,19 +96,19 @@ impl Held {
         )
     }
 
-    fn listens(&self) -> u64 {
-        let [channels, patterns, shard_channels] = self.listens;
-        table(channels) + 24 * patterns as u64 + table(shard_channels)
+    fn subscriptions(&self) -> u64 {
+        let [channels, patterns, shard_channels] = self.subscriptions;
+        dict_bytes(channels) + 24 * patterns as u64 + dict_bytes(shard_channels)
     }
 }
 
 /// Returns the size in bytes of a MULTI queue, whose capacity starts at two and doubles when full.
-fn queue(calls: usize) -> u64 {
+fn multi_queue_bytes(calls: usize) -> u64 {
     if calls == 0 { 0 } else { 24 * calls.next_power_of_two().max(2) as u64 }
 }
 
 /// Returns the size in bytes of a hash table with its entries.
-fn table(entries: usize) -> u64 {
+fn dict_bytes(entries: usize) -> u64 {
     if entries == 0 {
         0
     } else {
@@ -124,8 +124,9 @@ mod tests {
     #[test]
     fn a_client_takes_what_it_takes_on_a_real_server() {
         let call = ["CLIENT", "LIST"].map(Bytes::from);
-        let later = Held::default();
-        let now = Held { call: call.to_vec(), peaks: [26, 16_384], ..Held::default() };
+        let later = ClientMemory::default();
+        let now =
+            ClientMemory { argv: call.to_vec(), peaks: [26, 16_384], ..ClientMemory::default() };
         for (held, fields) in [
             (
                 now,
@@ -133,22 +134,22 @@ mod tests {
                  omem=0 tot-mem=37658",
             ),
             (
-                Held { queued: (1, 38), ..later.clone() },
+                ClientMemory { queued: (1, 38), ..later.clone() },
                 "qbuf=0 qbuf-free=20474 argv-mem=0 multi-mem=38 rbs=1024 rbp=0 obl=0 oll=0 omem=0 \
                  tot-mem=22358",
             ),
             (
-                Held { idle_s: 3, listens: [1, 0, 0], ..later.clone() },
+                ClientMemory { idle_s: 3, subscriptions: [1, 0, 0], ..later.clone() },
                 "qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=1024 rbp=0 obl=0 oll=0 omem=0 \
                  tot-mem=1856",
             ),
             (
-                Held { peaks: [400_000, 5_000], ..later.clone() },
+                ClientMemory { peaks: [400_000, 5_000], ..later.clone() },
                 "qbuf=0 qbuf-free=400000 argv-mem=0 multi-mem=0 rbs=8192 rbp=5000 obl=0 oll=0 \
                  omem=0 tot-mem=408966",
             ),
             (
-                Held { stream: Stream::Yes, ..later },
+                ClientMemory { stream: ReplStream::Yes, ..later },
                 "qbuf=0 qbuf-free=20474 argv-mem=0 multi-mem=0 rbs=1024 rbp=0 obl=0 oll=1 \
                  omem=20504 tot-mem=42776",
             ),

@@ -8,26 +8,26 @@ use bytes::Bytes;
 use hashslot_store::{Categories, Group, Reply, Spec};
 
 use crate::server::commands::{
-    Command, ServerRow, client, function, help, introspection, module, pubsub,
+    Command, ServerCommand, client, function, help, introspection, module, pubsub,
 };
 use crate::server::mode::Mode;
 use crate::server::{acl, config, latency, memory, scripting, slow_log};
 
 /// A container command and its server subcommands. Subcommands on keys are in the data tables, and
 /// cluster subcommands come from the server's `Mode`.
-pub(in crate::server) struct Family {
+pub(in crate::server) struct Container {
     pub spec: Spec,
     /// The command to run when no subcommand is given, if any.
-    alone: Option<&'static ServerRow>,
-    pub rows: &'static [ServerRow],
+    bare: Option<&'static ServerCommand>,
+    pub rows: &'static [ServerCommand],
 }
 
-const fn family(
+const fn container(
     name: &'static str,
     since: &'static str,
     group: Group,
-    rows: &'static [ServerRow],
-) -> Family {
+    rows: &'static [ServerCommand],
+) -> Container {
     let summary = "A command that has subcommands.";
     let spec = Spec {
         name,
@@ -39,42 +39,47 @@ const fn family(
         categories: Some(Categories::NONE),
         ..Spec::BLANK
     };
-    Family { spec, alone: None, rows }
+    Container { spec, bare: None, rows }
 }
 
-pub(in crate::server) const FAMILIES: &[Family] = &[
-    family("cluster", "3.0.0", Group::Cluster, &[]),
-    family("pubsub", "2.8.0", Group::PubSub, pubsub::INTROSPECTION),
-    family("client", "2.4.0", Group::Connection, client::ROWS),
-    family("config", "2.0.0", Group::Server, config::command::ROWS),
-    family("script", "2.6.0", Group::Scripting, scripting::eval::OF_SCRIPT),
-    family("function", "7.0.0", Group::Scripting, function::ROWS),
-    family("object", "2.2.3", Group::Generic, help::OF_OBJECT),
-    family("xgroup", "5.0.0", Group::Stream, help::OF_XGROUP),
-    family("xinfo", "5.0.0", Group::Stream, help::OF_XINFO),
-    family("memory", "4.0.0", Group::Server, memory::command::ROWS),
-    family("latency", "2.8.13", Group::Server, latency::ROWS),
-    family("slowlog", "2.2.12", Group::Server, slow_log::ROWS),
-    family("module", "4.0.0", Group::Server, module::ROWS),
-    family("acl", "6.0.0", Group::Server, acl::subcommands::ROWS),
-    Family {
-        spec: introspection::ALONE.spec,
-        alone: Some(&introspection::ALONE),
-        rows: introspection::ROWS,
+pub(in crate::server) const CONTAINERS: &[Container] = &[
+    container("cluster", "3.0.0", Group::Cluster, &[]),
+    container("pubsub", "2.8.0", Group::PubSub, pubsub::SUBCOMMANDS),
+    container("client", "2.4.0", Group::Connection, client::SUBCOMMANDS),
+    container("config", "2.0.0", Group::Server, config::command::SUBCOMMANDS),
+    container("script", "2.6.0", Group::Scripting, scripting::eval::SCRIPT_SUBCOMMANDS),
+    container("function", "7.0.0", Group::Scripting, function::SUBCOMMANDS),
+    container("object", "2.2.3", Group::Generic, help::OBJECT_SUBCOMMANDS),
+    container("xgroup", "5.0.0", Group::Stream, help::XGROUP_SUBCOMMANDS),
+    container("xinfo", "5.0.0", Group::Stream, help::XINFO_SUBCOMMANDS),
+    container("memory", "4.0.0", Group::Server, memory::command::SUBCOMMANDS),
+    container("latency", "2.8.13", Group::Server, latency::SUBCOMMANDS),
+    container("slowlog", "2.2.12", Group::Server, slow_log::SUBCOMMANDS),
+    container("module", "4.0.0", Group::Server, module::SUBCOMMANDS),
+    container("acl", "6.0.0", Group::Server, acl::subcommands::SUBCOMMANDS),
+    Container {
+        spec: introspection::COMMAND.spec,
+        bare: Some(&introspection::COMMAND),
+        rows: introspection::SUBCOMMANDS,
     },
 ];
 
-impl Family {
+impl Container {
     /// Iterates over the specs of all subcommands.
     pub(in crate::server) fn subcommands(
         &self,
         mode: &dyn Mode,
     ) -> impl Iterator<Item = &'static Spec> {
         let of_data = hashslot_store::subcommands(self.spec.name).map(|row| &row.spec);
-        of_data.chain(self.rows.iter().map(|row| &row.spec)).chain(self.of_mode(Some(mode)))
+        of_data
+            .chain(self.rows.iter().map(|row| &row.spec))
+            .chain(self.mode_subcommands(Some(mode)))
     }
 
-    fn of_mode(&self, mode: Option<&dyn Mode>) -> impl Iterator<Item = &'static Spec> + use<> {
+    fn mode_subcommands(
+        &self,
+        mode: Option<&dyn Mode>,
+    ) -> impl Iterator<Item = &'static Spec> + use<> {
         let family = self.spec.name;
         let is_own = move |spec: &&Spec| spec.name.split('|').next() == Some(family);
         mode.map(Mode::commands).into_iter().flatten().filter(is_own)
@@ -87,7 +92,7 @@ impl Family {
         mode: Option<&dyn Mode>,
     ) -> Result<Command, Reply> {
         let Some(subcommand) = args.get(1) else {
-            return self.alone.map(Command::Server).ok_or_else(|| self.spec.wrong_arity());
+            return self.bare.map(Command::Server).ok_or_else(|| self.spec.wrong_arity());
         };
         let named = |spec: &Spec| {
             let (_, name) = spec.name.split_once('|').expect("a subcommand has a parent");
@@ -100,7 +105,7 @@ impl Family {
         if let Some(row) = self.rows.iter().find(|row| named(&row.spec)) {
             return Ok(Command::Server(row));
         }
-        let of_mode = self.of_mode(mode).find(|spec| named(spec));
+        let of_mode = self.mode_subcommands(mode).find(|spec| named(spec));
         of_mode.map(Command::Mode).ok_or_else(|| hashslot_store::unknown_subcommand(args))
     }
 }

@@ -9,24 +9,24 @@ use hashslot_base::ConnId;
 use hashslot_store::{Categories, Flags, Group, KeySpec, KeyUse, Reply, Spec};
 
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Run, ServerRow};
+use crate::server::commands::{Handler, LOADING_STALE, ServerCommand};
 
-pub(in crate::server) const SELECT: ServerRow = ServerRow {
+pub(in crate::server) const SELECT: ServerCommand = ServerCommand {
     spec: Spec {
         name: "select",
         arity: 2,
-        flags: ANY_DATA.with(Flags::FAST),
+        flags: LOADING_STALE.with(Flags::FAST),
         usage: "index",
         summary: "Change the database; a cluster has only number 0.",
         since: "1.0.0",
         group: Group::Connection,
         ..Spec::BLANK
     },
-    run: Run::Reply(select),
+    run: Handler::Reply(select),
 };
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: Spec {
             name: "move",
             arity: 3,
@@ -39,9 +39,9 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             group: Group::Generic,
             ..Spec::BLANK
         },
-        run: Run::Reply(move_key),
+        run: Handler::Reply(move_key),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             name: "swapdb",
             arity: 3,
@@ -53,7 +53,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             categories: Some(Categories::KEYSPACE.with(Categories::DANGEROUS)),
             ..Spec::BLANK
         },
-        run: Run::Reply(swap),
+        run: Handler::Reply(swap),
     },
 ];
 
@@ -65,26 +65,28 @@ pub(in crate::server) fn count(server: &Server) -> i64 {
 }
 
 /// Returns the reported value of the `databases` setting.
-pub(in crate::server) fn shown(server: &Server) -> i64 {
+pub(in crate::server) fn reported_count(server: &Server) -> i64 {
     if server.config.cluster_enabled.is_on() { server.profile().databases_shown } else { 1 }
 }
 
 /// Whether other databases are rejected with "not allowed in cluster mode" rather than "out of
 /// range".
-fn refuses(server: &Server) -> bool {
+fn forbidden_by_cluster(server: &Server) -> bool {
     server.config.cluster_enabled.is_on() && !server.profile().databases_are_counted
 }
 
 fn select(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     match hashslot_store::int_argument(&args[1])? {
         0 => Ok(Reply::ok()),
-        _ if refuses(server) => Err(Reply::error("ERR SELECT is not allowed in cluster mode")),
+        _ if forbidden_by_cluster(server) => {
+            Err(Reply::error("ERR SELECT is not allowed in cluster mode"))
+        }
         _ => Err(Reply::error(OUT_OF_RANGE)),
     }
 }
 
 fn move_key(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
-    if refuses(server) {
+    if forbidden_by_cluster(server) {
         return Err(Reply::error("ERR MOVE is not allowed in cluster mode"));
     }
     Err(Reply::error(match hashslot_store::int_argument(&args[2])? {

@@ -9,9 +9,11 @@ use hashslot_base::ConnId;
 use hashslot_store::{Flags, Function, Group, Libraries, Library, Reply, Spec, glob_matches};
 
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Run, ServerRow, help, typed, wrong_subcommand};
-use crate::server::scripting::busy::{self, Kind};
-use crate::server::scripting::functions::{self, Taken};
+use crate::server::commands::{
+    Handler, LOADING_STALE, ServerCommand, arg_text, help, subcommand_syntax_error,
+};
+use crate::server::scripting::busy::{self, ScriptKind};
+use crate::server::scripting::functions::{self, OnConflict};
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
     const COMMON: Spec =
@@ -20,19 +22,19 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 }
 
 /// Marks a subcommand as a write that clients send to all shards.
-const fn changes(spec: Spec) -> Spec {
-    Spec { flags: spec.flags.with(Flags::WRITE), ..spec }.tips(EVERYWHERE)
+const fn write_spec(spec: Spec) -> Spec {
+    Spec { flags: spec.flags.with(Flags::WRITE), ..spec }.tips(ALL_SHARDS_TIPS)
 }
 
 /// Marks a subcommand as a write that can use more memory (`denyoom`).
-const fn adds(spec: Spec) -> Spec {
-    changes(Spec { flags: spec.flags.with(Flags::DENYOOM), ..spec })
+const fn denyoom_spec(spec: Spec) -> Spec {
+    write_spec(Spec { flags: spec.flags.with(Flags::DENYOOM), ..spec })
 }
 
-const EVERYWHERE: &[&str] = &["request_policy:all_shards", "response_policy:all_succeeded"];
+const ALL_SHARDS_TIPS: &[&str] = &["request_policy:all_shards", "response_policy:all_succeeded"];
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec(
             "function|list",
             -2,
@@ -40,42 +42,42 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             "The libraries.",
         )
         .tips(&["nondeterministic_output_order"]),
-        run: Run::Reply(|server, _, args| list(server, &args[2..])),
+        run: Handler::Reply(|server, _, args| list(server, &args[2..])),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("function|dump", 2, "", "All libraries as a payload."),
-        run: Run::Reply(|server, _, _| Ok(Reply::Bulk(server.keyspace.libraries().payload()))),
+        run: Handler::Reply(|server, _, _| Ok(Reply::Bulk(server.keyspace.libraries().payload()))),
     },
-    ServerRow {
-        spec: adds(spec(
+    ServerCommand {
+        spec: denyoom_spec(spec(
             "function|restore",
             -3,
             "serialized-value [FLUSH|APPEND|REPLACE]",
             "Take libraries from a payload.",
         )),
-        run: Run::Reply(restore),
+        run: Handler::Reply(restore),
     },
-    ServerRow {
-        spec: changes(spec("function|flush", -2, "[ASYNC|SYNC]", "Remove all libraries.")),
-        run: Run::Reply(flush),
+    ServerCommand {
+        spec: write_spec(spec("function|flush", -2, "[ASYNC|SYNC]", "Remove all libraries.")),
+        run: Handler::Reply(flush),
     },
-    ServerRow {
-        spec: changes(spec("function|delete", 3, "library-name", "Remove a library.")),
-        run: Run::Reply(delete),
+    ServerCommand {
+        spec: write_spec(spec("function|delete", 3, "library-name", "Remove a library.")),
+        run: Handler::Reply(delete),
     },
-    ServerRow {
-        spec: adds(spec("function|load", -3, "[REPLACE] function-code", "Make a library.")),
-        run: Run::Reply(load),
+    ServerCommand {
+        spec: denyoom_spec(spec("function|load", -3, "[REPLACE] function-code", "Make a library.")),
+        run: Handler::Reply(load),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
             ..spec("function|kill", 2, "", "End the function that runs.")
         }
         .tips(&["request_policy:all_shards", "response_policy:one_succeeded"]),
-        run: Run::Asks(|server, mode, _, _| busy::kill(server, mode, Kind::Function)),
+        run: Handler::WithMode(|server, mode, _, _| busy::kill(server, mode, ScriptKind::Function)),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
             ..spec("function|stats", 2, "", "Which function runs, and how many there are.")
@@ -85,14 +87,14 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             "request_policy:all_shards",
             "response_policy:special",
         ]),
-        run: Run::Reply(|server, _, _| stats(server)),
+        run: Handler::Reply(|server, _, _| stats(server)),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA,
+            flags: LOADING_STALE,
             ..spec("function|help", 2, "", "What there is of FUNCTION.")
         },
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::FUNCTION))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::FUNCTION))),
     },
 ];
 
@@ -106,7 +108,7 @@ fn list(server: &Server, mut words: &[Bytes]) -> Result<Reply, Reply> {
                 [] => return Err(Reply::error("ERR library name argument was not given")),
                 [named, rest @ ..] => (pattern, words) = (Some(named), rest),
             },
-            _ => return Err(Reply::error(format!("ERR Unknown argument {}", typed(word)))),
+            _ => return Err(Reply::error(format!("ERR Unknown argument {}", arg_text(word)))),
         }
     }
     let is_meant = |library: &&Library| {
@@ -119,7 +121,7 @@ fn list(server: &Server, mut words: &[Bytes]) -> Result<Reply, Reply> {
             (Reply::bulk("engine"), Reply::bulk("LUA")),
             (
                 Reply::bulk("functions"),
-                Reply::Array(library.functions.iter().map(described).collect()),
+                Reply::Array(library.functions.iter().map(describe_function).collect()),
             ),
         ];
         if with_code {
@@ -130,7 +132,7 @@ fn list(server: &Server, mut words: &[Bytes]) -> Result<Reply, Reply> {
     Ok(Reply::Array(shown.collect()))
 }
 
-fn described(function: &Function) -> Reply {
+fn describe_function(function: &Function) -> Reply {
     let description = function.description.clone().map_or(Reply::Null, Reply::Bulk);
     let flags = function.abilities.names().map(Reply::simple).collect();
     Reply::Map(vec![
@@ -144,15 +146,15 @@ fn restore(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Repl
     let policy = match &args[3..] {
         [] => None,
         [policy] => Some(policy.to_ascii_lowercase()),
-        _ => return Err(wrong_subcommand(args)),
+        _ => return Err(subcommand_syntax_error(args)),
     };
     let mut libraries = server.keyspace.libraries().clone();
     let taken = match policy.as_deref() {
-        None | Some(b"append") => Taken::Refused,
-        Some(b"replace") => Taken::Replaced,
+        None | Some(b"append") => OnConflict::Reject,
+        Some(b"replace") => OnConflict::Replace,
         Some(b"flush") => {
             libraries = Libraries::default();
-            Taken::Refused
+            OnConflict::Reject
         }
         Some(_) => {
             return Err(Reply::error(
@@ -162,7 +164,7 @@ fn restore(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Repl
     };
     functions::restore(&mut libraries, &args[2], taken).map_err(error)?;
     *server.keyspace.libraries_mut() = libraries;
-    Ok(changed(server, args))
+    Ok(propagate_change(server, args))
 }
 
 fn error(text: String) -> Reply {
@@ -172,27 +174,27 @@ fn error(text: String) -> Reply {
 fn flush(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     let known = |how: &Bytes| matches!(&*how.to_ascii_lowercase(), b"sync" | b"async");
     match &args[2..] {
-        [_, _, ..] => Err(wrong_subcommand(args)),
+        [_, _, ..] => Err(subcommand_syntax_error(args)),
         [how] if !known(how) => {
             Err(Reply::error("ERR FUNCTION FLUSH only supports SYNC|ASYNC option"))
         }
         _ => {
             *server.keyspace.libraries_mut() = Libraries::default();
-            Ok(changed(server, args))
+            Ok(propagate_change(server, args))
         }
     }
 }
 
 fn delete(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     match server.keyspace.libraries_mut().remove(&args[2]) {
-        Some(_) => Ok(changed(server, args)),
+        Some(_) => Ok(propagate_change(server, args)),
         None => Err(Reply::error("ERR Library not found")),
     }
 }
 
 /// Propagates a subcommand that modifies libraries, even if it changed nothing, and returns OK.
-fn changed(server: &mut Server, args: &[Bytes]) -> Reply {
-    server.stats.changed(1);
+fn propagate_change(server: &mut Server, args: &[Bytes]) -> Reply {
+    server.stats.add_changes(1);
     server.also_propagate(vec![args.into()]);
     Reply::ok()
 }
@@ -200,11 +202,11 @@ fn changed(server: &mut Server, args: &[Bytes]) -> Reply {
 fn load(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     let (code, options) = args[2..].split_last().expect("the arity was checked");
     if let Some(option) = options.iter().find(|word| !word.eq_ignore_ascii_case(b"replace")) {
-        return Err(Reply::error(format!("ERR Unknown option given: {}", typed(option))));
+        return Err(Reply::error(format!("ERR Unknown option given: {}", arg_text(option))));
     }
-    let taken = if options.is_empty() { Taken::Refused } else { Taken::Replaced };
+    let taken = if options.is_empty() { OnConflict::Reject } else { OnConflict::Replace };
     let name = functions::load(server.keyspace.libraries_mut(), code, taken).map_err(error)?;
-    changed(server, args);
+    propagate_change(server, args);
     Ok(Reply::Bulk(name))
 }
 
@@ -217,7 +219,7 @@ fn stats(server: &Server) -> Result<Reply, Reply> {
     ];
     let engines = Reply::Map(vec![(Reply::bulk("LUA"), Reply::Map(counts))]);
     Ok(Reply::Map(vec![
-        (Reply::bulk("running_script"), busy::running(server)?),
+        (Reply::bulk("running_script"), busy::running_script(server)?),
         (Reply::bulk("engines"), engines),
     ]))
 }

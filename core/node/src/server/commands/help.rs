@@ -5,7 +5,7 @@
 
 use hashslot_store::{Group, Reply, Spec};
 
-use crate::server::commands::{ANY_DATA, Run, ServerRow};
+use crate::server::commands::{Handler, LOADING_STALE, ServerCommand};
 
 /// Converts a help text to an array reply with one simple string per line.
 pub fn lines(text: &'static str) -> Reply {
@@ -15,23 +15,23 @@ pub fn lines(text: &'static str) -> Reply {
 /// Builds the spec of a HELP subcommand.
 pub(in crate::server) const fn spec(name: &'static str, group: Group, since: &'static str) -> Spec {
     let summary = "What there is of this command.";
-    Spec { name, group, since, arity: 2, flags: ANY_DATA, summary, ..Spec::BLANK }
+    Spec { name, group, since, arity: 2, flags: LOADING_STALE, summary, ..Spec::BLANK }
 }
 
 /// OBJECT HELP. The other subcommands of OBJECT, XGROUP and XINFO are in the data tables.
-pub(in crate::server) const OF_OBJECT: &[ServerRow] = &[ServerRow {
+pub(in crate::server) const OBJECT_SUBCOMMANDS: &[ServerCommand] = &[ServerCommand {
     spec: spec("object|help", Group::Generic, "6.2.0"),
-    run: Run::Reply(|_, _, _| Ok(lines(OBJECT))),
+    run: Handler::Reply(|_, _, _| Ok(lines(OBJECT))),
 }];
 
-pub(in crate::server) const OF_XGROUP: &[ServerRow] = &[ServerRow {
+pub(in crate::server) const XGROUP_SUBCOMMANDS: &[ServerCommand] = &[ServerCommand {
     spec: spec("xgroup|help", Group::Stream, "5.0.0"),
-    run: Run::Reply(|_, _, _| Ok(lines(XGROUP))),
+    run: Handler::Reply(|_, _, _| Ok(lines(XGROUP))),
 }];
 
-pub(in crate::server) const OF_XINFO: &[ServerRow] = &[ServerRow {
+pub(in crate::server) const XINFO_SUBCOMMANDS: &[ServerCommand] = &[ServerCommand {
     spec: spec("xinfo|help", Group::Stream, "5.0.0"),
-    run: Run::Reply(|_, _, _| Ok(lines(XINFO))),
+    run: Handler::Reply(|_, _, _| Ok(lines(XINFO))),
 }];
 
 pub(in crate::server) const PUBSUB: &str = "\

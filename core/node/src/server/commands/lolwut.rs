@@ -8,9 +8,9 @@ use hashslot_base::ConnId;
 use hashslot_store::{Flags, Group, Reply, Spec};
 
 use crate::server::Server;
-use crate::server::commands::{Run, ServerRow};
+use crate::server::commands::{Handler, ServerCommand};
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[ServerRow {
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[ServerCommand {
     spec: Spec {
         name: "lolwut",
         arity: -1,
@@ -21,7 +21,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[ServerRow {
         group: Group::Server,
         ..Spec::BLANK
     },
-    run: Run::Reply(lolwut),
+    run: Handler::Reply(lolwut),
 }];
 
 fn lolwut(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {

@@ -20,44 +20,44 @@ use std::borrow::Cow;
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use hashslot_base::{ByName, ConnId};
-use hashslot_store::{Categories, Flags, Group, Reply, Row, Spec};
+use hashslot_base::{ConnId, NameMap};
+use hashslot_store::{Categories, DataCommand, Flags, Group, Reply, Spec};
 
 use crate::server::client::{Asking, Reads};
-use crate::server::connection::Answer;
+use crate::server::connection::Response;
 use crate::server::mode::Mode;
 use crate::server::replication::{self, wait};
 use crate::server::{
     Server, auth, debug, info, migrate, monitor, persistence, scripting, transaction,
 };
-use container::{FAMILIES, Family};
+use container::{CONTAINERS, Container};
 
 /// A command table entry: the spec and handler of a command that needs server state.
 #[derive(Debug)]
-pub(super) struct ServerRow {
+pub(super) struct ServerCommand {
     pub spec: Spec,
-    pub run: Run,
+    pub run: Handler,
 }
 
 /// The result of a command handler; `Err` is an error reply.
-pub(super) type Done = Result<Answer, Reply>;
+pub(super) type CommandResult = Result<Response, Reply>;
 
 /// A command handler. The arity is checked before it is called.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Run {
+pub(super) enum Handler {
     /// Returns exactly one reply.
     Reply(fn(&mut Server, ConnId, &[Bytes]) -> Result<Reply, Reply>),
     /// May send any number of replies, or block the client.
-    Answer(fn(&mut Server, ConnId, &[Bytes]) -> Done),
-    /// Like `Answer`, but also has access to the server's `Mode`.
-    Asks(fn(&mut Server, &mut dyn Mode, ConnId, &[Bytes]) -> Done),
+    Response(fn(&mut Server, ConnId, &[Bytes]) -> CommandResult),
+    /// Like `Response`, but also has access to the server's `Mode`.
+    WithMode(fn(&mut Server, &mut dyn Mode, ConnId, &[Bytes]) -> CommandResult),
 }
 
 /// A command found in one of the command tables.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Command {
-    Data(&'static Row),
-    Server(&'static ServerRow),
+    Data(&'static DataCommand),
+    Server(&'static ServerCommand),
     /// A command implemented by the server's `Mode`.
     Mode(&'static Spec),
 }
@@ -74,42 +74,42 @@ impl Command {
 
 /// A command's spec together with the arguments of one invocation.
 #[derive(Clone, Copy)]
-pub struct Asked<'a> {
+pub struct Invocation<'a> {
     pub spec: &'static Spec,
     pub args: &'a [Bytes],
 }
 
-impl<'a> Asked<'a> {
+impl<'a> Invocation<'a> {
     pub fn keys(&self) -> impl Iterator<Item = &'a Bytes> + use<'a> {
         self.spec.keys_of(self.args)
     }
 }
 
 /// The tables of server commands that have no subcommands.
-pub(super) const TABLES: &[&[ServerRow]] = &[
-    ROWS,
-    auth::ROWS,
-    databases::ROWS,
-    lolwut::ROWS,
-    replicaof::ROWS,
-    migrate::ROWS,
-    transaction::ROWS,
-    pubsub::ROWS,
-    debug::ROWS,
-    persistence::ROWS,
-    scripting::eval::ROWS,
-    scripting::fcall::ROWS,
-    replication::ROWS,
+pub(super) const TABLES: &[&[ServerCommand]] = &[
+    COMMANDS,
+    auth::COMMANDS,
+    databases::COMMANDS,
+    lolwut::COMMANDS,
+    replicaof::COMMANDS,
+    migrate::COMMANDS,
+    transaction::COMMANDS,
+    pubsub::COMMANDS,
+    debug::COMMANDS,
+    persistence::COMMANDS,
+    scripting::eval::COMMANDS,
+    scripting::fcall::COMMANDS,
+    replication::COMMANDS,
 ];
 
 /// Formats an argument for an error message: cut at the first NUL, as lossy UTF-8.
-pub(super) fn typed(word: &[u8]) -> Cow<'_, str> {
+pub(super) fn arg_text(word: &[u8]) -> Cow<'_, str> {
     String::from_utf8_lossy(hashslot_store::c_text(word, word.len()))
 }
 
 /// Returns the error for a variadic subcommand with an invalid number of arguments (`networking.c:
 /// addReplySubcommandSyntaxError`).
-pub fn wrong_subcommand(args: &[Bytes]) -> Reply {
+pub fn subcommand_syntax_error(args: &[Bytes]) -> Reply {
     let text = |arg: &Bytes| String::from_utf8_lossy(hashslot_store::c_text(arg, 128)).into_owned();
     let (command, typed) = (text(&args[0]).to_ascii_uppercase(), text(&args[1]));
     Reply::error(format!(
@@ -121,43 +121,43 @@ pub fn wrong_subcommand(args: &[Bytes]) -> Reply {
 /// containers.
 pub fn specs() -> impl Iterator<Item = &'static Spec> {
     let own =
-        TABLES.iter().copied().flatten().chain(FAMILIES.iter().flat_map(|family| family.rows));
-    hashslot_store::rows().map(|row| &row.spec).chain(own.map(|row| &row.spec))
+        TABLES.iter().copied().flatten().chain(CONTAINERS.iter().flat_map(|family| family.rows));
+    hashslot_store::data_commands().map(|row| &row.spec).chain(own.map(|row| &row.spec))
 }
 
 /// Looks up the command named by `args`. `Err` is the error reply. Without a `mode`, only the
 /// common tables are searched, which cover all commands of the replication stream.
-pub(super) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result<Command, Reply> {
+pub(super) fn lookup_command(args: &[Bytes], mode: Option<&dyn Mode>) -> Result<Command, Reply> {
     let name = args.first().expect("a call has a name");
-    if let Some(mode) = mode.filter(|mode| !mode.keeps(name)) {
-        return mode.find(args).map(Command::Mode);
+    if let Some(mode) = mode.filter(|mode| !mode.uses_server_command(name)) {
+        return mode.lookup_command(args).map(Command::Mode);
     }
     if let Some(command) = mode.and_then(|mode| mode.additions().find(args)) {
         return Ok(command);
     }
-    if let Some(row) = hashslot_store::row(name) {
+    if let Some(row) = hashslot_store::find_data_command(name) {
         return Ok(Command::Data(row));
     }
-    if let Some(family) = family(name) {
+    if let Some(family) = container(name) {
         return family.find(args, mode);
     }
-    static BY_NAME: LazyLock<ByName<&'static ServerRow>> = LazyLock::new(|| {
-        ByName::of(TABLES.iter().copied().flatten().map(|row| (row.spec.name, row)).collect())
+    static BY_NAME: LazyLock<NameMap<&'static ServerCommand>> = LazyLock::new(|| {
+        NameMap::of(TABLES.iter().copied().flatten().map(|row| (row.spec.name, row)).collect())
     });
     BY_NAME.get(name).map(Command::Server).ok_or_else(|| hashslot_store::unknown_command(args))
 }
 
 /// Looks up a container command by name, ignoring case.
-pub(super) fn family(name: &[u8]) -> Option<&'static Family> {
-    FAMILIES.iter().find(|family| name.eq_ignore_ascii_case(family.spec.name.as_bytes()))
+pub(super) fn container(name: &[u8]) -> Option<&'static Container> {
+    CONTAINERS.iter().find(|family| name.eq_ignore_ascii_case(family.spec.name.as_bytes()))
 }
 
 /// Returns the name under which a command is counted in the statistics: that of the container if no
 /// subcommand is given, `None` if the command is unknown.
-pub(super) fn name(args: &[Bytes], mode: &dyn Mode) -> Option<&'static str> {
-    match (find(args, Some(mode)), args) {
+pub(super) fn stats_name(args: &[Bytes], mode: &dyn Mode) -> Option<&'static str> {
+    match (lookup_command(args, Some(mode)), args) {
         (Ok(command), _) => Some(command.spec().name),
-        (Err(_), [name]) => family(name).map(|family| family.spec.name),
+        (Err(_), [name]) => container(name).map(|family| family.spec.name),
         (Err(_), _) => None,
     }
 }
@@ -167,22 +167,22 @@ pub(super) fn name(args: &[Bytes], mode: &dyn Mode) -> Option<&'static str> {
 pub(super) const CONNECTED: &str = "the client of a call is connected";
 
 /// The flags of a command that is allowed while loading and on a stale replica.
-pub(super) const ANY_DATA: Flags = Flags::LOADING.with(Flags::STALE);
+pub(super) const LOADING_STALE: Flags = Flags::LOADING.with(Flags::STALE);
 /// The flags of an admin command that is allowed while loading and on a stale replica.
-pub(super) const ADMIN: Flags = ANY_DATA.with(Flags::ADMIN).with(Flags::NOSCRIPT);
+pub(super) const ADMIN: Flags = LOADING_STALE.with(Flags::ADMIN).with(Flags::NOSCRIPT);
 /// The flags of an admin command that needs the dataset to be loaded.
 pub(super) const ADMIN_WITH_DATA: Flags =
     Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::NO_ASYNC_LOADING);
 /// The flags of a fast command that is allowed while loading, on a stale replica and during a busy
 /// script.
-pub(super) const QUICK: Flags =
-    ANY_DATA.with(Flags::NOSCRIPT).with(Flags::FAST).with(Flags::ALLOW_BUSY);
+pub(super) const BUSY_OK: Flags =
+    LOADING_STALE.with(Flags::NOSCRIPT).with(Flags::FAST).with(Flags::ALLOW_BUSY);
 /// The flags of `QUICK`, for a command that is also allowed before authentication.
-pub(super) const ANY_TIME: Flags = QUICK.with(Flags::NO_AUTH);
+pub(super) const NO_AUTH_OK: Flags = BUSY_OK.with(Flags::NO_AUTH);
 
 const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {
     const COMMON: Spec = Spec {
-        flags: ANY_DATA.with(Flags::FAST),
+        flags: LOADING_STALE.with(Flags::FAST),
         since: "3.0.0",
         group: Group::Cluster,
         ..Spec::BLANK
@@ -190,35 +190,35 @@ const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {
     Spec { name, arity, summary, ..COMMON }
 }
 
-const ROWS: &[ServerRow] = &[
-    ServerRow {
+const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: Spec {
-            flags: Flags::FAST.with(Flags::MARKS_NEXT),
+            flags: Flags::FAST.with(Flags::SETS_ASKING),
             ..spec("asking", 1, "Have an importing slot serve the next call.")
         }
-        .within(Categories::CONNECTION),
-        run: Run::Reply(|server, conn, _| {
+        .with_categories(Categories::CONNECTION),
+        run: Handler::Reply(|server, conn, _| {
             server.client_mut(conn).expect(CONNECTED).asking = Asking::Yes;
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("readonly", 1, "Accept reads from a replica of the slot's owner.")
-            .within(Categories::CONNECTION),
-        run: Run::Reply(|server, conn, _| {
+            .with_categories(Categories::CONNECTION),
+        run: Handler::Reply(|server, conn, _| {
             server.client_mut(conn).expect(CONNECTED).reads = Reads::FromReplica;
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("readwrite", 1, "Accept reads from masters only.")
-            .within(Categories::CONNECTION),
-        run: Run::Reply(|server, conn, _| {
+            .with_categories(Categories::CONNECTION),
+        run: Handler::Reply(|server, conn, _| {
             server.client_mut(conn).expect(CONNECTED).reads = Reads::FromMaster;
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT,
             usage: "numreplicas timeout",
@@ -227,47 +227,47 @@ const ROWS: &[ServerRow] = &[
             categories: Some(Categories::CONNECTION),
             ..spec("wait", 3, "Wait until replicas have this client's writes.")
         },
-        run: Run::Answer(wait::wait),
+        run: Handler::Response(wait::wait),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: ADMIN,
             since: "1.0.0",
             group: Group::Server,
             ..spec("monitor", 1, "See the calls of all clients.")
         },
-        run: Run::Answer(monitor::monitor),
+        run: Handler::Response(monitor::monitor),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_TIME.with(Flags::AT_ONCE).with(Flags::LISTENING),
+            flags: NO_AUTH_OK.with(Flags::NOT_QUEUED).with(Flags::ALLOW_SUBSCRIBED),
             since: "1.0.0",
             group: Group::Connection,
             ..spec("quit", -1, "Close the connection.")
         },
-        run: Run::Answer(|server, conn, _| {
+        run: Handler::Response(|server, conn, _| {
             server.reply_to_client(conn, &Reply::ok());
             server.close_after_reply(conn);
-            Ok(Answer::Nothing)
+            Ok(Response::Nothing)
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_TIME.with(Flags::AT_ONCE).with(Flags::LISTENING),
+            flags: NO_AUTH_OK.with(Flags::NOT_QUEUED).with(Flags::ALLOW_SUBSCRIBED),
             since: "6.2.0",
             group: Group::Connection,
             ..spec("reset", 1, "Have the connection as it was when it was new.")
         },
-        run: Run::Reply(|server, conn, _| {
+        run: Handler::Reply(|server, conn, _| {
             if server.replication.has_replica(conn) {
                 return Err(Reply::error("ERR can only reset normal client connections"));
             }
-            server.renew_client(conn);
+            server.reset_client(conn);
             Ok(Reply::simple("RESET"))
         }),
     },
     databases::SELECT,
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: Flags::READONLY.with(Flags::TOUCHES_ARBITRARY_KEYS),
             since: "1.0.0",
@@ -275,21 +275,21 @@ const ROWS: &[ServerRow] = &[
             tips: &["request_policy:all_shards", "nondeterministic_output"],
             ..spec("randomkey", 1, "A key at random.")
         },
-        run: Run::Reply(|server, _, _| Ok(server.random_key())),
+        run: Handler::Reply(|server, _, _| Ok(server.random_key())),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA.with(Flags::NOSCRIPT).with(Flags::FAST),
+            flags: LOADING_STALE.with(Flags::NOSCRIPT).with(Flags::FAST),
             since: "2.8.12",
             group: Group::Server,
             categories: Some(Categories::ADMIN.with(Categories::DANGEROUS)),
             ..spec("role", 1, "The node's part in replication.")
         },
-        run: Run::Reply(|server, client, _| Ok(role::role(server, client))),
+        run: Handler::Reply(|server, client, _| Ok(role::role(server, client))),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA,
+            flags: LOADING_STALE,
             usage: "[section [section ...]]",
             since: "1.0.0",
             group: Group::Server,
@@ -301,7 +301,7 @@ const ROWS: &[ServerRow] = &[
             categories: Some(Categories::DANGEROUS),
             ..spec("info", -1, "What the server says of itself.")
         },
-        run: Run::Asks(|server, mode, _, args| {
+        run: Handler::WithMode(|server, mode, _, args| {
             Ok(info::server_info(server, mode, &args[1..]).into())
         }),
     },

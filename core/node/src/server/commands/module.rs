@@ -5,14 +5,14 @@
 
 use hashslot_store::{Flags, Group, Reply, Spec};
 
-use crate::server::commands::{ADMIN_WITH_DATA, Run, ServerRow, help};
+use crate::server::commands::{ADMIN_WITH_DATA, Handler, ServerCommand, help};
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
     Spec { name, arity, usage, summary, group: Group::Server, ..Spec::BLANK }
 }
 
-const fn none() -> Run {
-    Run::Reply(|_, _, _| Ok(Reply::Array(Vec::new())))
+const fn empty_list() -> Handler {
+    Handler::Reply(|_, _, _| Ok(Reply::Array(Vec::new())))
 }
 
 const fn module(name: &'static str, arity: i32, usage: &'static str, since: &'static str) -> Spec {
@@ -24,8 +24,8 @@ const fn module(name: &'static str, arity: i32, usage: &'static str, since: &'st
 }
 
 /// A handler that returns the error of a server started without `enable-module-command`.
-const fn not_allowed() -> Run {
-    Run::Reply(|_, _, _| {
+const fn not_allowed() -> Handler {
+    Handler::Reply(|_, _, _| {
         Err(Reply::error(
             "ERR MODULE command not allowed. If the enable-module-command option is set to \
              \"local\", you can run it from a local connection, otherwise you need to set this \
@@ -34,21 +34,21 @@ const fn not_allowed() -> Run {
     })
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: Spec {
             flags: Flags::ADMIN.with(Flags::NOSCRIPT),
             since: "4.0.0",
             ..spec("module|list", 2, "", "The modules; there are none.")
         }
         .tips(&["nondeterministic_output_order"]),
-        run: none(),
+        run: empty_list(),
     },
-    ServerRow {
+    ServerCommand {
         spec: module("module|load", -3, "path [arg [arg ...]]", "4.0.0"),
         run: not_allowed(),
     },
-    ServerRow {
+    ServerCommand {
         spec: module(
             "module|loadex",
             -3,
@@ -57,9 +57,9 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
         ),
         run: not_allowed(),
     },
-    ServerRow { spec: module("module|unload", 3, "name", "4.0.0"), run: not_allowed() },
-    ServerRow {
+    ServerCommand { spec: module("module|unload", 3, "name", "4.0.0"), run: not_allowed() },
+    ServerCommand {
         spec: help::spec("module|help", Group::Server, "5.0.0"),
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::MODULE))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::MODULE))),
     },
 ];

@@ -10,13 +10,15 @@ use hashslot_store::{Flags, Group, KeySpec, KeyUse, Reply, Spec, glob_matches};
 
 use crate::io::bus_message::Publication;
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Done, Run, ServerRow, help, wrong_subcommand};
-use crate::server::connection::Answer;
-use crate::server::mode::{Mode, Reach};
-use crate::server::pubsub::Kind;
+use crate::server::commands::{
+    CommandResult, Handler, LOADING_STALE, ServerCommand, help, subcommand_syntax_error,
+};
+use crate::server::connection::Response;
+use crate::server::mode::{Mode, PublishScope};
+use crate::server::pubsub::SubscriptionKind;
 
-const PUBSUB: Flags = ANY_DATA.with(Flags::PUBSUB);
-const LISTEN: Flags = PUBSUB.with(Flags::NOSCRIPT).with(Flags::LISTENING);
+const PUBSUB: Flags = LOADING_STALE.with(Flags::PUBSUB);
+const SUBSCRIBE: Flags = PUBSUB.with(Flags::NOSCRIPT).with(Flags::ALLOW_SUBSCRIBED);
 const PUBLISH: Flags = PUBSUB.with(Flags::FAST).with(Flags::MAY_REPLICATE);
 
 const fn spec(
@@ -34,42 +36,50 @@ const fn shard_spec(spec: Spec, keys: KeySpec) -> Spec {
     Spec { keys, since: "7.0.0", uses: &[KeyUse::NO_KEY], ..spec }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
-        spec: spec("subscribe", -2, LISTEN, "channel [channel ...]", "Listen to channels."),
-        run: Run::Answer(|server, conn, args| subscribe(server, conn, Kind::Channel, args)),
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
+        spec: spec("subscribe", -2, SUBSCRIBE, "channel [channel ...]", "Listen to channels."),
+        run: Handler::Response(|server, conn, args| {
+            subscribe(server, conn, SubscriptionKind::Channel, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "unsubscribe",
             -1,
-            LISTEN,
+            SUBSCRIBE,
             "[channel [channel ...]]",
             "Stop listening to channels, or to all of them.",
         ),
-        run: Run::Answer(|server, conn, args| unsubscribe(server, conn, Kind::Channel, args)),
+        run: Handler::Response(|server, conn, args| {
+            unsubscribe(server, conn, SubscriptionKind::Channel, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "psubscribe",
             -2,
-            LISTEN,
+            SUBSCRIBE,
             "pattern [pattern ...]",
             "Listen to all channels whose names match.",
         ),
-        run: Run::Answer(|server, conn, args| subscribe(server, conn, Kind::Pattern, args)),
+        run: Handler::Response(|server, conn, args| {
+            subscribe(server, conn, SubscriptionKind::Pattern, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "punsubscribe",
             -1,
-            LISTEN,
+            SUBSCRIBE,
             "[pattern [pattern ...]]",
             "Stop listening to patterns, or to all of them.",
         ),
-        run: Run::Answer(|server, conn, args| unsubscribe(server, conn, Kind::Pattern, args)),
+        run: Handler::Response(|server, conn, args| {
+            unsubscribe(server, conn, SubscriptionKind::Pattern, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "publish",
             3,
@@ -77,35 +87,41 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             "channel message",
             "Say something on a channel, at all nodes.",
         ),
-        run: Run::Asks(|server, mode, _, args| publish(server, mode, Reach::Everybody, args)),
+        run: Handler::WithMode(|server, mode, _, args| {
+            publish(server, mode, PublishScope::Everybody, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: shard_spec(
             spec(
                 "ssubscribe",
                 -2,
-                LISTEN,
+                SUBSCRIBE,
                 "shardchannel [shardchannel ...]",
                 "Listen to channels of one slot's shard.",
             ),
             KeySpec::ALL,
         ),
-        run: Run::Answer(|server, conn, args| subscribe(server, conn, Kind::Shard, args)),
+        run: Handler::Response(|server, conn, args| {
+            subscribe(server, conn, SubscriptionKind::Shard, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: shard_spec(
             spec(
                 "sunsubscribe",
                 -1,
-                LISTEN,
+                SUBSCRIBE,
                 "[shardchannel [shardchannel ...]]",
                 "Stop listening to channels of a shard.",
             ),
             KeySpec::ALL,
         ),
-        run: Run::Answer(|server, conn, args| unsubscribe(server, conn, Kind::Shard, args)),
+        run: Handler::Response(|server, conn, args| {
+            unsubscribe(server, conn, SubscriptionKind::Shard, args)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: shard_spec(
             spec(
                 "spublish",
@@ -116,13 +132,15 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             ),
             KeySpec::ONE,
         ),
-        run: Run::Asks(|server, mode, _, args| publish(server, mode, Reach::Shard, args)),
+        run: Handler::WithMode(|server, mode, _, args| {
+            publish(server, mode, PublishScope::Shard, args)
+        }),
     },
 ];
 
 /// The subcommands of PUBSUB.
-pub(in crate::server) const INTROSPECTION: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec(
             "pubsub|channels",
             -2,
@@ -131,16 +149,16 @@ pub(in crate::server) const INTROSPECTION: &[ServerRow] = &[
             "The channels that somebody listens to here.",
         )
         .since("2.8.0"),
-        run: Run::Reply(|server, _, args| channels(server, Kind::Channel, args)),
+        run: Handler::Reply(|server, _, args| channels(server, SubscriptionKind::Channel, args)),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("pubsub|numpat", 2, PUBSUB, "", "How many patterns are listened to here.")
             .since("2.8.0"),
-        run: Run::Reply(|server, _, _| {
-            Ok(Reply::Integer(server.pubsub.active(Kind::Pattern).len() as i64))
+        run: Handler::Reply(|server, _, _| {
+            Ok(Reply::Integer(server.pubsub.active(SubscriptionKind::Pattern).len() as i64))
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "pubsub|numsub",
             -2,
@@ -149,9 +167,9 @@ pub(in crate::server) const INTROSPECTION: &[ServerRow] = &[
             "How many listen to each channel here.",
         )
         .since("2.8.0"),
-        run: Run::Reply(|server, _, args| Ok(counts(server, Kind::Channel, args))),
+        run: Handler::Reply(|server, _, args| Ok(numsub(server, SubscriptionKind::Channel, args))),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "pubsub|shardchannels",
             -2,
@@ -160,9 +178,9 @@ pub(in crate::server) const INTROSPECTION: &[ServerRow] = &[
             "The channels of the shard that somebody listens to here.",
         )
         .since("7.0.0"),
-        run: Run::Reply(|server, _, args| channels(server, Kind::Shard, args)),
+        run: Handler::Reply(|server, _, args| channels(server, SubscriptionKind::Shard, args)),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec(
             "pubsub|shardnumsub",
             -2,
@@ -171,57 +189,72 @@ pub(in crate::server) const INTROSPECTION: &[ServerRow] = &[
             "How many listen to each channel of the shard here.",
         )
         .since("7.0.0"),
-        run: Run::Reply(|server, _, args| Ok(counts(server, Kind::Shard, args))),
+        run: Handler::Reply(|server, _, args| Ok(numsub(server, SubscriptionKind::Shard, args))),
     },
-    ServerRow {
-        spec: spec("pubsub|help", 2, ANY_DATA, "", "The subcommands and what they do.")
+    ServerCommand {
+        spec: spec("pubsub|help", 2, LOADING_STALE, "", "The subcommands and what they do.")
             .since("6.2.0"),
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::PUBSUB))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::PUBSUB))),
     },
 ];
 
 /// Delivers a message to local subscribers and forwards it to other nodes. Replies with the number
 /// of local receivers.
-fn publish(server: &mut Server, mode: &mut dyn Mode, reach: Reach, args: &[Bytes]) -> Done {
-    let said = Publication { channel: args[1].clone(), message: args[2].clone() };
-    let heard = server.deliver(reach, &said);
-    mode.publish(server, said, reach);
+fn publish(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    reach: PublishScope,
+    args: &[Bytes],
+) -> CommandResult {
+    let publication = Publication { channel: args[1].clone(), message: args[2].clone() };
+    let receivers = server.publish_locally(reach, &publication);
+    mode.publish(server, publication, reach);
     // In a cluster the message travels over the cluster bus instead of the replication stream.
     if !server.config.cluster_enabled.is_on() {
         server.also_propagate(vec![args.into()]);
     }
-    Ok(Reply::Integer(heard as i64).into())
+    Ok(Reply::Integer(receivers as i64).into())
 }
 
 /// Subscribes to each name, with one confirmation each. SSUBSCRIBE is rejected inside a
 /// transaction, as in Redis.
-fn subscribe(server: &mut Server, conn: ConnId, kind: Kind, args: &[Bytes]) -> Done {
+fn subscribe(
+    server: &mut Server,
+    conn: ConnId,
+    kind: SubscriptionKind,
+    args: &[Bytes],
+) -> CommandResult {
     let is_in_transaction = server.client(conn).is_some_and(|client| client.queue().is_some());
-    if kind == Kind::Shard && is_in_transaction {
+    if kind == SubscriptionKind::Shard && is_in_transaction {
         return Err(Reply::error("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client"));
     }
     args[1..].iter().for_each(|name| server.subscribe(conn, kind, name));
-    Ok(Answer::Nothing)
+    Ok(Response::Nothing)
 }
 
-fn unsubscribe(server: &mut Server, conn: ConnId, kind: Kind, args: &[Bytes]) -> Done {
+fn unsubscribe(
+    server: &mut Server,
+    conn: ConnId,
+    kind: SubscriptionKind,
+    args: &[Bytes],
+) -> CommandResult {
     match &args[1..] {
         [] => server.unsubscribe_all(conn, kind),
         names => names.iter().for_each(|name| server.unsubscribe(conn, kind, name)),
     }
-    Ok(Answer::Nothing)
+    Ok(Response::Nothing)
 }
 
-fn channels(server: &Server, kind: Kind, args: &[Bytes]) -> Result<Reply, Reply> {
+fn channels(server: &Server, kind: SubscriptionKind, args: &[Bytes]) -> Result<Reply, Reply> {
     if args.len() > 3 {
-        return Err(wrong_subcommand(args));
+        return Err(subcommand_syntax_error(args));
     }
     let wanted = |name: &&Bytes| args.get(2).is_none_or(|pattern| glob_matches(pattern, name));
     let names = server.pubsub.active(kind).filter(wanted);
     Ok(Reply::Array(names.cloned().map(Reply::Bulk).collect()))
 }
 
-fn counts(server: &Server, kind: Kind, args: &[Bytes]) -> Reply {
+fn numsub(server: &Server, kind: SubscriptionKind, args: &[Bytes]) -> Reply {
     let count = |name: &Bytes| Reply::Integer(server.pubsub.count(kind, name) as i64);
     let pairs = args[2..].iter().flat_map(|name| [Reply::Bulk(name.clone()), count(name)]);
     Reply::Array(pairs.collect())
@@ -239,22 +272,22 @@ pub(in crate::server) fn pong(spec: &Spec, args: &[Bytes]) -> Reply {
 
 /// Whether a command takes shard channels. These are routed by slot like keys, but without the
 /// check for missing keys.
-pub fn is_about_shard_channels(spec: &Spec) -> bool {
+pub fn is_shard_pubsub(spec: &Spec) -> bool {
     spec.flags.contains(Flags::PUBSUB) && spec.keys != KeySpec::NONE
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn a_message_goes_to_replicas_if_no_cluster_carries_it() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let (replica, client) = (server.connect(), server.connect());
-        server.ask(replica, "SYNC");
+        server.send(replica, "SYNC");
         server.wait(10_000);
-        server.heard(replica);
-        assert_eq!(server.ask(client, "PUBLISH channel hello"), ":0\r\n");
-        assert!(server.heard(replica).ends_with("PUBLISH\r\n$7\r\nchannel\r\n$5\r\nhello\r\n"));
+        server.output(replica);
+        assert_eq!(server.send(client, "PUBLISH channel hello"), ":0\r\n");
+        assert!(server.output(replica).ends_with("PUBLISH\r\n$7\r\nchannel\r\n$5\r\nhello\r\n"));
     }
 }

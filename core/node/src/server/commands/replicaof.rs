@@ -9,7 +9,7 @@ use hashslot_base::ConnId;
 use hashslot_store::{Flags, Group, Reply, Spec};
 
 use crate::server::Server;
-use crate::server::commands::{Run, ServerRow};
+use crate::server::commands::{Handler, ServerCommand};
 use crate::server::replication::{failover, replicaof};
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, since: &'static str) -> Spec {
@@ -23,22 +23,22 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, since: &'stat
 }
 
 /// Builds the table entry of REPLICAOF or its alias SLAVEOF.
-const fn replicaof(name: &'static str, since: &'static str) -> ServerRow {
+const fn replicaof(name: &'static str, since: &'static str) -> ServerCommand {
     let spec = spec(name, 3, "host port", since);
     let flags = spec.flags.with(Flags::NO_ASYNC_LOADING);
-    ServerRow { spec: Spec { flags, ..spec }, run: Run::Reply(replicate) }
+    ServerCommand { spec: Spec { flags, ..spec }, run: Handler::Reply(replicaof_command) }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
     replicaof("replicaof", "5.0.0"),
     replicaof("slaveof", "1.0.0"),
-    ServerRow {
+    ServerCommand {
         spec: spec("failover", -1, "[TO host port [FORCE]] [ABORT] [TIMEOUT ms]", "6.2.0"),
-        run: Run::Reply(fail_over),
+        run: Handler::Reply(failover_command),
     },
 ];
 
-fn fail_over(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn failover_command(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if server.config.cluster_enabled.is_on() {
         return Err(Reply::error(
             "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.",
@@ -47,7 +47,7 @@ fn fail_over(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply,
     failover::command(server, conn, args)
 }
 
-fn replicate(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn replicaof_command(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if server.config.cluster_enabled.is_on() {
         return Err(Reply::error("ERR REPLICAOF not allowed in cluster mode."));
     }

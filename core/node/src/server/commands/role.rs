@@ -10,7 +10,7 @@ use crate::server::replication::replica_link::Replica;
 
 /// Returns the reply of ROLE.
 pub(in crate::server) fn role(server: &Server, client: ConnId) -> Reply {
-    let Some(source) = &server.replication.source else { return master_role(server, client) };
+    let Some(source) = &server.replication.master else { return master_role(server, client) };
     let connected = source.phase == LinkPhase::Connected;
     let offset = if connected { server.replication.offset() as i64 } else { -1 };
     Reply::Array(vec![
@@ -39,8 +39,8 @@ fn master_role(server: &Server, client: ConnId) -> Reply {
 pub(in crate::server) fn hello(server: &Server, conn: ConnId) -> Reply {
     let (replica, client) = (server.is_replica(), server.client(conn).expect(CONNECTED));
     let field = |name: &'static str, value: Reply| (Reply::bulk(name), value);
-    let speech = server.profile().speech;
-    let modules = speech.modules.iter().map(|&(name, path)| {
+    let identity = server.profile().speech;
+    let modules = identity.modules.iter().map(|&(name, path)| {
         Reply::Map(vec![
             field("name", Reply::bulk(name)),
             field("ver", Reply::Integer(1)),
@@ -49,8 +49,8 @@ pub(in crate::server) fn hello(server: &Server, conn: ConnId) -> Reply {
         ])
     });
     let mut fields = vec![
-        field("server", Reply::bulk(speech.name)),
-        field("version", Reply::bulk(speech.release)),
+        field("server", Reply::bulk(identity.name)),
+        field("version", Reply::bulk(identity.release)),
         field("proto", Reply::Integer(client.resp().into())),
         field("id", Reply::Integer(client.id as i64)),
         field("mode", Reply::bulk(server.config.mode_name())),

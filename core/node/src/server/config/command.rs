@@ -11,89 +11,90 @@ use bytes::Bytes;
 use hashslot_store::{Group, Reply, Spec};
 
 use super::Config;
-use super::value::{Entry, Place};
+use super::value::{NamedSetting, Storage};
 use crate::io::notice::Notice;
 use crate::server::Server;
-use crate::server::commands::{ADMIN, ANY_DATA, Run, ServerRow, help, typed};
-use crate::server::connection::Answer;
+use crate::server::commands::{ADMIN, Handler, LOADING_STALE, ServerCommand, arg_text, help};
+use crate::server::connection::Response;
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
     const COMMON: Spec = Spec { flags: ADMIN, since: "2.0.0", group: Group::Server, ..Spec::BLANK };
     Spec { name, arity, usage, summary, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("config|get", -3, "parameter [parameter ...]", "The values of settings."),
-        run: Run::Reply(|server, _, args| Ok(get(server, &args[2..]))),
+        run: Handler::Reply(|server, _, args| Ok(get(server, &args[2..]))),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             hides: is_secret,
             ..spec("config|set", -4, "parameter value [parameter value ...]", "Change settings.")
         }
         .tips(&["request_policy:all_nodes", "response_policy:all_succeeded"]),
-        run: Run::Asks(|server, mode, _, args| {
+        run: Handler::WithMode(|server, mode, _, args| {
             let reply = set(server, &args[2..]);
-            mode.follow_settings(server);
-            reply.map(Answer::One)
+            mode.apply_config(server);
+            reply.map(Response::Reply)
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("config|resetstat", 2, "", "Begin to count anew."),
-        run: Run::Reply(|server, _, _| {
+        run: Handler::Reply(|server, _, _| {
             server.stats.reset();
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("config|rewrite", 2, "", "Keep the settings for the next start.").since("2.8.0"),
-        run: Run::Reply(|server, _, _| {
+        run: Handler::Reply(|server, _, _| {
             server.config_file = server.config.clone();
-            server.config_file.users = server.acl.kept(&server.config);
+            server.config_file.users = server.acl.users_to_persist(&server.config);
             server.log(Notice::ConfigRewritten);
             Ok(Reply::ok())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA,
+            flags: LOADING_STALE,
             since: "5.0.0",
             ..spec("config|help", 2, "", "What there is of CONFIG.")
         },
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::CONFIG))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::CONFIG))),
     },
 ];
 
-/// Whether argument `place` of CONFIG SET is a credential that must be redacted
+/// Whether argument `index` of CONFIG SET is a credential that must be redacted
 /// (`config.c: SENSITIVE_CONFIG`).
-fn is_secret(args: &[Bytes], place: usize) -> bool {
+fn is_secret(args: &[Bytes], index: usize) -> bool {
     const SECRET: [&[u8]; 3] = [b"requirepass", b"masterauth", b"masteruser"];
-    let is_value = place >= 3 && place % 2 == 1;
-    is_value && SECRET.iter().any(|name| args[place - 1].eq_ignore_ascii_case(name))
+    let is_value = index >= 3 && index % 2 == 1;
+    is_value && SECRET.iter().any(|name| args[index - 1].eq_ignore_ascii_case(name))
 }
 
 fn get(server: &Server, patterns: &[Bytes]) -> Reply {
-    let mut found: Vec<(Bytes, Entry)> = Vec::new();
+    let mut found: Vec<(Bytes, NamedSetting)> = Vec::new();
     for pattern in patterns {
         let exact = !pattern.iter().any(|byte| matches!(byte, b'[' | b'*' | b'?'));
-        let matching = |entry: &Entry| {
+        let matching = |entry: &NamedSetting| {
             let name = entry.name.as_bytes();
             if exact {
                 return name.eq_ignore_ascii_case(pattern);
             }
-            let is_hidden = matches!(entry.row.place, Place::Hidden(_));
+            let is_hidden = matches!(entry.setting.storage, Storage::Hidden(_));
             !is_hidden && hashslot_store::glob_matches(&pattern.to_ascii_lowercase(), name)
         };
-        for entry in Entry::all().filter(matching) {
+        for entry in NamedSetting::all().filter(matching) {
             if found.iter().all(|(_, known)| known.name != entry.name) {
                 let own = Bytes::from_static(entry.name.as_bytes());
                 found.push((if exact { pattern.clone() } else { own }, entry));
             }
         }
     }
-    let pair =
-        |(name, entry): (Bytes, Entry)| (Reply::Bulk(name), Reply::bulk(entry.row.read_of(server)));
+    let pair = |(name, entry): (Bytes, NamedSetting)| {
+        (Reply::Bulk(name), Reply::bulk(entry.setting.read_from_server(server)))
+    };
     Reply::Map(found.into_iter().map(pair).collect())
 }
 
@@ -106,43 +107,43 @@ fn set(server: &mut Server, args: &[Bytes]) -> Result<Reply, Reply> {
     let mut port = None;
     for (entry, value) in entries.iter().zip(args.iter().skip(1).step_by(2)) {
         let value = String::from_utf8_lossy(value);
-        let why = |why: String| refused(entry.name, &why);
-        match entry.row.place {
-            Place::Port => port = Some(entry.row.kind.check(&value).map_err(why)?),
-            _ => entry.row.write(&mut config, &value).map_err(why)?,
+        let why = |why: String| set_error(entry.name, &why);
+        match entry.setting.storage {
+            Storage::Port => port = Some(entry.setting.kind.check(&value).map_err(why)?),
+            _ => entry.setting.write(&mut config, &value).map_err(why)?,
         }
     }
-    if port.is_some_and(|port| port != server.listens_at.port.to_string()) {
-        return Err(refused("port", "Unable to listen on this port. Check server logs."));
+    if port.is_some_and(|port| port != server.listen_addr.port.to_string()) {
+        return Err(set_error("port", "Unable to listen on this port. Check server logs."));
     }
     server.config = config;
-    server.follow_settings();
+    server.apply_config();
     Ok(Reply::ok())
 }
 
 /// Looks up the settings named in CONFIG SET, rejecting unknown, immutable and duplicate ones.
 /// `Err` is the error reply.
-fn find_all(args: &[Bytes]) -> Result<Vec<Entry>, Reply> {
-    let mut entries: Vec<Entry> = Vec::new();
+fn find_all(args: &[Bytes]) -> Result<Vec<NamedSetting>, Reply> {
+    let mut entries: Vec<NamedSetting> = Vec::new();
     for name in args.iter().step_by(2) {
-        let typed = typed(name);
-        let Some(entry) = Entry::find(name) else {
+        let typed = arg_text(name);
+        let Some(entry) = NamedSetting::find(name) else {
             return Err(Reply::error(format!(
                 "ERR Unknown option or number of arguments for CONFIG SET - '{typed}'"
             )));
         };
-        let is_port = matches!(entry.row.place, Place::Port);
-        if let Some(why) = entry.row.fixed().filter(|_| !is_port) {
-            return Err(refused(&typed, why));
+        let is_port = matches!(entry.setting.storage, Storage::Port);
+        if let Some(why) = entry.setting.immutable_error().filter(|_| !is_port) {
+            return Err(set_error(&typed, why));
         }
         if entries.iter().any(|known| known.name == entry.name) {
-            return Err(refused(&typed, "duplicate parameter"));
+            return Err(set_error(&typed, "duplicate parameter"));
         }
         entries.push(entry);
     }
     Ok(entries)
 }
 
-fn refused(name: &str, why: &str) -> Reply {
+fn set_error(name: &str, why: &str) -> Reply {
     Reply::error(format!("ERR CONFIG SET failed (possibly related to argument '{name}') - {why}"))
 }

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use hashslot_base::split_args;
 
 use super::Config;
-use super::table::{READ_BY_NAME, ROWS};
-use super::value::{Entry, Place, Row};
+use super::table::{READ_BY_NAME, SETTINGS};
+use super::value::{NamedSetting, Setting, Storage};
 
 /// An error in a line of redis.conf.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -24,10 +24,10 @@ pub struct ConfError {
 
 const ACCUMULATING: [&str; 2] = ["save", "client-output-buffer-limit"];
 
-impl Row {
+impl Setting {
     /// Whether the setting is accepted and reported, but has no effect.
     fn is_inert(&self) -> bool {
-        matches!(self.place, Place::Shown(_) | Place::Hidden(_))
+        matches!(self.storage, Storage::Stored(_) | Storage::Hidden(_))
             && !READ_BY_NAME.contains(&self.name)
     }
 }
@@ -46,8 +46,8 @@ impl Config {
                 }
                 list.clone_from(&value);
             }
-            let row = Entry::find(name.as_bytes()).map(|entry| entry.row);
-            let has_effect = match row.filter(|row| row.fixed().is_none()) {
+            let row = NamedSetting::find(name.as_bytes()).map(|entry| entry.setting);
+            let has_effect = match row.filter(|row| row.immutable_error().is_none()) {
                 // `bind` names addresses and host names that a simulated node never resolves.
                 Some(_) if name == "bind" => false,
                 Some(row) => {
@@ -77,17 +77,18 @@ impl Config {
 
     /// Whether CONFIG SET accepts this setting.
     pub fn is_settable(name: &str) -> bool {
-        Entry::find(name.as_bytes()).is_some_and(|entry| entry.row.fixed().is_none())
+        NamedSetting::find(name.as_bytes())
+            .is_some_and(|entry| entry.setting.immutable_error().is_none())
     }
 
     /// Iterates over the settings that CONFIG SET accepts but that have no effect.
     pub fn inert_names() -> impl Iterator<Item = &'static str> {
-        ROWS.iter().filter(|row| row.is_inert()).map(|row| row.name)
+        SETTINGS.iter().filter(|row| row.is_inert()).map(|row| row.name)
     }
 
     /// Whether this setting, under either of its names, is one of [`Config::inert_names`].
     pub fn is_inert(name: &str) -> bool {
-        Entry::find(name.as_bytes()).is_some_and(|entry| entry.row.is_inert())
+        NamedSetting::find(name.as_bytes()).is_some_and(|entry| entry.setting.is_inert())
     }
 
     /// Formats a note that lists settings without effect; `None` if there are none.

@@ -2,7 +2,7 @@
 
 /// The identity strings and optional INFO fields of one server version.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct Speech {
+pub struct ServerIdentity {
     /// `redis` or `valkey`.
     pub name: &'static str,
     pub release: &'static str,
@@ -21,8 +21,8 @@ pub struct Speech {
     pub tells_waiting_replicas: bool,
 }
 
-impl Speech {
-    pub const REDIS_7_0: Speech = Speech {
+impl ServerIdentity {
+    pub const REDIS_7_0: ServerIdentity = ServerIdentity {
         name: "redis",
         release: "7.0.15",
         redis_version: "7.0.15",
@@ -34,17 +34,17 @@ impl Speech {
         tells_waiting_replicas: false,
     };
 
-    pub const REDIS_8_0: Speech = Speech {
+    pub const REDIS_8_0: ServerIdentity = ServerIdentity {
         release: "8.0.2",
         redis_version: "8.0.2",
         build_id: "b843bbd074c0e1da",
         modules: &[("vectorset", "")],
         tells_listeners: true,
         sync_buffers: &["replica_full_sync_buffer_size", "replica_full_sync_buffer_peak"],
-        ..Speech::REDIS_7_0
+        ..ServerIdentity::REDIS_7_0
     };
 
-    pub const VALKEY_8_1: Speech = Speech {
+    pub const VALKEY_8_1: ServerIdentity = ServerIdentity {
         name: "valkey",
         release: "8.1.1",
         redis_version: "7.2.4",
@@ -53,13 +53,13 @@ impl Speech {
         tells_listeners: true,
         sync_buffers: &["replicas_repl_buffer_size", "replicas_repl_buffer_peak"],
         tells_waiting_replicas: true,
-        ..Speech::REDIS_7_0
+        ..ServerIdentity::REDIS_7_0
     };
 
-    pub const VALKEY_9: Speech = Speech {
+    pub const VALKEY_9: ServerIdentity = ServerIdentity {
         release: "9.1.2",
         build_id: "9108e8f1788612b",
         modules: &[("lua", "lua")],
-        ..Speech::VALKEY_8_1
+        ..ServerIdentity::VALKEY_8_1
     };
 }

@@ -26,12 +26,12 @@ pub(super) use value::parse_size;
 use std::collections::BTreeMap;
 
 use hashslot_base::Addr;
-use hashslot_store::{Classes, Integers, Sizes, Uses};
+use hashslot_store::{AccessTracking, EncodingLimits, EventClasses, IntegerSharing};
 
 use super::acl::Users;
-use super::memory::eviction_policy::{Order, Policy};
+use super::memory::eviction_policy::{EvictionOrder, Policy};
 use super::persistence::Fsync;
-use value::Entry;
+use value::NamedSetting;
 
 /// The settings of one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -132,7 +132,7 @@ pub struct Config {
     /// `notify-keyspace-events`: the enabled event classes, as flag letters.
     pub key_events: String,
     /// The size limits of values, such as the thresholds of the compact encodings.
-    pub sizes: Sizes,
+    pub sizes: EncodingLimits,
     /// `save`: the save points, as space-separated pairs of seconds and changes.
     pub save: String,
     /// `shutdown-timeout`, in seconds.
@@ -203,7 +203,7 @@ impl Default for Config {
             append_only: Switch::Yes,
             append_fsync: Fsync::Always,
             key_events: String::new(),
-            sizes: Sizes::USUAL,
+            sizes: EncodingLimits::DEFAULT,
             save: String::new(),
             shutdown_timeout_s: 10,
             users: Users::default(),
@@ -215,24 +215,27 @@ impl Default for Config {
 impl Config {
     /// Iterates over the names of all mutable settings, in table order.
     pub fn names() -> impl Iterator<Item = &'static str> {
-        table::ROWS.iter().filter(|row| row.fixed().is_none()).map(|row| row.name)
+        table::SETTINGS.iter().filter(|row| row.immutable_error().is_none()).map(|row| row.name)
     }
 
     /// Sets one setting by name. The error message describes the valid values.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let Some(entry) = Entry::find(name.as_bytes()) else {
+        let Some(entry) = NamedSetting::find(name.as_bytes()) else {
             return Err(format!("there is no setting {name}: CONFIG GET * lists all settings"));
         };
-        if entry.row.fixed().is_some() {
+        if entry.setting.immutable_error().is_some() {
             return Err(format!("{name} cannot be changed: it belongs to the node"));
         }
-        entry.row.write(self, value).map_err(|_| format!("{name} takes {}", entry.row.expects()))
+        entry
+            .setting
+            .write(self, value)
+            .map_err(|_| format!("{name} takes {}", entry.setting.describe_valid()))
     }
 
     /// Returns the value of an integer setting. Panics if there is no such setting.
-    pub(super) fn whole_number(&self, name: &str) -> i64 {
-        let entry = Entry::find(name.as_bytes()).expect("it is a row of the table");
-        entry.row.read(self).parse().expect("only whole numbers are accepted")
+    pub(super) fn integer(&self, name: &str) -> i64 {
+        let entry = NamedSetting::find(name.as_bytes()).expect("it is a row of the table");
+        entry.setting.read(self).parse().expect("only whole numbers are accepted")
     }
 
     /// Returns the mode that INFO and HELLO report: `cluster`, `sentinel` or `standalone`.
@@ -245,23 +248,31 @@ impl Config {
     }
 
     /// Returns which access statistic is kept per key: LRU time or LFU counter.
-    pub(super) fn uses(&self) -> Uses {
-        if self.memory_policy.order() != Some(Order::Uses) {
-            return Uses::Last;
+    pub(super) fn access_tracking(&self) -> AccessTracking {
+        if self.memory_policy.order() != Some(EvictionOrder::Lfu) {
+            return AccessTracking::Last;
         }
-        Uses::Often { log_factor: self.lfu_log_factor, decay_minutes: self.lfu_decay_minutes }
+        AccessTracking::Often {
+            log_factor: self.lfu_log_factor,
+            decay_minutes: self.lfu_decay_minutes,
+        }
     }
 
     /// Returns whether small integers are shared objects. They are not under LRU or LFU eviction,
     /// where each value needs its own access statistic.
-    pub(super) fn integers(&self) -> Integers {
-        let goes_by_use = matches!(self.memory_policy.order(), Some(Order::LastUse | Order::Uses));
-        if self.memory_max > 0 && goes_by_use { Integers::Own } else { Integers::Shared }
+    pub(super) fn integer_sharing(&self) -> IntegerSharing {
+        let goes_by_use =
+            matches!(self.memory_policy.order(), Some(EvictionOrder::Lru | EvictionOrder::Lfu));
+        if self.memory_max > 0 && goes_by_use {
+            IntegerSharing::Own
+        } else {
+            IntegerSharing::Shared
+        }
     }
 
     /// Returns the event classes enabled by `notify-keyspace-events`.
-    pub(super) fn key_classes(&self) -> Classes {
-        Classes::parse(&self.key_events).expect("only letters of classes are accepted")
+    pub(super) fn event_classes(&self) -> EventClasses {
+        EventClasses::parse(&self.key_events).expect("only letters of classes are accepted")
     }
 
     /// Returns the save points as `(seconds, changes)`.
@@ -273,10 +284,10 @@ impl Config {
 
     /// Returns the names and values of the settings that differ from their defaults.
     pub fn changed(&self) -> Vec<(&'static str, String)> {
-        let usual = Config::default();
-        let modifiable = table::ROWS.iter().filter(|row| row.fixed().is_none());
-        let pairs = modifiable.map(|row| (row.name, row.read(self), row.read(&usual)));
-        pairs.filter(|(_, own, usual)| own != usual).map(|(name, own, _)| (name, own)).collect()
+        let default = Config::default();
+        let modifiable = table::SETTINGS.iter().filter(|row| row.immutable_error().is_none());
+        let pairs = modifiable.map(|row| (row.name, row.read(self), row.read(&default)));
+        pairs.filter(|(_, own, default)| own != default).map(|(name, own, _)| (name, own)).collect()
     }
 }
 
@@ -293,18 +304,18 @@ mod tests {
     }
 
     #[test]
-    fn every_usual_value_is_one_that_may_be_set() {
-        for row in table::ROWS.iter().filter(|row| row.fixed().is_none()) {
+    fn every_default_value_is_valid() {
+        for row in table::SETTINGS.iter().filter(|row| row.immutable_error().is_none()) {
             let mut config = Config::default();
-            let usual = row.read(&config);
-            let accepted = config.set(row.name, &usual);
-            assert!(accepted.is_ok(), "{} {usual}: {accepted:?}", row.name);
+            let default = row.read(&config);
+            let accepted = config.set(row.name, &default);
+            assert!(accepted.is_ok(), "{} {default}: {accepted:?}", row.name);
             assert_eq!(config, Config::default(), "{}", row.name);
         }
     }
 
     #[test]
-    fn a_value_beyond_what_makes_a_difference_is_shown_as_it_was_set() {
+    fn a_clamped_value_is_reported_as_set() {
         let mut config = Config::default();
         config.set("cluster-node-timeout", "9223372036854775807").unwrap();
         assert!(config.node_timeout_ms < u64::MAX / 1_000_000);

@@ -9,7 +9,7 @@ use std::fmt;
 use hashslot_store::Dialect;
 
 use super::broken_rule::BrokenRule;
-use super::identity::Speech;
+use super::identity::ServerIdentity;
 use super::version::Version;
 use crate::server::Additions;
 
@@ -19,7 +19,7 @@ pub struct Profile {
     /// The version that this profile describes.
     pub version: Version,
     /// The name, version strings and version-specific INFO fields that the server reports.
-    pub speech: Speech,
+    pub speech: ServerIdentity,
     /// The version-specific behavior of data commands.
     pub dialect: &'static Dialect,
     /// The commands that this version adds or overrides.
@@ -124,7 +124,7 @@ impl Profile {
     /// The profile of Redis 7.0.
     pub const REDIS_7_0: Profile = Profile {
         version: Version::Redis7,
-        speech: Speech::REDIS_7_0,
+        speech: ServerIdentity::REDIS_7_0,
         dialect: &Dialect::REDIS_7_0,
         additions: Additions::NONE,
         report_validity_factor: 2,
@@ -172,7 +172,7 @@ impl Profile {
     /// The profile of Redis 8.0.
     pub const REDIS_8_0: Profile = Profile {
         version: Version::Redis8,
-        speech: Speech::REDIS_8_0,
+        speech: ServerIdentity::REDIS_8_0,
         dialect: &Dialect::REDIS_8_0,
         additions: Additions::REDIS_8_0,
         forgetting_spreads: true,
@@ -188,7 +188,7 @@ impl Profile {
     /// The profile of Valkey 8.1.
     pub const VALKEY_8_1: Profile = Profile {
         version: Version::Valkey8,
-        speech: Speech::VALKEY_8_1,
+        speech: ServerIdentity::VALKEY_8_1,
         dialect: &Dialect::VALKEY_8_1,
         additions: Additions::VALKEY_8_1,
         vote_pause_factor: 0,
@@ -206,7 +206,7 @@ impl Profile {
     /// The profile of Valkey 9.
     pub const VALKEY_9: Profile = Profile {
         version: Version::Valkey9,
-        speech: Speech::VALKEY_9,
+        speech: ServerIdentity::VALKEY_9,
         dialect: &Dialect::VALKEY_9,
         additions: Additions::VALKEY_9,
         election_timeout_part: Some(30),
@@ -236,13 +236,13 @@ impl Profile {
 
     /// Whether this profile matches a server that reports `release`. Valkey reports a Redis release
     /// as `redis_version`, which matches too.
-    pub fn says(&self, release: &str) -> bool {
+    pub fn matches_release(&self, release: &str) -> bool {
         self.version.includes(release) || release == self.speech.redis_version
     }
 
     /// Scales `ms`, a component of the election delay, down for a short node timeout, if this
     /// version does so.
-    pub fn before_election_ms(&self, ms: u64, node_timeout_ms: u64) -> u64 {
+    pub fn scale_election_delay_ms(&self, ms: u64, node_timeout_ms: u64) -> u64 {
         let Some(part) = self.election_timeout_part else { return ms };
         let fixed_ms = (node_timeout_ms / part).min(self.election_delay_ms);
         ms * fixed_ms / self.election_delay_ms

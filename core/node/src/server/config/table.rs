@@ -1,11 +1,11 @@
 //! The table of settings (Redis 7.0, `config.c: static_configs`): names, bounds and defaults.
 //!
 //! A setting that has an effect has a field in [`Config`]; one that is only stored uses
-//! `Place::Shown`. FIDELITY lists the defaults that differ from those of Redis.
+//! `Storage::Stored`. FIDELITY lists the defaults that differ from those of Redis.
 
-use hashslot_store::Classes;
+use hashslot_store::EventClasses;
 
-use super::value::{Kind, Place, Row, parse_size};
+use super::value::{Setting, Storage, ValueType, parse_size};
 use super::{Config, Endpoint, Switch};
 use crate::server::Server;
 use crate::server::commands::databases;
@@ -16,63 +16,73 @@ const INT_MAX: i64 = i32::MAX as i64;
 const LONG_MAX: i64 = i64::MAX;
 
 /// The cap on durations, in seconds. No run lasts longer, so greater values behave the same.
-const LONG_S: u64 = 1_000_000_000;
-const LONG_MS: u64 = LONG_S * 1_000;
+const CAP_S: u64 = 1_000_000_000;
+const CAP_MS: u64 = CAP_S * 1_000;
 /// The cap on node counts and factors; greater values behave the same.
-const MANY: u64 = 1_000_000;
-const SIZE_MOST: u64 = 1 << 40;
+const CAP_COUNT: u64 = 1_000_000;
+const CAP_BYTES: u64 = 1 << 40;
 
 /// The minimum and maximum of a numeric setting, and the cap to which its stored value is clamped.
 type Bounds = (i64, i64, u64);
 
 /// The bounds of a node count or a factor.
-const COUNT: Bounds = (0, INT_MAX, MANY);
+const COUNT: Bounds = (0, INT_MAX, CAP_COUNT);
 /// The bounds of an element count.
 const ENTRIES: Bounds = (0, LONG_MAX, u64::MAX);
 const PORT: Bounds = (0, 65_535, 65_535);
-const SECONDS: Bounds = (0, INT_MAX, LONG_S);
-const SECONDS_FROM_ONE: Bounds = (1, INT_MAX, LONG_S);
+const SECONDS: Bounds = (0, INT_MAX, CAP_S);
+const SECONDS_FROM_ONE: Bounds = (1, INT_MAX, CAP_S);
 
 const fn number(
     name: &'static str,
-    (least, most, felt_most): Bounds,
+    (min, max, cap): Bounds,
     field: fn(&mut Config) -> &mut u64,
-) -> Row {
-    let (kind, place) = (Kind::Number(least, most), Place::Number(field, felt_most));
-    Row { name, alias: None, kind, place }
+) -> Setting {
+    let (kind, storage) = (ValueType::Number(min, max), Storage::Number(field, cap));
+    Setting { name, alias: None, kind, storage }
 }
 
-const fn size(name: &'static str, least: u64, field: fn(&mut Config) -> &mut u64) -> Row {
-    let kind = Kind::Size(least, i64::MAX as u64);
-    Row { name, alias: None, kind, place: Place::Number(field, SIZE_MOST) }
+const fn size(name: &'static str, min: u64, field: fn(&mut Config) -> &mut u64) -> Setting {
+    let kind = ValueType::Size(min, i64::MAX as u64);
+    Setting { name, alias: None, kind, storage: Storage::Number(field, CAP_BYTES) }
 }
 
-const fn switch(name: &'static str, field: fn(&mut Config) -> &mut Switch) -> Row {
-    Row { name, alias: None, kind: Kind::Switch, place: Place::Switch(field) }
+const fn switch(name: &'static str, field: fn(&mut Config) -> &mut Switch) -> Setting {
+    Setting { name, alias: None, kind: ValueType::Switch, storage: Storage::Switch(field) }
 }
 
-const fn text(name: &'static str, field: fn(&mut Config) -> &mut String) -> Row {
-    Row { name, alias: None, kind: Kind::Text(any_text), place: Place::Text(field) }
+const fn text(name: &'static str, field: fn(&mut Config) -> &mut String) -> Setting {
+    Setting { name, alias: None, kind: ValueType::Text(any_text), storage: Storage::Text(field) }
 }
 
-const fn shown(name: &'static str, kind: Kind, usual: &'static str) -> Row {
-    Row { name, alias: None, kind, place: Place::Shown(usual) }
+const fn stored(name: &'static str, kind: ValueType, default: &'static str) -> Setting {
+    Setting { name, alias: None, kind, storage: Storage::Stored(default) }
 }
 
-const fn hidden(name: &'static str, kind: Kind, usual: &'static str) -> Row {
-    Row { name, alias: None, kind, place: Place::Hidden(usual) }
+const fn hidden(name: &'static str, kind: ValueType, default: &'static str) -> Setting {
+    Setting { name, alias: None, kind, storage: Storage::Hidden(default) }
 }
 
-const fn fixed(name: &'static str, value: &'static str) -> Row {
-    Row { name, alias: None, kind: Kind::Text(any_text), place: Place::Fixed(value) }
+const fn immutable(name: &'static str, value: &'static str) -> Setting {
+    Setting {
+        name,
+        alias: None,
+        kind: ValueType::Text(any_text),
+        storage: Storage::Immutable(value),
+    }
 }
 
-const fn own(name: &'static str, tell: fn(&Server) -> String) -> Row {
-    Row { name, alias: None, kind: Kind::Text(any_text), place: Place::Own(tell) }
+const fn computed(name: &'static str, getter: fn(&Server) -> String) -> Setting {
+    Setting {
+        name,
+        alias: None,
+        kind: ValueType::Text(any_text),
+        storage: Storage::Computed(getter),
+    }
 }
 
-const fn alias(alias: &'static str, row: Row) -> Row {
-    Row { alias: Some(alias), ..row }
+const fn alias(alias: &'static str, row: Setting) -> Setting {
+    Setting { alias: Some(alias), ..row }
 }
 
 fn any_text(text: &str) -> Result<String, &'static str> {
@@ -127,8 +137,8 @@ const OUTPUT_LIMITS: &str = "normal 0 0 0 slave 268435456 67108864 60 pubsub 335
 fn output_limits(text: &str) -> Result<String, &'static str> {
     const WRONG_NUMBER: &str = "Error in hard, soft or soft_seconds setting in buffer limit \
                                 configuration.";
-    let usual: Vec<&str> = OUTPUT_LIMITS.split(' ').collect();
-    let mut limits: Vec<String> = usual.iter().map(|&word| word.to_owned()).collect();
+    let default: Vec<&str> = OUTPUT_LIMITS.split(' ').collect();
+    let mut limits: Vec<String> = default.iter().map(|&word| word.to_owned()).collect();
     let words: Vec<&str> = text.split_ascii_whitespace().collect();
     if !words.len().is_multiple_of(4) {
         return Err("Wrong number of arguments in buffer limit configuration.");
@@ -138,7 +148,7 @@ fn output_limits(text: &str) -> Result<String, &'static str> {
             "replica" => "slave".to_owned(),
             other => other.to_owned(),
         };
-        let class = usual.iter().step_by(4).position(|&known| known == class);
+        let class = default.iter().step_by(4).position(|&known| known == class);
         let class = class.ok_or("Invalid client class specified in buffer limit configuration.")?;
         for (place, word) in group.iter().enumerate().skip(1) {
             let number = if place == 3 { word.parse().ok() } else { parse_size(word) };
@@ -150,7 +160,7 @@ fn output_limits(text: &str) -> Result<String, &'static str> {
 
 /// Validates and normalizes the flag letters of `notify-keyspace-events`.
 fn key_events(text: &str) -> Result<String, &'static str> {
-    let classes = Classes::parse(text);
+    let classes = EventClasses::parse(text);
     let classes = classes.ok_or("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.")?;
     Ok(classes.to_string())
 }
@@ -167,12 +177,12 @@ fn set_fsync(config: &mut Config, place: usize) {
     config.append_fsync = [Fsync::EverySecond, Fsync::Always, Fsync::Never][place];
 }
 
-pub(super) static ROWS: &[Row] = &[
+pub(super) static SETTINGS: &[Setting] = &[
     // Cluster.
-    own("cluster-enabled", |server| server.config.cluster_enabled.name().to_owned()),
-    fixed("cluster-config-file", "nodes.conf"),
-    fixed("cluster-port", "0"),
-    number("cluster-node-timeout", (0, LONG_MAX, LONG_MS), |config| &mut config.node_timeout_ms),
+    computed("cluster-enabled", |server| server.config.cluster_enabled.name().to_owned()),
+    immutable("cluster-config-file", "nodes.conf"),
+    immutable("cluster-port", "0"),
+    number("cluster-node-timeout", (0, LONG_MAX, CAP_MS), |config| &mut config.node_timeout_ms),
     alias(
         "cluster-slave-validity-factor",
         number("cluster-replica-validity-factor", COUNT, |config| {
@@ -188,25 +198,29 @@ pub(super) static ROWS: &[Row] = &[
     ),
     switch("cluster-allow-reads-when-down", |config| &mut config.allow_reads_when_down),
     switch("cluster-allow-pubsubshard-when-down", |config| &mut config.allow_pubsubshard_when_down),
-    shown("cluster-link-sendbuf-limit", Kind::Size(0, u64::MAX), "0"),
+    stored("cluster-link-sendbuf-limit", ValueType::Size(0, u64::MAX), "0"),
     text("cluster-announce-ip", |config| &mut config.announce_ip),
     number("cluster-announce-port", PORT, |config| &mut config.announce_port),
-    shown("cluster-announce-tls-port", Kind::Number(0, 65_535), "0"),
+    stored("cluster-announce-tls-port", ValueType::Number(0, 65_535), "0"),
     number("cluster-announce-bus-port", PORT, |config| &mut config.announce_bus_port),
-    Row {
-        kind: Kind::Text(hostname),
+    Setting {
+        kind: ValueType::Text(hostname),
         ..text("cluster-announce-hostname", |config| &mut config.announce_hostname)
     },
-    Row {
+    Setting {
         name: "cluster-preferred-endpoint-type",
         alias: None,
-        kind: Kind::Choice(ENDPOINTS),
-        place: Place::Choice(ENDPOINTS, |config| config.preferred_endpoint as usize, set_endpoint),
+        kind: ValueType::Choice(ENDPOINTS),
+        storage: Storage::Choice(
+            ENDPOINTS,
+            |config| config.preferred_endpoint as usize,
+            set_endpoint,
+        ),
     },
     // Replication.
     alias(
         "slaveof",
-        own("replicaof", |server| match server.config.replica_of {
+        computed("replicaof", |server| match server.config.replica_of {
             Some(master) => format!("{} {}", master.ip, master.port),
             None => String::new(),
         }),
@@ -219,12 +233,16 @@ pub(super) static ROWS: &[Row] = &[
     ),
     number("repl-timeout", SECONDS_FROM_ONE, |config| &mut config.repl_timeout_s),
     size("repl-backlog-size", 1, |config| &mut config.repl_backlog_bytes),
-    number("repl-backlog-ttl", (0, LONG_MAX, LONG_S), |config| &mut config.repl_backlog_ttl_s),
-    shown("repl-diskless-sync", Kind::Switch, "yes"),
+    number("repl-backlog-ttl", (0, LONG_MAX, CAP_S), |config| &mut config.repl_backlog_ttl_s),
+    stored("repl-diskless-sync", ValueType::Switch, "yes"),
     number("repl-diskless-sync-delay", SECONDS, |config| &mut config.repl_sync_delay_s),
-    shown("repl-diskless-sync-max-replicas", Kind::Number(0, INT_MAX), "0"),
-    shown("repl-diskless-load", Kind::Choice(&["disabled", "on-empty-db", "swapdb"]), "disabled"),
-    shown("repl-disable-tcp-nodelay", Kind::Switch, "no"),
+    stored("repl-diskless-sync-max-replicas", ValueType::Number(0, INT_MAX), "0"),
+    stored(
+        "repl-diskless-load",
+        ValueType::Choice(&["disabled", "on-empty-db", "swapdb"]),
+        "disabled",
+    ),
+    stored("repl-disable-tcp-nodelay", ValueType::Switch, "no"),
     alias(
         "slave-serve-stale-data",
         switch("replica-serve-stale-data", |config| &mut config.replica_serve_stale_data),
@@ -234,12 +252,12 @@ pub(super) static ROWS: &[Row] = &[
         "slave-priority",
         number("replica-priority", (0, INT_MAX, u64::MAX), |config| &mut config.replica_priority),
     ),
-    shown("replica-announced", Kind::Switch, "yes"),
+    stored("replica-announced", ValueType::Switch, "yes"),
     alias(
         "slave-ignore-maxmemory",
         switch("replica-ignore-maxmemory", |config| &mut config.ignores_memory_max),
     ),
-    alias("slave-lazy-flush", shown("replica-lazy-flush", Kind::Switch, "no")),
+    alias("slave-lazy-flush", stored("replica-lazy-flush", ValueType::Switch, "no")),
     alias(
         "min-slaves-to-write",
         number("min-replicas-to-write", COUNT, |config| &mut config.min_replicas_to_write),
@@ -249,28 +267,31 @@ pub(super) static ROWS: &[Row] = &[
         number("min-replicas-max-lag", SECONDS, |config| &mut config.min_replicas_max_lag_s),
     ),
     // Memory.
-    Row { kind: Kind::Size(0, u64::MAX), ..size("maxmemory", 0, |config| &mut config.memory_max) },
-    Row {
+    Setting {
+        kind: ValueType::Size(0, u64::MAX),
+        ..size("maxmemory", 0, |config| &mut config.memory_max)
+    },
+    Setting {
         name: "maxmemory-policy",
         alias: None,
-        kind: Kind::Choice(Policy::NAMES),
-        place: Place::Choice(
+        kind: ValueType::Choice(Policy::NAMES),
+        storage: Storage::Choice(
             Policy::NAMES,
             |config| config.memory_policy as usize,
             |config, place| config.memory_policy = Policy::ALL[place],
         ),
     },
-    number("maxmemory-samples", (1, INT_MAX, MANY), |config| &mut config.memory_samples),
+    number("maxmemory-samples", (1, INT_MAX, CAP_COUNT), |config| &mut config.memory_samples),
     number("lfu-log-factor", COUNT, |config| &mut config.lfu_log_factor),
     number("lfu-decay-time", COUNT, |config| &mut config.lfu_decay_minutes),
-    shown("maxmemory-eviction-tenacity", Kind::Number(0, 100), "10"),
-    shown("lazyfree-lazy-eviction", Kind::Switch, "no"),
-    shown("lazyfree-lazy-expire", Kind::Switch, "no"),
-    shown("lazyfree-lazy-server-del", Kind::Switch, "no"),
-    shown("lazyfree-lazy-user-del", Kind::Switch, "no"),
-    shown("lazyfree-lazy-user-flush", Kind::Switch, "no"),
-    shown("active-expire-effort", Kind::Number(1, 10), "1"),
-    shown("activedefrag", Kind::Switch, "no"),
+    stored("maxmemory-eviction-tenacity", ValueType::Number(0, 100), "10"),
+    stored("lazyfree-lazy-eviction", ValueType::Switch, "no"),
+    stored("lazyfree-lazy-expire", ValueType::Switch, "no"),
+    stored("lazyfree-lazy-server-del", ValueType::Switch, "no"),
+    stored("lazyfree-lazy-user-del", ValueType::Switch, "no"),
+    stored("lazyfree-lazy-user-flush", ValueType::Switch, "no"),
+    stored("active-expire-effort", ValueType::Number(1, 10), "1"),
+    stored("activedefrag", ValueType::Switch, "no"),
     // Data types.
     alias(
         "hash-max-ziplist-entries",
@@ -289,78 +310,83 @@ pub(super) static ROWS: &[Row] = &[
         "zset-max-ziplist-value",
         size("zset-max-listpack-value", 0, |config| &mut config.sizes.zset_value_bytes),
     ),
-    Row {
+    Setting {
         name: "list-max-listpack-size",
         alias: Some("list-max-ziplist-size"),
-        kind: Kind::Number(i32::MIN as i64, INT_MAX),
-        place: Place::Signed(|config| &mut config.sizes.list_node),
+        kind: ValueType::Number(i32::MIN as i64, INT_MAX),
+        storage: Storage::Signed(|config| &mut config.sizes.list_node),
     },
-    shown("list-compress-depth", Kind::Number(0, INT_MAX), "0"),
+    stored("list-compress-depth", ValueType::Number(0, INT_MAX), "0"),
     size("stream-node-max-bytes", 0, |config| &mut config.sizes.stream_node_bytes),
     number("stream-node-max-entries", ENTRIES, |config| &mut config.sizes.stream_node_entries),
     size("hll-sparse-max-bytes", 0, |config| &mut config.sizes.hll_sparse_bytes),
-    Row {
-        kind: Kind::Text(key_events),
+    Setting {
+        kind: ValueType::Text(key_events),
         ..text("notify-keyspace-events", |config| &mut config.key_events)
     },
     // Persistence.
     switch("appendonly", |config| &mut config.append_only),
-    fixed("appendfilename", "appendonly.aof"),
-    fixed("appenddirname", "appendonlydir"),
-    shown("aof-load-truncated", Kind::Switch, "yes"),
-    shown("aof-timestamp-enabled", Kind::Switch, "no"),
-    shown("aof-use-rdb-preamble", Kind::Switch, "yes"),
-    shown("aof-rewrite-incremental-fsync", Kind::Switch, "yes"),
-    shown("auto-aof-rewrite-min-size", Kind::Size(0, i64::MAX as u64), "67108864"),
-    shown("auto-aof-rewrite-percentage", Kind::Number(0, INT_MAX), "100"),
-    Row {
+    immutable("appendfilename", "appendonly.aof"),
+    immutable("appenddirname", "appendonlydir"),
+    stored("aof-load-truncated", ValueType::Switch, "yes"),
+    stored("aof-timestamp-enabled", ValueType::Switch, "no"),
+    stored("aof-use-rdb-preamble", ValueType::Switch, "yes"),
+    stored("aof-rewrite-incremental-fsync", ValueType::Switch, "yes"),
+    stored("auto-aof-rewrite-min-size", ValueType::Size(0, i64::MAX as u64), "67108864"),
+    stored("auto-aof-rewrite-percentage", ValueType::Number(0, INT_MAX), "100"),
+    Setting {
         name: "appendfsync",
         alias: None,
-        kind: Kind::Choice(FSYNCS),
-        place: Place::Choice(FSYNCS, |config| config.append_fsync as usize, set_fsync),
+        kind: ValueType::Choice(FSYNCS),
+        storage: Storage::Choice(FSYNCS, |config| config.append_fsync as usize, set_fsync),
     },
-    Row { kind: Kind::Text(check_save_points), ..text("save", |config| &mut config.save) },
+    Setting { kind: ValueType::Text(check_save_points), ..text("save", |config| &mut config.save) },
     number("shutdown-timeout", SECONDS, |config| &mut config.shutdown_timeout_s),
     // Latency.
-    number("latency-monitor-threshold", (0, LONG_MAX, LONG_MS), |config| {
+    number("latency-monitor-threshold", (0, LONG_MAX, CAP_MS), |config| {
         &mut config.latency_least_ms
     }),
     switch("latency-tracking", |config| &mut config.latency_tracking),
-    shown("slowlog-log-slower-than", Kind::Number(-1, LONG_MAX), "10000"),
-    shown("slowlog-max-len", Kind::Number(0, LONG_MAX), "128"),
-    alias("lua-time-limit", shown("busy-reply-threshold", Kind::Number(0, LONG_MAX), "5000")),
+    stored("slowlog-log-slower-than", ValueType::Number(-1, LONG_MAX), "10000"),
+    stored("slowlog-max-len", ValueType::Number(0, LONG_MAX), "128"),
+    alias("lua-time-limit", stored("busy-reply-threshold", ValueType::Number(0, LONG_MAX), "5000")),
     // The process and its clients.
-    Row { name: "port", alias: None, kind: Kind::Number(0, 65_535), place: Place::Port },
-    shown("bind", Kind::Text(addresses), "* -::*"),
-    own("databases", |server| databases::shown(server).to_string()),
-    fixed("daemonize", "no"),
-    fixed("io-threads", "1"),
-    fixed("tcp-backlog", "511"),
-    fixed("enable-debug-command", "yes"),
+    Setting {
+        name: "port",
+        alias: None,
+        kind: ValueType::Number(0, 65_535),
+        storage: Storage::Port,
+    },
+    stored("bind", ValueType::Text(addresses), "* -::*"),
+    computed("databases", |server| databases::reported_count(server).to_string()),
+    immutable("daemonize", "no"),
+    immutable("io-threads", "1"),
+    immutable("tcp-backlog", "511"),
+    immutable("enable-debug-command", "yes"),
     text("requirepass", |config| &mut config.require_pass),
-    fixed("aclfile", ""),
-    shown("acl-pubsub-default", Kind::Choice(CHANNELS), CHANNELS[1]),
-    shown("acllog-max-len", Kind::Number(0, LONG_MAX), "128"),
+    immutable("aclfile", ""),
+    stored("acl-pubsub-default", ValueType::Choice(CHANNELS), CHANNELS[1]),
+    stored("acllog-max-len", ValueType::Number(0, LONG_MAX), "128"),
     text("masteruser", |config| &mut config.master_user),
     text("masterauth", |config| &mut config.master_auth),
-    shown("client-output-buffer-limit", Kind::Text(output_limits), OUTPUT_LIMITS),
-    shown("maxmemory-clients", Kind::Text(size_or_percent), "0"),
+    stored("client-output-buffer-limit", ValueType::Text(output_limits), OUTPUT_LIMITS),
+    stored("maxmemory-clients", ValueType::Text(size_or_percent), "0"),
     size("client-query-buffer-limit", 1 << 20, |config| &mut config.query_buffer_max),
     size("proto-max-bulk-len", 1 << 20, |config| &mut config.sizes.string_bytes),
     number("tracking-table-max-keys", ENTRIES, |config| &mut config.tracked_keys_max),
     number("maxclients", (1, u32::MAX as i64, u64::MAX), |config| &mut config.clients_max),
-    shown("protected-mode", Kind::Switch, "yes"),
+    stored("protected-mode", ValueType::Switch, "yes"),
     number("timeout", SECONDS, |config| &mut config.client_timeout_s),
-    shown("tcp-keepalive", Kind::Number(0, INT_MAX), "300"),
-    shown("loglevel", Kind::Choice(&["debug", "verbose", "notice", "warning"]), "verbose"),
-    Row { place: Place::Protected("/var/lib/redis"), ..fixed("dir", "") },
-    Row { place: Place::Protected("dump.rdb"), ..fixed("dbfilename", "") },
+    stored("tcp-keepalive", ValueType::Number(0, INT_MAX), "300"),
+    stored("loglevel", ValueType::Choice(&["debug", "verbose", "notice", "warning"]), "verbose"),
+    Setting { storage: Storage::Protected("/var/lib/redis"), ..immutable("dir", "") },
+    Setting { storage: Storage::Protected("dump.rdb"), ..immutable("dbfilename", "") },
     // Used by the Redis test suite.
-    hidden("key-load-delay", Kind::Number(i32::MIN as i64, INT_MAX), "0"),
-    hidden("rdb-key-save-delay", Kind::Number(i32::MIN as i64, INT_MAX), "0"),
-    hidden("loading-process-events-interval-bytes", Kind::Number(1_024, INT_MAX), "2097152"),
-    hidden("use-exit-on-panic", Kind::Switch, "no"),
-    hidden("watchdog-period", Kind::Number(0, INT_MAX), "0"),
+    hidden("key-load-delay", ValueType::Number(i32::MIN as i64, INT_MAX), "0"),
+    hidden("rdb-key-save-delay", ValueType::Number(i32::MIN as i64, INT_MAX), "0"),
+    hidden("loading-process-events-interval-bytes", ValueType::Number(1_024, INT_MAX), "2097152"),
+    hidden("use-exit-on-panic", ValueType::Switch, "no"),
+    hidden("watchdog-period", ValueType::Number(0, INT_MAX), "0"),
 ];
 
 /// Settings that have no field but still have an effect, because they are read by name.
@@ -386,7 +412,7 @@ mod tests {
     #[test]
     fn no_name_is_given_twice() {
         let mut seen = BTreeSet::new();
-        for row in ROWS {
+        for row in SETTINGS {
             assert!(seen.insert(row.name), "{}", row.name);
             assert!(row.alias.is_none_or(|alias| seen.insert(alias)), "{}", row.name);
         }

@@ -8,7 +8,7 @@
 use std::fmt::Display;
 
 use super::Config;
-use super::table::ROWS;
+use super::table::SETTINGS;
 use crate::server::Server;
 
 /// A yes-or-no setting.
@@ -33,15 +33,15 @@ impl Switch {
 }
 
 /// The definition of one setting in the settings table.
-pub(super) struct Row {
+pub(super) struct Setting {
     pub name: &'static str,
     pub alias: Option<&'static str>,
-    pub kind: Kind,
-    pub place: Place,
+    pub kind: ValueType,
+    pub storage: Storage,
 }
 
 /// The type and valid values of a setting.
-pub(super) enum Kind {
+pub(super) enum ValueType {
     /// An integer within inclusive bounds.
     Number(i64, i64),
     /// A size in bytes, with an optional unit, within inclusive bounds.
@@ -54,7 +54,7 @@ pub(super) enum Kind {
 }
 
 /// Where the value of a setting is stored.
-pub(super) enum Place {
+pub(super) enum Storage {
     /// In an unsigned field, clamped to the given cap.
     Number(fn(&mut Config) -> &mut u64, u64),
     /// In a signed field.
@@ -64,53 +64,53 @@ pub(super) enum Place {
     Choice(&'static [&'static str], fn(&Config) -> usize, fn(&mut Config, usize)),
     Text(fn(&mut Config) -> &mut String),
     /// Only in `Config::shown`; the string is the default.
-    Shown(&'static str),
+    Stored(&'static str),
     /// Like `Shown`, but CONFIG GET patterns do not match it (hidden config).
     Hidden(&'static str),
     /// An immutable setting with this constant value.
-    Fixed(&'static str),
+    Immutable(&'static str),
     /// A protected setting with this constant value; clients cannot change it.
     Protected(&'static str),
     /// An immutable setting whose value is computed from the server.
-    Own(fn(&Server) -> String),
+    Computed(fn(&Server) -> String),
     /// The port, which cannot change: a node cannot listen on another one.
     Port,
 }
 
-impl Kind {
+impl ValueType {
     /// Validates a value. Returns its normalized text or the error message.
     pub(super) fn check(&self, text: &str) -> Result<String, String> {
         match self {
-            Kind::Number(least, most) => {
+            ValueType::Number(min, max) => {
                 let number = hashslot_store::parse_integer(text.as_bytes())
                     .ok_or("argument couldn't be parsed into an integer")?;
-                within(number, *least, *most)
+                within(number, *min, *max)
             }
-            Kind::Size(least, most) => {
+            ValueType::Size(min, max) => {
                 let bytes = parse_size(text).ok_or("argument must be a memory value")?;
-                within(bytes, *least, *most)
+                within(bytes, *min, *max)
             }
-            Kind::Switch => match &*text.to_ascii_lowercase() {
+            ValueType::Switch => match &*text.to_ascii_lowercase() {
                 word @ ("yes" | "no") => Ok(word.to_owned()),
                 _ => Err("argument must be 'yes' or 'no'".to_owned()),
             },
-            Kind::Choice(words) => {
+            ValueType::Choice(words) => {
                 let found = words.iter().find(|word| word.eq_ignore_ascii_case(text));
                 found.map(|&word| word.to_owned()).ok_or_else(|| {
                     let words = words.join(", ");
                     format!("argument(s) must be one of the following: {words}")
                 })
             }
-            Kind::Text(check) => Ok(check(text)?),
+            ValueType::Text(check) => Ok(check(text)?),
         }
     }
 }
 
-fn within<T: PartialOrd + Display>(value: T, least: T, most: T) -> Result<String, String> {
-    if least <= value && value <= most {
+fn within<T: PartialOrd + Display>(value: T, min: T, max: T) -> Result<String, String> {
+    if min <= value && value <= max {
         return Ok(value.to_string());
     }
-    Err(format!("argument must be between {least} and {most} inclusive"))
+    Err(format!("argument must be between {min} and {max} inclusive"))
 }
 
 /// Parses a size with an optional unit (`memtoull`). Digits that overflow 64 bits saturate, and no
@@ -132,12 +132,14 @@ pub(in crate::server) fn parse_size(text: &str) -> Option<u64> {
     Some(number.wrapping_mul(factor))
 }
 
-impl Row {
+impl Setting {
     /// Returns the CONFIG SET error for an immutable or protected setting; `None` if it is mutable.
-    pub(super) fn fixed(&self) -> Option<&'static str> {
-        match self.place {
-            Place::Fixed(_) | Place::Own(_) | Place::Port => Some("can't set immutable config"),
-            Place::Protected(_) => Some("can't set protected config"),
+    pub(super) fn immutable_error(&self) -> Option<&'static str> {
+        match self.storage {
+            Storage::Immutable(_) | Storage::Computed(_) | Storage::Port => {
+                Some("can't set immutable config")
+            }
+            Storage::Protected(_) => Some("can't set protected config"),
             _ => None,
         }
     }
@@ -148,24 +150,24 @@ impl Row {
             return shown.clone();
         }
         let mut copy = config.clone();
-        match &self.place {
-            Place::Number(field, _) => field(&mut copy).to_string(),
-            Place::Signed(field) => field(&mut copy).to_string(),
-            Place::Switch(field) => field(&mut copy).name().to_owned(),
-            Place::Choice(words, read, _) => words[read(config)].to_owned(),
-            Place::Text(field) => field(&mut copy).clone(),
-            Place::Shown(text)
-            | Place::Hidden(text)
-            | Place::Fixed(text)
-            | Place::Protected(text) => (*text).to_owned(),
-            Place::Own(_) | Place::Port => String::new(),
+        match &self.storage {
+            Storage::Number(field, _) => field(&mut copy).to_string(),
+            Storage::Signed(field) => field(&mut copy).to_string(),
+            Storage::Switch(field) => field(&mut copy).name().to_owned(),
+            Storage::Choice(words, read, _) => words[read(config)].to_owned(),
+            Storage::Text(field) => field(&mut copy).clone(),
+            Storage::Stored(text)
+            | Storage::Hidden(text)
+            | Storage::Immutable(text)
+            | Storage::Protected(text) => (*text).to_owned(),
+            Storage::Computed(_) | Storage::Port => String::new(),
         }
     }
 
-    pub(super) fn read_of(&self, server: &Server) -> String {
-        match &self.place {
-            Place::Own(tell) => tell(server),
-            Place::Port => server.listens_at.port.to_string(),
+    pub(super) fn read_from_server(&self, server: &Server) -> String {
+        match &self.storage {
+            Storage::Computed(getter) => getter(server),
+            Storage::Port => server.listen_addr.port.to_string(),
             _ => self.read(&server.config),
         }
     }
@@ -175,27 +177,30 @@ impl Row {
     pub(super) fn write(&self, config: &mut Config, text: &str) -> Result<(), String> {
         let shown = self.kind.check(text)?;
         config.shown.remove(&self.name);
-        match &self.place {
-            Place::Number(field, felt_most) => {
+        match &self.storage {
+            Storage::Number(field, cap) => {
                 let number: u64 = shown.parse().unwrap_or(0);
-                *field(config) = number.min(*felt_most);
-                if number > *felt_most {
+                *field(config) = number.min(*cap);
+                if number > *cap {
                     config.shown.insert(self.name, shown);
                 }
             }
-            Place::Signed(field) => *field(config) = shown.parse().unwrap_or(0),
-            Place::Switch(field) if shown == Switch::Yes.name() => *field(config) = Switch::Yes,
-            Place::Switch(field) => *field(config) = Switch::No,
-            Place::Choice(words, _, write) => {
+            Storage::Signed(field) => *field(config) = shown.parse().unwrap_or(0),
+            Storage::Switch(field) if shown == Switch::Yes.name() => *field(config) = Switch::Yes,
+            Storage::Switch(field) => *field(config) = Switch::No,
+            Storage::Choice(words, _, write) => {
                 let place = words.iter().position(|word| *word == shown);
                 write(config, place.expect("it is one of the words"));
             }
-            Place::Text(field) => *field(config) = shown,
-            Place::Shown(usual) | Place::Hidden(usual) if shown == *usual => {}
-            Place::Shown(_) | Place::Hidden(_) => {
+            Storage::Text(field) => *field(config) = shown,
+            Storage::Stored(default) | Storage::Hidden(default) if shown == *default => {}
+            Storage::Stored(_) | Storage::Hidden(_) => {
                 config.shown.insert(self.name, shown);
             }
-            Place::Fixed(_) | Place::Protected(_) | Place::Own(_) | Place::Port => {
+            Storage::Immutable(_)
+            | Storage::Protected(_)
+            | Storage::Computed(_)
+            | Storage::Port => {
                 unreachable!("{} is fixed", self.name)
             }
         }
@@ -203,13 +208,15 @@ impl Row {
     }
 
     /// Describes the valid values, for user-facing error messages.
-    pub(super) fn expects(&self) -> String {
+    pub(super) fn describe_valid(&self) -> String {
         match self.kind {
-            Kind::Number(least, most) => format!("a whole number, {least} to {most}"),
-            Kind::Size(..) => "a number of bytes, or one with k, kb, m, mb, g or gb".to_owned(),
-            Kind::Switch => "yes or no".to_owned(),
-            Kind::Choice(words) => format!("one of {}", words.join(", ")),
-            Kind::Text(check) => match check("?") {
+            ValueType::Number(min, max) => format!("a whole number, {min} to {max}"),
+            ValueType::Size(..) => {
+                "a number of bytes, or one with k, kb, m, mb, g or gb".to_owned()
+            }
+            ValueType::Switch => "yes or no".to_owned(),
+            ValueType::Choice(words) => format!("one of {}", words.join(", ")),
+            ValueType::Text(check) => match check("?") {
                 Err(why) => format!("another text: {why}"),
                 Ok(_) => "a text".to_owned(),
             },
@@ -219,22 +226,22 @@ impl Row {
 
 /// A setting under its name or its alias. As in Redis, the two count as separate entries.
 #[derive(Clone, Copy)]
-pub(super) struct Entry {
-    pub row: &'static Row,
+pub(super) struct NamedSetting {
+    pub setting: &'static Setting,
     pub name: &'static str,
 }
 
-impl Entry {
+impl NamedSetting {
     /// Iterates over all settings, once per name and alias.
-    pub(super) fn all() -> impl Iterator<Item = Entry> {
-        ROWS.iter().flat_map(|row| {
-            let names = std::iter::once(row.name).chain(row.alias);
-            names.map(move |name| Entry { row, name })
+    pub(super) fn all() -> impl Iterator<Item = NamedSetting> {
+        SETTINGS.iter().flat_map(|setting| {
+            let names = std::iter::once(setting.name).chain(setting.alias);
+            names.map(move |name| NamedSetting { setting, name })
         })
     }
 
-    pub(super) fn find(name: &[u8]) -> Option<Entry> {
-        Entry::all().find(|entry| entry.name.as_bytes().eq_ignore_ascii_case(name))
+    pub(super) fn find(name: &[u8]) -> Option<NamedSetting> {
+        NamedSetting::all().find(|entry| entry.name.as_bytes().eq_ignore_ascii_case(name))
     }
 }
 

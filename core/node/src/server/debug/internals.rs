@@ -16,7 +16,7 @@ use hashslot_store::{Reply, Value};
 use crate::server::Server;
 
 /// Subcommands with one argument that are accepted and ignored.
-const SWITCHES: [&[u8]; 5] = [
+const IGNORED: [&[u8]; 5] = [
     b"aof-flush-sleep",
     b"leak",
     b"pause-cron",
@@ -25,26 +25,26 @@ const SWITCHES: [&[u8]; 5] = [
 ];
 
 /// Whether a DEBUG subcommand crashes the process without a reply.
-pub(in crate::server) fn is_fault(name: &[u8]) -> bool {
-    const FAULTS: [&str; 4] = ["segfault", "panic", "assert", "oom"];
-    FAULTS.iter().any(|fault| name.eq_ignore_ascii_case(fault.as_bytes()))
+pub(in crate::server) fn is_crash(name: &[u8]) -> bool {
+    const CRASHES: [&str; 4] = ["segfault", "panic", "assert", "oom"];
+    CRASHES.iter().any(|fault| name.eq_ignore_ascii_case(fault.as_bytes()))
 }
 
 /// Executes a DEBUG subcommand for internals; `None` if `args` names none.
 pub(in crate::server) fn debug_internals(server: &mut Server, args: &[Bytes]) -> Option<Reply> {
     let name = args[1].to_ascii_lowercase();
     Some(match (name.as_slice(), &args[2..]) {
-        (name, [_]) if SWITCHES.contains(&name) => Reply::ok(),
+        (name, [_]) if IGNORED.contains(&name) => Reply::ok(),
         (b"replybuffer", [what, value]) => return reply_buffer(what, value),
         (b"quicklist-packed-threshold", [size]) => packed_threshold(size),
         (b"change-repl-id", []) => {
-            server.replication.replid = NodeId::random(&mut server.dice);
+            server.replication.replid = NodeId::random(&mut server.rng);
             server.replication.previous = None;
             Reply::ok()
         }
         (b"replicate", [_, ..]) => {
             if server.replication.backlog.is_some() {
-                server.feed(args[2..].into());
+                server.feed_replication_stream(args[2..].into());
             }
             Reply::ok()
         }
@@ -54,14 +54,14 @@ pub(in crate::server) fn debug_internals(server: &mut Server, args: &[Bytes]) ->
         }
         (b"listpack", [key]) => {
             let is_listpack = |value: &Value| value.encoding() == "listpack";
-            printed(server, key, is_listpack, ("a listpack", "Listpack"))
+            print_reply(server, key, is_listpack, ("a listpack", "Listpack"))
         }
         (b"quicklist", [key] | [key, _]) => {
             let is_list = |value: &Value| value.encoding() == "quicklist";
-            printed(server, key, is_list, ("a quicklist", "Quicklist"))
+            print_reply(server, key, is_list, ("a quicklist", "Quicklist"))
         }
         (b"sdslen", [key]) => {
-            let line = hashslot_store::lengths_line(&server.keyspace, key);
+            let line = hashslot_store::debug_sdslen(&server.keyspace, key);
             line.map_or_else(|error| error, |line| Reply::Simple(line.into()))
         }
         (b"structsize", []) => Reply::bulk(
@@ -87,14 +87,14 @@ fn reply_buffer(what: &[u8], value: &[u8]) -> Option<Reply> {
 }
 
 fn packed_threshold(size: &[u8]) -> Reply {
-    const MOST: i64 = 1 << 32;
+    const MAX: i64 = 1 << 32;
     match hashslot_store::parse_integer(size) {
-        Some(0..MOST) => Reply::ok(),
+        Some(0..MAX) => Reply::ok(),
         _ => Reply::error("ERR argument must be a memory value bigger than 1 and smaller than 4gb"),
     }
 }
 
-fn printed(
+fn print_reply(
     server: &Server,
     key: &[u8],
     fits: impl Fn(&Value) -> bool,

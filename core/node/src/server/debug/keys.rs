@@ -15,10 +15,10 @@ use hashslot_store::{Keyspace, Reply, Value};
 
 use crate::io::Effect;
 use crate::server::Server;
-use crate::server::commands::wrong_subcommand;
+use crate::server::commands::subcommand_syntax_error;
 use crate::server::config::parse_size;
 use crate::server::debug::leading_number;
-use crate::server::scripting::functions::{self, Taken};
+use crate::server::scripting::functions::{self, OnConflict};
 
 const POPULATED_MAX: u64 = 1_000_000;
 
@@ -46,18 +46,18 @@ pub(in crate::server) fn debug_keys(server: &mut Server, args: &[Bytes]) -> Opti
             Reply::Array(keys.iter().map(digest).collect())
         }
         (b"object", [key]) => {
-            match hashslot_store::object_line(&server.keyspace, key, server.now) {
+            match hashslot_store::debug_object(&server.keyspace, key, server.now) {
                 Some(line) => Reply::Simple(line.into()),
                 None => Reply::error("ERR no such key"),
             }
         }
         (b"reload", options) => reload(server, options),
         (b"loadaof", _) => {
-            load_keys(server, server.appended().clone(), Loaded::All);
+            load_keys(server, server.aof_keys().clone(), LoadMode::Replace);
             Reply::ok()
         }
         (b"populate", [_] | [_, _] | [_, _, _]) => populate(server, &args[2..]),
-        (b"populate", _) => wrong_subcommand(args),
+        (b"populate", _) => subcommand_syntax_error(args),
         (b"quicklist-packed-threshold", [size]) => set_packed_threshold(size),
         _ => return None,
     })
@@ -74,9 +74,9 @@ fn set_packed_threshold(size: &[u8]) -> Reply {
 
 /// Whether loaded keys replace the keyspace or are merged into it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Loaded {
-    All,
-    Besides,
+enum LoadMode {
+    Replace,
+    Merge,
 }
 
 fn reload(server: &mut Server, options: &[Bytes]) -> Reply {
@@ -88,15 +88,15 @@ fn reload(server: &mut Server, options: &[Bytes]) -> Reply {
         return Reply::error(error);
     }
     if !has("NOSAVE") {
-        server.make_snapshot();
+        server.rdb_save();
     }
     let found = server.snapshot_keys();
     if !has("NOFLUSH") {
-        load_keys(server, found, Loaded::All);
+        load_keys(server, found, LoadMode::Replace);
         return Reply::ok();
     }
     let mut libraries = server.keyspace.libraries().clone();
-    let taken = if has("MERGE") { Taken::Replaced } else { Taken::Refused };
+    let taken = if has("MERGE") { OnConflict::Replace } else { OnConflict::Reject };
     if functions::restore(&mut libraries, &found.libraries().payload(), taken).is_err() {
         return Reply::error("ERR Error trying to load the RDB dump");
     }
@@ -105,15 +105,15 @@ fn reload(server: &mut Server, options: &[Bytes]) -> Reply {
         server.out.push(Effect::Exit);
     }
     *server.keyspace.libraries_mut() = libraries;
-    load_keys(server, found, Loaded::Besides);
+    load_keys(server, found, LoadMode::Merge);
     Reply::ok()
 }
 
-fn load_keys(server: &mut Server, found: Keyspace, loaded: Loaded) {
+fn load_keys(server: &mut Server, found: Keyspace, loaded: LoadMode) {
     let before = std::mem::take(&mut server.keyspace);
     server.keyspace = match loaded {
-        Loaded::All => found,
-        Loaded::Besides => {
+        LoadMode::Replace => found,
+        LoadMode::Merge => {
             let mut all = before.clone();
             for (key, value, expiry) in found.iter() {
                 all.insert(key.clone(), value.clone());
@@ -139,7 +139,7 @@ fn populate(server: &mut Server, args: &[Bytes]) -> Reply {
     };
     let prefix = args.get(1).map_or(&b"key"[..], |prefix| prefix);
     let bytes = bytes.min(server.config.sizes.string_bytes) as usize;
-    server.keyspace.set_now(server.config.uses(), server.now);
+    server.keyspace.set_now(server.config.access_tracking(), server.now);
     for number in 0..count.min(POPULATED_MAX) {
         let key = Bytes::from([prefix, b":", number.to_string().as_bytes()].concat());
         if server.keyspace.get_stored(&key).is_none() {
@@ -155,30 +155,30 @@ fn populate(server: &mut Server, args: &[Bytes]) -> Reply {
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn a_threshold_has_a_size() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let client = server.connect();
         for (size, is_right) in [("1b", true), ("0", true), ("4gb", false), ("x", false)] {
-            let reply = server.ask(client, &format!("DEBUG QUICKLIST-PACKED-THRESHOLD {size}"));
+            let reply = server.send(client, &format!("DEBUG QUICKLIST-PACKED-THRESHOLD {size}"));
             assert_eq!(reply == "+OK\r\n", is_right, "{size}");
         }
     }
 
     #[test]
     fn reloading_keeps_what_the_snapshot_has() {
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let client = server.connect();
-        server.ask(client, "DEBUG POPULATE 2 k 3");
-        let before = server.ask(client, "DEBUG DIGEST");
-        assert_eq!(server.ask(client, "DEBUG RELOAD"), "+OK\r\n");
-        assert_eq!(server.ask(client, "DEBUG DIGEST"), before);
-        server.ask(client, "DEBUG POPULATE 1 later");
-        server.ask(client, "DEBUG RELOAD NOSAVE NOFLUSH MERGE");
-        assert_eq!(server.ask(client, "DBSIZE"), ":3\r\n");
-        server.ask(client, "DEBUG RELOAD NOSAVE");
-        assert_eq!(server.ask(client, "DEBUG DIGEST"), before);
+        server.send(client, "DEBUG POPULATE 2 k 3");
+        let before = server.send(client, "DEBUG DIGEST");
+        assert_eq!(server.send(client, "DEBUG RELOAD"), "+OK\r\n");
+        assert_eq!(server.send(client, "DEBUG DIGEST"), before);
+        server.send(client, "DEBUG POPULATE 1 later");
+        server.send(client, "DEBUG RELOAD NOSAVE NOFLUSH MERGE");
+        assert_eq!(server.send(client, "DBSIZE"), ":3\r\n");
+        server.send(client, "DEBUG RELOAD NOSAVE");
+        assert_eq!(server.send(client, "DEBUG DIGEST"), before);
     }
 }

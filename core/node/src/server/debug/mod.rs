@@ -17,22 +17,24 @@ pub(super) mod keys;
 pub(super) mod reply;
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, Span};
+use hashslot_base::{ConnId, SimDuration};
 use hashslot_store::{Flags, Group, Reply, Spec};
 
 use crate::io::Effect;
 use crate::io::fact::Fact;
 use crate::server::Server;
 use crate::server::commands::help::lines;
-use crate::server::commands::{ADMIN, Done, Run, ServerRow, wrong_subcommand};
-use crate::server::connection::Answer;
+use crate::server::commands::{
+    ADMIN, CommandResult, Handler, ServerCommand, subcommand_syntax_error,
+};
+use crate::server::connection::Response;
 use crate::server::mode::Mode;
-use crate::server::scripting::Denied;
-use internals::{debug_internals, is_fault};
+use crate::server::scripting::DeniedCommands;
+use internals::{debug_internals, is_crash};
 use keys::debug_keys;
 use reply::debug_protocol;
 
-pub(super) const ROWS: &[ServerRow] = &[ServerRow {
+pub(super) const COMMANDS: &[ServerCommand] = &[ServerCommand {
     spec: Spec {
         name: "debug",
         arity: -2,
@@ -46,39 +48,40 @@ pub(super) const ROWS: &[ServerRow] = &[ServerRow {
         group: Group::Server,
         ..Spec::BLANK
     },
-    run: Run::Asks(debug),
+    run: Handler::WithMode(debug),
 }];
 
-fn debug(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, args: &[Bytes]) -> Done {
+fn debug(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, args: &[Bytes]) -> CommandResult {
     let is = |place: usize, word: &str| args[place].eq_ignore_ascii_case(word.as_bytes());
-    if is_fault(&args[1]) {
+    if is_crash(&args[1]) {
         server.out.push(Effect::Exit);
-        return Ok(Answer::Nothing);
+        return Ok(Response::Nothing);
     }
-    Ok(Answer::One(match args.len() {
+    Ok(Response::Reply(match args.len() {
         2 if is(1, "help") => lines(help::DEBUG),
         3 if is(1, "sleep") => sleep(server, &args[2]),
         3 if is(1, "protocol") => debug_protocol(server, conn, &args[2]),
         3 if is(1, "error") => Reply::error(String::from_utf8_lossy(&args[2])),
         3 if is(1, "log") => Reply::ok(),
         3 if is(1, "set-disable-deny-scripts") => {
-            server.scripts.denied = if is(2, "0") { Denied::Some } else { Denied::Nothing };
+            server.scripts.denied =
+                if is(2, "0") { DeniedCommands::NoScript } else { DeniedCommands::Nothing };
             Reply::ok()
         }
         _ => {
             let about_keys = debug_keys(server, args);
             let answer = about_keys.or_else(|| mode.debug(server, conn, args));
             let answer = answer.or_else(|| debug_internals(server, args));
-            answer.unwrap_or_else(|| wrong_subcommand(args))
+            answer.unwrap_or_else(|| subcommand_syntax_error(args))
         }
     }))
 }
 
 fn sleep(server: &mut Server, seconds: &[u8]) -> Reply {
-    let span = Span::from_micros((leading_number(seconds) * 1e6) as u64);
+    let span = SimDuration::from_micros((leading_number(seconds) * 1e6) as u64);
     server.out.note(Fact::FellAsleep { span_ms: span.millis() });
     server.out.push(Effect::Busy { span, awaits: None });
-    server.slow_log.taken = span;
+    server.slow_log.current_duration = span;
     Reply::ok()
 }
 

@@ -9,14 +9,14 @@ use hashslot_store::{Protocol, Reply};
 use crate::server::Server;
 use crate::server::commands::CONNECTED;
 
-const PI_CUT_SHORT: f64 = 3_141.0 / 1_000.0;
+const SAMPLE_DOUBLE: f64 = 3_141.0 / 1_000.0;
 
 pub(in crate::server) fn debug_protocol(server: &mut Server, conn: ConnId, kind: &[u8]) -> Reply {
     let numbers = || (0..3).map(Reply::Integer).collect();
     match &*kind.to_ascii_lowercase() {
         b"string" => Reply::bulk("Hello World"),
         b"integer" => Reply::Integer(12_345),
-        b"double" => Reply::Double(PI_CUT_SHORT),
+        b"double" => Reply::Double(SAMPLE_DOUBLE),
         b"bignum" => Reply::BigNumber("1234567999999999999999999999999999999".to_owned()),
         b"null" => Reply::Null,
         b"array" => Reply::Array(numbers()),
@@ -42,14 +42,14 @@ fn push(server: &mut Server, conn: ConnId) -> Reply {
     if server.client(conn).expect(CONNECTED).protocol == Protocol::Resp2 {
         return Reply::error("ERR RESP2 is not supported by this command");
     }
-    let news = vec![Reply::bulk("server-cpu-usage"), Reply::Integer(42)];
-    server.send_to_client(conn, &Reply::Push(news));
+    let message = vec![Reply::bulk("server-cpu-usage"), Reply::Integer(42)];
+    server.send_to_client(conn, &Reply::Push(message));
     Reply::bulk("Some real reply following the push reply")
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     /// The expected replies were recorded from a real server, in RESP2 and RESP3.
     #[test]
@@ -62,9 +62,9 @@ mod tests {
         let plain = "$39\r\nSome real reply following the attribute\r\n";
         let said_with =
             format!("|1\r\n$14\r\nkey-popularity\r\n*2\r\n$7\r\nkey:123\r\n:90\r\n{plain}");
-        let mut server = Server::start();
+        let mut server = TestServer::start();
         let (old, new) = (server.connect(), server.connect());
-        server.ask(new, "HELLO 3");
+        server.send(new, "HELLO 3");
         for (kind, in_resp2, in_resp3) in [
             ("STRING", "$11\r\nHello World\r\n", "$11\r\nHello World\r\n"),
             ("integer", ":12345\r\n", ":12345\r\n"),
@@ -89,8 +89,8 @@ mod tests {
             ("false", ":0\r\n", "#f\r\n"),
         ] {
             let call = format!("DEBUG PROTOCOL {kind}");
-            assert_eq!(server.ask(old, &call), in_resp2, "{kind}");
-            assert_eq!(server.ask(new, &call), in_resp3, "{kind}");
+            assert_eq!(server.send(old, &call), in_resp2, "{kind}");
+            assert_eq!(server.send(new, &call), in_resp3, "{kind}");
         }
     }
 }

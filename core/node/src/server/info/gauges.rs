@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use hashslot_store::Keyspace;
 
-use crate::server::memory::Figures;
+use crate::server::memory::MemoryStats;
 use crate::server::process::stats::Stat;
 use crate::server::replication::backlog;
-use crate::server::{Held, Server, pubsub};
+use crate::server::{PauseKind, Server, pubsub};
 
 /// A snapshot of server metrics, as INFO, PUBSUB and ACL USERS would report them.
 #[derive(Clone, Debug)]
@@ -36,7 +36,11 @@ const COUNTED_BYTES_MAX: u64 = 64 << 10;
 
 impl Gauges {
     pub(crate) fn of(server: &Server) -> Gauges {
-        let kinds = [pubsub::Kind::Channel, pubsub::Kind::Pattern, pubsub::Kind::Shard];
+        let kinds = [
+            pubsub::SubscriptionKind::Channel,
+            pubsub::SubscriptionKind::Pattern,
+            pubsub::SubscriptionKind::Shard,
+        ];
         let channels = kinds.into_iter().flat_map(|kind| {
             server
                 .pubsub
@@ -44,14 +48,14 @@ impl Gauges {
                 .map(move |name| (name.clone(), server.pubsub.count(kind, name)))
         });
         Gauges {
-            used_memory: Figures::of(server).used(),
-            evicted_keys: server.stats.of(Stat::EvictedKeys),
-            are_writes_paused: server.pauses.holds(Held::Writes),
+            used_memory: MemoryStats::of(server).used(),
+            evicted_keys: server.stats.get(Stat::EvictedKeys),
+            are_writes_paused: server.pauses.is_paused_for(PauseKind::Writes),
             has_password: server.acl.has_password(),
             users: server.acl.added_users().cloned().collect(),
             channels: channels.collect(),
             snapshot: server.snapshot_keys(),
-            appended: server.config.append_only.is_on().then(|| server.appended().clone()),
+            appended: server.config.append_only.is_on().then(|| server.aof_keys().clone()),
             backlog_bytes: server.replication.backlog_span().map_or(0, |(_, bytes)| bytes),
         }
     }
@@ -62,8 +66,11 @@ impl Gauges {
         if server.replication.offset().checked_sub(offset)? > COUNTED_BYTES_MAX {
             return None;
         }
-        let entries = backlog::entries(server.replication.backlog.as_ref()?.after(offset)?, offset);
-        let is_write = |name: &Bytes| hashslot_store::row(name).is_some_and(|row| row.is_write());
+        let entries =
+            backlog::decode_entries(server.replication.backlog.as_ref()?.after(offset)?, offset);
+        let is_write = |name: &Bytes| {
+            hashslot_store::find_data_command(name).is_some_and(|row| row.is_write())
+        };
         Some(entries.iter().filter(|entry| entry.args.first().is_some_and(is_write)).count() as u64)
     }
 }

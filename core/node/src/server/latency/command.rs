@@ -5,38 +5,38 @@ use hashslot_store::{Flags, Group, Reply, Spec};
 
 use super::{Series, doctor, graph};
 use crate::server::Server;
-use crate::server::commands::{ADMIN, ANY_DATA, Run, ServerRow, help, typed};
+use crate::server::commands::{ADMIN, Handler, LOADING_STALE, ServerCommand, arg_text, help};
 
-const EVERY_NODE: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
-const EACH_ITS_OWN: &[&str] =
+const ALL_SUCCEEDED_TIPS: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
+const PER_NODE_TIPS: &[&str] =
     &["nondeterministic_output", "request_policy:all_nodes", "response_policy:special"];
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, flags: Flags) -> Spec {
     const SUMMARY: &str = "How long the process was held up, if that was measured.";
     const COMMON: Spec =
         Spec { since: "2.8.13", group: Group::Server, summary: SUMMARY, ..Spec::BLANK };
-    Spec { name, arity, usage, flags, tips: EACH_ITS_OWN, ..COMMON }
+    Spec { name, arity, usage, flags, tips: PER_NODE_TIPS, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("latency|latest", 2, "", ADMIN),
-        run: Run::Reply(|server, _, _| Ok(latest(server))),
+        run: Handler::Reply(|server, _, _| Ok(latest(server))),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("latency|history", 3, "event", ADMIN),
-        run: Run::Reply(|server, _, args| {
+        run: Handler::Reply(|server, _, args| {
             Ok(Reply::Array(series(server, &args[2]).map_or_else(Vec::new, history)))
         }),
     },
-    ServerRow {
-        spec: spec("latency|reset", -2, "[event [event ...]]", ADMIN).tips(EVERY_NODE),
-        run: Run::Reply(|server, _, args| Ok(reset(server, &args[2..]))),
+    ServerCommand {
+        spec: spec("latency|reset", -2, "[event [event ...]]", ADMIN).tips(ALL_SUCCEEDED_TIPS),
+        run: Handler::Reply(|server, _, args| Ok(reset(server, &args[2..]))),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("latency|graph", 3, "event", ADMIN),
-        run: Run::Reply(|server, _, args| {
-            let event = typed(&args[2]);
+        run: Handler::Reply(|server, _, args| {
+            let event = arg_text(&args[2]);
             let found = series(server, &args[2]);
             let series = found.ok_or_else(|| {
                 Reply::error(format!("ERR No samples available for event '{event}'"))
@@ -44,17 +44,17 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
             Ok(Reply::verbatim(graph::graph(&event, series, server.now.seconds())))
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("latency|doctor", 2, "", ADMIN),
-        run: Run::Reply(|server, _, _| Ok(Reply::verbatim(doctor::report(server)))),
+        run: Handler::Reply(|server, _, _| Ok(Reply::verbatim(doctor::report(server)))),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("latency|histogram", -2, "[command [command ...]]", ADMIN).since("7.0.0"),
-        run: Run::Reply(|server, _, args| Ok(histogram(server, &args[2..]))),
+        run: Handler::Reply(|server, _, args| Ok(histogram(server, &args[2..]))),
     },
-    ServerRow {
-        spec: spec("latency|help", 2, "", ANY_DATA).tips(&[]),
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::LATENCY))),
+    ServerCommand {
+        spec: spec("latency|help", 2, "", LOADING_STALE).tips(&[]),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::LATENCY))),
     },
 ];
 
@@ -66,7 +66,7 @@ fn series<'a>(server: &'a Server, event: &[u8]) -> Option<&'a Series> {
 fn latest(server: &Server) -> Reply {
     let line = |(event, series): (&&'static str, &Series)| {
         let last = series.samples.back().expect("a series begins with a sample");
-        let numbers = [last.at_s, last.taken_ms, series.worst_ms];
+        let numbers = [last.at_s, last.latency_ms, series.max_ms];
         let numbers = numbers.map(|number| Reply::Integer(number as i64));
         Reply::Array([Reply::bulk(*event)].into_iter().chain(numbers).collect())
     };
@@ -77,7 +77,7 @@ fn history(series: &Series) -> Vec<Reply> {
     let pair = |numbers: [u64; 2]| {
         Reply::Array(numbers.map(|number| Reply::Integer(number as i64)).to_vec())
     };
-    series.samples.iter().map(|sample| pair([sample.at_s, sample.taken_ms])).collect()
+    series.samples.iter().map(|sample| pair([sample.at_s, sample.latency_ms])).collect()
 }
 
 /// LATENCY RESET: clears the named events, or all. Replies with the number cleared.
@@ -96,18 +96,18 @@ fn histogram(server: &Server, named: &[Bytes]) -> Reply {
     let ran: Vec<(&str, u64)> = server
         .stats
         .commands()
-        .filter(|(_, calls)| calls.run > 0 && server.config.latency_tracking.is_on())
-        .map(|(name, calls)| (name, calls.run))
+        .filter(|(_, calls)| calls.calls > 0 && server.config.latency_tracking.is_on())
+        .map(|(name, calls)| (name, calls.calls))
         .collect();
     let line = |&(name, calls): &(&str, u64)| {
         let number = |number: u64| Reply::Integer(number as i64);
-        let levels = server.stats.times().levels(name, calls);
+        let levels = server.stats.histograms().cdf(name, calls);
         let levels = levels.into_iter().map(|(us, count)| (number(us), number(count))).collect();
-        let told = vec![
+        let fields = vec![
             (Reply::bulk("calls"), number(calls)),
             (Reply::bulk("histogram_usec"), Reply::Map(levels)),
         ];
-        (Reply::bulk(name.to_owned()), Reply::Map(told))
+        (Reply::bulk(name.to_owned()), Reply::Map(fields))
     };
     if named.is_empty() {
         return Reply::Map(ran.iter().map(line).collect());

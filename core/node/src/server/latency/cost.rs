@@ -7,11 +7,11 @@
 //! duration is only reported; it delays nothing.
 
 use bytes::Bytes;
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 use hashslot_store::{Flags, Keyspace, Reply, Spec};
 
-const ELEMENTS: u64 = 100;
-const TAKE: Span = Span::from_micros(50);
+const BATCH_ELEMENTS: u64 = 100;
+const BATCH_COST: SimDuration = SimDuration::from_micros(50);
 
 /// Commands that traverse the whole keyspace.
 const ALL_KEYS: [&str; 4] = ["flushall", "flushdb", "keys", "save"];
@@ -50,12 +50,12 @@ const WHOLE_VALUES: [&str; 29] = [
 ];
 
 /// Returns the modeled duration of processing `elements` elements.
-pub(in crate::server) fn of_elements(elements: u64) -> Span {
-    TAKE * (elements / ELEMENTS)
+pub(in crate::server) fn duration(elements: u64) -> SimDuration {
+    BATCH_COST * (elements / BATCH_ELEMENTS)
 }
 
 /// Counts the elements that a command is about to touch, excluding its reply.
-pub(in crate::server) fn elements_before(keyspace: &Keyspace, spec: &Spec, args: &[Bytes]) -> u64 {
+pub(in crate::server) fn input_elements(keyspace: &Keyspace, spec: &Spec, args: &[Bytes]) -> u64 {
     let args_len = args.len() as u64;
     if spec.flags.contains(Flags::FAST) {
         return args_len;
@@ -70,13 +70,13 @@ pub(in crate::server) fn elements_before(keyspace: &Keyspace, spec: &Spec, args:
 }
 
 /// Counts the scalar elements of a reply, recursively.
-pub(in crate::server) fn elements_of(reply: &Reply) -> u64 {
+pub(in crate::server) fn reply_elements(reply: &Reply) -> u64 {
     let pairs = |pairs: &[(Reply, Reply)]| {
-        pairs.iter().map(|(one, other)| elements_of(one) + elements_of(other)).sum()
+        pairs.iter().map(|(one, other)| reply_elements(one) + reply_elements(other)).sum()
     };
     match reply {
         Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => {
-            items.iter().map(elements_of).sum()
+            items.iter().map(reply_elements).sum()
         }
         Reply::Map(items) | Reply::Table(items) | Reply::Pairs(items) => pairs(items),
         _ => 1,

@@ -15,7 +15,7 @@ may use \"CONFIG SET latency-monitor-threshold <milliseconds>.\" in order to ena
 we weren't in a deep space mission I'd suggest to take a look at \
 https://redis.io/topics/latency-monitor.\n";
 
-const NOTHING: &str = "\
+const NO_SPIKES: &str = "\
 Dave, no latency spike was observed during the lifetime of this Redis instance, not in the \
 slightest bit. I honestly think you ought to sit down calmly, take a stress pill, and think things \
 over.\n";
@@ -66,9 +66,9 @@ const ADVICE: [(&[&str], &str); 5] = [
 ];
 
 pub(super) fn report(server: &Server) -> String {
-    let (events, least_ms) = (&server.latency.0, server.config.latency_least_ms);
+    let (events, threshold_ms) = (&server.latency.0, server.config.latency_least_ms);
     if events.is_empty() {
-        return if least_ms == 0 { DISABLED } else { NOTHING }.to_owned();
+        return if threshold_ms == 0 { DISABLED } else { NO_SPIKES }.to_owned();
     }
     let mut text = GREETING.to_owned();
     for (place, (event, series)) in events.iter().enumerate() {
@@ -77,7 +77,7 @@ pub(super) fn report(server: &Server) -> String {
     }
     text.push_str("\nI have a few advices for you:\n\n");
     if events.contains_key(&"command") {
-        text.push_str(&about_slow_log(server, least_ms));
+        text.push_str(&slow_log_advice(server, threshold_ms));
     }
     for (about, advice) in ADVICE {
         if about.iter().any(|event| events.contains_key(event)) {
@@ -89,7 +89,7 @@ pub(super) fn report(server: &Server) -> String {
 
 fn summary(series: &Series, now_s: u64) -> String {
     let count = series.samples.len() as u64;
-    let taken = || series.samples.iter().map(|sample| sample.taken_ms);
+    let taken = || series.samples.iter().map(|sample| sample.latency_ms);
     let mean = taken().sum::<u64>() / count.max(1);
     let deviation = taken().map(|ms| ms.abs_diff(mean)).sum::<u64>() / count.max(1);
     let oldest_s = series.samples.front().map_or(now_s, |sample| sample.at_s);
@@ -97,26 +97,26 @@ fn summary(series: &Series, now_s: u64) -> String {
     format!(
         "{count} latency spikes (average {mean}ms, mean deviation {deviation}ms, period \
          {period_s:.2} sec). Worst all time event {}ms.",
-        series.worst_ms
+        series.max_ms
     )
 }
 
 /// Returns advice if the slow log is disabled or its threshold is above the latency monitor's;
 /// otherwise an empty string.
-fn about_slow_log(server: &Server, least_ms: u64) -> String {
-    let slow_log_us = server.config.whole_number("slowlog-log-slower-than");
-    let least_us = least_ms * 1_000;
+fn slow_log_advice(server: &Server, threshold_ms: u64) -> String {
+    let slow_log_us = server.config.integer("slowlog-log-slower-than");
+    let threshold_us = threshold_ms * 1_000;
     match u64::try_from(slow_log_us) {
         Err(_) => format!(
             "- There are latency issues with potentially slow commands you are using. Try to \
              enable the Slow Log Redis feature using the command 'CONFIG SET \
-             slowlog-log-slower-than {least_us}'. If the Slow log is disabled Redis is not able to \
+             slowlog-log-slower-than {threshold_us}'. If the Slow log is disabled Redis is not able to \
              log slow commands execution for you.\n"
         ),
-        Ok(slow_log_us) if slow_log_us / 1_000 > least_ms => format!(
+        Ok(slow_log_us) if slow_log_us / 1_000 > threshold_ms => format!(
             "- Your current Slow Log configuration only logs events that are slower than your \
              configured latency monitor threshold. Please use 'CONFIG SET slowlog-log-slower-than \
-             {least_us}'.\n"
+             {threshold_us}'.\n"
         ),
         Ok(_) => String::new(),
     }

@@ -12,12 +12,12 @@ const STEPS: [char; 3] = ['_', 'o', '#'];
 
 pub(super) fn graph(event: &str, series: &Series, now_s: u64) -> String {
     let samples: Vec<Sample> = series.samples.iter().copied().collect();
-    let low = samples.iter().map(|sample| sample.taken_ms).min().unwrap_or(0);
-    let high = samples.iter().map(|sample| sample.taken_ms).max().unwrap_or(0);
+    let low = samples.iter().map(|sample| sample.latency_ms).min().unwrap_or(0);
+    let high = samples.iter().map(|sample| sample.latency_ms).max().unwrap_or(0);
     let parts = samples.chunks(COLUMNS_MAX).map(|part| columns(part, (low, high), now_s));
     format!(
         "{event} - high {high} ms, low {low} ms (all time high {} ms)\n{}\n{}",
-        series.worst_ms,
+        series.max_ms,
         "-".repeat(COLUMNS_MAX),
         parts.collect::<Vec<_>>().join("\n"),
     )
@@ -26,7 +26,7 @@ pub(super) fn graph(event: &str, series: &Series, now_s: u64) -> String {
 fn columns(samples: &[Sample], (low, high): (u64, u64), now_s: u64) -> String {
     let steps = ROWS * STEPS.len();
     let height = |sample: &Sample| {
-        let height = (sample.taken_ms - low) * steps as u64 / (high - low).max(1);
+        let height = (sample.latency_ms - low) * steps as u64 / (high - low).max(1);
         (height as usize).min(steps - 1)
     };
     let labels: Vec<Vec<char>> =

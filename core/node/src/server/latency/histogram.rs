@@ -7,26 +7,26 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_base::Span;
+use hashslot_base::SimDuration;
 
-const DIGITS: u32 = 8;
-const LEAST_LEVEL: u32 = 10;
-const GREATEST_LEVEL: u32 = 30;
+const PRECISION_BITS: u32 = 8;
+const MIN_LEVEL: u32 = 10;
+const MAX_LEVEL: u32 = 30;
 const NS_MAX: u64 = 1_000_000_000;
 
 /// Call counts by command and duration bucket in nanoseconds. Calls without a duration are not
 /// stored.
 #[derive(Clone, Debug, Default)]
-pub(in crate::server) struct Times(BTreeMap<(&'static str, u64), u64>);
+pub(in crate::server) struct LatencyHistograms(BTreeMap<(&'static str, u64), u64>);
 
-impl Times {
-    pub fn add(&mut self, command: &'static str, taken: Span) {
-        let ns = (taken.micros() * 1_000).clamp(1, NS_MAX);
-        *self.0.entry((command, rounded(ns))).or_default() += 1;
+impl LatencyHistograms {
+    pub fn add(&mut self, command: &'static str, duration: SimDuration) {
+        let ns = (duration.micros() * 1_000).clamp(1, NS_MAX);
+        *self.0.entry((command, bucket_max(ns))).or_default() += 1;
     }
 
     /// Returns a command's `(nanoseconds, count)` buckets. The rest of its `calls` count as 1 ns.
-    fn of(&self, command: &str, calls: u64) -> Vec<(u64, u64)> {
+    fn buckets(&self, command: &str, calls: u64) -> Vec<(u64, u64)> {
         let own = self.0.iter().filter(|((name, _), _)| *name == command);
         let slow: Vec<(u64, u64)> = own.map(|((_, ns), count)| (*ns, *count)).collect();
         let quick = calls.saturating_sub(slow.iter().map(|(_, count)| count).sum());
@@ -35,24 +35,24 @@ impl Times {
     }
 
     /// Returns the cumulative distribution as `(microseconds, calls)` pairs.
-    pub fn levels(&self, command: &str, calls: u64) -> Vec<(u64, u64)> {
-        let times = self.of(command, calls);
-        let mut told: Vec<(u64, u64)> = Vec::new();
-        for level in LEAST_LEVEL..=GREATEST_LEVEL {
-            let bound = rounded(1 << level).min((1 << GREATEST_LEVEL) - 1);
+    pub fn cdf(&self, command: &str, calls: u64) -> Vec<(u64, u64)> {
+        let times = self.buckets(command, calls);
+        let mut cdf: Vec<(u64, u64)> = Vec::new();
+        for level in MIN_LEVEL..=MAX_LEVEL {
+            let bound = bucket_max(1 << level).min((1 << MAX_LEVEL) - 1);
             let count = times.iter().filter(|(ns, _)| *ns <= bound).map(|(_, count)| count).sum();
-            if count > told.last().map_or(0, |(_, before)| *before) {
-                told.push((bound / 1_000, count));
+            if count > cdf.last().map_or(0, |(_, before)| *before) {
+                cdf.push((bound / 1_000, count));
             }
         }
-        told
+        cdf
     }
 
     /// Returns the duration in nanoseconds at the given quantile, in thousandths.
     pub fn percentile(&self, command: &str, calls: u64, permille: u64) -> u64 {
         let wanted = ((calls * permille + 500) / 1_000).max(1);
         let mut counted = 0;
-        let times = self.of(command, calls);
+        let times = self.buckets(command, calls);
         let found = times.iter().find(|(_, count)| {
             counted += count;
             counted >= wanted
@@ -62,8 +62,8 @@ impl Times {
 }
 
 /// Rounds a duration up to the highest value of its histogram bucket.
-fn rounded(ns: u64) -> u64 {
-    let unit = 1 << (ns.ilog2() + 1).saturating_sub(DIGITS);
+fn bucket_max(ns: u64) -> u64 {
+    let unit = 1 << (ns.ilog2() + 1).saturating_sub(PRECISION_BITS);
     (ns / unit + 1) * unit - 1
 }
 
@@ -75,17 +75,17 @@ mod tests {
     /// longer than requested.
     #[test]
     fn levels_and_percentiles_are_those_of_the_real_server() {
-        let mut times = Times::default();
+        let mut times = LatencyHistograms::default();
         for micros in [100, 150, 500, 10_029, 500_000, 700_000, 1_200_000] {
-            times.add("debug", Span::from_micros(micros));
+            times.add("debug", SimDuration::from_micros(micros));
         }
         let levels = [(1, 1), (132, 2), (264, 3), (528, 4), (16_908, 5), (541_065, 6)];
-        let told = times.levels("debug", 8);
-        assert_eq!((&told[..6], told[6]), (&levels[..], (1_073_741, 8)));
+        let cdf = times.cdf("debug", 8);
+        assert_eq!((&cdf[..6], cdf[6]), (&levels[..], (1_073_741, 8)));
         let percentile = |permille| times.percentile("debug", 8, permille);
         assert_eq!([500, 550, 999].map(percentile), [501_759, 501_759, 1_002_438_655]);
         assert_eq!(times.percentile("debug", 8, 625), 10_092_543);
-        assert_eq!(times.levels("get", 3), [(1, 3)]);
+        assert_eq!(times.cdf("get", 3), [(1, 3)]);
         assert_eq!(times.percentile("get", 3, 990), 1);
     }
 }

@@ -8,75 +8,84 @@
 //! How we differ: no allocator is modeled, so there is no fragmentation, PURGE does nothing, and
 //! MALLOC-STATS replies like a server built without jemalloc.
 
-use hashslot_store::{Group, Reply, Spec, TIE_TO_SLOT};
+use hashslot_store::{Group, Reply, SLOT_LINK_BYTES, Spec};
 
-use super::{FUNCTIONS, Figures};
+use super::{FUNCTIONS, MemoryStats};
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Run, ServerRow, help};
+use crate::server::commands::{Handler, LOADING_STALE, ServerCommand, help};
 
-const TOLD_OF_ALL: &[&str] =
+const PER_SHARD_TIPS: &[&str] =
     &["nondeterministic_output", "request_policy:all_shards", "response_policy:special"];
 
 const fn spec(name: &'static str, summary: &'static str) -> Spec {
-    const COMMON: Spec =
-        Spec { arity: 2, since: "4.0.0", group: Group::Server, tips: TOLD_OF_ALL, ..Spec::BLANK };
+    const COMMON: Spec = Spec {
+        arity: 2,
+        since: "4.0.0",
+        group: Group::Server,
+        tips: PER_SHARD_TIPS,
+        ..Spec::BLANK
+    };
     Spec { name, summary, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("memory|stats", "What takes how much memory."),
-        run: Run::Reply(|server, _, _| Ok(stats(server))),
+        run: Handler::Reply(|server, _, _| Ok(stats(server))),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("memory|doctor", "What is wrong with the memory."),
-        run: Run::Reply(|server, _, _| Ok(Reply::verbatim(diagnosis(&Figures::of(server))))),
+        run: Handler::Reply(|server, _, _| {
+            Ok(Reply::verbatim(doctor_report(&MemoryStats::of(server))))
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("memory|malloc-stats", "What the allocator says of itself."),
-        run: Run::Reply(|_, _, _| Ok(Reply::bulk("Stats not supported for the current allocator"))),
+        run: Handler::Reply(|_, _, _| {
+            Ok(Reply::bulk("Stats not supported for the current allocator"))
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("memory|purge", "Give back what is not needed.")
             .tips(&["request_policy:all_shards", "response_policy:all_succeeded"]),
-        run: Run::Reply(|_, _, _| Ok(Reply::ok())),
+        run: Handler::Reply(|_, _, _| Ok(Reply::ok())),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA,
+            flags: LOADING_STALE,
             ..spec("memory|help", "What there is of this command.").tips(&[])
         },
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::MEMORY))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::MEMORY))),
     },
 ];
 
 fn stats(server: &Server) -> Reply {
-    let figures = Figures::of(server);
-    let (used, resident) = (figures.used(), figures.resident());
+    let usage = MemoryStats::of(server);
+    let (used, resident) = (usage.used(), usage.resident());
     let number = |name: &'static str, value: u64| (name, Reply::Integer(value as i64));
     // Redis computes these ratios as 32-bit floats.
     let share = |part: f64, whole: u64| Reply::Double(f64::from((part / whole as f64) as f32));
     let mut lines = vec![
         number("peak.allocated", used),
         number("total.allocated", used),
-        number("startup.allocated", figures.startup),
-        number("replication.backlog", figures.backlog),
+        number("startup.allocated", usage.startup),
+        number("replication.backlog", usage.backlog),
         number("clients.slaves", 0),
-        number("clients.normal", figures.clients),
+        number("clients.normal", usage.clients),
         number("cluster.links", 0),
         number("aof.buffer", 0),
         number("lua.caches", 0),
         number("functions.caches", FUNCTIONS),
     ];
-    if figures.keys > 0 {
-        lines.push(("db.0", Reply::Map(tables(server, &figures))));
+    if usage.keys > 0 {
+        lines.push(("db.0", Reply::Map(hashtable_overhead(server, &usage))));
     }
     lines.extend([
-        number("overhead.total", figures.overhead()),
-        number("keys.count", figures.keys),
-        number("keys.bytes-per-key", figures.since_start().checked_div(figures.keys).unwrap_or(0)),
-        number("dataset.bytes", figures.dataset()),
-        ("dataset.percentage", share(figures.dataset() as f64 * 100.0, figures.since_start())),
+        number("overhead.total", usage.overhead()),
+        number("keys.count", usage.keys),
+        number("keys.bytes-per-key", usage.net_usage().checked_div(usage.keys).unwrap_or(0)),
+        number("dataset.bytes", usage.dataset()),
+        ("dataset.percentage", share(usage.dataset() as f64 * 100.0, usage.net_usage())),
         ("peak.percentage", Reply::Double(100.0)),
         number("allocator.allocated", used),
         number("allocator.active", used),
@@ -93,22 +102,19 @@ fn stats(server: &Server) -> Reply {
     Reply::Map(lines.into_iter().map(|(name, value)| (Reply::bulk(name), value)).collect())
 }
 
-fn tables(server: &Server, figures: &Figures) -> Vec<(Reply, Reply)> {
-    let ties = if server.config.cluster_enabled.is_on() { figures.keys * TIE_TO_SLOT } else { 0 };
-    let tables = [
-        ("main", figures.weight.table),
-        ("expires", figures.weight.expiries),
-        ("slot-to-keys", ties),
-    ];
+fn hashtable_overhead(server: &Server, usage: &MemoryStats) -> Vec<(Reply, Reply)> {
+    let ties = if server.config.cluster_enabled.is_on() { usage.keys * SLOT_LINK_BYTES } else { 0 };
+    let tables =
+        [("main", usage.weight.table), ("expires", usage.weight.expiries), ("slot-to-keys", ties)];
     let line = |(name, bytes): (&str, u64)| {
         (Reply::bulk(format!("overhead.hashtable.{name}")), Reply::Integer(bytes as i64))
     };
     tables.into_iter().map(line).collect()
 }
 
-fn diagnosis(figures: &Figures) -> &'static str {
-    const LITTLE: u64 = 5 << 20;
-    if figures.used() < LITTLE {
+fn doctor_report(usage: &MemoryStats) -> &'static str {
+    const MIN_BYTES: u64 = 5 << 20;
+    if usage.used() < MIN_BYTES {
         return "Hi Sam, this instance is empty or is using very little memory, my issues detector \
                 can't be used in these conditions. Please, leave for your mission on Earth and \
                 fill it with some data. The new Sam and I will be back to our programming as soon \

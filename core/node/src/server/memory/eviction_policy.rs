@@ -15,11 +15,11 @@ pub enum Policy {
 
 /// The criterion by which keys are ranked for eviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Order {
-    LastUse,
-    Uses,
-    Expiry,
-    Chance,
+pub(in crate::server) enum EvictionOrder {
+    Lru,
+    Lfu,
+    Ttl,
+    Random,
 }
 
 impl Policy {
@@ -51,18 +51,18 @@ impl Policy {
     }
 
     /// Returns the eviction criterion; `None` for `noeviction`.
-    pub(in crate::server) fn order(self) -> Option<Order> {
+    pub(in crate::server) fn order(self) -> Option<EvictionOrder> {
         match self {
-            Policy::VolatileLru | Policy::AllkeysLru => Some(Order::LastUse),
-            Policy::VolatileLfu | Policy::AllkeysLfu => Some(Order::Uses),
-            Policy::VolatileRandom | Policy::AllkeysRandom => Some(Order::Chance),
-            Policy::VolatileTtl => Some(Order::Expiry),
+            Policy::VolatileLru | Policy::AllkeysLru => Some(EvictionOrder::Lru),
+            Policy::VolatileLfu | Policy::AllkeysLfu => Some(EvictionOrder::Lfu),
+            Policy::VolatileRandom | Policy::AllkeysRandom => Some(EvictionOrder::Random),
+            Policy::VolatileTtl => Some(EvictionOrder::Ttl),
             Policy::NoEviction => None,
         }
     }
 
     /// Whether only keys with a TTL may be evicted.
-    pub(in crate::server) fn spares_lasting_keys(self) -> bool {
+    pub(in crate::server) fn is_volatile(self) -> bool {
         use Policy::{VolatileLfu, VolatileLru, VolatileRandom, VolatileTtl};
         matches!(self, VolatileLru | VolatileLfu | VolatileRandom | VolatileTtl)
     }

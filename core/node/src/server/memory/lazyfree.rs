@@ -12,26 +12,28 @@ use hashslot_store::Spec;
 use crate::server::Server;
 use crate::server::process::stats::Stat;
 
-const PIECES_MAX: u64 = 64;
+const LAZYFREE_THRESHOLD: u64 = 64;
 
 /// Counts the values that a command will free lazily. Must be called before the command runs.
-pub(in crate::server) fn count(server: &mut Server, spec: &Spec, args: &[Bytes]) {
-    let says = |word: &str| args[1..].iter().any(|arg| arg.eq_ignore_ascii_case(word.as_bytes()));
+pub(in crate::server) fn count_freed(server: &mut Server, spec: &Spec, args: &[Bytes]) {
+    let has_option =
+        |word: &str| args[1..].iter().any(|arg| arg.eq_ignore_ascii_case(word.as_bytes()));
     let is_on = |setting: &'static str| {
         server.config.shown.get(&setting).is_some_and(|value| value == "yes")
     };
     let count = match spec.name {
-        "unlink" => large(server, args),
-        "del" if is_on("lazyfree-lazy-user-del") => large(server, args),
+        "unlink" => count_large(server, args),
+        "del" if is_on("lazyfree-lazy-user-del") => count_large(server, args),
         "flushall" | "flushdb" => {
-            let usually = || is_on("lazyfree-lazy-user-flush") && !says("sync");
-            if says("async") || usually() { server.keyspace.len() as u64 } else { 0 }
+            let usually = || is_on("lazyfree-lazy-user-flush") && !has_option("sync");
+            if has_option("async") || usually() { server.keyspace.len() as u64 } else { 0 }
         }
         _ => 0,
     };
-    server.stats.add(Stat::FreedAside, count);
+    server.stats.add(Stat::LazyFreed, count);
 }
 
-fn large(server: &Server, args: &[Bytes]) -> u64 {
-    args[1..].iter().filter(|key| server.keyspace.pieces(key) > PIECES_MAX).count() as u64
+fn count_large(server: &Server, args: &[Bytes]) -> u64 {
+    args[1..].iter().filter(|key| server.keyspace.allocations(key) > LAZYFREE_THRESHOLD).count()
+        as u64
 }

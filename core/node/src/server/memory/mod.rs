@@ -12,35 +12,35 @@ pub(super) mod evict;
 pub(super) mod eviction_policy;
 pub(super) mod lazyfree;
 
-use hashslot_store::{TIE_TO_SLOT, Weight};
+use hashslot_store::{MemoryUsage, SLOT_LINK_BYTES};
 
 use super::Server;
 
 const STARTUP: u64 = 1_600_296;
 const PER_CLIENT: u64 = 20_480;
 /// The constant by which RSS exceeds used memory, in bytes.
-const BESIDES: u64 = 4_800_000;
+const RSS_OVERHEAD: u64 = 4_800_000;
 /// The memory of the function engine without any libraries, in bytes.
 pub(super) const FUNCTIONS: u64 = 200;
 
 /// A breakdown of a server's memory use, in bytes, with its key count.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Figures {
+pub(super) struct MemoryStats {
     pub startup: u64,
     pub backlog: u64,
     pub clients: u64,
     pub keys: u64,
-    pub weight: Weight,
+    pub weight: MemoryUsage,
 }
 
-impl Figures {
-    pub fn of(server: &Server) -> Figures {
-        let mut weight = server.keyspace.weight();
+impl MemoryStats {
+    pub fn of(server: &Server) -> MemoryStats {
+        let mut weight = server.keyspace.memory_usage();
         let keys = server.keyspace.len() as u64;
         if !server.config.cluster_enabled.is_on() {
-            weight.all -= keys * TIE_TO_SLOT;
+            weight.all -= keys * SLOT_LINK_BYTES;
         }
-        Figures {
+        MemoryStats {
             startup: STARTUP,
             backlog: server.replication.backlog_span().map_or(0, |(_, bytes)| bytes),
             clients: server.clients().count() as u64 * PER_CLIENT,
@@ -64,15 +64,15 @@ impl Figures {
 
     /// Returns the dataset's share of the memory used above the startup baseline, in percent.
     pub fn dataset_percent(&self) -> f64 {
-        self.dataset() as f64 * 100.0 / self.since_start() as f64
+        self.dataset() as f64 * 100.0 / self.net_usage() as f64
     }
 
-    pub fn since_start(&self) -> u64 {
+    pub fn net_usage(&self) -> u64 {
         (self.used() - self.startup).max(1)
     }
 
     /// Returns the resident set size (RSS).
     pub fn resident(&self) -> u64 {
-        self.used() + BESIDES
+        self.used() + RSS_OVERHEAD
     }
 }

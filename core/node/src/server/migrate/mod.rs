@@ -32,18 +32,18 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use hashslot_base::ConnId;
-use hashslot_store::{Categories, Find, Flags, Group, KeyRule, KeySpec, KeyUse, Reply, Spec};
+use hashslot_store::{Categories, FindKeys, Flags, Group, KeyRule, KeySpec, KeyUse, Reply, Spec};
 
 use super::Server;
-use super::commands::{Done, Run, ServerRow};
-use super::connection::Answer;
+use super::commands::{CommandResult, Handler, ServerCommand};
+use super::connection::Response;
 use super::mode::Mode;
 use crate::io::fact::Fact;
-use options::Order;
-use progress::{Again, Answers, Migration, Stage};
-use targets::Targets;
+use options::MigrateOptions;
+use progress::{Migration, Retry, Stage, TargetReplies};
+use targets::SocketCache;
 
-pub(super) const ROWS: &[ServerRow] = &[ServerRow {
+pub(super) const COMMANDS: &[ServerCommand] = &[ServerCommand {
     spec: Spec {
         name: "migrate",
         arity: -6,
@@ -57,11 +57,11 @@ pub(super) const ROWS: &[ServerRow] = &[ServerRow {
         rules: &[
             KeyRule::at(3, KeyUse::TAKES),
             KeyRule {
-                find: Find::Range { last: -1, step: 1, limit: 0 },
+                find: FindKeys::Range { last: -1, step: 1, limit: 0 },
                 ..KeyRule::after("KEYS", -2, KeyUse::TAKES_SOME)
             },
         ],
-        finds: Some(options::places_of_keys),
+        finds: Some(options::key_indices),
         tips: &["nondeterministic_output"],
         categories: Some(Categories::KEYSPACE.with(Categories::DANGEROUS)),
         hides: |args, place| {
@@ -69,7 +69,7 @@ pub(super) const ROWS: &[ServerRow] = &[ServerRow {
         },
         ..Spec::BLANK
     },
-    run: Run::Asks(migrate),
+    run: Handler::WithMode(migrate),
 }];
 
 /// The pending MIGRATE commands and the cached connections to their targets.
@@ -77,28 +77,37 @@ pub(super) const ROWS: &[ServerRow] = &[ServerRow {
 pub(super) struct Migrations {
     /// The pending migrations; only the first is in progress.
     pub(super) queue: VecDeque<Migration>,
-    pub(super) targets: Targets,
+    pub(super) targets: SocketCache,
 }
 
-fn migrate(server: &mut Server, mode: &mut dyn Mode, client: ConnId, args: &[Bytes]) -> Done {
-    let mut order = Order::parse(args)?;
-    order.ip = server.own_ip_from(client, &args[1]).or(order.ip);
-    let keys: Vec<Bytes> = order.keys.iter().filter(|key| server.has_key(key)).cloned().collect();
+fn migrate(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    client: ConnId,
+    args: &[Bytes],
+) -> CommandResult {
+    let mut options = MigrateOptions::parse(args)?;
+    options.ip = server.own_ip_from(client, &args[1]).or(options.ip);
+    let keys: Vec<Bytes> = options.keys.iter().filter(|key| server.has_key(key)).cloned().collect();
     let Some(first) = keys.first() else { return Ok(Reply::simple("NOKEY").into()) };
     let slot = hashslot_base::slot_of_key(first);
-    server.out.note(Fact::MigrationStarted { slot, to_port: order.port, count: keys.len() as u64 });
+    server.out.note(Fact::MigrationStarted {
+        slot,
+        to_port: options.port,
+        count: keys.len() as u64,
+    });
     server.migrations.queue.push_back(Migration {
         client,
-        call: args.to_vec(),
-        order,
+        argv: args.to_vec(),
+        options,
         keys,
-        again: Again::Yes,
+        retry: Retry::Yes,
         stage: Stage::Connecting,
-        answers: Answers::default(),
-        since: server.now,
+        replies: TargetReplies::default(),
+        started_at: server.now,
     });
     if server.migrations.queue.len() == 1 {
         server.begin_migration(mode);
     }
-    Ok(Answer::Later)
+    Ok(Response::Deferred)
 }

@@ -1,12 +1,12 @@
 //! The execution of MIGRATE: connecting, sending keys and reading replies (rules 3 to 5).
 
 use bytes::{Bytes, BytesMut};
-use hashslot_base::{ConnId, Span, slot_of_key};
+use hashslot_base::{ConnId, SimDuration, slot_of_key};
 use hashslot_store::{Context, Group, Reply, Role};
 
-use super::ROWS;
-use super::options::{After, Replace};
-use super::progress::{Again, Answers, Broken, Migration, Stage};
+use super::COMMANDS;
+use super::options::{Replace, SourceKey};
+use super::progress::{IoFailure, Migration, Retry, Stage, TargetReplies};
 use crate::io::fact::{Fact, MigrationFailure};
 use crate::io::{Effect, Packet, Service};
 use crate::server::connection::Conn;
@@ -38,45 +38,46 @@ impl Server {
         let now_s = self.now.seconds();
         let Some(migration) = self.migrations.queue.front_mut() else { return };
         migration.stage = Stage::Connecting;
-        let (host, port) = (migration.call[1].clone(), migration.call[2].clone());
+        let (host, port) = (migration.argv[1].clone(), migration.argv[2].clone());
         let (ip, number, timeout) =
-            (migration.order.ip, migration.order.port, migration.order.timeout);
+            (migration.options.ip, migration.options.port, migration.options.timeout);
         if let Some(conn) = self.migrations.targets.reuse(&host, &port, now_s) {
             return self.send_keys(mode, conn);
         }
-        let Some(to) = ip else { return self.break_migration(mode, Broken::Connecting) };
-        let conn = self.next_conn();
-        self.conns.insert(conn, Conn::ToTarget);
+        let Some(to) = ip else { return self.fail_migration(mode, IoFailure::Connecting) };
+        let conn = self.next_conn_id();
+        self.conns.insert(conn, Conn::ToMigrateTarget);
         self.migrations.targets.add(conn, host, port, now_s);
         self.out.push(Effect::Connect { conn, to, port: number, service: Service::Client });
-        self.wait_for(conn, timeout);
+        self.block_process_on(conn, timeout);
     }
 
     /// Sends AUTH, SELECT and all RESTORE-ASKING commands in one pipeline.
     pub(in crate::server) fn send_keys(&mut self, mode: &mut dyn Mode, conn: ConnId) {
         let Some(mut migration) = self.migrations.queue.pop_front() else { return };
-        let Migration { order, keys, .. } = &mut migration;
+        let Migration { options, keys, .. } = &mut migration;
         let mut bytes = BytesMut::new();
-        let mut say = |call: &[Bytes]| bytes.extend_from_slice(&hashslot_store::encode_call(call));
+        let mut append =
+            |call: &[Bytes]| bytes.extend_from_slice(&hashslot_store::encode_command(call));
         let mut before_keys = 0;
-        if !order.auth.is_empty() {
-            say(&[&[Bytes::from_static(b"AUTH")], &order.auth[..]].concat());
+        if !options.auth.is_empty() {
+            append(&[&[Bytes::from_static(b"AUTH")], &options.auth[..]].concat());
             before_keys += 1;
         }
         let known = self.migrations.targets.get_mut(conn).and_then(|target| target.database);
-        if known != Some(order.database) {
-            say(&[Bytes::from_static(b"SELECT"), order.database.to_string().into()]);
+        if known != Some(options.database) {
+            append(&[Bytes::from_static(b"SELECT"), options.database.to_string().into()]);
             before_keys += 1;
         }
-        keys.retain(|key| match self.restore_call(key, order.replace) {
+        keys.retain(|key| match self.restore_command(key, options.replace) {
             Some(call) => {
-                say(&call);
+                append(&call);
                 true
             }
             None => false,
         });
         migration.stage = Stage::Sent;
-        migration.answers = Answers { before_keys, ..Answers::default() };
+        migration.replies = TargetReplies { before_keys, ..TargetReplies::default() };
         self.migrations.queue.push_front(migration);
         if !bytes.is_empty() {
             self.out.send(conn, Packet::Client(bytes.freeze()));
@@ -85,7 +86,7 @@ impl Server {
     }
 
     /// Builds the RESTORE-ASKING command for a key; `None` if the key has expired meanwhile.
-    fn restore_call(&mut self, key: &Bytes, replace: Replace) -> Option<Vec<Bytes>> {
+    fn restore_command(&mut self, key: &Bytes, replace: Replace) -> Option<Vec<Bytes>> {
         let expiry_ms = self.keyspace.expiry(key).map(|expiry| expiry.millis());
         let left_ms = expiry_ms.map(|expiry_ms| expiry_ms - self.now_ms() as i64);
         let payload = self.dump(key)?;
@@ -112,23 +113,23 @@ impl Server {
         let Some(target) = self.migrations.targets.get_mut(conn) else { return };
         target.input.extend_from_slice(bytes);
         let Some(migration) = self.migrations.queue.front_mut() else { return };
-        let Migration { stage: Stage::Sent, answers, keys, .. } = migration else { return };
-        while !answers.are_all(keys.len())
+        let Migration { stage: Stage::Sent, replies, keys, .. } = migration else { return };
+        while !replies.is_complete(keys.len())
             && let Ok(Some(reply)) = hashslot_store::decode_reply(&mut target.input)
         {
-            answers.take(reply, keys);
+            replies.record(reply, keys);
         }
         self.wait_or_finish(mode, conn);
     }
 
     fn wait_or_finish(&mut self, mode: &mut dyn Mode, conn: ConnId) {
         let Some(migration) = self.migrations.queue.front() else { return };
-        if !migration.answers.are_all(migration.keys.len()) {
-            return self.wait_for(conn, migration.order.timeout);
+        if !migration.replies.is_complete(migration.keys.len()) {
+            return self.block_process_on(conn, migration.options.timeout);
         }
-        let error = migration.answers.error.clone();
+        let error = migration.replies.error.clone();
         if let Some(target) = self.migrations.targets.get_mut(conn) {
-            target.database = error.is_none().then_some(migration.order.database);
+            target.database = error.is_none().then_some(migration.options.database);
         }
         match error {
             None => self.end_migration(mode, Reply::ok(), None),
@@ -149,33 +150,33 @@ impl Server {
         self.conns.remove(conn);
         self.migrations.targets.remove(conn);
         let Some(migration) = self.migrations.queue.front_mut() else { return };
-        if migration.again == Again::Yes && !migration.answers.has_any_about_keys() {
-            migration.again = Again::No;
+        if migration.retry == Retry::Yes && !migration.replies.has_key_reply() {
+            migration.retry = Retry::No;
             return self.begin_migration(mode);
         }
-        let broken = if refused == Refused::Yes { Broken::Writing } else { Broken::Reading };
-        self.break_migration(mode, broken);
+        let failure = if refused == Refused::Yes { IoFailure::Writing } else { IoFailure::Reading };
+        self.fail_migration(mode, failure);
     }
 
     /// Handles a timeout on the target's connection. A connect timeout is followed by one more
     /// timeout for writing.
-    pub(in crate::server) fn on_target_silent(&mut self, mode: &mut dyn Mode, conn: ConnId) {
-        let broken = match self.migrations.queue.front_mut() {
-            Some(Migration { stage: stage @ Stage::Connecting, order, .. }) => {
-                *stage = Stage::Unanswered;
-                let timeout = order.timeout;
-                return self.wait_for(conn, timeout);
+    pub(in crate::server) fn on_target_timeout(&mut self, mode: &mut dyn Mode, conn: ConnId) {
+        let failure = match self.migrations.queue.front_mut() {
+            Some(Migration { stage: stage @ Stage::Connecting, options, .. }) => {
+                *stage = Stage::ConnectTimedOut;
+                let timeout = options.timeout;
+                return self.block_process_on(conn, timeout);
             }
-            Some(Migration { stage: Stage::Unanswered, .. }) => Broken::Writing,
-            Some(Migration { stage: Stage::Sent, .. }) | None => Broken::Reading,
+            Some(Migration { stage: Stage::ConnectTimedOut, .. }) => IoFailure::Writing,
+            Some(Migration { stage: Stage::Sent, .. }) | None => IoFailure::Reading,
         };
         self.close_target(conn);
-        self.break_migration(mode, broken);
+        self.fail_migration(mode, failure);
     }
 
-    /// Blocks the whole process on `conn` for at most `span`.
-    fn wait_for(&mut self, conn: ConnId, span: Span) {
-        self.waits_for = Some((conn, span));
+    /// Blocks the whole process on `conn` for at most `timeout`.
+    fn block_process_on(&mut self, conn: ConnId, timeout: SimDuration) {
+        self.sync_wait = Some((conn, timeout));
     }
 
     fn close_target(&mut self, conn: ConnId) {
@@ -184,15 +185,15 @@ impl Server {
         self.out.push(Effect::Close { conn });
     }
 
-    fn break_migration(&mut self, mode: &mut dyn Mode, broken: Broken) {
-        let (what, why) = match broken {
-            Broken::Connecting => ("connecting to the client", MigrationFailure::Unreachable),
-            Broken::Writing => ("writing to target instance", MigrationFailure::Unreachable),
-            Broken::Reading => ("reading to target instance", MigrationFailure::Silent),
+    fn fail_migration(&mut self, mode: &mut dyn Mode, failure: IoFailure) {
+        let (what, why) = match failure {
+            IoFailure::Connecting => ("connecting to the client", MigrationFailure::Unreachable),
+            IoFailure::Writing => ("writing to target instance", MigrationFailure::Unreachable),
+            IoFailure::Reading => ("reading to target instance", MigrationFailure::Silent),
         };
-        let said =
-            self.migrations.queue.front().and_then(|migration| migration.answers.error.clone());
-        let reply = match said {
+        let target_error =
+            self.migrations.queue.front().and_then(|migration| migration.replies.error.clone());
+        let reply = match target_error {
             Some(error) => format!("ERR Target instance replied with error: {error}"),
             None => format!("IOERR error or timeout {what}"),
         };
@@ -208,40 +209,40 @@ impl Server {
     ) {
         let Some(migration) = self.migrations.queue.pop_front() else { return };
         if reply.is_error() {
-            self.stats.failed("migrate", &reply);
+            self.stats.record_failure("migrate", &reply);
         }
-        let Migration { client, call, order, keys, answers, since, .. } = migration;
-        let slot = slot_of_key(keys.first().or(order.keys.first()).unwrap_or(&call[3]));
-        let taken = answers.taken;
-        let (to_port, count) = (order.port, taken.len() as u64);
+        let Migration { client, argv, options, keys, replies, started_at, .. } = migration;
+        let slot = slot_of_key(keys.first().or(options.keys.first()).unwrap_or(&argv[3]));
+        let restored = replies.restored;
+        let (to_port, count) = (options.port, restored.len() as u64);
         if let Some(why) = failure {
             self.out.note(Fact::MigrationFailed { slot, to_port, why });
-        } else if order.after == After::Keep {
+        } else if options.source_key == SourceKey::Keep {
             self.out.note(Fact::KeysCopied { slot, to_port, count });
         }
-        if order.after == After::Delete && count > 0 {
+        if options.source_key == SourceKey::Delete && count > 0 {
             let moved = self.out.begin(Fact::KeysMigrated { slot, to_port, count });
             let mut delete = vec![Bytes::from_static(b"DEL")];
-            delete.extend(taken.iter().cloned());
-            taken.iter().for_each(|key| drop(self.keyspace.remove(key)));
-            self.tracking.begin_call(client);
-            self.touch_keys(&taken);
+            delete.extend(restored.iter().cloned());
+            restored.iter().for_each(|key| drop(self.keyspace.remove(key)));
+            self.tracking.begin_command(client);
+            self.touch_keys(&restored);
             let gone = |key| (Group::Stream, key);
-            self.blocked.touch(&taken.into_iter().map(gone).collect::<Vec<_>>());
-            self.stats.changed(count);
+            self.blocked.signal_keys_as_ready(&restored.into_iter().map(gone).collect::<Vec<_>>());
+            self.stats.add_changes(count);
             self.also_propagate(vec![delete.into()]);
-            self.propagate_unit();
+            self.propagate_pending_commands();
             self.out.end(moved);
         }
-        self.slow_log.taken = self.now.since(since);
-        self.log_if_slow(client, &ROWS[0].spec, &call);
+        self.slow_log.current_duration = self.now.since(started_at);
+        self.log_if_slow(client, &COMMANDS[0].spec, &argv);
         self.begin_migration(mode);
-        self.finish_call(mode, client, &reply);
+        self.finish_deferred_command(mode, client, &reply);
     }
 
     /// Closes the cached MIGRATE connections that have been idle for too long.
-    pub(in crate::server) fn close_unused_targets(&mut self) {
-        for conn in self.migrations.targets.unused(self.now.seconds()) {
+    pub(in crate::server) fn migrate_close_timedout_sockets(&mut self) {
+        for conn in self.migrations.targets.timed_out(self.now.seconds()) {
             self.close_target(conn);
         }
     }

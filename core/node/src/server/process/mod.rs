@@ -6,7 +6,7 @@
 
 pub(super) mod stats;
 
-use hashslot_base::{Dice, NodeId, Time};
+use hashslot_base::{NodeId, SimRng, Time};
 
 /// One incarnation of a node, from its start to its exit.
 #[derive(Clone, Debug)]
@@ -18,8 +18,8 @@ pub(super) struct Process {
 
 impl Process {
     pub(super) fn new(seed: u64, port: u16, incarnation: u32, started: Time) -> Process {
-        let mut dice = Dice::new(seed, &format!("run {port}"), incarnation);
-        Process { incarnation, started, run_id: NodeId::random(&mut dice) }
+        let mut rng = SimRng::new(seed, &format!("run {port}"), incarnation);
+        Process { incarnation, started, run_id: NodeId::random(&mut rng) }
     }
 
     pub(super) fn incarnation(&self) -> u32 {

@@ -7,10 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_base::Span;
-use hashslot_store::{Reply, Seen};
+use hashslot_base::SimDuration;
+use hashslot_store::{LookupStats, Reply};
 
-use crate::server::latency::histogram::Times;
+use crate::server::latency::histogram::LatencyHistograms;
 
 /// A server-wide counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,14 +19,14 @@ pub(in crate::server) enum Stat {
     Commands,
     BytesIn,
     BytesOut,
-    StreamBytesIn,
-    StreamBytesOut,
+    ReplBytesIn,
+    ReplBytesOut,
     SyncFull,
     SyncPartialOk,
     SyncPartialErr,
     ExpiredKeys,
     EvictedKeys,
-    FreedAside,
+    LazyFreed,
     Hits,
     Misses,
     Errors,
@@ -43,8 +43,8 @@ const STATS: usize = Stat::Rejected as usize + 1;
 pub(in crate::server) struct Stats {
     counts: [u64; STATS],
     errors: BTreeMap<String, u64>,
-    commands: BTreeMap<&'static str, Calls>,
-    times: Times,
+    commands: BTreeMap<&'static str, CommandStats>,
+    histograms: LatencyHistograms,
     rates: Rates,
     /// The number of keyspace changes. CONFIG RESETSTAT does not clear it.
     changes: u64,
@@ -52,25 +52,25 @@ pub(in crate::server) struct Stats {
 
 /// The statistics of one command, as in INFO commandstats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) struct Calls {
-    pub run: u64,
-    pub refused: u64,
+pub(in crate::server) struct CommandStats {
+    pub calls: u64,
+    pub rejected: u64,
     pub failed: u64,
-    pub took: Span,
+    pub duration: SimDuration,
 }
 
 /// The counters that have an instantaneous rate, in the order of INFO.
-pub(in crate::server) const RATED: [Stat; 5] =
-    [Stat::Commands, Stat::BytesIn, Stat::BytesOut, Stat::StreamBytesIn, Stat::StreamBytesOut];
+pub(in crate::server) const RATE_STATS: [Stat; 5] =
+    [Stat::Commands, Stat::BytesIn, Stat::BytesOut, Stat::ReplBytesIn, Stat::ReplBytesOut];
 
 const SAMPLES: usize = 16;
 
 /// A ring buffer of the latest per-second rate samples.
 #[derive(Clone, Debug, Default)]
 struct Rates {
-    samples: [[u32; RATED.len()]; SAMPLES],
+    samples: [[u32; RATE_STATS.len()]; SAMPLES],
     next: usize,
-    counted: [u64; RATED.len()],
+    counted: [u64; RATE_STATS.len()],
     at_ms: u64,
 }
 
@@ -83,11 +83,11 @@ impl Stats {
         self.counts[stat as usize] += count;
     }
 
-    pub(in crate::server) fn of(&self, stat: Stat) -> u64 {
+    pub(in crate::server) fn get(&self, stat: Stat) -> u64 {
         self.counts[stat as usize]
     }
 
-    pub(in crate::server) fn changed(&mut self, count: u64) {
+    pub(in crate::server) fn add_changes(&mut self, count: u64) {
         self.changes += count;
     }
 
@@ -97,19 +97,28 @@ impl Stats {
     }
 
     /// Records a rejected command and its error; `command` is `None` if it is unknown.
-    pub(in crate::server) fn refused(&mut self, command: Option<&'static str>, error: &Reply) {
+    pub(in crate::server) fn record_rejected(
+        &mut self,
+        command: Option<&'static str>,
+        error: &Reply,
+    ) {
         if let Some(command) = command {
-            self.commands.entry(command).or_default().refused += 1;
+            self.commands.entry(command).or_default().rejected += 1;
         }
         self.count_error(error);
     }
 
     /// Records an executed command, with its error if it failed, and the hits, misses and expired
     /// keys in `seen`.
-    pub(in crate::server) fn ran(&mut self, command: &'static str, reply: &Reply, seen: Seen) {
+    pub(in crate::server) fn record_call(
+        &mut self,
+        command: &'static str,
+        reply: &Reply,
+        seen: LookupStats,
+    ) {
         self.count(Stat::Commands);
         let calls = self.commands.entry(command).or_default();
-        calls.run += 1;
+        calls.calls += 1;
         calls.failed += u64::from(reply.is_error());
         self.count_error(reply);
         self.add(Stat::ExpiredKeys, seen.expired);
@@ -118,24 +127,28 @@ impl Stats {
     }
 
     /// Records the duration of an executed command.
-    pub(in crate::server) fn took(&mut self, command: &'static str, span: Span) {
+    pub(in crate::server) fn record_duration(
+        &mut self,
+        command: &'static str,
+        duration: SimDuration,
+    ) {
         let calls = self.commands.entry(command).or_default();
-        calls.took = calls.took + span;
-        self.times.add(command, span);
+        calls.duration = calls.duration + duration;
+        self.histograms.add(command, duration);
     }
 
-    pub(in crate::server) fn times(&self) -> &Times {
-        &self.times
+    pub(in crate::server) fn histograms(&self) -> &LatencyHistograms {
+        &self.histograms
     }
 
     /// Records the failure of a command whose error reply was deferred.
-    pub(in crate::server) fn failed(&mut self, command: &'static str, error: &Reply) {
+    pub(in crate::server) fn record_failure(&mut self, command: &'static str, error: &Reply) {
         self.commands.entry(command).or_default().failed += 1;
         self.count_error(error);
     }
 
     /// Increments `failed_calls` without touching `errorstats`.
-    pub(in crate::server) fn failed_as_another(&mut self, command: &'static str) {
+    pub(in crate::server) fn record_failed_call_only(&mut self, command: &'static str) {
         self.commands.entry(command).or_default().failed += 1;
     }
 
@@ -151,18 +164,20 @@ impl Stats {
         self.errors.iter().map(|(code, count)| (code.as_str(), *count))
     }
 
-    pub(in crate::server) fn commands(&self) -> impl Iterator<Item = (&'static str, Calls)> + '_ {
+    pub(in crate::server) fn commands(
+        &self,
+    ) -> impl Iterator<Item = (&'static str, CommandStats)> + '_ {
         self.commands.iter().map(|(name, calls)| (*name, *calls))
     }
 
     /// Samples the instantaneous rates. Called in every cron run.
     pub(in crate::server) fn sample(&mut self, now_ms: u64) {
-        let counted = RATED.map(|stat| self.of(stat));
+        let counted = RATE_STATS.map(|stat| self.get(stat));
         self.rates.sample(counted, now_ms);
     }
 
-    /// Returns the rates per second, in the order of [`RATED`].
-    pub(in crate::server) fn rates(&self) -> [u64; RATED.len()] {
+    /// Returns the rates per second, in the order of [`RATE_STATS`].
+    pub(in crate::server) fn rates(&self) -> [u64; RATE_STATS.len()] {
         self.rates.means()
     }
 
@@ -173,7 +188,7 @@ impl Stats {
 }
 
 impl Rates {
-    fn sample(&mut self, counted: [u64; RATED.len()], now_ms: u64) {
+    fn sample(&mut self, counted: [u64; RATE_STATS.len()], now_ms: u64) {
         let passed_ms = now_ms.saturating_sub(self.at_ms);
         if self.at_ms > 0 && passed_ms > 0 {
             self.samples[self.next] = std::array::from_fn(|rate| {
@@ -187,7 +202,7 @@ impl Rates {
         (self.counted, self.at_ms) = (counted, now_ms);
     }
 
-    fn means(&self) -> [u64; RATED.len()] {
+    fn means(&self) -> [u64; RATE_STATS.len()] {
         let sum = |rate: usize| self.samples.iter().map(|tick| u64::from(tick[rate])).sum::<u64>();
         std::array::from_fn(|rate| sum(rate) / SAMPLES as u64)
     }
@@ -200,14 +215,14 @@ mod tests {
     #[test]
     fn an_error_counts_under_its_first_word() {
         let mut stats = Stats::default();
-        stats.refused(None, &Reply::error("ERR unknown command 'x'"));
-        stats.ran("get", &Reply::error("MOVED 1 127.0.0.1:7000"), Seen::default());
-        stats.ran("get", &Reply::error("NOSPACE"), Seen::default());
-        stats.ran("get", &Reply::Null, Seen { misses: 1, ..Seen::default() });
+        stats.record_rejected(None, &Reply::error("ERR unknown command 'x'"));
+        stats.record_call("get", &Reply::error("MOVED 1 127.0.0.1:7000"), LookupStats::default());
+        stats.record_call("get", &Reply::error("NOSPACE"), LookupStats::default());
+        stats.record_call("get", &Reply::Null, LookupStats { misses: 1, ..LookupStats::default() });
         assert_eq!(stats.errors().collect::<Vec<_>>(), [("ERR", 2), ("MOVED", 1)]);
-        let calls = Calls { run: 3, failed: 2, ..Calls::default() };
+        let calls = CommandStats { calls: 3, failed: 2, ..CommandStats::default() };
         assert_eq!(stats.commands().collect::<Vec<_>>(), [("get", calls)]);
-        assert_eq!((stats.of(Stat::Commands), stats.of(Stat::Misses)), (3, 1));
+        assert_eq!((stats.get(Stat::Commands), stats.get(Stat::Misses)), (3, 1));
     }
 
     #[test]

@@ -13,9 +13,9 @@ use super::replica_link::Replica;
 
 /// Whether a REPLCONF GETACK must be sent to the replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Acks {
-    Known,
-    Wanted,
+pub(in crate::server) enum AckRequest {
+    Idle,
+    Pending,
 }
 
 pub(in crate::server) const GETACK: [&[u8]; 3] = [b"REPLCONF", b"GETACK", b"*"];
@@ -27,12 +27,12 @@ pub(in crate::server) fn is_getack(args: &[Bytes]) -> bool {
 
 impl Replication {
     /// Schedules a REPLCONF GETACK for the next `before_sleep`.
-    pub fn want_acks(&mut self) {
-        self.acks = Acks::Wanted;
+    pub fn request_acks(&mut self) {
+        self.ack_request = AckRequest::Pending;
     }
 
     /// Returns the number of online replicas that have acknowledged `offset`.
-    pub fn acked_by(&self, offset: u64) -> usize {
+    pub fn count_acks_by_offset(&self, offset: u64) -> usize {
         let has_acked = |replica: &&Replica| replica.is_online() && replica.acked >= offset;
         self.replicas.iter().filter(has_acked).count()
     }

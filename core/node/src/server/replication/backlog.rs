@@ -12,9 +12,9 @@
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_store::{call_len, decode_call, each_piece, push_call};
+use hashslot_store::{command_len, decode_command, for_each_chunk, push_command};
 
-use crate::io::repl_message::Entry;
+use crate::io::repl_message::ReplEntry;
 
 /// The minimum of `repl-backlog-size`.
 pub(in crate::server) const BYTES_MIN: u64 = 16 * 1024;
@@ -31,7 +31,7 @@ pub(in crate::server) struct Backlog {
     /// The newest block.
     pub(in crate::server) open: Arc<BytesMut>,
     /// The free capacity of the newest block, in bytes.
-    pub(in crate::server) room: u64,
+    pub(in crate::server) free_bytes: u64,
     /// The offset before the first byte.
     pub(in crate::server) start: u64,
     /// The offset of the last byte.
@@ -44,7 +44,7 @@ impl Backlog {
         Backlog {
             full: imbl::Vector::new(),
             open: Arc::default(),
-            room: 0,
+            free_bytes: 0,
             start: offset,
             end: offset,
         }
@@ -52,36 +52,36 @@ impl Backlog {
 
     /// Appends a command and trims the backlog to `bytes_max`. A command that is not contiguous
     /// with the previous one resets the backlog.
-    pub(in crate::server) fn push(&mut self, entry: &Entry, bytes_max: u64) {
-        let begin = entry.end - call_len(&entry.args);
+    pub(in crate::server) fn push(&mut self, entry: &ReplEntry, bytes_max: u64) {
+        let begin = entry.end - command_len(&entry.args);
         if begin != self.end {
             *self = Backlog::new(begin);
         }
-        if entry.end - begin <= self.room {
-            push_call(&entry.args, Arc::make_mut(&mut self.open));
-            self.room -= entry.end - begin;
+        if entry.end - begin <= self.free_bytes {
+            push_command(&entry.args, Arc::make_mut(&mut self.open));
+            self.free_bytes -= entry.end - begin;
             self.end = entry.end;
             self.trim(bytes_max);
         } else {
-            each_piece(&entry.args, |piece| self.append(piece, bytes_max));
+            for_each_chunk(&entry.args, |chunk| self.append(chunk, bytes_max));
         }
     }
 
     /// Appends bytes, allocating new blocks as needed.
     pub(in crate::server) fn append(&mut self, mut bytes: &[u8], bytes_max: u64) {
         while !bytes.is_empty() {
-            if self.room == 0 {
-                self.room = block_bytes(bytes.len() as u64, bytes_max);
+            if self.free_bytes == 0 {
+                self.free_bytes = block_bytes(bytes.len() as u64, bytes_max);
                 if !self.open.is_empty() {
                     // Preallocate: a stream that filled one block is likely to fill the next.
-                    let next = Arc::new(BytesMut::with_capacity(self.room as usize));
+                    let next = Arc::new(BytesMut::with_capacity(self.free_bytes as usize));
                     let full = std::mem::replace(&mut self.open, next);
                     self.full.push_back(Arc::unwrap_or_clone(full).freeze());
                 }
             }
-            let (fits, rest) = bytes.split_at(bytes.len().min(self.room as usize));
+            let (fits, rest) = bytes.split_at(bytes.len().min(self.free_bytes as usize));
             Arc::make_mut(&mut self.open).extend_from_slice(fits);
-            self.room -= fits.len() as u64;
+            self.free_bytes -= fits.len() as u64;
             self.end += fits.len() as u64;
             bytes = rest;
             self.trim(bytes_max);
@@ -104,13 +104,13 @@ impl Backlog {
     }
 
     /// Whether the backlog holds everything after `offset`.
-    pub(in crate::server) fn reaches(&self, offset: u64) -> bool {
+    pub(in crate::server) fn covers(&self, offset: u64) -> bool {
         (self.start..=self.end).contains(&offset)
     }
 
     /// Returns the bytes after `offset`; `None` if the backlog does not hold all of them.
     pub(in crate::server) fn after(&self, offset: u64) -> Option<Bytes> {
-        let mut skip = self.reaches(offset).then(|| offset - self.start)? as usize;
+        let mut skip = self.covers(offset).then(|| offset - self.start)? as usize;
         let mut bytes = BytesMut::with_capacity((self.end - offset) as usize);
         for block in self.full.iter().map(|block| &block[..]).chain([&self.open[..]]) {
             bytes.extend_from_slice(&block[skip.min(block.len())..]);
@@ -122,13 +122,13 @@ impl Backlog {
 
 /// Decodes the commands in `bytes`, the part of the stream after `offset`. Returns nothing if it
 /// starts inside a command, as with a miscounted offset.
-pub(in crate::server) fn entries(bytes: Bytes, offset: u64) -> Vec<Entry> {
+pub(in crate::server) fn decode_entries(bytes: Bytes, offset: u64) -> Vec<ReplEntry> {
     let (mut rest, mut entries) = (BytesMut::from(bytes), Vec::new());
     let end = offset + rest.len() as u64;
     while rest.first() == Some(&b'*')
-        && let Ok(Some(args)) = decode_call(&mut rest)
+        && let Ok(Some(args)) = decode_command(&mut rest)
     {
-        entries.push(Entry { args: args.into(), end: end - rest.len() as u64 });
+        entries.push(ReplEntry { args: args.into(), end: end - rest.len() as u64 });
     }
     entries
 }
@@ -136,11 +136,11 @@ pub(in crate::server) fn entries(bytes: Bytes, offset: u64) -> Vec<Entry> {
 /// Returns the capacity of a new block allocated for `wanted` bytes.
 pub(in crate::server) fn block_bytes(wanted: u64, bytes_max: u64) -> u64 {
     let most = (bytes_max / 16).max(BLOCK_BYTES_MIN);
-    allocated(wanted.clamp(BLOCK_BYTES_MIN, most) + BLOCK_HEAD_BYTES) - BLOCK_HEAD_BYTES
+    size_class(wanted.clamp(BLOCK_BYTES_MIN, most) + BLOCK_HEAD_BYTES) - BLOCK_HEAD_BYTES
 }
 
 /// Rounds a size of 16 KiB or more up to its jemalloc size class; there are four per power of two.
-pub(in crate::server) fn allocated(bytes: u64) -> u64 {
+pub(in crate::server) fn size_class(bytes: u64) -> u64 {
     let step = bytes.next_power_of_two() / 8;
     bytes.next_multiple_of(step)
 }
@@ -150,10 +150,10 @@ mod tests {
     use super::*;
 
     /// Builds the stream entry after `offset` for `SET k` with a value of `value_bytes` bytes.
-    fn set(offset: u64, value_bytes: usize) -> Entry {
+    fn set(offset: u64, value_bytes: usize) -> ReplEntry {
         let value = Bytes::from(vec![b'x'; value_bytes]);
         let args = [Bytes::from_static(b"SET"), Bytes::from_static(b"k"), value];
-        Entry { end: offset + call_len(&args), args: args.into() }
+        ReplEntry { end: offset + command_len(&args), args: args.into() }
     }
 
     fn filled(values: &[usize], bytes_max: u64) -> Backlog {
@@ -173,7 +173,7 @@ mod tests {
             (32_769, 40_960),
             (65_576, 81_920),
         ] {
-            assert_eq!(allocated(wanted), bytes);
+            assert_eq!(size_class(wanted), bytes);
         }
         assert_eq!(block_bytes(1, 1 << 20), 20_440);
         assert_eq!(block_bytes(50_000, 1 << 20), 57_304);
@@ -209,13 +209,13 @@ mod tests {
 
         let last = [set(0, 20_000), set(set(0, 20_000).end, 7)].map(|entry| entry.end);
         let offset = backlog.end - last[1];
-        let found = entries(backlog.after(offset).unwrap(), offset);
+        let found = decode_entries(backlog.after(offset).unwrap(), offset);
         assert_eq!(
             found.iter().map(|entry| entry.end).collect::<Vec<_>>(),
             last.map(|end| offset + end)
         );
         assert_eq!(found[1].args, set(0, 7).args);
-        let within = entries(backlog.after(offset + 1).unwrap(), offset + 1);
+        let within = decode_entries(backlog.after(offset + 1).unwrap(), offset + 1);
         assert!(within.is_empty());
     }
 

@@ -7,25 +7,25 @@
 use hashslot_base::ConnId;
 
 use crate::io::notice::Notice;
-use crate::io::repl_message::{Part, ReplId};
+use crate::io::repl_message::{ReplId, ReplMessage};
 use crate::server::Server;
 use crate::server::process::stats::Stat;
-use crate::server::replication::Selected;
+use crate::server::replication::DbSelected;
 use crate::server::replication::backlog::Backlog;
-use crate::server::replication::replica_link::{Phase, Replica};
+use crate::server::replication::replica_link::{Replica, ReplicaPhase};
 
 impl Server {
     pub(super) fn queue_snapshot(&mut self, conn: ConnId) {
-        if self.replication.backlog.is_none() && self.replication.source.is_none() {
-            self.replication.replid = ReplId::random(&mut self.dice);
+        if self.replication.backlog.is_none() && self.replication.master.is_none() {
+            self.replication.replid = ReplId::random(&mut self.rng);
             self.replication.previous = None;
             self.replication.backlog = Some(Backlog::new(self.replication.offset));
             self.log(Notice::BacklogMade { replid: self.replication.replid });
         }
         let since_s = self.now.seconds();
         let Some(replica) = self.replication.replica_mut(conn) else { return };
-        replica.phase = Phase::WaitsForSnapshot { since_s };
-        if self.config.repl_sync_delay_s == 0 || replica.is_hasty() {
+        replica.phase = ReplicaPhase::WaitsForSnapshot { since_s };
+        if self.config.repl_sync_delay_s == 0 || replica.skips_sync_delay() {
             self.send_snapshots();
         } else {
             self.log(Notice::SnapshotDelayed);
@@ -38,29 +38,29 @@ impl Server {
         let now_s = self.now.seconds();
         let delay_s = self.config.repl_sync_delay_s;
         let waited = |replica: &Replica| match replica.phase {
-            Phase::WaitsForSnapshot { since_s } => {
-                replica.is_hasty() || now_s.saturating_sub(since_s) >= delay_s
+            ReplicaPhase::WaitsForSnapshot { since_s } => {
+                replica.skips_sync_delay() || now_s.saturating_sub(since_s) >= delay_s
             }
-            Phase::Greeted | Phase::Loading | Phase::Online => false,
+            ReplicaPhase::Handshake | ReplicaPhase::Loading | ReplicaPhase::Online => false,
         };
         if !self.replication.replicas.iter().any(waited) {
             return;
         }
         let (replid, offset) = (self.replication.replid, self.replication.offset);
-        self.replication.selected = Selected::No;
+        self.replication.db_selected = DbSelected::No;
         self.stats.count(Stat::Forks);
         self.log(Notice::SnapshotBegun);
         let waiting =
-            |replica: &&mut Replica| matches!(replica.phase, Phase::WaitsForSnapshot { .. });
+            |replica: &&mut Replica| matches!(replica.phase, ReplicaPhase::WaitsForSnapshot { .. });
         let mut served = Vec::new();
         for replica in self.replication.replicas.iter_mut().filter(waiting) {
             replica.phase = replica.phase_after_snapshot();
-            served.push((replica.conn, replica.leaves_after_snapshot()));
+            served.push((replica.conn, replica.is_rdb_only()));
         }
         for &(conn, leaves) in &served {
             let keyspace = Box::new(self.keyspace.clone());
-            self.tell_replica(conn, Part::FullResync { replid, offset });
-            self.tell_replica(conn, Part::Snapshot { offset, keyspace });
+            self.send_to_replica(conn, ReplMessage::FullResync { replid, offset });
+            self.send_to_replica(conn, ReplMessage::Snapshot { offset, keyspace });
             if leaves {
                 self.drop_replica(conn);
             }
@@ -70,11 +70,12 @@ impl Server {
     }
 
     /// Sends a keepalive newline to the replicas that are waiting for a snapshot.
-    pub(super) fn keep_waiting_replicas(&mut self) {
-        let waiting = |replica: &&Replica| matches!(replica.phase, Phase::WaitsForSnapshot { .. });
+    pub(super) fn ping_waiting_replicas(&mut self) {
+        let waiting =
+            |replica: &&Replica| matches!(replica.phase, ReplicaPhase::WaitsForSnapshot { .. });
         let waiting = self.replication.replicas.iter().filter(waiting);
         for conn in waiting.map(|replica| replica.conn).collect::<Vec<ConnId>>() {
-            self.tell_replica(conn, Part::Newline);
+            self.send_to_replica(conn, ReplMessage::Newline);
         }
     }
 }

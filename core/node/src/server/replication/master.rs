@@ -10,81 +10,81 @@
 
 use bytes::Bytes;
 use hashslot_base::{Addr, ConnId};
-use hashslot_store::{Reply, Seen};
+use hashslot_store::{LookupStats, Reply};
 
-use super::acks::{Acks, GETACK};
+use super::acks::{AckRequest, GETACK};
 use super::failover;
-use super::replica_link::{Phase, Replica, Speech};
+use super::replica_link::{Replica, ReplicaPhase, Transport};
 use crate::io::fact::Fact;
 use crate::io::notice::Notice;
-use crate::io::repl_message::{Part, ReplId};
+use crate::io::repl_message::{ReplId, ReplMessage};
 use crate::io::{Effect, Packet};
 use crate::server::connection::Conn;
 use crate::server::process::stats::Stat;
-use crate::server::{Server, TICKS_PER_SECOND, acl};
+use crate::server::{HZ, Server, acl};
 
 impl Server {
     /// Handles a message from a replica on its replication link.
-    pub(in crate::server) fn on_replica_part(&mut self, conn: ConnId, part: Part) {
-        let unknown = self.client(conn).is_some_and(|client| self.must_log_in(client));
+    pub(in crate::server) fn on_replica_message(&mut self, conn: ConnId, message: ReplMessage) {
+        let needs_auth = self.client(conn).is_some_and(|client| self.auth_required(client));
         let now_s = self.now.seconds();
-        if let Some(command) = part.command() {
+        if let Some(command) = message.command() {
             self.stats.count(Stat::Reads);
-            self.stats.ran(command, &Reply::Null, Seen::default());
+            self.stats.record_call(command, &Reply::Null, LookupStats::default());
             if let Some(Conn::FromReplica(client)) = self.conns.get_mut(conn) {
-                client.hear(command, now_s);
+                client.record_command(command, now_s);
             }
         }
-        match part {
-            Part::Ping => self.out.send(conn, Packet::Replication(Part::Pong)),
-            Part::Auth(given) => {
+        match message {
+            ReplMessage::Ping => self.out.send(conn, Packet::Replication(ReplMessage::Pong)),
+            ReplMessage::Auth(given) => {
                 let (user, password) = (given.user.as_bytes(), given.password.as_bytes());
-                let let_in = self.log_in(conn, b"AUTH", (user, password));
-                let answer = if let_in.is_ok() { Part::Ok } else { Part::Denied };
+                let auth = self.authenticate(conn, b"AUTH", (user, password));
+                let answer = if auth.is_ok() { ReplMessage::Ok } else { ReplMessage::Denied };
                 self.out.send(conn, Packet::Replication(answer));
             }
-            _ if unknown => self.out.send(conn, Packet::Replication(Part::Denied)),
-            Part::Port { port } => {
-                let is_heard = acl::clients::may_replicate(self, conn, "REPLCONF");
-                self.greet_replica(conn, port);
-                let answer = if is_heard { Part::Ok } else { Part::Denied };
+            _ if needs_auth => self.out.send(conn, Packet::Replication(ReplMessage::Denied)),
+            ReplMessage::Port { port } => {
+                let is_allowed = acl::clients::may_replicate(self, conn, "REPLCONF");
+                self.register_replica(conn, port);
+                let answer = if is_allowed { ReplMessage::Ok } else { ReplMessage::Denied };
                 self.out.send(conn, Packet::Replication(answer));
             }
-            Part::Capa if acl::clients::may_replicate(self, conn, "REPLCONF") => {
-                self.out.send(conn, Packet::Replication(Part::Ok));
+            ReplMessage::Capa if acl::clients::may_replicate(self, conn, "REPLCONF") => {
+                self.out.send(conn, Packet::Replication(ReplMessage::Ok));
             }
-            Part::Psync { want } if acl::clients::may_replicate(self, conn, "PSYNC") => {
+            ReplMessage::Psync { want } if acl::clients::may_replicate(self, conn, "PSYNC") => {
                 self.serve_sync(conn, want);
             }
-            Part::Swap { replid, offset }
+            ReplMessage::Swap { replid, offset }
                 if acl::clients::may_replicate(self, conn, "PSYNC")
-                    && failover::accept_swap(self, conn, replid) =>
+                    && failover::accept_failover(self, conn, replid) =>
             {
                 self.serve_sync(conn, Some((replid, offset)));
             }
-            Part::Capa | Part::Psync { .. } | Part::Swap { .. } => {
-                self.out.send(conn, Packet::Replication(Part::Denied));
+            ReplMessage::Capa | ReplMessage::Psync { .. } | ReplMessage::Swap { .. } => {
+                self.out.send(conn, Packet::Replication(ReplMessage::Denied));
             }
-            Part::Ack { offset } if acl::clients::may_replicate(self, conn, "REPLCONF") => {
+            ReplMessage::Ack { offset } if acl::clients::may_replicate(self, conn, "REPLCONF") => {
                 self.on_replica_ack(conn, offset);
             }
-            Part::Ack { .. } => self.answer_replica(conn),
-            Part::Pong
-            | Part::Denied
-            | Part::NoStream
-            | Part::Ok
-            | Part::Newline
-            | Part::FullResync { .. }
-            | Part::Snapshot { .. }
-            | Part::Continue { .. }
-            | Part::Commands(_) => {}
+            ReplMessage::Ack { .. } => self.on_replica_ack_denied(conn),
+            ReplMessage::Pong
+            | ReplMessage::Denied
+            | ReplMessage::NoStream
+            | ReplMessage::Ok
+            | ReplMessage::Newline
+            | ReplMessage::FullResync { .. }
+            | ReplMessage::Snapshot { .. }
+            | ReplMessage::Continue { .. }
+            | ReplMessage::Commands(_) => {}
         }
     }
 
     /// Drops a replica whose ACK was denied by ACL, because it would read the error reply as part
     /// of the stream. In Redis that happens only in the replica's next cron run, so an ACK within
     /// the same second is ignored.
-    fn answer_replica(&mut self, conn: ConnId) {
+    fn on_replica_ack_denied(&mut self, conn: ConnId) {
         let now_s = self.now.seconds();
         if self.replication.replica_mut(conn).is_some_and(|replica| replica.last_ack_s < now_s) {
             self.log(Notice::ReplicaAnswered);
@@ -92,13 +92,13 @@ impl Server {
         }
     }
 
-    fn greet_replica(&mut self, conn: ConnId, port: u16) {
+    fn register_replica(&mut self, conn: ConnId, port: u16) {
         let Some(mut client) = self.client(conn).cloned() else { return };
         let (addr, now_s) = ((client.ip, port), self.now.seconds());
-        client.hear("replconf", now_s);
-        self.forget_client(conn);
+        client.record_command("replconf", now_s);
+        self.unlink_client(conn);
         self.conns.insert(conn, Conn::FromReplica(Box::new(client)));
-        self.replication.replicas.push(Replica::new(conn, addr, Speech::Parts, now_s));
+        self.replication.replicas.push(Replica::new(conn, addr, Transport::Typed, now_s));
     }
 
     pub(super) fn on_replica_ack(&mut self, conn: ConnId, offset: u64) {
@@ -106,8 +106,8 @@ impl Server {
         let Some(replica) = self.replication.replica_mut(conn) else { return };
         replica.acked = replica.acked.max(offset);
         replica.last_ack_s = now_s;
-        if replica.phase == Phase::Loading {
-            replica.phase = Phase::Online;
+        if replica.phase == ReplicaPhase::Loading {
+            replica.phase = ReplicaPhase::Online;
             let replica = replica.addr;
             self.log(Notice::SnapshotDone);
             self.log(Notice::Streamed { replica });
@@ -120,17 +120,17 @@ impl Server {
         let gone = |replica: &Replica| replica.conn == conn;
         if let Some(at) = self.replication.replicas.iter().position(gone) {
             let replica = self.replication.replicas.remove(at);
-            if replica.phase != Phase::Greeted {
+            if replica.phase != ReplicaPhase::Handshake {
                 self.out.note(Fact::ReplicaLost { replica: replica.addr });
             }
             if self.replication.replicas.is_empty() {
-                self.replication.alone_since_s = self.now.seconds();
+                self.replication.no_replicas_since_s = self.now.seconds();
             }
         }
     }
 
     pub(super) fn drop_replica(&mut self, conn: ConnId) {
-        self.forget_client(conn);
+        self.unlink_client(conn);
         self.out.push(Effect::Close { conn });
         self.on_replica_closed(conn);
     }
@@ -143,14 +143,14 @@ impl Server {
     }
 
     /// Pings the replicas, drops those that timed out, and sends due snapshots. Runs once a second.
-    pub(in crate::server) fn sink_round(&mut self) {
+    pub(in crate::server) fn master_cron(&mut self) {
         let now_s = self.now.seconds();
         let has_replicas = self.replication.replicas.iter().any(Replica::is_attached);
-        let rounds = self.ticks / TICKS_PER_SECOND;
+        let rounds = self.cron_loops / HZ;
         let ping_due = rounds.is_multiple_of(self.config.repl_ping_period_s.max(1));
-        let pings = self.replication.source.is_none() && has_replicas && ping_due;
-        if pings && !self.stands_still() {
-            self.feed([Bytes::from_static(b"PING")].into());
+        let pings = self.replication.master.is_none() && has_replicas && ping_due;
+        if pings && !self.is_paused_for_failover() {
+            self.feed_replication_stream([Bytes::from_static(b"PING")].into());
         }
         let timeout_s = self.config.repl_timeout_s;
         let silent: Vec<(ConnId, Addr)> = (self.replication.replicas.iter())
@@ -162,34 +162,36 @@ impl Server {
             self.log(Notice::ReplicaTimedOut { replica });
             self.drop_replica(conn);
         }
-        self.free_backlog_if_alone();
+        self.free_backlog_if_unused();
         self.send_snapshots();
-        self.keep_waiting_replicas();
+        self.ping_waiting_replicas();
     }
 
     /// Frees the backlog after `repl-backlog-ttl` without replicas. The offset stops growing, so
     /// the replication ID changes too.
-    fn free_backlog_if_alone(&mut self) {
+    fn free_backlog_if_unused(&mut self) {
         let after_s = self.config.repl_backlog_ttl_s;
         let replication = &mut self.replication;
-        let alone_s = self.now.seconds().saturating_sub(replication.alone_since_s);
-        let is_alone = replication.replicas.is_empty() && replication.source.is_none();
+        let alone_s = self.now.seconds().saturating_sub(replication.no_replicas_since_s);
+        let is_alone = replication.replicas.is_empty() && replication.master.is_none();
         if replication.backlog.is_none() || !is_alone || after_s == 0 || alone_s <= after_s {
             return;
         }
         replication.backlog = None;
         replication.previous = None;
-        replication.replid = ReplId::random(&mut self.dice);
+        replication.replid = ReplId::random(&mut self.rng);
         self.log(Notice::BacklogFreed { after_s });
     }
 
     /// Writes REPLCONF GETACK to the replication stream if acknowledgments were requested.
-    pub(in crate::server) fn ask_for_acks(&mut self) {
-        if std::mem::replace(&mut self.replication.acks, Acks::Known) == Acks::Known {
+    pub(in crate::server) fn send_getack(&mut self) {
+        if std::mem::replace(&mut self.replication.ack_request, AckRequest::Idle)
+            == AckRequest::Idle
+        {
             return;
         }
-        if self.replication.backlog.is_some() && self.replication.source.is_none() {
-            self.feed(GETACK.map(Bytes::from_static).into());
+        if self.replication.backlog.is_some() && self.replication.master.is_none() {
+            self.feed_replication_stream(GETACK.map(Bytes::from_static).into());
         }
     }
 }

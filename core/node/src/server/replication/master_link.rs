@@ -7,18 +7,18 @@ use super::LinkPhase;
 
 /// The state of a replica's link to its master.
 #[derive(Clone, Debug)]
-pub(in crate::server) struct Source {
-    pub(in crate::server) of: NodeId,
+pub(in crate::server) struct MasterLink {
+    pub(in crate::server) id: NodeId,
     pub(in crate::server) addr: Addr,
     pub(in crate::server) conn: Option<ConnId>,
     pub(in crate::server) phase: LinkPhase,
-    pub(in crate::server) answer: Answer,
+    pub(in crate::server) expected: HandshakeReply,
     pub(in crate::server) history: History,
     pub(in crate::server) last_io_s: u64,
     pub(in crate::server) down_since_s: u64,
     /// The second in which the master last denied the handshake; cleared when the link closes or
     /// comes up.
-    pub(in crate::server) locked_out_s: Option<u64>,
+    pub(in crate::server) denied_at_s: Option<u64>,
 }
 
 /// The client entry that represents the master on a replica. It keeps its ID across partial resyncs
@@ -34,7 +34,7 @@ pub(in crate::server) struct MasterClient {
 
 /// The next reply expected from the master during the handshake.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Answer {
+pub(in crate::server) enum HandshakeReply {
     Pong,
     AuthOk,
     PortOk,
@@ -50,7 +50,7 @@ pub(in crate::server) enum History {
     Known,
 }
 
-impl Source {
+impl MasterLink {
     pub(in crate::server) fn resumable(&self) -> bool {
         self.history == History::Known
     }
@@ -60,7 +60,7 @@ impl Source {
         (self.down_since_s > 0).then(|| now_s.saturating_sub(self.down_since_s))
     }
 
-    pub(in crate::server) fn silence_s(&self, now_s: u64) -> u64 {
+    pub(in crate::server) fn idle_s(&self, now_s: u64) -> u64 {
         let connected = self.phase == LinkPhase::Connected;
         now_s.saturating_sub(if connected { self.last_io_s } else { self.down_since_s })
     }

@@ -27,7 +27,7 @@ impl Replication {
     /// (`refreshGoodSlavesCount`).
     pub(in crate::server) fn good_replicas(&self, now: Time, lag_s: u64) -> u64 {
         let good =
-            |replica: &&Replica| replica.is_online() && replica.silence_s(now.seconds()) <= lag_s;
+            |replica: &&Replica| replica.is_online() && replica.lag_s(now.seconds()) <= lag_s;
         self.replicas.iter().filter(good).count() as u64
     }
 }

@@ -29,17 +29,17 @@ pub(super) mod replica_link;
 pub(super) mod replicaof;
 pub(super) mod wait;
 
-use acks::Acks;
+use acks::AckRequest;
 use backlog::Backlog;
-use hashslot_base::{Addr, ConnId, Dice, NodeId, Time};
+use hashslot_base::{Addr, ConnId, NodeId, SimRng, Time};
 use hashslot_store::Role;
 pub(super) use master_link::MasterClient;
-pub(super) use replconf::{Introduction, ROWS};
+pub(super) use replconf::{COMMANDS, ReplConf};
 use replica_link::Replica;
 
 use crate::io::notice::ReplicaState;
 use crate::io::repl_message::ReplId;
-use master_link::Source;
+use master_link::MasterLink;
 
 /// The replication state of a node, as master and as replica.
 #[derive(Clone, Debug)]
@@ -53,25 +53,25 @@ pub struct Replication {
     pub(super) offset: u64,
     pub(super) backlog: Option<Backlog>,
     pub(super) replicas: Vec<Replica>,
-    pub(super) source: Option<Source>,
+    pub(super) master: Option<MasterLink>,
     /// The client state of the master, which is kept while the link is down.
     pub(super) master_client: Option<MasterClient>,
     /// Whether SELECT has been written to the stream since the last snapshot.
-    pub(super) selected: Selected,
+    pub(super) db_selected: DbSelected,
     /// The time since which a master has had no replica, in seconds on the node's clock.
-    pub(super) alone_since_s: u64,
-    pub(super) acks: Acks,
+    pub(super) no_replicas_since_s: u64,
+    pub(super) ack_request: AckRequest,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Selected {
+pub(super) enum DbSelected {
     Yes,
     No,
 }
 
 /// A replica's entry in INFO replication.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Attached {
+pub(super) struct ReplicaInfo {
     pub addr: Addr,
     pub state: ReplicaState,
     pub acked: u64,
@@ -107,27 +107,27 @@ impl LinkPhase {
 }
 
 impl Replication {
-    pub(super) fn new(dice: &mut Dice) -> Replication {
+    pub(super) fn new(rng: &mut SimRng) -> Replication {
         Replication {
-            replid: NodeId::random(dice),
+            replid: NodeId::random(rng),
             previous: None,
             offset: 0,
             backlog: None,
             replicas: Vec::new(),
-            source: None,
+            master: None,
             master_client: None,
-            selected: Selected::No,
-            alone_since_s: 0,
-            acks: Acks::Known,
+            db_selected: DbSelected::No,
+            no_replicas_since_s: 0,
+            ack_request: AckRequest::Idle,
         }
     }
 
     /// Restores the replication ID and offset from a snapshot. A replica offers them to its master;
     /// a master keeps the ID as its previous one (`server.c: loadDataFromDisk`).
-    pub(super) fn recall(&mut self, (id, offset): (ReplId, u64), role: Role, now_s: u64) {
+    pub(super) fn restore_from_rdb(&mut self, (id, offset): (ReplId, u64), role: Role, now_s: u64) {
         self.offset = offset;
         self.backlog = Some(Backlog::new(offset));
-        self.alone_since_s = now_s;
+        self.no_replicas_since_s = now_s;
         match role {
             Role::Master => self.previous = Some((id, offset + 1)),
             Role::Replica | Role::Applying => self.replid = id,
@@ -136,9 +136,9 @@ impl Replication {
 
     /// Returns the number of replicas that have acknowledged the whole stream, and the total
     /// number.
-    pub(super) fn ready_to_close(&self) -> (u64, u64) {
+    pub(super) fn replicas_in_sync(&self) -> (u64, u64) {
         let all = self.replicas.iter().filter(|replica| replica.is_attached()).count();
-        (self.acked_by(self.offset) as u64, all as u64)
+        (self.count_acks_by_offset(self.offset) as u64, all as u64)
     }
 
     /// Returns the replication ID of this node's dataset.
@@ -149,15 +149,15 @@ impl Replication {
     /// Returns the replication offset: bytes sent as master, or processed as replica. 0 for a
     /// replica that has never synchronized (`replicationGetSlaveOffset`).
     pub fn offset(&self) -> u64 {
-        match &self.source {
-            Some(source) if !source.resumable() => 0,
+        match &self.master {
+            Some(link) if !link.resumable() => 0,
             Some(_) | None => self.offset,
         }
     }
 
     /// Returns the state of the link to the master; `None` if this node is not replicating.
     pub fn link_phase(&self) -> Option<LinkPhase> {
-        self.source.as_ref().map(|source| source.phase)
+        self.master.as_ref().map(|link| link.phase)
     }
 
     /// Whether this node is currently receiving its master's stream.
@@ -166,16 +166,16 @@ impl Replication {
     }
 
     /// Returns the connection to this node's master, if one is open.
-    pub fn source_link(&self) -> Option<ConnId> {
-        self.source.as_ref()?.conn
+    pub fn master_conn(&self) -> Option<ConnId> {
+        self.master.as_ref()?.conn
     }
 
     /// Returns the maximum age of a replica's data in ms, in whole seconds since the last input
     /// from the master or since the link broke. Without a master, or if the link was never up, the
     /// age counts from the Unix epoch.
     pub fn data_age_ms(&self, now: Time) -> u64 {
-        let since = |source: &Source| source.silence_s(now.seconds());
-        self.source.as_ref().map_or(now.seconds(), since) * 1_000
+        let since = |link: &MasterLink| link.idle_s(now.seconds());
+        self.master.as_ref().map_or(now.seconds(), since) * 1_000
     }
 
     /// Returns the backlog's first byte offset and length; `None` without a backlog.
@@ -194,13 +194,13 @@ impl Replication {
 
     /// Returns the master's connection and client state while the link is up.
     pub(super) fn master_client(&self) -> Option<(ConnId, &MasterClient)> {
-        let conn = self.source_link().filter(|_| self.is_connected())?;
+        let conn = self.master_conn().filter(|_| self.is_connected())?;
         Some((conn, self.master_client.as_ref()?))
     }
 
     /// Iterates over the INFO entries of the replicas that have requested the stream.
-    pub(super) fn attached(&self, now_s: u64) -> impl Iterator<Item = Attached> + '_ {
-        self.replicas.iter().filter_map(move |replica| replica.attached(now_s))
+    pub(super) fn replica_infos(&self, now_s: u64) -> impl Iterator<Item = ReplicaInfo> + '_ {
+        self.replicas.iter().filter_map(move |replica| replica.info(now_s))
     }
 
     /// Whether `conn` belongs to a replica.

@@ -8,22 +8,22 @@ use hashslot_base::{Addr, ConnId};
 
 use crate::io::Packet;
 use crate::io::fact::{Fact, FullSyncReason};
-use crate::io::notice::{Held, NotContinued, Notice};
-use crate::io::repl_message::{Part, ReplId};
+use crate::io::notice::{BacklogMiss, NotContinued, Notice};
+use crate::io::repl_message::{ReplId, ReplMessage};
 use crate::server::Server;
 use crate::server::process::stats::Stat;
 use crate::server::replication::Replication;
 use crate::server::replication::backlog::{self};
-use crate::server::replication::replica_link::{Phase, Replica, Speech};
+use crate::server::replication::replica_link::{Replica, ReplicaPhase, Transport};
 
 impl Server {
     pub(super) fn serve_sync(&mut self, conn: ConnId, want: Option<(ReplId, u64)>) {
-        let follows = self.replication.source.is_some();
-        if follows && !self.replication.is_connected() || self.swap.is_some() {
-            return self.out.send(conn, Packet::Replication(Part::NoStream));
+        let is_replica = self.replication.master.is_some();
+        if is_replica && !self.replication.is_connected() || self.failover.is_some() {
+            return self.out.send(conn, Packet::Replication(ReplMessage::NoStream));
         }
-        match self.judge_sync(want) {
-            Ok(after) => self.continue_stream(conn, after),
+        match self.try_partial_resync(want) {
+            Ok(after) => self.send_backlog(conn, after),
             Err(why) => {
                 self.stats.count(Stat::SyncFull);
                 self.stats.add(Stat::SyncPartialErr, u64::from(want.is_some()));
@@ -35,7 +35,7 @@ impl Server {
 
     /// Decides whether a partial resync is possible. Returns the replica's offset, or the reason
     /// for a full resync.
-    fn judge_sync(&self, want: Option<(ReplId, u64)>) -> Result<u64, FullSyncReason> {
+    fn try_partial_resync(&self, want: Option<(ReplId, u64)>) -> Result<u64, FullSyncReason> {
         let (id, next) = want.ok_or(FullSyncReason::FirstSync)?;
         let shared = |(previous, end): (ReplId, u64)| previous == id && next <= end;
         if id != self.replication.replid && !self.replication.previous.is_some_and(shared) {
@@ -43,7 +43,7 @@ impl Server {
         }
         let after = next - 1;
         let backlog = self.replication.backlog.as_ref().ok_or(FullSyncReason::BeyondBacklog)?;
-        backlog.reaches(after).then_some(after).ok_or(FullSyncReason::BeyondBacklog)
+        backlog.covers(after).then_some(after).ok_or(FullSyncReason::BeyondBacklog)
     }
 
     fn note_full_sync(&mut self, conn: ConnId, want: Option<(ReplId, u64)>, why: FullSyncReason) {
@@ -51,10 +51,10 @@ impl Server {
             return;
         };
         self.out.note(Fact::FullSyncStarted { replica, why });
-        self.log(Notice::NotContinued(self.not_continued(replica, want)));
+        self.log(Notice::NotContinued(self.partial_resync_denial(replica, want)));
     }
 
-    fn not_continued(&self, replica: Addr, want: Option<(ReplId, u64)>) -> NotContinued {
+    fn partial_resync_denial(&self, replica: Addr, want: Option<(ReplId, u64)>) -> NotContinued {
         let Replication { replid: own, previous, offset, .. } = self.replication;
         let Some((id, asked)) = want else { return NotContinued::NothingKnown { replica } };
         match previous.filter(|(second, _)| id == *second) {
@@ -66,26 +66,29 @@ impl Server {
                 NotContinued::OtherId { asked: id, own, second }
             }
             Some(_) | None => {
-                let held = if asked > offset + 1 { Held::NotYet } else { Held::Before };
+                let held =
+                    if asked > offset + 1 { BacklogMiss::NotYet } else { BacklogMiss::Before };
                 NotContinued::NotInBacklog { replica, asked, held }
             }
         }
     }
 
-    fn continue_stream(&mut self, conn: ConnId, after: u64) {
+    fn send_backlog(&mut self, conn: ConnId, after: u64) {
         let replid = self.replication.replid;
         let missing = self.replication.offset - after;
         let Some(replica) = self.replication.replica_mut(conn) else { return };
-        replica.phase = Phase::Online;
-        let (replica, speech) = (replica.addr, replica.speech);
+        replica.phase = ReplicaPhase::Online;
+        let (replica, transport) = (replica.addr, replica.transport);
         self.stats.count(Stat::SyncPartialOk);
         self.out.note(Fact::PartialSyncGranted { replica, from: after, missing });
-        self.tell_replica(conn, Part::Continue { replid });
+        self.send_to_replica(conn, ReplMessage::Continue { replid });
         let missed = self.replication.backlog.as_ref().and_then(|backlog| backlog.after(after));
         let Some(missed) = missed.filter(|missed| !missed.is_empty()) else { return };
-        let packet = match speech {
-            Speech::Parts => Packet::Replication(Part::Commands(backlog::entries(missed, after))),
-            Speech::Bytes(_) => Packet::Client(missed),
+        let packet = match transport {
+            Transport::Typed => {
+                Packet::Replication(ReplMessage::Commands(backlog::decode_entries(missed, after)))
+            }
+            Transport::Resp(_) => Packet::Client(missed),
         };
         self.out.send(conn, packet);
     }

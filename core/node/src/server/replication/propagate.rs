@@ -6,43 +6,45 @@
 
 use bytes::Bytes;
 
-use crate::io::repl_message::Entry;
+use crate::io::repl_message::ReplEntry;
 use crate::server::Server;
-use crate::server::client::Call;
+use crate::server::client::Argv;
 use crate::server::process::stats::Stat;
-use crate::server::replication::Selected;
+use crate::server::replication::DbSelected;
 
 impl Server {
     /// Appends writes to the AOF and the replication stream. A replica's local writes are not
     /// replicated.
-    pub(in crate::server) fn propagate(&mut self, calls: Vec<Call>) {
-        self.append(calls.iter().map(|call| &call[..]));
-        let follows = self.replication.source.is_some();
-        if calls.is_empty() || follows || self.replication.backlog.is_none() {
+    pub(in crate::server) fn propagate(&mut self, calls: Vec<Argv>) {
+        self.feed_append_only_file(calls.iter().map(|call| &call[..]));
+        let is_replica = self.replication.master.is_some();
+        if calls.is_empty() || is_replica || self.replication.backlog.is_none() {
             return;
         }
-        if self.replication.selected == Selected::No {
-            self.replication.selected = Selected::Yes;
-            self.feed([Bytes::from_static(b"SELECT"), Bytes::from_static(b"0")].into());
+        if self.replication.db_selected == DbSelected::No {
+            self.replication.db_selected = DbSelected::Yes;
+            self.feed_replication_stream(
+                [Bytes::from_static(b"SELECT"), Bytes::from_static(b"0")].into(),
+            );
         }
         for call in calls {
-            self.feed(call);
+            self.feed_replication_stream(call);
         }
     }
 
-    pub(in crate::server) fn feed(&mut self, args: Call) {
-        self.replication.offset += hashslot_store::call_len(&args);
+    pub(in crate::server) fn feed_replication_stream(&mut self, args: Argv) {
+        self.replication.offset += hashslot_store::command_len(&args);
         let end = self.replication.offset;
-        self.pass_on(Entry { args, end });
+        self.feed_backlog_and_replicas(ReplEntry { args, end });
     }
 
     /// Adds a command to the backlog and sends it to the replicas. On a replica, this forwards its
     /// master's stream.
-    pub(super) fn pass_on(&mut self, entry: Entry) {
-        let bytes = hashslot_store::call_len(&entry.args);
+    pub(super) fn feed_backlog_and_replicas(&mut self, entry: ReplEntry) {
+        let bytes = hashslot_store::command_len(&entry.args);
         for replica in self.replication.replicas.iter().filter(|replica| replica.gets_stream()) {
-            self.stats.add(Stat::StreamBytesOut, bytes);
-            replica.tell(&entry, &mut self.out);
+            self.stats.add(Stat::ReplBytesOut, bytes);
+            replica.send_entry(&entry, &mut self.out);
         }
         let bytes_max = self.config.repl_backlog_bytes;
         if let Some(backlog) = &mut self.replication.backlog {
@@ -51,13 +53,13 @@ impl Server {
     }
 
     /// Queues writes for propagation at the end of the current command (`alsoPropagate`).
-    pub(in crate::server) fn also_propagate(&mut self, calls: Vec<Call>) {
-        self.unit.extend(calls);
+    pub(in crate::server) fn also_propagate(&mut self, calls: Vec<Argv>) {
+        self.pending_propagation.extend(calls);
     }
 
     /// Propagates the queued writes, wrapped in MULTI/EXEC if there is more than one.
-    pub(in crate::server) fn propagate_unit(&mut self) {
-        let calls = std::mem::take(&mut self.unit);
+    pub(in crate::server) fn propagate_pending_commands(&mut self) {
+        let calls = std::mem::take(&mut self.pending_propagation);
         self.propagate(hashslot_store::in_transaction(calls));
     }
 }

@@ -18,47 +18,49 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::{Flags, Group, Reply, Spec};
 
-use super::replica_link::{Replica, Speech};
-use crate::io::repl_message::{Part, ReplId};
+use super::replica_link::{Replica, Transport};
+use crate::io::repl_message::{ReplId, ReplMessage};
 use crate::server::Server;
-use crate::server::commands::{ADMIN, ADMIN_WITH_DATA, CONNECTED, Done, Run, ServerRow, typed};
-use crate::server::connection::Answer;
+use crate::server::commands::{
+    ADMIN, ADMIN_WITH_DATA, CONNECTED, CommandResult, Handler, ServerCommand, arg_text,
+};
+use crate::server::connection::Response;
 
 /// The options that a client announced with REPLCONF, and the sync command it used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) struct Introduction {
+pub(in crate::server) struct ReplConf {
     /// The announced listening port; 0 if there is none.
     pub port: u16,
-    pub end: End,
-    pub resumes: Resumes,
-    pub wants: Wants,
-    pub content: Content,
-    pub asked: Asked,
+    pub framing: RdbFraming,
+    pub psync_version: PsyncVersion,
+    pub scope: SyncScope,
+    pub filter: RdbFilter,
+    pub command: SyncCommand,
 }
 
 /// How the end of a snapshot is framed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum End {
+pub(in crate::server) enum RdbFraming {
     /// The snapshot is prefixed with its length.
     #[default]
-    Counted,
+    LengthPrefix,
     /// The snapshot is followed by an EOF mark that is announced before it (`capa eof`).
-    Marked,
+    EofMark,
 }
 
 /// The form of the `+CONTINUE` reply that a client understands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum Resumes {
+pub(in crate::server) enum PsyncVersion {
     /// `+CONTINUE` alone.
     #[default]
-    Unnamed,
+    V1,
     /// `+CONTINUE` with the replication ID (`capa psync2`).
-    Named,
+    V2,
 }
 
 /// Whether a client wants the stream or only the snapshot (`rdb-only`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum Wants {
+pub(in crate::server) enum SyncScope {
     #[default]
     Stream,
     SnapshotOnly,
@@ -66,7 +68,7 @@ pub(in crate::server) enum Wants {
 
 /// The contents of the snapshot (`rdb-filter-only`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum Content {
+pub(in crate::server) enum RdbFilter {
     #[default]
     All,
     Functions,
@@ -75,7 +77,7 @@ pub(in crate::server) enum Content {
 
 /// The command with which a client requested the stream.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum Asked {
+pub(in crate::server) enum SyncCommand {
     #[default]
     Psync,
     Sync,
@@ -87,62 +89,67 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
     Spec { name, arity, usage, summary, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("sync", 1, "", "Get a snapshot, and then every write."),
-        run: Run::Answer(|server, conn, _| sync(server, conn, Asked::Sync, None)),
+        run: Handler::Response(|server, conn, _| sync(server, conn, SyncCommand::Sync, None)),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             since: "2.8.0",
             ..spec("psync", -3, "replicationid offset", "Get what follows in a history of writes.")
         },
-        run: Run::Answer(psync),
+        run: Handler::Response(psync),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: ADMIN.with(Flags::ALLOW_BUSY),
             since: "3.0.0",
             ..spec("replconf", -1, "[option value ...]", "Say what one is as a replica.")
         },
-        run: Run::Answer(replconf),
+        run: Handler::Response(replconf),
     },
 ];
 
-fn psync(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
+fn psync(server: &mut Server, conn: ConnId, args: &[Bytes]) -> CommandResult {
     let offset = u64::try_from(hashslot_store::integer_argument(&args[2])?)
         .ok()
         .filter(|&offset| offset > 0);
-    sync(server, conn, Asked::Psync, ReplId::parse(&args[1]).zip(offset))
+    sync(server, conn, SyncCommand::Psync, ReplId::parse(&args[1]).zip(offset))
 }
 
-fn sync(server: &mut Server, conn: ConnId, asked: Asked, want: Option<(ReplId, u64)>) -> Done {
+fn sync(
+    server: &mut Server,
+    conn: ConnId,
+    command: SyncCommand,
+    want: Option<(ReplId, u64)>,
+) -> CommandResult {
     let client = server.client_mut(conn).expect(CONNECTED);
     if client.has_output() {
         return Err(Reply::error("ERR SYNC and PSYNC are invalid with pending output"));
     }
-    client.introduction.asked = asked;
-    let (ip, said) = (client.ip, client.introduction);
+    client.replconf.command = command;
+    let (ip, conf) = (client.ip, client.replconf);
     if server.replication.has_replica(conn) {
-        return Ok(Answer::Nothing);
+        return Ok(Response::Nothing);
     }
-    if server.swap.is_some() {
+    if server.failover.is_some() {
         return Err(Reply::error("NOMASTERLINK Can't SYNC while failing over"));
     }
-    if server.replication.source.is_some() && !server.replication.is_connected() {
+    if server.replication.master.is_some() && !server.replication.is_connected() {
         return Err(Reply::error("NOMASTERLINK Can't SYNC while not connected with my master"));
     }
-    let replica = Replica::new(conn, (ip, said.port), Speech::Bytes(said), server.now.seconds());
+    let replica = Replica::new(conn, (ip, conf.port), Transport::Resp(conf), server.now.seconds());
     server.replication.replicas.push(replica);
     server.serve_sync(conn, want);
-    Ok(Answer::Nothing)
+    Ok(Response::Nothing)
 }
 
-fn replconf(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
+fn replconf(server: &mut Server, conn: ConnId, args: &[Bytes]) -> CommandResult {
     if args.len().is_multiple_of(2) {
         return Err(Reply::syntax_error());
     }
-    let mut introduction = server.client(conn).expect(CONNECTED).introduction;
+    let mut conf = server.client(conn).expect(CONNECTED).replconf;
     for pair in args[1..].chunks_exact(2) {
         let (option, value) = (pair[0].to_ascii_lowercase(), &pair[1]);
         match option.as_slice() {
@@ -152,29 +159,31 @@ fn replconf(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
                 if let Some(offset) = offset {
                     server.on_replica_ack(conn, offset);
                 }
-                return Ok(Answer::Nothing);
+                return Ok(Response::Nothing);
             }
-            b"getack" => return Ok(Answer::Nothing),
-            _ => introduction.read(&option, value)?,
+            b"getack" => return Ok(Response::Nothing),
+            _ => conf.apply_option(&option, value)?,
         }
     }
-    server.client_mut(conn).expect(CONNECTED).introduction = introduction;
+    server.client_mut(conn).expect(CONNECTED).replconf = conf;
     Ok(Reply::ok().into())
 }
 
-impl Introduction {
+impl ReplConf {
     /// Applies one REPLCONF option. `Err` is the error reply.
-    fn read(&mut self, option: &[u8], value: &[u8]) -> Result<(), Reply> {
+    fn apply_option(&mut self, option: &[u8], value: &[u8]) -> Result<(), Reply> {
         match option {
             b"listening-port" => self.port = hashslot_store::integer_argument(value)? as u16,
             b"ip-address" => {}
-            b"capa" if value.eq_ignore_ascii_case(b"eof") => self.end = End::Marked,
-            b"capa" if value.eq_ignore_ascii_case(b"psync2") => self.resumes = Resumes::Named,
+            b"capa" if value.eq_ignore_ascii_case(b"eof") => self.framing = RdbFraming::EofMark,
+            b"capa" if value.eq_ignore_ascii_case(b"psync2") => {
+                self.psync_version = PsyncVersion::V2
+            }
             b"capa" => {}
             b"rdb-only" => {
-                self.wants = match hashslot_store::integer_argument(value)? {
-                    0 => Wants::Stream,
-                    1 => Wants::SnapshotOnly,
+                self.scope = match hashslot_store::integer_argument(value)? {
+                    0 => SyncScope::Stream,
+                    1 => SyncScope::SnapshotOnly,
                     _ => {
                         let error = "ERR value is out of range, value must between 0 and 1";
                         return Err(Reply::error(error));
@@ -185,13 +194,13 @@ impl Introduction {
                 let mut words = value.split(|&byte| byte == b' ').filter(|word| !word.is_empty());
                 if let Some(word) = words.find(|word| !word.eq_ignore_ascii_case(b"functions")) {
                     let error = "ERR Unsupported rdb-filter-only option";
-                    return Err(Reply::error(format!("{error}: {}", typed(word))));
+                    return Err(Reply::error(format!("{error}: {}", arg_text(word))));
                 }
                 let is_empty = value.iter().all(|&byte| byte == b' ');
-                self.content = if is_empty { Content::Nothing } else { Content::Functions };
+                self.filter = if is_empty { RdbFilter::Nothing } else { RdbFilter::Functions };
             }
             _ => {
-                let option = typed(option);
+                let option = arg_text(option);
                 return Err(Reply::error(format!("ERR Unrecognized REPLCONF option: {option}")));
             }
         }
@@ -200,30 +209,30 @@ impl Introduction {
 
     /// Encodes a replication message for this client. Empty for snapshots and commands, which are
     /// encoded elsewhere, and for messages used only between simulated nodes.
-    pub(in crate::server) fn encode(self, part: &Part) -> Bytes {
-        match part {
-            Part::FullResync { .. } if self.asked == Asked::Sync => Bytes::new(),
-            Part::FullResync { replid, offset } => {
+    pub(in crate::server) fn encode(self, message: &ReplMessage) -> Bytes {
+        match message {
+            ReplMessage::FullResync { .. } if self.command == SyncCommand::Sync => Bytes::new(),
+            ReplMessage::FullResync { replid, offset } => {
                 format!("+FULLRESYNC {replid} {offset}\r\n").into()
             }
-            Part::Continue { replid } => match self.resumes {
-                Resumes::Named => format!("+CONTINUE {replid}\r\n").into(),
-                Resumes::Unnamed => Bytes::from_static(b"+CONTINUE\r\n"),
+            ReplMessage::Continue { replid } => match self.psync_version {
+                PsyncVersion::V2 => format!("+CONTINUE {replid}\r\n").into(),
+                PsyncVersion::V1 => Bytes::from_static(b"+CONTINUE\r\n"),
             },
-            Part::Newline => Bytes::from_static(b"\n"),
-            Part::Snapshot { .. }
-            | Part::Commands(_)
-            | Part::Ping
-            | Part::Pong
-            | Part::Auth(_)
-            | Part::Denied
-            | Part::NoStream
-            | Part::Port { .. }
-            | Part::Capa
-            | Part::Ok
-            | Part::Psync { .. }
-            | Part::Swap { .. }
-            | Part::Ack { .. } => Bytes::new(),
+            ReplMessage::Newline => Bytes::from_static(b"\n"),
+            ReplMessage::Snapshot { .. }
+            | ReplMessage::Commands(_)
+            | ReplMessage::Ping
+            | ReplMessage::Pong
+            | ReplMessage::Auth(_)
+            | ReplMessage::Denied
+            | ReplMessage::NoStream
+            | ReplMessage::Port { .. }
+            | ReplMessage::Capa
+            | ReplMessage::Ok
+            | ReplMessage::Psync { .. }
+            | ReplMessage::Swap { .. }
+            | ReplMessage::Ack { .. } => Bytes::new(),
         }
     }
 }

@@ -4,10 +4,10 @@ use std::net::Ipv4Addr;
 
 use hashslot_base::{Addr, ConnId};
 
-use super::Attached;
-use super::replconf::{Asked, End, Introduction, Wants};
+use super::ReplicaInfo;
+use super::replconf::{RdbFraming, ReplConf, SyncCommand, SyncScope};
 use crate::io::notice::ReplicaState;
-use crate::io::repl_message::Entry;
+use crate::io::repl_message::ReplEntry;
 use crate::io::{Effects, Packet};
 
 /// The master's state for one connected replica.
@@ -15,24 +15,24 @@ use crate::io::{Effects, Packet};
 pub(in crate::server) struct Replica {
     pub(in crate::server) conn: ConnId,
     pub(in crate::server) addr: Addr,
-    pub(in crate::server) phase: Phase,
-    pub(in crate::server) speech: Speech,
+    pub(in crate::server) phase: ReplicaPhase,
+    pub(in crate::server) transport: Transport,
     pub(in crate::server) acked: u64,
     pub(in crate::server) last_ack_s: u64,
 }
 
 /// How a replica's link is encoded: typed messages or RESP bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Speech {
+pub(in crate::server) enum Transport {
     /// Typed messages, for a simulated node.
-    Parts,
-    Bytes(Introduction),
+    Typed,
+    Resp(ReplConf),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Phase {
+pub(in crate::server) enum ReplicaPhase {
     /// The replica has sent its listening port, but no PSYNC yet.
-    Greeted,
+    Handshake,
     WaitsForSnapshot {
         since_s: u64,
     },
@@ -46,69 +46,82 @@ impl Replica {
     pub(in crate::server) fn new(
         conn: ConnId,
         (ip, port): (Ipv4Addr, u16),
-        speech: Speech,
+        transport: Transport,
         now_s: u64,
     ) -> Replica {
         let addr = Addr { ip, port, bus_port: 0 };
-        Replica { conn, addr, phase: Phase::Greeted, speech, acked: 0, last_ack_s: now_s }
+        Replica {
+            conn,
+            addr,
+            phase: ReplicaPhase::Handshake,
+            transport,
+            acked: 0,
+            last_ack_s: now_s,
+        }
     }
 
     pub(in crate::server) fn is_online(&self) -> bool {
-        self.phase == Phase::Online
+        self.phase == ReplicaPhase::Online
     }
 
     /// Returns the replica's INFO entry; `None` before it has requested the stream.
-    pub(in crate::server) fn attached(&self, now_s: u64) -> Option<Attached> {
+    pub(in crate::server) fn info(&self, now_s: u64) -> Option<ReplicaInfo> {
         let (state, lag_s) = match self.phase {
-            Phase::Greeted => return None,
-            Phase::WaitsForSnapshot { .. } | Phase::Loading => (ReplicaState::WaitsForSnapshot, 0),
-            Phase::Online => (ReplicaState::Online, self.silence_s(now_s)),
+            ReplicaPhase::Handshake => return None,
+            ReplicaPhase::WaitsForSnapshot { .. } | ReplicaPhase::Loading => {
+                (ReplicaState::WaitsForSnapshot, 0)
+            }
+            ReplicaPhase::Online => (ReplicaState::Online, self.lag_s(now_s)),
         };
-        Some(Attached { addr: self.addr, state, acked: self.acked, lag_s })
+        Some(ReplicaInfo { addr: self.addr, state, acked: self.acked, lag_s })
     }
 
     /// Returns the seconds since the replica's last acknowledgment.
-    pub(in crate::server) fn silence_s(&self, now_s: u64) -> u64 {
+    pub(in crate::server) fn lag_s(&self, now_s: u64) -> u64 {
         now_s.saturating_sub(self.last_ack_s)
     }
 
     /// Whether the replica has sent SYNC or PSYNC.
     pub(in crate::server) fn is_attached(&self) -> bool {
-        self.phase != Phase::Greeted
+        self.phase != ReplicaPhase::Handshake
     }
 
     /// Whether the replica lacks `capa eof`, and so gets its snapshot without the diskless sync
     /// delay.
-    pub(in crate::server) fn is_hasty(&self) -> bool {
-        matches!(self.speech, Speech::Bytes(said) if said.end == End::Counted)
+    pub(in crate::server) fn skips_sync_delay(&self) -> bool {
+        matches!(self.transport, Transport::Resp(conf) if conf.framing == RdbFraming::LengthPrefix)
     }
 
     /// Whether the replica requested only the snapshot (`rdb-only`) and is dropped after it.
-    pub(in crate::server) fn leaves_after_snapshot(&self) -> bool {
-        matches!(self.speech, Speech::Bytes(said) if said.wants == Wants::SnapshotOnly)
+    pub(in crate::server) fn is_rdb_only(&self) -> bool {
+        matches!(self.transport, Transport::Resp(conf) if conf.scope == SyncScope::SnapshotOnly)
     }
 
     /// Returns the phase after the snapshot is sent. A replica that got a length-prefixed snapshot,
     /// or never acknowledges, is online at once.
-    pub(in crate::server) fn phase_after_snapshot(&self) -> Phase {
-        if self.is_hasty() || !self.acknowledges() { Phase::Online } else { Phase::Loading }
+    pub(in crate::server) fn phase_after_snapshot(&self) -> ReplicaPhase {
+        if self.skips_sync_delay() || !self.acknowledges() {
+            ReplicaPhase::Online
+        } else {
+            ReplicaPhase::Loading
+        }
     }
 
     /// Whether the replica sends REPLCONF ACK; those that used SYNC do not.
     pub(in crate::server) fn acknowledges(&self) -> bool {
-        !matches!(self.speech, Speech::Bytes(said) if said.asked == Asked::Sync)
+        !matches!(self.transport, Transport::Resp(conf) if conf.command == SyncCommand::Sync)
     }
 
-    pub(in crate::server) fn tell(&self, entry: &Entry, out: &mut Effects) {
-        match self.speech {
-            Speech::Parts => out.send_entry(self.conn, entry.clone()),
-            Speech::Bytes(_) => {
-                out.send(self.conn, Packet::Client(hashslot_store::encode_call(&entry.args)))
+    pub(in crate::server) fn send_entry(&self, entry: &ReplEntry, out: &mut Effects) {
+        match self.transport {
+            Transport::Typed => out.send_entry(self.conn, entry.clone()),
+            Transport::Resp(_) => {
+                out.send(self.conn, Packet::Client(hashslot_store::encode_command(&entry.args)))
             }
         }
     }
 
     pub(in crate::server) fn gets_stream(&self) -> bool {
-        matches!(self.phase, Phase::Loading | Phase::Online)
+        matches!(self.phase, ReplicaPhase::Loading | ReplicaPhase::Online)
     }
 }

@@ -22,15 +22,15 @@ pub(in crate::server) fn command(
     conn: ConnId,
     args: &[Bytes],
 ) -> Result<Reply, Reply> {
-    if server.swap.is_some() {
+    if server.failover.is_some() {
         return Err(Reply::error("ERR REPLICAOF not allowed while failing over."));
     }
-    let enabled = format!("enabled (user request from '{}')", server.line_of(conn));
-    match (wanted_master(server, conn, args)?, server.config.replica_of) {
+    let enabled = format!("enabled (user request from '{}')", server.client_info_string(conn));
+    match (parse_master(server, conn, args)?, server.config.replica_of) {
         (None, None) => {}
         (None, Some(_)) => {
             become_master(server);
-            note_role(server, Reassignment::Leads, format!("MASTER MODE {enabled}"));
+            record_role_change(server, Reassignment::Leads, format!("MASTER MODE {enabled}"));
         }
         (Some(to), Some(known)) if to == known => {
             server.log(Notice::SameMaster);
@@ -39,13 +39,13 @@ pub(in crate::server) fn command(
         (Some(to), _) => {
             become_replica(server, to);
             let line = format!("REPLICAOF {}:{} {enabled}", to.ip, to.port);
-            note_role(server, Reassignment::Follows(to), line);
+            record_role_change(server, Reassignment::Follows(to), line);
         }
     }
     Ok(Reply::ok())
 }
 
-fn wanted_master(server: &Server, conn: ConnId, args: &[Bytes]) -> Result<Option<Addr>, Reply> {
+fn parse_master(server: &Server, conn: ConnId, args: &[Bytes]) -> Result<Option<Addr>, Reply> {
     let (host, port) = (&args[1], &args[2]);
     if host.eq_ignore_ascii_case(b"no") && port.eq_ignore_ascii_case(b"one") {
         return Ok(None);
@@ -66,19 +66,19 @@ pub(in crate::server) fn resume_role(server: &mut Server) {
     let Some(master) = server.config.replica_of else { return };
     let has_history = server.replication.backlog.is_some();
     let history = if has_history { History::Known } else { History::None };
-    server.turn_to(NodeId::at(master), master, history, 0);
+    server.switch_master(NodeId::at(master), master, history, 0);
 }
 
 pub(super) fn become_replica(server: &mut Server, of: Addr) {
     (server.role, server.config.replica_of) = (Role::Replica, Some(of));
-    server.follow(NodeId::at(of), of);
+    server.set_master(NodeId::at(of), of);
 }
 
 pub(super) fn become_master(server: &mut Server) {
     (server.role, server.config.replica_of) = (Role::Master, None);
-    server.stop_replicating();
+    server.unset_master();
 }
 
-pub(super) fn note_role(server: &mut Server, how: Reassignment, line: String) {
+pub(super) fn record_role_change(server: &mut Server, how: Reassignment, line: String) {
     server.out.note(Fact::Reassigned { how, line: line.into() });
 }

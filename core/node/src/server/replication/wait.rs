@@ -18,13 +18,13 @@ use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
 use crate::server::Server;
-use crate::server::blocking::{Awaits, Waiting};
-use crate::server::client::{Call, Serving};
-use crate::server::commands::client::read_timeout;
-use crate::server::commands::{CONNECTED, Done};
-use crate::server::connection::Answer;
+use crate::server::blocking::{BlockedClient, BlockedOn};
+use crate::server::client::{Argv, ClientState};
+use crate::server::commands::client::parse_timeout;
+use crate::server::commands::{CONNECTED, CommandResult};
+use crate::server::connection::Response;
 
-pub(in crate::server) fn wait(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
+pub(in crate::server) fn wait(server: &mut Server, conn: ConnId, args: &[Bytes]) -> CommandResult {
     if server.replication.link_phase().is_some() {
         return Err(Reply::error(
             "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 \
@@ -33,17 +33,17 @@ pub(in crate::server) fn wait(server: &mut Server, conn: ConnId, args: &[Bytes])
         ));
     }
     let replicas = hashslot_store::integer_argument(&args[1])?;
-    let until_ms = read_timeout(&args[2], server.now_ms())?;
+    let until_ms = parse_timeout(&args[2], server.now_ms())?;
     let client = server.client(conn).expect(CONNECTED);
-    let offset = client.written;
-    let acked = server.replication.acked_by(offset) as i64;
+    let offset = client.write_offset;
+    let acked = server.replication.count_acks_by_offset(offset) as i64;
     if acked >= replicas || client.queue().is_some() {
         return Ok(Reply::Integer(acked).into());
     }
-    let awaits = Awaits::Acks { replicas, offset };
-    server.blocked.add(Waiting { conn, until_ms, awaits });
-    server.replication.want_acks();
-    Ok(Answer::Later)
+    let blocked_on = BlockedOn::Acks { replicas, offset };
+    server.blocked.add(BlockedClient { conn, until_ms, blocked_on });
+    server.replication.request_acks();
+    Ok(Response::Deferred)
 }
 
 /// Whether a command that must reach all replicas first can run now.
@@ -58,37 +58,37 @@ pub enum Confirmed {
 impl Server {
     /// Unblocks the clients whose offset enough replicas have acknowledged, and requeues their
     /// pending commands.
-    pub(in crate::server) fn settle_waits(&mut self) {
+    pub(in crate::server) fn process_clients_waiting_replicas(&mut self) {
         if self.blocked.is_empty() {
             return;
         }
-        self.wake_those(|server, waiting| match waiting.awaits {
-            Awaits::Acks { replicas, offset } => {
-                server.replication.acked_by(offset) as i64 >= replicas
+        self.unblock_where(|server, waiting| match waiting.blocked_on {
+            BlockedOn::Acks { replicas, offset } => {
+                server.replication.count_acks_by_offset(offset) as i64 >= replicas
             }
-            Awaits::Confirmation { .. } | Awaits::Keys(_) => false,
+            BlockedOn::Confirmation { .. } | BlockedOn::Keys(_) => false,
         });
         for (conn, call) in self.blocked.confirmed(&self.replication) {
-            self.hold_client(conn, Serving::Postponed(call));
-            self.wake_client(conn);
+            self.set_client_state(conn, ClientState::Postponed(call));
+            self.unblock_client(conn);
         }
     }
 
     /// Replicates a command and blocks its client until all online replicas acknowledge it. Inside
     /// a transaction it does neither.
-    pub fn confirm_first(&mut self, conn: ConnId, args: &[Bytes], until_ms: i64) -> Confirmed {
+    pub fn replicate_first(&mut self, conn: ConnId, args: &[Bytes], until_ms: i64) -> Confirmed {
         let replicas = self.replication.replicas.iter().filter(|replica| replica.is_online());
         let replicas = replicas.count();
         let is_alone = self.client(conn).is_none_or(|client| client.queue().is_some());
         if self.blocked.take_confirmed(conn) || replicas == 0 || is_alone {
             return Confirmed::Yes;
         }
-        let call: Call = args.into();
-        self.feed(call.clone());
+        let call: Argv = args.into();
+        self.feed_replication_stream(call.clone());
         let offset = self.replication.offset();
-        let awaits = Awaits::Confirmation { replicas, offset, call };
-        self.blocked.add(Waiting { conn, until_ms, awaits });
-        self.replication.want_acks();
+        let blocked_on = BlockedOn::Confirmation { replicas, offset, call };
+        self.blocked.add(BlockedClient { conn, until_ms, blocked_on });
+        self.replication.request_acks();
         Confirmed::Later
     }
 

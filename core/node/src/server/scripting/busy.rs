@@ -12,26 +12,26 @@
 //! its master's stream.
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, Span, Time};
+use hashslot_base::{ConnId, SimDuration, Time};
 use hashslot_store::Reply;
 
 use super::run::Wrote;
-use super::start::Order;
+use super::start::RunRequest;
 use super::store::Scripts;
 use crate::io::Effect;
 use crate::server::Server;
-use crate::server::client::Call;
-use crate::server::commands::{self, Done};
-use crate::server::connection::Answer;
+use crate::server::client::Argv;
+use crate::server::commands::{self, CommandResult};
+use crate::server::connection::Response;
 use crate::server::mode::Mode;
 
 /// The script or function that is blocking the server.
 #[derive(Clone, Debug)]
-pub(in crate::server) struct Busy {
-    kind: Kind,
+pub(in crate::server) struct BusyScript {
+    kind: ScriptKind,
     conn: ConnId,
     /// The command that started the script. `name` is the function name or the script's SHA1.
-    call: Call,
+    call: Argv,
     name: Bytes,
     since: Time,
     wrote: Wrote,
@@ -41,17 +41,17 @@ pub(in crate::server) struct Busy {
 
 /// Whether a command runs an EVAL script or a library function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Kind {
+pub(in crate::server) enum ScriptKind {
     Script,
     Function,
 }
 
-impl Kind {
+impl ScriptKind {
     /// Returns the BUSY error, which names the kill command for this kind.
-    fn refusal(self) -> Reply {
+    fn busy_error(self) -> Reply {
         let kill = match self {
-            Kind::Script => "SCRIPT KILL",
-            Kind::Function => "FUNCTION KILL",
+            ScriptKind::Script => "SCRIPT KILL",
+            ScriptKind::Function => "FUNCTION KILL",
         };
         Reply::error(format!(
             "BUSY Redis is busy running a script. You can only call {kill} or SHUTDOWN NOSAVE."
@@ -60,42 +60,48 @@ impl Kind {
 }
 
 /// Puts the server into the busy state for a script that did not terminate (rule 1).
-pub(super) fn stay_busy(
+pub(super) fn enter_busy_state(
     server: &mut Server,
-    order: &Order<'_>,
+    request: &RunRequest<'_>,
     killed: Reply,
     wrote: Wrote,
-) -> Answer {
-    server.scripts.busy = Some(Box::new(Busy {
-        kind: order.kind,
-        conn: order.conn,
-        call: order.call.into(),
-        name: Bytes::copy_from_slice(order.name.as_bytes()),
+) -> Response {
+    server.scripts.busy = Some(Box::new(BusyScript {
+        kind: request.kind,
+        conn: request.conn,
+        call: request.call.into(),
+        name: Bytes::copy_from_slice(request.name.as_bytes()),
         since: server.now,
         wrote,
         killed,
     }));
-    let silent_ms = server.config.whole_number("busy-reply-threshold").unsigned_abs();
-    if silent_ms > 0 {
-        server.out.push(Effect::Busy { span: Span::from_millis(silent_ms), awaits: None });
+    let threshold_ms = server.config.integer("busy-reply-threshold").unsigned_abs();
+    if threshold_ms > 0 {
+        server
+            .out
+            .push(Effect::Busy { span: SimDuration::from_millis(threshold_ms), awaits: None });
     }
-    Answer::Later
+    Response::Deferred
 }
 
 impl Scripts {
     /// Whether a busy script is blocking the server.
-    pub(in crate::server) fn are_busy(&self) -> bool {
+    pub(in crate::server) fn is_busy(&self) -> bool {
         self.busy.is_some()
     }
 
     /// Returns the BUSY error if a script is busy.
-    pub(in crate::server) fn refusal(&self) -> Option<Reply> {
-        self.busy.as_ref().map(|busy| busy.kind.refusal())
+    pub(in crate::server) fn busy_error(&self) -> Option<Reply> {
+        self.busy.as_ref().map(|busy| busy.kind.busy_error())
     }
 }
 
 /// SCRIPT KILL and FUNCTION KILL (rule 2).
-pub(in crate::server) fn kill(server: &mut Server, mode: &mut dyn Mode, kind: Kind) -> Done {
+pub(in crate::server) fn kill(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    kind: ScriptKind,
+) -> CommandResult {
     let Some(busy) = server.scripts.busy.as_deref() else {
         return Err(Reply::error("NOTBUSY No scripts in execution right now."));
     };
@@ -107,22 +113,22 @@ pub(in crate::server) fn kill(server: &mut Server, mode: &mut dyn Mode, kind: Ki
         ));
     }
     if busy.kind != kind {
-        return Err(busy.kind.refusal());
+        return Err(busy.kind.busy_error());
     }
-    let Busy { conn, call, killed, .. } = busy.clone();
+    let BusyScript { conn, call, killed, .. } = busy.clone();
     server.scripts.busy = None;
-    if let Some(command) = commands::name(&call, mode) {
-        server.stats.failed(command, &killed);
+    if let Some(command) = commands::stats_name(&call, mode) {
+        server.stats.record_failure(command, &killed);
     }
-    server.finish_call(mode, conn, &killed);
+    server.finish_deferred_command(mode, conn, &killed);
     Ok(Reply::ok().into())
 }
 
 /// Returns the `running_script` field of FUNCTION STATS.
-pub(in crate::server) fn running(server: &Server) -> Result<Reply, Reply> {
+pub(in crate::server) fn running_script(server: &Server) -> Result<Reply, Reply> {
     let Some(busy) = server.scripts.busy.as_deref() else { return Ok(Reply::Null) };
-    if busy.kind == Kind::Script {
-        return Err(busy.kind.refusal());
+    if busy.kind == ScriptKind::Script {
+        return Err(busy.kind.busy_error());
     }
     let took_ms = server.now.since(busy.since).millis();
     Ok(Reply::Map(vec![

@@ -11,13 +11,15 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::{Flags, Group, KeyRule, KeyUse, Reply, Spec};
 
-use super::busy::{self, Kind};
-use super::lua::{self, Task};
-use super::run::Rights;
+use super::busy::{self, ScriptKind};
+use super::lua::{self, ScriptInput};
+use super::run::ScriptAccess;
 use super::shebang;
-use super::start::{Order, start};
+use super::start::{RunRequest, run_script};
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Asked, Done, Run as Runs, ServerRow, help};
+use crate::server::commands::{
+    CommandResult, Handler, Invocation, LOADING_STALE, ServerCommand, help,
+};
 use crate::server::mode::Mode;
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
@@ -27,7 +29,7 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 }
 
 /// The flags shared by all commands that run a script.
-pub(in crate::server) const RUNS: Flags = Flags::NOSCRIPT
+pub(in crate::server) const SCRIPT_FLAGS: Flags = Flags::NOSCRIPT
     .with(Flags::SKIP_MONITOR)
     .with(Flags::NO_MANDATORY_KEYS)
     .with(Flags::STALE)
@@ -43,89 +45,107 @@ const READS: KeyUse = KeyUse {
 };
 
 /// Completes the spec of a command that runs a script and may write.
-pub(super) const fn runs(spec: Spec) -> Spec {
+pub(super) const fn script_spec(spec: Spec) -> Spec {
     const RULES: &[KeyRule] = &[KeyRule::counted(2, CHANGES)];
-    Spec { flags: RUNS.with(Flags::MAY_REPLICATE), rules: RULES, ..spec }
+    Spec { flags: SCRIPT_FLAGS.with(Flags::MAY_REPLICATE), rules: RULES, ..spec }
 }
 
 /// Completes the spec of a command that runs a read-only script.
-pub(super) const fn runs_reading(spec: Spec) -> Spec {
+pub(super) const fn read_only_script_spec(spec: Spec) -> Spec {
     const RULES: &[KeyRule] = &[KeyRule::counted(2, READS)];
-    Spec { flags: RUNS.with(Flags::READONLY), since: "7.0.0", rules: RULES, ..spec }
+    Spec { flags: SCRIPT_FLAGS.with(Flags::READONLY), since: "7.0.0", rules: RULES, ..spec }
 }
 
-const OF_TEXT: &str = "script numkeys [key [key ...]] [arg [arg ...]]";
-const OF_DIGEST: &str = "sha1 numkeys [key [key ...]] [arg [arg ...]]";
+const EVAL_USAGE: &str = "script numkeys [key [key ...]] [arg [arg ...]]";
+const EVALSHA_USAGE: &str = "sha1 numkeys [key [key ...]] [arg [arg ...]]";
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
-        spec: runs(spec("eval", -3, OF_TEXT, "Run a script.")),
-        run: Runs::Asks(|server, mode, conn, args| eval(server, mode, conn, args, Rights::Write)),
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
+        spec: script_spec(spec("eval", -3, EVAL_USAGE, "Run a script.")),
+        run: Handler::WithMode(|server, mode, conn, args| {
+            eval(server, mode, conn, args, ScriptAccess::Write)
+        }),
     },
-    ServerRow {
-        spec: runs_reading(spec("eval_ro", -3, OF_TEXT, "Run a script that only reads.")),
-        run: Runs::Asks(|server, mode, conn, args| eval(server, mode, conn, args, Rights::Read)),
+    ServerCommand {
+        spec: read_only_script_spec(spec(
+            "eval_ro",
+            -3,
+            EVAL_USAGE,
+            "Run a script that only reads.",
+        )),
+        run: Handler::WithMode(|server, mode, conn, args| {
+            eval(server, mode, conn, args, ScriptAccess::Read)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             rules: &[KeyRule::counted(2, KeyUse::CHANGES)],
-            ..runs(spec("evalsha", -3, OF_DIGEST, "Run a script that the server knows."))
+            ..script_spec(spec("evalsha", -3, EVALSHA_USAGE, "Run a script that the server knows."))
         },
-        run: Runs::Asks(|server, mode, conn, args| known(server, mode, conn, args, Rights::Write)),
+        run: Handler::WithMode(|server, mode, conn, args| {
+            evalsha(server, mode, conn, args, ScriptAccess::Write)
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             rules: &[KeyRule::counted(2, KeyUse::READS)],
-            ..runs_reading(spec("evalsha_ro", -3, OF_DIGEST, "The same, of one that only reads."))
+            ..read_only_script_spec(spec(
+                "evalsha_ro",
+                -3,
+                EVALSHA_USAGE,
+                "The same, of one that only reads.",
+            ))
         },
-        run: Runs::Asks(|server, mode, conn, args| known(server, mode, conn, args, Rights::Read)),
+        run: Handler::WithMode(|server, mode, conn, args| {
+            evalsha(server, mode, conn, args, ScriptAccess::Read)
+        }),
     },
 ];
 
-const EVERY_NODE: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
+const ALL_NODES_TIPS: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
 
-pub(in crate::server) const OF_SCRIPT: &[ServerRow] = &[
-    ServerRow {
+pub(in crate::server) const SCRIPT_SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("script|debug", 3, "<YES|SYNC|NO>", "Debug scripts, which is not possible.")
             .since("3.2.0"),
-        run: Runs::Reply(debug),
+        run: Handler::Reply(debug),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("script|exists", -3, "sha1 [sha1 ...]", "Which scripts the server knows.")
             .tips(&["request_policy:all_shards", "response_policy:agg_logical_and"]),
-        run: Runs::Reply(|server, _, args| {
+        run: Handler::Reply(|server, _, args| {
             let is_known = |digest: &Bytes| server.scripts.has(digest);
             let known = args[2..].iter().map(|digest| Reply::Integer(is_known(digest).into()));
             Ok(Reply::Array(known.collect()))
         }),
     },
-    ServerRow {
-        spec: spec("script|flush", -2, "[ASYNC|SYNC]", "Forget all scripts.").tips(EVERY_NODE),
-        run: Runs::Reply(flush),
+    ServerCommand {
+        spec: spec("script|flush", -2, "[ASYNC|SYNC]", "Forget all scripts.").tips(ALL_NODES_TIPS),
+        run: Handler::Reply(flush),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
             ..spec("script|kill", 2, "", "End the script that runs.")
         }
         .tips(&["request_policy:all_shards", "response_policy:one_succeeded"]),
-        run: Runs::Asks(|server, mode, _, _| busy::kill(server, mode, Kind::Script)),
+        run: Handler::WithMode(|server, mode, _, _| busy::kill(server, mode, ScriptKind::Script)),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::STALE),
             ..spec("script|load", 3, "script", "Have the server know a script.")
         }
-        .tips(EVERY_NODE),
-        run: Runs::Reply(|server, _, args| server.scripts.add(&args[2]).map(Reply::Bulk)),
+        .tips(ALL_NODES_TIPS),
+        run: Handler::Reply(|server, _, args| server.scripts.add(&args[2]).map(Reply::Bulk)),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
-            flags: ANY_DATA,
+            flags: LOADING_STALE,
             since: "5.0.0",
             ..spec("script|help", 2, "", "What there is of SCRIPT.")
         },
-        run: Runs::Reply(|_, _, _| Ok(help::lines(help::SCRIPT))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::SCRIPT))),
     },
 ];
 
@@ -144,7 +164,7 @@ fn flush(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply>
         [how] if known(how) => {}
         _ => return Err(Reply::error("ERR SCRIPT FLUSH only support SYNC|ASYNC option")),
     }
-    server.scripts.forget();
+    server.scripts.flush();
     Ok(Reply::ok())
 }
 
@@ -153,38 +173,38 @@ fn eval(
     mode: &mut dyn Mode,
     conn: ConnId,
     args: &[Bytes],
-    rights: Rights,
-) -> Done {
-    server.show_call_of_script(conn, args);
-    let (keys, rest) = keys(args)?;
+    access: ScriptAccess,
+) -> CommandResult {
+    server.feed_monitors_script_start(conn, args);
+    let (keys, rest) = split_keys(args)?;
     let digest = server.scripts.add(&args[1])?;
-    run(server, mode, &digest, (conn, args, rights), (keys, rest))
+    run(server, mode, &digest, (conn, args, access), (keys, rest))
 }
 
-fn known(
+fn evalsha(
     server: &mut Server,
     mode: &mut dyn Mode,
     conn: ConnId,
     args: &[Bytes],
-    rights: Rights,
-) -> Done {
-    server.show_call_of_script(conn, args);
+    access: ScriptAccess,
+) -> CommandResult {
+    server.feed_monitors_script_start(conn, args);
     let missing = || Reply::error("NOSCRIPT No matching script. Please use EVAL.");
     if args[1].len() != DIGEST_LEN {
         return Err(missing());
     }
-    let (keys, rest) = keys(args)?;
+    let (keys, rest) = split_keys(args)?;
     if server.scripts.find(&args[1]).is_none() {
         return Err(missing());
     }
     let digest = Bytes::from(args[1].to_ascii_lowercase());
-    run(server, mode, &digest, (conn, args, rights), (keys, rest))
+    run(server, mode, &digest, (conn, args, access), (keys, rest))
 }
 
 const DIGEST_LEN: usize = 40;
 
 /// Splits the arguments after `numkeys` into keys and other arguments. `Err` is the error reply.
-pub(super) fn keys(args: &[Bytes]) -> Result<(&[Bytes], &[Bytes]), Reply> {
+pub(super) fn split_keys(args: &[Bytes]) -> Result<(&[Bytes], &[Bytes]), Reply> {
     let (rest, error) = (&args[3..], |text: &str| Err(Reply::error(text)));
     match hashslot_store::integer_argument(&args[2])? {
         count if count > rest.len() as i64 => {
@@ -200,38 +220,38 @@ fn run(
     server: &mut Server,
     mode: &mut dyn Mode,
     digest: &Bytes,
-    (conn, call, rights): (ConnId, &[Bytes], Rights),
+    (conn, call, access): (ConnId, &[Bytes], ScriptAccess),
     (keys, rest): (&[Bytes], &[Bytes]),
-) -> Done {
+) -> CommandResult {
     let script = server.scripts.find(digest).expect("it was found or added").clone();
-    let (_, text) = shebang::read(&script.body).map_err(Reply::error)?;
+    let (_, text) = shebang::parse(&script.body).map_err(Reply::error)?;
     let name = String::from_utf8_lossy(digest);
-    let task = Task { name: &name, text, keys, args: rest };
-    let order = Order { conn, kind: Kind::Script, name: &name, call, rights, keys };
-    start(server, mode, &order, script.abilities, |run| lua::eval(run, &task))
+    let task = ScriptInput { name: &name, text, keys, args: rest };
+    let request = RunRequest { conn, kind: ScriptKind::Script, name: &name, call, access, keys };
+    run_script(server, mode, &request, script.abilities, |run| lua::eval(run, &task))
 }
 
 /// Returns the command flags, adjusted for the declared flags of the script or function it runs.
-pub(super) fn flags(server: &Server, call: &Asked<'_>, flags: Flags) -> Flags {
+pub(super) fn command_flags(server: &Server, call: &Invocation<'_>, flags: Flags) -> Flags {
     let Some(text) = call.args.get(1) else { return flags };
-    let abilities = match call.spec.name {
-        "eval" | "eval_ro" => shebang::read(text).ok().and_then(|(abilities, _)| abilities),
+    let script_flags = match call.spec.name {
+        "eval" | "eval_ro" => shebang::parse(text).ok().and_then(|(script_flags, _)| script_flags),
         "fcall" | "fcall_ro" => {
             let found = server.keyspace.libraries().function(text);
             found.map(|(_, function)| function.abilities)
         }
         _ => server.scripts.find(text).and_then(|script| script.abilities),
     };
-    abilities.map_or(flags, |abilities| abilities.of_command(flags))
+    script_flags.map_or(flags, |script_flags| script_flags.command_flags(flags))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::server::test_client::Server;
+    use crate::server::test_client::TestServer;
 
     #[test]
     fn a_script_answers_by_the_type_of_what_it_returns() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let client = server.connect();
         for (script, answer) in [
             (
@@ -248,13 +268,17 @@ mod tests {
                 "*3\r\n$1\r\na\r\n$1\r\nc\r\n$1\r\nb\r\n",
             ),
         ] {
-            assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 1 k a")), answer, "{script}");
+            assert_eq!(
+                server.send(client, &format!("EVAL \"{script}\" 1 k a")),
+                answer,
+                "{script}"
+            );
         }
     }
 
     #[test]
     fn an_error_names_the_script_and_the_line() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let client = server.connect();
         for (script, error) in [
             (
@@ -267,16 +291,16 @@ mod tests {
                 "WRONGTYPE Operation against a key holding the wrong kind of value",
             ),
         ] {
-            server.ask(client, "SET s 1");
+            server.send(client, "SET s 1");
             let digest = hashslot_store::sha1_hex(script.as_bytes());
             let answer = format!("-{error} script: {digest}, on @user_script:1.\r\n");
-            assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 0")), answer);
+            assert_eq!(server.send(client, &format!("EVAL \"{script}\" 0")), answer);
         }
     }
 
     #[test]
     fn a_script_that_never_ends_is_killed() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let (client, other) = (server.connect(), server.connect());
         for script in [
             "while true do pcall(function() while true do end end) end",
@@ -284,59 +308,59 @@ mod tests {
             "local f = coroutine.create(function() while true do end end) \
              while true do coroutine.resume(f) end",
         ] {
-            assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 0")), "");
-            assert!(server.ask(other, "GET k").starts_with("-BUSY "));
-            assert_eq!(server.ask(other, "SCRIPT KILL"), "+OK\r\n");
-            let said = server.heard(client);
+            assert_eq!(server.send(client, &format!("EVAL \"{script}\" 0")), "");
+            assert!(server.send(other, "GET k").starts_with("-BUSY "));
+            assert_eq!(server.send(other, "SCRIPT KILL"), "+OK\r\n");
+            let said = server.output(client);
             assert!(said.starts_with("-ERR Script killed by user with SCRIPT KILL..."), "{said}");
         }
-        let said = server.ask(client, "EVAL \"local s='x' while true do s=s..s end\" 0");
+        let said = server.send(client, "EVAL \"local s='x' while true do s=s..s end\" 0");
         assert!(said.starts_with("-ERR not enough memory"), "{said}");
-        assert_eq!(server.ask(client, "EVAL \"return 1\" 0"), ":1\r\n");
+        assert_eq!(server.send(client, "EVAL \"return 1\" 0"), ":1\r\n");
     }
 
     #[test]
     fn a_call_takes_as_many_values_as_fit_on_the_stack() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let client = server.connect();
         let push = |count: u32| {
             let list = format!("local a = {{}} for i = 1, {count} do a[i] = i end");
             format!("EVAL \"{list} return redis.call('rpush', KEYS[1], unpack(a))\" 1 k")
         };
-        assert_eq!(server.ask(client, &push(7_999)), ":7999\r\n");
-        assert!(server.ask(client, &push(8_000)).contains("too many results to unpack"));
+        assert_eq!(server.send(client, &push(7_999)), ":7999\r\n");
+        assert!(server.send(client, &push(8_000)).contains("too many results to unpack"));
     }
 
     #[test]
     fn a_function_that_never_ends_is_shown_and_killed() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let (client, other) = (server.connect(), server.connect());
         let library = "#!lua name=l\\nredis.register_function('f', function() while 1 do end end)";
-        server.ask(client, &format!("FUNCTION LOAD \"{library}\""));
-        server.ask(client, "FCALL f 1 k");
-        let shown = server.ask(other, "FUNCTION STATS");
+        server.send(client, &format!("FUNCTION LOAD \"{library}\""));
+        server.send(client, "FCALL f 1 k");
+        let shown = server.send(other, "FUNCTION STATS");
         assert!(shown.contains("$7\r\ncommand\r\n*4\r\n$5\r\nFCALL\r\n$1\r\nf\r\n"), "{shown}");
-        assert!(server.ask(other, "SCRIPT KILL").contains("only call FUNCTION KILL"));
-        assert_eq!(server.ask(other, "FUNCTION KILL"), "+OK\r\n");
-        assert!(server.heard(client).ends_with("script: f, on @user_function:2.\r\n"));
-        assert!(server.ask(other, "FUNCTION STATS").contains("running_script\r\n$-1\r\n"));
+        assert!(server.send(other, "SCRIPT KILL").contains("only call FUNCTION KILL"));
+        assert_eq!(server.send(other, "FUNCTION KILL"), "+OK\r\n");
+        assert!(server.output(client).ends_with("script: f, on @user_function:2.\r\n"));
+        assert!(server.send(other, "FUNCTION STATS").contains("running_script\r\n$-1\r\n"));
     }
 
     #[test]
     fn a_script_that_makes_a_million_calls_ends() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let client = server.connect();
         let script = "for i = 1, 1e6 do redis.call('ping') end return 1";
-        assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 0")), ":1\r\n");
+        assert_eq!(server.send(client, &format!("EVAL \"{script}\" 0")), ":1\r\n");
     }
 
     #[test]
     fn a_script_runs_inside_of_a_transaction() {
-        let mut server = Server::start_alone();
+        let mut server = TestServer::start_standalone();
         let client = server.connect();
-        server.ask(client, "MULTI");
-        assert_eq!(server.ask(client, "EVAL \"return redis.call('incr','n')\" 0"), "+QUEUED\r\n");
-        server.ask(client, "INCR n");
-        assert_eq!(server.ask(client, "EXEC"), "*2\r\n:1\r\n:2\r\n");
+        server.send(client, "MULTI");
+        assert_eq!(server.send(client, "EVAL \"return redis.call('incr','n')\" 0"), "+QUEUED\r\n");
+        server.send(client, "INCR n");
+        assert_eq!(server.send(client, "EXEC"), "*2\r\n:1\r\n:2\r\n");
     }
 }

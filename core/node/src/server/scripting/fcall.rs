@@ -7,14 +7,14 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::{Group, Reply, Spec, parse_integer};
 
-use super::busy::Kind;
-use super::eval::{keys, runs, runs_reading};
-use super::functions::metadata;
-use super::lua::{self, Task};
-use super::run::Rights;
-use super::start::{Order, start};
+use super::busy::ScriptKind;
+use super::eval::{read_only_script_spec, script_spec, split_keys};
+use super::functions::parse_metadata;
+use super::lua::{self, ScriptInput};
+use super::run::ScriptAccess;
+use super::start::{RunRequest, run_script};
 use crate::server::Server;
-use crate::server::commands::{Done, Run as Runs, ServerRow};
+use crate::server::commands::{CommandResult, Handler, ServerCommand};
 use crate::server::mode::Mode;
 
 const fn spec(name: &'static str, summary: &'static str) -> Spec {
@@ -28,14 +28,18 @@ const fn spec(name: &'static str, summary: &'static str) -> Spec {
     Spec { name, summary, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &[
-    ServerRow {
-        spec: runs(spec("fcall", "Call a function.")),
-        run: Runs::Asks(|server, mode, conn, args| fcall(server, mode, conn, args, Rights::Write)),
+pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
+    ServerCommand {
+        spec: script_spec(spec("fcall", "Call a function.")),
+        run: Handler::WithMode(|server, mode, conn, args| {
+            fcall(server, mode, conn, args, ScriptAccess::Write)
+        }),
     },
-    ServerRow {
-        spec: runs_reading(spec("fcall_ro", "Call a function that only reads.")),
-        run: Runs::Asks(|server, mode, conn, args| fcall(server, mode, conn, args, Rights::Read)),
+    ServerCommand {
+        spec: read_only_script_spec(spec("fcall_ro", "Call a function that only reads.")),
+        run: Handler::WithMode(|server, mode, conn, args| {
+            fcall(server, mode, conn, args, ScriptAccess::Read)
+        }),
     },
 ];
 
@@ -44,9 +48,9 @@ fn fcall(
     mode: &mut dyn Mode,
     conn: ConnId,
     args: &[Bytes],
-    rights: Rights,
-) -> Done {
-    server.show_call_of_script(conn, args);
+    access: ScriptAccess,
+) -> CommandResult {
+    server.feed_monitors_script_start(conn, args);
     let found = server.keyspace.libraries().function(&args[1]);
     let (library, function) = found.ok_or_else(|| Reply::error("ERR Function not found"))?;
     if parse_integer(&args[2]).is_none() {
@@ -54,11 +58,11 @@ fn fcall(
     }
     let (code, name) = (library.code.clone(), function.name.clone());
     let abilities = function.abilities;
-    let (keys, rest) = keys(args)?;
-    let (_, text) = metadata(&code).map_err(Reply::error)?;
+    let (keys, rest) = split_keys(args)?;
+    let (_, text) = parse_metadata(&code).map_err(Reply::error)?;
     let name = String::from_utf8_lossy(&name);
-    let task = Task { name: &name, text, keys, args: rest };
-    let kind = Kind::Function;
-    let order = Order { conn, kind, name: &name, call: args, rights, keys };
-    start(server, mode, &order, Some(abilities), |run| lua::fcall(run, &task))
+    let task = ScriptInput { name: &name, text, keys, args: rest };
+    let kind = ScriptKind::Function;
+    let request = RunRequest { conn, kind, name: &name, call: args, access, keys };
+    run_script(server, mode, &request, Some(abilities), |run| lua::fcall(run, &task))
 }

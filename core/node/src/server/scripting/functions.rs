@@ -6,25 +6,25 @@
 
 use bytes::Bytes;
 use hashslot_base::split_bytes;
-use hashslot_store::{Libraries, Library, codes_of};
+use hashslot_store::{Libraries, Library, parse_function_dump};
 
-use super::lua::{self, WRONG_NAME, is_name};
+use super::lua::{self, INVALID_NAME, is_valid_name};
 
 /// The policy for a library whose name already exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::server) enum Taken {
-    Refused,
-    Replaced,
+pub(in crate::server) enum OnConflict {
+    Reject,
+    Replace,
 }
 
 /// Compiles and adds a library. Returns its name.
 pub(in crate::server) fn load(
     libraries: &mut Libraries,
     code: &Bytes,
-    taken: Taken,
+    taken: OnConflict,
 ) -> Result<Bytes, String> {
-    let (name, text) = metadata(code)?;
-    if libraries.get(&name).is_some() && taken == Taken::Refused {
+    let (name, text) = parse_metadata(code)?;
+    if libraries.get(&name).is_some() && taken == OnConflict::Reject {
         return Err(format!("Library '{}' already exists", String::from_utf8_lossy(&name)));
     }
     let functions = lua::load(text)?;
@@ -41,7 +41,7 @@ fn function_exists(name: &[u8]) -> String {
 }
 
 /// Parses a library's shebang line. Returns the library name and the rest of the code.
-pub(super) fn metadata(code: &[u8]) -> Result<(Bytes, &[u8]), String> {
+pub(super) fn parse_metadata(code: &[u8]) -> Result<(Bytes, &[u8]), String> {
     const INVALID: &str = "Invalid library metadata";
     if !code.starts_with(b"#!") {
         return Err("Missing library metadata".to_owned());
@@ -62,8 +62,8 @@ pub(super) fn metadata(code: &[u8]) -> Result<(Bytes, &[u8]), String> {
         }
     }
     let name = name.ok_or("Library name was not given")?;
-    if !is_name(&name) {
-        return Err(WRONG_NAME.to_owned());
+    if !is_valid_name(&name) {
+        return Err(INVALID_NAME.to_owned());
     }
     if !words[0][2..].eq_ignore_ascii_case(b"lua") {
         let engine = String::from_utf8_lossy(&words[0][2..]);
@@ -76,15 +76,15 @@ pub(super) fn metadata(code: &[u8]) -> Result<(Bytes, &[u8]), String> {
 pub(in crate::server) fn restore(
     libraries: &mut Libraries,
     payload: &[u8],
-    taken: Taken,
+    taken: OnConflict,
 ) -> Result<(), String> {
     let mut found = Libraries::default();
-    for code in codes_of(payload)? {
-        load(&mut found, &code, Taken::Refused)?;
+    for code in parse_function_dump(payload)? {
+        load(&mut found, &code, OnConflict::Reject)?;
     }
     let mut joined = libraries.clone();
     for library in found.iter() {
-        if joined.remove(&library.name).is_some() && taken == Taken::Refused {
+        if joined.remove(&library.name).is_some() && taken == OnConflict::Reject {
             let name = String::from_utf8_lossy(&library.name);
             return Err(format!("Library {name} already exists"));
         }

@@ -11,17 +11,17 @@ mod shebang;
 mod start;
 mod store;
 
-pub(super) use store::{Denied, Scripts};
+pub(super) use store::{DeniedCommands, Scripts};
 
 use hashslot_store::{Flags, Group};
 
 use crate::server::Server;
-use crate::server::commands::Asked;
+use crate::server::commands::Invocation;
 
 /// Returns the effective flags of a command. If it runs a script with declared flags, those are
 /// applied.
-pub(super) fn flags(server: &Server, call: &Asked<'_>) -> Flags {
+pub(super) fn effective_flags(server: &Server, call: &Invocation<'_>) -> Flags {
     let flags = call.spec.flags;
-    let runs = call.spec.group == Group::Scripting && flags.contains(eval::RUNS);
-    if runs { eval::flags(server, call, flags) } else { flags }
+    let runs = call.spec.group == Group::Scripting && flags.contains(eval::SCRIPT_FLAGS);
+    if runs { eval::command_flags(server, call, flags) } else { flags }
 }

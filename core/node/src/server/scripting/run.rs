@@ -17,37 +17,37 @@
 
 use bytes::Bytes;
 use hashslot_base::{ConnId, Slot, slot_of_key};
-use hashslot_store::{Abilities, Args, Flags, Protocol, Reply, Seen, Spec};
+use hashslot_store::{Args, Flags, LookupStats, Protocol, Reply, ScriptFlags, Spec};
 
-use super::lua::{Host, Told};
-use super::random::Random;
+use super::lua::{Host, Propagate};
+use super::random::Rand48;
 use crate::server::Server;
-use crate::server::acl::{self, Lack};
-use crate::server::commands::{self, Asked, Command};
-use crate::server::connection::Answer;
+use crate::server::acl::{self, AclDenied};
+use crate::server::commands::{self, Command, Invocation};
+use crate::server::connection::Response;
 use crate::server::dispatch::checks;
-use crate::server::memory::evict::Room;
+use crate::server::memory::evict::MemoryState;
 use crate::server::mode::Mode;
 
 /// Whether a script may write or is read-only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Rights {
+pub(super) enum ScriptAccess {
     Write,
     Read,
 }
 
 /// The context of a running script (`scriptRunCtx`).
-pub(super) struct Run<'a> {
+pub(super) struct RunContext<'a> {
     pub server: &'a mut Server,
     pub mode: &'a mut dyn Mode,
     pub conn: ConnId,
-    pub rights: Rights,
+    pub access: ScriptAccess,
     /// The script's declared flags; `None` without a shebang.
-    pub abilities: Option<Abilities>,
+    pub script_flags: Option<ScriptFlags>,
     /// The hash slot of the script's keys, once one is known.
     pub slot: Option<Slot>,
     pub protocol: Protocol,
-    pub told: Told,
+    pub propagate: Propagate,
     pub wrote: Wrote,
 }
 
@@ -58,14 +58,14 @@ pub(super) enum Wrote {
     Something,
 }
 
-impl Run<'_> {
+impl RunContext<'_> {
     /// Checks a command against rules 1 to 4. `Err` is the error message.
     fn check(&mut self, args: &[Bytes]) -> Result<Command, String> {
         let error = |text: &str| Err(text.to_owned());
-        let found = commands::find(args, Some(&*self.mode));
+        let found = commands::lookup_command(args, Some(&*self.mode));
         let command = match found {
             Ok(command) => command,
-            Err(_) if args.len() == 1 && commands::name(args, self.mode).is_some() => {
+            Err(_) if args.len() == 1 && commands::stats_name(args, self.mode).is_some() => {
                 return error(WRONG_ARITY);
             }
             Err(_) => return error("Unknown Redis command called from script"),
@@ -75,31 +75,31 @@ impl Run<'_> {
         if spec.check_arity(args).is_some() {
             return error(WRONG_ARITY);
         }
-        let is_denied = is(Flags::NOSCRIPT) && self.server.scripts.denies();
+        let is_denied = is(Flags::NOSCRIPT) && self.server.scripts.denies_noscript();
         if is_denied || is(Flags::MOVES_KEYS) && is(Flags::WRITE) {
             return error("This Redis command is not allowed from script");
         }
         if checks::is_stale(self.server) && !is(Flags::STALE) {
             return error("Can not execute the command on a stale replica");
         }
-        if let Some(lack) = self.lack(spec, args) {
-            acl::clients::log_lack(self.server, self.conn, lack, (spec, args));
-            return Err(format!("The user executing the script {}", lack.in_script()));
+        if let Some(denial) = self.acl_denial(spec, args) {
+            acl::clients::log_denial(self.server, self.conn, denial, (spec, args));
+            return Err(format!("The user executing the script {}", denial.script_message()));
         }
         let changes = is(Flags::WRITE) || is(Flags::MAY_REPLICATE);
-        if changes && self.rights == Rights::Read {
+        if changes && self.access == ScriptAccess::Read {
             return error("Write commands are not allowed from read-only scripts.");
         }
-        let may_grow = self.abilities.is_some_and(|all| all.has(Abilities::ALLOW_OOM));
+        let may_grow = self.script_flags.is_some_and(|all| all.has(ScriptFlags::ALLOW_OOM));
         if is(Flags::DENYOOM)
             && !may_grow
             && self.wrote == Wrote::Nothing
-            && self.server.evictions.room == Room::Missing
+            && self.server.evictions.memory_state == MemoryState::OutOfMemory
         {
             return error("-OOM command not allowed when used memory > 'maxmemory'.");
         }
         if is(Flags::WRITE) && self.wrote == Wrote::Nothing {
-            if let Some(Reply::Error(text)) = checks::of_write(self.server) {
+            if let Some(Reply::Error(text)) = checks::script_write_error(self.server) {
                 return Err(format!("-{text}"));
             }
             self.wrote = Wrote::Something;
@@ -110,17 +110,17 @@ impl Run<'_> {
 
     /// Checks a command against the ACL rules of the client's user. Returns `None` if it is
     /// allowed.
-    fn lack(&self, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
+    fn acl_denial(&self, spec: &Spec, args: &[Bytes]) -> Option<AclDenied> {
         let client = self.server.client(self.conn)?;
-        acl::clients::lack_for_call(self.server, client, spec, args)
+        acl::clients::check_permissions(self.server, client, spec, args)
     }
 
     /// Checks that this node serves the command's keys and that they are in the script's slot (rule
     /// 4).
     fn check_slot(&mut self, command: Command, args: &[Bytes]) -> Result<(), String> {
         let spec = command.spec();
-        let asked = [Asked { spec, args }];
-        if let Some(error) = self.mode.redirect(self.server, spec, &asked, self.conn) {
+        let invocations = [Invocation { spec, args }];
+        if let Some(error) = self.mode.redirect(self.server, spec, &invocations, self.conn) {
             let Reply::Error(error) = error else { return Ok(()) };
             return Err(match () {
                 () if error.contains("only accepts read commands") => {
@@ -135,8 +135,10 @@ impl Run<'_> {
             .to_owned());
         }
         let keeps_to_one = self.server.config.cluster_enabled.is_on()
-            && self.abilities.is_some_and(|all| !all.has(Abilities::ALLOW_CROSS_SLOT));
-        let Some(slot) = asked[0].keys().next().map(|key| slot_of_key(key)) else { return Ok(()) };
+            && self.script_flags.is_some_and(|all| !all.has(ScriptFlags::ALLOW_CROSS_SLOT));
+        let Some(slot) = invocations[0].keys().next().map(|key| slot_of_key(key)) else {
+            return Ok(());
+        };
         if keeps_to_one && *self.slot.get_or_insert(slot) != slot {
             let error = "Script attempted to access keys that do not hash to the same slot";
             return Err(error.to_owned());
@@ -147,7 +149,7 @@ impl Run<'_> {
 
 /// Returns the error for XREAD or XREADGROUP with BLOCK. Other blocking commands reply immediately
 /// in a script.
-fn waits(spec: &Spec, args: &[Bytes]) -> Option<Reply> {
+fn block_option_error(spec: &Spec, args: &[Bytes]) -> Option<Reply> {
     let is_word =
         |word: &str| args.iter().position(|arg| arg.eq_ignore_ascii_case(word.as_bytes()));
     let (name, streams) = (spec.name, is_word("streams")?);
@@ -158,36 +160,36 @@ fn waits(spec: &Spec, args: &[Bytes]) -> Option<Reply> {
 
 const WRONG_ARITY: &str = "Wrong number of args calling Redis command from script";
 
-impl Host for Run<'_> {
+impl Host for RunContext<'_> {
     fn call(&mut self, args: Vec<Bytes>) -> Result<Reply, String> {
         let args = Args::from(args);
         let command = self.check(&args).inspect_err(|text| {
             let error = text.strip_prefix('-').map_or_else(|| format!("ERR {text}"), str::to_owned);
-            let name = commands::name(&args, self.mode);
-            self.server.stats.refused(name, &Reply::error(error));
+            let name = commands::stats_name(&args, self.mode);
+            self.server.stats.record_rejected(name, &Reply::error(error));
         })?;
-        if let Some(error) = waits(command.spec(), &args) {
-            self.server.stats.ran(command.spec().name, &error, Seen::default());
+        if let Some(error) = block_option_error(command.spec(), &args) {
+            self.server.stats.record_call(command.spec().name, &error, LookupStats::default());
             return Ok(error);
         }
-        let told = self.server.unit.len();
-        let answer = self.server.perform(self.mode, self.conn, command, &args);
-        if self.told == Told::No {
-            self.server.unit.truncate(told);
+        let told = self.server.pending_propagation.len();
+        let response = self.server.execute(self.mode, self.conn, command, &args);
+        if self.propagate == Propagate::No {
+            self.server.pending_propagation.truncate(told);
         }
-        self.server.show_call_from_script(command.spec(), &args);
-        Ok(match answer {
-            Answer::One(reply) => reply,
-            Answer::Nothing | Answer::Later => Reply::ok(),
+        self.server.feed_monitors_from_script(command.spec(), &args);
+        Ok(match response {
+            Response::Reply(reply) => reply,
+            Response::Nothing | Response::Deferred => Reply::ok(),
         })
     }
 
-    fn may_call(&mut self, args: &[Bytes]) -> Option<bool> {
-        let command = commands::find(args, Some(&*self.mode)).ok()?;
-        Some(self.lack(command.spec(), args).is_none())
+    fn acl_check(&mut self, args: &[Bytes]) -> Option<bool> {
+        let command = commands::lookup_command(args, Some(&*self.mode)).ok()?;
+        Some(self.acl_denial(command.spec(), args).is_none())
     }
 
-    fn speak(&mut self, protocol: Protocol) {
+    fn set_protocol(&mut self, protocol: Protocol) {
         self.protocol = protocol;
     }
 
@@ -195,11 +197,11 @@ impl Host for Run<'_> {
         self.protocol
     }
 
-    fn replicate(&mut self, told: Told) {
-        self.told = told;
+    fn set_propagation(&mut self, told: Propagate) {
+        self.propagate = told;
     }
 
-    fn random(&mut self) -> &mut Random {
+    fn random(&mut self) -> &mut Rand48 {
         &mut self.server.scripts.random
     }
 }

@@ -5,11 +5,11 @@
 //! command by command.
 
 use hashslot_base::split_bytes;
-use hashslot_store::Abilities;
+use hashslot_store::ScriptFlags;
 
 /// Splits a script into its declared flags (`None` without a shebang) and its code. The code keeps
 /// the line break, so that line numbers are preserved.
-pub(in crate::server) fn read(body: &[u8]) -> Result<(Option<Abilities>, &[u8]), String> {
+pub(in crate::server) fn parse(body: &[u8]) -> Result<(Option<ScriptFlags>, &[u8]), String> {
     if !body.starts_with(b"#!") {
         return Ok((None, body));
     }
@@ -21,14 +21,14 @@ pub(in crate::server) fn read(body: &[u8]) -> Result<(Option<Abilities>, &[u8]),
     if words[0] != "#!lua" {
         return Err(format!("Unexpected engine in script shebang: {}", text(&words[0])));
     }
-    let mut abilities = Abilities::default();
+    let mut abilities = ScriptFlags::default();
     for word in &words[1..] {
         let Some(flags) = word.strip_prefix(b"flags=") else {
             return Err(format!("Unknown lua shebang option: {}", text(word)));
         };
         for flag in flags.split(|&byte| byte == b',').filter(|_| !flags.is_empty()) {
             let unknown = || format!("Unexpected flag in script shebang: {}", text(flag));
-            abilities = abilities.with(Abilities::named(flag).ok_or_else(unknown)?);
+            abilities = abilities.with(ScriptFlags::named(flag).ok_or_else(unknown)?);
         }
     }
     Ok((Some(abilities), rest))

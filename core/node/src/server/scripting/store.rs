@@ -8,53 +8,53 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use hashslot_store::{Abilities, Reply};
+use hashslot_store::{Reply, ScriptFlags};
 
-use super::busy::Busy;
-use super::random::Random;
+use super::busy::BusyScript;
+use super::random::Rand48;
 use super::{lua, shebang};
 
 /// The scripting state of a server, including the script cache.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Scripts {
-    known: Arc<BTreeMap<Bytes, Script>>,
-    pub(super) random: Random,
-    pub(super) phase: Phase,
+    cache: Arc<BTreeMap<Bytes, Script>>,
+    pub(super) random: Rand48,
+    pub(super) phase: ScriptState,
     /// Whether `noscript` commands are denied. The Redis test suite turns this off with DEBUG.
-    pub(in crate::server) denied: Denied,
+    pub(in crate::server) denied: DeniedCommands,
     /// Whether the last script's error is already counted in the statistics.
     pub(super) counted: bool,
     /// The busy script, if any.
-    pub(super) busy: Option<Box<Busy>>,
+    pub(super) busy: Option<Box<BusyScript>>,
 }
 
 /// Which commands are denied to scripts: those flagged `noscript`, or none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::server) enum Denied {
+pub(in crate::server) enum DeniedCommands {
     #[default]
-    Some,
+    NoScript,
     Nothing,
 }
 
 /// Whether a script is running.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Phase {
+pub(super) enum ScriptState {
     #[default]
     Idle,
-    Runs,
+    Running,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Script {
     pub body: Bytes,
     /// The script's declared flags; `None` without a shebang.
-    pub abilities: Option<Abilities>,
+    pub abilities: Option<ScriptFlags>,
 }
 
 impl Scripts {
     /// Whether a script is running, so that the current command comes from it.
-    pub(in crate::server) fn runs(&self) -> bool {
-        self.phase == Phase::Runs
+    pub(in crate::server) fn is_running(&self) -> bool {
+        self.phase == ScriptState::Running
     }
 
     /// Whether the last script's error was already counted when it was raised. Clears the flag.
@@ -62,8 +62,8 @@ impl Scripts {
         std::mem::take(&mut self.counted)
     }
 
-    pub fn denies(&self) -> bool {
-        self.denied == Denied::Some
+    pub fn denies_noscript(&self) -> bool {
+        self.denied == DeniedCommands::NoScript
     }
 
     pub fn has(&self, digest: &[u8]) -> bool {
@@ -71,31 +71,31 @@ impl Scripts {
     }
 
     pub(super) fn find(&self, digest: &[u8]) -> Option<&Script> {
-        self.known.get(&Bytes::from(digest.to_ascii_lowercase()))
+        self.cache.get(&Bytes::from(digest.to_ascii_lowercase()))
     }
 
     /// Compiles and caches a script, and returns its SHA1. `Err` is the error reply.
     pub fn add(&mut self, body: &Bytes) -> Result<Bytes, Reply> {
         let digest = Bytes::from(hashslot_store::sha1_hex(body));
-        if self.known.contains_key(&digest) {
+        if self.cache.contains_key(&digest) {
             return Ok(digest);
         }
         let error = |text: String| Reply::error(format!("ERR {text}"));
-        let (abilities, text) = shebang::read(body).map_err(error)?;
+        let (abilities, text) = shebang::parse(body).map_err(error)?;
         let wrong = |text| error(format!("Error compiling script (new function): {text}"));
         lua::check(text).map_err(wrong)?;
         let script = Script { body: body.clone(), abilities };
-        Arc::make_mut(&mut self.known).insert(digest.clone(), script);
+        Arc::make_mut(&mut self.cache).insert(digest.clone(), script);
         Ok(digest)
     }
 
-    pub fn forget(&mut self) {
-        self.known = Arc::default();
+    pub fn flush(&mut self) {
+        self.cache = Arc::default();
     }
 
     /// Returns the number of cached scripts and their total size in bytes.
     pub(in crate::server) fn size(&self) -> (u64, u64) {
-        let bytes = self.known.iter().map(|(digest, script)| digest.len() + script.body.len());
-        (self.known.len() as u64, bytes.sum::<usize>() as u64)
+        let bytes = self.cache.iter().map(|(digest, script)| digest.len() + script.body.len());
+        (self.cache.len() as u64, bytes.sum::<usize>() as u64)
     }
 }

@@ -7,26 +7,26 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::{Flags, Group, Reply, Spec};
 
-use super::tracker::{Listener, Tracker, Way, Wish};
+use super::tracker::{RedirectTarget, Tracker, TrackingFlag, TrackingOptions};
 use crate::server::Server;
-use crate::server::client::Cached;
-use crate::server::commands::{ANY_DATA, CONNECTED, Run, ServerRow};
+use crate::server::client::Caching;
+use crate::server::commands::{CONNECTED, Handler, LOADING_STALE, ServerCommand};
 
 const COMMON: Spec = Spec {
-    flags: ANY_DATA.with(Flags::NOSCRIPT),
+    flags: LOADING_STALE.with(Flags::NOSCRIPT),
     since: "6.0.0",
     group: Group::Connection,
     ..Spec::BLANK
 };
 
-const fn row(
+const fn command(
     spec: Spec,
     run: fn(&mut Server, ConnId, &[Bytes]) -> Result<Reply, Reply>,
-) -> ServerRow {
-    ServerRow { spec, run: Run::Reply(run) }
+) -> ServerCommand {
+    ServerCommand { spec, run: Handler::Reply(run) }
 }
 
-pub(in crate::server) const TRACKING: ServerRow = row(
+pub(in crate::server) const TRACKING: ServerCommand = command(
     Spec {
         name: "client|tracking",
         arity: -3,
@@ -35,10 +35,10 @@ pub(in crate::server) const TRACKING: ServerRow = row(
         summary: "Have changes of keys told, as the options say.",
         ..COMMON
     },
-    track,
+    client_tracking,
 );
 
-pub(in crate::server) const TRACKINGINFO: ServerRow = row(
+pub(in crate::server) const TRACKINGINFO: ServerCommand = command(
     Spec {
         name: "client|trackinginfo",
         arity: 2,
@@ -49,12 +49,12 @@ pub(in crate::server) const TRACKINGINFO: ServerRow = row(
     info,
 );
 
-pub(in crate::server) const GETREDIR: ServerRow = row(
+pub(in crate::server) const GETREDIR: ServerCommand = command(
     Spec { name: "client|getredir", arity: 2, summary: "Who hears its messages.", ..COMMON },
     |server, conn, _| Ok(redirection(server, conn)),
 );
 
-pub(in crate::server) const CACHING: ServerRow = row(
+pub(in crate::server) const CACHING: ServerCommand = command(
     Spec {
         name: "client|caching",
         arity: 3,
@@ -62,78 +62,82 @@ pub(in crate::server) const CACHING: ServerRow = row(
         summary: "Whether the next keys are tracked.",
         ..COMMON
     },
-    choose,
+    client_caching,
 );
 
-fn track(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
-    let wish = read_wish(server, &args[3..])?;
+fn client_tracking(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+    let options = parse_options(server, &args[3..])?;
     match args[2].to_ascii_lowercase().as_slice() {
         b"on" => {
             let before = tracker(server, conn);
-            wish.check(before)?;
+            options.check(before)?;
             let prefixes = before.map_or_else(Default::default, |before| before.prefixes.clone());
             let id = server.client(conn).expect(CONNECTED).id;
-            let tracker = Tracker::new(conn, wish, prefixes);
+            let tracker = Tracker::new(conn, options, prefixes);
             let tracking = &mut server.tracking;
             tracker.prefixes.iter().for_each(|prefix| tracking.prefixes.add(prefix, id));
             tracking.trackers.insert(id, tracker);
         }
-        b"off" => super::forget_client(server, conn),
+        b"off" => super::disable(server, conn),
         _ => return Err(Reply::syntax_error()),
     }
     Ok(Reply::ok())
 }
 
-fn read_wish(server: &Server, words: &[Bytes]) -> Result<Wish, Reply> {
-    let mut wish = Wish::default();
+fn parse_options(server: &Server, words: &[Bytes]) -> Result<TrackingOptions, Reply> {
+    let mut options = TrackingOptions::default();
     let mut words = words.iter();
     while let Some(word) = words.next() {
-        let way = match word.to_ascii_lowercase().as_slice() {
-            b"bcast" => Way::Broadcast,
-            b"optin" => Way::OptIn,
-            b"optout" => Way::OptOut,
-            b"noloop" => Way::NoLoop,
+        let option = match word.to_ascii_lowercase().as_slice() {
+            b"bcast" => TrackingFlag::Broadcast,
+            b"optin" => TrackingFlag::OptIn,
+            b"optout" => TrackingFlag::OptOut,
+            b"noloop" => TrackingFlag::NoLoop,
             b"redirect" => {
                 let id = words.next().ok_or_else(Reply::syntax_error)?;
-                wish.listener = Some(read_listener(server, &wish, id)?);
+                options.redirect = Some(parse_redirect(server, &options, id)?);
                 continue;
             }
             b"prefix" => {
-                wish.prefixes.push(words.next().ok_or_else(Reply::syntax_error)?.clone());
+                options.prefixes.push(words.next().ok_or_else(Reply::syntax_error)?.clone());
                 continue;
             }
             _ => return Err(Reply::syntax_error()),
         };
-        wish.ways.push(way);
+        options.flags.push(option);
     }
-    Ok(wish)
+    Ok(options)
 }
 
-fn read_listener(server: &Server, wish: &Wish, id: &[u8]) -> Result<Listener, Reply> {
-    if wish.listener.is_some() {
+fn parse_redirect(
+    server: &Server,
+    options: &TrackingOptions,
+    id: &[u8],
+) -> Result<RedirectTarget, Reply> {
+    if options.redirect.is_some() {
         return Err(Reply::error("ERR A client can only redirect to a single other client"));
     }
     let id = hashslot_store::integer_argument(id)?;
     let found = server.clients().find(|(_, client)| i64::try_from(client.id) == Ok(id));
-    let listener = found.map(|(conn, client)| Listener { id: client.id, conn });
+    let listener = found.map(|(conn, client)| RedirectTarget { id: client.id, conn });
     let error = "ERR The client ID you want redirect to does not exist";
     listener.ok_or_else(|| Reply::error(error))
 }
 
 fn info(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Reply> {
     let tracker = tracker(server, conn);
-    let has = |way| tracker.is_some_and(|tracker| tracker.has(way));
-    let is_chosen = server.client(conn).expect(CONNECTED).cached == Cached::AsSaid;
+    let has = |option| tracker.is_some_and(|tracker| tracker.has(option));
+    let has_caching = server.client(conn).expect(CONNECTED).caching == Caching::Set;
     let flags = [
         (tracker.is_none(), "off"),
         (tracker.is_some(), "on"),
-        (has(Way::Broadcast), "bcast"),
-        (has(Way::OptIn), "optin"),
-        (has(Way::OptIn) && is_chosen, "caching-yes"),
-        (has(Way::OptOut), "optout"),
-        (has(Way::OptOut) && is_chosen, "caching-no"),
-        (has(Way::NoLoop), "noloop"),
-        (tracker.is_some_and(|tracker| tracker.is_broken), "broken_redirect"),
+        (has(TrackingFlag::Broadcast), "bcast"),
+        (has(TrackingFlag::OptIn), "optin"),
+        (has(TrackingFlag::OptIn) && has_caching, "caching-yes"),
+        (has(TrackingFlag::OptOut), "optout"),
+        (has(TrackingFlag::OptOut) && has_caching, "caching-no"),
+        (has(TrackingFlag::NoLoop), "noloop"),
+        (tracker.is_some_and(|tracker| tracker.is_redirect_broken), "broken_redirect"),
     ];
     let flags = flags.into_iter().filter(|(holds, _)| *holds).map(|(_, flag)| Reply::bulk(flag));
     let prefixes = tracker.into_iter().flat_map(|tracker| tracker.prefixes.iter());
@@ -144,28 +148,28 @@ fn info(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Reply> 
     ]))
 }
 
-fn choose(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn client_caching(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     let Some(tracker) = tracker(server, conn) else {
         return Err(Reply::error(
             "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN \
              or OPTOUT mode enabled",
         ));
     };
-    let (way, error) = match args[2].to_ascii_lowercase().as_slice() {
+    let (option, error) = match args[2].to_ascii_lowercase().as_slice() {
         b"yes" => (
-            Way::OptIn,
+            TrackingFlag::OptIn,
             "ERR CLIENT CACHING YES is only valid when tracking is enabled in OPTIN mode.",
         ),
         b"no" => (
-            Way::OptOut,
+            TrackingFlag::OptOut,
             "ERR CLIENT CACHING NO is only valid when tracking is enabled in OPTOUT mode.",
         ),
         _ => return Err(Reply::syntax_error()),
     };
-    if !tracker.has(way) {
+    if !tracker.has(option) {
         return Err(Reply::error(error));
     }
-    server.client_mut(conn).expect(CONNECTED).cached = Cached::AsSaid;
+    server.client_mut(conn).expect(CONNECTED).caching = Caching::Set;
     Ok(Reply::ok())
 }
 

@@ -39,12 +39,12 @@ use hashslot_base::ConnId;
 use hashslot_store::Flags;
 
 use prefixes::Prefixes;
-use table::Fetched;
-use tracker::{Tracker, Way};
+use table::TrackingTable;
+use tracker::{Tracker, TrackingFlag};
 
 pub(super) use invalidate::{
-    end_call, flush, forget_client, hold_to_limit, note_flush, remember_keys, tell_of_prefixes,
-    touch,
+    broadcast_invalidations, disable, end_command, invalidate_all, invalidate_keys,
+    limit_used_slots, note_flush, remember_keys,
 };
 
 /// The client-side caching state of a server.
@@ -52,7 +52,7 @@ pub(super) use invalidate::{
 pub(super) struct Tracking {
     /// The tracking clients, by client ID.
     trackers: BTreeMap<u64, Tracker>,
-    fetched: Fetched,
+    table: TrackingTable,
     prefixes: Prefixes,
     /// The client whose command is running.
     caller: Option<ConnId>,
@@ -66,13 +66,13 @@ pub(super) struct Tracking {
     /// Whether the running command has read keys.
     reads: bool,
     /// The number of consecutive times that the table stayed above `tracking-table-max-keys`.
-    excesses: u64,
+    over_limit_count: u64,
 }
 
 impl Tracking {
     /// Whether any client is tracking or any key is tracked.
-    pub(super) fn is_on(&self) -> bool {
-        !(self.trackers.is_empty() && self.fetched.is_empty())
+    pub(super) fn is_active(&self) -> bool {
+        !(self.trackers.is_empty() && self.table.is_empty())
     }
 
     pub(super) fn clients(&self) -> usize {
@@ -81,25 +81,25 @@ impl Tracking {
 
     /// Returns the numbers of tracked keys, (key, client) pairs and prefixes, for INFO.
     pub(super) fn totals(&self) -> [usize; 3] {
-        [self.fetched.len(), self.fetched.items(), self.prefixes.len()]
+        [self.table.len(), self.table.items(), self.prefixes.len()]
     }
 
     /// Returns the ID to which a client's invalidations are redirected: 0 without redirection, -1
     /// if tracking is off.
     pub(super) fn redirection(&self, id: u64) -> i64 {
         let tracker = self.trackers.get(&id);
-        let listener = |listener: tracker::Listener| listener.id as i64;
-        tracker.map_or(-1, |tracker| tracker.listener().map_or(0, listener))
+        let listener = |listener: tracker::RedirectTarget| listener.id as i64;
+        tracker.map_or(-1, |tracker| tracker.redirect().map_or(0, listener))
     }
 
     /// Returns the tracking flags of CLIENT LIST (`t`, `R`, `B`), each with whether it is set.
-    pub(super) fn letters(&self, id: u64) -> [(bool, char); 3] {
+    pub(super) fn client_flags(&self, id: u64) -> [(bool, char); 3] {
         let holds = |holds: fn(&Tracker) -> bool| self.trackers.get(&id).is_some_and(holds);
-        let broadcast = |tracker: &Tracker| tracker.has(Way::Broadcast);
-        [(holds(|_| true), 't'), (holds(|it| it.is_broken), 'R'), (holds(broadcast), 'B')]
+        let broadcast = |tracker: &Tracker| tracker.has(TrackingFlag::Broadcast);
+        [(holds(|_| true), 't'), (holds(|it| it.is_redirect_broken), 'R'), (holds(broadcast), 'B')]
     }
 
-    pub(super) fn begin_call(&mut self, caller: ConnId) {
+    pub(super) fn begin_command(&mut self, caller: ConnId) {
         self.caller = Some(caller);
     }
 

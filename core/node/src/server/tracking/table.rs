@@ -8,13 +8,13 @@ use bytes::Bytes;
 use imbl::OrdMap;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Fetched {
+pub(super) struct TrackingTable {
     /// The sorted IDs of the clients that have read each key.
     clients: OrdMap<Bytes, Vec<u64>>,
     items: usize,
 }
 
-impl Fetched {
+impl TrackingTable {
     pub fn is_empty(&self) -> bool {
         self.clients.is_empty()
     }
@@ -55,7 +55,7 @@ mod tests {
 
     #[test]
     fn a_client_counts_once_for_a_key() {
-        let mut fetched = Fetched::default();
+        let mut fetched = TrackingTable::default();
         let [a, b] = ["a", "b"].map(Bytes::from);
         for (key, client) in [(&a, 3), (&a, 1), (&a, 3), (&b, 3)] {
             fetched.add(key, client);

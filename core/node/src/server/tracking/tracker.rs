@@ -7,11 +7,11 @@ use bytes::Bytes;
 use hashslot_base::ConnId;
 use hashslot_store::Reply;
 
-use crate::server::commands::typed;
+use crate::server::commands::arg_text;
 
 /// A flag of CLIENT TRACKING.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Way {
+pub(super) enum TrackingFlag {
     /// BCAST: invalidate all keys with the client's prefixes, whether or not it has read them.
     Broadcast,
     /// OPTIN: track only keys read after CLIENT CACHING YES.
@@ -24,16 +24,16 @@ pub(super) enum Way {
 
 /// The client to which invalidations are redirected (REDIRECT).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Listener {
+pub(super) struct RedirectTarget {
     pub id: u64,
     pub conn: ConnId,
 }
 
 /// The parsed options of CLIENT TRACKING.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Wish {
-    pub ways: Vec<Way>,
-    pub listener: Option<Listener>,
+pub(super) struct TrackingOptions {
+    pub flags: Vec<TrackingFlag>,
+    pub redirect: Option<RedirectTarget>,
     pub prefixes: Vec<Bytes>,
 }
 
@@ -41,46 +41,47 @@ pub(super) struct Wish {
 #[derive(Clone, Debug)]
 pub(super) struct Tracker {
     pub conn: ConnId,
-    wish: Wish,
+    options: TrackingOptions,
     /// The client's BCAST prefixes, sorted.
     pub prefixes: BTreeSet<Bytes>,
     /// Whether the redirection target was found to be disconnected.
-    pub is_broken: bool,
+    pub is_redirect_broken: bool,
 }
 
-impl Wish {
-    pub fn has(&self, way: Way) -> bool {
-        self.ways.contains(&way)
+impl TrackingOptions {
+    pub fn has(&self, flag: TrackingFlag) -> bool {
+        self.flags.contains(&flag)
     }
 
     /// Validates the options, also against the client's previous ones. `Err` is the error reply.
     pub fn check(&self, before: Option<&Tracker>) -> Result<(), Reply> {
-        let had = |way| before.is_some_and(|before| before.has(way));
+        let had = |flag| before.is_some_and(|before| before.has(flag));
         let turned = |from, to| self.has(to) && had(from);
-        let of_choice = self.has(Way::OptIn) || self.has(Way::OptOut);
-        let is_broadcast = self.has(Way::Broadcast);
-        let refusals = [
+        let is_opt = self.has(TrackingFlag::OptIn) || self.has(TrackingFlag::OptOut);
+        let is_broadcast = self.has(TrackingFlag::Broadcast);
+        let errors = [
             (
                 !is_broadcast && !self.prefixes.is_empty(),
                 "PREFIX option requires BCAST mode to be enabled",
             ),
             (
-                before.is_some() && had(Way::Broadcast) != is_broadcast,
+                before.is_some() && had(TrackingFlag::Broadcast) != is_broadcast,
                 "You can't switch BCAST mode on/off before disabling tracking for this client, \
                  and then re-enabling it with a different mode.",
             ),
-            (is_broadcast && of_choice, "OPTIN and OPTOUT are not compatible with BCAST"),
+            (is_broadcast && is_opt, "OPTIN and OPTOUT are not compatible with BCAST"),
             (
-                self.has(Way::OptIn) && self.has(Way::OptOut),
+                self.has(TrackingFlag::OptIn) && self.has(TrackingFlag::OptOut),
                 "You can't specify both OPTIN mode and OPTOUT mode",
             ),
             (
-                turned(Way::OptOut, Way::OptIn) || turned(Way::OptIn, Way::OptOut),
+                turned(TrackingFlag::OptOut, TrackingFlag::OptIn)
+                    || turned(TrackingFlag::OptIn, TrackingFlag::OptOut),
                 "You can't switch OPTIN/OPTOUT mode before disabling tracking for this client, \
                  and then re-enabling it with a different mode.",
             ),
         ];
-        if let Some((_, why)) = refusals.iter().find(|(applies, _)| *applies) {
+        if let Some((_, why)) = errors.iter().find(|(applies, _)| *applies) {
             return Err(Reply::error(format!("ERR {why}")));
         }
         self.check_prefixes(before)
@@ -99,8 +100,8 @@ impl Wish {
                 return Err(Reply::error(format!(
                     "ERR Prefix '{}' overlaps with {which} prefix '{}'. Prefixes for a single \
                      client must not overlap.",
-                    typed(own),
-                    typed(other)
+                    arg_text(own),
+                    arg_text(other)
                 )));
             }
         }
@@ -109,23 +110,27 @@ impl Wish {
 }
 
 impl Tracker {
-    /// Creates a tracker with the options `wish`, keeping the previously registered `prefixes`.
-    pub fn new(conn: ConnId, mut wish: Wish, mut prefixes: BTreeSet<Bytes>) -> Tracker {
-        let named = std::mem::take(&mut wish.prefixes);
-        if named.is_empty() && wish.has(Way::Broadcast) {
+    /// Creates a tracker with the options `options`, keeping the previously registered `prefixes`.
+    pub fn new(
+        conn: ConnId,
+        mut options: TrackingOptions,
+        mut prefixes: BTreeSet<Bytes>,
+    ) -> Tracker {
+        let named = std::mem::take(&mut options.prefixes);
+        if named.is_empty() && options.has(TrackingFlag::Broadcast) {
             prefixes.insert(Bytes::new());
         }
         for prefix in named {
             prefixes.insert(prefix);
         }
-        Tracker { conn, wish, prefixes, is_broken: false }
+        Tracker { conn, options, prefixes, is_redirect_broken: false }
     }
 
-    pub fn has(&self, way: Way) -> bool {
-        self.wish.has(way)
+    pub fn has(&self, flag: TrackingFlag) -> bool {
+        self.options.has(flag)
     }
 
-    pub fn listener(&self) -> Option<Listener> {
-        self.wish.listener
+    pub fn redirect(&self) -> Option<RedirectTarget> {
+        self.options.redirect
     }
 }

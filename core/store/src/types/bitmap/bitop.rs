@@ -8,11 +8,11 @@ use bytes::Bytes;
 
 use super::BITMAP;
 use super::words::merge;
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_GROW;
-use crate::{Classes, Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Spec, Value};
+use crate::{DataCommand, EventClasses, Flags, KeyRule, KeySpec, KeyUse, Reply, Spec, Value};
 
-pub(crate) const ROWS: &[Row] = &[Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "bitop",
         arity: -4,
@@ -36,7 +36,7 @@ enum Operation {
 }
 
 impl Operation {
-    fn read(word: &[u8]) -> Result<Operation, Reply> {
+    fn parse(word: &[u8]) -> Result<Operation, Reply> {
         match word.to_ascii_uppercase().as_slice() {
             b"AND" => Ok(Operation::And),
             b"OR" => Ok(Operation::Or),
@@ -48,40 +48,42 @@ impl Operation {
 
     /// Applies the operation to `texts`, which must not be empty.
     fn apply(self, texts: &[Bytes]) -> Vec<u8> {
-        let mut made = texts[0].to_vec();
-        made.resize(texts.iter().map(Bytes::len).max().unwrap_or(0), 0);
+        let mut result = texts[0].to_vec();
+        result.resize(texts.iter().map(Bytes::len).max().unwrap_or(0), 0);
         for text in &texts[1..] {
             match self {
                 Operation::And => {
-                    merge(&mut made, text, |one, other| one & other);
-                    made[text.len()..].fill(0);
+                    merge(&mut result, text, |one, other| one & other);
+                    result[text.len()..].fill(0);
                 }
-                Operation::Or => merge(&mut made, text, |one, other| one | other),
-                Operation::Xor | Operation::Not => merge(&mut made, text, |one, other| one ^ other),
+                Operation::Or => merge(&mut result, text, |one, other| one | other),
+                Operation::Xor | Operation::Not => {
+                    merge(&mut result, text, |one, other| one ^ other)
+                }
             }
         }
         if self == Operation::Not {
-            merge(&mut made, &texts[0], |_, other| !other);
+            merge(&mut result, &texts[0], |_, other| !other);
         }
-        made
+        result
     }
 }
 
-fn bitop(call: &mut Call) -> Done {
-    let operation = Operation::read(&call.args[1])?;
+fn bitop(call: &mut Call) -> CommandResult {
+    let operation = Operation::parse(&call.args[1])?;
     let (destination, keys) = (&call.args[2], &call.args[3..]);
     if operation == Operation::Not && keys.len() > 1 {
         let error = "ERR BITOP NOT must be called with a single source key.";
         return Err(Reply::error(error));
     }
-    let texts = keys.iter().map(|key| Ok(call.text(key)?.cloned().unwrap_or_default()));
-    let made = operation.apply(&texts.collect::<Result<Vec<_>, Reply>>()?);
-    let reply = Reply::Integer(made.len() as i64);
-    if !made.is_empty() {
-        call.store(destination, Value::Raw(made.into()));
-        call.notify(Classes::STRING, "set", destination);
+    let texts = keys.iter().map(|key| Ok(call.get_string(key)?.cloned().unwrap_or_default()));
+    let result = operation.apply(&texts.collect::<Result<Vec<_>, Reply>>()?);
+    let reply = Reply::Integer(result.len() as i64);
+    if !result.is_empty() {
+        call.store(destination, Value::Raw(result.into()));
+        call.notify(EventClasses::STRING, "set", destination);
     } else if call.remove(destination).is_some() {
-        call.notify(Classes::GENERIC, "del", destination);
+        call.notify(EventClasses::GENERIC, "del", destination);
     } else {
         return Ok(reply.into());
     }
@@ -115,7 +117,7 @@ mod tests {
     fn nothing_is_not_stored() {
         let mut server = Server::master();
         server.run("set a x");
-        server.tells(&[
+        server.emits(&[
             ("bitop not d a", "new d | set d"),
             ("bitop or d nope", "del d"),
             ("bitop or d nope", ""),

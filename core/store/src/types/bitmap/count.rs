@@ -14,12 +14,12 @@ use bytes::Bytes;
 
 use super::BITMAP;
 use super::words::{Bit, count_ones, find};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
-use crate::{Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Flags, KeyUse, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "bitcount",
             arity: -2,
@@ -32,7 +32,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: bitcount,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "bitpos",
             arity: -3,
@@ -56,8 +56,8 @@ enum Unit {
 
 impl Unit {
     /// Parses `[BYTE|BIT]`.
-    fn read(words: &[Bytes]) -> Result<Unit, Reply> {
-        match words {
+    fn parse(args: &[Bytes]) -> Result<Unit, Reply> {
+        match args {
             [] => Ok(Unit::Bytes),
             [word] if word.eq_ignore_ascii_case(b"BYTE") => Ok(Unit::Bytes),
             [word] if word.eq_ignore_ascii_case(b"BIT") => Ok(Unit::Bits),
@@ -67,7 +67,7 @@ impl Unit {
 
     /// Converts the inclusive range `start..=end` to bit offsets, clamped to a string of `len`
     /// bytes.
-    fn places(self, start: i64, end: i64, len: usize) -> Range<u64> {
+    fn bit_range(self, start: i64, end: i64, len: usize) -> Range<u64> {
         let bits = if self == Unit::Bits { 1 } else { 8 };
         let total = len as i64 * 8 / bits;
         let place = |at: i64| if at < 0 { (total + at).max(0) } else { at };
@@ -77,43 +77,43 @@ impl Unit {
 }
 
 /// Parses `[start [end [BYTE|BIT]]]`.
-fn read_range(words: &[Bytes]) -> Result<(i64, Option<i64>, Unit), Reply> {
-    match words {
+fn parse_range(args: &[Bytes]) -> Result<(i64, Option<i64>, Unit), Reply> {
+    match args {
         [] => Ok((0, None, Unit::Bytes)),
         [start] => Ok((integer_argument(start)?, None, Unit::Bytes)),
         [_, _, _, _, ..] => Err(Reply::syntax_error()),
         [start, end, unit @ ..] => {
-            let (start, unit) = (integer_argument(start)?, Unit::read(unit)?);
+            let (start, unit) = (integer_argument(start)?, Unit::parse(unit)?);
             Ok((start, Some(integer_argument(end)?), unit))
         }
     }
 }
 
 /// BITCOUNT for versions that parse the options before the key lookup (Redis 8.0, Valkey 8.1).
-fn bitcount_in_range(call: &mut Call) -> Done {
-    let words = &call.args[2..];
-    if words.len() == 1 && !call.context.dialect().bits_may_have_no_end {
+fn bitcount_options_first(call: &mut Call) -> CommandResult {
+    let args = &call.args[2..];
+    if args.len() == 1 && !call.context.dialect().bits_may_have_no_end {
         return Err(Reply::syntax_error());
     }
-    let (start, end, unit) = read_range(words)?;
+    let (start, end, unit) = parse_range(args)?;
     let end = end.unwrap_or(-1);
-    let places = |text: &Bytes| match start < 0 && end < start {
+    let offsets = |text: &Bytes| match start < 0 && end < start {
         true => 0..0,
-        false => unit.places(start, end, text.len()),
+        false => unit.bit_range(start, end, text.len()),
     };
-    let count = call.text(&call.args[1])?.map_or(0, |text| count_ones(text, places(text)));
+    let count = call.get_string(&call.args[1])?.map_or(0, |text| count_ones(text, offsets(text)));
     Ok(Reply::Integer(count as i64).into())
 }
 
-fn bitcount(call: &mut Call) -> Done {
+fn bitcount(call: &mut Call) -> CommandResult {
     if call.context.dialect().bit_options_come_first {
-        return bitcount_in_range(call);
+        return bitcount_options_first(call);
     }
-    let Some(text) = call.text(&call.args[1])?.cloned() else {
+    let Some(text) = call.get_string(&call.args[1])?.cloned() else {
         return Ok(Reply::Integer(0).into());
     };
-    let places = match &call.args[2..] {
-        [] => Unit::Bytes.places(0, -1, text.len()),
+    let offsets = match &call.args[2..] {
+        [] => Unit::Bytes.bit_range(0, -1, text.len()),
         [start, end, unit @ ..] => {
             if unit.len() > 1 {
                 return Err(Reply::syntax_error());
@@ -122,14 +122,14 @@ fn bitcount(call: &mut Call) -> Done {
             if start < 0 && end < start {
                 return Ok(Reply::Integer(0).into());
             }
-            Unit::read(unit)?.places(start, end, text.len())
+            Unit::parse(unit)?.bit_range(start, end, text.len())
         }
         _ => return Err(Reply::syntax_error()),
     };
-    Ok(Reply::Integer(count_ones(&text, places) as i64).into())
+    Ok(Reply::Integer(count_ones(&text, offsets) as i64).into())
 }
 
-fn bitpos(call: &mut Call) -> Done {
+fn bitpos(call: &mut Call) -> CommandResult {
     let bit = match integer_argument(&call.args[2])? {
         0 => Bit::Zero,
         1 => Bit::One,
@@ -138,15 +138,15 @@ fn bitpos(call: &mut Call) -> Done {
     let none = if bit == Bit::One { -1 } else { 0 };
     let options = &call.args[3..];
     if call.context.dialect().bit_options_come_first {
-        read_range(options)?;
+        parse_range(options)?;
     }
-    let Some(text) = call.text(&call.args[1])?.cloned() else {
+    let Some(text) = call.get_string(&call.args[1])?.cloned() else {
         return Ok(Reply::Integer(none).into());
     };
-    let (start, end, unit) = read_range(options)?;
-    let places = unit.places(start, end.unwrap_or(-1), text.len());
-    let found = find(&text, places.clone(), bit);
-    let follows = (bit == Bit::Zero && end.is_none() && !places.is_empty()).then_some(places.end);
+    let (start, end, unit) = parse_range(options)?;
+    let offsets = unit.bit_range(start, end.unwrap_or(-1), text.len());
+    let found = find(&text, offsets.clone(), bit);
+    let follows = (bit == Bit::Zero && end.is_none() && !offsets.is_empty()).then_some(offsets.end);
     Ok(Reply::Integer(found.or(follows).map_or(-1, |place| place as i64)).into())
 }
 

@@ -12,14 +12,14 @@
 
 use bytes::BytesMut;
 
-use super::{BITMAP, Growth, bits_changed, grow, offset_argument, offset_in_reach};
-use crate::execute::{Call, Done};
+use super::{BITMAP, Growth, bits_changed, check_offset, grow, offset_argument};
+use crate::execute::{Call, CommandResult};
 use crate::number::{integer_argument, parse_integer};
 use crate::types::string::{READ_FAST, WRITE_GROW};
-use crate::{KeyUse, Reply, Row, Spec, c_text};
+use crate::{DataCommand, KeyUse, Reply, Spec, c_text};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "bitfield",
             arity: -2,
@@ -31,9 +31,9 @@ pub(crate) const ROWS: &[Row] = &[
             uses: &[KeyUse::MAY_CHANGE],
             ..BITMAP
         },
-        run: |call| bitfield(call, Steps::Any),
+        run: |call| bitfield(call, AllowedOps::Any),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "bitfield_ro",
             arity: -2,
@@ -44,15 +44,15 @@ pub(crate) const ROWS: &[Row] = &[
             uses: &[KeyUse::READS],
             ..BITMAP
         },
-        run: |call| bitfield(call, Steps::Reading),
+        run: |call| bitfield(call, AllowedOps::ReadOnly),
     },
 ];
 
 /// The operations that a command allows: all (BITFIELD) or only GET (BITFIELD_RO).
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Steps {
+enum AllowedOps {
     Any,
-    Reading,
+    ReadOnly,
 }
 
 /// The OVERFLOW mode: how a value that does not fit its field is handled.
@@ -64,7 +64,7 @@ enum Overflow {
 }
 
 impl Overflow {
-    fn read(word: &[u8]) -> Result<Overflow, Reply> {
+    fn parse(word: &[u8]) -> Result<Overflow, Reply> {
         match word.to_ascii_uppercase().as_slice() {
             b"WRAP" => Ok(Overflow::Wrap),
             b"SAT" => Ok(Overflow::Saturate),
@@ -89,7 +89,7 @@ struct Encoding {
 }
 
 impl Encoding {
-    fn read(text: &[u8]) -> Result<Encoding, Reply> {
+    fn parse(text: &[u8]) -> Result<Encoding, Reply> {
         let (sign, bits, most) = match c_text(text, text.len()) {
             [b'i', bits @ ..] => (Sign::Signed, bits, 64),
             [b'u', bits @ ..] => (Sign::Unsigned, bits, 63),
@@ -146,12 +146,12 @@ struct Field {
 const WINDOW_BYTES: usize = 9;
 
 impl Field {
-    fn read(call: &Call, encoding: &[u8], offset: &[u8]) -> Result<Field, Reply> {
-        let encoding = Encoding::read(encoding)?;
+    fn parse(call: &Call, encoding: &[u8], offset: &[u8]) -> Result<Field, Reply> {
+        let encoding = Encoding::parse(encoding)?;
         let offset = match offset {
             [b'#', index @ ..] => {
                 let fields = i64::from(encoding.bits);
-                offset_in_reach(call, parse_integer(index).map(|index| index.wrapping_mul(fields)))?
+                check_offset(call, parse_integer(index).map(|index| index.wrapping_mul(fields)))?
             }
             _ => offset_argument(call, offset)?,
         };
@@ -196,18 +196,18 @@ enum Action {
 
 /// One GET, SET or INCRBY operation on a field.
 #[derive(Clone, Copy)]
-struct Step {
+struct FieldOp {
     field: Field,
     action: Action,
     overflow: Overflow,
 }
 
-fn read_steps(call: &Call) -> Result<Vec<Step>, Reply> {
-    let (mut steps, mut overflow, mut words) = (Vec::new(), Overflow::Wrap, &call.args[2..]);
+fn parse_ops(call: &Call) -> Result<Vec<FieldOp>, Reply> {
+    let (mut ops, mut overflow, mut words) = (Vec::new(), Overflow::Wrap, &call.args[2..]);
     while let [word, rest @ ..] = words {
         let (encoding, offset, action, after) = match (&*word.to_ascii_uppercase(), rest) {
             (b"OVERFLOW", [word, after @ ..]) => {
-                (overflow, words) = (Overflow::read(word)?, after);
+                (overflow, words) = (Overflow::parse(word)?, after);
                 continue;
             }
             (b"GET", [encoding, offset, after @ ..]) => (encoding, offset, None, after),
@@ -219,38 +219,38 @@ fn read_steps(call: &Call) -> Result<Vec<Step>, Reply> {
             }
             _ => return Err(Reply::syntax_error()),
         };
-        let field = Field::read(call, encoding, offset)?;
+        let field = Field::parse(call, encoding, offset)?;
         let action = match action {
             Some((action, number)) => action(integer_argument(number)?),
             None => Action::Get,
         };
-        steps.push(Step { field, action, overflow });
+        ops.push(FieldOp { field, action, overflow });
         words = after;
     }
-    Ok(steps)
+    Ok(ops)
 }
 
-fn bitfield(call: &mut Call, allowed: Steps) -> Done {
-    let (key, steps) = (&call.args[1], read_steps(call)?);
-    let written = steps.iter().filter(|step| !matches!(step.action, Action::Get));
-    let Some(last_bit) = written.map(|step| step.field.last_bit()).max() else {
-        let text = call.text(key)?.cloned().unwrap_or_default();
-        let numbers = steps.iter().map(|step| Reply::Integer(step.field.number(&text)));
+fn bitfield(call: &mut Call, allowed: AllowedOps) -> CommandResult {
+    let (key, ops) = (&call.args[1], parse_ops(call)?);
+    let written = ops.iter().filter(|op| !matches!(op.action, Action::Get));
+    let Some(last_bit) = written.map(|op| op.field.last_bit()).max() else {
+        let text = call.get_string(key)?.cloned().unwrap_or_default();
+        let numbers = ops.iter().map(|op| Reply::Integer(op.field.number(&text)));
         return Ok(Reply::Array(numbers.collect()).into());
     };
-    if allowed == Steps::Reading {
+    if allowed == AllowedOps::ReadOnly {
         return Err(Reply::error("ERR BITFIELD_RO only supports the GET subcommand"));
     }
-    let (replies, changes) = call.change_text(key, |text| take_steps(&steps, text, last_bit))?;
+    let (replies, changes) = call.modify_string(key, |text| run_ops(&ops, text, last_bit))?;
     let reply = Reply::Array(replies);
     Ok(if changes == 0 { reply.into() } else { bits_changed(call, reply) })
 }
 
 /// Runs all operations. Returns their replies and the number that changed the string.
-fn take_steps(steps: &[Step], text: &mut BytesMut, last_bit: u64) -> (Vec<Reply>, usize) {
+fn run_ops(ops: &[FieldOp], text: &mut BytesMut, last_bit: u64) -> (Vec<Reply>, usize) {
     let growth = grow(text, last_bit);
     let (mut replies, mut changes) = (Vec::new(), 0);
-    for &Step { field, action, overflow } in steps {
+    for &FieldOp { field, action, overflow } in ops {
         let old = field.number(text);
         let wanted = match (action, field.encoding.sign) {
             (Action::Get, _) => {
@@ -277,7 +277,7 @@ mod tests {
     use crate::test_server::Server;
 
     /// Runs each command line and asserts the integers of its reply.
-    fn answers(table: &[(&str, &str)]) {
+    fn assert_replies(table: &[(&str, &str)]) {
         let mut server = Server::master();
         for (line, expected) in table {
             let reply = crate::print_reply(&server.run(line).reply, crate::PrintForm::Raw);
@@ -287,7 +287,7 @@ mod tests {
 
     #[test]
     fn numbers_of_any_width_are_read_and_written() {
-        answers(&[
+        assert_replies(&[
             ("BITFIELD b SET u8 0 255 GET i8 0 GET u4 4", "0 -1 15"),
             ("BITFIELD b INCRBY u2 100 1 OVERFLOW SAT INCRBY u2 102 1", "1 1"),
             (
@@ -312,7 +312,7 @@ mod tests {
     fn all_steps_are_read_first() {
         let encoding = "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not \
                         supported but i64 is.";
-        answers(&[
+        assert_replies(&[
             ("BITFIELD b SET u8 0 1 GET u64 0", encoding),
             ("BITFIELD b SET u8 0 1 GET U8 0", encoding),
             ("BITFIELD b SET u8 0 1 GET u8 -1", "ERR bit offset is not an integer or out of range"),
@@ -339,7 +339,7 @@ mod tests {
             ("bitfield b set u8 0 1", "bitfield b set u8 0 1"),
             ("bitfield b set u8 99 0", "bitfield b set u8 99 0"),
         ]);
-        server.tells(&[
+        server.emits(&[
             ("bitfield b set u8 0 2", "setbit b"),
             ("bitfield c overflow fail incrby u1 0 5", "new c"),
         ]);

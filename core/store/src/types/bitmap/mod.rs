@@ -12,16 +12,16 @@ mod words;
 
 use bytes::BytesMut;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::parse_integer;
 use crate::types::string::{READ_FAST, WRITE_GROW};
-use crate::{Classes, Group, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Group, KeySpec, KeyUse, Outcome, Reply, Spec};
 
 /// The defaults for the specs of bitmap commands.
 const BITMAP: Spec = Spec { keys: KeySpec::ONE, group: Group::Bitmap, ..Spec::BLANK };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "setbit",
             arity: 4,
@@ -34,7 +34,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: setbit,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "getbit",
             arity: 3,
@@ -51,10 +51,10 @@ pub(crate) const ROWS: &[Row] = &[
 
 /// Parses a bit offset, which must lie within the maximum string size.
 fn offset_argument(call: &Call, text: &[u8]) -> Result<u64, Reply> {
-    offset_in_reach(call, parse_integer(text))
+    check_offset(call, parse_integer(text))
 }
 
-fn offset_in_reach(call: &Call, offset: Option<i64>) -> Result<u64, Reply> {
+fn check_offset(call: &Call, offset: Option<i64>) -> Result<u64, Reply> {
     let offset = offset.and_then(|offset| u64::try_from(offset).ok());
     let offset = offset.filter(|offset| offset / 8 < call.context.sizes.string_bytes);
     offset.ok_or_else(|| Reply::error("ERR bit offset is not an integer or out of range"))
@@ -86,18 +86,18 @@ fn grow(text: &mut BytesMut, offset: u64) -> Growth {
 /// command.
 fn bits_changed(call: &mut Call, reply: Reply) -> Outcome {
     let key = &call.args[1];
-    call.notify(Classes::STRING, "setbit", key);
+    call.notify(EventClasses::STRING, "setbit", key);
     call.changed(reply, vec![key.clone()])
 }
 
-fn setbit(call: &mut Call) -> Done {
+fn setbit(call: &mut Call) -> CommandResult {
     let (key, offset) = (&call.args[1], offset_argument(call, &call.args[2])?);
     let bit = match parse_integer(&call.args[3]) {
         Some(0) => false,
         Some(1) => true,
         _ => return Err(Reply::error("ERR bit is not an integer or out of range")),
     };
-    let (growth, before) = call.change_text(key, |text| {
+    let (growth, before) = call.modify_string(key, |text| {
         let growth = grow(text, offset);
         let (place, mask) = locate(offset);
         let before = text[place] & mask != 0;
@@ -111,9 +111,9 @@ fn setbit(call: &mut Call) -> Done {
     Ok(bits_changed(call, reply))
 }
 
-fn getbit(call: &mut Call) -> Done {
+fn getbit(call: &mut Call) -> CommandResult {
     let (place, mask) = locate(offset_argument(call, &call.args[2])?);
-    let byte = call.text(&call.args[1])?.and_then(|text| text.get(place)).copied();
+    let byte = call.get_string(&call.args[1])?.and_then(|text| text.get(place)).copied();
     Ok(Reply::Integer((byte.unwrap_or(0) & mask != 0).into()).into())
 }
 
@@ -153,7 +153,7 @@ mod tests {
             ("setbit k 7 1", "setbit k 7 1"),
             ("setbit k 7 1", ""),
         ]);
-        server.tells(&[
+        server.emits(&[
             ("setbit k 7 1", ""),
             ("setbit k 7 0", "setbit k"),
             ("setbit l 7 0", "new l | setbit l"),

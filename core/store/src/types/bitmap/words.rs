@@ -17,28 +17,28 @@ fn words(bytes: &[u8]) -> impl Iterator<Item = u64> {
 }
 
 /// Counts the set bits in a range of bit offsets, which must be in bounds.
-pub(super) fn count_ones(bytes: &[u8], places: Range<u64>) -> u64 {
-    if places.is_empty() {
+pub(super) fn count_ones(bytes: &[u8], offsets: Range<u64>) -> u64 {
+    if offsets.is_empty() {
         return 0;
     }
-    let (first, end) = ((places.start / 8) as usize, places.end.div_ceil(8) as usize);
-    let before = u32::from(bytes[first]) >> (8 - places.start % 8);
-    let behind = u32::from(bytes[end - 1]) & 0xff >> ((places.end - 1) % 8 + 1);
+    let (first, end) = ((offsets.start / 8) as usize, offsets.end.div_ceil(8) as usize);
+    let before = u32::from(bytes[first]) >> (8 - offsets.start % 8);
+    let behind = u32::from(bytes[end - 1]) & 0xff >> ((offsets.end - 1) % 8 + 1);
     let all: u64 = words(&bytes[first..end]).map(|word| u64::from(word.count_ones())).sum();
     all - u64::from(before.count_ones() + behind.count_ones())
 }
 
 /// Returns the offset of the first bit equal to `bit` in a range of bit offsets, which must be in
 /// bounds.
-pub(super) fn find(bytes: &[u8], places: Range<u64>, bit: Bit) -> Option<u64> {
-    let (first, end) = ((places.start / 8) as usize, places.end.div_ceil(8) as usize);
+pub(super) fn find(bytes: &[u8], offsets: Range<u64>, bit: Bit) -> Option<u64> {
+    let (first, end) = ((offsets.start / 8) as usize, offsets.end.div_ceil(8) as usize);
     let matches = words(&bytes[first..end]).map(|word| if bit == Bit::One { word } else { !word });
     // Mask off the bits of the first word that precede the range.
-    let masks = [u64::MAX >> (places.start % 8)].into_iter().chain(std::iter::repeat(u64::MAX));
+    let masks = [u64::MAX >> (offsets.start % 8)].into_iter().chain(std::iter::repeat(u64::MAX));
     let found = matches.zip(masks).map(|(word, mask)| word & mask).enumerate();
     let (index, word) = found.into_iter().find(|&(_, word)| word != 0)?;
     let place = (first * 8 + index * 64) as u64 + u64::from(word.leading_zeros());
-    (place < places.end).then_some(place)
+    (place < offsets.end).then_some(place)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,13 +71,13 @@ mod tests {
         let all = bytes.len() as u64 * 8;
         for start in 0..all {
             for end in start..=all {
-                let places = start..end;
-                let ones = places.clone().filter(is_one).count() as u64;
-                assert_eq!(count_ones(&bytes, places.clone()), ones, "{places:?}");
-                let first = places.clone().find(is_one);
-                assert_eq!(find(&bytes, places.clone(), Bit::One), first, "{places:?}");
-                let first = places.clone().find(|place| !is_one(place));
-                assert_eq!(find(&bytes, places.clone(), Bit::Zero), first, "{places:?}");
+                let offsets = start..end;
+                let ones = offsets.clone().filter(is_one).count() as u64;
+                assert_eq!(count_ones(&bytes, offsets.clone()), ones, "{offsets:?}");
+                let first = offsets.clone().find(is_one);
+                assert_eq!(find(&bytes, offsets.clone(), Bit::One), first, "{offsets:?}");
+                let first = offsets.clone().find(|place| !is_one(place));
+                assert_eq!(find(&bytes, offsets.clone(), Bit::Zero), first, "{offsets:?}");
             }
         }
     }

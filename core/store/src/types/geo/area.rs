@@ -16,7 +16,7 @@ use std::f64::consts::PI;
 
 use super::Point;
 use super::geohash::{Bounds, Cell, STEPS_MAX};
-use super::trig::{arc_of_sine, cosine, sine};
+use super::trig::{arcsine, cosine, sine};
 
 const EARTH_RADIUS_M: f64 = 6_372_797.560856;
 const RADIAN: f64 = PI / 180.0;
@@ -35,7 +35,7 @@ impl Point {
         let (here, there) = (radians(self.latitude), radians(other.latitude));
         let along = sine((there - here) / 2.0);
         let square = along * along + cosine(here) * cosine(there) * across * across;
-        2.0 * EARTH_RADIUS_M * arc_of_sine(square.sqrt())
+        2.0 * EARTH_RADIUS_M * arcsine(square.sqrt())
     }
 
     /// Returns the north-south distance to `other`, in metres.

@@ -17,37 +17,37 @@ pub(super) const STEPS_MAX: u32 = 26;
 
 /// The range of a coordinate, in degrees.
 #[derive(Clone, Copy, Debug)]
-struct Span {
-    least: f64,
-    most: f64,
+struct CoordRange {
+    min: f64,
+    max: f64,
 }
 
-const LONGITUDES: Span = Span { least: -180.0, most: 180.0 };
-const LATITUDES: Span = Span { least: -85.05112878, most: 85.05112878 };
+const LONGITUDES: CoordRange = CoordRange { min: -180.0, max: 180.0 };
+const LATITUDES: CoordRange = CoordRange { min: -85.05112878, max: 85.05112878 };
 /// The latitude range of standard geohash strings, as GEOHASH returns them.
-const ALL_LATITUDES: Span = Span { least: -90.0, most: 90.0 };
+const ALL_LATITUDES: CoordRange = CoordRange { min: -90.0, max: 90.0 };
 
-impl Span {
+impl CoordRange {
     fn contains(self, degrees: f64) -> bool {
-        (self.least..=self.most).contains(&degrees)
+        (self.min..=self.max).contains(&degrees)
     }
 
     /// Returns the index of the cell that holds `degrees`, out of `2^steps` cells.
-    fn place(self, degrees: f64, steps: u32) -> u32 {
-        let share = (degrees - self.least) / (self.most - self.least);
+    fn cell_index(self, degrees: f64, steps: u32) -> u32 {
+        let share = (degrees - self.min) / (self.max - self.min);
         (share * (1_u64 << steps) as f64) as u32
     }
 
     /// Returns the lower edge of the cell at an index, in degrees.
-    fn edge(self, place: u32, steps: u32) -> f64 {
-        let share = f64::from(place) / (1_u64 << steps) as f64;
-        self.least + share * (self.most - self.least)
+    fn edge(self, index: u32, steps: u32) -> f64 {
+        let share = f64::from(index) / (1_u64 << steps) as f64;
+        self.min + share * (self.max - self.min)
     }
 
-    fn middle(self, place: u32) -> f64 {
-        let next = place.wrapping_add(1);
-        let edges = self.edge(place, STEPS_MAX) + self.edge(next, STEPS_MAX);
-        (edges / 2.0).clamp(self.least, self.most)
+    fn middle(self, index: u32) -> f64 {
+        let next = index.wrapping_add(1);
+        let edges = self.edge(index, STEPS_MAX) + self.edge(next, STEPS_MAX);
+        (edges / 2.0).clamp(self.min, self.max)
     }
 }
 
@@ -71,8 +71,8 @@ pub(super) struct Cell {
 impl Cell {
     /// Returns the cell that contains `point`.
     pub fn around(point: Point, steps: u32) -> Cell {
-        let column = LONGITUDES.place(point.longitude, steps);
-        Cell { column, row: LATITUDES.place(point.latitude, steps), steps }
+        let column = LONGITUDES.cell_index(point.longitude, steps);
+        Cell { column, row: LATITUDES.cell_index(point.latitude, steps), steps }
     }
 
     /// The precision, in bits per coordinate.
@@ -82,9 +82,9 @@ impl Cell {
 
     /// Returns the cell `east` columns and `north` rows away, wrapping around the grid.
     pub fn neighbour(self, east: i32, north: i32) -> Cell {
-        let moved = |place: u32, by: i32| match by {
-            0 => place,
-            _ => place.wrapping_add_signed(by) & ((1 << self.steps) - 1),
+        let moved = |index: u32, by: i32| match by {
+            0 => index,
+            _ => index.wrapping_add_signed(by) & ((1 << self.steps) - 1),
         };
         Cell { column: moved(self.column, east), row: moved(self.row, north), ..self }
     }
@@ -101,7 +101,7 @@ impl Cell {
 
     /// The cell's geohash: the interleaved bits of its column and row.
     fn bits(self) -> u64 {
-        spread(self.column) << 1 | spread(self.row)
+        interleave(self.column) << 1 | interleave(self.row)
     }
 
     /// The range of sorted set scores that fall in the cell.
@@ -124,15 +124,15 @@ impl Point {
     /// Decodes a sorted set score into a point.
     pub(super) fn of_score(score: f64) -> Point {
         let bits = bits_of_score(score);
-        let longitude = LONGITUDES.middle(gather(bits >> 1));
-        Point { longitude, latitude: LATITUDES.middle(gather(bits)) }
+        let longitude = LONGITUDES.middle(deinterleave(bits >> 1));
+        Point { longitude, latitude: LATITUDES.middle(deinterleave(bits)) }
     }
 
     /// Returns the standard base32 geohash string (`geo.c: geohashCommand`), five bits per
     /// character. Only two bits remain for the eleventh, which is always `0`.
-    pub(super) fn letters(self) -> String {
+    pub(super) fn geohash_string(self) -> String {
         const ALPHABET: &[u8; 32] = b"0123456789bcdefghjkmnpqrstuvwxyz";
-        let row = ALL_LATITUDES.place(self.latitude, STEPS_MAX);
+        let row = ALL_LATITUDES.cell_index(self.latitude, STEPS_MAX);
         let bits = Cell { row, ..Cell::around(self, STEPS_MAX) }.bits();
         let letter = |at: u32| char::from(ALPHABET[(bits >> (47 - 5 * at)) as usize % 32]);
         (0..10).map(letter).chain(['0']).collect()
@@ -151,7 +151,7 @@ fn bits_of_score(score: f64) -> u64 {
 }
 
 /// The masks for each round of bit interleaving, from 32-bit halves down to single bits.
-const APART: [u64; 6] = [
+const MASKS: [u64; 6] = [
     0x0000_0000_ffff_ffff,
     0x0000_ffff_0000_ffff,
     0x00ff_00ff_00ff_00ff,
@@ -161,15 +161,15 @@ const APART: [u64; 6] = [
 ];
 
 /// Interleaves the bits of `number` with zeros, moving bit `i` to bit `2i`.
-fn spread(number: u32) -> u64 {
-    let draw_apart = |bits: u64, at: usize| (bits | bits << (32 >> at)) & APART[at];
-    (1..APART.len()).fold(number.into(), draw_apart)
+fn interleave(number: u32) -> u64 {
+    let draw_apart = |bits: u64, at: usize| (bits | bits << (32 >> at)) & MASKS[at];
+    (1..MASKS.len()).fold(number.into(), draw_apart)
 }
 
 /// Extracts the even-numbered bits; the inverse of `spread`.
-fn gather(bits: u64) -> u32 {
-    let push_together = |bits: u64, at: usize| (bits | bits >> (32 >> at)) & APART[at - 1];
-    (1..APART.len()).rev().fold(bits & APART[5], push_together) as u32
+fn deinterleave(bits: u64) -> u32 {
+    let push_together = |bits: u64, at: usize| (bits | bits >> (32 >> at)) & MASKS[at - 1];
+    (1..MASKS.len()).rev().fold(bits & MASKS[5], push_together) as u32
 }
 
 #[cfg(test)]
@@ -186,17 +186,17 @@ mod tests {
             assert_eq!(point.hash(), hash);
             let middle = Point::of_score(hash as f64);
             assert_eq!(middle.hash(), hash);
-            assert_eq!(middle.letters(), letters);
+            assert_eq!(middle.geohash_string(), letters);
         }
     }
 
     #[test]
     fn bits_are_spread_and_gathered() {
         for number in [0, 1, 2, 0x8000_0001, 0xdead_beef, u32::MAX] {
-            assert_eq!(gather(spread(number)), number);
-            assert_eq!(gather(spread(number) << 1 | spread(!number)), !number);
+            assert_eq!(deinterleave(interleave(number)), number);
+            assert_eq!(deinterleave(interleave(number) << 1 | interleave(!number)), !number);
         }
-        assert_eq!(spread(0b1011), 0b100_0101);
+        assert_eq!(interleave(0b1011), 0b100_0101);
     }
 
     #[test]

@@ -7,16 +7,18 @@
 use bytes::Bytes;
 
 use super::{GEO, Point, distance, metres_in};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_GROW;
 use crate::types::zset::Zset;
-use crate::{Classes, Dialect, Flags, KeyUse, Outcome, Reply, Row, Sizes, Spec};
+use crate::{
+    DataCommand, Dialect, EncodingLimits, EventClasses, Flags, KeyUse, Outcome, Reply, Spec,
+};
 
 const READ: Spec = Spec { flags: Flags::READONLY, uses: &[KeyUse::READS], ..GEO };
 const EACH: Spec = Spec { arity: -2, usage: "key member [member ...]", ..READ };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "geoadd",
             arity: -5,
@@ -28,7 +30,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: geoadd,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "geodist",
             arity: -4,
@@ -38,21 +40,23 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: geodist,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "geohash",
             summary: "Get places as the letters and digits of a standard geohash",
             ..EACH
         },
-        run: |call| each(call, Reply::Null, |point, _| Reply::bulk(point.letters())),
+        run: |call| {
+            reply_per_member(call, Reply::Null, |point, _| Reply::bulk(point.geohash_string()))
+        },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "geopos",
             summary: "Get the longitude and the latitude of places",
             ..EACH
         },
-        run: |call| each(call, Reply::NullArray, Point::reply),
+        run: |call| reply_per_member(call, Reply::NullArray, Point::reply),
     },
 ];
 
@@ -66,14 +70,14 @@ enum Condition {
 
 /// The count that GEOADD returns: added members, or with CH also updated ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Answer {
+enum ReplyCount {
     Added,
     Changed,
 }
 
 /// Parses the leading options of GEOADD; also returns their number.
-fn read_options(words: &[Bytes]) -> Result<(Condition, Answer, usize), Reply> {
-    let (mut condition, mut answer) = (Condition::Always, Answer::Added);
+fn parse_options(words: &[Bytes]) -> Result<(Condition, ReplyCount, usize), Reply> {
+    let (mut condition, mut answer) = (Condition::Always, ReplyCount::Added);
     let mut count = 0;
     for word in words {
         condition = match (word.to_ascii_uppercase().as_slice(), condition) {
@@ -83,7 +87,7 @@ fn read_options(words: &[Bytes]) -> Result<(Condition, Answer, usize), Reply> {
             (b"NX", _) => Condition::IfMissing,
             (b"XX", _) => Condition::IfPresent,
             (b"CH", _) => {
-                answer = Answer::Changed;
+                answer = ReplyCount::Changed;
                 condition
             }
             _ => break,
@@ -93,11 +97,11 @@ fn read_options(words: &[Bytes]) -> Result<(Condition, Answer, usize), Reply> {
     Ok((condition, answer, count))
 }
 
-fn geoadd(call: &mut Call) -> Done {
+fn geoadd(call: &mut Call) -> CommandResult {
     let (key, words) = (&call.args[1], &call.args[2..]);
-    let (condition, answer, options) = read_options(words)?;
+    let (condition, answer, options) = parse_options(words)?;
     let places = words[options..].chunks(3).map(|place| match place {
-        [longitude, latitude, member] => Ok((member, Point::read(longitude, latitude)?.hash())),
+        [longitude, latitude, member] => Ok((member, Point::parse(longitude, latitude)?.hash())),
         _ => Err(Reply::syntax_error()),
     });
     if words.len() == options || (words.len() - options) % 3 != 0 {
@@ -106,15 +110,15 @@ fn geoadd(call: &mut Call) -> Done {
     let places: Vec<(&Bytes, u64)> = places.collect::<Result<_, Reply>>()?;
     let sizes = call.context.sizes;
     let [added, moved] =
-        call.change_or_make(key, |zset| Ok(put_all(zset, &places, condition, &sizes)))?;
+        call.modify_or_create(key, |zset| Ok(put_all(zset, &places, condition, &sizes)))?;
     let reply = Reply::Integer(match answer {
-        Answer::Added => added,
-        Answer::Changed => added + moved,
+        ReplyCount::Added => added,
+        ReplyCount::Changed => added + moved,
     });
     if added + moved == 0 {
         return Ok(reply.into());
     }
-    call.notify(Classes::ZSET, "zadd", key);
+    call.notify(EventClasses::ZSET, "zadd", key);
     let scored =
         places.iter().flat_map(|(member, hash)| [hash.to_string().into(), (*member).clone()]);
     let head = [Bytes::from_static(b"zadd"), key.clone()].into_iter();
@@ -127,7 +131,7 @@ fn put_all(
     zset: &mut Zset,
     places: &[(&Bytes, u64)],
     condition: Condition,
-    sizes: &Sizes,
+    sizes: &EncodingLimits,
 ) -> [i64; 2] {
     let (mut added, mut moved) = (0, 0);
     for &(member, hash) in places {
@@ -143,7 +147,7 @@ fn put_all(
     [added, moved]
 }
 
-fn geodist(call: &mut Call) -> Done {
+fn geodist(call: &mut Call) -> CommandResult {
     let metres = match &call.args[4..] {
         [] => 1.0,
         [unit] => metres_in(unit)?,
@@ -159,7 +163,11 @@ fn geodist(call: &mut Call) -> Done {
 }
 
 /// Replies with an array holding a function of each named member's position, or `missing`.
-fn each(call: &mut Call, missing: Reply, told: fn(Point, &Dialect) -> Reply) -> Done {
+fn reply_per_member(
+    call: &mut Call,
+    missing: Reply,
+    told: fn(Point, &Dialect) -> Reply,
+) -> CommandResult {
     let (members, dialect) = (&call.args[2..], call.context.dialect());
     let zset = call.get::<Zset>(&call.args[1])?;
     let reply = |member: &Bytes| {
@@ -176,7 +184,7 @@ mod tests {
     const SYNTAX: &str = "(error) ERR syntax error";
 
     #[test]
-    fn places_are_told_as_by_the_real_server() {
+    fn positions_match_the_real_server() {
         Server::master().replies(&[
             ("GEOADD s 13.361389 38.115556 Palermo 15.087269 37.502669 Catania", "(integer) 2"),
             ("GEOADD s CH 13.361389 38.115556 Palermo 15 37 Catania", "(integer) 1"),
@@ -218,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_the_scores() {
+    fn geoadd_propagates_as_zadd() {
         Server::master().propagates(&[
             ("geoadd s XX 1 1 a", ""),
             ("geoadd s ch NX 13.361389 38.115556 a", "zadd s ch NX 3479099956230698 a"),

@@ -27,8 +27,8 @@ struct Point {
 
 impl Point {
     /// Parses longitude and latitude arguments; fails if they are outside the indexable range.
-    fn read(longitude: &[u8], latitude: &[u8]) -> Result<Point, Reply> {
-        let degrees = |text| number(text, "value is not a valid float");
+    fn parse(longitude: &[u8], latitude: &[u8]) -> Result<Point, Reply> {
+        let degrees = |text| parse_number(text, "value is not a valid float");
         let point = Point { longitude: degrees(longitude)?, latitude: degrees(latitude)? };
         if point.is_in_grid() {
             return Ok(point);
@@ -40,8 +40,8 @@ impl Point {
     }
 
     fn reply(self, dialect: &Dialect) -> Reply {
-        let tell = if dialect.shortest_places { Reply::Double } else { coordinate };
-        Reply::Array([self.longitude, self.latitude].map(tell).into())
+        let to_reply = if dialect.shortest_places { Reply::Double } else { coordinate };
+        Reply::Array([self.longitude, self.latitude].map(to_reply).into())
     }
 }
 
@@ -62,7 +62,7 @@ fn distance(length: f64) -> Reply {
 ///
 /// The rule (`util.c: string2d`): the syntax is that of C's `strtod`, including infinity; overflow
 /// and underflow are rejected. How we differ: hexadecimal is not accepted.
-fn number(text: &[u8], error: &str) -> Result<f64, Reply> {
+fn parse_number(text: &[u8], error: &str) -> Result<f64, Reply> {
     let parsed = std::str::from_utf8(text).ok().and_then(|text| text.parse::<f64>().ok());
     let is_letter = |byte: &u8| matches!(byte, b'i' | b'I');
     let digits = text.split(|byte| matches!(byte, b'e' | b'E')).next().unwrap_or_default();
@@ -109,7 +109,7 @@ mod tests {
             (".", None),
             ("", None),
         ] {
-            assert_eq!(number(text.as_bytes(), "").ok(), expected, "{text:?}");
+            assert_eq!(parse_number(text.as_bytes(), "").ok(), expected, "{text:?}");
         }
     }
 

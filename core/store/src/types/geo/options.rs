@@ -8,7 +8,7 @@
 use bytes::Bytes;
 
 use super::area::{Area, Shape};
-use super::{Point, metres_in, number};
+use super::{Point, metres_in, parse_number};
 use crate::Reply;
 use crate::number::integer_argument;
 use crate::types::zset::Zset;
@@ -17,18 +17,18 @@ use crate::types::zset::Zset;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Grammar {
     /// GEORADIUS and GEORADIUSBYMEMBER: positional centre and radius, with STORE and STOREDIST.
-    Fixed,
+    Radius,
     /// The `_RO` variants: positional centre and radius, without STORE.
-    FixedToRead,
+    RadiusReadOnly,
     /// GEOSEARCH: the centre and shape are given as options.
-    Worded,
+    Search,
     /// GEOSEARCHSTORE: the options of GEOSEARCH, and the result is stored.
-    WordedToStore,
+    SearchStore,
 }
 
 impl Grammar {
-    fn is_worded(self) -> bool {
-        matches!(self, Grammar::Worded | Grammar::WordedToStore)
+    fn is_geosearch(self) -> bool {
+        matches!(self, Grammar::Search | Grammar::SearchStore)
     }
 }
 
@@ -49,14 +49,14 @@ pub(super) enum Order {
 
 /// The score stored for each result: its geohash, or its distance (STOREDIST).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kept {
+pub(super) enum StoredScore {
     Score,
     Distance,
 }
 
 /// The WITHDIST, WITHHASH and WITHCOORD options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Told {
+pub(super) struct WithFlags {
     pub distance: bool,
     pub hash: bool,
     pub coordinates: bool,
@@ -78,8 +78,8 @@ pub(super) struct Search {
     pub area: Option<Area>,
     pub order: Option<Order>,
     pub count: Count,
-    pub told: Told,
-    pub target: Option<(Bytes, Kept)>,
+    pub with: WithFlags,
+    pub target: Option<(Bytes, StoredScore)>,
 }
 
 /// The options parsed so far.
@@ -91,9 +91,9 @@ pub(super) struct Options<'a> {
     order: Option<Order>,
     count: Option<usize>,
     any: bool,
-    told: Told,
+    with: WithFlags,
     target: Option<Bytes>,
-    kept: Kept,
+    stored_score: StoredScore,
 }
 
 impl<'a> Options<'a> {
@@ -106,9 +106,9 @@ impl<'a> Options<'a> {
             order: None,
             count: None,
             any: false,
-            told: Told::default(),
+            with: WithFlags::default(),
             target: None,
-            kept: Kept::Score,
+            stored_score: StoredScore::Score,
         }
     }
 
@@ -118,13 +118,13 @@ impl<'a> Options<'a> {
     }
 
     /// Parses the centre from coordinates.
-    pub fn start_at(&mut self, longitude: &[u8], latitude: &[u8]) -> Result<(), Reply> {
-        self.centre = Some(Centre::Coordinates(Point::read(longitude, latitude)?));
+    pub fn centre_at(&mut self, longitude: &[u8], latitude: &[u8]) -> Result<(), Reply> {
+        self.centre = Some(Centre::Coordinates(Point::parse(longitude, latitude)?));
         Ok(())
     }
 
     /// Sets the centre to the position of `member`; fails if the key exists without it.
-    pub fn start_at_member(&mut self, member: &[u8]) -> Result<(), Reply> {
+    pub fn centre_at_member(&mut self, member: &[u8]) -> Result<(), Reply> {
         let no_place = || Reply::error("ERR could not decode requested zset member");
         let place = |source: &Zset| source.score(member).map(Point::of_score).ok_or_else(no_place);
         self.centre = Some(Centre::Member(self.source.map(place).transpose()?));
@@ -133,7 +133,7 @@ impl<'a> Options<'a> {
 
     /// Parses a circular shape.
     pub fn within_radius(&mut self, radius: &[u8], unit: &[u8]) -> Result<(), Reply> {
-        let radius = number(radius, "need numeric radius")?;
+        let radius = parse_number(radius, "need numeric radius")?;
         if radius < 0.0 {
             return Err(Reply::error("ERR radius cannot be negative"));
         }
@@ -142,8 +142,8 @@ impl<'a> Options<'a> {
     }
 
     fn within_box(&mut self, width: &[u8], height: &[u8], unit: &[u8]) -> Result<(), Reply> {
-        let width = number(width, "need numeric width")?;
-        let height = number(height, "need numeric height")?;
+        let width = parse_number(width, "need numeric width")?;
+        let height = parse_number(height, "need numeric height")?;
         if width < 0.0 || height < 0.0 {
             return Err(Reply::error("ERR height or width cannot be negative"));
         }
@@ -157,14 +157,14 @@ impl<'a> Options<'a> {
     }
 
     /// Parses all remaining options.
-    pub fn read(&mut self, mut words: &[Bytes]) -> Result<(), Reply> {
-        while let [word, rest @ ..] = words {
+    pub fn parse(&mut self, mut args: &[Bytes]) -> Result<(), Reply> {
+        while let [word, rest @ ..] = args {
             let word = word.to_ascii_uppercase();
             let used = match self.take_flag(&word) {
                 Some(()) => 0,
                 None => self.take_values(&word, rest)?,
             };
-            words = &rest[used..];
+            args = &rest[used..];
         }
         Ok(())
     }
@@ -172,13 +172,15 @@ impl<'a> Options<'a> {
     /// Parses an option without arguments; `None` if `word` is not one.
     fn take_flag(&mut self, word: &[u8]) -> Option<()> {
         match word {
-            b"WITHDIST" => self.told.distance = true,
-            b"WITHHASH" => self.told.hash = true,
-            b"WITHCOORD" => self.told.coordinates = true,
+            b"WITHDIST" => self.with.distance = true,
+            b"WITHHASH" => self.with.hash = true,
+            b"WITHCOORD" => self.with.coordinates = true,
             b"ANY" => self.any = true,
             b"ASC" => self.order = Some(Order::Nearest),
             b"DESC" => self.order = Some(Order::Farthest),
-            b"STOREDIST" if self.grammar == Grammar::WordedToStore => self.kept = Kept::Distance,
+            b"STOREDIST" if self.grammar == Grammar::SearchStore => {
+                self.stored_score = StoredScore::Distance
+            }
             _ => return None,
         }
         Some(())
@@ -187,13 +189,13 @@ impl<'a> Options<'a> {
     /// Parses an option with arguments; returns how many it consumed.
     fn take_values(&mut self, word: &[u8], rest: &[Bytes]) -> Result<usize, Reply> {
         match (word, rest) {
-            (b"COUNT", [count, ..]) => self.count = Some(read_count(count)?),
-            _ if self.grammar.is_worded() => return self.take_area(word, rest),
-            (b"STORE", [key, ..]) if self.grammar == Grammar::Fixed => {
-                (self.target, self.kept) = (Some(key.clone()), Kept::Score);
+            (b"COUNT", [count, ..]) => self.count = Some(parse_count(count)?),
+            _ if self.grammar.is_geosearch() => return self.take_area(word, rest),
+            (b"STORE", [key, ..]) if self.grammar == Grammar::Radius => {
+                (self.target, self.stored_score) = (Some(key.clone()), StoredScore::Score);
             }
-            (b"STOREDIST", [key, ..]) if self.grammar == Grammar::Fixed => {
-                (self.target, self.kept) = (Some(key.clone()), Kept::Distance);
+            (b"STOREDIST", [key, ..]) if self.grammar == Grammar::Radius => {
+                (self.target, self.stored_score) = (Some(key.clone()), StoredScore::Distance);
             }
             _ => return Err(Reply::syntax_error()),
         }
@@ -205,12 +207,12 @@ impl<'a> Options<'a> {
         let (centre, shape) = (self.centre, self.shape.map(|(shape, _)| shape));
         match (word, rest) {
             (b"FROMMEMBER", [member, ..]) if !matches!(centre, Some(Centre::Coordinates(_))) => {
-                self.start_at_member(member).map(|()| 1)
+                self.centre_at_member(member).map(|()| 1)
             }
             (b"FROMLONLAT", [longitude, latitude, ..])
                 if !matches!(centre, Some(Centre::Member(_))) =>
             {
-                self.start_at(longitude, latitude).map(|()| 2)
+                self.centre_at(longitude, latitude).map(|()| 2)
             }
             (b"BYRADIUS", [radius, unit, ..]) if !matches!(shape, Some(Shape::Box { .. })) => {
                 self.within_radius(radius, unit).map(|()| 2)
@@ -228,19 +230,19 @@ impl<'a> Options<'a> {
     /// messages.
     pub fn finish(self, command: &[u8]) -> Result<Search, Reply> {
         let name = String::from_utf8_lossy(command);
-        let is_worded = self.grammar.is_worded();
-        if self.target.is_some() && self.told != Told::default() {
-            let what = if is_worded { "GEOSEARCHSTORE" } else { "STORE option in GEORADIUS" };
+        let is_geosearch = self.grammar.is_geosearch();
+        if self.target.is_some() && self.with != WithFlags::default() {
+            let what = if is_geosearch { "GEOSEARCHSTORE" } else { "STORE option in GEORADIUS" };
             return Err(Reply::error(format!(
                 "ERR {what} is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
             )));
         }
-        if is_worded && self.centre.is_none() {
+        if is_geosearch && self.centre.is_none() {
             return Err(Reply::error(format!(
                 "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for {name}"
             )));
         }
-        if is_worded && self.shape.is_none() {
+        if is_geosearch && self.shape.is_none() {
             return Err(Reply::error(format!(
                 "ERR exactly one of BYRADIUS and BYBOX can be specified for {name}"
             )));
@@ -261,12 +263,12 @@ impl<'a> Options<'a> {
         });
         let area =
             centre.zip(self.shape).map(|(centre, (shape, unit_m))| Area { centre, shape, unit_m });
-        let target = self.target.map(|key| (key, self.kept));
-        Ok(Search { area, order: self.order.or(usual), count, told: self.told, target })
+        let target = self.target.map(|key| (key, self.stored_score));
+        Ok(Search { area, order: self.order.or(usual), count, with: self.with, target })
     }
 }
 
-fn read_count(text: &[u8]) -> Result<usize, Reply> {
+fn parse_count(text: &[u8]) -> Result<usize, Reply> {
     match integer_argument(text)? {
         ..=0 => Err(Reply::error("ERR COUNT must be > 0")),
         count => Ok(usize::try_from(count).unwrap_or(usize::MAX)),

@@ -8,19 +8,23 @@
 use std::cmp::Ordering;
 
 /// Sorts `items` far enough that the first `wanted`, at least one, are in their final order.
-pub(super) fn sort_first<T>(items: &mut [T], wanted: usize, compare: impl Fn(&T, &T) -> Ordering) {
+pub(super) fn partial_sort<T>(
+    items: &mut [T],
+    wanted: usize,
+    compare: impl Fn(&T, &T) -> Ordering,
+) {
     if wanted >= items.len() {
         items.sort_by(compare);
     } else {
-        sort_part(items, wanted, &compare);
+        quicksort(items, wanted, &compare);
     }
 }
 
-fn sort_part<T>(mut items: &mut [T], mut wanted: usize, compare: &impl Fn(&T, &T) -> Ordering) {
+fn quicksort<T>(mut items: &mut [T], mut wanted: usize, compare: &impl Fn(&T, &T) -> Ordering) {
     const FEW: usize = 7;
     while items.len() >= FEW {
-        items.swap(0, middle_place(items, compare));
-        let (less, greater) = part(items, compare);
+        items.swap(0, choose_pivot(items, compare));
+        let (less, greater) = partition(items, compare);
         let behind = items.len() - greater;
         let (before, after) = std::mem::take(&mut items).split_at_mut(behind);
         let (before, wanted_after) = (&mut before[..less], wanted.saturating_sub(behind));
@@ -28,10 +32,10 @@ fn sort_part<T>(mut items: &mut [T], mut wanted: usize, compare: &impl Fn(&T, &T
         if wanted_after == 0 {
             items = before;
         } else if before.len() < after.len() {
-            sort_part(before, wanted, compare);
+            quicksort(before, wanted, compare);
             (items, wanted) = (after, wanted_after);
         } else {
-            sort_part(after, wanted_after, compare);
+            quicksort(after, wanted_after, compare);
             items = before;
         }
     }
@@ -46,7 +50,7 @@ fn sort_part<T>(mut items: &mut [T], mut wanted: usize, compare: &impl Fn(&T, &T
 
 /// Returns the index of the pivot: the middle item, a median of three or a ninther, depending on
 /// the length.
-fn middle_place<T>(items: &[T], compare: &impl Fn(&T, &T) -> Ordering) -> usize {
+fn choose_pivot<T>(items: &[T], compare: &impl Fn(&T, &T) -> Ordering) -> usize {
     const MANY: usize = 40;
     let of_three = |one: usize, two: usize, three: usize| {
         let is = |a: usize, b: usize| compare(&items[a], &items[b]);
@@ -81,7 +85,7 @@ fn middle_place<T>(items: &[T], compare: &impl Fn(&T, &T) -> Ordering) -> usize 
 
 /// Partitions `items` three ways around the first one; returns the numbers of smaller and greater
 /// items. Equal items are collected at both ends, then swapped to the middle.
-fn part<T>(items: &mut [T], compare: &impl Fn(&T, &T) -> Ordering) -> (usize, usize) {
+fn partition<T>(items: &mut [T], compare: &impl Fn(&T, &T) -> Ordering) -> (usize, usize) {
     let len = items.len();
     // Equal items are before `first` and after `last`; `low..=high` is not yet examined.
     let (mut first, mut low, mut high, mut last) = (1, 1, len - 1, len - 1);
@@ -129,20 +133,20 @@ fn swap_ends<T>(items: &mut [T], count: usize) {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
     #[test]
     fn the_first_ones_are_those_of_a_whole_sort() {
-        let mut dice = Dice::new(1, "nearest", 0);
+        let mut rng = SimRng::new(1, "nearest", 0);
         for _ in 0..2_000 {
-            let (len, most) = (1 + dice.below(200), 1 + dice.below(100));
-            let items: Vec<u64> = (0..len).map(|_| dice.below(most)).collect();
-            let wanted = 1 + dice.below(len) as usize;
+            let (len, most) = (1 + rng.range(200), 1 + rng.range(100));
+            let items: Vec<u64> = (0..len).map(|_| rng.range(most)).collect();
+            let wanted = 1 + rng.range(len) as usize;
             let (mut sorted, mut part) = (items.clone(), items.clone());
             sorted.sort_unstable();
-            sort_first(&mut part, wanted, u64::cmp);
+            partial_sort(&mut part, wanted, u64::cmp);
             assert_eq!(part[..wanted], sorted[..wanted], "{wanted} of {items:?}");
             part.sort_unstable();
             assert_eq!(part, sorted);

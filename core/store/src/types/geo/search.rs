@@ -8,14 +8,16 @@
 use bytes::Bytes;
 
 use super::area::Area;
-use super::options::{Count, Grammar, Kept, Options, Order, Search, Told};
-use super::partial_sort::sort_first;
+use super::options::{Count, Grammar, Options, Order, Search, StoredScore, WithFlags};
+use super::partial_sort::partial_sort;
 use super::{GEO, Point, distance};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_GROW;
 use crate::types::zset::Zset;
-use crate::value::Held;
-use crate::{Classes, Dialect, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+use crate::value::Collection;
+use crate::{
+    DataCommand, Dialect, EventClasses, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Spec,
+};
 
 /// The defaults for the specs of read-only searches.
 const READ: Spec = Spec { flags: Flags::READONLY, uses: &[KeyUse::READS], ..GEO };
@@ -24,8 +26,8 @@ const READ: Spec = Spec { flags: Flags::READONLY, uses: &[KeyUse::READS], ..GEO 
 const READ_OR_STORE: Spec =
     Spec { flags: WRITE_GROW.with(Flags::MOVABLE_KEYS).with(Flags::GIVES_OLD), ..GEO };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "geosearch",
             arity: -7,
@@ -36,9 +38,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "6.2.0",
             ..READ
         },
-        run: |call| search(call, 1, Grammar::Worded, |_, _| Ok(2)),
+        run: |call| search(call, 1, Grammar::Search, |_, _| Ok(2)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "geosearchstore",
             arity: -8,
@@ -53,13 +55,13 @@ pub(crate) const ROWS: &[Row] = &[
             ..GEO
         },
         run: |call| {
-            search(call, 2, Grammar::WordedToStore, |args, options| {
+            search(call, 2, Grammar::SearchStore, |args, options| {
                 options.store(&args[1]);
                 Ok(3)
             })
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "georadius",
             arity: -6,
@@ -73,9 +75,9 @@ pub(crate) const ROWS: &[Row] = &[
             ],
             ..READ_OR_STORE
         },
-        run: |call| search(call, 1, Grammar::Fixed, around_point),
+        run: |call| search(call, 1, Grammar::Radius, around_point),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "georadius_ro",
             arity: -6,
@@ -85,9 +87,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "3.2.10",
             ..READ
         },
-        run: |call| search(call, 1, Grammar::FixedToRead, around_point),
+        run: |call| search(call, 1, Grammar::RadiusReadOnly, around_point),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "georadiusbymember",
             arity: -5,
@@ -101,9 +103,9 @@ pub(crate) const ROWS: &[Row] = &[
             ],
             ..READ_OR_STORE
         },
-        run: |call| search(call, 1, Grammar::Fixed, around_member),
+        run: |call| search(call, 1, Grammar::Radius, around_member),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "georadiusbymember_ro",
             arity: -5,
@@ -113,15 +115,15 @@ pub(crate) const ROWS: &[Row] = &[
             since: "3.2.10",
             ..READ
         },
-        run: |call| search(call, 1, Grammar::FixedToRead, around_member),
+        run: |call| search(call, 1, Grammar::RadiusReadOnly, around_member),
     },
 ];
 
 /// A parser for a command's positional arguments; returns the index of the first option.
-type ReadHead = fn(&[Bytes], &mut Options) -> Result<usize, Reply>;
+type ParsePositional = fn(&[Bytes], &mut Options) -> Result<usize, Reply>;
 
 fn around_point(args: &[Bytes], options: &mut Options) -> Result<usize, Reply> {
-    options.start_at(&args[2], &args[3])?;
+    options.centre_at(&args[2], &args[3])?;
     options.within_radius(&args[4], &args[5])?;
     Ok(6)
 }
@@ -129,61 +131,66 @@ fn around_point(args: &[Bytes], options: &mut Options) -> Result<usize, Reply> {
 fn around_member(args: &[Bytes], options: &mut Options) -> Result<usize, Reply> {
     // The radius is not even parsed if the key is missing.
     if options.has_source() {
-        options.start_at_member(&args[2])?;
+        options.centre_at_member(&args[2])?;
         options.within_radius(&args[3], &args[4])?;
     }
     Ok(5)
 }
 
-fn search(call: &mut Call, source_at: usize, grammar: Grammar, head: ReadHead) -> Done {
+fn search(
+    call: &mut Call,
+    source_at: usize,
+    grammar: Grammar,
+    head: ParsePositional,
+) -> CommandResult {
     let args = call.args;
     let source = call.get::<Zset>(&args[source_at])?.cloned();
     let mut options = Options::new(grammar, source.as_ref());
     let begin = head(args, &mut options)?;
-    options.read(&args[begin..])?;
+    options.parse(&args[begin..])?;
     let search = options.finish(&args[0])?;
     let found = match (&source, search.area) {
         (Some(source), Some(area)) => find(source, area, &search),
         _ => Vec::new(),
     };
     let unit_m = search.area.map_or(1.0, |area| area.unit_m);
-    if let Some((target, kept)) = &search.target {
-        return Ok(store(call, target, found, *kept, unit_m));
+    if let Some((target, stored_score)) = &search.target {
+        return Ok(store(call, target, found, *stored_score, unit_m));
     }
     let dialect = call.context.dialect();
-    let replies = found.into_iter().map(|found| found.reply(search.told, unit_m, dialect));
+    let replies = found.into_iter().map(|found| found.reply(search.with, unit_m, dialect));
     Ok(Reply::Array(replies.collect()).into())
 }
 
 /// A member within the search area.
-struct Found {
+struct Match {
     member: Bytes,
     score: f64,
     point: Point,
     distance_m: f64,
 }
 
-impl Found {
-    fn reply(self, told: Told, unit_m: f64, dialect: &Dialect) -> Reply {
+impl Match {
+    fn reply(self, with: WithFlags, unit_m: f64, dialect: &Dialect) -> Reply {
         let member = Reply::Bulk(self.member);
-        if told == Told::default() {
+        if with == WithFlags::default() {
             return member;
         }
         let mut parts = vec![member];
-        parts.extend(told.distance.then(|| distance(self.distance_m / unit_m)));
-        parts.extend(told.hash.then_some(Reply::Integer(self.score as i64)));
-        parts.extend(told.coordinates.then(|| self.point.reply(dialect)));
+        parts.extend(with.distance.then(|| distance(self.distance_m / unit_m)));
+        parts.extend(with.hash.then_some(Reply::Integer(self.score as i64)));
+        parts.extend(with.coordinates.then(|| self.point.reply(dialect)));
         Reply::Array(parts)
     }
 }
 
 /// Returns the matches, sorted and truncated as `search` requests.
-fn find(source: &Zset, area: Area, search: &Search) -> Vec<Found> {
+fn find(source: &Zset, area: Area, search: &Search) -> Vec<Match> {
     let most = match search.count {
         Count::Any(count) => count,
         Count::All | Count::First(_) => usize::MAX,
     };
-    let mut found: Vec<Found> = all_within(source, &area).take(most).collect();
+    let mut found: Vec<Match> = all_within(source, &area).take(most).collect();
     let wanted = match search.count {
         Count::First(count) => count,
         Count::All | Count::Any(_) => usize::MAX,
@@ -191,10 +198,10 @@ fn find(source: &Zset, area: Area, search: &Search) -> Vec<Found> {
     match search.order {
         None => {}
         Some(Order::Nearest) => {
-            sort_first(&mut found, wanted, |a, b| a.distance_m.total_cmp(&b.distance_m));
+            partial_sort(&mut found, wanted, |a, b| a.distance_m.total_cmp(&b.distance_m));
         }
         Some(Order::Farthest) => {
-            sort_first(&mut found, wanted, |a, b| b.distance_m.total_cmp(&a.distance_m));
+            partial_sort(&mut found, wanted, |a, b| b.distance_m.total_cmp(&a.distance_m));
         }
     }
     found.truncate(wanted);
@@ -202,7 +209,7 @@ fn find(source: &Zset, area: Area, search: &Search) -> Vec<Found> {
 }
 
 /// Iterates over the members within `area`, cell by cell.
-fn all_within(source: &Zset, area: &Area) -> impl Iterator<Item = Found> {
+fn all_within(source: &Zset, area: &Area) -> impl Iterator<Item = Match> {
     area.cells().into_iter().flat_map(move |cell| {
         let scores = cell.scores();
         let first = source.count_while(|one| one.score < scores.start);
@@ -211,35 +218,41 @@ fn all_within(source: &Zset, area: &Area) -> impl Iterator<Item = Found> {
         in_cell.filter_map(|one| {
             let point = Point::of_score(one.score);
             let distance_m = area.distance_m(point)?;
-            Some(Found { member: one.member.clone(), score: one.score, point, distance_m })
+            Some(Match { member: one.member.clone(), score: one.score, point, distance_m })
         })
     })
 }
 
 /// Overwrites `target` with the matches, or deletes it if there are none.
-fn store(call: &mut Call, target: &Bytes, found: Vec<Found>, kept: Kept, unit_m: f64) -> Outcome {
+fn store(
+    call: &mut Call,
+    target: &Bytes,
+    found: Vec<Match>,
+    stored_score: StoredScore,
+    unit_m: f64,
+) -> Outcome {
     let reply = Reply::Integer(found.len() as i64);
     if found.is_empty() {
         if call.remove(target).is_none() {
             return reply.into();
         }
-        call.notify(Classes::GENERIC, "del", target);
+        call.notify(EventClasses::GENERIC, "del", target);
         return call.changed(reply, vec![target.clone()]);
     }
     let mut stored = Zset::default();
     for one in found {
-        let score = match kept {
-            Kept::Score => one.score,
-            Kept::Distance => one.distance_m / unit_m,
+        let score = match stored_score {
+            StoredScore::Score => one.score,
+            StoredScore::Distance => one.distance_m / unit_m,
         };
         stored.set(&one.member, score, &call.context.sizes);
     }
     // Apply lazy expiry to the destination.
     call.exists(target);
     call.store(target, stored.into_value());
-    let is_worded = call.args[0].eq_ignore_ascii_case(b"geosearchstore");
-    let event = if is_worded { "geosearchstore" } else { "georadiusstore" };
-    call.notify(Classes::ZSET, event, target);
+    let is_geosearch = call.args[0].eq_ignore_ascii_case(b"geosearchstore");
+    let event = if is_geosearch { "geosearchstore" } else { "georadiusstore" };
+    call.notify(EventClasses::ZSET, event, target);
     call.changed(reply, vec![target.clone()])
 }
 
@@ -340,9 +353,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_stored_is_told() {
+    fn a_stored_result_emits_an_event() {
         let (mut keyspace, mut context) = (Keyspace::new(), context());
-        context.listened = Classes::ZSET.with(Classes::GENERIC).with(Classes::NEW);
+        context.listened = EventClasses::ZSET.with(EventClasses::GENERIC).with(EventClasses::NEW);
         for (line, events, is_told) in [
             (PLACES, "new s, zadd s", true),
             ("GEORADIUS s 15 37 200 km", "", false),

@@ -14,27 +14,27 @@ use std::ops::{Add, Mul, Neg};
 
 /// A double-double: the unevaluated sum of two doubles, for twice the precision.
 #[derive(Clone, Copy, Debug)]
-struct Fine {
+struct DoubleDouble {
     high: f64,
     /// The error term: at most half an ulp of `high`.
     low: f64,
 }
 
-impl Fine {
-    const fn of(number: f64) -> Fine {
-        Fine { high: number, low: 0.0 }
+impl DoubleDouble {
+    const fn of(number: f64) -> DoubleDouble {
+        DoubleDouble { high: number, low: 0.0 }
     }
 
     /// Returns the sum of two doubles with its rounding error (TwoSum).
-    const fn sum(one: f64, other: f64) -> Fine {
+    const fn sum(one: f64, other: f64) -> DoubleDouble {
         let high = one + other;
         let added = high - one;
-        Fine { high, low: (one - (high - added)) + (other - added) }
+        DoubleDouble { high, low: (one - (high - added)) + (other - added) }
     }
 
     /// Returns the product of two doubles with its rounding error, by splitting each into halves
     /// whose products are exact.
-    const fn product(one: f64, other: f64) -> Fine {
+    const fn product(one: f64, other: f64) -> DoubleDouble {
         const UPPER_HALF: u64 = !0 << 27;
         let high = one * other;
         let one_upper = f64::from_bits(one.to_bits() & UPPER_HALF);
@@ -43,127 +43,129 @@ impl Fine {
         // In this order, nothing is rounded before the last product.
         let low = one_upper * other_upper - high;
         let low = low + one_upper * other_lower + one_lower * other_upper;
-        Fine { high, low: low + one_lower * other_lower }
+        DoubleDouble { high, low: low + one_lower * other_lower }
     }
 
-    const fn plus_little(self, little: f64) -> Fine {
-        Fine::sum(self.high, self.low + little)
+    const fn add_small(self, little: f64) -> DoubleDouble {
+        DoubleDouble::sum(self.high, self.low + little)
     }
 
     /// Returns `1 / number`.
-    const fn inverse(number: f64) -> Fine {
+    const fn inverse(number: f64) -> DoubleDouble {
         let high = 1.0 / number;
-        let back = Fine::product(high, number);
-        Fine { high, low: (1.0 - back.high - back.low) / number }
+        let back = DoubleDouble::product(high, number);
+        DoubleDouble { high, low: (1.0 - back.high - back.low) / number }
     }
 
-    fn root(self) -> Fine {
+    fn sqrt(self) -> DoubleDouble {
         let high = self.high.sqrt();
-        let missing = self + -Fine::product(high, high);
-        Fine::sum(high, missing.high / (2.0 * high))
+        let missing = self + -DoubleDouble::product(high, high);
+        DoubleDouble::sum(high, missing.high / (2.0 * high))
     }
 }
 
-impl Add for Fine {
-    type Output = Fine;
+impl Add for DoubleDouble {
+    type Output = DoubleDouble;
 
-    fn add(self, other: Fine) -> Fine {
-        Fine::sum(self.high, other.high).plus_little(self.low + other.low)
+    fn add(self, other: DoubleDouble) -> DoubleDouble {
+        DoubleDouble::sum(self.high, other.high).add_small(self.low + other.low)
     }
 }
 
-impl Mul for Fine {
-    type Output = Fine;
+impl Mul for DoubleDouble {
+    type Output = DoubleDouble;
 
-    fn mul(self, other: Fine) -> Fine {
+    fn mul(self, other: DoubleDouble) -> DoubleDouble {
         let across = self.high * other.low + self.low * other.high;
-        Fine::product(self.high, other.high).plus_little(across)
+        DoubleDouble::product(self.high, other.high).add_small(across)
     }
 }
 
-impl Neg for Fine {
-    type Output = Fine;
+impl Neg for DoubleDouble {
+    type Output = DoubleDouble;
 
-    fn neg(self) -> Fine {
-        Fine { high: -self.high, low: -self.low }
+    fn neg(self) -> DoubleDouble {
+        DoubleDouble { high: -self.high, low: -self.low }
     }
 }
 
 /// π/2 as a double-double.
-const QUARTER: Fine = Fine { high: FRAC_PI_2, low: 6.123_233_995_736_766e-17 };
+const HALF_PI: DoubleDouble = DoubleDouble { high: FRAC_PI_2, low: 6.123_233_995_736_766e-17 };
 
 const TERMS: usize = 13;
 /// The number of leading terms summed in double-double; plain doubles suffice for the rest.
-const FINE_TERMS: usize = 5;
+const PRECISE_TERMS: usize = 5;
 
-type Series = [Fine; TERMS];
+type Series = [DoubleDouble; TERMS];
 
 const SINE: Series = series(1);
 const COSINE: Series = series(0);
 
 /// Returns the Taylor coefficients `1/first!`, `-1/(first+2)!`, `1/(first+4)!` and so on.
 const fn series(first: usize) -> Series {
-    let mut terms = [Fine::of(1.0); TERMS];
+    let mut terms = [DoubleDouble::of(1.0); TERMS];
     let (mut factorial, mut at) = (1.0, 1);
     while at < TERMS {
         let number = (2 * at + first) as f64;
         factorial *= -(number * (number - 1.0));
-        terms[at] = Fine::inverse(factorial);
+        terms[at] = DoubleDouble::inverse(factorial);
         at += 1;
     }
     terms
 }
 
-fn add_up(series: &Series, square: Fine) -> Fine {
-    let (fine, rough) = series.split_at(FINE_TERMS);
+fn horner(series: &Series, square: DoubleDouble) -> DoubleDouble {
+    let (fine, rough) = series.split_at(PRECISE_TERMS);
     let rest = rough.iter().rev().fold(0.0, |sum, term| sum * square.high + term.high);
-    fine.iter().rev().fold(Fine::of(rest), |sum, term| sum * square + *term)
+    fine.iter().rev().fold(DoubleDouble::of(rest), |sum, term| sum * square + *term)
 }
 
 /// Returns `sin(angle + quarters_more * π/2)`, for an angle of at most a few turns.
-fn fine_sine(angle: f64, quarters_more: i64) -> Fine {
-    let quarters = (angle / QUARTER.high).round();
-    let rest = Fine::sum(angle, -quarters * QUARTER.high).plus_little(-quarters * QUARTER.low);
+fn precise_sine(angle: f64, quarters_more: i64) -> DoubleDouble {
+    let quarters = (angle / HALF_PI.high).round();
+    let rest =
+        DoubleDouble::sum(angle, -quarters * HALF_PI.high).add_small(-quarters * HALF_PI.low);
     let square = rest * rest;
     match (quarters as i64 + quarters_more).rem_euclid(4) {
-        0 => rest * add_up(&SINE, square),
-        1 => add_up(&COSINE, square),
-        2 => -(rest * add_up(&SINE, square)),
-        _ => -add_up(&COSINE, square),
+        0 => rest * horner(&SINE, square),
+        1 => horner(&COSINE, square),
+        2 => -(rest * horner(&SINE, square)),
+        _ => -horner(&COSINE, square),
     }
 }
 
 /// Returns the sine of an angle in radians, of at most a few turns.
 pub(super) fn sine(angle: f64) -> f64 {
-    fine_sine(angle, 0).high
+    precise_sine(angle, 0).high
 }
 
 /// Returns the cosine of an angle in radians, of at most a few turns.
 pub(super) fn cosine(angle: f64) -> f64 {
-    fine_sine(angle, 1).high
+    precise_sine(angle, 1).high
 }
 
 /// Returns the arcsine of a non-negative value, in `0..=π/2`.
 ///
 /// The initial guess is accurate to four digits (Abramowitz and Stegun, 4.4.45). The sine of its
 /// error follows from the angle difference identity, and a short series inverts that small sine.
-pub(super) fn arc_of_sine(sine: f64) -> f64 {
+pub(super) fn arcsine(sine: f64) -> f64 {
     const SMALL: f64 = 0.05;
     if sine >= 1.0 {
-        return QUARTER.high;
+        return HALF_PI.high;
     }
     let guess = if sine < SMALL {
         sine
     } else {
         let terms = [-0.018_729_3, 0.074_261, -0.212_114_4, 1.570_728_8];
         let factor = terms.into_iter().fold(0.0, |sum, term| sum * sine + term);
-        QUARTER.high - (1.0 - sine).sqrt() * factor
+        HALF_PI.high - (1.0 - sine).sqrt() * factor
     };
-    let cosine = (Fine::of(1.0) + -Fine::product(sine, sine)).root();
-    let missing = Fine::of(sine) * fine_sine(guess, 1) + -(cosine * fine_sine(guess, 0));
+    let cosine = (DoubleDouble::of(1.0) + -DoubleDouble::product(sine, sine)).sqrt();
+    let missing =
+        DoubleDouble::of(sine) * precise_sine(guess, 1) + -(cosine * precise_sine(guess, 0));
     let square = missing.high * missing.high;
     let bend = missing.high * square * (1.0 / 6.0 + square * 0.075);
-    Fine::sum(guess, missing.high).plus_little(missing.low + bend).high
+    DoubleDouble::sum(guess, missing.high).add_small(missing.low + bend).high
 }
 
 #[cfg(test)]
@@ -201,7 +203,7 @@ mod tests {
             (0.9999999999999999, 1.5707963118937354),
             (1.0, FRAC_PI_2),
         ] {
-            assert_eq!(arc_of_sine(sine), expected, "{sine}");
+            assert_eq!(arcsine(sine), expected, "{sine}");
         }
     }
 }

@@ -11,21 +11,21 @@
 
 use bytes::Bytes;
 
-use super::options::{Condition, Lifetime, read_options};
+use super::options::{Condition, TtlOption, parse_options};
 use super::ttl::delete_fields;
 use super::{HASH, Hash};
-use crate::execute::{Call, Done};
-use crate::expire::{Conditions, TimeForm, in_seconds, left};
+use crate::execute::{Call, CommandResult};
+use crate::expire::{Conditions, TimeForm, in_seconds, remaining_ms};
 use crate::number::integer_argument;
 use crate::types::string::{READ_FAST, WRITE_FAST, WRITE_GROW_FAST};
-use crate::{Args, Classes, Context, Expiry, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{Args, Context, DataCommand, EventClasses, Expiry, KeyUse, Outcome, Reply, Spec};
 
 /// The defaults for the specs of commands that set field TTLs.
-const SETS: Spec =
+const SETS_TTL: Spec =
     Spec { arity: -6, flags: WRITE_FAST, since: "7.4.0", uses: &[KeyUse::ADJUSTS], ..HASH };
 
 /// The defaults for the specs of commands that return field TTLs.
-const TELLS: Spec = Spec {
+const READS_TTL: Spec = Spec {
     arity: -5,
     flags: READ_FAST,
     usage: "key FIELDS numfields field [field ...]",
@@ -34,78 +34,82 @@ const TELLS: Spec = Spec {
     ..HASH
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "hexpire",
             usage: "key seconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
             summary: "Set the time to live of fields in seconds",
-            ..SETS
+            ..SETS_TTL
         },
-        run: |call| set_times(call, TimeForm::InSeconds),
+        run: |call| hexpire_generic(call, TimeForm::InSeconds),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hpexpire",
             usage: "key milliseconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
             summary: "Set the time to live of fields in milliseconds",
-            ..SETS
+            ..SETS_TTL
         },
-        run: |call| set_times(call, TimeForm::InMillis),
+        run: |call| hexpire_generic(call, TimeForm::InMillis),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hexpireat",
             usage: "key unix-time-seconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
             summary: "Set the second in which fields expire",
-            ..SETS
+            ..SETS_TTL
         },
-        run: |call| set_times(call, TimeForm::AtSeconds),
+        run: |call| hexpire_generic(call, TimeForm::AtSeconds),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hpexpireat",
             usage: "key unix-time-milliseconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
             summary: "Set the millisecond in which fields expire",
-            ..SETS
+            ..SETS_TTL
         },
-        run: |call| set_times(call, TimeForm::AtMillis),
+        run: |call| hexpire_generic(call, TimeForm::AtMillis),
     },
-    Row {
-        spec: Spec { name: "httl", summary: "The time to live of fields in seconds", ..TELLS },
-        run: |call| tell_times(call, |at, now_ms| in_seconds(left(at, now_ms))),
+    DataCommand {
+        spec: Spec { name: "httl", summary: "The time to live of fields in seconds", ..READS_TTL },
+        run: |call| httl_generic(call, |at, now_ms| in_seconds(remaining_ms(at, now_ms))),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hpttl",
             summary: "The time to live of fields in milliseconds",
-            ..TELLS
+            ..READS_TTL
         },
-        run: |call| tell_times(call, left),
+        run: |call| httl_generic(call, remaining_ms),
     },
-    Row {
-        spec: Spec { name: "hexpiretime", summary: "The second in which fields expire", ..TELLS },
-        run: |call| tell_times(call, |at, _| in_seconds(at.millis())),
+    DataCommand {
+        spec: Spec {
+            name: "hexpiretime",
+            summary: "The second in which fields expire",
+            ..READS_TTL
+        },
+        run: |call| httl_generic(call, |at, _| in_seconds(at.millis())),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hpexpiretime",
             summary: "The millisecond in which fields expire",
-            ..TELLS
+            ..READS_TTL
         },
-        run: |call| tell_times(call, |at, _| at.millis()),
+        run: |call| httl_generic(call, |at, _| at.millis()),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hpersist",
             arity: -5,
             usage: "key FIELDS numfields field [field ...]",
             summary: "Let fields live on without an end",
-            ..SETS
+            ..SETS_TTL
         },
-        run: persist,
+        run: hpersist,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hgetex",
             arity: -5,
@@ -113,12 +117,12 @@ pub(crate) const ROWS: &[Row] = &[
                     PXAT unix-time-milliseconds|PERSIST] FIELDS numfields field [field ...]",
             summary: "Get the values of fields, and change their time to live",
             since: "8.0.0",
-            uses: &[KeyUse::READS_AND_DATES],
-            ..SETS
+            uses: &[KeyUse::READS_AND_SETS_TTL],
+            ..SETS_TTL
         },
-        run: get_and_date,
+        run: hgetex,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hgetdel",
             arity: -5,
@@ -126,11 +130,11 @@ pub(crate) const ROWS: &[Row] = &[
             summary: "Get the values of fields, and delete them",
             since: "8.0.0",
             uses: &[KeyUse::TAKES],
-            ..SETS
+            ..SETS_TTL
         },
-        run: get_and_delete,
+        run: hgetdel,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hsetex",
             arity: -6,
@@ -140,9 +144,9 @@ pub(crate) const ROWS: &[Row] = &[
                     [field value ...]",
             summary: "Set fields with a time to live",
             since: "8.0.0",
-            ..SETS
+            ..SETS_TTL
         },
-        run: set_until,
+        run: hsetex,
     },
 ];
 
@@ -153,7 +157,7 @@ const DONE: i64 = 1;
 const DELETED: i64 = 2;
 
 /// Parses `FIELDS numfields ...` and returns the arguments after the count, `each` per field.
-fn fields_of(words: &[Bytes], each: usize) -> Result<&[Bytes], Reply> {
+fn parse_fields(words: &[Bytes], each: usize) -> Result<&[Bytes], Reply> {
     let error = |text: &str| Reply::error(format!("ERR {text}"));
     let [word, count, fields @ ..] = words else {
         return Err(error("Mandatory argument FIELDS is missing or not at the right position"));
@@ -171,7 +175,7 @@ fn fields_of(words: &[Bytes], each: usize) -> Result<&[Bytes], Reply> {
 }
 
 /// Parses a non-negative time argument into an absolute expiry.
-pub(super) fn moment(form: TimeForm, text: &[u8], call: &Call) -> Result<Expiry, Reply> {
+pub(super) fn parse_expiry(form: TimeForm, text: &[u8], call: &Call) -> Result<Expiry, Reply> {
     let amount = integer_argument(text)?;
     if amount < 0 {
         return Err(Reply::error("ERR invalid expire time, must be >= 0"));
@@ -195,8 +199,8 @@ fn options_len(words: &[Bytes], call: &Call) -> usize {
 }
 
 /// Builds an array reply with one element per field.
-fn of_each<T>(fields: &[T], tell: impl FnMut(&T) -> Reply) -> Reply {
-    Reply::Array(fields.iter().map(tell).collect())
+fn reply_per_field<T>(fields: &[T], convert: impl FnMut(&T) -> Reply) -> Reply {
+    Reply::Array(fields.iter().map(convert).collect())
 }
 
 /// Checks whether the key holds a hash. WRONGTYPE is the outer error in Redis, and the inner one in
@@ -209,21 +213,21 @@ fn is_hash(call: &mut Call) -> Result<Result<bool, Reply>, Reply> {
     }
 }
 
-fn set_times(call: &mut Call, form: TimeForm) -> Done {
+fn hexpire_generic(call: &mut Call, form: TimeForm) -> CommandResult {
     let args = call.args;
     let (key, is_there) = (&args[1], is_hash(call)?);
-    let after = moment(form, &args[2], call)?;
+    let after = parse_expiry(form, &args[2], call)?;
     let options = options_len(&args[3..], call);
     let allowed = Conditions::parse(&args[3..3 + options])?;
-    let fields = fields_of(&args[3 + options..], 1)?;
+    let fields = parse_fields(&args[3 + options..], 1)?;
     if !is_there? {
-        return Ok(of_each(fields, |_| Reply::Integer(NO_FIELD)).into());
+        return Ok(reply_per_field(fields, |_| Reply::Integer(NO_FIELD)).into());
     }
     let is_due = is_due(call.context, after);
-    let mut dated = Vec::new();
+    let mut updated = Vec::new();
     let mut deleted = Vec::new();
-    let replies = call.change(key, |hash: &mut Hash| {
-        Ok(of_each(fields, |field| {
+    let replies = call.modify(key, |hash: &mut Hash| {
+        Ok(reply_per_field(fields, |field| {
             Reply::Integer(match hash.get(field) {
                 None => NO_FIELD,
                 Some(_) if !allowed.allow(hash.expiry(field), after) => NOT_ALLOWED,
@@ -234,39 +238,39 @@ fn set_times(call: &mut Call, form: TimeForm) -> Done {
                 }
                 Some(_) => {
                     hash.set_expiry(field, Some(after));
-                    dated.push(field.clone());
+                    updated.push(field.clone());
                     DONE
                 }
             })
         }))
     })?;
     let reply = replies.expect("the hash was found a moment ago");
-    Ok(tell_change(call, reply, Change { dated, deleted }, Some(after)))
+    Ok(publish_change(call, reply, Change { updated, deleted }, Some(after)))
 }
 
 /// Whether setting the expiry `after` deletes a field immediately.
 fn is_due(context: &Context, after: Expiry) -> bool {
-    context.is_due(after)
+    context.is_already_expired(after)
 }
 
 /// The fields whose TTL a command changed, and those it deleted.
 struct Change {
-    dated: Vec<Bytes>,
+    updated: Vec<Bytes>,
     deleted: Vec<Bytes>,
 }
 
 /// Emits the events for `change` and builds the outcome that propagates it. `at` is the new expiry,
 /// or `None` if the TTL was removed.
-fn tell_change(call: &mut Call, reply: Reply, change: Change, at: Option<Expiry>) -> Outcome {
+fn publish_change(call: &mut Call, reply: Reply, change: Change, at: Option<Expiry>) -> Outcome {
     let key = &call.args[1];
     let mut propagate = Vec::new();
     if !change.deleted.is_empty() {
-        call.notify(Classes::HASH, "hdel", key);
+        call.notify(EventClasses::HASH, "hdel", key);
         propagate.push(delete_fields(key, change.deleted));
     }
-    if !change.dated.is_empty() {
-        call.notify(Classes::HASH, if at.is_some() { "hexpire" } else { "hpersist" }, key);
-        propagate.push(date_fields(key, change.dated, at));
+    if !change.updated.is_empty() {
+        call.notify(EventClasses::HASH, if at.is_some() { "hexpire" } else { "hpersist" }, key);
+        propagate.push(expiry_command(key, change.updated, at));
     }
     if propagate.is_empty() {
         return reply.into();
@@ -275,7 +279,7 @@ fn tell_change(call: &mut Call, reply: Reply, change: Change, at: Option<Expiry>
 }
 
 /// Builds the HPEXPIREAT, or for `None` the HPERSIST, to propagate.
-fn date_fields(key: &Bytes, fields: Vec<Bytes>, at: Option<Expiry>) -> Args {
+fn expiry_command(key: &Bytes, fields: Vec<Bytes>, at: Option<Expiry>) -> Args {
     let mut call = match at {
         Some(at) => {
             vec![Bytes::from_static(b"HPEXPIREAT"), key.clone(), at.millis().to_string().into()]
@@ -286,100 +290,100 @@ fn date_fields(key: &Bytes, fields: Vec<Bytes>, at: Option<Expiry>) -> Args {
     call.into_iter().chain(fields).collect()
 }
 
-fn tell_times(call: &mut Call, tell: fn(Expiry, i64) -> i64) -> Done {
+fn httl_generic(call: &mut Call, convert: fn(Expiry, i64) -> i64) -> CommandResult {
     let is_there = is_hash(call)?;
-    let fields = fields_of(&call.args[2..], 1)?;
+    let fields = parse_fields(&call.args[2..], 1)?;
     is_there?;
     let now_ms = call.context.now_ms();
     let hash = call.get::<Hash>(&call.args[1])?;
     let time_of = |field: &Bytes| match hash.filter(|hash| hash.get(field).is_some()) {
         None => NO_FIELD,
-        Some(hash) => hash.expiry(field).map_or(NO_TIME, |at| tell(at, now_ms)),
+        Some(hash) => hash.expiry(field).map_or(NO_TIME, |at| convert(at, now_ms)),
     };
-    Ok(of_each(fields, |field| Reply::Integer(time_of(field))).into())
+    Ok(reply_per_field(fields, |field| Reply::Integer(time_of(field))).into())
 }
 
-fn persist(call: &mut Call) -> Done {
+fn hpersist(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
     let is_there = is_hash(call)?;
-    let fields = fields_of(&call.args[2..], 1)?;
+    let fields = parse_fields(&call.args[2..], 1)?;
     if !is_there? {
-        return Ok(of_each(fields, |_| Reply::Integer(NO_FIELD)).into());
+        return Ok(reply_per_field(fields, |_| Reply::Integer(NO_FIELD)).into());
     }
-    let mut dated = Vec::new();
-    let replies = call.change(key, |hash: &mut Hash| {
-        Ok(of_each(fields, |field| {
+    let mut updated = Vec::new();
+    let replies = call.modify(key, |hash: &mut Hash| {
+        Ok(reply_per_field(fields, |field| {
             if hash.get(field).is_none() {
                 return Reply::Integer(NO_FIELD);
             }
             let had_time = hash.set_expiry(field, None).is_some();
-            dated.extend(had_time.then(|| field.clone()));
+            updated.extend(had_time.then(|| field.clone()));
             Reply::Integer(if had_time { DONE } else { NO_TIME })
         }))
     })?;
     let reply = replies.expect("the hash was found a moment ago");
-    Ok(tell_change(call, reply, Change { dated, deleted: Vec::new() }, None))
+    Ok(publish_change(call, reply, Change { updated, deleted: Vec::new() }, None))
 }
 
-fn get_and_date(call: &mut Call) -> Done {
+fn hgetex(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
     let is_there = is_hash(call)?;
-    let options = read_options(&call.args[2..], call)?;
+    let options = parse_options(&call.args[2..], call)?;
     let lifetime = options.lifetime;
-    if lifetime == Lifetime::Keep || [options.key, options.fields] != [Condition::Always; 2] {
+    if lifetime == TtlOption::Keep || [options.key, options.fields] != [Condition::Always; 2] {
         return Err(Reply::syntax_error());
     }
-    let fields = fields_of(&call.args[2 + options.len..], 1)?;
+    let fields = parse_fields(&call.args[2 + options.len..], 1)?;
     let is_there = is_there?;
     let at = options.expiry(&call.args[2..], call)?;
     if !is_there {
-        return Ok(of_each(fields, |_| Reply::Null).into());
+        return Ok(reply_per_field(fields, |_| Reply::Null).into());
     }
     let is_due = at.is_some_and(|at| is_due(call.context, at));
-    let (mut dated, mut deleted) = (Vec::new(), Vec::new());
-    let replies = call.change(key, |hash: &mut Hash| {
-        Ok(of_each(fields, |field| {
+    let (mut updated, mut deleted) = (Vec::new(), Vec::new());
+    let replies = call.modify(key, |hash: &mut Hash| {
+        Ok(reply_per_field(fields, |field| {
             let Some(value) = hash.get(field).cloned() else { return Reply::Null };
             if is_due {
                 hash.remove(field);
                 deleted.push(field.clone());
-            } else if lifetime != Lifetime::Unsaid {
+            } else if lifetime != TtlOption::Unspecified {
                 let before = hash.set_expiry(field, at);
-                dated.extend((before != at).then(|| field.clone()));
+                updated.extend((before != at).then(|| field.clone()));
             }
             Reply::Bulk(value)
         }))
     })?;
     let reply = replies.expect("the hash was found a moment ago");
-    Ok(tell_change(call, reply, Change { dated, deleted }, at))
+    Ok(publish_change(call, reply, Change { updated, deleted }, at))
 }
 
-fn get_and_delete(call: &mut Call) -> Done {
+fn hgetdel(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
     let is_there = is_hash(call)?;
-    let fields = fields_of(&call.args[2..], 1)?;
+    let fields = parse_fields(&call.args[2..], 1)?;
     if !is_there? {
-        return Ok(of_each(fields, |_| Reply::Null).into());
+        return Ok(reply_per_field(fields, |_| Reply::Null).into());
     }
     let mut deleted = Vec::new();
-    let replies = call.change(key, |hash: &mut Hash| {
-        Ok(of_each(fields, |field| {
+    let replies = call.modify(key, |hash: &mut Hash| {
+        Ok(reply_per_field(fields, |field| {
             let value = hash.remove(field);
             deleted.extend(value.is_some().then(|| field.clone()));
             value.map_or(Reply::Null, Reply::Bulk)
         }))
     })?;
     let reply = replies.expect("the hash was found a moment ago");
-    Ok(tell_change(call, reply, Change { dated: Vec::new(), deleted }, None))
+    Ok(publish_change(call, reply, Change { updated: Vec::new(), deleted }, None))
 }
 
-fn set_until(call: &mut Call) -> Done {
+fn hsetex(call: &mut Call) -> CommandResult {
     let (key, words) = (&call.args[1], &call.args[2..]);
-    let options = read_options(words, call)?;
-    if options.lifetime == Lifetime::Persist {
+    let options = parse_options(words, call)?;
+    if options.lifetime == TtlOption::Persist {
         return Err(Reply::syntax_error());
     }
-    let pairs = fields_of(&words[options.len..], 2)?;
+    let pairs = parse_fields(&words[options.len..], 2)?;
     let at = options.expiry(words, call);
     let hash = call.get::<Hash>(key)?;
     let is_there = |field: &Bytes| hash.is_some_and(|hash| hash.get(field).is_some());
@@ -393,9 +397,9 @@ fn set_until(call: &mut Call) -> Done {
     }
     let is_due = at.is_some_and(|at| is_due(call.context, at));
     let sizes = call.context.sizes;
-    call.change_or_make(key, |hash: &mut Hash| {
+    call.modify_or_create(key, |hash: &mut Hash| {
         for pair in pairs.chunks_exact(2) {
-            let kept = hash.expiry(&pair[0]).filter(|_| options.lifetime == Lifetime::Keep);
+            let kept = hash.expiry(&pair[0]).filter(|_| options.lifetime == TtlOption::Keep);
             hash.set(&pair[0], pair[1].clone(), &sizes);
             hash.set_expiry(&pair[0], at.or(kept));
             if is_due {
@@ -404,17 +408,17 @@ fn set_until(call: &mut Call) -> Done {
         }
         Ok(())
     })?;
-    call.notify(Classes::HASH, "hset", key);
+    call.notify(EventClasses::HASH, "hset", key);
     let reply = Reply::Integer(1);
     if is_due {
         let deleted = pairs.iter().step_by(2).cloned().collect();
-        return Ok(tell_change(call, reply, Change { dated: Vec::new(), deleted }, None));
+        return Ok(publish_change(call, reply, Change { updated: Vec::new(), deleted }, None));
     }
-    let mut told = call.args.to_vec();
-    if let (Some(at), Lifetime::Until(place)) = (at, options.lifetime) {
-        call.notify(Classes::HASH, "hexpire", key);
-        told[2 + place] = Bytes::from_static(b"PXAT");
-        told[3 + place] = at.millis().to_string().into();
+    let mut propagated = call.args.to_vec();
+    if let (Some(at), TtlOption::Until(place)) = (at, options.lifetime) {
+        call.notify(EventClasses::HASH, "hexpire", key);
+        propagated[2 + place] = Bytes::from_static(b"PXAT");
+        propagated[3 + place] = at.millis().to_string().into();
     }
-    Ok(Outcome::changed(reply, key, told))
+    Ok(Outcome::changed(reply, key, propagated))
 }

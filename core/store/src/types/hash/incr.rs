@@ -7,16 +7,16 @@
 use bytes::Bytes;
 
 use super::{HASH, Hash};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::{integer_argument, parse_integer};
 use crate::types::string::WRITE_GROW_FAST;
-use crate::types::string::float::Spelled;
-use crate::{Classes, KeyUse, Outcome, Reply, Row, Spec};
+use crate::types::string::float::ParsedFloat;
+use crate::{DataCommand, EventClasses, KeyUse, Outcome, Reply, Spec};
 
 const COUNTER: Spec = Spec { arity: 4, flags: WRITE_GROW_FAST, uses: &[KeyUse::CHANGES], ..HASH };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "hincrby",
             usage: "key field increment",
@@ -25,7 +25,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: hincrby,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hincrbyfloat",
             usage: "key field float",
@@ -37,7 +37,7 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn hincrby(call: &mut Call) -> Done {
+fn hincrby(call: &mut Call) -> CommandResult {
     let step = integer_argument(&call.args[3])?;
     let no_integer = || Reply::error("ERR hash value is not an integer");
     let before =
@@ -48,18 +48,18 @@ fn hincrby(call: &mut Call) -> Done {
     Ok(call.changed(Reply::Integer(after), vec![call.args[1].clone()]))
 }
 
-fn hincrbyfloat(call: &mut Call) -> Done {
-    let Spelled::Finite(step) = Spelled::parse(&call.args[3])? else {
+fn hincrbyfloat(call: &mut Call) -> CommandResult {
+    let ParsedFloat::Finite(step) = ParsedFloat::parse(&call.args[3])? else {
         return Err(Reply::error("ERR value is NaN or Infinity"));
     };
     let no_float = |_| Reply::error("ERR hash value is not a float");
     let before = counter(call)?.unwrap_or(Bytes::from_static(b"0"));
-    let sum = match Spelled::parse(&before).map_err(no_float)? {
-        Spelled::Finite(before) => before.plus(step),
-        Spelled::Infinite => None,
+    let sum = match ParsedFloat::parse(&before).map_err(no_float)? {
+        ParsedFloat::Finite(before) => before.plus(step),
+        ParsedFloat::Infinite => None,
     };
     let error = || Reply::error("ERR increment would produce NaN or Infinity");
-    let sum = Bytes::from(sum.ok_or_else(error)?.show());
+    let sum = Bytes::from(sum.ok_or_else(error)?.format());
     set_counter(call, "hincrbyfloat", sum.clone())?;
     let (key, field) = (&call.args[1], &call.args[2]);
     let set = vec![Bytes::from_static(b"HSET"), key.clone(), field.clone(), sum.clone()];
@@ -74,12 +74,12 @@ fn counter(call: &mut Call) -> Result<Option<Bytes>, Reply> {
 
 fn set_counter(call: &mut Call, event: &'static str, value: Bytes) -> Result<(), Reply> {
     let (key, field, sizes) = (&call.args[1], &call.args[2], call.context.sizes);
-    call.change_or_make(key, |hash: &mut Hash| {
+    call.modify_or_create(key, |hash: &mut Hash| {
         let expiry = hash.expiry(field);
         hash.set(field, value, &sizes);
         Ok(hash.set_expiry(field, expiry))
     })?;
-    call.notify(Classes::HASH, event, key);
+    call.notify(EventClasses::HASH, event, key);
     Ok(())
 }
 
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_the_sum() {
+    fn hincrbyfloat_propagates_the_result() {
         Server::master().propagates(&[
             ("hincrby h n 5", "hincrby h n 5"),
             ("hincrbyfloat h n 0.1", "HSET h n 5.1"),

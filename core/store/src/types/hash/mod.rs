@@ -16,15 +16,15 @@ pub(crate) mod write;
 
 use bytes::Bytes;
 
-use crate::debug::Mixed;
-use crate::object::{OBJECT_BYTES, SAMPLES, memory_of_text, size_class, sum_by, table_bytes};
+use crate::debug::DebugDigest;
+use crate::object::{OBJECT_BYTES, SAMPLES, estimate_sum, sds_size, size_class, table_bytes};
 use crate::rdb::{encode_len, encode_string, listpack};
 use crate::scan::{Entry, table_page};
 use crate::types::sequence::Sequence;
 use crate::types::sequence::named::{self, Named};
-use crate::value::Kind;
-use crate::{Group, KeySpec, Sizes, Spec};
-use ttl::Times;
+use crate::value::DataType;
+use crate::{EncodingLimits, Group, KeySpec, Spec};
+use ttl::FieldExpiries;
 
 /// The defaults for the specs of hash commands.
 const HASH: Spec = Spec { keys: KeySpec::ONE, since: "2.0.0", group: Group::Hash, ..Spec::BLANK };
@@ -33,7 +33,7 @@ const RDB_TABLE: u8 = 4;
 const RDB_LISTPACK: u8 = 16;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Form {
+enum Encoding {
     /// Fields are in insertion order.
     #[default]
     Listpack,
@@ -45,14 +45,14 @@ enum Form {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hash {
     fields: Sequence<Named<Bytes>>,
-    form: Form,
+    form: Encoding,
     /// The field expiries; `None` if no field has a TTL.
-    times: Option<Box<Times>>,
+    expiries: Option<Box<FieldExpiries>>,
 }
 
 impl Hash {
     /// Builds a hash from `fields`, in order; `None` if a field is duplicated.
-    pub fn of(fields: Vec<(Bytes, Bytes)>, sizes: &Sizes) -> Option<Hash> {
+    pub fn of(fields: Vec<(Bytes, Bytes)>, sizes: &EncodingLimits) -> Option<Hash> {
         let mut names: Vec<&Bytes> = fields.iter().map(|(field, _)| field).collect();
         names.sort();
         if !names.is_sorted_by(|one, next| one < next) {
@@ -65,7 +65,7 @@ impl Hash {
         let fields = fields.collect();
         let mut hash = Hash { fields, ..Hash::default() };
         if !is_small {
-            hash.become_table();
+            hash.convert_to_table();
         }
         Some(hash)
     }
@@ -76,26 +76,26 @@ impl Hash {
 
     pub fn get(&self, field: &[u8]) -> Option<&Bytes> {
         let (_, value) = match self.form {
-            Form::Listpack => self.at(self.fields.find_anywhere(field).ok()?)?,
-            Form::Table => self.fields.named(field)?.entry(),
+            Encoding::Listpack => self.at(self.fields.find_unsorted(field).ok()?)?,
+            Encoding::Table => self.fields.named(field)?.entry(),
         };
         Some(value)
     }
 
     fn get_mut(&mut self, field: &[u8]) -> Option<&mut Bytes> {
         let found = match self.form {
-            Form::Listpack => self.fields.get_mut(self.fields.find_anywhere(field).ok()?)?,
-            Form::Table => self.fields.named_mut(field)?,
+            Encoding::Listpack => self.fields.get_mut(self.fields.find_unsorted(field).ok()?)?,
+            Encoding::Table => self.fields.named_mut(field)?,
         };
         Some(found.entry_mut().1)
     }
 
     /// Sets a field and clears its TTL; returns whether the field is new.
-    pub fn set(&mut self, field: &Bytes, value: Bytes, sizes: &Sizes) -> bool {
+    pub fn set(&mut self, field: &Bytes, value: Bytes, sizes: &EncodingLimits) -> bool {
         self.set_expiry(field, None);
         let longest = field.len().max(value.len()) as u64;
-        if self.form == Form::Listpack && longest > sizes.hash_value_bytes {
-            self.become_table();
+        if self.form == Encoding::Listpack && longest > sizes.hash_value_bytes {
+            self.convert_to_table();
         }
         let is_new = if let Some(known) = self.get_mut(field) {
             *known = value;
@@ -103,28 +103,28 @@ impl Hash {
         } else {
             let new = Named::new(field.clone(), value);
             match self.form {
-                Form::Listpack => self.fields.push(new),
-                Form::Table => self.fields.put(new),
+                Encoding::Listpack => self.fields.push(new),
+                Encoding::Table => self.fields.put(new),
             }
             true
         };
-        if self.form == Form::Listpack && self.len() as u64 > sizes.hash_entries {
-            self.become_table();
+        if self.form == Encoding::Listpack && self.len() as u64 > sizes.hash_entries {
+            self.convert_to_table();
         }
         is_new
     }
 
-    fn become_table(&mut self) {
+    fn convert_to_table(&mut self) {
         let mut fields: Vec<_> = self.fields.iter().cloned().collect();
         named::sort(&mut fields);
-        (self.fields, self.form) = (fields.into_iter().collect(), Form::Table);
+        (self.fields, self.form) = (fields.into_iter().collect(), Encoding::Table);
     }
 
     /// Removes a field and returns its value.
     pub fn remove(&mut self, field: &[u8]) -> Option<Bytes> {
         let removed = match self.form {
-            Form::Listpack => self.fields.remove(self.fields.find_anywhere(field).ok()?),
-            Form::Table => self.fields.take(field),
+            Encoding::Listpack => self.fields.remove(self.fields.find_unsorted(field).ok()?),
+            Encoding::Table => self.fields.take(field),
         };
         let (field, value) = removed?.into_entry();
         self.set_expiry(&field, None);
@@ -132,8 +132,8 @@ impl Hash {
     }
 
     /// Returns the field and value at an index in iteration order.
-    pub fn at(&self, place: usize) -> Option<&(Bytes, Bytes)> {
-        self.fields.get(place).map(Named::entry)
+    pub fn at(&self, index: usize) -> Option<&(Bytes, Bytes)> {
+        self.fields.get(index).map(Named::entry)
     }
 
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &(Bytes, Bytes)> + ExactSizeIterator {
@@ -143,28 +143,28 @@ impl Hash {
     /// Returns one HSCAN page of about `count` entries from `cursor`, and the next cursor.
     fn page(&self, cursor: u64, count: usize) -> (Vec<Entry>, u64) {
         let (places, next) = match self.form {
-            Form::Listpack => (0..self.len(), 0),
-            Form::Table => table_page(&self.fields, cursor, count),
+            Encoding::Listpack => (0..self.len(), 0),
+            Encoding::Table => table_page(&self.fields, cursor, count),
         };
         let entry = |(field, value): &(Bytes, Bytes)| (field.clone(), Some(value.clone()));
         (self.fields.range(places).map(Named::entry).map(entry).collect(), next)
     }
 
     /// Iterates over alternating fields and values.
-    fn texts(&self) -> impl Iterator<Item = &[u8]> {
+    fn flat_entries(&self) -> impl Iterator<Item = &[u8]> {
         self.iter().flat_map(|(field, value)| [&field[..], &value[..]])
     }
 }
 
-impl Kind for Hash {
+impl DataType for Hash {
     fn type_name(&self) -> &'static str {
         "hash"
     }
 
     fn encoding(&self) -> &'static str {
         match self.form {
-            Form::Listpack => "listpack",
-            Form::Table => "hashtable",
+            Encoding::Listpack => "listpack",
+            Encoding::Table => "hashtable",
         }
     }
 
@@ -174,28 +174,28 @@ impl Kind for Hash {
 
     fn rdb_type(&self) -> u8 {
         match self.form {
-            Form::Listpack => RDB_LISTPACK,
-            Form::Table => RDB_TABLE,
+            Encoding::Listpack => RDB_LISTPACK,
+            Encoding::Table => RDB_TABLE,
         }
     }
 
     fn save(&self, file: &mut Vec<u8>) {
         match self.form {
-            Form::Listpack => encode_string(&listpack::pack(self.texts()), file),
-            Form::Table => {
+            Encoding::Listpack => encode_string(&listpack::pack(self.flat_entries()), file),
+            Encoding::Table => {
                 encode_len(self.len(), file);
-                self.texts().for_each(|text| encode_string(text, file));
+                self.flat_entries().for_each(|text| encode_string(text, file));
             }
         }
     }
 
-    fn mix(&self, digest: &mut Mixed) {
+    fn mix(&self, digest: &mut DebugDigest) {
         digest.mix(&4_u32.to_be_bytes());
         for (field, value) in self.iter() {
-            let mut pair = Mixed::default();
+            let mut pair = DebugDigest::default();
             pair.mix(field);
             pair.mix(value);
-            digest.add_digest(pair);
+            digest.xor_digest(pair);
         }
     }
 
@@ -203,7 +203,7 @@ impl Kind for Hash {
         self.memory_by(usize::MAX)
     }
 
-    fn weight(&self) -> usize {
+    fn sampled_memory(&self) -> usize {
         self.memory_by(SAMPLES)
     }
 
@@ -218,13 +218,14 @@ impl Hash {
         const TABLE: usize = 56;
         const ENTRY: usize = 24;
         match self.form {
-            Form::Listpack => OBJECT_BYTES + size_class(listpack::pack(self.texts()).len()),
-            Form::Table => {
+            Encoding::Listpack => {
+                OBJECT_BYTES + size_class(listpack::pack(self.flat_entries()).len())
+            }
+            Encoding::Table => {
                 let places = table_bytes(self.len() as u64) as usize;
-                let pair = |(field, value): &(Bytes, Bytes)| {
-                    ENTRY + memory_of_text(field) + memory_of_text(value)
-                };
-                OBJECT_BYTES + TABLE + places + sum_by(samples, self.iter().map(pair))
+                let pair =
+                    |(field, value): &(Bytes, Bytes)| ENTRY + sds_size(field) + sds_size(value);
+                OBJECT_BYTES + TABLE + places + estimate_sum(samples, self.iter().map(pair))
             }
         }
     }

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 
-use super::expire::moment;
+use super::expire::parse_expiry;
 use crate::execute::Call;
 use crate::expire::TimeForm;
 use crate::{Expiry, Reply};
@@ -31,8 +31,8 @@ impl Condition {
 
 /// The TTL option: none, KEEPTTL, PERSIST or an expiry.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Lifetime {
-    Unsaid,
+pub(super) enum TtlOption {
+    Unspecified,
     Keep,
     Persist,
     /// EX, PX, EXAT or PXAT, at this argument index; the time is the next argument.
@@ -44,7 +44,7 @@ pub(super) struct Options {
     /// NX or XX on the key itself; Valkey only.
     pub key: Condition,
     pub fields: Condition,
-    pub lifetime: Lifetime,
+    pub lifetime: TtlOption,
     /// The number of arguments that the options take.
     pub len: usize,
 }
@@ -52,15 +52,15 @@ pub(super) struct Options {
 impl Options {
     /// Parses the time of an EX, PX, EXAT or PXAT option; `None` without one.
     pub fn expiry(&self, words: &[Bytes], call: &Call) -> Result<Option<Expiry>, Reply> {
-        let Lifetime::Until(place) = self.lifetime else { return Ok(None) };
+        let TtlOption::Until(place) = self.lifetime else { return Ok(None) };
         let form = TimeForm::of_option(&words[place]).expect("this word was read as a time option");
-        moment(form, &words[place + 1], call).map(Some)
+        parse_expiry(form, &words[place + 1], call).map(Some)
     }
 }
 
-pub(super) fn read_options(words: &[Bytes], call: &Call) -> Result<Options, Reply> {
+pub(super) fn parse_options(words: &[Bytes], call: &Call) -> Result<Options, Reply> {
     let is_valkey = call.context.dialect().field_options_repeat;
-    let (key, fields, lifetime) = (Condition::Always, Condition::Always, Lifetime::Unsaid);
+    let (key, fields, lifetime) = (Condition::Always, Condition::Always, TtlOption::Unspecified);
     let mut options = Options { key, fields, lifetime, len: 0 };
     // The option seen of each kind; Valkey allows the same one again.
     let mut chosen: [Option<&Bytes>; 3] = [None; 3];
@@ -69,7 +69,7 @@ pub(super) fn read_options(words: &[Bytes], call: &Call) -> Result<Options, Repl
         let kind = match (TimeForm::of_option(word), words.get(options.len + 1)) {
             _ if is("FIELDS") => break,
             (Some(_), Some(_)) => {
-                options.lifetime = Lifetime::Until(options.len);
+                options.lifetime = TtlOption::Until(options.len);
                 // Valkey parses only the effective time, after all other checks.
                 if !is_valkey {
                     options.expiry(words, call)?;
@@ -77,8 +77,8 @@ pub(super) fn read_options(words: &[Bytes], call: &Call) -> Result<Options, Repl
                 options.len += 1;
                 0
             }
-            _ if is("PERSIST") => set(&mut options.lifetime, Lifetime::Persist, 0),
-            _ if is("KEEPTTL") => set(&mut options.lifetime, Lifetime::Keep, 0),
+            _ if is("PERSIST") => set(&mut options.lifetime, TtlOption::Persist, 0),
+            _ if is("KEEPTTL") => set(&mut options.lifetime, TtlOption::Keep, 0),
             _ if is("FNX") => set(&mut options.fields, Condition::IfMissing, 1),
             _ if is("FXX") => set(&mut options.fields, Condition::IfPresent, 1),
             _ if is_valkey && is("NX") => set(&mut options.key, Condition::IfMissing, 2),

@@ -5,20 +5,20 @@
 //! negative count returns exactly that many, sampled with replacement.
 //!
 //! How we differ: a real server samples until it runs out of memory. We reject more than
-//! [`DRAWS_MAX`] samples with the out-of-range error.
+//! [`SAMPLES_MAX`] samples with the out-of-range error.
 
 use bytes::Bytes;
-use hashslot_base::Dice;
+use hashslot_base::SimRng;
 
 use super::{HASH, Hash};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
-use crate::{Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Flags, KeyUse, Reply, Spec};
 
 /// The maximum number of samples for a negative count.
-const DRAWS_MAX: u64 = 1 << 20;
+const SAMPLES_MAX: u64 = 1 << 20;
 
-pub(crate) const ROWS: &[Row] = &[Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "hrandfield",
         arity: -2,
@@ -33,21 +33,21 @@ pub(crate) const ROWS: &[Row] = &[Row {
     run: hrandfield,
 }];
 
-fn hrandfield(call: &mut Call) -> Done {
-    let wanted = Wanted::read(&call.args[2..], "withvalues")?;
+fn hrandfield(call: &mut Call) -> CommandResult {
+    let wanted = SampleArgs::parse(&call.args[2..], "withvalues")?;
     let hash = call.get::<Hash>(&call.args[1])?.cloned().unwrap_or_default();
-    let dice = &mut call.context.dice;
+    let rng = &mut call.context.dice;
     let Some(wanted) = wanted else {
-        let drawn = hash.at(dice.below(hash.len() as u64) as usize);
-        return Ok(drawn.map_or(Reply::Null, |(field, _)| Reply::Bulk(field.clone())).into());
+        let sampled = hash.at(rng.range(hash.len() as u64) as usize);
+        return Ok(sampled.map_or(Reply::Null, |(field, _)| Reply::Bulk(field.clone())).into());
     };
-    let places = wanted.places(hash.len(), dice)?;
-    let drawn = places.into_iter().filter_map(|place| hash.at(place)).cloned();
+    let places = wanted.sample_indexes(hash.len(), rng)?;
+    let sampled = places.into_iter().filter_map(|place| hash.at(place)).cloned();
     let reply = match wanted.shown {
-        Shown::Alone => Reply::Array(drawn.map(|(field, _)| Reply::Bulk(field)).collect()),
-        Shown::WithValues => {
+        SampleReply::Alone => Reply::Array(sampled.map(|(field, _)| Reply::Bulk(field)).collect()),
+        SampleReply::WithValues => {
             let pair = |(field, value)| (Reply::Bulk(field), Reply::Bulk(value));
-            Reply::Pairs(drawn.map(pair).collect())
+            Reply::Pairs(sampled.map(pair).collect())
         }
     };
     Ok(reply.into())
@@ -55,21 +55,21 @@ fn hrandfield(call: &mut Call) -> Done {
 
 /// Whether the reply includes values or scores (WITHVALUES, WITHSCORES).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Shown {
+pub(crate) enum SampleReply {
     Alone,
     WithValues,
 }
 
 /// The count argument of HRANDFIELD or ZRANDMEMBER, with its option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Wanted {
+pub(crate) struct SampleArgs {
     count: i64,
-    pub shown: Shown,
+    pub shown: SampleReply,
 }
 
-impl Wanted {
+impl SampleArgs {
     /// Parses `[count [WORD]]`, where `word` is WITHVALUES or WITHSCORES.
-    pub fn read(args: &[Bytes], word: &str) -> Result<Option<Wanted>, Reply> {
+    pub fn parse(args: &[Bytes], word: &str) -> Result<Option<SampleArgs>, Reply> {
         let Some((count, rest)) = args.split_first() else { return Ok(None) };
         let count = integer_argument(count)?;
         if count == i64::MIN {
@@ -78,27 +78,27 @@ impl Wanted {
             return Err(Reply::error(error));
         }
         let shown = match rest {
-            [] => Shown::Alone,
-            [typed] if typed.eq_ignore_ascii_case(word.as_bytes()) => Shown::WithValues,
+            [] => SampleReply::Alone,
+            [typed] if typed.eq_ignore_ascii_case(word.as_bytes()) => SampleReply::WithValues,
             _ => return Err(Reply::syntax_error()),
         };
-        if shown == Shown::WithValues && count.unsigned_abs() > i64::MAX as u64 / 2 {
+        if shown == SampleReply::WithValues && count.unsigned_abs() > i64::MAX as u64 / 2 {
             return Err(out_of_range());
         }
-        Ok(Some(Wanted { count, shown }))
+        Ok(Some(SampleArgs { count, shown }))
     }
 
     /// Samples indexes below `len`: distinct for a positive count, with replacement for a negative
     /// one.
-    pub fn places(self, len: usize, dice: &mut Dice) -> Result<Vec<usize>, Reply> {
+    pub fn sample_indexes(self, len: usize, rng: &mut SimRng) -> Result<Vec<usize>, Reply> {
         if let Ok(count) = usize::try_from(self.count) {
-            return Ok(dice.several(count, len));
+            return Ok(rng.sample(count, len));
         }
-        let draws = self.count.unsigned_abs();
+        let samples = self.count.unsigned_abs();
         match len {
             0 => Ok(Vec::new()),
-            _ if draws > DRAWS_MAX => Err(out_of_range()),
-            _ => Ok((0..draws).map(|_| dice.below(len as u64) as usize).collect()),
+            _ if samples > SAMPLES_MAX => Err(out_of_range()),
+            _ => Ok((0..samples).map(|_| rng.range(len as u64) as usize).collect()),
         }
     }
 }
@@ -135,10 +135,10 @@ mod tests {
                  9223372036854775807",
             ),
         ]);
-        let Reply::Array(drawn) = server.run("HRANDFIELD h -100").reply else {
+        let Reply::Array(sampled) = server.run("HRANDFIELD h -100").reply else {
             panic!("a count is answered with a list")
         };
-        let times = |name| drawn.iter().filter(|field| **field == Reply::bulk(name)).count();
-        assert!(times("a") > 20 && times("b") > 20 && drawn.len() == 100);
+        let times = |name| sampled.iter().filter(|field| **field == Reply::bulk(name)).count();
+        assert!(times("a") > 20 && times("b") > 20 && sampled.len() == 100);
     }
 }

@@ -6,10 +6,10 @@
 use bytes::Bytes;
 
 use super::{HASH, Hash};
-use crate::execute::{Call, Done};
-use crate::scan::{SCAN_MEMBERS, Scanned, scan_members, scan_parts};
+use crate::execute::{Call, CommandResult};
+use crate::scan::{SCAN_MEMBERS, ScanTarget, scan_collection, scan_members};
 use crate::types::string::READ_FAST;
-use crate::{Flags, Group, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Flags, Group, KeyUse, Reply, Spec};
 
 /// The defaults for the specs of commands that read one field.
 const ONE_FIELD: Spec = Spec { arity: 3, flags: READ_FAST, usage: "key field", ..HASH };
@@ -24,36 +24,38 @@ const WHOLE: Spec = Spec {
     ..HASH
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "hget",
             summary: "Get the value of a field of a hash",
             uses: &[KeyUse::READS],
             ..ONE_FIELD
         },
-        run: |call| about_field(call, |value| value.cloned().map_or(Reply::Null, Reply::Bulk)),
+        run: |call| reply_for_field(call, |value| value.cloned().map_or(Reply::Null, Reply::Bulk)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hexists",
             summary: "Determine if a hash has a field",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..ONE_FIELD
         },
-        run: |call| about_field(call, |value| Reply::Integer(value.is_some().into())),
+        run: |call| reply_for_field(call, |value| Reply::Integer(value.is_some().into())),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hstrlen",
             summary: "Get the length of the value of a field",
             since: "3.2.0",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..ONE_FIELD
         },
-        run: |call| about_field(call, |value| Reply::Integer(value.map_or(0, Bytes::len) as i64)),
+        run: |call| {
+            reply_for_field(call, |value| Reply::Integer(value.map_or(0, Bytes::len) as i64))
+        },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hmget",
             arity: -3,
@@ -65,19 +67,19 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: hmget,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hlen",
             arity: 2,
             flags: READ_FAST,
             usage: "key",
             summary: "Get the number of fields of a hash",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..HASH
         },
         run: |call| Ok(Reply::Integer(call.get(&call.args[1])?.map_or(0, Hash::len) as i64).into()),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hgetall",
             summary: "Get all fields of a hash and their values",
@@ -87,18 +89,22 @@ pub(crate) const ROWS: &[Row] = &[
             let pair = |(field, value): &(Bytes, Bytes)| {
                 (Reply::Bulk(field.clone()), Reply::Bulk(value.clone()))
             };
-            Ok(Reply::Map(each(call, pair)?).into())
+            Ok(Reply::Map(map_entries(call, pair)?).into())
         },
     },
-    Row {
+    DataCommand {
         spec: Spec { name: "hkeys", summary: "Get all fields of a hash", ..WHOLE },
-        run: |call| Ok(Reply::Array(each(call, |(field, _)| Reply::Bulk(field.clone()))?).into()),
+        run: |call| {
+            Ok(Reply::Array(map_entries(call, |(field, _)| Reply::Bulk(field.clone()))?).into())
+        },
     },
-    Row {
+    DataCommand {
         spec: Spec { name: "hvals", summary: "Get the values of all fields of a hash", ..WHOLE },
-        run: |call| Ok(Reply::Array(each(call, |(_, value)| Reply::Bulk(value.clone()))?).into()),
+        run: |call| {
+            Ok(Reply::Array(map_entries(call, |(_, value)| Reply::Bulk(value.clone()))?).into())
+        },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hscan",
             summary: "Go through the fields of a hash step by step",
@@ -110,7 +116,7 @@ pub(crate) const ROWS: &[Row] = &[
 ];
 
 /// HSCAN with the NOVALUES option, added in Redis 7.4.
-pub(crate) const NO_VALUES: &[Row] = &[Row {
+pub(crate) const NO_VALUES: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "hscan",
         usage: "key cursor [MATCH pattern] [COUNT count] [NOVALUES]",
@@ -118,23 +124,29 @@ pub(crate) const NO_VALUES: &[Row] = &[Row {
         group: Group::Hash,
         ..SCAN_MEMBERS
     },
-    run: |call| scan_parts(call, Scanned::Fields, Hash::page),
+    run: |call| scan_collection(call, ScanTarget::Fields, Hash::page),
 }];
 
 /// Replies with a function of the value of the field named by `args[2]`.
-fn about_field(call: &mut Call, tell: impl FnOnce(Option<&Bytes>) -> Reply) -> Done {
+fn reply_for_field(
+    call: &mut Call,
+    to_reply: impl FnOnce(Option<&Bytes>) -> Reply,
+) -> CommandResult {
     let field = &call.args[2];
     let hash = call.get::<Hash>(&call.args[1])?;
-    Ok(tell(hash.and_then(|hash| hash.get(field))).into())
+    Ok(to_reply(hash.and_then(|hash| hash.get(field))).into())
 }
 
 /// Maps every field and value of the hash; empty if the key is missing.
-fn each<T>(call: &mut Call, tell: impl Fn(&(Bytes, Bytes)) -> T) -> Result<Vec<T>, Reply> {
+fn map_entries<T>(
+    call: &mut Call,
+    to_reply: impl Fn(&(Bytes, Bytes)) -> T,
+) -> Result<Vec<T>, Reply> {
     let hash = call.get::<Hash>(&call.args[1])?;
-    Ok(hash.map_or_else(Vec::new, |hash| hash.iter().map(tell).collect()))
+    Ok(hash.map_or_else(Vec::new, |hash| hash.iter().map(to_reply).collect()))
 }
 
-fn hmget(call: &mut Call) -> Done {
+fn hmget(call: &mut Call) -> CommandResult {
     let fields = &call.args[2..];
     let hash = call.get::<Hash>(&call.args[1])?;
     let value = |field: &Bytes| hash.and_then(|hash| hash.get(field)).cloned();

@@ -12,56 +12,56 @@ use hashslot_base::Time;
 use imbl::{OrdMap, OrdSet};
 
 use super::Hash;
-use crate::value::{Held, Kind};
-use crate::{Args, Classes, Context, Expiry, Keyspace, Role};
+use crate::value::{Collection, DataType};
+use crate::{Args, Context, EventClasses, Expiry, Keyspace, Role};
 
 /// The expiries of a hash's fields, indexed by field and by time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Times {
+pub(super) struct FieldExpiries {
     by_field: OrdMap<Bytes, Expiry>,
-    due: OrdSet<(Expiry, Bytes)>,
+    by_time: OrdSet<(Expiry, Bytes)>,
 }
 
 impl Hash {
-    fn times(&self) -> Option<&Times> {
-        self.times.as_deref()
+    fn expiries(&self) -> Option<&FieldExpiries> {
+        self.expiries.as_deref()
     }
 
     /// Returns the expiry of `field`, if it has a TTL.
     pub fn expiry(&self, field: &[u8]) -> Option<Expiry> {
-        self.times()?.by_field.get(field).copied()
+        self.expiries()?.by_field.get(field).copied()
     }
 
     /// Returns the earliest field expiry.
     pub fn next_expiry(&self) -> Option<Expiry> {
-        self.times()?.due.get_min().map(|(expiry, _)| *expiry)
+        self.expiries()?.by_time.get_min().map(|(expiry, _)| *expiry)
     }
 
     /// Sets or clears the expiry of an existing field; returns the previous one.
     pub fn set_expiry(&mut self, field: &Bytes, expiry: Option<Expiry>) -> Option<Expiry> {
-        if self.times.is_none() && expiry.is_none() {
+        if self.expiries.is_none() && expiry.is_none() {
             return None;
         }
-        let times = self.times.get_or_insert_default();
+        let times = self.expiries.get_or_insert_default();
         let before = match expiry {
             Some(expiry) => times.by_field.insert(field.clone(), expiry),
             None => times.by_field.remove(field),
         };
         if let Some(before) = before {
-            times.due.remove(&(before, field.clone()));
+            times.by_time.remove(&(before, field.clone()));
         }
         if let Some(expiry) = expiry {
-            times.due.insert((expiry, field.clone()));
+            times.by_time.insert((expiry, field.clone()));
         }
-        if times.due.is_empty() {
-            self.times = None;
+        if times.by_time.is_empty() {
+            self.expiries = None;
         }
         before
     }
 
     /// Removes the expired fields and returns their names.
-    fn take_due(&mut self, now: Time) -> Vec<Bytes> {
-        let due = self.times.iter().flat_map(|times| times.due.iter());
+    fn take_expired(&mut self, now: Time) -> Vec<Bytes> {
+        let due = self.expiries.iter().flat_map(|times| times.by_time.iter());
         let due = due.take_while(|(expiry, _)| expiry.is_past(now));
         let fields: Vec<Bytes> = due.map(|(_, field)| field.clone()).collect();
         for field in &fields {
@@ -72,9 +72,11 @@ impl Hash {
 }
 
 /// Returns the fields of the hash at `key` that have a TTL, with their expiries.
-pub fn dated_fields(keyspace: &Keyspace, key: &[u8]) -> Vec<(Bytes, Expiry)> {
-    let times =
-        keyspace.get_stored(key).and_then(<Hash as Held>::of).and_then(|hash| hash.times.as_ref());
+pub fn field_expiries(keyspace: &Keyspace, key: &[u8]) -> Vec<(Bytes, Expiry)> {
+    let times = keyspace
+        .get_stored(key)
+        .and_then(<Hash as Collection>::of)
+        .and_then(|hash| hash.expiries.as_ref());
     let dated = times.into_iter().flat_map(|times| &times.by_field);
     dated.map(|(field, at)| (field.clone(), *at)).collect()
 }
@@ -86,15 +88,15 @@ pub(crate) fn expire_fields(keyspace: &mut Keyspace, context: &mut Context) {
     }
     let now = context.now;
     while let Some(key) = keyspace.hash_with_due_fields(now).cloned() {
-        let taken = keyspace.change(&key, |value| {
+        let taken = keyspace.modify(&key, |value| {
             let hash = Hash::of_mut(value).expect("only hashes have fields");
-            (hash.take_due(now), hash.is_empty())
+            (hash.take_expired(now), hash.is_empty())
         });
         let (fields, is_empty) = taken.expect("it was found a moment ago");
-        context.tell(Classes::HASH, "hexpired", &key);
+        context.emit(EventClasses::HASH, "hexpired", &key);
         if is_empty {
             keyspace.remove(&key);
-            context.tell(Classes::GENERIC, "del", &key);
+            context.emit(EventClasses::GENERIC, "del", &key);
         }
         context.expired_fields.push((delete_fields(&key, fields), key));
     }

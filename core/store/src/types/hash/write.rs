@@ -7,9 +7,9 @@
 use bytes::Bytes;
 
 use super::{HASH, Hash};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::{WRITE_FAST, WRITE_GROW_FAST};
-use crate::{Classes, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, KeyUse, Reply, Spec};
 
 /// The shared spec of HSET and HMSET.
 const SET: Spec = Spec {
@@ -21,13 +21,16 @@ const SET: Spec = Spec {
     ..HASH
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec { name: "hset", ..SET },
         run: |call| hset(call, "hset", |new| Reply::Integer(new as i64)),
     },
-    Row { spec: Spec { name: "hmset", ..SET }, run: |call| hset(call, "hmset", |_| Reply::ok()) },
-    Row {
+    DataCommand {
+        spec: Spec { name: "hmset", ..SET },
+        run: |call| hset(call, "hmset", |_| Reply::ok()),
+    },
+    DataCommand {
         spec: Spec {
             name: "hsetnx",
             arity: 4,
@@ -39,7 +42,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: hsetnx,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "hdel",
             arity: -3,
@@ -53,26 +56,30 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn hset(call: &mut Call, name: &'static str, tell: impl FnOnce(usize) -> Reply) -> Done {
+fn hset(
+    call: &mut Call,
+    name: &'static str,
+    to_reply: impl FnOnce(usize) -> Reply,
+) -> CommandResult {
     if call.args.len() % 2 == 1 {
         return Err(Spec { name, ..HASH }.wrong_arity());
     }
     let new = set_fields(call, &call.args[2..])?;
-    Ok(call.changed(tell(new), vec![call.args[1].clone()]))
+    Ok(call.changed(to_reply(new), vec![call.args[1].clone()]))
 }
 
 /// Sets the field-value `pairs`; returns the number of new fields.
 fn set_fields(call: &mut Call, pairs: &[Bytes]) -> Result<usize, Reply> {
     let (key, sizes) = (&call.args[1], call.context.sizes);
-    let new = call.change_or_make(key, |hash: &mut Hash| {
+    let new = call.modify_or_create(key, |hash: &mut Hash| {
         let pairs = pairs.chunks_exact(2);
         Ok(pairs.filter(|pair| hash.set(&pair[0], pair[1].clone(), &sizes)).count())
     })?;
-    call.notify(Classes::HASH, "hset", key);
+    call.notify(EventClasses::HASH, "hset", key);
     Ok(new)
 }
 
-fn hsetnx(call: &mut Call) -> Done {
+fn hsetnx(call: &mut Call) -> CommandResult {
     let (key, field) = (&call.args[1], &call.args[2]);
     if call.get::<Hash>(key)?.is_some_and(|hash| hash.get(field).is_some()) {
         return Ok(Reply::Integer(0).into());
@@ -81,16 +88,16 @@ fn hsetnx(call: &mut Call) -> Done {
     Ok(call.changed(Reply::Integer(1), vec![key.clone()]))
 }
 
-fn hdel(call: &mut Call) -> Done {
+fn hdel(call: &mut Call) -> CommandResult {
     let (key, fields) = (&call.args[1], &call.args[2..]);
-    let deleted = call.change(key, |hash: &mut Hash| {
+    let deleted = call.modify(key, |hash: &mut Hash| {
         Ok(fields.iter().filter(|field| hash.remove(field).is_some()).count())
     })?;
     let reply = Reply::Integer(deleted.unwrap_or(0) as i64);
     if reply == Reply::Integer(0) {
         return Ok(reply.into());
     }
-    call.notify(Classes::HASH, "hdel", key);
+    call.notify(EventClasses::HASH, "hdel", key);
     Ok(call.changed(reply, vec![key.clone()]))
 }
 

@@ -8,14 +8,14 @@
 //! replies OK.
 
 use super::sparse::Run;
-use super::stored::{Form, make_dense};
+use super::stored::{HllEncoding, make_dense};
 use super::{HYPERLOGLOG, look_up};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_GROW;
-use crate::{Flags, KeySpec, KeyUse, Reply, Row, Spec, c_text};
+use crate::{DataCommand, Flags, KeySpec, KeyUse, Reply, Spec, c_text};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "pfdebug",
             arity: 3,
@@ -23,12 +23,12 @@ pub(crate) const ROWS: &[Row] = &[
             keys: KeySpec::new(2, 2, 1),
             usage: "subcommand key",
             summary: "Look into a HyperLogLog",
-            uses: &[KeyUse::LOOKS_INTO],
+            uses: &[KeyUse::INSPECTS],
             ..HYPERLOGLOG
         },
         run: pfdebug,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pfselftest",
             arity: 1,
@@ -41,25 +41,29 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn pfdebug(call: &mut Call) -> Done {
+fn pfdebug(call: &mut Call) -> CommandResult {
     let (word, key) = (&call.args[1], &call.args[2]);
     let missing = || Reply::error("ERR The specified key does not exist");
     let stored = look_up(call, key)?.ok_or_else(missing)?;
     let form = stored.form;
     let reply = match word.to_ascii_lowercase().as_slice() {
-        b"encoding" if form == Form::Dense => Reply::simple("dense"),
+        b"encoding" if form == HllEncoding::Dense => Reply::simple("dense"),
         b"encoding" => Reply::simple("sparse"),
-        b"decode" if form == Form::Dense => {
+        b"decode" if form == HllEncoding::Dense => {
             return Err(Reply::error("ERR HLL encoding is not sparse"));
         }
-        b"decode" => Reply::bulk(stored.runs().map(shown).collect::<Vec<_>>().join(" ")),
+        b"decode" => Reply::bulk(stored.runs().map(format_run).collect::<Vec<_>>().join(" ")),
         b"getreg" => {
             let ranks = stored.ranks()?.into_iter();
             let ranks = ranks.map(|rank| Reply::Integer(rank.into())).collect();
-            return become_dense(call, form, Reply::Array(ranks));
+            return convert_to_dense(call, form, Reply::Array(ranks));
         }
         b"todense" => {
-            return become_dense(call, form, Reply::Integer((form == Form::Sparse).into()));
+            return convert_to_dense(
+                call,
+                form,
+                Reply::Integer((form == HllEncoding::Sparse).into()),
+            );
         }
         _ => {
             let word = String::from_utf8_lossy(c_text(word, word.len()));
@@ -70,16 +74,16 @@ fn pfdebug(call: &mut Call) -> Done {
 }
 
 /// Converts the value to the dense encoding if it is sparse, then replies with `reply`.
-fn become_dense(call: &mut Call, from: Form, reply: Reply) -> Done {
-    if from == Form::Dense {
+fn convert_to_dense(call: &mut Call, from: HllEncoding, reply: Reply) -> CommandResult {
+    if from == HllEncoding::Dense {
         return Ok(reply.into());
     }
-    call.change_text(&call.args[2], make_dense)??;
+    call.modify_string(&call.args[2], make_dense)??;
     // No key is touched, so WATCH is not triggered.
     Ok(call.changed(reply, Vec::new()))
 }
 
-fn shown(run: Run) -> String {
+fn format_run(run: Run) -> String {
     match run {
         Run { rank: 0, len, bytes: 1 } => format!("z:{len}"),
         Run { rank: 0, len, .. } => format!("Z:{len}"),

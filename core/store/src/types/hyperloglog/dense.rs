@@ -12,13 +12,13 @@ pub(super) const BYTES: usize = REGISTERS * BITS / 8;
 
 /// Returns the rank stored in `register`.
 pub(super) fn rank(packed: &[u8], register: usize) -> u8 {
-    let (byte, shift) = place(register);
+    let (byte, shift) = locate(register);
     (pair(packed, byte) >> shift & MASK) as u8
 }
 
 /// Stores a six-bit rank in `register`.
 pub(super) fn set_rank(packed: &mut [u8], register: usize, rank: u8) {
-    let (byte, shift) = place(register);
+    let (byte, shift) = locate(register);
     let others = pair(packed, byte) & !(MASK << shift);
     let [low, high] = (others | u16::from(rank) << shift).to_le_bytes();
     packed[byte] = low;
@@ -28,7 +28,7 @@ pub(super) fn set_rank(packed: &mut [u8], register: usize, rank: u8) {
 }
 
 /// Returns the byte index and bit shift at which `register` starts.
-fn place(register: usize) -> (usize, usize) {
+fn locate(register: usize) -> (usize, usize) {
     (register * BITS / 8, register * BITS % 8)
 }
 
@@ -39,16 +39,16 @@ fn pair(packed: &[u8], byte: usize) -> u16 {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
     #[test]
     fn registers_do_not_touch_each_other() {
-        let mut dice = Dice::new(1, "registers", 0);
+        let mut rng = SimRng::new(1, "registers", 0);
         let (mut packed, mut ranks) = (vec![0; BYTES], vec![0; REGISTERS]);
         for _ in 0..4 * REGISTERS {
-            let (register, rank) = (dice.place(REGISTERS), dice.below(64) as u8);
+            let (register, rank) = (rng.index(REGISTERS), rng.range(64) as u8);
             set_rank(&mut packed, register, rank);
             ranks[register] = rank;
         }

@@ -13,17 +13,17 @@ pub(super) const RANK_MAX: u8 = (u64::BITS - REGISTER_BITS) as u8 + 1;
 
 /// The register and rank that an element hashes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Mark {
+pub(super) struct RegisterRank {
     pub register: usize,
     pub rank: u8,
 }
 
-impl Mark {
-    pub fn of(element: &[u8]) -> Mark {
+impl RegisterRank {
+    pub fn of(element: &[u8]) -> RegisterRank {
         let hash = murmur(element);
         let rest = hash >> REGISTER_BITS;
         let rank = (rest.trailing_zeros() as u8).saturating_add(1).min(RANK_MAX);
-        Mark { register: hash as usize % REGISTERS, rank }
+        RegisterRank { register: hash as usize % REGISTERS, rank }
     }
 }
 

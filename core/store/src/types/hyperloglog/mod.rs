@@ -19,18 +19,21 @@ mod stored;
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::{WRITE_GROW, WRITE_GROW_FAST};
-use crate::{Begin, Classes, Find, Flags, Group, KeyRule, KeySpec, KeyUse, Reply, Row, Spec};
-use element::{Mark, REGISTERS};
+use crate::{
+    BeginSearch, DataCommand, EventClasses, FindKeys, Flags, Group, KeyRule, KeySpec, KeyUse,
+    Reply, Spec,
+};
+use element::{REGISTERS, RegisterRank};
 use estimate::Histogram;
-use stored::{Form, Stored};
+use stored::{HllEncoding, HllView};
 
 const HYPERLOGLOG: Spec =
     Spec { keys: KeySpec::ONE, since: "2.8.9", group: Group::HyperLogLog, ..Spec::BLANK };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "pfadd",
             arity: -2,
@@ -42,7 +45,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: pfadd,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pfcount",
             arity: -2,
@@ -55,7 +58,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: pfcount,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "pfmerge",
             arity: -2,
@@ -67,8 +70,8 @@ pub(crate) const ROWS: &[Row] = &[
                 KeyRule::at(1, KeyUse::CHANGES_AND_GROWS),
                 KeyRule {
                     does: KeyUse::READS,
-                    begin: Begin::At(2),
-                    find: Find::Range { last: -1, step: 1, limit: 0 },
+                    begin: BeginSearch::At(2),
+                    find: FindKeys::Range { last: -1, step: 1, limit: 0 },
                 },
             ],
             ..HYPERLOGLOG
@@ -78,32 +81,32 @@ pub(crate) const ROWS: &[Row] = &[
 ];
 
 /// Returns the HyperLogLog at `key`; an error if the value is not one.
-fn look_up<'a>(call: &'a mut Call, key: &[u8]) -> Result<Option<Stored<'a>>, Reply> {
-    call.text(key)?.map(|text| Stored::read(text)).transpose()
+fn look_up<'a>(call: &'a mut Call, key: &[u8]) -> Result<Option<HllView<'a>>, Reply> {
+    call.get_string(key)?.map(|text| HllView::read(text)).transpose()
 }
 
 /// PFADD. On a corrupt value, elements added before the corruption is detected remain, as in Redis.
-fn pfadd(call: &mut Call) -> Done {
+fn pfadd(call: &mut Call) -> CommandResult {
     let (key, elements, sizes) = (&call.args[1], &call.args[2..], call.context.sizes);
     let is_new = look_up(call, key)?.is_none();
-    let changed = call.change_text(key, |text| -> Result<bool, Reply> {
+    let changed = call.modify_string(key, |text| -> Result<bool, Reply> {
         if is_new {
             *text = stored::empty();
         }
         let mut changed = is_new;
         for element in elements {
-            changed |= stored::raise(text, Mark::of(element), &sizes)?;
+            changed |= stored::raise(text, RegisterRank::of(element), &sizes)?;
         }
         Ok(changed)
     })??;
     if !changed {
         return Ok(Reply::Integer(0).into());
     }
-    call.notify(Classes::STRING, "pfadd", key);
+    call.notify(EventClasses::STRING, "pfadd", key);
     Ok(call.changed(Reply::Integer(1), vec![key.clone()]))
 }
 
-fn pfcount(call: &mut Call) -> Done {
+fn pfcount(call: &mut Call) -> CommandResult {
     let [_, key] = &call.args[..] else {
         let (ranks, _) = merged(call, &call.args[1..])?;
         let histogram = Histogram::of(ranks.into_iter().map(|rank| (rank, 1)));
@@ -112,41 +115,41 @@ fn pfcount(call: &mut Call) -> Done {
     let Some(stored) = look_up(call, key)? else {
         return Ok(Reply::Integer(0).into());
     };
-    if let Some(last) = stored.last_estimate() {
+    if let Some(last) = stored.cached_estimate() {
         return Ok(Reply::Integer(last).into());
     }
     let estimate = stored.estimate()?;
-    call.change_text(key, |text| stored::keep_estimate(text, estimate))?;
+    call.modify_string(key, |text| stored::cache_estimate(text, estimate))?;
     Ok(call.changed(Reply::Integer(estimate), vec![key.clone()]))
 }
 
-fn pfmerge(call: &mut Call) -> Done {
+fn pfmerge(call: &mut Call) -> CommandResult {
     let (key, sizes) = (&call.args[1], call.context.sizes);
     let (ranks, form) = merged(call, &call.args[1..])?;
-    call.change_text(key, |text| -> Result<(), Reply> {
+    call.modify_string(key, |text| -> Result<(), Reply> {
         if text.is_empty() {
             *text = stored::empty();
         }
-        if form == Form::Dense {
+        if form == HllEncoding::Dense {
             stored::make_dense(text)?;
         }
         for (register, rank) in ranks.into_iter().enumerate().filter(|(_, rank)| *rank > 0) {
-            stored::raise(text, Mark { register, rank }, &sizes)?;
+            stored::raise(text, RegisterRank { register, rank }, &sizes)?;
         }
-        stored::forget_estimate(text);
+        stored::invalidate_cache(text);
         Ok(())
     })??;
-    call.notify(Classes::STRING, "pfadd", key);
+    call.notify(EventClasses::STRING, "pfadd", key);
     Ok(call.changed(Reply::ok(), vec![key.clone()]))
 }
 
 /// Returns the per-register maximum over `keys`, and the sparse encoding if all of them are sparse.
-fn merged(call: &mut Call, keys: &[Bytes]) -> Result<(Vec<u8>, Form), Reply> {
-    let (mut highest, mut form) = (vec![0; REGISTERS], Form::Sparse);
+fn merged(call: &mut Call, keys: &[Bytes]) -> Result<(Vec<u8>, HllEncoding), Reply> {
+    let (mut highest, mut form) = (vec![0; REGISTERS], HllEncoding::Sparse);
     for key in keys {
         let Some(stored) = look_up(call, key)? else { continue };
-        if stored.form == Form::Dense {
-            form = Form::Dense;
+        if stored.form == HllEncoding::Dense {
+            form = HllEncoding::Dense;
         }
         let ranks = stored.ranks()?;
         highest.iter_mut().zip(ranks).for_each(|(highest, rank)| *highest = rank.max(*highest));
@@ -233,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_of_estimates_too() {
+    fn pfcount_propagates_when_it_caches() {
         Server::master().propagates(&[
             ("pfadd k a b", "pfadd k a b"),
             ("pfadd k a", ""),

@@ -11,7 +11,7 @@
 
 use bytes::BytesMut;
 
-use super::element::Mark;
+use super::element::RegisterRank;
 
 /// The highest rank that the sparse encoding can store.
 const RANK_MAX: u8 = 32;
@@ -73,30 +73,35 @@ pub(super) fn runs(bytes: &[u8]) -> impl Iterator<Item = Run> + '_ {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Raised {
     /// The register already had this rank or a higher one.
-    Not,
-    Yes,
+    Unchanged,
+    Updated,
     /// The rank or the resulting size exceeds the sparse encoding; nothing was changed.
-    NoRoom,
+    NeedsDense,
     /// The value is corrupt: the runs end before the register.
-    Missing,
+    Corrupt,
 }
 
 /// Raises the register of `mark` to its rank, if lower. The runs start at offset `begin` of `text`,
 /// which may not grow beyond `bytes_max`.
-pub(super) fn raise(text: &mut BytesMut, begin: usize, mark: Mark, bytes_max: u64) -> Raised {
+pub(super) fn raise(
+    text: &mut BytesMut,
+    begin: usize,
+    mark: RegisterRank,
+    bytes_max: u64,
+) -> Raised {
     if mark.rank > RANK_MAX {
-        return Raised::NoRoom;
+        return Raised::NeedsDense;
     }
     let (mut before, mut at, mut first) = (begin, begin, 0);
     let run = loop {
-        let Some(run) = Run::read(text, at) else { return Raised::Missing };
+        let Some(run) = Run::read(text, at) else { return Raised::Corrupt };
         if mark.register < first + run.len {
             break run;
         }
         (before, at, first) = (at, at + run.bytes, first + run.len);
     };
     if run.rank >= mark.rank {
-        return Raised::Not;
+        return Raised::Unchanged;
     }
     let mut cut = Vec::new();
     Run::write(run.rank, mark.register - first, &mut cut);
@@ -104,11 +109,11 @@ pub(super) fn raise(text: &mut BytesMut, begin: usize, mark: Mark, bytes_max: u6
     Run::write(run.rank, first + run.len - mark.register - 1, &mut cut);
     let grows = cut.len() > run.bytes;
     if grows && (text.len() + cut.len() - run.bytes) as u64 > bytes_max {
-        return Raised::NoRoom;
+        return Raised::NeedsDense;
     }
     replace(text, at, run.bytes, &cut);
     join_equal(text, before);
-    Raised::Yes
+    Raised::Updated
 }
 
 /// Merges adjacent runs of equal rank, examining up to five runs from offset `at`.
@@ -164,14 +169,23 @@ mod tests {
             (0, 32, "1*32 99*0 2*3 1*5 2*3 16279*0"),
             (16383, 1, "1*32 99*0 2*3 1*5 2*3 16278*0 1*1"),
         ] {
-            raise(&mut text, 0, Mark { register, rank }, 100);
+            raise(&mut text, 0, RegisterRank { register, rank }, 100);
             assert_eq!(shown(&text), expected, "{register} {rank}");
         }
         let len = text.len() as u64;
         let full = text.clone();
-        assert_eq!(raise(&mut text, 0, Mark { register: 50, rank: 1 }, len), Raised::NoRoom);
-        assert_eq!(raise(&mut text, 0, Mark { register: 0, rank: 33 }, 100), Raised::NoRoom);
-        assert_eq!(raise(&mut text, 0, Mark { register: 16384, rank: 1 }, 100), Raised::Missing);
+        assert_eq!(
+            raise(&mut text, 0, RegisterRank { register: 50, rank: 1 }, len),
+            Raised::NeedsDense
+        );
+        assert_eq!(
+            raise(&mut text, 0, RegisterRank { register: 0, rank: 33 }, 100),
+            Raised::NeedsDense
+        );
+        assert_eq!(
+            raise(&mut text, 0, RegisterRank { register: 16384, rank: 1 }, 100),
+            Raised::Corrupt
+        );
         assert_eq!(text, full);
     }
 }

@@ -9,20 +9,20 @@
 use bytes::BytesMut;
 
 use super::dense;
-use super::element::{Mark, REGISTERS};
+use super::element::{REGISTERS, RegisterRank};
 use super::estimate::Histogram;
 use super::sparse::{self, Raised, Run, runs};
-use crate::{Reply, Sizes};
+use crate::{EncodingLimits, Reply};
 
 const MAGIC: &[u8] = b"HYLL";
 const FORM_AT: usize = 4;
 const COUNT_AT: usize = 8;
 const HEAD_BYTES: usize = 16;
-const CHANGED_SINCE: u64 = 1 << 63;
+const CACHE_STALE: u64 = 1 << 63;
 
 /// The encoding of the registers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum HllEncoding {
     /// Six bits per register.
     Dense = 0,
     /// Run-length encoded.
@@ -31,19 +31,19 @@ pub(super) enum Form {
 
 /// A read-only view of a string with a valid HyperLogLog header.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stored<'a> {
+pub(super) struct HllView<'a> {
     text: &'a [u8],
-    pub form: Form,
+    pub form: HllEncoding,
 }
 
-impl<'a> Stored<'a> {
-    pub fn read(text: &'a [u8]) -> Result<Stored<'a>, Reply> {
+impl<'a> HllView<'a> {
+    pub fn read(text: &'a [u8]) -> Result<HllView<'a>, Reply> {
         let has_head = text.len() >= HEAD_BYTES && text.starts_with(MAGIC);
         match has_head.then(|| text[FORM_AT]) {
             Some(0) if text.len() == HEAD_BYTES + dense::BYTES => {
-                Ok(Stored { text, form: Form::Dense })
+                Ok(HllView { text, form: HllEncoding::Dense })
             }
-            Some(1) => Ok(Stored { text, form: Form::Sparse }),
+            Some(1) => Ok(HllView { text, form: HllEncoding::Sparse }),
             _ => Err(Reply::error("WRONGTYPE Key is not a valid HyperLogLog string value.")),
         }
     }
@@ -58,14 +58,14 @@ impl<'a> Stored<'a> {
     }
 
     /// Returns the cached cardinality, unless it is stale.
-    pub fn last_estimate(self) -> Option<i64> {
+    pub fn cached_estimate(self) -> Option<i64> {
         let bytes = self.text[COUNT_AT..HEAD_BYTES].try_into().expect("these are eight bytes");
         i64::try_from(u64::from_le_bytes(bytes)).ok()
     }
 
     /// Returns the ranks of all registers; fails if a sparse value is corrupt.
     pub fn ranks(self) -> Result<Vec<u8>, Reply> {
-        if self.form == Form::Dense {
+        if self.form == HllEncoding::Dense {
             let rank = |register| dense::rank(self.registers(), register);
             return Ok((0..REGISTERS).map(rank).collect());
         }
@@ -81,11 +81,11 @@ impl<'a> Stored<'a> {
     /// Computes the estimated cardinality; fails if a sparse value is corrupt.
     pub fn estimate(self) -> Result<i64, Reply> {
         let histogram = match self.form {
-            Form::Dense => Histogram::of(self.ranks()?.into_iter().map(|rank| (rank, 1))),
-            Form::Sparse if self.runs().map(|run| run.len).sum::<usize>() != REGISTERS => {
+            HllEncoding::Dense => Histogram::of(self.ranks()?.into_iter().map(|rank| (rank, 1))),
+            HllEncoding::Sparse if self.runs().map(|run| run.len).sum::<usize>() != REGISTERS => {
                 return Err(corrupted());
             }
-            Form::Sparse => Histogram::of(self.runs().map(|run| (run.rank, run.len as u32))),
+            HllEncoding::Sparse => Histogram::of(self.runs().map(|run| (run.rank, run.len as u32))),
         };
         Ok(histogram.estimate())
     }
@@ -99,31 +99,31 @@ fn corrupted() -> Reply {
 /// Returns an empty sparse HyperLogLog, without a cached cardinality.
 pub(super) fn empty() -> BytesMut {
     let mut text = BytesMut::from(MAGIC);
-    text.extend_from_slice(&[Form::Sparse as u8, 0, 0, 0]);
-    text.extend_from_slice(&CHANGED_SINCE.to_le_bytes());
+    text.extend_from_slice(&[HllEncoding::Sparse as u8, 0, 0, 0]);
+    text.extend_from_slice(&CACHE_STALE.to_le_bytes());
     text.extend_from_slice(&sparse::ALL_EMPTY);
     text
 }
 
 /// Stores `estimate` as the cached cardinality.
-pub(super) fn keep_estimate(text: &mut BytesMut, estimate: i64) {
+pub(super) fn cache_estimate(text: &mut BytesMut, estimate: i64) {
     text[COUNT_AT..HEAD_BYTES].copy_from_slice(&estimate.to_le_bytes());
 }
 
 /// Marks the cached cardinality as stale.
-pub(super) fn forget_estimate(text: &mut BytesMut) {
+pub(super) fn invalidate_cache(text: &mut BytesMut) {
     text[HEAD_BYTES - 1] |= 0x80;
 }
 
 /// Converts `text` to the dense encoding, if it is sparse.
 pub(super) fn make_dense(text: &mut BytesMut) -> Result<(), Reply> {
-    let stored = Stored::read(text)?;
-    if stored.form == Form::Dense {
+    let stored = HllView::read(text)?;
+    if stored.form == HllEncoding::Dense {
         return Ok(());
     }
     let ranks = stored.ranks()?;
     text.truncate(HEAD_BYTES);
-    text[FORM_AT] = Form::Dense as u8;
+    text[FORM_AT] = HllEncoding::Dense as u8;
     text.resize(HEAD_BYTES + dense::BYTES, 0);
     let packed = &mut text[HEAD_BYTES..];
     let marks = ranks.into_iter().enumerate();
@@ -132,14 +132,18 @@ pub(super) fn make_dense(text: &mut BytesMut) -> Result<(), Reply> {
 }
 
 /// Raises the register of `mark` to its rank, if lower; returns whether it changed.
-pub(super) fn raise(text: &mut BytesMut, mark: Mark, sizes: &Sizes) -> Result<bool, Reply> {
-    if text[FORM_AT] == Form::Sparse as u8 {
+pub(super) fn raise(
+    text: &mut BytesMut,
+    mark: RegisterRank,
+    sizes: &EncodingLimits,
+) -> Result<bool, Reply> {
+    if text[FORM_AT] == HllEncoding::Sparse as u8 {
         match sparse::raise(text, HEAD_BYTES, mark, sizes.hll_sparse_bytes) {
-            Raised::Not => return Ok(false),
-            Raised::Missing => return Err(corrupted()),
-            Raised::NoRoom => make_dense(text)?,
-            Raised::Yes => {
-                forget_estimate(text);
+            Raised::Unchanged => return Ok(false),
+            Raised::Corrupt => return Err(corrupted()),
+            Raised::NeedsDense => make_dense(text)?,
+            Raised::Updated => {
+                invalidate_cache(text);
                 return Ok(true);
             }
         }
@@ -148,7 +152,7 @@ pub(super) fn raise(text: &mut BytesMut, mark: Mark, sizes: &Sizes) -> Result<bo
     let is_lower = dense::rank(packed, mark.register) < mark.rank;
     if is_lower {
         dense::set_rank(packed, mark.register, mark.rank);
-        forget_estimate(text);
+        invalidate_cache(text);
     }
     Ok(is_lower)
 }

@@ -6,20 +6,20 @@
 //! emits its event and touches the key, but is not propagated.
 
 use super::{LIST, List};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::{READ_FAST, WRITE_GROW};
-use crate::{Classes, Flags, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Outcome, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "llen",
             arity: 2,
             flags: READ_FAST,
             usage: "key",
             summary: "Count the elements of a list",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..LIST
         },
         run: |call| {
@@ -27,7 +27,7 @@ pub(crate) const ROWS: &[Row] = &[
             Ok(Reply::Integer(len as i64).into())
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "lindex",
             arity: 3,
@@ -39,7 +39,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: lindex,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "lrange",
             arity: 4,
@@ -51,7 +51,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: lrange,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "lset",
             arity: 4,
@@ -63,7 +63,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: lset,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "ltrim",
             arity: 4,
@@ -77,45 +77,45 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn lindex(call: &mut Call) -> Done {
+fn lindex(call: &mut Call) -> CommandResult {
     let args = call.args;
     let Some(list) = call.get::<List>(&args[1])? else {
         return Ok(Reply::Null.into());
     };
-    let place = list.place(integer_argument(&args[2])?);
-    let element = place.and_then(|place| list.0.get(place));
+    let position = list.resolve_index(integer_argument(&args[2])?);
+    let element = position.and_then(|position| list.0.get(position));
     Ok(element.cloned().map_or(Reply::Null, Reply::Bulk).into())
 }
 
-fn lrange(call: &mut Call) -> Done {
+fn lrange(call: &mut Call) -> CommandResult {
     let args = call.args;
     let (start, stop) = (integer_argument(&args[2])?, integer_argument(&args[3])?);
     let elements = call.get::<List>(&args[1])?.map_or(Vec::new(), |list| {
-        let places = list.places(start, stop);
-        list.0.range(places).cloned().map(Reply::Bulk).collect()
+        let positions = list.resolve_range(start, stop);
+        list.0.range(positions).cloned().map(Reply::Bulk).collect()
     });
     Ok(Reply::Array(elements).into())
 }
 
-fn lset(call: &mut Call) -> Done {
+fn lset(call: &mut Call) -> CommandResult {
     let (key, index, element) = (&call.args[1], &call.args[2], &call.args[3]);
-    let set = call.change(key, |list: &mut List| {
-        let place = list.place(integer_argument(index)?);
-        let stored = place.and_then(|place| list.0.get_mut(place));
+    let set = call.modify(key, |list: &mut List| {
+        let position = list.resolve_index(integer_argument(index)?);
+        let stored = position.and_then(|position| list.0.get_mut(position));
         *stored.ok_or_else(|| Reply::error("ERR index out of range"))? = element.clone();
         Ok(())
     })?;
     set.ok_or_else(|| Reply::error("ERR no such key"))?;
-    call.notify(Classes::LIST, "lset", key);
+    call.notify(EventClasses::LIST, "lset", key);
     Ok(call.changed(Reply::ok(), vec![key.clone()]))
 }
 
-fn ltrim(call: &mut Call) -> Done {
+fn ltrim(call: &mut Call) -> CommandResult {
     let args = call.args;
     let key = &args[1];
     let (start, stop) = (integer_argument(&args[2])?, integer_argument(&args[3])?);
-    let removed = call.change(key, |list: &mut List| {
-        let (len, stays) = (list.len(), list.places(start, stop));
+    let removed = call.modify(key, |list: &mut List| {
+        let (len, stays) = (list.len(), list.resolve_range(start, stop));
         list.0.remove_range(stays.end..len);
         list.0.remove_range(0..stays.start);
         Ok(len - stays.len())
@@ -123,7 +123,7 @@ fn ltrim(call: &mut Call) -> Done {
     let Some(removed) = removed else {
         return Ok(Reply::ok().into());
     };
-    call.notify(Classes::LIST, "ltrim", key);
+    call.notify(EventClasses::LIST, "ltrim", key);
     let changed = call.changed(Reply::ok(), vec![key.clone()]);
     Ok(if removed > 0 { changed } else { Outcome { propagate: Vec::new(), ..changed } })
 }
@@ -162,12 +162,12 @@ mod tests {
     }
 
     #[test]
-    fn a_trim_that_takes_nothing_is_an_event_and_no_news_for_replicas() {
+    fn a_trim_that_removes_nothing_is_notified_but_not_propagated() {
         let mut server = Server::master();
         server.run("rpush l a b c");
-        server.tells(&[("lset l 0 x", "lset l"), ("ltrim l 0 -1", "ltrim l"), ("ltrim k 0 1", "")]);
+        server.emits(&[("lset l 0 x", "lset l"), ("ltrim l 0 -1", "ltrim l"), ("ltrim k 0 1", "")]);
         assert_eq!(server.run("ltrim l 0 -1").touched, ["l"]);
         server.propagates(&[("ltrim l 0 -1", ""), ("ltrim l 1 2", "ltrim l 1 2")]);
-        server.tells(&[("ltrim l 5 9", "ltrim l | del l")]);
+        server.emits(&[("ltrim l 5 9", "ltrim l | del l")]);
     }
 }

@@ -17,10 +17,10 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use crate::debug::Mixed;
+use crate::debug::DebugDigest;
 use crate::types::sequence::Sequence;
-use crate::value::Kind;
-use crate::{Group, KeySpec, Reply, Sizes, Spec};
+use crate::value::DataType;
+use crate::{EncodingLimits, Group, KeySpec, Reply, Spec};
 use quicklist::NodeLimit;
 
 /// The defaults for the specs of list commands.
@@ -39,7 +39,7 @@ enum End {
 
 impl End {
     /// Parses LEFT or RIGHT.
-    fn named(word: &[u8]) -> Result<End, Reply> {
+    fn parse(word: &[u8]) -> Result<End, Reply> {
         match word.to_ascii_uppercase().as_slice() {
             b"LEFT" => Ok(End::Left),
             b"RIGHT" => Ok(End::Right),
@@ -48,7 +48,7 @@ impl End {
     }
 
     /// The keyspace event for a push at this end.
-    const fn pushed(self) -> &'static str {
+    const fn push_event(self) -> &'static str {
         match self {
             End::Left => "lpush",
             End::Right => "rpush",
@@ -56,7 +56,7 @@ impl End {
     }
 
     /// The keyspace event for a pop at this end.
-    const fn popped(self) -> &'static str {
+    const fn pop_event(self) -> &'static str {
         match self {
             End::Left => "lpop",
             End::Right => "rpop",
@@ -66,7 +66,7 @@ impl End {
 
 impl List {
     /// Creates a list of `elements` with the node limit from `sizes`.
-    pub(crate) fn of(elements: Sequence<Bytes>, sizes: &Sizes) -> List {
+    pub(crate) fn of(elements: Sequence<Bytes>, sizes: &EncodingLimits) -> List {
         List(elements, NodeLimit::of(sizes))
     }
 
@@ -91,49 +91,49 @@ impl List {
     /// Pops up to `count` elements from `end`, outermost first.
     fn take(&mut self, count: usize, end: End) -> Vec<Bytes> {
         let count = count.min(self.len());
-        let places = match end {
+        let positions = match end {
             End::Left => 0..count,
             End::Right => self.len() - count..self.len(),
         };
-        let mut taken: Vec<Bytes> = self.0.range(places.clone()).cloned().collect();
+        let mut taken: Vec<Bytes> = self.0.range(positions.clone()).cloned().collect();
         if end == End::Right {
             taken.reverse();
         }
-        self.0.remove_range(places);
+        self.0.remove_range(positions);
         taken
     }
 
     /// Removes the elements at the given indexes, which must be ascending.
-    fn remove_all(&mut self, places: &[usize]) {
+    fn remove_all(&mut self, positions: &[usize]) {
         // Remove a few one by one; rebuild the list for many.
-        if places.len() * 8 < self.len() {
-            places.iter().rev().for_each(|&place| drop(self.0.remove(place)));
+        if positions.len() * 8 < self.len() {
+            positions.iter().rev().for_each(|&position| drop(self.0.remove(position)));
             return;
         }
-        let mut going = places.iter().peekable();
-        let stays = |(place, _): &(usize, &Bytes)| going.next_if_eq(&place).is_none();
+        let mut going = positions.iter().peekable();
+        let stays = |(position, _): &(usize, &Bytes)| going.next_if_eq(&position).is_none();
         self.0 =
             self.0.iter().enumerate().filter(stays).map(|(_, element)| element.clone()).collect();
     }
 
     /// Resolves a possibly negative index; `None` if it is out of range.
-    fn place(&self, index: i64) -> Option<usize> {
+    fn resolve_index(&self, index: i64) -> Option<usize> {
         let from_end = || self.len().checked_sub(usize::try_from(index.unsigned_abs()).ok()?);
-        let place = if index < 0 { from_end()? } else { usize::try_from(index).ok()? };
-        (place < self.len()).then_some(place)
+        let position = if index < 0 { from_end()? } else { usize::try_from(index).ok()? };
+        (position < self.len()).then_some(position)
     }
 
     /// Resolves the inclusive range `start..=stop` of possibly negative indexes, clamped to the
     /// list.
-    fn places(&self, start: i64, stop: i64) -> Range<usize> {
+    fn resolve_range(&self, start: i64, stop: i64) -> Range<usize> {
         let len = self.len() as i64;
-        let place = |index: i64| if index < 0 { index + len } else { index };
-        let (begin, end) = (place(start).max(0), place(stop).min(len - 1) + 1);
+        let position = |index: i64| if index < 0 { index + len } else { index };
+        let (begin, end) = (position(start).max(0), position(stop).min(len - 1) + 1);
         if begin < end { begin as usize..end as usize } else { 0..0 }
     }
 }
 
-impl Kind for List {
+impl DataType for List {
     fn type_name(&self) -> &'static str {
         "list"
     }
@@ -154,7 +154,7 @@ impl Kind for List {
         self.save_nodes(file);
     }
 
-    fn mix(&self, digest: &mut Mixed) {
+    fn mix(&self, digest: &mut DebugDigest) {
         digest.mix(&1_u32.to_be_bytes());
         self.0.iter().for_each(|element| digest.mix(element));
     }
@@ -163,8 +163,8 @@ impl Kind for List {
         self.memory_of_nodes()
     }
 
-    fn weight(&self) -> usize {
-        self.about_memory()
+    fn sampled_memory(&self) -> usize {
+        self.approx_memory()
     }
 
     fn elements(&self) -> usize {
@@ -181,13 +181,13 @@ mod tests {
     }
 
     fn list(len: usize) -> List {
-        List::of(numbers(0..len).into_iter().collect(), &Sizes::USUAL)
+        List::of(numbers(0..len).into_iter().collect(), &EncodingLimits::DEFAULT)
     }
 
     #[test]
     fn places_are_counted_from_both_ends() {
         let list = list(5);
-        for (index, place) in [
+        for (index, position) in [
             (0, Some(0)),
             (4, Some(4)),
             (5, None),
@@ -197,9 +197,9 @@ mod tests {
             (i64::MAX, None),
             (i64::MIN, None),
         ] {
-            assert_eq!(list.place(index), place, "{index}");
+            assert_eq!(list.resolve_index(index), position, "{index}");
         }
-        for (start, stop, places) in [
+        for (start, stop, positions) in [
             (0, -1, 0..5),
             (1, 3, 1..4),
             (-2, 100, 3..5),
@@ -210,7 +210,7 @@ mod tests {
             (i64::MIN, i64::MAX, 0..5),
             (i64::MAX, i64::MIN, 0..0),
         ] {
-            assert_eq!(list.places(start, stop), places, "{start} {stop}");
+            assert_eq!(list.resolve_range(start, stop), positions, "{start} {stop}");
         }
     }
 
@@ -220,7 +220,8 @@ mod tests {
             let mut list = list(1_000);
             let going: Vec<usize> = (0..1_000).step_by(step).collect();
             list.remove_all(&going);
-            let stays = |element: &Bytes| !going.iter().any(|place| *element == place.to_string());
+            let stays =
+                |element: &Bytes| !going.iter().any(|position| *element == position.to_string());
             assert!(list.0.iter().eq(numbers(0..1_000).iter().filter(|one| stays(one))), "{step}");
         }
     }

@@ -9,12 +9,12 @@ use std::slice::from_ref;
 
 use bytes::Bytes;
 
-use super::push_pop::add;
+use super::push_pop::push_elements;
 use super::{End, LIST, List};
-use crate::blocking::{Unit, until_ms};
-use crate::execute::{Call, Done};
+use crate::blocking::{Unit, parse_deadline_ms};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_GROW;
-use crate::{Classes, Flags, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeySpec, KeyUse, Outcome, Reply, Spec};
 
 const MOVE: Spec = Spec {
     flags: WRITE_GROW,
@@ -23,11 +23,11 @@ const MOVE: Spec = Spec {
     ..LIST
 };
 
-const MOVE_OR_WAIT: Spec =
+const BLOCKING_MOVE: Spec =
     Spec { flags: WRITE_GROW.with(Flags::NOSCRIPT).with(Flags::BLOCKING), ..MOVE };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "lmove",
             arity: 5,
@@ -37,12 +37,12 @@ pub(crate) const ROWS: &[Row] = &[
             ..MOVE
         },
         run: |call| {
-            let ends = ends(call)?;
-            let moved = shift(call, ends)?;
+            let ends = parse_ends(call)?;
+            let moved = move_element(call, ends)?;
             Ok(moved.unwrap_or_else(|| Reply::Null.into()))
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "rpoplpush",
             arity: 3,
@@ -52,29 +52,29 @@ pub(crate) const ROWS: &[Row] = &[
             ..MOVE
         },
         run: |call| {
-            let moved = shift(call, (End::Right, End::Left))?;
+            let moved = move_element(call, (End::Right, End::Left))?;
             Ok(moved.unwrap_or_else(|| Reply::Null.into()))
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "blmove",
             arity: 6,
             usage: "source destination LEFT|RIGHT LEFT|RIGHT timeout",
             summary: "Do as LMOVE does, or wait until there is an element",
             since: "6.2.0",
-            ..MOVE_OR_WAIT
+            ..BLOCKING_MOVE
         },
         run: blmove,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "brpoplpush",
             arity: 4,
             usage: "source destination timeout",
             summary: "Do as RPOPLPUSH does, or wait until there is an element",
             since: "2.2.0",
-            ..MOVE_OR_WAIT
+            ..BLOCKING_MOVE
         },
         run: brpoplpush,
     },
@@ -84,18 +84,18 @@ pub(crate) const ROWS: &[Row] = &[
 type Ends = (End, End);
 
 /// Parses the two LEFT or RIGHT arguments after the keys.
-fn ends(call: &Call) -> Result<Ends, Reply> {
-    Ok((End::named(&call.args[3])?, End::named(&call.args[4])?))
+fn parse_ends(call: &Call) -> Result<Ends, Reply> {
+    Ok((End::parse(&call.args[3])?, End::parse(&call.args[4])?))
 }
 
 /// Moves one element from the source to the destination; `None` if the source is missing.
-fn shift(call: &mut Call, (from, to): Ends) -> Result<Option<Outcome>, Reply> {
+fn move_element(call: &mut Call, (from, to): Ends) -> Result<Option<Outcome>, Reply> {
     let (source, destination) = (&call.args[1], &call.args[2]);
     if call.get::<List>(source)?.is_none() {
         return Ok(None);
     }
     call.get::<List>(destination)?;
-    let element = call.change(source, |list: &mut List| {
+    let element = call.modify(source, |list: &mut List| {
         let element = list.pop(from).expect("no list is empty");
         if source == destination {
             list.push(element.clone(), to);
@@ -104,39 +104,44 @@ fn shift(call: &mut Call, (from, to): Ends) -> Result<Option<Outcome>, Reply> {
     })?;
     let element = element.expect("the list was there a moment ago");
     if source == destination {
-        call.notify(Classes::LIST, to.pushed(), destination);
+        call.notify(EventClasses::LIST, to.push_event(), destination);
     } else {
-        add(call, destination, from_ref(&element), to)?;
+        push_elements(call, destination, from_ref(&element), to)?;
     }
-    call.notify(Classes::LIST, from.popped(), source);
+    call.notify(EventClasses::LIST, from.pop_event(), source);
     let touched = vec![destination.clone(), source.clone()];
     Ok(Some(call.changed(Reply::Bulk(element), touched)))
 }
 
-fn blmove(call: &mut Call) -> Done {
-    let ends = ends(call)?;
-    let until_ms = until_ms(&call.args[5], Unit::Seconds, call.context)?;
-    let mut told = [&[Bytes::from_static(b"LMOVE")], &call.args[1..5]].concat();
+fn blmove(call: &mut Call) -> CommandResult {
+    let ends = parse_ends(call)?;
+    let until_ms = parse_deadline_ms(&call.args[5], Unit::Seconds, call.context)?;
+    let mut propagated = [&[Bytes::from_static(b"LMOVE")], &call.args[1..5]].concat();
     if call.context.woken_by.is_some() {
-        told[3..].iter_mut().for_each(|end| *end = end.to_ascii_lowercase().into());
+        propagated[3..].iter_mut().for_each(|end| *end = end.to_ascii_lowercase().into());
     }
-    shift_or_wait(call, ends, until_ms, told)
+    move_or_block(call, ends, until_ms, propagated)
 }
 
-fn brpoplpush(call: &mut Call) -> Done {
-    let until_ms = until_ms(&call.args[3], Unit::Seconds, call.context)?;
-    let told = [&[Bytes::from_static(b"RPOPLPUSH")], &call.args[1..3]].concat();
-    shift_or_wait(call, (End::Right, End::Left), until_ms, told)
+fn brpoplpush(call: &mut Call) -> CommandResult {
+    let until_ms = parse_deadline_ms(&call.args[3], Unit::Seconds, call.context)?;
+    let propagated = [&[Bytes::from_static(b"RPOPLPUSH")], &call.args[1..3]].concat();
+    move_or_block(call, (End::Right, End::Left), until_ms, propagated)
 }
 
-/// Moves an element and propagates `told`, or blocks on the source.
-fn shift_or_wait(call: &mut Call, ends: Ends, until_ms: Option<i64>, told: Vec<Bytes>) -> Done {
+/// Moves an element and propagates `propagated`, or blocks on the source.
+fn move_or_block(
+    call: &mut Call,
+    ends: Ends,
+    until_ms: Option<i64>,
+    propagated: Vec<Bytes>,
+) -> CommandResult {
     let source = from_ref(&call.args[1]);
     let is_ready = !call.ready_keys::<List>(source).is_empty();
-    let moved = if is_ready { shift(call, ends)? } else { None };
+    let moved = if is_ready { move_element(call, ends)? } else { None };
     Ok(match moved {
-        Some(moved) => Outcome { propagate: vec![told.into()], ..moved },
-        None => call.wait(source, until_ms, Reply::Null),
+        Some(moved) => Outcome { propagate: vec![propagated.into()], ..moved },
+        None => call.block_on(source, until_ms, Reply::Null),
     })
 }
 
@@ -176,10 +181,10 @@ mod tests {
     }
 
     #[test]
-    fn what_grew_is_told_before_what_was_taken() {
+    fn the_push_event_precedes_the_pop_event() {
         let mut server = Server::master();
         server.run("rpush s 1 2");
-        server.tells(&[
+        server.emits(&[
             ("lmove s s left right", "rpush s | lpop s"),
             ("lmove s d left left", "new d | lpush d | lpop s"),
             ("rpoplpush s d", "lpush d | rpop s | del s"),
@@ -209,8 +214,8 @@ mod tests {
         server.run("RPUSH a 1 2");
         let outcome = server.run_woken("a", "BLMOVE a b LEFT Right 5");
         assert_eq!(outcome.reply, Reply::bulk("1"));
-        let told = ["LMOVE", "a", "b", "left", "right"].map(Bytes::from);
-        assert_eq!(outcome.propagate, [told.into()]);
+        let propagated = ["LMOVE", "a", "b", "left", "right"].map(Bytes::from);
+        assert_eq!(outcome.propagate, [propagated.into()]);
         server.run("SET b x");
         assert!(server.run_woken("a", "BLMOVE a b LEFT Right 5").reply.is_error());
     }

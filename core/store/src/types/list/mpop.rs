@@ -8,18 +8,18 @@
 
 use bytes::Bytes;
 
-use super::push_pop::take;
+use super::push_pop::pop_elements;
 use super::{End, LIST, List};
-use crate::blocking::{Unit, until_ms};
-use crate::execute::{Call, Done};
+use crate::blocking::{Unit, parse_deadline_ms};
+use crate::execute::{Call, CommandResult};
 use crate::number::count_argument;
-use crate::{Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Spec};
 
-const WAITS: Flags = Flags::WRITE.with(Flags::BLOCKING);
+const BLOCKING_WRITE: Flags = Flags::WRITE.with(Flags::BLOCKING);
 
-const POP_OR_WAIT: Spec = Spec {
+const BLOCKING_POP: Spec = Spec {
     arity: -3,
-    flags: WAITS.with(Flags::NOSCRIPT),
+    flags: BLOCKING_WRITE.with(Flags::NOSCRIPT),
     keys: KeySpec::new(1, -2, 1),
     usage: "key [key ...] timeout",
     since: "2.0.0",
@@ -29,24 +29,24 @@ const POP_OR_WAIT: Spec = Spec {
 
 const POP_MANY: Spec = Spec { keys: KeySpec::NONE, since: "7.0.0", ..LIST };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "blpop",
             summary: "Take the first element of the first list that is there, or wait for one",
-            ..POP_OR_WAIT
+            ..BLOCKING_POP
         },
-        run: |call| pop_or_wait(call, End::Left),
+        run: |call| blocking_pop(call, End::Left),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "brpop",
             summary: "Take the last element of the first list that is there, or wait for one",
-            ..POP_OR_WAIT
+            ..BLOCKING_POP
         },
-        run: |call| pop_or_wait(call, End::Right),
+        run: |call| blocking_pop(call, End::Right),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "lmpop",
             arity: -4,
@@ -58,11 +58,11 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: lmpop,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "blmpop",
             arity: -5,
-            flags: WAITS.with(Flags::MOVABLE_KEYS),
+            flags: BLOCKING_WRITE.with(Flags::MOVABLE_KEYS),
             usage: "timeout numkeys key [key ...] LEFT|RIGHT [COUNT count]",
             summary: "Take elements from the first list that is there, or wait for one",
             rules: &[KeyRule::counted(2, KeyUse::TAKES)],
@@ -74,7 +74,7 @@ pub(crate) const ROWS: &[Row] = &[
 
 /// The number of elements to pop: one (BLPOP, BRPOP) or up to a COUNT.
 #[derive(Clone, Copy)]
-enum Wanted {
+enum PopCount {
     One,
     UpTo(usize),
 }
@@ -84,72 +84,72 @@ fn pop_first(
     call: &mut Call,
     keys: &[Bytes],
     end: End,
-    wanted: Wanted,
+    wanted: PopCount,
 ) -> Result<Option<Outcome>, Reply> {
     let count = match wanted {
-        Wanted::One => 1,
-        Wanted::UpTo(count) => count,
+        PopCount::One => 1,
+        PopCount::UpTo(count) => count,
     };
     for key in keys {
-        let Some(taken) = take(call, key, count, end)? else { continue };
+        let Some(taken) = pop_elements(call, key, count, end)? else { continue };
         let name = match end {
             End::Left => "LPOP",
             End::Right => "RPOP",
         };
-        let mut told = vec![Bytes::from(name), key.clone()];
+        let mut propagated = vec![Bytes::from(name), key.clone()];
         let mut reply = vec![Reply::Bulk(key.clone())];
         let len = taken.len();
         let mut taken = taken.into_iter().map(Reply::Bulk);
         match wanted {
-            Wanted::One => reply.extend(taken.next()),
-            Wanted::UpTo(_) => {
-                told.push(len.to_string().into());
+            PopCount::One => reply.extend(taken.next()),
+            PopCount::UpTo(_) => {
+                propagated.push(len.to_string().into());
                 reply.push(Reply::Array(taken.collect()));
             }
         }
-        return Ok(Some(Outcome::changed(Reply::Array(reply), key, told)));
+        return Ok(Some(Outcome::changed(Reply::Array(reply), key, propagated)));
     }
     Ok(None)
 }
 
 /// Pops from the first of `keys` that exists, or blocks until `until_ms`.
-fn pop_first_or_wait(
+fn pop_first_or_block(
     call: &mut Call,
     keys: &[Bytes],
     end: End,
-    wanted: Wanted,
+    wanted: PopCount,
     until_ms: Option<i64>,
-) -> Done {
+) -> CommandResult {
     let ready = call.ready_keys::<List>(keys);
     let popped = pop_first(call, &ready, end, wanted)?;
-    Ok(popped.unwrap_or_else(|| call.wait(keys, until_ms, Reply::NullArray)))
+    Ok(popped.unwrap_or_else(|| call.block_on(keys, until_ms, Reply::NullArray)))
 }
 
-fn pop_or_wait(call: &mut Call, end: End) -> Done {
+fn blocking_pop(call: &mut Call, end: End) -> CommandResult {
     let (timeout, keys) = call.args[1..].split_last().expect("the arity was checked");
-    let until_ms = until_ms(timeout, Unit::Seconds, call.context)?;
-    pop_first_or_wait(call, keys, end, Wanted::One, until_ms)
+    let until_ms = parse_deadline_ms(timeout, Unit::Seconds, call.context)?;
+    pop_first_or_block(call, keys, end, PopCount::One, until_ms)
 }
 
-fn lmpop(call: &mut Call) -> Done {
+fn lmpop(call: &mut Call) -> CommandResult {
     let (keys, end, wanted) = parse(&call.args[1..])?;
     let popped = pop_first(call, keys, end, wanted)?;
     Ok(popped.unwrap_or_else(|| Reply::NullArray.into()))
 }
 
-fn blmpop(call: &mut Call) -> Done {
+fn blmpop(call: &mut Call) -> CommandResult {
     let (keys, end, wanted) = parse(&call.args[2..])?;
-    let until_ms = until_ms(&call.args[1], Unit::Seconds, call.context)?;
-    pop_first_or_wait(call, keys, end, wanted, until_ms)
+    let until_ms = parse_deadline_ms(&call.args[1], Unit::Seconds, call.context)?;
+    pop_first_or_block(call, keys, end, wanted, until_ms)
 }
 
 /// Parses `numkeys key [key ...] LEFT|RIGHT [COUNT count]`.
-fn parse(words: &[Bytes]) -> Result<(&[Bytes], End, Wanted), Reply> {
+fn parse(words: &[Bytes]) -> Result<(&[Bytes], End, PopCount), Reply> {
     let (len, rest) = words.split_first().expect("the arity was checked");
     let len = count_argument(len, 1, "numkeys should be greater than 0")?;
     let (keys, rest) = rest.split_at_checked(len).ok_or_else(Reply::syntax_error)?;
     let (end, options) = rest.split_first().ok_or_else(Reply::syntax_error)?;
-    let end = End::named(end)?;
+    let end = End::parse(end)?;
     let count = match options {
         [] => 1,
         [word, count, rest @ ..] if word.eq_ignore_ascii_case(b"COUNT") => {
@@ -161,7 +161,7 @@ fn parse(words: &[Bytes]) -> Result<(&[Bytes], End, Wanted), Reply> {
         }
         _ => return Err(Reply::syntax_error()),
     };
-    Ok((keys, end, Wanted::UpTo(count)))
+    Ok((keys, end, PopCount::UpTo(count)))
 }
 
 #[cfg(test)]
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_what_was_taken() {
+    fn pops_propagate_as_lpop_or_rpop() {
         let mut server = Server::master();
         server.propagates(&[
             ("rpush o 1 2 3 4 5", "rpush o 1 2 3 4 5"),
@@ -213,11 +213,11 @@ mod tests {
             ("blpop o 1", ""),
         ]);
         server.run("rpush o 1 2");
-        server.tells(&[("brpop o 1", "rpop o"), ("lmpop 1 o left count 2", "lpop o | del o")]);
+        server.emits(&[("brpop o 1", "rpop o"), ("lmpop 1 o left count 2", "lpop o | del o")]);
     }
 
     #[test]
-    fn who_waits_is_served_with_the_key_that_is_ready() {
+    fn a_blocked_client_is_served_from_the_ready_key() {
         let mut server = Server::master();
         let (line, all) = ("BLPOP a b c 0", ["a", "b", "c"]);
         let outcome = server.run(line);

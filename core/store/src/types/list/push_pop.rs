@@ -8,10 +8,10 @@
 use bytes::Bytes;
 
 use super::{End, LIST, List};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::count_argument;
 use crate::types::string::{WRITE_FAST, WRITE_GROW_FAST};
-use crate::{Classes, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, KeyUse, Reply, Spec};
 
 const PUSH: Spec = Spec {
     arity: -3,
@@ -24,8 +24,8 @@ const PUSH: Spec = Spec {
 const POP: Spec =
     Spec { arity: -2, flags: WRITE_FAST, usage: "key [count]", uses: &[KeyUse::TAKES], ..LIST };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "lpush",
             summary: "Add elements to the left end of a list, which is made if there is none",
@@ -33,7 +33,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| push(call, End::Left),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "rpush",
             summary: "Add elements to the right end of a list, which is made if there is none",
@@ -41,41 +41,41 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| push(call, End::Right),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "lpushx",
             summary: "Add elements to the left end of a list, if there is one",
             since: "2.2.0",
             ..PUSH
         },
-        run: |call| push_if_there(call, End::Left),
+        run: |call| pushx(call, End::Left),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "rpushx",
             summary: "Add elements to the right end of a list, if there is one",
             since: "2.2.0",
             ..PUSH
         },
-        run: |call| push_if_there(call, End::Right),
+        run: |call| pushx(call, End::Right),
     },
-    Row {
+    DataCommand {
         spec: Spec { name: "lpop", summary: "Take elements from the left end of a list", ..POP },
         run: |call| pop(call, End::Left),
     },
-    Row {
+    DataCommand {
         spec: Spec { name: "rpop", summary: "Take elements from the right end of a list", ..POP },
         run: |call| pop(call, End::Right),
     },
 ];
 
-fn push(call: &mut Call, end: End) -> Done {
+fn push(call: &mut Call, end: End) -> CommandResult {
     let (key, elements) = (&call.args[1], &call.args[2..]);
-    let len = add(call, key, elements, end)?;
+    let len = push_elements(call, key, elements, end)?;
     Ok(call.changed(Reply::Integer(len as i64), vec![key.clone()]))
 }
 
-fn push_if_there(call: &mut Call, end: End) -> Done {
+fn pushx(call: &mut Call, end: End) -> CommandResult {
     match call.get::<List>(&call.args[1])? {
         Some(_) => push(call, end),
         None => Ok(Reply::Integer(0).into()),
@@ -83,25 +83,25 @@ fn push_if_there(call: &mut Call, end: End) -> Done {
 }
 
 /// Pushes `elements` onto the list at `key`, creating it if needed; returns the new length.
-pub(super) fn add(
+pub(super) fn push_elements(
     call: &mut Call,
     key: &Bytes,
     elements: &[Bytes],
     end: End,
 ) -> Result<usize, Reply> {
     let sizes = call.context.sizes;
-    let len = call.change_or_make(key, |list: &mut List| {
+    let len = call.modify_or_create(key, |list: &mut List| {
         if list.len() == 0 {
             *list = List::of(Default::default(), &sizes);
         }
         elements.iter().for_each(|element| list.push(element.clone(), end));
         Ok(list.len())
     })?;
-    call.notify(Classes::LIST, end.pushed(), key);
+    call.notify(EventClasses::LIST, end.push_event(), key);
     Ok(len)
 }
 
-fn pop(call: &mut Call, end: End) -> Done {
+fn pop(call: &mut Call, end: End) -> CommandResult {
     let key = &call.args[1];
     let count = match &call.args[2..] {
         [] => None,
@@ -117,7 +117,7 @@ fn pop(call: &mut Call, end: End) -> Done {
     if count == Some(0) && call.get::<List>(key)?.is_some() {
         return Ok(Reply::Array(Vec::new()).into());
     }
-    let taken = take(call, key, count.unwrap_or(1), end)?;
+    let taken = pop_elements(call, key, count.unwrap_or(1), end)?;
     let reply = match (taken, count) {
         (None, None) => return Ok(Reply::Null.into()),
         (None, Some(_)) => return Ok(Reply::NullArray.into()),
@@ -129,15 +129,15 @@ fn pop(call: &mut Call, end: End) -> Done {
 
 /// Pops up to `count` elements from the list at `key`, outermost first; `None` if the key is
 /// missing.
-pub(super) fn take(
+pub(super) fn pop_elements(
     call: &mut Call,
     key: &Bytes,
     count: usize,
     end: End,
 ) -> Result<Option<Vec<Bytes>>, Reply> {
-    let taken = call.change(key, |list: &mut List| Ok(list.take(count, end)))?;
+    let taken = call.modify(key, |list: &mut List| Ok(list.take(count, end)))?;
     if taken.is_some() {
-        call.notify(Classes::LIST, end.popped(), key);
+        call.notify(EventClasses::LIST, end.pop_event(), key);
     }
     Ok(taken)
 }
@@ -189,9 +189,9 @@ mod tests {
     }
 
     #[test]
-    fn pushes_and_pops_are_told() {
+    fn pushes_and_pops_emit_events() {
         let mut server = Server::master();
-        server.tells(&[
+        server.emits(&[
             ("rpush l a b c", "new l | rpush l"),
             ("lpushx l z", "lpush l"),
             ("lpushx nope z", ""),

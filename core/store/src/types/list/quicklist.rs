@@ -14,13 +14,13 @@
 use bytes::Bytes;
 
 use super::List;
-use crate::Sizes;
-use crate::object::{OBJECT_BYTES, SAMPLES, size_class, sum_by};
+use crate::EncodingLimits;
+use crate::object::{OBJECT_BYTES, SAMPLES, estimate_sum, size_class};
 use crate::rdb::{encode_len, encode_string, listpack};
 
 /// The sizes of a `quicklist` and, below, of a `quicklistNode`.
-const CHAIN: usize = 40;
-const NODE: usize = 40;
+const QUICKLIST_BYTES: usize = 40;
+const NODE_BYTES: usize = 40;
 
 /// The RDB type byte of a list (`RDB_TYPE_LIST_QUICKLIST_2`).
 pub(super) const RDB_TYPE: u8 = 18;
@@ -31,12 +31,12 @@ pub(super) struct NodeLimit(i64);
 
 impl Default for NodeLimit {
     fn default() -> NodeLimit {
-        NodeLimit::of(&Sizes::USUAL)
+        NodeLimit::of(&EncodingLimits::DEFAULT)
     }
 }
 
 impl NodeLimit {
-    pub fn of(sizes: &Sizes) -> NodeLimit {
+    pub fn of(sizes: &EncodingLimits) -> NodeLimit {
         NodeLimit(sizes.list_node.clamp(-5, 32_767))
     }
 
@@ -57,29 +57,29 @@ impl NodeLimit {
             elements @ 0.. => bytes <= 8_192 && (node.elements as i64) < elements,
             class => bytes <= 2_048 << class.unsigned_abs(),
         };
-        has_room && node.form == Form::Packed && Form::of(element) == Form::Packed
+        has_room && node.form == Container::Packed && Container::of(element) == Container::Packed
     }
 }
 
 /// The container type of a quicklist node; the discriminant is its RDB code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Form {
+enum Container {
     /// A single unpacked element.
     Plain = 1,
     Packed = 2,
 }
 
-impl Form {
-    fn of(element: &[u8]) -> Form {
+impl Container {
+    fn of(element: &[u8]) -> Container {
         const PACKED_BYTES_MAX: usize = (1 << 30) - 1;
-        if element.len() > PACKED_BYTES_MAX { Form::Plain } else { Form::Packed }
+        if element.len() > PACKED_BYTES_MAX { Container::Plain } else { Container::Packed }
     }
 }
 
 /// The size of one quicklist node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Node {
-    form: Form,
+    form: Container,
     elements: usize,
     bytes: usize,
 }
@@ -87,10 +87,10 @@ struct Node {
 impl Node {
     /// Returns a node that holds only `element`.
     fn of(element: &[u8]) -> Node {
-        let form = Form::of(element);
+        let form = Container::of(element);
         let bytes = match form {
-            Form::Plain => element.len(),
-            Form::Packed => listpack::EMPTY_BYTES + listpack::packed_len(element),
+            Container::Plain => element.len(),
+            Container::Packed => listpack::EMPTY_BYTES + listpack::packed_len(element),
         };
         Node { form, elements: 1, bytes }
     }
@@ -119,8 +119,10 @@ impl List {
         for node in nodes {
             encode_len(node.form as usize, file);
             match node.form {
-                Form::Plain => rest.next().into_iter().for_each(|one| encode_string(one, file)),
-                Form::Packed => {
+                Container::Plain => {
+                    rest.next().into_iter().for_each(|one| encode_string(one, file))
+                }
+                Container::Packed => {
                     encode_string(&listpack::pack(rest.by_ref().take(node.elements)), file);
                 }
             }
@@ -128,7 +130,7 @@ impl List {
     }
 
     /// Returns the `ql_*` fields of DEBUG OBJECT (`debug.c: debugCommand`).
-    pub(crate) fn nodes_line(&self) -> String {
+    pub(crate) fn debug_fields(&self) -> String {
         let nodes = self.nodes();
         format!(
             " ql_nodes:{} ql_avg_node:{:.2} ql_listpack_max:{} ql_compressed:0 \
@@ -145,26 +147,26 @@ impl List {
         const SAMPLES: usize = 5;
         let nodes = self.nodes();
         let samples = &nodes[..nodes.len().min(SAMPLES)];
-        let sampled: usize = samples.iter().map(|node| NODE + size_class(node.bytes)).sum();
-        OBJECT_BYTES + CHAIN + sampled * nodes.len() / samples.len().max(1)
+        let sampled: usize = samples.iter().map(|node| NODE_BYTES + size_class(node.bytes)).sum();
+        OBJECT_BYTES + QUICKLIST_BYTES + sampled * nodes.len() / samples.len().max(1)
     }
 
     /// Approximates the memory usage, without computing all nodes of a long list.
-    pub(super) fn about_memory(&self) -> usize {
+    pub(super) fn approx_memory(&self) -> usize {
         const FEW: usize = 512;
         if self.len() <= FEW {
             return self.memory_of_nodes();
         }
-        let bytes = sum_by(SAMPLES, self.0.iter().map(|one| listpack::packed_len(one)));
-        let per_node = NODE * self.len() / self.1.elements(bytes / self.len());
-        OBJECT_BYTES + CHAIN + bytes + per_node
+        let bytes = estimate_sum(SAMPLES, self.0.iter().map(|one| listpack::packed_len(one)));
+        let per_node = NODE_BYTES * self.len() / self.1.elements(bytes / self.len());
+        OBJECT_BYTES + QUICKLIST_BYTES + bytes + per_node
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::value::Kind;
+    use crate::value::DataType;
 
     /// The expected values come from a real server.
     #[test]
@@ -180,12 +182,15 @@ mod tests {
             (-2, long, 3, "1.33", 9_037, 10_448),
         ] {
             let elements = elements.into_iter().map(Bytes::from).collect();
-            let list = List::of(elements, &Sizes { list_node: setting, ..Sizes::USUAL });
+            let list = List::of(
+                elements,
+                &EncodingLimits { list_node: setting, ..EncodingLimits::DEFAULT },
+            );
             let line = format!(
                 " ql_nodes:{nodes} ql_avg_node:{mean} ql_listpack_max:{setting} ql_compressed:0 \
                  ql_uncompressed_size:{bytes}"
             );
-            assert_eq!(list.nodes_line(), line);
+            assert_eq!(list.debug_fields(), line);
             assert_eq!(list.memory(), memory, "{line}");
         }
     }

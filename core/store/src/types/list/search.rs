@@ -8,13 +8,13 @@
 use bytes::Bytes;
 
 use super::{End, LIST, List};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::{count_argument, integer_argument};
 use crate::types::string::WRITE_GROW;
-use crate::{Classes, Context, Flags, KeyUse, Reply, Row, Spec};
+use crate::{Context, DataCommand, EventClasses, Flags, KeyUse, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "lpos",
             arity: -3,
@@ -27,7 +27,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: lpos,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "linsert",
             arity: 5,
@@ -40,7 +40,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: linsert,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "lrem",
             arity: 4,
@@ -60,9 +60,9 @@ struct Search {
     from: End,
     skipped: usize,
     /// The maximum number of matches; 0 means all.
-    wanted: usize,
+    max_matches: usize,
     /// The maximum number of elements to compare (MAXLEN); 0 means all.
-    looked_at: usize,
+    max_len: usize,
 }
 
 impl Search {
@@ -71,9 +71,9 @@ impl Search {
         let all = |limit: usize| if limit == 0 { usize::MAX } else { limit };
         let places = list.0.iter().enumerate();
         let found = |places: &mut dyn Iterator<Item = (usize, &Bytes)>| {
-            let looked_at = places.take(all(self.looked_at));
+            let looked_at = places.take(all(self.max_len));
             let matches = looked_at.filter(|(_, known)| *known == element);
-            matches.map(|(place, _)| place).skip(self.skipped).take(all(self.wanted)).collect()
+            matches.map(|(place, _)| place).skip(self.skipped).take(all(self.max_matches)).collect()
         };
         match self.from {
             End::Left => found(&mut { places }),
@@ -84,22 +84,22 @@ impl Search {
 
 /// The shape of the LPOS reply: one index, or an array with COUNT.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Answer {
+enum LposReply {
     One,
     Many,
 }
 
-fn parse_lpos(mut words: &[Bytes], context: &Context) -> Result<(Search, Answer), Reply> {
-    let mut search = Search { from: End::Left, skipped: 0, wanted: 1, looked_at: 0 };
-    let (mut rank, mut answer) = (1, Answer::One);
+fn parse_lpos(mut words: &[Bytes], context: &Context) -> Result<(Search, LposReply), Reply> {
+    let mut search = Search { from: End::Left, skipped: 0, max_matches: 1, max_len: 0 };
+    let (mut rank, mut answer) = (1, LposReply::One);
     while let [word, value, rest @ ..] = words {
         match word.to_ascii_uppercase().as_slice() {
             b"RANK" => rank = parse_rank(value, context)?,
             b"COUNT" => {
-                search.wanted = count_argument(value, 0, "COUNT can't be negative")?;
-                answer = Answer::Many;
+                search.max_matches = count_argument(value, 0, "COUNT can't be negative")?;
+                answer = LposReply::Many;
             }
-            b"MAXLEN" => search.looked_at = count_argument(value, 0, "MAXLEN can't be negative")?,
+            b"MAXLEN" => search.max_len = count_argument(value, 0, "MAXLEN can't be negative")?,
             _ => return Err(Reply::syntax_error()),
         }
         words = rest;
@@ -113,7 +113,7 @@ fn parse_lpos(mut words: &[Bytes], context: &Context) -> Result<(Search, Answer)
     match rank.checked_abs() {
         Some(rank) => search.skipped = usize::try_from(rank - 1).unwrap_or(usize::MAX),
         // Redis cannot negate `i64::MIN`, so that rank stays below the rank of every match.
-        None => search.wanted = 0,
+        None => search.max_matches = 0,
     }
     Ok((search, answer))
 }
@@ -140,18 +140,18 @@ fn parse_rank(text: &[u8], context: &Context) -> Result<i64, Reply> {
     }
 }
 
-fn lpos(call: &mut Call) -> Done {
+fn lpos(call: &mut Call) -> CommandResult {
     let (key, element) = (&call.args[1], &call.args[2]);
     let (search, answer) = parse_lpos(&call.args[3..], call.context)?;
     let found = call.get::<List>(key)?.map_or(Vec::new(), |list| search.run(list, element));
     let mut found = found.into_iter().map(|place| Reply::Integer(place as i64));
     Ok(match answer {
-        Answer::One => found.next().unwrap_or(Reply::Null).into(),
-        Answer::Many => Reply::Array(found.collect()).into(),
+        LposReply::One => found.next().unwrap_or(Reply::Null).into(),
+        LposReply::Many => Reply::Array(found.collect()).into(),
     })
 }
 
-fn linsert(call: &mut Call) -> Done {
+fn linsert(call: &mut Call) -> CommandResult {
     let (key, pivot, element) = (&call.args[1], &call.args[3], &call.args[4]);
     let behind = match call.args[2].to_ascii_uppercase().as_slice() {
         b"BEFORE" => 0,
@@ -164,21 +164,21 @@ fn linsert(call: &mut Call) -> Done {
     let Some(place) = list.0.iter().position(|known| known == pivot) else {
         return Ok(Reply::Integer(-1).into());
     };
-    let len = call.change(key, |list: &mut List| {
+    let len = call.modify(key, |list: &mut List| {
         list.0.insert(place + behind, element.clone());
         Ok(list.len())
     })?;
     let len = len.expect("the list was searched a moment ago");
-    call.notify(Classes::LIST, "linsert", key);
+    call.notify(EventClasses::LIST, "linsert", key);
     Ok(call.changed(Reply::Integer(len as i64), vec![key.clone()]))
 }
 
-fn lrem(call: &mut Call) -> Done {
+fn lrem(call: &mut Call) -> CommandResult {
     let (key, element) = (&call.args[1], &call.args[3]);
     let count = signed_argument(&call.args[2], call.context)?;
     let from = if count < 0 { End::Right } else { End::Left };
-    let wanted = usize::try_from(count.unsigned_abs()).unwrap_or(usize::MAX);
-    let search = Search { from, skipped: 0, wanted, looked_at: 0 };
+    let max_matches = usize::try_from(count.unsigned_abs()).unwrap_or(usize::MAX);
+    let search = Search { from, skipped: 0, max_matches, max_len: 0 };
     let mut found = call.get::<List>(key)?.map_or(Vec::new(), |list| search.run(list, element));
     let removed = Reply::Integer(found.len() as i64);
     if found.is_empty() {
@@ -187,11 +187,11 @@ fn lrem(call: &mut Call) -> Done {
     if from == End::Right {
         found.reverse();
     }
-    call.change(key, |list: &mut List| {
+    call.modify(key, |list: &mut List| {
         list.remove_all(&found);
         Ok(())
     })?;
-    call.notify(Classes::LIST, "lrem", key);
+    call.notify(EventClasses::LIST, "lrem", key);
     Ok(call.changed(removed, vec![key.clone()]))
 }
 
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn only_changes_are_told() {
+    fn only_changes_have_side_effects() {
         let mut server = Server::master();
         server.propagates(&[
             ("rpush l a b a", "rpush l a b a"),
@@ -261,7 +261,7 @@ mod tests {
             ("linsert l before b y", "linsert l before b y"),
             ("linsert l after nope y", ""),
         ]);
-        server.tells(&[
+        server.emits(&[
             ("linsert l after nope y", ""),
             ("linsert l after a y", "linsert l"),
             ("lrem l 0 nope", ""),

@@ -13,7 +13,7 @@ mod search;
 use std::ops::Range;
 use std::sync::Arc;
 
-use locator::{At, Before, Way};
+use locator::{AtIndex, BeforeIndex, Locator};
 
 /// A node with more entries than this is split.
 const WIDTH_MAX: usize = 32;
@@ -68,11 +68,11 @@ impl<T: Item> Node<T> {
 impl<T> Child<T> {
     /// Returns the leaf that holds the item at index `at`, and the item's index in it.
     fn leaf(&self, at: usize) -> (&[T], usize) {
-        let (mut child, mut way) = (self, At(at));
+        let (mut child, mut locator) = (self, AtIndex(at));
         loop {
             match &*child.node {
-                Node::Leaf(items) => return (items, way.0),
-                Node::Branch(children) => child = &children[way.child(children)],
+                Node::Leaf(items) => return (items, locator.0),
+                Node::Branch(children) => child = &children[locator.child(children)],
             }
         }
     }
@@ -87,22 +87,22 @@ impl<T: Item> Child<T> {
         Child { len, first: node.first(), node: Arc::new(node) }
     }
 
-    /// Inserts `item` at the position that `way` finds; returns the new sibling if this node
+    /// Inserts `item` at the position that `locator` finds; returns the new sibling if this node
     /// splits.
-    fn insert(&mut self, way: &mut dyn Way<T>, item: T) -> Option<Child<T>> {
+    fn insert(&mut self, locator: &mut dyn Locator<T>, item: T) -> Option<Child<T>> {
         let (first, node) = (self.first, Arc::make_mut(&mut self.node));
         let rest = match node {
             Node::Leaf(items) => {
-                let at = way.item(first, items).unwrap_or_else(|at| at);
+                let at = locator.item(first, items).unwrap_or_else(|at| at);
                 items.insert(at, item);
                 // An append is likely followed by more, so leave the old leaf full.
                 let cut = if at + 1 == items.len() { WIDTH_MAX } else { WIDTH_MAX / 2 };
                 (items.len() > WIDTH_MAX).then(|| Node::Leaf(items.split_off(cut)))
             }
             Node::Branch(children) => {
-                let place = way.child(children);
-                if let Some(next) = children[place].insert(way, item) {
-                    children.insert(place + 1, next);
+                let index = locator.child(children);
+                if let Some(next) = children[index].insert(locator, item) {
+                    children.insert(index + 1, next);
                 }
                 (children.len() > WIDTH_MAX)
                     .then(|| Node::Branch(children.split_off(WIDTH_MAX / 2)))
@@ -115,15 +115,15 @@ impl<T: Item> Child<T> {
         Some(rest)
     }
 
-    /// Removes the item that `way` finds.
-    fn remove(&mut self, way: &mut dyn Way<T>) -> Option<T> {
+    /// Removes the item that `locator` finds.
+    fn remove(&mut self, locator: &mut dyn Locator<T>) -> Option<T> {
         let (first, node) = (self.first, Arc::make_mut(&mut self.node));
         let item = match node {
-            Node::Leaf(items) => items.remove(way.item(first, items).ok()?),
+            Node::Leaf(items) => items.remove(locator.item(first, items).ok()?),
             Node::Branch(children) => {
-                let place = way.child(children);
-                let item = children[place].remove(way)?;
-                join_small(children, place);
+                let index = locator.child(children);
+                let item = children[index].remove(locator)?;
+                rebalance(children, index);
                 item
             }
         };
@@ -132,15 +132,15 @@ impl<T: Item> Child<T> {
         Some(item)
     }
 
-    fn get_mut(&mut self, way: &mut dyn Way<T>) -> Option<&mut T> {
+    fn get_mut(&mut self, locator: &mut dyn Locator<T>) -> Option<&mut T> {
         match Arc::make_mut(&mut self.node) {
             Node::Leaf(items) => {
-                let at = way.item(self.first, items).ok()?;
+                let at = locator.item(self.first, items).ok()?;
                 Some(&mut items[at])
             }
             Node::Branch(children) => {
-                let place = way.child(children);
-                children[place].get_mut(way)
+                let index = locator.child(children);
+                children[index].get_mut(locator)
             }
         }
     }
@@ -153,7 +153,7 @@ impl<T: Item> Child<T> {
     }
 
     /// Merges `next`, a sibling of the same height, into this node.
-    fn join(&mut self, next: Child<T>) {
+    fn merge(&mut self, next: Child<T>) {
         self.len += next.len;
         match (Arc::make_mut(&mut self.node), Arc::unwrap_or_clone(next.node)) {
             (Node::Leaf(items), Node::Leaf(more)) => items.extend(more),
@@ -166,20 +166,20 @@ impl<T: Item> Child<T> {
 
 /// Removes the child at an index if it is empty, or merges it with a sibling if it is small and
 /// both fit in one node.
-fn join_small<T: Item>(children: &mut Vec<Child<T>>, place: usize) {
-    if children[place].len == 0 && children.len() > 1 {
-        children.remove(place);
+fn rebalance<T: Item>(children: &mut Vec<Child<T>>, index: usize) {
+    if children[index].len == 0 && children.len() > 1 {
+        children.remove(index);
         return;
     }
-    if children[place].width() >= WIDTH_MIN {
+    if children[index].width() >= WIDTH_MIN {
         return;
     }
-    let first = if place + 1 < children.len() { place } else { place.saturating_sub(1) };
+    let first = if index + 1 < children.len() { index } else { index.saturating_sub(1) };
     if let [one, other, ..] = &children[first..]
         && one.width() + other.width() <= WIDTH_MAX
     {
         let next = children.remove(first + 1);
-        children[first].join(next);
+        children[first].merge(next);
     }
 }
 
@@ -211,9 +211,9 @@ impl<T> Sequence<T> {
     }
 
     /// Returns a double-ended iterator over a range of indexes, clamped to the length.
-    pub fn range(&self, places: Range<usize>) -> Iter<'_, T> {
-        let end = places.end.min(self.len());
-        Iter { all: self, places: places.start.min(end)..end, front: &[], back: &[] }
+    pub fn range(&self, indexes: Range<usize>) -> Iter<'_, T> {
+        let end = indexes.end.min(self.len());
+        Iter { all: self, remaining: indexes.start.min(end)..end, front: &[], back: &[] }
     }
 }
 
@@ -221,11 +221,11 @@ impl<T: Item> Sequence<T> {
     /// Inserts `item` at index `at`; panics if `at` exceeds the length.
     pub fn insert(&mut self, at: usize, item: T) {
         assert!(at <= self.len(), "a place is at most the length");
-        self.put_by(&mut Before(at), item);
+        self.insert_by(&mut BeforeIndex(at), item);
     }
 
-    fn put_by(&mut self, way: &mut dyn Way<T>, item: T) {
-        if let Some(rest) = self.root.insert(way, item) {
+    fn insert_by(&mut self, locator: &mut dyn Locator<T>, item: T) {
+        if let Some(rest) = self.root.insert(locator, item) {
             let first = std::mem::replace(&mut self.root, Sequence::default().root);
             self.root = Child::new(Node::Branch(vec![first, rest]));
         }
@@ -241,11 +241,11 @@ impl<T: Item> Sequence<T> {
 
     /// Removes and returns the item at index `at`.
     pub fn remove(&mut self, at: usize) -> Option<T> {
-        self.take_by(&mut At(at))
+        self.remove_by(&mut AtIndex(at))
     }
 
-    fn take_by(&mut self, way: &mut dyn Way<T>) -> Option<T> {
-        let item = self.root.remove(way)?;
+    fn remove_by(&mut self, locator: &mut dyn Locator<T>) -> Option<T> {
+        let item = self.root.remove(locator)?;
         while let Node::Branch(children) = &*self.root.node
             && let [only] = &children[..]
         {
@@ -263,23 +263,23 @@ impl<T: Item> Sequence<T> {
     }
 
     pub fn get_mut(&mut self, at: usize) -> Option<&mut T> {
-        self.root.get_mut(&mut At(at))
+        self.root.get_mut(&mut AtIndex(at))
     }
 
     /// Removes a range of indexes, clamped to the length.
-    pub fn remove_range(&mut self, places: Range<usize>) {
-        let end = places.end.min(self.len());
-        if places.start >= end {
+    pub fn remove_range(&mut self, indexes: Range<usize>) {
+        let end = indexes.end.min(self.len());
+        if indexes.start >= end {
             return;
         }
         // Remove a few items one by one; rebuild the sequence for many.
-        if (end - places.start) * 8 < self.len() {
-            for _ in places.start..end {
-                self.remove(places.start);
+        if (end - indexes.start) * 8 < self.len() {
+            for _ in indexes.start..end {
+                self.remove(indexes.start);
             }
             return;
         }
-        let stays = self.range(0..places.start).chain(self.range(end..self.len()));
+        let stays = self.range(0..indexes.start).chain(self.range(end..self.len()));
         *self = stays.cloned().collect();
     }
 }
@@ -319,7 +319,7 @@ impl Item for i64 {
 pub struct Iter<'a, T> {
     all: &'a Sequence<T>,
     /// The indexes not yet loaded into `front` or `back`.
-    places: Range<usize>,
+    remaining: Range<usize>,
     front: &'a [T],
     back: &'a [T],
 }
@@ -329,15 +329,15 @@ impl<'a, T> Iterator for Iter<'a, T> {
 
     fn next(&mut self) -> Option<&'a T> {
         if self.front.is_empty() {
-            if self.places.is_empty() {
+            if self.remaining.is_empty() {
                 let (first, rest) = self.back.split_first()?;
                 self.back = rest;
                 return Some(first);
             }
-            let (leaf, at) = self.all.root.leaf(self.places.start);
-            let taken = (leaf.len() - at).min(self.places.len());
+            let (leaf, at) = self.all.root.leaf(self.remaining.start);
+            let taken = (leaf.len() - at).min(self.remaining.len());
             self.front = &leaf[at..at + taken];
-            self.places.start += taken;
+            self.remaining.start += taken;
         }
         let (first, rest) = self.front.split_first()?;
         self.front = rest;
@@ -345,7 +345,7 @@ impl<'a, T> Iterator for Iter<'a, T> {
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        let len = self.front.len() + self.places.len() + self.back.len();
+        let len = self.front.len() + self.remaining.len() + self.back.len();
         (len, Some(len))
     }
 }
@@ -353,15 +353,15 @@ impl<'a, T> Iterator for Iter<'a, T> {
 impl<'a, T> DoubleEndedIterator for Iter<'a, T> {
     fn next_back(&mut self) -> Option<&'a T> {
         if self.back.is_empty() {
-            if self.places.is_empty() {
+            if self.remaining.is_empty() {
                 let (last, rest) = self.front.split_last()?;
                 self.front = rest;
                 return Some(last);
             }
-            let (leaf, at) = self.all.root.leaf(self.places.end - 1);
-            let taken = (at + 1).min(self.places.len());
+            let (leaf, at) = self.all.root.leaf(self.remaining.end - 1);
+            let taken = (at + 1).min(self.remaining.len());
             self.back = &leaf[at + 1 - taken..=at];
-            self.places.end -= taken;
+            self.remaining.end -= taken;
         }
         let (last, rest) = self.back.split_last()?;
         self.back = rest;
@@ -373,19 +373,19 @@ impl<T> ExactSizeIterator for Iter<'_, T> {}
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
 
     #[test]
     fn a_sequence_does_what_a_vector_does() {
-        let mut dice = Dice::new(1, "sequence", 0);
+        let mut rng = SimRng::new(1, "sequence", 0);
         let (mut sequence, mut vector) = (Sequence::default(), Vec::new());
         for round in 0..30_000_i64 {
-            let at = dice.below(vector.len() as u64 + 1) as usize;
+            let at = rng.range(vector.len() as u64 + 1) as usize;
             // The sequence grows, shrinks and grows again.
             let grows = if (round / 8_000) % 2 == 0 { 7 } else { 3 };
-            if dice.below(10) < grows {
+            if rng.range(10) < grows {
                 sequence.insert(at, round);
                 vector.insert(at, round);
             } else {
@@ -395,7 +395,7 @@ mod tests {
             if round % 997 == 0 {
                 assert!(sequence.iter().eq(&vector));
                 assert!(sequence.iter().rev().eq(vector.iter().rev()));
-                let to = dice.below(vector.len() as u64 + 2) as usize;
+                let to = rng.range(vector.len() as u64 + 2) as usize;
                 let expected = vector.get(at..to.min(vector.len())).unwrap_or_default();
                 assert!(sequence.range(at..to).eq(expected));
                 assert_eq!(sequence.get(at), vector.get(at));
@@ -406,12 +406,12 @@ mod tests {
 
     #[test]
     fn a_range_goes_and_a_copy_keeps_it() {
-        for places in [0_usize..10, 500..501, 10..990, 0..1_000, 999..2_000, 5..5] {
+        for indexes in [0_usize..10, 500..501, 10..990, 0..1_000, 999..2_000, 5..5] {
             let all: Sequence<i64> = (0..1_000).collect();
             let mut cut = all.clone();
-            cut.remove_range(places.clone());
+            cut.remove_range(indexes.clone());
             assert!(
-                cut.iter().copied().eq((0..1_000).filter(|&n| !places.contains(&(n as usize))))
+                cut.iter().copied().eq((0..1_000).filter(|&n| !indexes.contains(&(n as usize))))
             );
             assert!(all.iter().copied().eq(0..1_000));
         }

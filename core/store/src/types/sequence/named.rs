@@ -11,36 +11,39 @@ use super::{Item, Sequence};
 /// A name with its value. The name's digest is cached, so lookups rarely compare the name's bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Named<T> {
-    sign: Sign,
+    fingerprint: Fingerprint,
     entry: (Bytes, T),
 }
 
 /// The fingerprint of a name. The digest consumes eight bytes per step and each step is invertible,
-/// so two names of equal length up to [`Sign::EXACT_BYTES`] are equal if their fingerprints are.
+/// so two names of equal length up to [`Fingerprint::EXACT_BYTES`] are equal if their fingerprints are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Sign {
+struct Fingerprint {
     digest: u64,
     /// The first eight bytes of the name; zeros if it is shorter.
     head: [u8; 8],
 }
 
-impl Sign {
+impl Fingerprint {
     const EXACT_BYTES: usize = 16;
 
-    fn of(name: &[u8]) -> Sign {
+    fn of(name: &[u8]) -> Fingerprint {
         let mut digest = Digest::new();
         digest.bytes(name);
-        Sign { digest: digest.value(), head: name.first_chunk().copied().unwrap_or_default() }
+        Fingerprint {
+            digest: digest.value(),
+            head: name.first_chunk().copied().unwrap_or_default(),
+        }
     }
 }
 
 impl<T> Named<T> {
-    pub fn new(name: Bytes, thing: T) -> Named<T> {
-        Named { sign: Sign::of(&name), entry: (name, thing) }
+    pub fn new(name: Bytes, value: T) -> Named<T> {
+        Named { fingerprint: Fingerprint::of(&name), entry: (name, value) }
     }
 
     pub fn digest(&self) -> u64 {
-        self.sign.digest
+        self.fingerprint.digest
     }
 
     pub fn name(&self) -> &Bytes {
@@ -58,62 +61,67 @@ impl<T> Named<T> {
 
     /// The name and a mutable reference to its value.
     pub fn entry_mut(&mut self) -> (&Bytes, &mut T) {
-        let (name, thing) = &mut self.entry;
-        (name, thing)
+        let (name, value) = &mut self.entry;
+        (name, value)
     }
 
-    /// Compares this entry with `name`, whose fingerprint is `sign`, in scan order.
-    fn order(&self, sign: Sign, name: &[u8]) -> Ordering {
-        self.sign.digest.cmp(&sign.digest).then_with(|| {
-            let is_short = name.len() == self.name().len() && name.len() <= Sign::EXACT_BYTES;
-            if is_short && sign == self.sign { Ordering::Equal } else { self.name()[..].cmp(name) }
+    /// Compares this entry with `name`, whose fingerprint is `fingerprint`, in scan order.
+    fn order(&self, fingerprint: Fingerprint, name: &[u8]) -> Ordering {
+        self.fingerprint.digest.cmp(&fingerprint.digest).then_with(|| {
+            let is_short =
+                name.len() == self.name().len() && name.len() <= Fingerprint::EXACT_BYTES;
+            if is_short && fingerprint == self.fingerprint {
+                Ordering::Equal
+            } else {
+                self.name()[..].cmp(name)
+            }
         })
     }
 }
 
 impl<T: Clone> Item for Named<T> {
     fn rank(&self) -> u64 {
-        self.sign.digest
+        self.fingerprint.digest
     }
 }
 
 /// Sorts entries into scan order.
-pub fn sort<T: Clone>(things: &mut [Named<T>]) {
-    things.sort_by(|one, other| one.order(other.sign, other.name()));
+pub fn sort<T: Clone>(entries: &mut [Named<T>]) {
+    entries.sort_by(|one, other| one.order(other.fingerprint, other.name()));
 }
 
 impl<T> Sequence<Named<T>> {
     /// Looks up `name` in a sequence in scan order.
     pub fn named(&self, name: &[u8]) -> Option<&Named<T>> {
-        let sign = Sign::of(name);
-        self.find_rank(sign.digest, |known| known.order(sign, name))
+        let fingerprint = Fingerprint::of(name);
+        self.find_rank(fingerprint.digest, |known| known.order(fingerprint, name))
     }
 
     /// Searches an unsorted sequence linearly for `name`; returns its index, or the length as the
     /// error.
-    pub fn find_anywhere(&self, name: &[u8]) -> Result<usize, usize> {
-        let sign = Sign::of(name);
-        self.iter().position(|known| known.order(sign, name).is_eq()).ok_or(self.len())
+    pub fn find_unsorted(&self, name: &[u8]) -> Result<usize, usize> {
+        let fingerprint = Fingerprint::of(name);
+        self.iter().position(|known| known.order(fingerprint, name).is_eq()).ok_or(self.len())
     }
 }
 
 impl<T: Clone> Sequence<Named<T>> {
     /// Looks up `name` mutably in a sequence in scan order.
     pub fn named_mut(&mut self, name: &[u8]) -> Option<&mut Named<T>> {
-        let sign = Sign::of(name);
-        self.find_rank_mut(sign.digest, |known| known.order(sign, name))
+        let fingerprint = Fingerprint::of(name);
+        self.find_rank_mut(fingerprint.digest, |known| known.order(fingerprint, name))
     }
 
     /// Removes `name` from a sequence in scan order.
     pub fn take(&mut self, name: &[u8]) -> Option<Named<T>> {
-        let sign = Sign::of(name);
-        self.take_rank(sign.digest, |known| known.order(sign, name))
+        let fingerprint = Fingerprint::of(name);
+        self.take_rank(fingerprint.digest, |known| known.order(fingerprint, name))
     }
 
     /// Inserts an entry into a sequence in scan order; its name must be new.
     pub fn put(&mut self, named: Named<T>) {
-        let (sign, name) = (named.sign, named.name().clone());
-        self.put_rank(named, |known| known.order(sign, &name));
+        let (fingerprint, name) = (named.fingerprint, named.name().clone());
+        self.put_rank(named, |known| known.order(fingerprint, &name));
     }
 }
 
@@ -141,7 +149,7 @@ mod tests {
                 let last = state(8 * words.len() + 8, words).to_le_bytes();
                 Bytes::from([words.concat(), last.to_vec()].concat())
             });
-            assert_eq!(Sign::of(&one).digest, Sign::of(&other).digest);
+            assert_eq!(Fingerprint::of(&one).digest, Fingerprint::of(&other).digest);
             let mut table = Sequence::default();
             table.put(Named::new(one.clone(), ()));
             assert!(table.named(&one).is_some() && table.named(&other).is_none());

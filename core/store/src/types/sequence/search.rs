@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use super::locator::{To, Way};
+use super::locator::{ByRank, Locator};
 use super::{Child, Item, Node, Sequence};
 
 impl<T> Sequence<T> {
@@ -16,9 +16,9 @@ impl<T> Sequence<T> {
                 Node::Branch(children) => {
                     let mut begins = |child: &Child<T>| compare(&child.leaf(0).0[0]);
                     let next = children.partition_point(|child| begins(child).is_le());
-                    let place = next.saturating_sub(1);
-                    before += children[..place].iter().map(|child| child.len).sum::<usize>();
-                    child = &children[place];
+                    let index = next.saturating_sub(1);
+                    before += children[..index].iter().map(|child| child.len).sum::<usize>();
+                    child = &children[index];
                 }
             }
         }
@@ -31,14 +31,14 @@ impl<T> Sequence<T> {
         rank: u64,
         compare: impl FnMut(&T) -> Ordering,
     ) -> Result<usize, usize> {
-        let (mut child, mut before, mut way) = (&self.root, 0, To::new(rank, compare));
+        let (mut child, mut before, mut locator) = (&self.root, 0, ByRank::new(rank, compare));
         loop {
             match &*child.node {
-                Node::Leaf(items) => return at(before, way.item(child.first, items)),
+                Node::Leaf(items) => return at(before, locator.item(child.first, items)),
                 Node::Branch(children) => {
-                    let place = way.child(children);
-                    before += children[..place].iter().map(|child| child.len).sum::<usize>();
-                    child = &children[place];
+                    let index = locator.child(children);
+                    before += children[..index].iter().map(|child| child.len).sum::<usize>();
+                    child = &children[index];
                 }
             }
         }
@@ -47,11 +47,13 @@ impl<T> Sequence<T> {
     /// Returns the item with `rank` for which `compare` returns `Equal`, without the cost of
     /// computing its index.
     pub fn find_rank(&self, rank: u64, compare: impl FnMut(&T) -> Ordering) -> Option<&T> {
-        let (mut child, mut way) = (&self.root, To::new(rank, compare));
+        let (mut child, mut locator) = (&self.root, ByRank::new(rank, compare));
         loop {
             match &*child.node {
-                Node::Leaf(items) => return way.item(child.first, items).ok().map(|at| &items[at]),
-                Node::Branch(children) => child = &children[way.child(children)],
+                Node::Leaf(items) => {
+                    return locator.item(child.first, items).ok().map(|at| &items[at]);
+                }
+                Node::Branch(children) => child = &children[locator.child(children)],
             }
         }
     }
@@ -64,17 +66,17 @@ impl<T: Item> Sequence<T> {
         rank: u64,
         compare: impl FnMut(&T) -> Ordering,
     ) -> Option<&mut T> {
-        self.root.get_mut(&mut To::new(rank, compare))
+        self.root.get_mut(&mut ByRank::new(rank, compare))
     }
 
     /// Removes the item with `rank` for which `compare` returns `Equal`.
     pub fn take_rank(&mut self, rank: u64, compare: impl FnMut(&T) -> Ordering) -> Option<T> {
-        self.take_by(&mut To::new(rank, compare))
+        self.remove_by(&mut ByRank::new(rank, compare))
     }
 
     /// Inserts `item` in sorted position; `compare` orders an existing item relative to it.
     pub fn put_rank(&mut self, item: T, compare: impl FnMut(&T) -> Ordering) {
-        self.put_by(&mut To::new(item.rank(), compare), item);
+        self.insert_by(&mut ByRank::new(item.rank(), compare), item);
     }
 }
 
@@ -85,35 +87,35 @@ fn at(before: usize, found: Result<usize, usize>) -> Result<usize, usize> {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Dice;
+    use hashslot_base::SimRng;
 
     use super::*;
     use crate::types::sequence::Item;
 
     #[test]
     fn a_sorted_sequence_knows_where_its_children_begin() {
-        let mut dice = Dice::new(1, "sorted", 0);
+        let mut rng = SimRng::new(1, "sorted", 0);
         let (mut sequence, mut sorted) = (Sequence::default(), std::collections::BTreeSet::new());
         for round in 0..30_000_u64 {
-            let item = dice.below(5_000) as i64 - 2_500;
+            let item = rng.range(5_000) as i64 - 2_500;
             // The sequence grows, shrinks and grows again.
             let grows = if (round / 8_000) % 2 == 0 { 7 } else { 3 };
             let compare = |known: &i64| known.cmp(&item);
             let found = sequence.search_rank(item.rank(), compare);
             assert_eq!(found.is_ok(), sorted.contains(&item));
             assert_eq!(sequence.find_rank(item.rank(), compare), sorted.get(&item));
-            let by_place = dice.below(2) == 0;
+            let by_place = rng.range(2) == 0;
             match found {
-                Err(place) if dice.below(10) < grows => {
+                Err(index) if rng.range(10) < grows => {
                     match by_place {
-                        true => sequence.insert(place, item),
+                        true => sequence.insert(index, item),
                         false => sequence.put_rank(item, compare),
                     }
                     sorted.insert(item);
                 }
-                Ok(place) if dice.below(10) >= grows => {
+                Ok(index) if rng.range(10) >= grows => {
                     let taken = match by_place {
-                        true => sequence.remove(place),
+                        true => sequence.remove(index),
                         false => sequence.take_rank(item.rank(), compare),
                     };
                     assert_eq!(taken, Some(item));

@@ -9,14 +9,16 @@ use bytes::Bytes;
 
 use super::members::members_reply;
 use super::{SET, Set};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::count_argument;
 use crate::types::string::WRITE_GROW;
-use crate::value::Held;
-use crate::{Classes, Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Sizes, Spec};
+use crate::value::Collection;
+use crate::{
+    DataCommand, EncodingLimits, EventClasses, Flags, KeyRule, KeySpec, KeyUse, Reply, Spec,
+};
 
 /// The defaults for the specs of commands that return the result.
-const SHOWS: Spec = Spec {
+const RETURNS: Spec = Spec {
     arity: -2,
     flags: Flags::READONLY,
     keys: KeySpec::ALL,
@@ -36,32 +38,32 @@ const STORES: Spec = Spec {
     ..SET
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "sunion",
             summary: "Get the members that are in any of several sets",
-            ..SHOWS
+            ..RETURNS
         },
-        run: |call| show(call, union),
+        run: |call| reply_with(call, union),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sinter",
             summary: "Get the members that are in all of several sets",
-            ..SHOWS
+            ..RETURNS
         },
-        run: |call| show(call, intersection),
+        run: |call| reply_with(call, intersection),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sdiff",
             summary: "Get the members of a set that are in none of the others",
-            ..SHOWS
+            ..RETURNS
         },
-        run: |call| show(call, difference),
+        run: |call| reply_with(call, difference),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sunionstore",
             summary: "Store the members that are in any of several sets",
@@ -69,7 +71,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| store(call, union, "sunionstore"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sinterstore",
             summary: "Store the members that are in all of several sets",
@@ -78,7 +80,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| store(call, intersection, "sinterstore"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sdiffstore",
             summary: "Store the members of a set that are in none of the others",
@@ -86,7 +88,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| store(call, difference, "sdiffstore"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sintercard",
             arity: -3,
@@ -103,15 +105,15 @@ pub(crate) const ROWS: &[Row] = &[
 ];
 
 /// A set operation: union, intersection or difference.
-type Combine = fn(Vec<Set>, &Sizes) -> Set;
+type Combine = fn(Vec<Set>, &EncodingLimits) -> Set;
 
 const NOT_NONE: &str = "a call names at least one set";
 
-pub(super) fn union(sets: Vec<Set>, sizes: &Sizes) -> Set {
+pub(super) fn union(sets: Vec<Set>, sizes: &EncodingLimits) -> Set {
     Set::of(sets.iter().flat_map(Set::iter), sizes)
 }
 
-fn intersection(mut sets: Vec<Set>, sizes: &Sizes) -> Set {
+fn intersection(mut sets: Vec<Set>, sizes: &EncodingLimits) -> Set {
     Set::of(common(&mut sets), sizes)
 }
 
@@ -122,7 +124,7 @@ fn common(sets: &mut [Set]) -> impl Iterator<Item = Bytes> {
     smallest.iter().filter(|member| others.iter().all(|set| set.contains(member)))
 }
 
-fn difference(sets: Vec<Set>, sizes: &Sizes) -> Set {
+fn difference(sets: Vec<Set>, sizes: &EncodingLimits) -> Set {
     let (first, others) = sets.split_first().expect(NOT_NONE);
     let is_alone = |member: &Bytes| !others.iter().any(|set| set.contains(member));
     Set::of(first.iter().filter(is_alone), sizes)
@@ -132,21 +134,21 @@ fn sets_of(call: &mut Call, keys: &[Bytes]) -> Result<Vec<Set>, Reply> {
     keys.iter().map(|key| Ok(call.get::<Set>(key)?.cloned().unwrap_or_default())).collect()
 }
 
-fn show(call: &mut Call, combine: Combine) -> Done {
+fn reply_with(call: &mut Call, combine: Combine) -> CommandResult {
     let sets = sets_of(call, &call.args[1..])?;
     Ok(members_reply(&combine(sets, &call.context.sizes)).into())
 }
 
-fn store(call: &mut Call, combine: Combine, event: &'static str) -> Done {
+fn store(call: &mut Call, combine: Combine, event: &'static str) -> CommandResult {
     let destination = &call.args[1];
     let sets = sets_of(call, &call.args[2..])?;
-    let made = combine(sets, &call.context.sizes);
-    let reply = Reply::Integer(made.len() as i64);
-    if made.len() > 0 {
-        call.store(destination, made.into_value());
-        call.notify(Classes::SET, event, destination);
+    let result = combine(sets, &call.context.sizes);
+    let reply = Reply::Integer(result.len() as i64);
+    if result.len() > 0 {
+        call.store(destination, result.into_value());
+        call.notify(EventClasses::SET, event, destination);
     } else if call.remove(destination).is_some() {
-        call.notify(Classes::GENERIC, "del", destination);
+        call.notify(EventClasses::GENERIC, "del", destination);
     } else {
         return Ok(reply.into());
     }
@@ -154,7 +156,7 @@ fn store(call: &mut Call, combine: Combine, event: &'static str) -> Done {
 }
 
 /// SINTERCARD. `LIMIT 0` means no limit.
-fn sintercard(call: &mut Call) -> Done {
+fn sintercard(call: &mut Call) -> CommandResult {
     let args = &call.args[2..];
     let count = count_argument(&call.args[1], 1, "numkeys should be greater than 0")?;
     if count > args.len() {
@@ -222,7 +224,7 @@ mod tests {
     fn what_is_stored_takes_the_place_of_what_was_there() {
         let mut server = Server::master();
         server.run("set e v pxat 1");
-        server.tells(&[
+        server.emits(&[
             ("sadd a 1", "new a | sadd a"),
             ("sunionstore d a", "new d | sunionstore d"),
             ("sinterstore d a", "sinterstore d"),

@@ -6,43 +6,43 @@
 use crate::types::sequence::{Item, Sequence};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Integers {
+pub struct IntSet {
     sorted: Sequence<i64>,
     /// The bytes per integer.
     width: u8,
 }
 
-impl Default for Integers {
-    fn default() -> Integers {
-        Integers { sorted: Sequence::default(), width: 2 }
+impl Default for IntSet {
+    fn default() -> IntSet {
+        IntSet { sorted: Sequence::default(), width: 2 }
     }
 }
 
-impl Integers {
+impl IntSet {
     pub fn sorted(&self) -> &Sequence<i64> {
         &self.sorted
     }
 
     /// Returns the index of `integer`, or its insertion point as the error.
-    fn place(&self, integer: i64) -> Result<usize, usize> {
+    fn search(&self, integer: i64) -> Result<usize, usize> {
         self.sorted.search_rank(integer.rank(), |known| known.cmp(&integer))
     }
 
     pub fn contains(&self, integer: i64) -> bool {
-        self.place(integer).is_ok()
+        self.search(integer).is_ok()
     }
 
     /// Adds an integer; returns whether it is new.
     pub fn add(&mut self, integer: i64) -> bool {
-        let Err(place) = self.place(integer) else { return false };
-        self.sorted.insert(place, integer);
+        let Err(index) = self.search(integer) else { return false };
+        self.sorted.insert(index, integer);
         self.width = self.width.max(width_of(integer));
         true
     }
 
     /// Removes an integer; returns whether it was present.
     pub fn remove(&mut self, integer: i64) -> bool {
-        self.place(integer).is_ok_and(|place| self.sorted.remove(place).is_some())
+        self.search(integer).is_ok_and(|index| self.sorted.remove(index).is_some())
     }
 
     /// Serializes the intset in Redis's layout: the width, the length and the integers.

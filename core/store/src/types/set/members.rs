@@ -8,13 +8,13 @@
 use bytes::Bytes;
 
 use super::{SET, Set};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::scan::{SCAN_MEMBERS, scan_members};
 use crate::types::string::{READ_FAST, WRITE_FAST, WRITE_GROW_FAST};
-use crate::{Classes, Flags, Group, KeySpec, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, Group, KeySpec, KeyUse, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "sadd",
             arity: -3,
@@ -26,7 +26,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: sadd,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "srem",
             arity: -3,
@@ -38,7 +38,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: srem,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "smove",
             arity: 4,
@@ -51,19 +51,19 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: smove,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sismember",
             arity: 3,
             flags: READ_FAST,
             usage: "key member",
             summary: "Tell whether a set has a member",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..SET
         },
         run: sismember,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "smismember",
             arity: -3,
@@ -76,19 +76,19 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: smismember,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "scard",
             arity: 2,
             flags: READ_FAST,
             usage: "key",
             summary: "Count the members of a set",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..SET
         },
         run: scard,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "smembers",
             arity: 2,
@@ -101,7 +101,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: smembers,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "sscan",
             summary: "Go through the members of a set page by page",
@@ -117,34 +117,34 @@ pub(super) fn members_reply(set: &Set) -> Reply {
     Reply::Set(set.iter().map(Reply::Bulk).collect())
 }
 
-fn sadd(call: &mut Call) -> Done {
+fn sadd(call: &mut Call) -> CommandResult {
     let (key, members, sizes) = (&call.args[1], &call.args[2..], call.context.sizes);
-    let added = call.change_or_make(key, |set: &mut Set| {
+    let added = call.modify_or_create(key, |set: &mut Set| {
         Ok(members.iter().filter(|member| set.add(member, &sizes)).count())
     })?;
-    answer_with_count(call, added, "sadd")
+    reply_with_count(call, added, "sadd")
 }
 
-fn srem(call: &mut Call) -> Done {
+fn srem(call: &mut Call) -> CommandResult {
     let (key, members) = (&call.args[1], &call.args[2..]);
-    let removed = call.change(key, |set: &mut Set| {
+    let removed = call.modify(key, |set: &mut Set| {
         Ok(members.iter().filter(|member| set.remove(member)).count())
     })?;
-    answer_with_count(call, removed.unwrap_or(0), "srem")
+    reply_with_count(call, removed.unwrap_or(0), "srem")
 }
 
 /// Replies with the number of members added or removed; if it is not 0, emits `event` and
 /// propagates the command.
-fn answer_with_count(call: &mut Call, count: usize, event: &'static str) -> Done {
+fn reply_with_count(call: &mut Call, count: usize, event: &'static str) -> CommandResult {
     let (key, reply) = (&call.args[1], Reply::Integer(count as i64));
     if count == 0 {
         return Ok(reply.into());
     }
-    call.notify(Classes::SET, event, key);
+    call.notify(EventClasses::SET, event, key);
     Ok(call.changed(reply, vec![key.clone()]))
 }
 
-fn smove(call: &mut Call) -> Done {
+fn smove(call: &mut Call) -> CommandResult {
     let (source, destination, member) = (&call.args[1], &call.args[2], &call.args[3]);
     let [has_source, _] = [source, destination].map(|key| call.exists(key));
     if !has_source {
@@ -155,36 +155,36 @@ fn smove(call: &mut Call) -> Done {
     if !is_member || source == destination {
         return Ok(Reply::Integer(is_member.into()).into());
     }
-    call.change(source, |set: &mut Set| Ok(set.remove(member)))?;
-    call.notify(Classes::SET, "srem", source);
+    call.modify(source, |set: &mut Set| Ok(set.remove(member)))?;
+    call.notify(EventClasses::SET, "srem", source);
     let sizes = call.context.sizes;
-    let is_new = call.change_or_make(destination, |set: &mut Set| Ok(set.add(member, &sizes)))?;
+    let is_new = call.modify_or_create(destination, |set: &mut Set| Ok(set.add(member, &sizes)))?;
     let mut touched = vec![source.clone()];
     if is_new {
-        call.notify(Classes::SET, "sadd", destination);
+        call.notify(EventClasses::SET, "sadd", destination);
         touched.push(destination.clone());
     }
     Ok(call.changed(Reply::Integer(1), touched))
 }
 
-fn sismember(call: &mut Call) -> Done {
+fn sismember(call: &mut Call) -> CommandResult {
     let (key, member) = (&call.args[1], &call.args[2]);
     let is_member = call.get::<Set>(key)?.is_some_and(|set| set.contains(member));
     Ok(Reply::Integer(is_member.into()).into())
 }
 
-fn smismember(call: &mut Call) -> Done {
+fn smismember(call: &mut Call) -> CommandResult {
     let set = call.get::<Set>(&call.args[1])?.cloned().unwrap_or_default();
-    let told = call.args[2..].iter().map(|member| Reply::Integer(set.contains(member).into()));
-    Ok(Reply::Array(told.collect()).into())
+    let replies = call.args[2..].iter().map(|member| Reply::Integer(set.contains(member).into()));
+    Ok(Reply::Array(replies.collect()).into())
 }
 
-fn scard(call: &mut Call) -> Done {
+fn scard(call: &mut Call) -> CommandResult {
     let count = call.get::<Set>(&call.args[1])?.map_or(0, Set::len);
     Ok(Reply::Integer(count as i64).into())
 }
 
-fn smembers(call: &mut Call) -> Done {
+fn smembers(call: &mut Call) -> CommandResult {
     let members = call.get::<Set>(&call.args[1])?.map(members_reply);
     Ok(members.unwrap_or(Reply::Set(Vec::new())).into())
 }
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_and_listeners_hear_of_changes() {
+    fn changes_are_propagated_and_notified() {
         let mut server = Server::master();
         server.propagates(&[
             ("sadd k 1 2", "sadd k 1 2"),
@@ -250,7 +250,7 @@ mod tests {
             ("srem k 2 9", "srem k 2 9"),
         ]);
         server.run("set e v pxat 1");
-        server.tells(&[
+        server.emits(&[
             ("sadd k a b", "new k | sadd k"),
             ("sadd k a", ""),
             ("smove k m a", "srem k | new m | sadd m"),

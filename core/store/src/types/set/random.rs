@@ -9,28 +9,28 @@
 //! possible.
 //!
 //! How we differ: a real server samples until it runs out of memory. We reject more than
-//! [`DRAWS_MAX`] samples with the out-of-range error.
+//! [`SAMPLES_MAX`] samples with the out-of-range error.
 
 use bytes::Bytes;
 
 use super::combine::union;
 use super::members::members_reply;
 use super::{SET, Set};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::{count_argument, integer_argument};
-use crate::outcome::delete;
+use crate::outcome::del_command;
 use crate::types::string::WRITE_FAST;
-use crate::{Classes, Flags, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Outcome, Reply, Spec};
 
 /// The maximum number of samples for a negative count.
-const DRAWS_MAX: u64 = 1 << 20;
+const SAMPLES_MAX: u64 = 1 << 20;
 
 /// The defaults for the specs of SRANDMEMBER and SPOP.
 const RANDOM: Spec =
     Spec { arity: -2, usage: "key [count]", tips: &["nondeterministic_output"], ..SET };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "srandmember",
             flags: Flags::READONLY,
@@ -40,11 +40,11 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| match &call.args[2..] {
             [] => srandmember(call),
-            [count] => srandmember_several(call, count),
+            [count] => srandmember_with_count(call, count),
             _ => Err(Reply::syntax_error()),
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "spop",
             flags: WRITE_FAST,
@@ -54,24 +54,24 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| match &call.args[2..] {
             [] => spop(call),
-            [count] => spop_several(call, count),
+            [count] => spop_with_count(call, count),
             _ => Err(Reply::syntax_error()),
         },
     },
 ];
 
 /// Returns a random member of the set; `None` if the key is missing.
-fn draw(call: &mut Call) -> Result<Option<Bytes>, Reply> {
+fn random_member(call: &mut Call) -> Result<Option<Bytes>, Reply> {
     let set = call.get::<Set>(&call.args[1])?.cloned().unwrap_or_default();
-    let place = call.context.dice.below(set.len() as u64);
-    Ok(set.at(place as usize))
+    let index = call.context.dice.range(set.len() as u64);
+    Ok(set.at(index as usize))
 }
 
-fn srandmember(call: &mut Call) -> Done {
-    Ok(draw(call)?.map_or(Reply::Null, Reply::Bulk).into())
+fn srandmember(call: &mut Call) -> CommandResult {
+    Ok(random_member(call)?.map_or(Reply::Null, Reply::Bulk).into())
 }
 
-fn srandmember_several(call: &mut Call, count: &[u8]) -> Done {
+fn srandmember_with_count(call: &mut Call, count: &[u8]) -> CommandResult {
     let count = integer_argument(count)?;
     if count == i64::MIN {
         let (least, most) = (-i64::MAX, i64::MAX);
@@ -79,29 +79,29 @@ fn srandmember_several(call: &mut Call, count: &[u8]) -> Done {
         return Err(Reply::error(error));
     }
     let set = call.get::<Set>(&call.args[1])?.cloned().unwrap_or_default();
-    let (len, dice) = (set.len(), &mut call.context.dice);
-    let places = match usize::try_from(count) {
-        Ok(count) => dice.several(count, len),
+    let (len, rng) = (set.len(), &mut call.context.dice);
+    let indexes = match usize::try_from(count) {
+        Ok(count) => rng.sample(count, len),
         Err(_) if len == 0 => Vec::new(),
-        Err(_) if count.unsigned_abs() > DRAWS_MAX => {
+        Err(_) if count.unsigned_abs() > SAMPLES_MAX => {
             return Err(Reply::error("ERR value is out of range"));
         }
-        Err(_) => (count..0).map(|_| dice.below(len as u64) as usize).collect(),
+        Err(_) => (count..0).map(|_| rng.range(len as u64) as usize).collect(),
     };
-    let members = places.into_iter().filter_map(|place| set.at(place));
+    let members = indexes.into_iter().filter_map(|index| set.at(index));
     Ok(Reply::Array(members.map(Reply::Bulk).collect()).into())
 }
 
-fn spop(call: &mut Call) -> Done {
+fn spop(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
-    let Some(member) = draw(call)? else { return Ok(Reply::Null.into()) };
-    call.change(key, |set: &mut Set| Ok(set.remove(&member)))?;
-    call.notify(Classes::SET, "spop", key);
-    let told = remove(key, &member);
-    Ok(Outcome::changed(Reply::Bulk(member), key, told))
+    let Some(member) = random_member(call)? else { return Ok(Reply::Null.into()) };
+    call.modify(key, |set: &mut Set| Ok(set.remove(&member)))?;
+    call.notify(EventClasses::SET, "spop", key);
+    let propagated = srem_command(key, &member);
+    Ok(Outcome::changed(Reply::Bulk(member), key, propagated))
 }
 
-fn spop_several(call: &mut Call, count: &[u8]) -> Done {
+fn spop_with_count(call: &mut Call, count: &[u8]) -> CommandResult {
     let key = &call.args[1];
     let count = count_argument(count, 0, "value is out of range, must be positive")?;
     let Some(set) = call.get::<Set>(key)?.filter(|_| count > 0).cloned() else {
@@ -109,15 +109,15 @@ fn spop_several(call: &mut Call, count: &[u8]) -> Done {
     };
     let sizes = call.context.sizes;
     if count >= set.len() {
-        call.change(key, |set: &mut Set| Ok(std::mem::take(set)))?;
-        call.notify(Classes::SET, "spop", key);
+        call.modify(key, |set: &mut Set| Ok(std::mem::take(set)))?;
+        call.notify(EventClasses::SET, "spop", key);
         let reply = members_reply(&union(vec![set], &sizes));
-        return Ok(Outcome::changed(reply, key, delete(key)));
+        return Ok(Outcome::changed(reply, key, del_command(key)));
     }
-    let places = call.context.dice.several(count, set.len());
-    let taken: Vec<Bytes> = places.into_iter().filter_map(|place| set.at(place)).collect();
+    let indexes = call.context.dice.sample(count, set.len());
+    let taken: Vec<Bytes> = indexes.into_iter().filter_map(|index| set.at(index)).collect();
     let left = set.len() - count;
-    call.change(key, |set: &mut Set| {
+    call.modify(key, |set: &mut Set| {
         for member in &taken {
             set.remove(member);
         }
@@ -126,14 +126,14 @@ fn spop_several(call: &mut Call, count: &[u8]) -> Done {
         }
         Ok(())
     })?;
-    call.notify(Classes::SET, "spop", key);
-    let propagate = taken.iter().map(|member| remove(key, member).into()).collect();
+    call.notify(EventClasses::SET, "spop", key);
+    let propagate = taken.iter().map(|member| srem_command(key, member).into()).collect();
     let reply = Reply::Set(taken.into_iter().map(Reply::Bulk).collect());
     Ok(Outcome { propagate, touched: vec![key.clone()], ..reply.into() })
 }
 
 /// Builds the SREM to propagate for a popped member.
-fn remove(key: &Bytes, member: &Bytes) -> Vec<Bytes> {
+fn srem_command(key: &Bytes, member: &Bytes) -> Vec<Bytes> {
     vec![Bytes::from_static(b"SREM"), key.clone(), member.clone()]
 }
 
@@ -178,13 +178,13 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_which_members_went() {
+    fn spop_propagates_as_srem() {
         let mut server = Server::master();
         server.run("sadd k 1 2 3 4 5 6 7 8 9");
         let outcome = server.run("spop k 4");
         let Reply::Set(taken) = outcome.reply else { panic!("a count is answered with a set") };
-        let told = outcome.propagate.iter().map(|call| Reply::Bulk(call[2].clone()));
-        assert!(taken.len() == 4 && told.eq(taken));
+        let propagated = outcome.propagate.iter().map(|call| Reply::Bulk(call[2].clone()));
+        assert!(taken.len() == 4 && propagated.eq(taken));
         let outcome = server.run("spop k");
         let [call] = &outcome.propagate[..] else { panic!("{outcome:?} tells of one call") };
         assert_eq!(call[0], "SREM");
@@ -197,7 +197,7 @@ mod tests {
             ("sadd k 1", "sadd k 1"),
             ("spop k", "SREM k 1"),
         ]);
-        server.tells(&[
+        server.emits(&[
             ("sadd k 1 2 3", "new k | sadd k"),
             ("spop k", "spop k"),
             ("spop k 1", "spop k"),

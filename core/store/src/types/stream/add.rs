@@ -13,15 +13,15 @@
 
 use bytes::Bytes;
 
-use super::entries::{Bound, Entries, Extent, NewId};
-use super::id::{Id, Written};
+use super::entries::{Entries, NewId, TrimMode, TrimThreshold};
+use super::id::{Id, IdArg};
 use super::{STREAM, Stream};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::WRITE_GROW_FAST;
-use crate::{Classes, Context, Flags, KeyUse, Outcome, Reply, Role, Row, Spec};
+use crate::{Context, DataCommand, EventClasses, Flags, KeyUse, Outcome, Reply, Role, Spec};
 
-pub(super) const XADD: Row = Row {
+pub(super) const XADD: DataCommand = DataCommand {
     spec: Spec {
         name: "xadd",
         arity: -5,
@@ -36,10 +36,10 @@ pub(super) const XADD: Row = Row {
         tips: &["nondeterministic_output"],
         ..STREAM
     },
-    run: add,
+    run: xadd,
 };
 
-pub(super) const XTRIM: Row = Row {
+pub(super) const XTRIM: DataCommand = DataCommand {
     spec: Spec {
         name: "xtrim",
         arity: -4,
@@ -50,14 +50,14 @@ pub(super) const XTRIM: Row = Row {
         tips: &["nondeterministic_output"],
         ..STREAM
     },
-    run: trim,
+    run: xtrim,
 };
 
 /// The trimming options parsed so far.
 #[derive(Default)]
 struct Trimming {
     /// The MAXLEN or MINID threshold, and its argument index.
-    bound: Option<(Bound, usize)>,
+    bound: Option<(TrimThreshold, usize)>,
     exactness: Exactness,
     limit: Option<u64>,
 }
@@ -67,74 +67,77 @@ enum Exactness {
     #[default]
     Exact,
     /// Approximate trimming (`~`).
-    Nearly,
+    Approximate,
 }
 
 impl Trimming {
     /// Parses a trimming option at index `at`; returns the index after it, or `None` if there is no
     /// such option.
-    fn read(&mut self, args: &[Bytes], at: usize) -> Result<Option<usize>, Reply> {
+    fn parse_option(&mut self, args: &[Bytes], at: usize) -> Result<Option<usize>, Reply> {
         let [word, value, rest @ ..] = &args[at..] else { return Ok(None) };
-        let read: fn(&[u8]) -> Result<Bound, Reply> = match word.to_ascii_uppercase().as_slice() {
-            b"MAXLEN" => |text| not_negative(text, "MAXLEN").map(Bound::Len),
-            b"MINID" => |text| Id::read(text).map(Bound::Id),
-            b"LIMIT" => {
-                self.limit = Some(not_negative(value, "LIMIT")?);
-                return Ok(Some(at + 2));
-            }
-            _ => return Ok(None),
-        };
+        let read: fn(&[u8]) -> Result<TrimThreshold, Reply> =
+            match word.to_ascii_uppercase().as_slice() {
+                b"MAXLEN" => |text| not_negative(text, "MAXLEN").map(TrimThreshold::MaxLen),
+                b"MINID" => |text| Id::parse(text).map(TrimThreshold::MinId),
+                b"LIMIT" => {
+                    self.limit = Some(not_negative(value, "LIMIT")?);
+                    return Ok(Some(at + 2));
+                }
+                _ => return Ok(None),
+            };
         if self.bound.is_some() {
             return Err(Reply::error(
                 "ERR syntax error, MAXLEN and MINID options at the same time are not compatible",
             ));
         }
-        let (exactness, place) = match &value[..] {
-            b"~" if !rest.is_empty() => (Exactness::Nearly, at + 2),
+        let (exactness, index) = match &value[..] {
+            b"~" if !rest.is_empty() => (Exactness::Approximate, at + 2),
             b"=" if !rest.is_empty() => (Exactness::Exact, at + 2),
             _ => (Exactness::Exact, at + 1),
         };
         self.exactness = exactness;
-        self.bound = Some((read(&args[place])?, place));
-        Ok(Some(place + 1))
+        self.bound = Some((read(&args[index])?, index));
+        Ok(Some(index + 1))
     }
 
     /// Validates the options and returns the threshold, if any, with the trimming mode. For a
     /// command from the master, LIMIT is ignored.
-    fn settle(&self, context: &Context) -> Result<Option<(Bound, Extent)>, Reply> {
+    fn resolve(&self, context: &Context) -> Result<Option<(TrimThreshold, TrimMode)>, Reply> {
         if self.bound.is_none() && self.limit.is_some_and(|limit| limit > 0) {
             return Err(Reply::error(
                 "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy",
             ));
         }
         let extent = match (self.exactness, self.limit) {
-            (Exactness::Nearly, _) if context.role == Role::Applying => {
-                Extent::Nodes { limit: None }
+            (Exactness::Approximate, _) if context.role == Role::Applying => {
+                TrimMode::Nodes { limit: None }
             }
-            (Exactness::Nearly, limit) => {
-                let limit = limit.unwrap_or_else(|| usual_limit(context));
-                Extent::Nodes { limit: Some(limit).filter(|&limit| limit > 0) }
+            (Exactness::Approximate, limit) => {
+                let limit = limit.unwrap_or_else(|| default_limit(context));
+                TrimMode::Nodes { limit: Some(limit).filter(|&limit| limit > 0) }
             }
             (Exactness::Exact, Some(_)) if context.role != Role::Applying => {
                 return Err(Reply::error(
                     "ERR syntax error, LIMIT cannot be used without the special ~ option",
                 ));
             }
-            (Exactness::Exact, _) => Extent::Exact,
+            (Exactness::Exact, _) => TrimMode::Exact,
         };
         Ok(self.bound.map(|(bound, _)| (bound, extent)))
     }
 
     /// Rewrites an approximate threshold in `call` to the exact result, for propagation.
-    fn tell(&self, entries: &Entries, call: &mut [Bytes]) {
-        let Some((bound, place)) = self.bound.filter(|_| self.exactness == Exactness::Nearly)
+    fn rewrite_as_exact(&self, entries: &Entries, call: &mut [Bytes]) {
+        let Some((bound, index)) = self.bound.filter(|_| self.exactness == Exactness::Approximate)
         else {
             return;
         };
-        call[place - 1] = Bytes::from_static(b"=");
-        call[place] = match bound {
-            Bound::Len(_) => entries.len.to_string().into(),
-            Bound::Id(_) => entries.nodes.first().map_or(Id::GREATEST, |node| node.id()).text(),
+        call[index - 1] = Bytes::from_static(b"=");
+        call[index] = match bound {
+            TrimThreshold::MaxLen(_) => entries.len.to_string().into(),
+            TrimThreshold::MinId(_) => {
+                entries.nodes.first().map_or(Id::MAX, |node| node.id()).text()
+            }
         };
     }
 }
@@ -146,7 +149,7 @@ fn not_negative(text: &[u8], option: &str) -> Result<u64, Reply> {
 }
 
 /// The default LIMIT: the number of entries in a hundred nodes.
-fn usual_limit(context: &Context) -> u64 {
+fn default_limit(context: &Context) -> u64 {
     match context.sizes.stream_node_entries.saturating_mul(100) {
         0 => 10_000,
         limit => limit.min(1_000_000),
@@ -154,7 +157,7 @@ fn usual_limit(context: &Context) -> u64 {
 }
 
 /// The arguments of XADD before the fields.
-struct Head {
+struct XAddArgs {
     trimming: Trimming,
     makes_stream: bool,
     id: NewId,
@@ -162,19 +165,19 @@ struct Head {
     at: usize,
 }
 
-impl Head {
-    fn read(args: &[Bytes]) -> Result<Head, Reply> {
+impl XAddArgs {
+    fn parse(args: &[Bytes]) -> Result<XAddArgs, Reply> {
         let trimming = Trimming::default();
-        let mut head = Head { trimming, makes_stream: true, id: NewId::Next, at: 2 };
+        let mut head = XAddArgs { trimming, makes_stream: true, id: NewId::Auto, at: 2 };
         while let Some(word) = args.get(head.at).filter(|&word| word != "*") {
-            if let Some(behind) = head.trimming.read(args, head.at)? {
+            if let Some(behind) = head.trimming.parse_option(args, head.at)? {
                 head.at = behind;
             } else if word.eq_ignore_ascii_case(b"NOMKSTREAM") {
                 (head.makes_stream, head.at) = (false, head.at + 1);
             } else {
-                head.id = match Written::read(word)? {
-                    Written::AnyOf(ms) => NewId::In(ms),
-                    _ => NewId::This(Id::read(word)?),
+                head.id = match IdArg::parse(word)? {
+                    IdArg::AutoSeq(ms) => NewId::AutoSeq(ms),
+                    _ => NewId::Explicit(Id::parse(word)?),
                 };
                 break;
             }
@@ -183,64 +186,64 @@ impl Head {
     }
 }
 
-fn add(call: &mut Call) -> Done {
+fn xadd(call: &mut Call) -> CommandResult {
     let args = call.args;
-    let Head { trimming, makes_stream, id, at } = Head::read(args)?;
-    let trim = trimming.settle(call.context)?;
+    let XAddArgs { trimming, makes_stream, id, at } = XAddArgs::parse(args)?;
+    let trim = trimming.resolve(call.context)?;
     let texts = args.get(at + 1..).filter(|texts| !texts.is_empty() && texts.len() % 2 == 0);
     let texts = texts.ok_or_else(|| XADD.wrong_arity())?;
-    if id == NewId::This(Id::LEAST) {
+    if id == NewId::Explicit(Id::MIN) {
         return Err(Reply::error("ERR The ID specified in XADD must be greater than 0-0"));
     }
     let (now_ms, sizes) = (call.context.now.millis(), call.context.sizes);
-    let mut told = args.to_vec();
+    let mut propagated = args.to_vec();
     let grow = |stream: &mut Stream| {
         let entries = &mut stream.entries;
         let id = entries.add(id, texts.into(), now_ms, &sizes)?;
         let dropped = trim.map_or(0, |(bound, extent)| entries.trim(bound, extent));
-        trimming.tell(entries, &mut told);
+        trimming.rewrite_as_exact(entries, &mut propagated);
         Ok((id, dropped))
     };
     let key = &args[1];
     let grown = if makes_stream {
-        call.change_or_make(key, grow).map(Some)
+        call.modify_or_create(key, grow).map(Some)
     } else {
-        call.change(key, grow)
+        call.modify(key, grow)
     };
     let Some((given, dropped)) = grown? else { return Ok(Reply::Null.into()) };
-    call.notify(Classes::STREAM, "xadd", key);
+    call.notify(EventClasses::STREAM, "xadd", key);
     call.wake_readers(key);
     if dropped > 0 {
-        call.notify(Classes::STREAM, "xtrim", key);
+        call.notify(EventClasses::STREAM, "xtrim", key);
     }
-    if !matches!(id, NewId::This(_)) {
-        told[at] = given.text();
+    if !matches!(id, NewId::Explicit(_)) {
+        propagated[at] = given.text();
     }
-    Ok(Outcome::changed(given.reply(), key, told))
+    Ok(Outcome::changed(given.reply(), key, propagated))
 }
 
-fn trim(call: &mut Call) -> Done {
+fn xtrim(call: &mut Call) -> CommandResult {
     let (args, mut trimming, mut at) = (call.args, Trimming::default(), 2);
     while at < args.len() {
-        at = trimming.read(args, at)?.ok_or_else(Reply::syntax_error)?;
+        at = trimming.parse_option(args, at)?.ok_or_else(Reply::syntax_error)?;
     }
     if trimming.bound.is_none() && trimming.limit.is_none_or(|limit| limit == 0) {
         return Err(Reply::error(
             "ERR syntax error, XTRIM must be called with a trimming strategy",
         ));
     }
-    let trim = trimming.settle(call.context)?;
-    let mut told = args.to_vec();
+    let trim = trimming.resolve(call.context)?;
+    let mut propagated = args.to_vec();
     let key = &args[1];
-    let dropped = call.change(key, |stream: &mut Stream| {
+    let dropped = call.modify(key, |stream: &mut Stream| {
         let dropped = trim.map_or(0, |(bound, extent)| stream.entries.trim(bound, extent));
-        trimming.tell(&stream.entries, &mut told);
+        trimming.rewrite_as_exact(&stream.entries, &mut propagated);
         Ok(dropped)
     })?;
     let reply = Reply::Integer(dropped.unwrap_or(0) as i64);
     if dropped.unwrap_or(0) == 0 {
         return Ok(reply.into());
     }
-    call.notify(Classes::STREAM, "xtrim", key);
-    Ok(Outcome::changed(reply, key, told))
+    call.notify(EventClasses::STREAM, "xtrim", key);
+    Ok(Outcome::changed(reply, key, propagated))
 }

@@ -10,14 +10,14 @@
 use bytes::Bytes;
 
 use super::entries::Entries;
-use super::group::{Group, Pending};
+use super::group::{ConsumerGroup, Pending};
 use super::id::Id;
-use super::propagate::Told;
-use super::{STREAM, Stream, no_group, shown};
-use crate::execute::{Call, Done};
+use super::propagate::GroupPropagation;
+use super::{STREAM, Stream, display_name, no_group};
+use crate::execute::{Call, CommandResult};
 use crate::number::parse_integer;
 use crate::types::string::WRITE_FAST;
-use crate::{Classes, Flags, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Outcome, Reply, Spec};
 
 const CLAIM: Spec = Spec {
     arity: -6,
@@ -26,7 +26,7 @@ const CLAIM: Spec = Spec {
     ..STREAM
 };
 
-pub(super) const XCLAIM: Row = Row {
+pub(super) const XCLAIM: DataCommand = DataCommand {
     spec: Spec {
         name: "xclaim",
         usage: "key group consumer min-idle-time id [id ...] [IDLE ms] \
@@ -35,10 +35,10 @@ pub(super) const XCLAIM: Row = Row {
         uses: &[KeyUse::ADJUSTS],
         ..CLAIM
     },
-    run: claim,
+    run: xclaim,
 };
 
-pub(super) const XAUTOCLAIM: Row = Row {
+pub(super) const XAUTOCLAIM: DataCommand = DataCommand {
     spec: Spec {
         name: "xautoclaim",
         usage: "key group consumer min-idle-time start [COUNT count] [JUSTID]",
@@ -47,7 +47,7 @@ pub(super) const XAUTOCLAIM: Row = Row {
         uses: &[KeyUse::SHRINKS],
         ..CLAIM
     },
-    run: claim_any,
+    run: xautoclaim,
 };
 
 /// The parameters and state of an XCLAIM or XAUTOCLAIM.
@@ -56,23 +56,23 @@ struct Claim<'a> {
     now_ms: i64,
     min_idle_ms: i64,
     /// The delivery time to record, in Unix milliseconds.
-    given_ms: i64,
+    delivered_ms: i64,
     /// The delivery count to record (RETRYCOUNT), if given.
-    times: Option<u64>,
+    retry_count: Option<u64>,
     force: bool,
     just_id: bool,
     /// Whether this command created the consumer.
     is_new: bool,
     /// Whether this version creates the consumer up front and tracks its active time.
-    is_noted: bool,
+    tracks_active: bool,
 }
 
 /// The result of trying to claim one entry.
 enum Claimed {
     Taken(Reply),
     /// The entry was deleted from the stream, and has been removed from the PEL.
-    Gone,
-    No,
+    Deleted,
+    Skipped,
 }
 
 impl<'a> Claim<'a> {
@@ -84,48 +84,48 @@ impl<'a> Claim<'a> {
             consumer: &call.args[3],
             now_ms,
             min_idle_ms,
-            given_ms: now_ms,
-            times: None,
+            delivered_ms: now_ms,
+            retry_count: None,
             force: false,
             just_id: false,
             is_new: false,
-            is_noted: call.context.dialect().consumers_are_noted,
+            tracks_active: call.context.dialect().consumers_are_noted,
         })
     }
 
     /// Tries to claim the entry `id`; `written` is the ID's text to propagate.
-    fn take(
+    fn claim_entry(
         &mut self,
         (id, written): (Id, Bytes),
         entries: &Entries,
-        group: &mut Group,
-        told: &mut Told,
+        group: &mut ConsumerGroup,
+        propagation: &mut GroupPropagation,
     ) -> Claimed {
         let Some(entry) = entries.get(id) else {
-            let Some(pending) = group.release(id) else { return Claimed::No };
-            told.pending(written, &pending, group.last);
-            return Claimed::Gone;
+            let Some(pending) = group.remove_pending(id) else { return Claimed::Skipped };
+            propagation.claim(written, &pending, group.last_delivered);
+            return Claimed::Deleted;
         };
-        let idle_ms = |pending: &Pending| self.now_ms.wrapping_sub(pending.given_ms);
+        let idle_ms = |pending: &Pending| self.now_ms.wrapping_sub(pending.delivered_ms);
         let times = match group.pending.get(&id) {
             Some(pending) if self.min_idle_ms > 0 && idle_ms(pending) < self.min_idle_ms => {
-                return Claimed::No;
+                return Claimed::Skipped;
             }
-            Some(pending) => pending.times,
+            Some(pending) => pending.delivery_count,
             None if self.force => 1,
-            None => return Claimed::No,
+            None => return Claimed::Skipped,
         };
-        self.is_new |= group.see(self.consumer, self.now_ms);
+        self.is_new |= group.touch_consumer(self.consumer, self.now_ms);
         let counted = if self.just_id { times } else { times.wrapping_add(1) };
         let pending = Pending {
             consumer: self.consumer.clone(),
-            given_ms: self.given_ms,
-            times: self.times.unwrap_or(counted),
+            delivered_ms: self.delivered_ms,
+            delivery_count: self.retry_count.unwrap_or(counted),
         };
-        told.pending(written, &pending, group.last);
-        group.hold(id, pending);
-        if self.is_noted {
-            group.serve(self.consumer, self.now_ms);
+        propagation.claim(written, &pending, group.last_delivered);
+        group.add_pending(id, pending);
+        if self.tracks_active {
+            group.mark_active(self.consumer, self.now_ms);
         }
         Claimed::Taken(if self.just_id { id.reply() } else { entry.reply() })
     }
@@ -139,23 +139,23 @@ impl<'a> Claim<'a> {
             (b"FORCE", _) => self.force = true,
             (b"JUSTID", _) => self.just_id = true,
             (b"IDLE", [value, behind @ ..]) => {
-                self.given_ms = self.now_ms.wrapping_sub(number(value, "IDLE")?);
+                self.delivered_ms = self.now_ms.wrapping_sub(number(value, "IDLE")?);
                 return Ok(behind);
             }
             (b"TIME", [value, behind @ ..]) => {
-                self.given_ms = number(value, "TIME")?;
+                self.delivered_ms = number(value, "TIME")?;
                 return Ok(behind);
             }
             (b"RETRYCOUNT", [value, behind @ ..]) => {
-                self.times = u64::try_from(number(value, "RETRYCOUNT")?).ok();
+                self.retry_count = u64::try_from(number(value, "RETRYCOUNT")?).ok();
                 return Ok(behind);
             }
             (b"LASTID", [value, behind @ ..]) => {
-                *last = Id::read(value)?;
+                *last = Id::parse(value)?;
                 return Ok(behind);
             }
             _ => {
-                let word = shown(word);
+                let word = display_name(word);
                 return Err(Reply::error(format!("ERR Unrecognized XCLAIM option '{word}'")));
             }
         }
@@ -179,60 +179,60 @@ fn check_group(call: &mut Call) -> Result<(), Reply> {
 }
 
 /// Runs `take` on the command's group, which must exist, and builds the outcome from its reply.
-fn change_hands<'a>(
+fn run_claim<'a>(
     call: &mut Call<'a>,
     mut claim: Claim<'a>,
-    take: impl FnOnce(&mut Claim, &Entries, &mut Group, &mut Told) -> Reply,
-) -> Done {
+    take: impl FnOnce(&mut Claim, &Entries, &mut ConsumerGroup, &mut GroupPropagation) -> Reply,
+) -> CommandResult {
     let (key, name) = (&call.args[1], &call.args[2]);
-    let mut told = Told::new(key, name);
-    let reply = call.change(key, |stream: &mut Stream| {
+    let mut propagation = GroupPropagation::new(key, name);
+    let reply = call.modify(key, |stream: &mut Stream| {
         let group = stream.groups.get_mut(name).expect("the group was looked for");
-        claim.is_new = claim.is_noted && group.see(claim.consumer, claim.now_ms);
-        Ok(take(&mut claim, &stream.entries, group, &mut told))
+        claim.is_new = claim.tracks_active && group.touch_consumer(claim.consumer, claim.now_ms);
+        Ok(take(&mut claim, &stream.entries, group, &mut propagation))
     })?;
     if claim.is_new {
-        call.notify(Classes::STREAM, "xgroup-createconsumer", key);
+        call.notify(EventClasses::STREAM, "xgroup-createconsumer", key);
     }
     let reply = reply.expect("the stream was looked for");
-    Ok(Outcome { propagate: told.calls, ..reply.into() })
+    Ok(Outcome { propagate: propagation.commands, ..reply.into() })
 }
 
-fn claim(call: &mut Call) -> Done {
+fn xclaim(call: &mut Call) -> CommandResult {
     check_group(call)?;
     let args = &call.args[5..];
     let mut claim = Claim::new(call, "XCLAIM")?;
-    let ids: Vec<Id> = args.iter().map_while(|text| Id::read(text).ok()).collect();
-    let (mut rest, mut last) = (&args[ids.len()..], Id::LEAST);
+    let ids: Vec<Id> = args.iter().map_while(|text| Id::parse(text).ok()).collect();
+    let (mut rest, mut last) = (&args[ids.len()..], Id::MIN);
     while !rest.is_empty() {
         rest = claim.read_option(rest, &mut last)?;
     }
-    if !(0..=claim.now_ms).contains(&claim.given_ms) {
-        claim.given_ms = claim.now_ms;
+    if !(0..=claim.now_ms).contains(&claim.delivered_ms) {
+        claim.delivered_ms = claim.now_ms;
     }
-    change_hands(call, claim, |claim, entries, group, told| {
-        let goes_on = last > group.last;
-        group.last = group.last.max(last);
+    run_claim(call, claim, |claim, entries, group, propagation| {
+        let goes_on = last > group.last_delivered;
+        group.last_delivered = group.last_delivered.max(last);
         let mut taken = Vec::new();
         for id in ids.into_iter().zip(args.iter().cloned()) {
-            if let Claimed::Taken(reply) = claim.take(id, entries, group, told) {
+            if let Claimed::Taken(reply) = claim.claim_entry(id, entries, group, propagation) {
                 taken.push(reply);
             }
         }
         // A propagated XCLAIM already carries LASTID.
-        if goes_on && told.calls.is_empty() {
-            told.place(group);
+        if goes_on && propagation.commands.is_empty() {
+            propagation.set_id(group);
         }
         Reply::Array(taken)
     })
 }
 
-fn claim_any(call: &mut Call) -> Done {
+fn xautoclaim(call: &mut Call) -> CommandResult {
     let args = call.args;
     // Lazy expiry happens even if the arguments are invalid.
     call.exists(&args[1]);
     let mut claim = Claim::new(call, "XAUTOCLAIM")?;
-    let start = Id::read_start(&args[5])?;
+    let start = Id::parse_start(&args[5])?;
     let (mut count, mut rest) = (100, &args[6..]);
     while let Some((word, behind)) = rest.split_first() {
         rest = match (word.to_ascii_uppercase().as_slice(), behind) {
@@ -248,28 +248,28 @@ fn claim_any(call: &mut Call) -> Done {
         };
     }
     check_group(call)?;
-    check_room(count)?;
-    change_hands(call, claim, |claim, entries, group, told| {
+    check_allocation(count)?;
+    run_claim(call, claim, |claim, entries, group, propagation| {
         let pending = group.pending.clone();
         let mut ids = pending.range(start..).map(|(&id, _)| id);
         let (mut taken, mut gone) = (Vec::new(), Vec::new());
-        let mut tries = count * TRIES;
+        let mut tries = count * ATTEMPTS_FACTOR;
         while tries > 0 && ((taken.len() + gone.len()) as u64) < count {
             let Some(id) = ids.next() else { break };
-            match claim.take((id, id.text()), entries, group, told) {
+            match claim.claim_entry((id, id.text()), entries, group, propagation) {
                 Claimed::Taken(reply) => taken.push(reply),
-                Claimed::Gone => gone.push(id.reply()),
-                Claimed::No => {}
+                Claimed::Deleted => gone.push(id.reply()),
+                Claimed::Skipped => {}
             }
             tries -= 1;
         }
-        let next = ids.next().unwrap_or(Id::LEAST);
+        let next = ids.next().unwrap_or(Id::MIN);
         Reply::Array(vec![next.reply(), Reply::Array(taken), Reply::Array(gone)])
     })
 }
 
 /// XAUTOCLAIM examines at most this many times COUNT entries.
-const TRIES: u64 = 10;
+const ATTEMPTS_FACTOR: u64 = 10;
 /// The bytes that a real server preallocates per entry of COUNT.
 const ID_BYTES: u64 = 16;
 
@@ -280,7 +280,7 @@ fn read_count(text: &[u8]) -> Result<u64, Reply> {
 }
 
 /// Fails if the preallocation for `count` would exceed a process's address space.
-fn check_room(count: u64) -> Result<(), Reply> {
+fn check_allocation(count: u64) -> Result<(), Reply> {
     const ROOM_BYTES: u64 = 1 << 47;
     match count * ID_BYTES < ROOM_BYTES {
         true => Ok(()),

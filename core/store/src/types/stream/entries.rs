@@ -15,7 +15,7 @@ use bytes::Bytes;
 use super::id::Id;
 use super::node::{BYTES_MAX, Entry, Node, State};
 use crate::types::sequence::Sequence;
-use crate::{Reply, Sizes};
+use crate::{EncodingLimits, Reply};
 
 /// The entries of a stream.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub(super) struct Entries {
     /// The last generated ID.
     pub last: Id,
     /// The greatest ID deleted by XDEL.
-    pub deleted: Id,
+    pub max_deleted: Id,
     /// The number of entries ever added.
     pub added: u64,
 }
@@ -37,24 +37,24 @@ pub(super) struct Entries {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NewId {
     /// `*`: the current time, or the successor of the last ID.
-    Next,
+    Auto,
     /// `ms-*`: the next sequence number in this millisecond.
-    In(u64),
-    This(Id),
+    AutoSeq(u64),
+    Explicit(Id),
 }
 
 /// The threshold for trimming a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Bound {
+pub(super) enum TrimThreshold {
     /// MAXLEN: keep this many entries.
-    Len(u64),
+    MaxLen(u64),
     /// MINID: drop the entries with a smaller ID.
-    Id(Id),
+    MinId(Id),
 }
 
 /// The trimming mode: exact or approximate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Extent {
+pub(super) enum TrimMode {
     Exact,
     /// `~`: drop only whole nodes, and at most `limit` entries.
     Nodes {
@@ -91,7 +91,7 @@ impl Entries {
 
     /// The ID of the last live entry.
     pub fn greatest(&self) -> Option<Id> {
-        self.range_back(Id::LEAST, Id::GREATEST).next().map(|entry| entry.id)
+        self.range_back(Id::MIN, Id::MAX).next().map(|entry| entry.id)
     }
 
     /// Appends an entry of alternating fields and values; returns its ID.
@@ -100,9 +100,9 @@ impl Entries {
         id: NewId,
         texts: Arc<[Bytes]>,
         now_ms: u64,
-        sizes: &Sizes,
+        sizes: &EncodingLimits,
     ) -> Result<Id, Reply> {
-        if self.last == Id::GREATEST {
+        if self.last == Id::MAX {
             return Err(Reply::error(
                 "ERR The stream has exhausted the last possible ID, unable to add more items",
             ));
@@ -136,28 +136,28 @@ impl Entries {
 
     fn new_id(&self, id: NewId, now_ms: u64) -> Option<Id> {
         match id {
-            NewId::This(id) => Some(id),
-            NewId::In(ms) if ms == self.last.ms => {
+            NewId::Explicit(id) => Some(id),
+            NewId::AutoSeq(ms) if ms == self.last.ms => {
                 self.last.seq.checked_add(1).map(|seq| Id { ms, seq })
             }
-            NewId::In(ms) => Some(Id { ms, seq: 0 }),
-            NewId::Next if now_ms > self.last.ms => Some(Id { ms: now_ms, seq: 0 }),
-            NewId::Next => self.last.next(),
+            NewId::AutoSeq(ms) => Some(Id { ms, seq: 0 }),
+            NewId::Auto if now_ms > self.last.ms => Some(Id { ms: now_ms, seq: 0 }),
+            NewId::Auto => self.last.next(),
         }
     }
 
     /// Deletes the entry `id`; returns whether it existed.
     pub fn delete(&mut self, id: Id) -> bool {
-        let place = self.node_of(id);
-        let Some(node) = self.nodes.get_mut(place) else { return false };
+        let index = self.node_of(id);
+        let Some(node) = self.nodes.get_mut(index) else { return false };
         if !node.delete(id) {
             return false;
         }
         if node.live() == 0 {
-            self.nodes.remove(place);
+            self.nodes.remove(index);
         }
         self.len -= 1;
-        self.deleted = self.deleted.max(id);
+        self.max_deleted = self.max_deleted.max(id);
         if self.first == id {
             self.find_first();
         }
@@ -165,22 +165,22 @@ impl Entries {
     }
 
     /// Drops the oldest entries up to `bound`; returns how many.
-    pub fn trim(&mut self, bound: Bound, extent: Extent) -> u64 {
+    pub fn trim(&mut self, bound: TrimThreshold, extent: TrimMode) -> u64 {
         let mut dropped = 0;
         while let Some(node) = self.nodes.first() {
             let live = node.live() as u64;
             let goes_whole = match bound {
-                Bound::Len(len) if self.len <= len => break,
-                Bound::Len(len) => self.len - live >= len,
-                Bound::Id(id) => node.last_id() < id,
+                TrimThreshold::MaxLen(len) if self.len <= len => break,
+                TrimThreshold::MaxLen(len) => self.len - live >= len,
+                TrimThreshold::MinId(id) => node.last_id() < id,
             };
-            if let Extent::Nodes { limit: Some(limit) } = extent
+            if let TrimMode::Nodes { limit: Some(limit) } = extent
                 && dropped + live > limit
             {
                 break;
             }
             if !goes_whole {
-                if extent == Extent::Exact {
+                if extent == TrimMode::Exact {
                     dropped += self.trim_first_node(bound);
                 }
                 break;
@@ -195,11 +195,11 @@ impl Entries {
         dropped
     }
 
-    fn trim_first_node(&mut self, bound: Bound) -> u64 {
+    fn trim_first_node(&mut self, bound: TrimThreshold) -> u64 {
         let len = self.len;
         let goes = |entry: &Entry, deleted: usize| match bound {
-            Bound::Len(most) => len - deleted as u64 > most,
-            Bound::Id(id) => entry.id < id,
+            TrimThreshold::MaxLen(most) => len - deleted as u64 > most,
+            TrimThreshold::MinId(id) => entry.id < id,
         };
         let deleted = self.nodes.get_mut(0).map_or(0, |node| node.delete_while(goes)) as u64;
         self.len -= deleted;
@@ -208,8 +208,8 @@ impl Entries {
 
     /// Recomputes `first` from the first live entry.
     pub fn find_first(&mut self) {
-        let first = self.range(Id::LEAST, Id::GREATEST).next();
-        self.first = first.map_or(Id::LEAST, |entry| entry.id);
+        let first = self.range(Id::MIN, Id::MAX).next();
+        self.first = first.map_or(Id::MIN, |entry| entry.id);
     }
 
     /// Returns the number of entries added up to and including `id`, if it can be determined.
@@ -219,7 +219,7 @@ impl Entries {
             Some(0)
         } else if id == self.last || self.len == 0 && id < self.last {
             Some(self.added)
-        } else if id > self.last || self.deleted != Id::LEAST && self.deleted >= self.first {
+        } else if id > self.last || self.max_deleted != Id::MIN && self.max_deleted >= self.first {
             None
         } else if id < self.first {
             Some(gone)
@@ -230,6 +230,6 @@ impl Entries {
 
     /// Whether XDEL has deleted an entry at or after `id` in a non-empty stream.
     pub fn has_gap_from(&self, id: Id) -> bool {
-        self.len > 0 && self.deleted != Id::LEAST && id <= self.deleted
+        self.len > 0 && self.max_deleted != Id::MIN && id <= self.max_deleted
     }
 }

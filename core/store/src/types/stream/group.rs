@@ -14,11 +14,11 @@ use crate::Dialect;
 
 /// A consumer group of a stream (`streamCG`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Group {
+pub(super) struct ConsumerGroup {
     /// The last delivered ID.
-    pub last: Id,
+    pub last_delivered: Id,
     /// `entries-read`: the number of stream entries up to `last`, if known.
-    pub read: Option<i64>,
+    pub entries_read: Option<i64>,
     pub pending: OrdMap<Id, Pending>,
     pub consumers: OrdMap<Bytes, Consumer>,
 }
@@ -29,9 +29,9 @@ pub(super) struct Pending {
     /// The consumer that owns the entry.
     pub consumer: Bytes,
     /// The time of the last delivery, in Unix milliseconds.
-    pub given_ms: i64,
+    pub delivered_ms: i64,
     /// The number of deliveries.
-    pub times: u64,
+    pub delivery_count: u64,
 }
 
 /// A consumer of a group, with its own PEL.
@@ -44,13 +44,13 @@ pub(super) struct Consumer {
     pub pending: OrdSet<Id>,
 }
 
-impl Group {
-    pub fn new(last: Id, read: Option<i64>) -> Group {
-        Group { last, read, ..Group::default() }
+impl ConsumerGroup {
+    pub fn new(last_delivered: Id, entries_read: Option<i64>) -> ConsumerGroup {
+        ConsumerGroup { last_delivered, entries_read, ..ConsumerGroup::default() }
     }
 
     /// Updates the consumer's seen time, creating it if needed; returns whether it is new.
-    pub fn see(&mut self, name: &Bytes, now_ms: i64) -> bool {
+    pub fn touch_consumer(&mut self, name: &Bytes, now_ms: i64) -> bool {
         if let Some(consumer) = self.consumers.get_mut(name) {
             consumer.seen_ms = now_ms;
             return false;
@@ -60,32 +60,34 @@ impl Group {
     }
 
     /// Updates the consumer's active time.
-    pub fn serve(&mut self, name: &Bytes, now_ms: i64) {
+    pub fn mark_active(&mut self, name: &Bytes, now_ms: i64) {
         if let Some(consumer) = self.consumers.get_mut(name) {
             consumer.active_ms = Some(now_ms);
         }
     }
 
     /// Advances the last delivered ID to `id` and updates `entries-read`.
-    pub fn pass(&mut self, id: Id, entries: &Entries, dialect: &Dialect) {
-        if id <= self.last {
+    pub fn advance(&mut self, id: Id, entries: &Entries, dialect: &Dialect) {
+        if id <= self.last_delivered {
             return;
         }
         let is_on_the_way = match dialect.minds_all_gaps {
-            true => self.last >= entries.first && !entries.has_gap_from(self.last),
+            true => {
+                self.last_delivered >= entries.first && !entries.has_gap_from(self.last_delivered)
+            }
             false => !has_gap_from(entries, id, dialect),
         };
-        match self.read {
-            Some(read) if is_on_the_way => self.read = Some(read.wrapping_add(1)),
-            _ if entries.added > 0 => self.read = read_up_to(entries, id, dialect),
+        match self.entries_read {
+            Some(read) if is_on_the_way => self.entries_read = Some(read.wrapping_add(1)),
+            _ if entries.added > 0 => self.entries_read = read_up_to(entries, id, dialect),
             _ => {}
         }
-        self.last = id;
+        self.last_delivered = id;
     }
 
     /// Adds `id` to the PEL, replacing any previous owner.
-    pub fn hold(&mut self, id: Id, pending: Pending) {
-        self.release(id);
+    pub fn add_pending(&mut self, id: Id, pending: Pending) {
+        self.remove_pending(id);
         if let Some(consumer) = self.consumers.get_mut(&pending.consumer) {
             consumer.pending.insert(id);
         }
@@ -93,7 +95,7 @@ impl Group {
     }
 
     /// Removes `id` from the PEL and returns its PEL entry.
-    pub fn release(&mut self, id: Id) -> Option<Pending> {
+    pub fn remove_pending(&mut self, id: Id) -> Option<Pending> {
         let pending = self.pending.remove(&id)?;
         if let Some(consumer) = self.consumers.get_mut(&pending.consumer) {
             consumer.pending.remove(&id);
@@ -102,7 +104,7 @@ impl Group {
     }
 
     /// Removes a consumer and its pending entries; returns how many it had.
-    pub fn remove(&mut self, name: &[u8]) -> Option<usize> {
+    pub fn remove_consumer(&mut self, name: &[u8]) -> Option<usize> {
         let consumer = self.consumers.remove(name)?;
         for id in &consumer.pending {
             self.pending.remove(id);
@@ -112,14 +114,14 @@ impl Group {
 
     /// Returns the number of entries not yet delivered to the group, if it can be determined.
     pub fn lag(&self, entries: &Entries, dialect: &Dialect) -> Option<i64> {
-        let is_behind = self.last < entries.first && entries.deleted < entries.first;
-        let read = match self.read {
+        let is_behind = self.last_delivered < entries.first && entries.max_deleted < entries.first;
+        let read = match self.entries_read {
             _ if entries.added == 0 => return Some(0),
             _ if dialect.lag_counts_the_rest && (entries.len == 0 || is_behind) => {
                 return Some(entries.len as i64);
             }
-            Some(read) if !has_gap_from(entries, self.last, dialect) => read,
-            _ => read_up_to(entries, self.last, dialect)?,
+            Some(read) if !has_gap_from(entries, self.last_delivered, dialect) => read,
+            _ => read_up_to(entries, self.last_delivered, dialect)?,
         };
         Some((entries.added as i64).wrapping_sub(read))
     }
@@ -127,12 +129,12 @@ impl Group {
 
 /// Whether there is a tombstone at or after `id` that this version takes into account.
 fn has_gap_from(entries: &Entries, id: Id, dialect: &Dialect) -> bool {
-    entries.has_gap_from(id) && (dialect.minds_all_gaps || entries.first <= entries.deleted)
+    entries.has_gap_from(id) && (dialect.minds_all_gaps || entries.first <= entries.max_deleted)
 }
 
 /// Returns `entries-read` for a group at `id`, if it can be determined.
 fn read_up_to(entries: &Entries, id: Id, dialect: &Dialect) -> Option<i64> {
-    let is_before_gap = entries.len > 0 && id != Id::LEAST && id < entries.deleted;
+    let is_before_gap = entries.len > 0 && id != Id::MIN && id < entries.max_deleted;
     let is_known = !(dialect.minds_all_gaps && is_before_gap);
     entries.added_up_to(id).filter(|_| is_known).map(|added| added as i64)
 }

@@ -22,16 +22,16 @@ pub struct Id {
 
 /// The syntactic forms of an ID argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Written {
-    Whole(Id),
+pub(super) enum IdArg {
+    Full(Id),
     /// `ms`, without a sequence number.
     Millis(u64),
     /// `ms-*`.
-    AnyOf(u64),
+    AutoSeq(u64),
     /// `-`, the minimum ID.
-    Least,
+    Min,
     /// `+`, the maximum ID.
-    Greatest,
+    Max,
 }
 
 impl fmt::Display for Id {
@@ -41,8 +41,8 @@ impl fmt::Display for Id {
 }
 
 impl Id {
-    pub const LEAST: Id = Id { ms: 0, seq: 0 };
-    pub const GREATEST: Id = Id { ms: u64::MAX, seq: u64::MAX };
+    pub const MIN: Id = Id { ms: 0, seq: 0 };
+    pub const MAX: Id = Id { ms: u64::MAX, seq: u64::MAX };
 
     /// The successor; `None` for the maximum ID.
     pub fn next(self) -> Option<Id> {
@@ -79,55 +79,55 @@ impl Id {
     }
 
     /// Parses an ID, rejecting `-`, `+` and `ms-*`.
-    pub(super) fn read(text: &[u8]) -> Result<Id, Reply> {
-        Written::read(text)?.id(0).ok_or_else(invalid)
+    pub(super) fn parse(text: &[u8]) -> Result<Id, Reply> {
+        IdArg::parse(text)?.id(0).ok_or_else(invalid)
     }
 
     /// Parses an inclusive range bound; `seq` is the default sequence number.
-    pub(super) fn read_edge(text: &[u8], seq: u64) -> Result<Id, Reply> {
-        match Written::read(text)? {
-            Written::Least => Ok(Id::LEAST),
-            Written::Greatest => Ok(Id::GREATEST),
+    pub(super) fn parse_inclusive(text: &[u8], seq: u64) -> Result<Id, Reply> {
+        match IdArg::parse(text)? {
+            IdArg::Min => Ok(Id::MIN),
+            IdArg::Max => Ok(Id::MAX),
             other => other.id(seq).ok_or_else(invalid),
         }
     }
 
     /// Parses the start of a range, which may be exclusive.
-    pub(super) fn read_start(text: &[u8]) -> Result<Id, Reply> {
-        read_end(text, 0, Id::next, "ERR invalid start ID for the interval")
+    pub(super) fn parse_start(text: &[u8]) -> Result<Id, Reply> {
+        parse_bound(text, 0, Id::next, "ERR invalid start ID for the interval")
     }
 
     /// Parses the end of a range, which may be exclusive.
-    pub(super) fn read_stop(text: &[u8]) -> Result<Id, Reply> {
-        read_end(text, u64::MAX, Id::previous, "ERR invalid end ID for the interval")
+    pub(super) fn parse_end(text: &[u8]) -> Result<Id, Reply> {
+        parse_bound(text, u64::MAX, Id::previous, "ERR invalid end ID for the interval")
     }
 }
 
 /// Parses a range bound; an exclusive one is replaced by its `neighbour`.
-fn read_end(
+fn parse_bound(
     text: &[u8],
     seq: u64,
     neighbour: impl Fn(Id) -> Option<Id>,
     error: &'static str,
 ) -> Result<Id, Reply> {
     let Some(left_out) = text.strip_prefix(b"(").filter(|rest| !rest.is_empty()) else {
-        return Id::read_edge(text, seq);
+        return Id::parse_inclusive(text, seq);
     };
-    let id = Written::read(left_out)?.id(seq).ok_or_else(invalid)?;
+    let id = IdArg::parse(left_out)?.id(seq).ok_or_else(invalid)?;
     neighbour(id).ok_or_else(|| Reply::error(error))
 }
 
-impl Written {
+impl IdArg {
     /// Returns the ID, with `seq` as the default sequence number; `None` for the special forms.
     fn id(self, seq: u64) -> Option<Id> {
         match self {
-            Written::Whole(id) => Some(id),
-            Written::Millis(ms) => Some(Id { ms, seq }),
-            Written::AnyOf(_) | Written::Least | Written::Greatest => None,
+            IdArg::Full(id) => Some(id),
+            IdArg::Millis(ms) => Some(Id { ms, seq }),
+            IdArg::AutoSeq(_) | IdArg::Min | IdArg::Max => None,
         }
     }
 
-    pub fn read(text: &[u8]) -> Result<Written, Reply> {
+    pub fn parse(text: &[u8]) -> Result<IdArg, Reply> {
         const BYTES_MAX: usize = 127;
         if text.len() > BYTES_MAX {
             return Err(invalid());
@@ -135,16 +135,16 @@ impl Written {
         let text = c_text(text, BYTES_MAX);
         let Some(dash) = text.iter().position(|&byte| byte == b'-') else {
             return match text {
-                b"+" => Ok(Written::Greatest),
-                _ => unsigned(text).map(Written::Millis).ok_or_else(invalid),
+                b"+" => Ok(IdArg::Max),
+                _ => unsigned(text).map(IdArg::Millis).ok_or_else(invalid),
             };
         };
         let (ms, seq) = (unsigned(&text[..dash]), &text[dash + 1..]);
         match (ms, seq) {
-            (None, b"") if dash == 0 => Ok(Written::Least),
-            (Some(ms), b"*") => Ok(Written::AnyOf(ms)),
+            (None, b"") if dash == 0 => Ok(IdArg::Min),
+            (Some(ms), b"*") => Ok(IdArg::AutoSeq(ms)),
             (Some(ms), seq) => {
-                unsigned(seq).map(|seq| Written::Whole(Id { ms, seq })).ok_or_else(invalid)
+                unsigned(seq).map(|seq| IdArg::Full(Id { ms, seq })).ok_or_else(invalid)
             }
             (None, _) => Err(invalid()),
         }
@@ -180,7 +180,7 @@ mod tests {
 
     #[test]
     fn an_id_has_many_spellings() {
-        let whole = |ms, seq| Ok(Written::Whole(Id { ms, seq }));
+        let whole = |ms, seq| Ok(IdArg::Full(Id { ms, seq }));
         for (text, expected) in [
             ("1-2", whole(1, 2)),
             ("18446744073709551615-0", whole(u64::MAX, 0)),
@@ -189,10 +189,10 @@ mod tests {
             ("5--0", whole(5, 0)),
             ("5--01", whole(5, u64::MAX)),
             ("5-1\0x", whole(5, 1)),
-            ("5", Ok(Written::Millis(5))),
-            ("5-*", Ok(Written::AnyOf(5))),
-            ("-", Ok(Written::Least)),
-            ("+", Ok(Written::Greatest)),
+            ("5", Ok(IdArg::Millis(5))),
+            ("5-*", Ok(IdArg::AutoSeq(5))),
+            ("-", Ok(IdArg::Min)),
+            ("+", Ok(IdArg::Max)),
             ("5-", Err(invalid())),
             ("-5", Err(invalid())),
             ("5--1", Err(invalid())),
@@ -200,10 +200,10 @@ mod tests {
             ("*", Err(invalid())),
             ("", Err(invalid())),
             ("18446744073709551616-0", Err(invalid())),
-            (&"0".repeat(127), Ok(Written::Millis(0))),
+            (&"0".repeat(127), Ok(IdArg::Millis(0))),
             (&"0".repeat(128), Err(invalid())),
         ] {
-            assert_eq!(Written::read(text.as_bytes()), expected, "{text:?}");
+            assert_eq!(IdArg::parse(text.as_bytes()), expected, "{text:?}");
         }
     }
 
@@ -215,20 +215,20 @@ mod tests {
             ("(5", id(5, 1), id(5, u64::MAX - 1)),
             ("(5-0", id(5, 1), id(4, u64::MAX)),
             ("(5-18446744073709551615", id(6, 0), id(5, u64::MAX - 1)),
-            ("-", Some(Id::LEAST), Some(Id::LEAST)),
+            ("-", Some(Id::MIN), Some(Id::MIN)),
             ("(-", None, None),
             ("(", None, None),
             ("(0-0", id(0, 1), None),
             ("(18446744073709551615-18446744073709551615", None, id(u64::MAX, u64::MAX - 1)),
         ] {
-            assert_eq!(Id::read_start(text.as_bytes()).ok(), start, "{text}");
-            assert_eq!(Id::read_stop(text.as_bytes()).ok(), stop, "{text}");
+            assert_eq!(Id::parse_start(text.as_bytes()).ok(), start, "{text}");
+            assert_eq!(Id::parse_end(text.as_bytes()).ok(), stop, "{text}");
         }
     }
 
     #[test]
     fn bytes_have_the_order_of_ids() {
-        let ids = [Id::LEAST, Id { ms: 0, seq: 300 }, Id { ms: 1, seq: 2 }, Id::GREATEST];
+        let ids = [Id::MIN, Id { ms: 0, seq: 300 }, Id { ms: 1, seq: 2 }, Id::MAX];
         for pair in ids.windows(2) {
             assert!(pair[0].to_bytes() < pair[1].to_bytes());
             assert_eq!(Id::from_bytes(pair[0].to_bytes()), pair[0]);

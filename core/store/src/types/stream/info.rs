@@ -8,20 +8,21 @@
 use bytes::Bytes;
 
 use super::entries::Entries;
-use super::group::{Consumer, Group};
+use super::group::{Consumer, ConsumerGroup};
 use super::id::Id;
 use super::node::{Entry, Node};
 use super::range::replies;
 use super::rax::nodes_in_tree;
 use super::xgroup::no_such_group;
-use super::{SECOND, STREAM as SPEC, Stream, wrong_subcommand};
-use crate::execute::{Call, Done};
+use super::{STREAM as SPEC, SUBCOMMAND_KEY, Stream, wrong_subcommand};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
-use crate::{Dialect, Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Dialect, Flags, KeyUse, Reply, Spec};
 
-const XINFO: Spec = Spec { flags: Flags::READONLY, keys: SECOND, uses: &[KeyUse::READS], ..SPEC };
+const XINFO: Spec =
+    Spec { flags: Flags::READONLY, keys: SUBCOMMAND_KEY, uses: &[KeyUse::READS], ..SPEC };
 
-pub(super) const STREAM: Row = Row {
+pub(super) const STREAM: DataCommand = DataCommand {
     spec: Spec {
         name: "xinfo|stream",
         arity: -3,
@@ -29,10 +30,10 @@ pub(super) const STREAM: Row = Row {
         summary: "What there is to know of a stream",
         ..XINFO
     },
-    run: about_stream,
+    run: xinfo_stream,
 };
 
-pub(super) const GROUPS: Row = Row {
+pub(super) const GROUPS: DataCommand = DataCommand {
     spec: Spec {
         name: "xinfo|groups",
         arity: 3,
@@ -44,14 +45,15 @@ pub(super) const GROUPS: Row = Row {
         let dialect = call.context.dialect();
         let stream = stream_of(call)?;
         let groups = stream.groups.iter();
-        let about =
-            |(name, group): (&Bytes, &Group)| about_group(name, group, &stream.entries, dialect);
+        let about = |(name, group): (&Bytes, &ConsumerGroup)| {
+            group_info(name, group, &stream.entries, dialect)
+        };
         let groups = groups.map(about);
         Ok(Reply::Array(groups.collect()).into())
     },
 };
 
-pub(super) const CONSUMERS: Row = Row {
+pub(super) const CONSUMERS: DataCommand = DataCommand {
     spec: Spec {
         name: "xinfo|consumers",
         arity: 4,
@@ -62,7 +64,7 @@ pub(super) const CONSUMERS: Row = Row {
     },
     run: |call| {
         let (args, now_ms) = (call.args, call.context.now_ms());
-        let is_noted = call.context.dialect().consumers_are_noted;
+        let tracks_active = call.context.dialect().consumers_are_noted;
         let group = stream_of(call)?.groups.get(&args[3]);
         let group = group.ok_or_else(|| no_such_group(&args[2], &args[3]))?;
         let consumers = group.consumers.iter().map(|(name, consumer)| {
@@ -73,7 +75,7 @@ pub(super) const CONSUMERS: Row = Row {
                 ("pending", count(consumer.pending.len())),
                 ("idle", Reply::Integer(since(consumer.seen_ms))),
             ];
-            map(common.into_iter().chain(is_noted.then_some(("inactive", inactive))))
+            map(common.into_iter().chain(tracks_active.then_some(("inactive", inactive))))
         });
         Ok(Reply::Array(consumers.collect()).into())
     },
@@ -97,7 +99,7 @@ fn map(pairs: impl IntoIterator<Item = (&'static str, Reply)>) -> Reply {
     Reply::Map(pairs.into_iter().map(|(name, value)| (Reply::bulk(name), value)).collect())
 }
 
-fn about_stream(call: &mut Call) -> Done {
+fn xinfo_stream(call: &mut Call) -> CommandResult {
     let args = call.args;
     let dialect = call.context.dialect();
     let stream = stream_of(call)?;
@@ -107,25 +109,25 @@ fn about_stream(call: &mut Call) -> Done {
         ("radix-tree-keys", count(entries.nodes.len())),
         ("radix-tree-nodes", count(nodes_in_tree(entries.nodes.iter().map(Node::id)))),
         ("last-generated-id", entries.last.reply()),
-        ("max-deleted-entry-id", entries.deleted.reply()),
+        ("max-deleted-entry-id", entries.max_deleted.reply()),
         ("entries-added", Reply::Integer(entries.added as i64)),
         ("recorded-first-entry-id", entries.first.reply()),
     ];
-    match read_full(args)? {
+    match parse_full(args)? {
         None => {
             let one = |entry: Option<&Entry>| entry.map_or(Reply::Null, Entry::reply);
             pairs.extend([
                 ("groups", count(stream.groups.len())),
-                ("first-entry", one(entries.range(Id::LEAST, Id::GREATEST).next())),
-                ("last-entry", one(entries.range_back(Id::LEAST, Id::GREATEST).next())),
+                ("first-entry", one(entries.range(Id::MIN, Id::MAX).next())),
+                ("last-entry", one(entries.range_back(Id::MIN, Id::MAX).next())),
             ]);
         }
         Some(most) => {
             let groups = stream.groups.iter();
             let groups =
-                groups.map(|(name, group)| all_of_group(name, group, entries, most, dialect));
+                groups.map(|(name, group)| full_group_info(name, group, entries, most, dialect));
             pairs.extend([
-                ("entries", replies(entries.range(Id::LEAST, Id::GREATEST), most)),
+                ("entries", replies(entries.range(Id::MIN, Id::MAX), most)),
                 ("groups", Reply::Array(groups.collect())),
             ]);
         }
@@ -134,14 +136,14 @@ fn about_stream(call: &mut Call) -> Done {
 }
 
 /// Parses `[FULL [COUNT count]]` into the limit per list; `None` without FULL.
-fn read_full(args: &[Bytes]) -> Result<Option<usize>, Reply> {
-    const USUAL: usize = 10;
+fn parse_full(args: &[Bytes]) -> Result<Option<usize>, Reply> {
+    const DEFAULT_COUNT: usize = 10;
     let is = |at: usize, word: &str| args[at].eq_ignore_ascii_case(word.as_bytes());
     match args.len() {
         3 => Ok(None),
-        4 if is(3, "FULL") => Ok(Some(USUAL)),
+        4 if is(3, "FULL") => Ok(Some(DEFAULT_COUNT)),
         6 if is(3, "FULL") && is(4, "COUNT") => Ok(Some(match integer_argument(&args[5])? {
-            ..0 => USUAL,
+            ..0 => DEFAULT_COUNT,
             0 => usize::MAX,
             most => usize::try_from(most).unwrap_or(usize::MAX),
         })),
@@ -149,21 +151,21 @@ fn read_full(args: &[Bytes]) -> Result<Option<usize>, Reply> {
     }
 }
 
-fn about_group(name: &Bytes, group: &Group, entries: &Entries, dialect: &Dialect) -> Reply {
+fn group_info(name: &Bytes, group: &ConsumerGroup, entries: &Entries, dialect: &Dialect) -> Reply {
     map([
         ("name", Reply::Bulk(name.clone())),
         ("consumers", count(group.consumers.len())),
         ("pending", count(group.pending.len())),
-        ("last-delivered-id", group.last.reply()),
-        ("entries-read", or_null(group.read)),
+        ("last-delivered-id", group.last_delivered.reply()),
+        ("entries-read", or_null(group.entries_read)),
         ("lag", or_null(group.lag(entries, dialect))),
     ])
 }
 
 /// Builds the XINFO STREAM FULL entry of a group, with its PEL and consumers.
-fn all_of_group(
+fn full_group_info(
     name: &Bytes,
-    group: &Group,
+    group: &ConsumerGroup,
     entries: &Entries,
     most: usize,
     dialect: &Dialect,
@@ -172,17 +174,17 @@ fn all_of_group(
         Reply::Array(vec![
             id.reply(),
             Reply::Bulk(pending.consumer.clone()),
-            Reply::Integer(pending.given_ms),
-            Reply::Integer(pending.times as i64),
+            Reply::Integer(pending.delivered_ms),
+            Reply::Integer(pending.delivery_count as i64),
         ])
     });
     let consumers = group.consumers.iter();
     let consumers =
-        consumers.map(|(name, consumer)| all_of_consumer(name, consumer, group, most, dialect));
+        consumers.map(|(name, consumer)| full_consumer_info(name, consumer, group, most, dialect));
     map([
         ("name", Reply::Bulk(name.clone())),
-        ("last-delivered-id", group.last.reply()),
-        ("entries-read", or_null(group.read)),
+        ("last-delivered-id", group.last_delivered.reply()),
+        ("entries-read", or_null(group.entries_read)),
         ("lag", or_null(group.lag(entries, dialect))),
         ("pel-count", count(group.pending.len())),
         ("pending", Reply::Array(pending.collect())),
@@ -190,16 +192,16 @@ fn all_of_group(
     ])
 }
 
-fn all_of_consumer(
+fn full_consumer_info(
     name: &Bytes,
     consumer: &Consumer,
-    group: &Group,
+    group: &ConsumerGroup,
     most: usize,
     dialect: &Dialect,
 ) -> Reply {
     let pending = consumer.pending.iter().take(most).filter_map(|id| {
         let pending = group.pending.get(id)?;
-        let (given, times) = (Reply::Integer(pending.given_ms), pending.times as i64);
+        let (given, times) = (Reply::Integer(pending.delivered_ms), pending.delivery_count as i64);
         Some(Reply::Array(vec![id.reply(), given, Reply::Integer(times)]))
     });
     let seen =

@@ -23,24 +23,24 @@ mod xgroup;
 use bytes::Bytes;
 use imbl::OrdMap;
 
-use crate::debug::Mixed;
+use crate::debug::DebugDigest;
 use crate::object::{OBJECT_BYTES, size_class};
-use crate::value::Kind;
-use crate::{Group as Chapter, KeySpec, Reply, Row, Spec, c_text};
+use crate::value::DataType;
+use crate::{DataCommand, Group as CommandGroup, KeySpec, Reply, Spec, c_text};
 use entries::Entries;
-use group::Group;
+use group::ConsumerGroup;
 use id::Id;
 use node::Node;
 use rax::tree_bytes;
 
 /// The defaults for the specs of stream commands.
 const STREAM: Spec =
-    Spec { keys: KeySpec::ONE, group: Chapter::Stream, since: "5.0.0", ..Spec::BLANK };
+    Spec { keys: KeySpec::ONE, group: CommandGroup::Stream, since: "5.0.0", ..Spec::BLANK };
 
 /// The key position of a subcommand: argument 2.
-const SECOND: KeySpec = KeySpec::new(2, 2, 1);
+const SUBCOMMAND_KEY: KeySpec = KeySpec::new(2, 2, 1);
 
-pub(crate) const ROWS: &[Row] = &[
+pub(crate) const COMMANDS: &[DataCommand] = &[
     add::XADD,
     add::XTRIM,
     range::XLEN,
@@ -68,29 +68,30 @@ pub(crate) const ROWS: &[Row] = &[
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stream {
     entries: Entries,
-    groups: OrdMap<Bytes, Group>,
+    groups: OrdMap<Bytes, ConsumerGroup>,
 }
 
 /// Formats a name for an error message, cut at the first NUL byte.
-fn shown(name: &[u8]) -> String {
+fn display_name(name: &[u8]) -> String {
     String::from_utf8_lossy(c_text(name, name.len())).into_owned()
 }
 
 /// Returns the NOGROUP error for a missing key or group.
 fn no_group(key: &[u8], group: &[u8]) -> Reply {
-    let (key, group) = (shown(key), shown(group));
+    let (key, group) = (display_name(key), display_name(group));
     Reply::error(format!("NOGROUP No such key '{key}' or consumer group '{group}'"))
 }
 
 /// Returns the error for a subcommand with invalid arguments.
 fn wrong_subcommand(args: &[Bytes]) -> Reply {
-    let (command, typed) = (shown(&args[0]).to_ascii_uppercase(), shown(c_text(&args[1], 128)));
+    let (command, typed) =
+        (display_name(&args[0]).to_ascii_uppercase(), display_name(c_text(&args[1], 128)));
     Reply::error(format!(
         "ERR unknown subcommand or wrong number of arguments for '{typed}'. Try {command} HELP."
     ))
 }
 
-impl Kind for Stream {
+impl DataType for Stream {
     fn type_name(&self) -> &'static str {
         "stream"
     }
@@ -112,9 +113,9 @@ impl Kind for Stream {
         self.write(file);
     }
 
-    fn mix(&self, digest: &mut Mixed) {
+    fn mix(&self, digest: &mut DebugDigest) {
         digest.mix(&6_u32.to_be_bytes());
-        for entry in self.entries.range(Id::LEAST, Id::GREATEST) {
+        for entry in self.entries.range(Id::MIN, Id::MAX) {
             digest.mix(format!("{}.{}", entry.id.ms, entry.id.seq).as_bytes());
             entry.texts.iter().for_each(|text| digest.mix(text));
         }
@@ -138,7 +139,7 @@ impl Kind for Stream {
     }
 
     /// Approximates the memory usage, assuming typical radix trees.
-    fn weight(&self) -> usize {
+    fn sampled_memory(&self) -> usize {
         const LEAF: usize = 40;
         let pending = self.groups.values().map(|group| GROUP + group.pending.len() * 2 * LEAF);
         let tree = self.entries.nodes.len() * LEAF;
@@ -154,24 +155,24 @@ impl Stream {
     /// Estimates the size of all listpacks from the first few nodes and the last, which is
     /// preallocated.
     fn packed_bytes(&self) -> usize {
-        const WEIGHED: usize = 5;
-        const ROOM: usize = 4_096;
+        const SAMPLED_NODES: usize = 5;
+        const PREALLOCATED_BYTES: usize = 4_096;
         let nodes = &self.entries.nodes;
         let weight = |(place, node): (usize, &Node)| {
-            let room = if place + 1 == nodes.len() { ROOM } else { 0 };
+            let room = if place + 1 == nodes.len() { PREALLOCATED_BYTES } else { 0 };
             size_class(node.packed_len().max(room))
         };
-        let weighed: usize = nodes.iter().enumerate().take(WEIGHED).map(weight).sum();
+        let weighed: usize = nodes.iter().enumerate().take(SAMPLED_NODES).map(weight).sum();
         match nodes.last() {
-            Some(last) if nodes.len() > WEIGHED => {
-                weighed / WEIGHED * (nodes.len() - 1) + weight((nodes.len() - 1, last))
+            Some(last) if nodes.len() > SAMPLED_NODES => {
+                weighed / SAMPLED_NODES * (nodes.len() - 1) + weight((nodes.len() - 1, last))
             }
             _ => weighed,
         }
     }
 
     /// The number of allocations: the nodes, plus an estimate for the groups and their PELs.
-    pub(crate) fn pieces(&self) -> usize {
+    pub(crate) fn allocations(&self) -> usize {
         let pending = self.groups.values().next().map_or(0, |group| 1 + group.pending.len());
         self.entries.nodes.len() + self.groups.len() * pending
     }

@@ -18,7 +18,7 @@ use super::id::Id;
 use crate::number::parse_integer;
 use crate::rdb::listpack::{pack, packed_len, unpack};
 use crate::types::sequence::{Item, Sequence};
-use crate::{Reply, Sizes};
+use crate::{EncodingLimits, Reply};
 
 /// The maximum size of a node or an entry.
 pub(super) const BYTES_MAX: usize = 1 << 30;
@@ -102,14 +102,14 @@ pub(super) struct Node {
 
 impl Node {
     pub fn new(first: Entry) -> Node {
-        let head = Node::names(&first).iter().map(|name| packed_len(name)).sum::<usize>();
+        let head = Node::master_entry(&first).iter().map(|name| packed_len(name)).sum::<usize>();
         let mut node = Node { entries: Sequence::default(), live: 0, bytes: EMPTY_BYTES + head };
         node.push(first);
         node
     }
 
     /// Returns the master entry's elements: the field count, the field names and a terminator.
-    fn names(first: &Entry) -> Vec<Bytes> {
+    fn master_entry(first: &Entry) -> Vec<Bytes> {
         let mut names = vec![number(first.texts.len() as i64 / 2)];
         names.extend(first.fields().cloned());
         names.push(number(0));
@@ -148,7 +148,7 @@ impl Node {
     }
 
     /// Whether an entry with `bytes` bytes of fields and values must start a new node.
-    pub fn is_full_for(&self, bytes: usize, sizes: &Sizes) -> bool {
+    pub fn is_full_for(&self, bytes: usize, sizes: &EncodingLimits) -> bool {
         let bytes_max = match usize::try_from(sizes.stream_node_bytes) {
             Ok(most @ 1..BYTES_MAX) => most,
             _ => BYTES_MAX,
@@ -160,25 +160,27 @@ impl Node {
 
     /// Marks the live entry `id` as deleted; returns whether it was found.
     pub fn delete(&mut self, id: Id) -> bool {
-        let place = self.entries().position(|entry| entry.is_live() && entry.id == id);
-        place.inspect(|&place| self.delete_at(place)).is_some()
+        let index = self.entries().position(|entry| entry.is_live() && entry.id == id);
+        index.inspect(|&index| self.delete_at(index)).is_some()
     }
 
     /// Deletes entries from the front while `goes(entry, deleted_so_far)` holds; returns how many.
-    pub fn delete_while(&mut self, goes: impl Fn(&Entry, usize) -> bool) -> usize {
-        let (mut place, mut deleted) = (0, 0);
-        while let Some(entry) = self.entries.get(place).filter(|entry| goes(entry, deleted)) {
+    pub fn delete_while(&mut self, should_delete: impl Fn(&Entry, usize) -> bool) -> usize {
+        let (mut index, mut deleted) = (0, 0);
+        while let Some(entry) =
+            self.entries.get(index).filter(|entry| should_delete(entry, deleted))
+        {
             if entry.is_live() {
-                self.delete_at(place);
+                self.delete_at(index);
                 deleted += 1;
             }
-            place += 1;
+            index += 1;
         }
         deleted
     }
 
-    fn delete_at(&mut self, place: usize) {
-        let entry = self.entries.get_mut(place).expect("an entry is deleted where it was found");
+    fn delete_at(&mut self, index: usize) {
+        let entry = self.entries.get_mut(index).expect("an entry is deleted where it was found");
         entry.state = State::Deleted;
         self.live -= 1;
     }
@@ -196,7 +198,7 @@ impl Node {
     /// Encodes the node as a listpack.
     pub fn packed(&self) -> Vec<u8> {
         let first = self.first();
-        let head = self.counts().into_iter().chain(Node::names(first));
+        let head = self.counts().into_iter().chain(Node::master_entry(first));
         let entries = self.entries().flat_map(|entry| entry.packed(first));
         let parts: Vec<Bytes> = head.chain(entries).collect();
         pack(parts.iter().map(|part| &part[..]))
@@ -204,7 +206,7 @@ impl Node {
 
     /// Decodes the listpack of the node `id`; `None` if it is malformed.
     pub fn unpack(id: Id, listpack: &[u8]) -> Option<Node> {
-        let mut parts = Parts(unpack(listpack)?.into_iter());
+        let mut parts = ListpackCursor(unpack(listpack)?.into_iter());
         let counts = [parts.number()?, parts.number()?];
         let names = parts.number()?;
         let names = parts.texts(names)?;
@@ -219,9 +221,9 @@ impl Node {
 }
 
 /// A cursor over the remaining elements of a listpack.
-struct Parts(std::vec::IntoIter<Bytes>);
+struct ListpackCursor(std::vec::IntoIter<Bytes>);
 
-impl Parts {
+impl ListpackCursor {
     fn number(&mut self) -> Option<i64> {
         parse_integer(&self.0.next()?)
     }
@@ -269,7 +271,7 @@ mod tests {
         assert_eq!(listpack.len(), node.packed_len());
         assert_eq!(Node::unpack(node.id(), &listpack), Some(node));
         for end in 0..listpack.len() {
-            assert_eq!(Node::unpack(Id::LEAST, &listpack[..end]), None);
+            assert_eq!(Node::unpack(Id::MIN, &listpack[..end]), None);
         }
     }
 }

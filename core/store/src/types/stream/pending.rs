@@ -7,16 +7,16 @@
 
 use bytes::Bytes;
 
-use super::group::Group;
+use super::group::ConsumerGroup;
 use super::id::Id;
-use super::range::read_ids;
+use super::range::parse_ids;
 use super::{STREAM, Stream, no_group};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::WRITE_FAST;
-use crate::{Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Flags, KeyUse, Reply, Spec};
 
-pub(super) const XACK: Row = Row {
+pub(super) const XACK: DataCommand = DataCommand {
     spec: Spec {
         name: "xack",
         arity: -4,
@@ -26,10 +26,10 @@ pub(super) const XACK: Row = Row {
         uses: &[KeyUse::ADJUSTS],
         ..STREAM
     },
-    run: confirm,
+    run: xack,
 };
 
-pub(super) const XPENDING: Row = Row {
+pub(super) const XPENDING: DataCommand = DataCommand {
     spec: Spec {
         name: "xpending",
         arity: -3,
@@ -40,15 +40,15 @@ pub(super) const XPENDING: Row = Row {
         tips: &["nondeterministic_output"],
         ..STREAM
     },
-    run: pending,
+    run: xpending,
 };
 
-fn confirm(call: &mut Call) -> Done {
+fn xack(call: &mut Call) -> CommandResult {
     let args = call.args;
-    let confirmed = call.change(&args[1], |stream: &mut Stream| {
+    let confirmed = call.modify(&args[1], |stream: &mut Stream| {
         let Some(group) = stream.groups.get_mut(&args[2]) else { return Ok(0) };
-        let ids = read_ids(&args[3..])?;
-        Ok(ids.into_iter().filter_map(|id| group.release(id)).count())
+        let ids = parse_ids(&args[3..])?;
+        Ok(ids.into_iter().filter_map(|id| group.remove_pending(id)).count())
     })?;
     let reply = Reply::Integer(confirmed.unwrap_or(0) as i64);
     match confirmed {
@@ -68,7 +68,7 @@ struct Filter<'a> {
 
 impl Filter<'_> {
     /// Parses the arguments after the group name.
-    fn read(mut words: &[Bytes]) -> Result<Filter<'_>, Reply> {
+    fn parse(mut words: &[Bytes]) -> Result<Filter<'_>, Reply> {
         let mut min_idle_ms = 0;
         if let [word, number, rest @ ..] = words
             && word.eq_ignore_ascii_case(b"IDLE")
@@ -78,11 +78,11 @@ impl Filter<'_> {
         }
         let [start, stop, count, rest @ ..] = words else { return Err(Reply::syntax_error()) };
         let count = usize::try_from(integer_argument(count)?.max(0)).unwrap_or(usize::MAX);
-        let (start, stop) = (Id::read_start(start)?, Id::read_stop(stop)?);
+        let (start, stop) = (Id::parse_start(start)?, Id::parse_end(stop)?);
         Ok(Filter { min_idle_ms, start, stop, count, consumer: rest.first() })
     }
 
-    fn list(&self, group: &Group, now_ms: i64) -> Reply {
+    fn list(&self, group: &ConsumerGroup, now_ms: i64) -> Reply {
         let ids: Box<dyn Iterator<Item = &Id>> = match self.consumer {
             _ if self.start > self.stop => Box::new(std::iter::empty()),
             None => Box::new(group.pending.range(self.start..=self.stop).map(|(id, _)| id)),
@@ -93,14 +93,14 @@ impl Filter<'_> {
         };
         let rows = ids.filter_map(|id| {
             let pending = group.pending.get(id)?;
-            let idle_ms = now_ms.wrapping_sub(pending.given_ms);
+            let idle_ms = now_ms.wrapping_sub(pending.delivered_ms);
             let is_wanted = self.min_idle_ms == 0 || idle_ms >= self.min_idle_ms;
             is_wanted.then(|| {
                 Reply::Array(vec![
                     id.reply(),
                     Reply::Bulk(pending.consumer.clone()),
                     Reply::Integer(idle_ms.max(0)),
-                    Reply::Integer(pending.times as i64),
+                    Reply::Integer(pending.delivery_count as i64),
                 ])
             })
         });
@@ -108,12 +108,12 @@ impl Filter<'_> {
     }
 }
 
-fn pending(call: &mut Call) -> Done {
+fn xpending(call: &mut Call) -> CommandResult {
     const ARGS_MAX: usize = 9;
     let (args, now_ms) = (call.args, call.context.now_ms());
     let filter = match args.len() {
         3 => None,
-        6..=ARGS_MAX => Some(Filter::read(&args[3..])?),
+        6..=ARGS_MAX => Some(Filter::parse(&args[3..])?),
         _ => return Err(Reply::syntax_error()),
     };
     let stream = call.get::<Stream>(&args[1])?;
@@ -123,7 +123,7 @@ fn pending(call: &mut Call) -> Done {
 }
 
 /// Builds the XPENDING summary: the count, the first and last ID, and the count per consumer.
-fn summary(group: &Group) -> Reply {
+fn summary(group: &ConsumerGroup) -> Reply {
     let (Some((first, _)), Some((last, _))) = (group.pending.get_min(), group.pending.get_max())
     else {
         return Reply::Array(vec![Reply::Integer(0), Reply::Null, Reply::Null, Reply::NullArray]);

@@ -7,27 +7,27 @@
 
 use bytes::Bytes;
 
-use super::group::{Group, Pending};
+use super::group::{ConsumerGroup, Pending};
 use super::id::Id;
 use crate::Args;
 
 /// Collects the commands that replicate the changes to one consumer group.
-pub(super) struct Told<'a> {
+pub(super) struct GroupPropagation<'a> {
     pub key: &'a Bytes,
     pub group: &'a Bytes,
-    pub calls: Vec<Args>,
+    pub commands: Vec<Args>,
 }
 
-impl<'a> Told<'a> {
-    pub fn new(key: &'a Bytes, group: &'a Bytes) -> Told<'a> {
-        Told { key, group, calls: Vec::new() }
+impl<'a> GroupPropagation<'a> {
+    pub fn new(key: &'a Bytes, group: &'a Bytes) -> GroupPropagation<'a> {
+        GroupPropagation { key, group, commands: Vec::new() }
     }
 
     /// Adds an XCLAIM that sets the PEL entry `id` to `pending` and the group's last delivered ID
     /// to `last`.
-    pub fn pending(&mut self, id: Bytes, pending: &Pending, last: Id) {
+    pub fn claim(&mut self, id: Bytes, pending: &Pending, last: Id) {
         let word = Bytes::from_static;
-        self.calls.push(Args::from([
+        self.commands.push(Args::from([
             word(b"XCLAIM"),
             self.key.clone(),
             self.group.clone(),
@@ -35,9 +35,9 @@ impl<'a> Told<'a> {
             word(b"0"),
             id,
             word(b"TIME"),
-            pending.given_ms.to_string().into(),
+            pending.delivered_ms.to_string().into(),
             word(b"RETRYCOUNT"),
-            (pending.times as i64).to_string().into(),
+            (pending.delivery_count as i64).to_string().into(),
             word(b"FORCE"),
             word(b"JUSTID"),
             word(b"LASTID"),
@@ -46,21 +46,21 @@ impl<'a> Told<'a> {
     }
 
     /// Adds an XGROUP SETID with the group's last delivered ID and `entries-read`.
-    pub fn place(&mut self, group: &Group) {
-        let read = group.read.unwrap_or(-1).to_string().into();
-        let more = [group.last.text(), Bytes::from_static(b"ENTRIESREAD"), read];
-        self.manage(b"SETID", &more);
+    pub fn set_id(&mut self, group: &ConsumerGroup) {
+        let read = group.entries_read.unwrap_or(-1).to_string().into();
+        let more = [group.last_delivered.text(), Bytes::from_static(b"ENTRIESREAD"), read];
+        self.xgroup(b"SETID", &more);
     }
 
     /// Adds an XGROUP CREATECONSUMER.
-    pub fn consumer(&mut self, name: &Bytes) {
-        self.manage(b"CREATECONSUMER", std::slice::from_ref(name));
+    pub fn create_consumer(&mut self, name: &Bytes) {
+        self.xgroup(b"CREATECONSUMER", std::slice::from_ref(name));
     }
 
-    fn manage(&mut self, subcommand: &'static [u8], more: &[Bytes]) {
+    fn xgroup(&mut self, subcommand: &'static [u8], more: &[Bytes]) {
         let mut call = [&b"XGROUP"[..], subcommand].map(Bytes::from_static).to_vec();
         call.extend([self.key.clone(), self.group.clone()]);
         call.extend_from_slice(more);
-        self.calls.push(call.into());
+        self.commands.push(call.into());
     }
 }

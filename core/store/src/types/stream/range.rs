@@ -10,21 +10,21 @@ use bytes::Bytes;
 use super::id::Id;
 use super::node::Entry;
 use super::{STREAM, Stream};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::{READ_FAST, WRITE_FAST, WRITE_GROW_FAST};
-use crate::{Classes, Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Reply, Spec};
 
 const RANGE: Spec = Spec { arity: -4, flags: Flags::READONLY, uses: &[KeyUse::READS], ..STREAM };
 
-pub(super) const XLEN: Row = Row {
+pub(super) const XLEN: DataCommand = DataCommand {
     spec: Spec {
         name: "xlen",
         arity: 2,
         flags: READ_FAST,
         usage: "key",
         summary: "How many entries a stream has",
-        uses: &[KeyUse::LOOKS_AT],
+        uses: &[KeyUse::READS_METADATA],
         ..STREAM
     },
     run: |call| {
@@ -33,7 +33,7 @@ pub(super) const XLEN: Row = Row {
     },
 };
 
-pub(super) const XRANGE: Row = Row {
+pub(super) const XRANGE: DataCommand = DataCommand {
     spec: Spec {
         name: "xrange",
         usage: "key start end [COUNT count]",
@@ -42,13 +42,13 @@ pub(super) const XRANGE: Row = Row {
     },
     run: |call| {
         let args = call.args;
-        let start = Id::read_start(&args[2])?;
-        let stop = Id::read_stop(&args[3])?;
+        let start = Id::parse_start(&args[2])?;
+        let stop = Id::parse_end(&args[3])?;
         range(call, |stream, count| replies(stream.entries.range(start, stop), count))
     },
 };
 
-pub(super) const XREVRANGE: Row = Row {
+pub(super) const XREVRANGE: DataCommand = DataCommand {
     spec: Spec {
         name: "xrevrange",
         usage: "key end start [COUNT count]",
@@ -57,13 +57,13 @@ pub(super) const XREVRANGE: Row = Row {
     },
     run: |call| {
         let args = call.args;
-        let start = Id::read_start(&args[3])?;
-        let stop = Id::read_stop(&args[2])?;
+        let start = Id::parse_start(&args[3])?;
+        let stop = Id::parse_end(&args[2])?;
         range(call, |stream, count| replies(stream.entries.range_back(start, stop), count))
     },
 };
 
-pub(super) const XDEL: Row = Row {
+pub(super) const XDEL: DataCommand = DataCommand {
     spec: Spec {
         name: "xdel",
         arity: -3,
@@ -73,10 +73,10 @@ pub(super) const XDEL: Row = Row {
         uses: &[KeyUse::SHRINKS],
         ..STREAM
     },
-    run: delete,
+    run: xdel,
 };
 
-pub(super) const XSETID: Row = Row {
+pub(super) const XSETID: DataCommand = DataCommand {
     spec: Spec {
         name: "xsetid",
         arity: -3,
@@ -86,7 +86,7 @@ pub(super) const XSETID: Row = Row {
         uses: &[KeyUse::ADJUSTS],
         ..STREAM
     },
-    run: set_id,
+    run: xsetid,
 };
 
 /// Returns the first `count` entries as an array reply.
@@ -95,7 +95,7 @@ pub(super) fn replies<'a>(entries: impl Iterator<Item = &'a Entry>, count: usize
 }
 
 /// Parses COUNT and replies with `list(stream, count)`.
-fn range(call: &mut Call, list: impl FnOnce(&Stream, usize) -> Reply) -> Done {
+fn range(call: &mut Call, list: impl FnOnce(&Stream, usize) -> Reply) -> CommandResult {
     let mut count = None;
     for option in call.args[4..].chunks(2) {
         match option {
@@ -116,14 +116,14 @@ fn range(call: &mut Call, list: impl FnOnce(&Stream, usize) -> Reply) -> Done {
 }
 
 /// Parses all IDs up front, so that an invalid one fails before any change.
-pub(super) fn read_ids(texts: &[Bytes]) -> Result<Vec<Id>, Reply> {
-    texts.iter().map(|text| Id::read(text)).collect()
+pub(super) fn parse_ids(texts: &[Bytes]) -> Result<Vec<Id>, Reply> {
+    texts.iter().map(|text| Id::parse(text)).collect()
 }
 
-fn delete(call: &mut Call) -> Done {
+fn xdel(call: &mut Call) -> CommandResult {
     let (key, ids) = (&call.args[1], &call.args[2..]);
-    let deleted = call.change(key, |stream: &mut Stream| {
-        let ids = read_ids(ids)?;
+    let deleted = call.modify(key, |stream: &mut Stream| {
+        let ids = parse_ids(ids)?;
         Ok(ids.into_iter().filter(|&id| stream.entries.delete(id)).count())
     })?;
     let deleted = deleted.unwrap_or(0);
@@ -131,14 +131,14 @@ fn delete(call: &mut Call) -> Done {
     if deleted == 0 {
         return Ok(reply.into());
     }
-    call.notify(Classes::STREAM, "xdel", key);
+    call.notify(EventClasses::STREAM, "xdel", key);
     Ok(call.changed(reply, vec![key.clone()]))
 }
 
-fn set_id(call: &mut Call) -> Done {
+fn xsetid(call: &mut Call) -> CommandResult {
     let args = call.args;
-    let last = Id::read(&args[2])?;
-    let (mut added, mut deleted) = (None, Id::LEAST);
+    let last = Id::parse(&args[2])?;
+    let (mut added, mut deleted) = (None, Id::MIN);
     for option in args[3..].chunks(2) {
         let [word, value] = option else { return Err(Reply::syntax_error()) };
         match word.to_ascii_uppercase().as_slice() {
@@ -148,7 +148,7 @@ fn set_id(call: &mut Call) -> Done {
                     Some(number.map_err(|_| Reply::error("ERR entries_added must be positive"))?);
             }
             b"MAXDELETEDID" => {
-                deleted = Id::read(value)?;
+                deleted = Id::parse(value)?;
                 if last < deleted {
                     return Err(Reply::error(
                         "ERR The ID specified in XSETID is smaller than the provided \
@@ -161,9 +161,9 @@ fn set_id(call: &mut Call) -> Done {
     }
     let key = &args[1];
     let keeps_deleted = call.context.dialect().deleted_ids_are_kept;
-    let done = call.change(key, |stream: &mut Stream| {
+    let done = call.modify(key, |stream: &mut Stream| {
         let entries = &mut stream.entries;
-        if keeps_deleted && last < entries.deleted {
+        if keeps_deleted && last < entries.max_deleted {
             return Err(Reply::error(
                 "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id",
             ));
@@ -181,12 +181,12 @@ fn set_id(call: &mut Call) -> Done {
         }
         entries.last = last;
         entries.added = added.unwrap_or(entries.added);
-        if deleted != Id::LEAST {
-            entries.deleted = deleted;
+        if deleted != Id::MIN {
+            entries.max_deleted = deleted;
         }
         Ok(())
     })?;
     done.ok_or_else(|| Reply::error("ERR no such key"))?;
-    call.notify(Classes::STREAM, "xsetid", key);
+    call.notify(EventClasses::STREAM, "xsetid", key);
     Ok(call.changed(Reply::ok(), Vec::new()))
 }

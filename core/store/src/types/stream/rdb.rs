@@ -11,7 +11,7 @@ use imbl::OrdSet;
 
 use super::Stream;
 use super::entries::Entries;
-use super::group::{Consumer, Group, Pending};
+use super::group::{Consumer, ConsumerGroup, Pending};
 use super::id::Id;
 use super::node::Node;
 use crate::rdb::{Reader, encode_len, encode_number, encode_string};
@@ -31,7 +31,7 @@ impl Stream {
             encode_string(&node.packed(), file);
         }
         encode_number(entries.len, file);
-        for id in [entries.last, entries.first, entries.deleted] {
+        for id in [entries.last, entries.first, entries.max_deleted] {
             write_id(id, file);
         }
         encode_number(entries.added, file);
@@ -64,13 +64,13 @@ impl Stream {
             entries.find_first();
         } else {
             entries.first = read_id(reader)?;
-            entries.deleted = read_id(reader)?;
+            entries.max_deleted = read_id(reader)?;
             entries.added = reader.plain_len()?;
         }
         let mut stream = Stream { entries, ..Stream::default() };
         for _ in 0..reader.plain_len()? {
             let name = reader.string()?;
-            let group = Group::load(reader, rdb_type, &stream.entries)?;
+            let group = ConsumerGroup::load(reader, rdb_type, &stream.entries)?;
             if stream.groups.insert(name, group).is_some() {
                 return None;
             }
@@ -79,15 +79,15 @@ impl Stream {
     }
 }
 
-impl Group {
+impl ConsumerGroup {
     fn write(&self, file: &mut Vec<u8>) {
-        write_id(self.last, file);
-        encode_number(self.read.unwrap_or(UNKNOWN) as u64, file);
+        write_id(self.last_delivered, file);
+        encode_number(self.entries_read.unwrap_or(UNKNOWN) as u64, file);
         encode_len(self.pending.len(), file);
         for (id, pending) in &self.pending {
             file.extend(id.to_bytes());
-            file.extend(pending.given_ms.to_le_bytes());
-            encode_number(pending.times, file);
+            file.extend(pending.delivered_ms.to_le_bytes());
+            encode_number(pending.delivery_count, file);
         }
         encode_len(self.consumers.len(), file);
         for (name, consumer) in &self.consumers {
@@ -98,17 +98,21 @@ impl Group {
         }
     }
 
-    fn load(reader: &mut Reader<'_>, rdb_type: u8, entries: &Entries) -> Option<Group> {
+    fn load(reader: &mut Reader<'_>, rdb_type: u8, entries: &Entries) -> Option<ConsumerGroup> {
         let last = read_id(reader)?;
         let read = match rdb_type {
             RDB_OLD => entries.added_up_to(last).map(|added| added as i64),
             _ => Some(reader.plain_len()? as i64).filter(|&read| read != UNKNOWN),
         };
-        let mut group = Group::new(last, read);
+        let mut group = ConsumerGroup::new(last, read);
         for _ in 0..reader.plain_len()? {
             let id = Id::from_bytes(reader.array()?);
-            let given_ms = i64::from_le_bytes(reader.array()?);
-            let pending = Pending { consumer: Bytes::new(), given_ms, times: reader.plain_len()? };
+            let delivered_ms = i64::from_le_bytes(reader.array()?);
+            let pending = Pending {
+                consumer: Bytes::new(),
+                delivered_ms,
+                delivery_count: reader.plain_len()?,
+            };
             if group.pending.insert(id, pending).is_some() {
                 return None;
             }

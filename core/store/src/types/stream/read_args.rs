@@ -7,26 +7,26 @@
 use bytes::Bytes;
 
 use super::STREAM;
-use crate::blocking::{Unit, until_ms};
+use crate::blocking::{Unit, parse_deadline_ms};
 use crate::execute::Call;
 use crate::number::integer_argument;
-use crate::{Begin, Find, KeyRule, KeySpec, KeyUse, Outcome, Reply, Spec, Waits};
+use crate::{BeginSearch, BlockRequest, FindKeys, KeyRule, KeySpec, KeyUse, Outcome, Reply, Spec};
 
 /// The defaults for the specs of XREAD and XREADGROUP.
-pub(super) const READS: Spec = Spec { keys: KeySpec::NONE, finds: Some(key_places), ..STREAM };
+pub(super) const READS: Spec = Spec { keys: KeySpec::NONE, finds: Some(xread_get_keys), ..STREAM };
 
 /// The key spec for the keys after STREAMS, which is searched for from position `from`.
-pub(super) const fn behind_streams(from: i32) -> KeyRule {
+pub(super) const fn keys_after_streams(from: i32) -> KeyRule {
     KeyRule {
         does: KeyUse::READS,
-        begin: Begin::After("STREAMS", from),
-        find: Find::Range { last: -1, step: 1, limit: 2 },
+        begin: BeginSearch::After("STREAMS", from),
+        find: FindKeys::Range { last: -1, step: 1, limit: 2 },
     }
 }
 
 /// Finds the key positions by parsing the options, since a group or a key may itself be named
 /// `STREAMS`.
-fn key_places(args: &[Bytes]) -> Vec<usize> {
+fn xread_get_keys(args: &[Bytes]) -> Vec<usize> {
     let mut at = 1;
     while let Some(word) = args.get(at) {
         at += match word.to_ascii_uppercase().as_slice() {
@@ -46,32 +46,32 @@ fn key_places(args: &[Bytes]) -> Vec<usize> {
 
 /// Whether delivered entries must be acknowledged; `No` for NOACK.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Confirms {
+pub(super) enum NeedsAck {
     Yes,
     No,
 }
 
 /// The parsed arguments of XREAD or XREADGROUP.
-pub(super) struct Wish<'a> {
+pub(super) struct XReadArgs<'a> {
     /// COUNT: the maximum number of entries per stream.
     pub count: Option<usize>,
     /// The BLOCK deadline in Unix milliseconds; `None` without BLOCK, `Some(None)` for no timeout.
-    waits_until: Option<Option<i64>>,
+    block_until: Option<Option<i64>>,
     /// The GROUP option: the group and consumer names.
     pub group: Option<[&'a Bytes; 2]>,
-    pub confirms: Confirms,
+    pub ack: NeedsAck,
     pub keys: &'a [Bytes],
     pub ids: &'a [Bytes],
 }
 
-impl<'a> Wish<'a> {
+impl<'a> XReadArgs<'a> {
     /// Parses the arguments of `command`, which is XREAD or XREADGROUP.
-    pub fn read(call: &Call<'a>, command: &Spec) -> Result<Wish<'a>, Reply> {
-        let mut wish = Wish {
+    pub fn parse(call: &Call<'a>, command: &Spec) -> Result<XReadArgs<'a>, Reply> {
+        let mut request = XReadArgs {
             count: None,
-            waits_until: None,
+            block_until: None,
             group: None,
-            confirms: Confirms::Yes,
+            ack: NeedsAck::Yes,
             keys: &[],
             ids: &[],
         };
@@ -85,12 +85,13 @@ impl<'a> Wish<'a> {
         while let Some((word, behind)) = rest.split_first() {
             rest = match (word.to_ascii_uppercase().as_slice(), behind) {
                 (b"BLOCK", [timeout, behind @ ..]) => {
-                    wish.waits_until = Some(until_ms(timeout, Unit::Millis, call.context)?);
+                    request.block_until =
+                        Some(parse_deadline_ms(timeout, Unit::Millis, call.context)?);
                     behind
                 }
                 (b"COUNT", [count, behind @ ..]) => {
                     let count = usize::try_from(integer_argument(count)?.max(0));
-                    wish.count = count.ok().filter(|&count| count > 0);
+                    request.count = count.ok().filter(|&count| count > 0);
                     behind
                 }
                 (b"STREAMS", [_, ..]) => {
@@ -100,23 +101,23 @@ impl<'a> Wish<'a> {
                              '$' must be specified.",
                         ));
                     }
-                    (wish.keys, wish.ids) = behind.split_at(behind.len() / 2);
+                    (request.keys, request.ids) = behind.split_at(behind.len() / 2);
                     break;
                 }
                 (b"GROUP", [group, consumer, behind @ ..]) => {
                     only_for_groups("GROUP")?;
-                    wish.group = Some([group, consumer]);
+                    request.group = Some([group, consumer]);
                     behind
                 }
                 (b"NOACK", behind) => {
                     only_for_groups("NOACK")?;
-                    wish.confirms = Confirms::No;
+                    request.ack = NeedsAck::No;
                     behind
                 }
                 _ => return Err(Reply::syntax_error()),
             };
         }
-        if wish.keys.is_empty() { Err(Reply::syntax_error()) } else { Ok(wish) }
+        if request.keys.is_empty() { Err(Reply::syntax_error()) } else { Ok(request) }
     }
 
     /// Returns the index in `keys` of the key that unblocked the client, if it was blocked.
@@ -127,11 +128,11 @@ impl<'a> Wish<'a> {
 
     /// Returns the outcome of an empty read: null, or with BLOCK a request to block and retry with
     /// `ids`.
-    pub fn wait(&self, call: &Call, ids: impl Iterator<Item = Bytes>) -> Outcome {
+    pub fn block(&self, call: &Call, ids: impl Iterator<Item = Bytes>) -> Outcome {
         /// The default COUNT of a blocked read.
         const COUNT: &[u8] = b"1000";
         let missed = Reply::NullArray.into();
-        let Some(until_ms) = self.waits_until else { return missed };
+        let Some(until_ms) = self.block_until else { return missed };
         let word = call.args.len() - 2 * self.keys.len() - 1;
         let mut again = call.args[..word].to_vec();
         if self.count.is_none() {
@@ -140,7 +141,7 @@ impl<'a> Wish<'a> {
         again.push(call.args[word].clone());
         again.extend_from_slice(self.keys);
         again.extend(ids);
-        let waits = Waits { keys: self.keys.to_vec(), until_ms, again: again.into() };
+        let waits = BlockRequest { keys: self.keys.to_vec(), until_ms, again: again.into() };
         Outcome { waits: Some(Box::new(waits)), ..missed }
     }
 }

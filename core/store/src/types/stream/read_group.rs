@@ -12,16 +12,16 @@
 use bytes::Bytes;
 
 use super::entries::Entries;
-use super::group::{Group, Pending};
+use super::group::{ConsumerGroup, Pending};
 use super::id::Id;
-use super::propagate::Told;
-use super::read_args::{Confirms, READS, Wish, behind_streams};
-use super::{Stream, shown};
-use crate::execute::{Call, Done};
-use crate::value::Held;
-use crate::{Classes, Dialect, Flags, Outcome, Reply, Row, Spec};
+use super::propagate::GroupPropagation;
+use super::read_args::{NeedsAck, READS, XReadArgs, keys_after_streams};
+use super::{Stream, display_name};
+use crate::execute::{Call, CommandResult};
+use crate::value::Collection;
+use crate::{DataCommand, Dialect, EventClasses, Flags, Outcome, Reply, Spec};
 
-pub(super) const XREADGROUP: Row = Row {
+pub(super) const XREADGROUP: DataCommand = DataCommand {
     spec: Spec {
         name: "xreadgroup",
         arity: -7,
@@ -30,58 +30,60 @@ pub(super) const XREADGROUP: Row = Row {
                 [key ...] id [id ...]",
         summary: "Entries for one consumer of a group, new ones or those it has not confirmed yet; \
                   can wait for new ones",
-        rules: &[behind_streams(4)],
+        rules: &[keys_after_streams(4)],
         ..READS
     },
-    run: read,
+    run: xreadgroup,
 };
 
 /// The entries that a consumer requests from one stream.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Wanted {
+enum ReadMode {
     New,
     /// New entries, after the client was blocked.
-    Awaited,
+    Unblocked,
     /// The consumer's pending entries after this ID.
     Pending(Id),
 }
 
-fn read(call: &mut Call) -> Done {
-    let wish = Wish::read(call, &XREADGROUP)?;
-    let Some([group, consumer]) = wish.group else {
+fn xreadgroup(call: &mut Call) -> CommandResult {
+    let request = XReadArgs::parse(call, &XREADGROUP)?;
+    let Some([group, consumer]) = request.group else {
         return Err(Reply::error("ERR Missing GROUP option for XREADGROUP"));
     };
-    let wanted = match wish.woken_by(call) {
-        Some(place) => vec![(&wish.keys[place], awaited(call, &wish.keys[place], group)?)],
-        None => settle(call, &wish, group)?,
+    let wanted = match request.woken_by(call) {
+        Some(place) => {
+            vec![(&request.keys[place], check_unblocked(call, &request.keys[place], group)?)]
+        }
+        None => resolve_modes(call, &request, group)?,
     };
     let mut outcome = Outcome::from(Reply::Null);
     let mut found = Vec::new();
     for (key, wanted) in wanted {
-        let mut told = Told::new(key, group);
-        if let Some(entries) = serve(call, &wish, consumer, wanted, &mut told)? {
+        let mut propagation = GroupPropagation::new(key, group);
+        if let Some(entries) = serve(call, &request, consumer, wanted, &mut propagation)? {
             found.push((Reply::Bulk(key.clone()), entries));
         }
-        outcome.propagate.extend(told.calls);
+        outcome.propagate.extend(propagation.commands);
     }
     if found.is_empty() {
-        return Ok(wish.wait(call, wish.ids.iter().cloned()));
+        return Ok(request.block(call, request.ids.iter().cloned()));
     }
     outcome.reply = Reply::Table(found);
     Ok(outcome)
 }
 
 /// Checks that each stream has the group, and parses its ID argument.
-fn settle<'a>(
+fn resolve_modes<'a>(
     call: &mut Call,
-    wish: &Wish<'a>,
+    request: &XReadArgs<'a>,
     group: &Bytes,
-) -> Result<Vec<(&'a Bytes, Wanted)>, Reply> {
+) -> Result<Vec<(&'a Bytes, ReadMode)>, Reply> {
     let mut wanted = Vec::new();
-    for (key, id) in wish.keys.iter().zip(wish.ids) {
+    for (key, id) in request.keys.iter().zip(request.ids) {
         let stream = call.get::<Stream>(key)?;
         if !stream.is_some_and(|stream| stream.groups.contains_key(group)) {
-            let (key, group) = (shown(key), shown(group));
+            let (key, group) = (display_name(key), display_name(group));
             return Err(Reply::error(format!(
                 "NOGROUP No such key '{key}' or consumer group '{group}' in XREADGROUP with GROUP \
                  option"
@@ -95,10 +97,10 @@ fn settle<'a>(
                      get new messages. The $ ID would just return an empty result set.",
                 ));
             }
-            b">" => Wanted::New,
-            text => match Id::read(text)? {
-                Id::GREATEST => Wanted::New,
-                id => Wanted::Pending(id),
+            b">" => ReadMode::New,
+            text => match Id::parse(text)? {
+                Id::MAX => ReadMode::New,
+                id => ReadMode::Pending(id),
             },
         };
         wanted.push((key, one));
@@ -107,11 +109,11 @@ fn settle<'a>(
 }
 
 /// Checks that the stream and group of an unblocked client still exist.
-fn awaited(call: &mut Call, key: &Bytes, group: &Bytes) -> Result<Wanted, Reply> {
+fn check_unblocked(call: &mut Call, key: &Bytes, group: &Bytes) -> Result<ReadMode, Reply> {
     let stream = call.lookup(key).and_then(Stream::of);
     let stream = stream.ok_or_else(|| Reply::error("UNBLOCKED the stream key no longer exists"))?;
     match stream.groups.contains_key(group) {
-        true => Ok(Wanted::Awaited),
+        true => Ok(ReadMode::Unblocked),
         false => Err(Reply::error(
             "NOGROUP the consumer group this client was blocked on no longer exists",
         )),
@@ -121,90 +123,91 @@ fn awaited(call: &mut Call, key: &Bytes, group: &Bytes) -> Result<Wanted, Reply>
 /// Reads from one stream for `consumer`; `None` if there are no new entries.
 fn serve(
     call: &mut Call,
-    wish: &Wish,
+    request: &XReadArgs,
     consumer: &Bytes,
-    wanted: Wanted,
-    told: &mut Told,
+    wanted: ReadMode,
+    propagation: &mut GroupPropagation,
 ) -> Result<Option<Reply>, Reply> {
-    let (key, now_ms) = (told.key, call.context.now_ms());
-    let count = wish.count.unwrap_or(usize::MAX);
+    let (key, now_ms) = (propagation.key, call.context.now_ms());
+    let count = request.count.unwrap_or(usize::MAX);
     let dialect = call.context.dialect();
-    let is_noted = dialect.consumers_are_noted;
-    let served = call.change(key, |stream: &mut Stream| {
+    let tracks_active = dialect.consumers_are_noted;
+    let served = call.modify(key, |stream: &mut Stream| {
         let Stream { entries, groups } = stream;
-        let group = groups.get_mut(told.group).expect("the group was looked for");
+        let group = groups.get_mut(propagation.group).expect("the group was looked for");
         let has_some = match wanted {
-            Wanted::New => entries.greatest() > Some(group.last),
-            Wanted::Awaited => entries.last > group.last,
-            Wanted::Pending(_) => true,
+            ReadMode::New => entries.greatest() > Some(group.last_delivered),
+            ReadMode::Unblocked => entries.last > group.last_delivered,
+            ReadMode::Pending(_) => true,
         };
-        if !has_some && !is_noted {
+        if !has_some && !tracks_active {
             return Ok(None);
         }
-        let is_new = group.see(consumer, now_ms);
-        if is_new && wish.confirms == Confirms::No {
-            told.consumer(consumer);
+        let is_new = group.touch_consumer(consumer, now_ms);
+        if is_new && request.ack == NeedsAck::No {
+            propagation.create_consumer(consumer);
         }
         if !has_some {
             return Ok(Some((None, is_new)));
         }
         let found = match wanted {
-            Wanted::Pending(id) => again(entries, group, consumer, id, count, now_ms),
-            Wanted::New | Wanted::Awaited => {
-                let pending = Pending { consumer: consumer.clone(), given_ms: now_ms, times: 1 };
-                let pending = Some(pending).filter(|_| wish.confirms == Confirms::Yes);
-                give(entries, group, pending, count, dialect, told)
+            ReadMode::Pending(id) => redeliver(entries, group, consumer, id, count, now_ms),
+            ReadMode::New | ReadMode::Unblocked => {
+                let pending =
+                    Pending { consumer: consumer.clone(), delivered_ms: now_ms, delivery_count: 1 };
+                let pending = Some(pending).filter(|_| request.ack == NeedsAck::Yes);
+                deliver_new(entries, group, pending, count, dialect, propagation)
             }
         };
-        let are_new = !matches!(wanted, Wanted::Pending(_));
-        if is_noted && are_new && wish.confirms == Confirms::Yes && !found.is_empty() {
-            group.serve(consumer, now_ms);
+        let are_new = !matches!(wanted, ReadMode::Pending(_));
+        if tracks_active && are_new && request.ack == NeedsAck::Yes && !found.is_empty() {
+            group.mark_active(consumer, now_ms);
         }
         Ok(Some((Some(found), is_new)))
     })?;
     let Some((found, is_new)) = served.flatten() else { return Ok(None) };
     if is_new {
-        call.notify(Classes::STREAM, "xgroup-createconsumer", key);
+        call.notify(EventClasses::STREAM, "xgroup-createconsumer", key);
     }
     Ok(found.map(Reply::Array))
 }
 
 /// Delivers up to `count` new entries, adding each to the PEL as `pending` unless that is `None`
 /// (NOACK).
-fn give(
+fn deliver_new(
     entries: &Entries,
-    group: &mut Group,
+    group: &mut ConsumerGroup,
     pending: Option<Pending>,
     count: usize,
     dialect: &Dialect,
-    told: &mut Told,
+    propagation: &mut GroupPropagation,
 ) -> Vec<Reply> {
-    let start = group.last.next().unwrap_or(Id::GREATEST);
+    let start = group.last_delivered.next().unwrap_or(Id::MAX);
     let mut given = Vec::new();
-    for entry in entries.range(start, Id::GREATEST).take(count) {
-        group.pass(entry.id, entries, dialect);
+    for entry in entries.range(start, Id::MAX).take(count) {
+        group.advance(entry.id, entries, dialect);
         given.push(entry.reply());
         if let Some(pending) = &pending {
-            group.hold(entry.id, pending.clone());
-            told.pending(entry.id.text(), pending, group.last);
+            group.add_pending(entry.id, pending.clone());
+            propagation.claim(entry.id.text(), pending, group.last_delivered);
         }
     }
     if pending.is_none() && !given.is_empty() {
-        told.place(group);
+        propagation.set_id(group);
     }
     given
 }
 
-/// Redelivers up to `count` of the consumer's pending entries after the ID `behind`.
-fn again(
+/// Redelivers up to `count` of the consumer's pending entries after the ID `after`.
+fn redeliver(
     entries: &Entries,
-    group: &mut Group,
+    group: &mut ConsumerGroup,
     consumer: &Bytes,
-    behind: Id,
+    after: Id,
     count: usize,
     now_ms: i64,
 ) -> Vec<Reply> {
-    let start = behind.next().unwrap_or(Id::GREATEST);
+    let start = after.next().unwrap_or(Id::MAX);
     let own = group.consumers.get(consumer).map(|consumer| consumer.pending.clone());
     let own = own.unwrap_or_default();
     let again = own.range(start..).take(count).map(|&id| {
@@ -212,8 +215,8 @@ fn again(
             return Reply::Array(vec![id.reply(), Reply::NullArray]);
         };
         if let Some(pending) = group.pending.get_mut(&id) {
-            pending.given_ms = now_ms;
-            pending.times = pending.times.wrapping_add(1);
+            pending.delivered_ms = now_ms;
+            pending.delivery_count = pending.delivery_count.wrapping_add(1);
         }
         entry.reply()
     });

@@ -6,9 +6,10 @@ use hashslot_base::{Time, quote_arg, split_bytes};
 
 use super::Stream;
 use crate::rdb::Reader;
-use crate::value::Kind;
+use crate::value::DataType;
 use crate::{
-    Args, Classes, Context, Keyspace, Outcome, PrintForm, Role, execute, print_reply, value_digest,
+    Args, Context, EventClasses, Keyspace, Outcome, PrintForm, Role, execute, print_reply,
+    value_digest,
 };
 
 /// A test master with two entries per stream node, which records its keyspace events.
@@ -27,7 +28,7 @@ impl Server {
     fn wake(&mut self, line: &str, woken_by: Option<&'static str>) -> Outcome {
         let mut context = Context::new(Time::from_millis(1_000_000_000), Role::Master);
         context.sizes.stream_node_entries = 2;
-        context.listened = Classes::STREAM.with(Classes::NEW).with(Classes::GENERIC);
+        context.listened = EventClasses::STREAM.with(EventClasses::NEW).with(EventClasses::GENERIC);
         context.woken_by = woken_by.map(Bytes::from);
         let args = split_bytes(line.as_bytes()).unwrap();
         let outcome = execute(&mut self.keyspace, &mut context, &args);
@@ -36,10 +37,10 @@ impl Server {
     }
 
     /// Runs each line and asserts its propagated commands and its events.
-    fn tells(&mut self, table: &[(&str, &str, &str)]) {
-        for (line, told, events) in table {
+    fn assert_effects(&mut self, table: &[(&str, &str, &str)]) {
+        for (line, propagated, events) in table {
             self.events.clear();
-            assert_eq!(calls(&self.run(line).propagate), *told, "{line}");
+            assert_eq!(calls(&self.run(line).propagate), *propagated, "{line}");
             assert_eq!(self.events.join(" "), *events, "{line}");
         }
     }
@@ -56,8 +57,8 @@ fn calls(calls: &[Args]) -> String {
 }
 
 #[test]
-fn replicas_are_told_the_id_and_how_far_was_trimmed() {
-    Server::default().tells(&[
+fn xadd_propagates_the_id_and_an_exact_trim() {
+    Server::default().assert_effects(&[
         ("xadd s 1-1 f 1", "xadd s 1-1 f 1", "new xadd"),
         ("xadd s 1-* f 1", "xadd s 1-2 f 1", "xadd"),
         ("xadd s * f 1", "xadd s 1000000000-0 f 1", "xadd"),
@@ -78,7 +79,7 @@ fn replicas_are_told_the_id_and_how_far_was_trimmed() {
 }
 
 #[test]
-fn replicas_are_told_who_has_which_entry() {
+fn deliveries_propagate_as_xclaim() {
     let claim = |consumer: &str, id: &str, time: u32, times: u32, last: &str| {
         format!(
             "XCLAIM s g {consumer} 0 {id} TIME {time} RETRYCOUNT {times} FORCE JUSTID LASTID {last}"
@@ -86,7 +87,7 @@ fn replicas_are_told_who_has_which_entry() {
     };
     let now = 1_000_000_000;
     let mut server = Server::default();
-    server.tells(&[
+    server.assert_effects(&[
         ("xadd s 6-1 f 1", "xadd s 6-1 f 1", "new xadd"),
         ("xadd s 6-2 f 1", "xadd s 6-2 f 1", "xadd"),
         ("xgroup create s g 0", "xgroup create s g 0", "xgroup-create"),
@@ -138,7 +139,7 @@ fn replicas_are_told_who_has_which_entry() {
 }
 
 #[test]
-fn who_waits_is_served_with_what_came_since() {
+fn a_blocked_reader_gets_the_new_entries() {
     let mut server = Server::default();
     server.run("xadd s 1-1 f 1");
     server.run("xgroup create s g $");

@@ -6,17 +6,17 @@
 
 use bytes::Bytes;
 
-use super::group::{Consumer, Group};
+use super::group::{Consumer, ConsumerGroup};
 use super::id::Id;
-use super::{SECOND, STREAM, Stream, shown, wrong_subcommand};
-use crate::execute::{Call, Done};
+use super::{STREAM, SUBCOMMAND_KEY, Stream, display_name, wrong_subcommand};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::WRITE_GROW;
-use crate::{Classes, Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Reply, Spec};
 
-const XGROUP: Spec = Spec { flags: Flags::WRITE, keys: SECOND, ..STREAM };
+const XGROUP: Spec = Spec { flags: Flags::WRITE, keys: SUBCOMMAND_KEY, ..STREAM };
 
-pub(super) const CREATE: Row = Row {
+pub(super) const CREATE: DataCommand = DataCommand {
     spec: Spec {
         name: "xgroup|create",
         arity: -5,
@@ -29,7 +29,7 @@ pub(super) const CREATE: Row = Row {
     run: create,
 };
 
-pub(super) const SETID: Row = Row {
+pub(super) const SETID: DataCommand = DataCommand {
     spec: Spec {
         name: "xgroup|setid",
         arity: -5,
@@ -41,7 +41,7 @@ pub(super) const SETID: Row = Row {
     run: set_id,
 };
 
-pub(super) const DESTROY: Row = Row {
+pub(super) const DESTROY: DataCommand = DataCommand {
     spec: Spec {
         name: "xgroup|destroy",
         arity: 4,
@@ -53,7 +53,7 @@ pub(super) const DESTROY: Row = Row {
     run: destroy,
 };
 
-pub(super) const CREATECONSUMER: Row = Row {
+pub(super) const CREATECONSUMER: DataCommand = DataCommand {
     spec: Spec {
         name: "xgroup|createconsumer",
         arity: 5,
@@ -67,7 +67,7 @@ pub(super) const CREATECONSUMER: Row = Row {
     run: create_consumer,
 };
 
-pub(super) const DELCONSUMER: Row = Row {
+pub(super) const DELCONSUMER: DataCommand = DataCommand {
     spec: Spec {
         name: "xgroup|delconsumer",
         arity: 5,
@@ -116,11 +116,11 @@ impl Options {
 }
 
 /// Modifies the command's stream; an error if the key is missing.
-fn change<R>(
+fn modify_stream<R>(
     call: &mut Call,
     change: impl FnOnce(&mut Stream) -> Result<R, Reply>,
 ) -> Result<R, Reply> {
-    call.change(&call.args[2], change)?.ok_or_else(|| {
+    call.modify(&call.args[2], change)?.ok_or_else(|| {
         Reply::error(
             "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may \
              want to use the MKSTREAM option to create an empty stream automatically.",
@@ -129,17 +129,17 @@ fn change<R>(
 }
 
 /// Returns the command's group; NOGROUP if it is missing.
-fn group_of<'a>(stream: &'a mut Stream, args: &[Bytes]) -> Result<&'a mut Group, Reply> {
+fn group_of<'a>(stream: &'a mut Stream, args: &[Bytes]) -> Result<&'a mut ConsumerGroup, Reply> {
     stream.groups.get_mut(&args[3]).ok_or_else(|| no_such_group(&args[2], &args[3]))
 }
 
 /// Returns the NOGROUP error for a missing group of an existing stream.
 pub(super) fn no_such_group(key: &[u8], group: &[u8]) -> Reply {
-    let (key, group) = (shown(key), shown(group));
+    let (key, group) = (display_name(key), display_name(group));
     Reply::error(format!("NOGROUP No such consumer group '{group}' for key name '{key}'"))
 }
 
-fn create(call: &mut Call) -> Done {
+fn create(call: &mut Call) -> CommandResult {
     const ARGS_MAX: usize = 8;
     let args = call.args;
     let (key, name) = (&args[2], &args[3]);
@@ -149,55 +149,56 @@ fn create(call: &mut Call) -> Done {
         if args.len() > ARGS_MAX {
             return Err(wrong_subcommand(args));
         }
-        let last = if args[4] == "$" { stream.entries.last } else { Id::read(&args[4])? };
+        let last = if args[4] == "$" { stream.entries.last } else { Id::parse(&args[4])? };
         if stream.groups.contains_key(name) {
             return Err(Reply::error("BUSYGROUP Consumer Group name already exists"));
         }
-        stream.groups.insert(name.clone(), Group::new(last, options.read));
+        stream.groups.insert(name.clone(), ConsumerGroup::new(last, options.read));
         Ok(())
     };
     match options.makes_stream {
-        true => call.change_or_make(key, add)?,
-        false => change(call, add)?,
+        true => call.modify_or_create(key, add)?,
+        false => modify_stream(call, add)?,
     }
-    call.notify(Classes::STREAM, "xgroup-create", key);
+    call.notify(EventClasses::STREAM, "xgroup-create", key);
     // Only creating the key counts as a modification for WATCH.
     let touched = if is_there { Vec::new() } else { vec![key.clone()] };
     Ok(call.changed(Reply::ok(), touched))
 }
 
-fn set_id(call: &mut Call) -> Done {
+fn set_id(call: &mut Call) -> CommandResult {
     const ARGS: [usize; 2] = [5, 7];
     let args = call.args;
     let options = Options::read(args)?;
-    change(call, |stream| {
+    modify_stream(call, |stream| {
         let newest = stream.entries.last;
         let group = group_of(stream, args)?;
         if !ARGS.contains(&args.len()) {
             return Err(wrong_subcommand(args));
         }
-        group.last = if args[4] == "$" { newest } else { Id::read_edge(&args[4], 0)? };
-        group.read = options.read;
+        group.last_delivered =
+            if args[4] == "$" { newest } else { Id::parse_inclusive(&args[4], 0)? };
+        group.entries_read = options.read;
         Ok(())
     })?;
-    call.notify(Classes::STREAM, "xgroup-setid", &args[2]);
+    call.notify(EventClasses::STREAM, "xgroup-setid", &args[2]);
     Ok(call.changed(Reply::ok(), Vec::new()))
 }
 
-fn destroy(call: &mut Call) -> Done {
+fn destroy(call: &mut Call) -> CommandResult {
     let args = call.args;
-    let removed = change(call, |stream| Ok(stream.groups.remove(&args[3]).is_some()))?;
+    let removed = modify_stream(call, |stream| Ok(stream.groups.remove(&args[3]).is_some()))?;
     if !removed {
         return Ok(Reply::Integer(0).into());
     }
-    call.notify(Classes::STREAM, "xgroup-destroy", &args[2]);
+    call.notify(EventClasses::STREAM, "xgroup-destroy", &args[2]);
     call.wake_readers(&args[2]);
     Ok(call.changed(Reply::Integer(1), Vec::new()))
 }
 
-fn create_consumer(call: &mut Call) -> Done {
+fn create_consumer(call: &mut Call) -> CommandResult {
     let (args, now_ms) = (call.args, call.context.now_ms());
-    let is_new = change(call, |stream| {
+    let is_new = modify_stream(call, |stream| {
         let group = group_of(stream, args)?;
         let is_new = !group.consumers.contains_key(&args[4]);
         if is_new {
@@ -209,14 +210,15 @@ fn create_consumer(call: &mut Call) -> Done {
     if !is_new {
         return Ok(Reply::Integer(0).into());
     }
-    call.notify(Classes::STREAM, "xgroup-createconsumer", &args[2]);
+    call.notify(EventClasses::STREAM, "xgroup-createconsumer", &args[2]);
     Ok(call.changed(Reply::Integer(1), Vec::new()))
 }
 
-fn delete_consumer(call: &mut Call) -> Done {
+fn delete_consumer(call: &mut Call) -> CommandResult {
     let args = call.args;
-    let pending = change(call, |stream| Ok(group_of(stream, args)?.remove(&args[4])))?;
+    let pending =
+        modify_stream(call, |stream| Ok(group_of(stream, args)?.remove_consumer(&args[4])))?;
     let Some(pending) = pending else { return Ok(Reply::Integer(0).into()) };
-    call.notify(Classes::STREAM, "xgroup-delconsumer", &args[2]);
+    call.notify(EventClasses::STREAM, "xgroup-delconsumer", &args[2]);
     Ok(call.changed(Reply::Integer(pending as i64), Vec::new()))
 }

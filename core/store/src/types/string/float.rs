@@ -7,12 +7,12 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
-use crate::types::string::long_double::Extended;
+use crate::execute::{Call, CommandResult};
+use crate::types::string::long_double::LongDouble;
 use crate::types::string::{STRING, WRITE_GROW_FAST};
-use crate::{Classes, KeyUse, Outcome, Reply, Row, Spec, Value};
+use crate::{DataCommand, EventClasses, KeyUse, Outcome, Reply, Spec, Value};
 
-pub(crate) const ROWS: &[Row] = &[Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "incrbyfloat",
         arity: 3,
@@ -27,33 +27,33 @@ pub(crate) const ROWS: &[Row] = &[Row {
 }];
 
 /// A parsed `long double` argument or value.
-pub(crate) enum Spelled {
-    Finite(Extended),
+pub(crate) enum ParsedFloat {
+    Finite(LongDouble),
     Infinite,
 }
 
-impl Spelled {
-    pub fn parse(text: &[u8]) -> Result<Spelled, Reply> {
+impl ParsedFloat {
+    pub fn parse(text: &[u8]) -> Result<ParsedFloat, Reply> {
         let unsigned = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
         if unsigned.eq_ignore_ascii_case(b"inf") || unsigned.eq_ignore_ascii_case(b"infinity") {
-            return Ok(Spelled::Infinite);
+            return Ok(ParsedFloat::Infinite);
         }
-        let number = Extended::parse(text).map(Spelled::Finite);
+        let number = LongDouble::parse(text).map(ParsedFloat::Finite);
         number.ok_or_else(|| Reply::error("ERR value is not a valid float"))
     }
 }
 
-fn incrbyfloat(call: &mut Call) -> Done {
+fn incrbyfloat(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
-    let old = call.text(key)?.map_or(&b"0"[..], |text| text);
-    let sum = match (Spelled::parse(old)?, Spelled::parse(&call.args[2])?) {
-        (Spelled::Finite(one), Spelled::Finite(other)) => one.plus(other),
-        (Spelled::Infinite, _) | (_, Spelled::Infinite) => None,
+    let old = call.get_string(key)?.map_or(&b"0"[..], |text| text);
+    let sum = match (ParsedFloat::parse(old)?, ParsedFloat::parse(&call.args[2])?) {
+        (ParsedFloat::Finite(one), ParsedFloat::Finite(other)) => one.plus(other),
+        (ParsedFloat::Infinite, _) | (_, ParsedFloat::Infinite) => None,
     };
     let error = || Reply::error("ERR increment would produce NaN or Infinity");
-    let sum = Bytes::from(sum.ok_or_else(error)?.show());
+    let sum = Bytes::from(sum.ok_or_else(error)?.format());
     call.update(key, Value::Spelled(sum.clone()));
-    call.notify(Classes::STRING, "incrbyfloat", key);
+    call.notify(EventClasses::STRING, "incrbyfloat", key);
     let set = [b"SET".as_slice(), key, &sum, b"KEEPTTL"].map(Bytes::copy_from_slice);
     Ok(Outcome::changed(Reply::Bulk(sum), key, set))
 }
@@ -63,7 +63,7 @@ mod tests {
     use crate::test_server::Server;
 
     #[test]
-    fn a_sum_is_told_to_replicas_and_keeps_the_time_to_live() {
+    fn the_result_is_propagated_and_the_ttl_kept() {
         let mut server = Server::master();
         server.propagates(&[
             ("set k 10.50 ex 100", "SET k 10.50 PXAT 1000100000"),

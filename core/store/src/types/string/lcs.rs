@@ -7,12 +7,12 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::{STRING, STRING_BYTES_MAX};
-use crate::{Flags, KeySpec, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Flags, KeySpec, KeyUse, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "lcs",
         arity: -3,
@@ -31,9 +31,9 @@ pub(crate) const ROWS: &[Row] = &[Row {
 #[derive(Clone, Copy, Default)]
 struct Options {
     length: bool,
-    places: bool,
+    idx: bool,
     with_lengths: bool,
-    piece_len_min: usize,
+    min_match_len: usize,
 }
 
 impl Options {
@@ -43,16 +43,16 @@ impl Options {
             words = rest;
             match (word.to_ascii_uppercase().as_slice(), rest) {
                 (b"LEN", _) => options.length = true,
-                (b"IDX", _) => options.places = true,
+                (b"IDX", _) => options.idx = true,
                 (b"WITHMATCHLEN", _) => options.with_lengths = true,
                 (b"MINMATCHLEN", [least, rest @ ..]) => {
-                    options.piece_len_min = integer_argument(least)?.max(0) as usize;
+                    options.min_match_len = integer_argument(least)?.max(0) as usize;
                     words = rest;
                 }
                 _ => return Err(Reply::syntax_error()),
             }
         }
-        if options.length && options.places {
+        if options.length && options.idx {
             return Err(Reply::error(
                 "ERR If you want both the length and indexes, please just use IDX.",
             ));
@@ -61,9 +61,9 @@ impl Options {
     }
 }
 
-fn lcs(call: &mut Call) -> Done {
+fn lcs(call: &mut Call) -> CommandResult {
     let texts = [&call.args[1], &call.args[2]]
-        .map(|key| call.text(key).map(|text| text.cloned().unwrap_or_default()));
+        .map(|key| call.get_string(key).map(|text| text.cloned().unwrap_or_default()));
     let [Ok(one), Ok(other)] = texts else {
         return Err(Reply::error("ERR The specified keys must contain string values"));
     };
@@ -73,12 +73,12 @@ fn lcs(call: &mut Call) -> Done {
     if options.length {
         return Ok(Reply::Integer(i64::from(total)).into());
     }
-    let pieces = lengths.pieces(&one, &other);
-    if !options.places {
+    let pieces = lengths.backtrack(&one, &other);
+    if !options.idx {
         let common = pieces.iter().rev().flat_map(|piece| &one[piece.in_one..][..piece.len]);
         return Ok(Reply::bulk(common.copied().collect::<Vec<u8>>()).into());
     }
-    let shown = pieces.iter().filter(|piece| piece.len >= options.piece_len_min);
+    let shown = pieces.iter().filter(|piece| piece.len >= options.min_match_len);
     let matches = shown.map(|piece| piece.reply(options)).collect();
     let reply = Reply::Map(vec![
         (Reply::bulk("matches"), Reply::Array(matches)),
@@ -95,13 +95,13 @@ struct Lengths {
 
 /// A contiguous range that matches in both strings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Piece {
+struct Match {
     in_one: usize,
     in_other: usize,
     len: usize,
 }
 
-impl Piece {
+impl Match {
     fn reply(self, options: Options) -> Reply {
         let span = |from: usize| {
             let ends = [from, from + self.len - 1];
@@ -143,17 +143,17 @@ impl Lengths {
     }
 
     /// Backtracks through the table and returns the matching ranges, the last one first.
-    fn pieces(&self, one: &[u8], other: &[u8]) -> Vec<Piece> {
+    fn backtrack(&self, one: &[u8], other: &[u8]) -> Vec<Match> {
         let (mut i, mut j) = (one.len(), other.len());
-        let mut pieces: Vec<Piece> = Vec::new();
+        let mut pieces: Vec<Match> = Vec::new();
         while i > 0 && j > 0 {
             if one[i - 1] == other[j - 1] {
                 (i, j) = (i - 1, j - 1);
                 match pieces.last_mut() {
                     Some(piece) if piece.in_one == i + 1 && piece.in_other == j + 1 => {
-                        *piece = Piece { in_one: i, in_other: j, len: piece.len + 1 };
+                        *piece = Match { in_one: i, in_other: j, len: piece.len + 1 };
                     }
-                    _ => pieces.push(Piece { in_one: i, in_other: j, len: 1 }),
+                    _ => pieces.push(Match { in_one: i, in_other: j, len: 1 }),
                 }
             } else if self.at(i - 1, j) > self.at(i, j - 1) {
                 i -= 1;

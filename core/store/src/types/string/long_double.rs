@@ -10,7 +10,7 @@
 
 /// An extended-precision float: a sign, a normalized mantissa (or 0), and a binary exponent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Extended {
+pub(crate) struct LongDouble {
     sign: Sign,
     mantissa: u64,
     exponent: i32,
@@ -24,14 +24,14 @@ enum Sign {
 
 /// An arbitrary-precision unsigned integer, least significant limb first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Big(Vec<u32>);
+struct BigUint(Vec<u32>);
 
-impl Big {
-    fn of(number: u64) -> Big {
-        Big(vec![number as u32, (number >> 32) as u32]).trimmed()
+impl BigUint {
+    fn of(number: u64) -> BigUint {
+        BigUint(vec![number as u32, (number >> 32) as u32]).trimmed()
     }
 
-    fn trimmed(mut self) -> Big {
+    fn trimmed(mut self) -> BigUint {
         while self.0.last() == Some(&0) {
             self.0.pop();
         }
@@ -42,7 +42,7 @@ impl Big {
         self.0.is_empty()
     }
 
-    fn times_and(&mut self, factor: u32, more: u32) {
+    fn mul_add(&mut self, factor: u32, more: u32) {
         let mut carry = u64::from(more);
         for digit in &mut self.0 {
             carry += u64::from(*digit) * u64::from(factor);
@@ -74,14 +74,14 @@ impl Big {
         self.0.get(at / 32).is_some_and(|digit| digit >> (at % 32) & 1 == 1)
     }
 
-    fn shifted_up(&self, by: usize) -> Big {
-        let mut shifted = Big([vec![0; by / 32], self.0.clone()].concat());
-        shifted.times_and(1 << (by % 32), 0);
+    fn shifted_left(&self, by: usize) -> BigUint {
+        let mut shifted = BigUint([vec![0; by / 32], self.0.clone()].concat());
+        shifted.mul_add(1 << (by % 32), 0);
         shifted
     }
 
-    fn shifted_down(&self, by: usize) -> Big {
-        let mut shifted = Big(self.0.get(by / 32..).unwrap_or_default().to_vec());
+    fn shifted_right(&self, by: usize) -> BigUint {
+        let mut shifted = BigUint(self.0.get(by / 32..).unwrap_or_default().to_vec());
         shifted.divide(1 << (by % 32));
         shifted
     }
@@ -91,20 +91,20 @@ impl Big {
     }
 
     /// Returns `self + factor * other`, which must not be negative.
-    fn plus(&self, factor: i64, other: &Big) -> Big {
+    fn plus(&self, factor: i64, other: &BigUint) -> BigUint {
         let mut sum = Vec::new();
         let mut carry = 0;
         for at in 0..=self.0.len().max(other.0.len()) {
-            let digit = |big: &Big| i64::from(big.0.get(at).copied().unwrap_or(0));
+            let digit = |big: &BigUint| i64::from(big.0.get(at).copied().unwrap_or(0));
             carry += digit(self) + factor * digit(other);
             sum.push(carry as u32);
             carry >>= 32;
         }
-        Big(sum).trimmed()
+        BigUint(sum).trimmed()
     }
 
-    fn is_less_than(&self, other: &Big) -> bool {
-        let key = |big: &Big| (big.0.len(), big.0.iter().rev().copied().collect::<Vec<u32>>());
+    fn is_less_than(&self, other: &BigUint) -> bool {
+        let key = |big: &BigUint| (big.0.len(), big.0.iter().rev().copied().collect::<Vec<u32>>());
         key(self) < key(other)
     }
 
@@ -121,9 +121,9 @@ impl Big {
     }
 }
 
-impl Extended {
+impl LongDouble {
     /// Parses a decimal number; `None` if it is malformed or out of range.
-    pub(crate) fn parse(text: &[u8]) -> Option<Extended> {
+    pub(crate) fn parse(text: &[u8]) -> Option<LongDouble> {
         /// A bound on the digit count and the decimal exponent, beyond which a number overflows or
         /// underflows.
         const EXPONENT_MOST: i64 = 5_000;
@@ -139,11 +139,11 @@ impl Extended {
         };
         let point = digits.iter().position(|&byte| byte == b'.').unwrap_or(digits.len());
         let after = digits.len().saturating_sub(point + 1);
-        let mut number = Big::default();
+        let mut number = BigUint::default();
         let mut count = 0;
         for (at, byte) in digits.iter().enumerate() {
             match byte {
-                b'0'..=b'9' => number.times_and(10, u32::from(byte - b'0')),
+                b'0'..=b'9' => number.mul_add(10, u32::from(byte - b'0')),
                 b'.' if at == point => continue,
                 _ => return None,
             }
@@ -154,44 +154,44 @@ impl Extended {
         }
         let scale = exponent - after as i64;
         if number.is_zero() {
-            return Some(Extended { sign, mantissa: 0, exponent: 0 });
+            return Some(LongDouble { sign, mantissa: 0, exponent: 0 });
         }
         if scale.abs() > 2 * EXPONENT_MOST {
             return None;
         }
-        Extended::scaled(sign, number, scale)
+        LongDouble::scaled(sign, number, scale)
     }
 
     /// Returns `number * 10^scale`, rounded; `None` if it is out of range.
-    fn scaled(sign: Sign, mut number: Big, scale: i64) -> Option<Extended> {
+    fn scaled(sign: Sign, mut number: BigUint, scale: i64) -> Option<LongDouble> {
         if scale >= 0 {
-            (0..scale).for_each(|_| number.times_and(10, 0));
-            return Extended::rounded(sign, &number, 0);
+            (0..scale).for_each(|_| number.mul_add(10, 0));
+            return LongDouble::rounded(sign, &number, 0);
         }
         // Compute the quotient with far more bits than are kept, so that repeated division by ten
         // loses only lower ones. The last bit is a sticky bit that records any loss.
         let up = number.bits().max(70) + 70 + 4 * scale.unsigned_abs() as usize;
-        let mut quotient = number.shifted_up(up);
+        let mut quotient = number.shifted_left(up);
         let mut cut_off = 0;
         for _ in 0..-scale {
             cut_off |= quotient.divide(10);
         }
         quotient.0[0] |= u32::from(cut_off > 0);
-        Extended::rounded(sign, &quotient, -(up as i64))
+        LongDouble::rounded(sign, &quotient, -(up as i64))
     }
 
     /// Rounds `number * 2^exponent` to a 64-bit mantissa, ties to even; `None` if it is out of
     /// range.
-    fn rounded(sign: Sign, number: &Big, exponent: i64) -> Option<Extended> {
+    fn rounded(sign: Sign, number: &BigUint, exponent: i64) -> Option<LongDouble> {
         const DIGITS: usize = 64;
         const EXPONENT_MAX: i64 = 16_383 - 63;
         const EXPONENT_MIN: i64 = -16_382 - 63;
         if number.is_zero() {
-            return Some(Extended { sign: Sign::Plus, mantissa: 0, exponent: 0 });
+            return Some(LongDouble { sign: Sign::Plus, mantissa: 0, exponent: 0 });
         }
         let drop = number.bits().saturating_sub(DIGITS);
         let lift = DIGITS.saturating_sub(number.bits());
-        let kept = number.shifted_down(drop).shifted_up(lift);
+        let kept = number.shifted_right(drop).shifted_left(lift);
         let mut mantissa = kept.0.iter().rev().fold(0, |sum, &digit| sum << 32 | u64::from(digit));
         let mut exponent = exponent + drop as i64 - lift as i64;
         let half = drop > 0 && number.bit(drop - 1);
@@ -204,38 +204,39 @@ impl Extended {
         if !(EXPONENT_MIN..=EXPONENT_MAX).contains(&exponent) {
             return None;
         }
-        Some(Extended { sign, mantissa, exponent: exponent as i32 })
+        Some(LongDouble { sign, mantissa, exponent: exponent as i32 })
     }
 
     /// Returns the sum; `None` if it is out of range.
-    pub(crate) fn plus(self, other: Extended) -> Option<Extended> {
+    pub(crate) fn plus(self, other: LongDouble) -> Option<LongDouble> {
         if self.mantissa == 0 || other.mantissa == 0 {
             return Some(if self.mantissa == 0 { other } else { self });
         }
         let low = self.exponent.min(other.exponent);
-        let whole = |one: Extended| Big::of(one.mantissa).shifted_up((one.exponent - low) as usize);
+        let whole =
+            |one: LongDouble| BigUint::of(one.mantissa).shifted_left((one.exponent - low) as usize);
         let (one, and) = (whole(self), whole(other));
         let (sign, sum) = match (self.sign == other.sign, one.is_less_than(&and)) {
             (true, _) => (self.sign, one.plus(1, &and)),
             (false, true) => (other.sign, and.plus(-1, &one)),
             (false, false) => (self.sign, one.plus(-1, &and)),
         };
-        Extended::rounded(sign, &sum, i64::from(low))
+        LongDouble::rounded(sign, &sum, i64::from(low))
     }
 
     /// Formats the number with at most 17 decimals (`LD_STR_HUMAN`).
-    pub(crate) fn show(self) -> String {
+    pub(crate) fn format(self) -> String {
         const PLACES: usize = 17;
-        let mut number = Big::of(self.mantissa);
-        (0..PLACES).for_each(|_| number.times_and(10, 0));
+        let mut number = BigUint::of(self.mantissa);
+        (0..PLACES).for_each(|_| number.mul_add(10, 0));
         let number = if self.exponent >= 0 {
-            number.shifted_up(self.exponent as usize)
+            number.shifted_left(self.exponent as usize)
         } else {
             let drop = self.exponent.unsigned_abs() as usize;
-            let down = number.shifted_down(drop);
+            let down = number.shifted_right(drop);
             let half = number.bit(drop - 1);
             let above = number.has_bits_below(drop - 1) || down.bit(0);
-            if half && above { down.plus(1, &Big::of(1)) } else { down }
+            if half && above { down.plus(1, &BigUint::of(1)) } else { down }
         };
         let digits = format!("{:0>1$}", number.decimal(), PLACES + 1);
         let (whole, part) = digits.split_at(digits.len() - PLACES);
@@ -262,8 +263,8 @@ mod tests {
     use super::*;
 
     fn sum(one: &str, other: &str) -> Option<String> {
-        let one = Extended::parse(one.as_bytes())?;
-        Some(one.plus(Extended::parse(other.as_bytes())?)?.show())
+        let one = LongDouble::parse(one.as_bytes())?;
+        Some(one.plus(LongDouble::parse(other.as_bytes())?)?.format())
     }
 
     /// The expected sums come from a real server.
@@ -293,7 +294,7 @@ mod tests {
         for wrong in
             ["", "x", "1x", " 1", "1 ", ".", "1e", "e5", "1.2.3", "--1", "1e5000", "1e-5000"]
         {
-            assert_eq!(Extended::parse(wrong.as_bytes()), None, "{wrong}");
+            assert_eq!(LongDouble::parse(wrong.as_bytes()), None, "{wrong}");
         }
     }
 }

@@ -14,10 +14,12 @@ pub(crate) mod set;
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
-use crate::outcome::delete;
-use crate::{Classes, Flags, Group, KeySpec, KeyUse, Outcome, Reply, Row, Spec, Value};
+use crate::outcome::del_command;
+use crate::{
+    DataCommand, EventClasses, Flags, Group, KeySpec, KeyUse, Outcome, Reply, Spec, Value,
+};
 
 /// The maximum length of a string value (`proto-max-bulk-len`).
 pub(crate) const STRING_BYTES_MAX: usize = 512 * 1024 * 1024;
@@ -44,8 +46,8 @@ const MANY: Spec = Spec {
 const COUNTER: Spec =
     Spec { arity: 2, flags: WRITE_GROW_FAST, usage: "key", uses: &[KeyUse::CHANGES], ..STRING };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "get",
             arity: 2,
@@ -57,7 +59,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| Ok(value_reply(call, &call.args[1])?.into()),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "getset",
             arity: 3,
@@ -69,7 +71,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: getset,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "getdel",
             arity: 2,
@@ -82,7 +84,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: getdel,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "mget",
             arity: -2,
@@ -96,7 +98,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: mget,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "mset",
             summary: "Set multiple keys to multiple values",
@@ -106,7 +108,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: mset,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "msetnx",
             summary: "Set multiple keys to multiple values, only if none of the keys exist",
@@ -116,7 +118,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: msetnx,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "append",
             arity: 3,
@@ -129,7 +131,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: append,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "strlen",
             arity: 2,
@@ -137,28 +139,28 @@ pub(crate) const ROWS: &[Row] = &[
             usage: "key",
             summary: "Get the length of the value stored in a key",
             since: "2.2.0",
-            uses: &[KeyUse::LOOKS_AT],
+            uses: &[KeyUse::READS_METADATA],
             ..STRING
         },
         run: strlen,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "incr",
             summary: "Increment the integer value of a key by one",
             ..COUNTER
         },
-        run: |call| add(call, 1),
+        run: |call| incr_by(call, 1),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "decr",
             summary: "Decrement the integer value of a key by one",
             ..COUNTER
         },
-        run: |call| add(call, -1),
+        run: |call| incr_by(call, -1),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "incrby",
             arity: 3,
@@ -166,9 +168,9 @@ pub(crate) const ROWS: &[Row] = &[
             summary: "Increment the integer value of a key by the given amount",
             ..COUNTER
         },
-        run: |call| add(call, integer_argument(&call.args[2])?),
+        run: |call| incr_by(call, integer_argument(&call.args[2])?),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "decrby",
             arity: 3,
@@ -182,30 +184,30 @@ pub(crate) const ROWS: &[Row] = &[
 
 /// Returns the GET reply for `key`: its value, or null.
 pub(crate) fn value_reply(call: &mut Call, key: &[u8]) -> Result<Reply, Reply> {
-    Ok(call.text(key)?.cloned().map_or(Reply::Null, Reply::Bulk))
+    Ok(call.get_string(key)?.cloned().map_or(Reply::Null, Reply::Bulk))
 }
 
-fn getset(call: &mut Call) -> Done {
+fn getset(call: &mut Call) -> CommandResult {
     let (key, value) = (&call.args[1], &call.args[2]);
     let reply = value_reply(call, key)?;
     call.store(key, Value::String(value.clone()));
-    call.notify(Classes::STRING, "set", key);
+    call.notify(EventClasses::STRING, "set", key);
     let set = vec![Bytes::from_static(b"SET"), key.clone(), value.clone()];
     Ok(Outcome::changed(reply, key, set))
 }
 
-fn getdel(call: &mut Call) -> Done {
+fn getdel(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
     let reply = value_reply(call, key)?;
     if reply == Reply::Null {
         return Ok(reply.into());
     }
     call.remove(key);
-    call.notify(Classes::GENERIC, "del", key);
-    Ok(Outcome::changed(reply, key, delete(key)))
+    call.notify(EventClasses::GENERIC, "del", key);
+    Ok(Outcome::changed(reply, key, del_command(key)))
 }
 
-fn mget(call: &mut Call) -> Done {
+fn mget(call: &mut Call) -> CommandResult {
     // In MGET, a value of another type reads as missing.
     let (keys, mut values) = (&call.args[1..], Vec::new());
     for key in keys {
@@ -215,12 +217,12 @@ fn mget(call: &mut Call) -> Done {
     Ok(Reply::Array(values).into())
 }
 
-fn mset(call: &mut Call) -> Done {
+fn mset(call: &mut Call) -> CommandResult {
     check_pairs(call.args, "mset")?;
     Ok(set_pairs(call, Reply::ok()))
 }
 
-fn msetnx(call: &mut Call) -> Done {
+fn msetnx(call: &mut Call) -> CommandResult {
     check_pairs(call.args, "msetnx")?;
     let mut keys = call.args[1..].iter().step_by(2);
     if keys.any(|key| call.exists(key)) {
@@ -240,18 +242,18 @@ fn set_pairs(call: &mut Call, reply: Reply) -> Outcome {
     let mut touched = Vec::new();
     for pair in call.args[1..].chunks_exact(2) {
         call.store(&pair[0], Value::String(pair[1].clone()));
-        call.notify(Classes::STRING, "set", &pair[0]);
+        call.notify(EventClasses::STRING, "set", &pair[0]);
         touched.push(pair[0].clone());
     }
     call.changed(reply, touched)
 }
 
-fn append(call: &mut Call) -> Done {
+fn append(call: &mut Call) -> CommandResult {
     let (key, tail) = (&call.args[1], &call.args[2]);
-    let len = match call.text(key)?.map(Bytes::len) {
+    let len = match call.get_string(key)?.map(Bytes::len) {
         Some(len) => {
             check_length(len, tail.len())?;
-            call.change_text(key, |text| {
+            call.modify_string(key, |text| {
                 text.extend_from_slice(tail);
                 text.len()
             })?
@@ -261,7 +263,7 @@ fn append(call: &mut Call) -> Done {
             tail.len()
         }
     };
-    call.notify(Classes::STRING, "append", key);
+    call.notify(EventClasses::STRING, "append", key);
     Ok(call.changed(Reply::Integer(len as i64), vec![key.clone()]))
 }
 
@@ -273,24 +275,24 @@ pub(crate) fn check_length(len: usize, more: usize) -> Result<(), Reply> {
     Err(Reply::error("ERR string exceeds maximum allowed size (proto-max-bulk-len)"))
 }
 
-fn strlen(call: &mut Call) -> Done {
-    let len = call.text(&call.args[1])?.map_or(0, Bytes::len);
+fn strlen(call: &mut Call) -> CommandResult {
+    let len = call.get_string(&call.args[1])?.map_or(0, Bytes::len);
     Ok(Reply::Integer(len as i64).into())
 }
 
-fn decrby(call: &mut Call) -> Done {
+fn decrby(call: &mut Call) -> CommandResult {
     let step = integer_argument(&call.args[2])?.checked_neg();
-    add(call, step.ok_or_else(|| Reply::error("ERR decrement would overflow"))?)
+    incr_by(call, step.ok_or_else(|| Reply::error("ERR decrement would overflow"))?)
 }
 
-fn add(call: &mut Call, step: i64) -> Done {
+fn incr_by(call: &mut Call, step: i64) -> CommandResult {
     let key = &call.args[1];
-    let before = call.text(key)?.map_or(Ok(0), |text| integer_argument(text))?;
+    let before = call.get_string(key)?.map_or(Ok(0), |text| integer_argument(text))?;
     let after = before
         .checked_add(step)
         .ok_or_else(|| Reply::error("ERR increment or decrement would overflow"))?;
     call.update(key, Value::String(after.to_string().into()));
-    call.notify(Classes::STRING, "incrby", key);
+    call.notify(EventClasses::STRING, "incrby", key);
     Ok(call.changed(Reply::Integer(after), vec![key.clone()]))
 }
 
@@ -366,8 +368,8 @@ mod tests {
     }
 
     #[test]
-    fn every_change_of_a_string_is_told() {
-        Server::master().tells(&[
+    fn every_change_of_a_string_emits_an_event() {
+        Server::master().emits(&[
             ("SET k v", "new k | set k"),
             ("SET k w EX 100", "set k | expire k"),
             ("SET k v XX KEEPTTL", "set k"),

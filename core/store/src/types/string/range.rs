@@ -7,10 +7,10 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::{STRING, WRITE_GROW, check_length};
-use crate::{Classes, Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Reply, Spec};
 
 const GETRANGE: Spec = Spec {
     arity: 4,
@@ -21,10 +21,10 @@ const GETRANGE: Spec = Spec {
     ..STRING
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row { spec: Spec { name: "getrange", since: "2.4.0", ..GETRANGE }, run: getrange },
-    Row { spec: Spec { name: "substr", ..GETRANGE }, run: getrange },
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand { spec: Spec { name: "getrange", since: "2.4.0", ..GETRANGE }, run: getrange },
+    DataCommand { spec: Spec { name: "substr", ..GETRANGE }, run: getrange },
+    DataCommand {
         spec: Spec {
             name: "setrange",
             arity: 4,
@@ -39,9 +39,9 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn getrange(call: &mut Call) -> Done {
+fn getrange(call: &mut Call) -> CommandResult {
     let (start, end) = (integer_argument(&call.args[2])?, integer_argument(&call.args[3])?);
-    let text = call.text(&call.args[1])?.cloned().unwrap_or_default();
+    let text = call.get_string(&call.args[1])?.cloned().unwrap_or_default();
     let backwards = start < 0 && end < 0 && start > end;
     let place = |at: i64| if at < 0 { (at + text.len() as i64).max(0) } else { at } as usize;
     let (start, end) = (place(start), place(end).saturating_add(1).min(text.len()));
@@ -49,23 +49,23 @@ fn getrange(call: &mut Call) -> Done {
     Ok(Reply::Bulk(part).into())
 }
 
-fn setrange(call: &mut Call) -> Done {
+fn setrange(call: &mut Call) -> CommandResult {
     let (key, offset, value) = (&call.args[1], integer_argument(&call.args[2])?, &call.args[3]);
     if offset < 0 {
         return Err(Reply::error("ERR offset is out of range"));
     }
-    let len = call.text(key)?.map_or(0, Bytes::len);
+    let len = call.get_string(key)?.map_or(0, Bytes::len);
     if value.is_empty() {
         return Ok(Reply::Integer(len as i64).into());
     }
     check_length(offset as usize, value.len())?;
     let places = offset as usize..offset as usize + value.len();
     let len = len.max(places.end);
-    call.change_text(key, |text| {
+    call.modify_string(key, |text| {
         text.resize(len, 0);
         text[places].copy_from_slice(value);
     })?;
-    call.notify(Classes::STRING, "setrange", key);
+    call.notify(EventClasses::STRING, "setrange", key);
     Ok(call.changed(Reply::Integer(len as i64), vec![key.clone()]))
 }
 
@@ -74,7 +74,7 @@ mod tests {
     use crate::test_server::Server;
 
     #[test]
-    fn a_range_is_drawn_in_to_the_string() {
+    fn a_range_is_clamped_to_the_string() {
         Server::master().replies(&[
             ("SET k abcdef", "OK"),
             ("GETRANGE k 1 3", "\"bcd\""),

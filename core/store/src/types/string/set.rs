@@ -12,15 +12,17 @@
 
 use bytes::Bytes;
 
-use crate::execute::{Call, Done};
-use crate::expire::{TimeForm, end};
+use crate::execute::{Call, CommandResult};
+use crate::expire::{TimeForm, expire_now};
 use crate::number::integer_argument;
-use crate::outcome::delete;
+use crate::outcome::del_command;
 use crate::types::string::{STRING, WRITE_FAST, WRITE_GROW, WRITE_GROW_FAST, value_reply};
-use crate::{Classes, Context, Expiry, Flags, KeyUse, Outcome, Reply, Row, Spec, Value};
+use crate::{
+    Context, DataCommand, EventClasses, Expiry, Flags, KeyUse, Outcome, Reply, Spec, Value,
+};
 
 /// Valkey's SET, with the IFEQ option.
-pub(crate) const IF_EQUAL: &[Row] = &[Row {
+pub(crate) const IF_EQUAL: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "set",
         arity: -3,
@@ -35,7 +37,7 @@ pub(crate) const IF_EQUAL: &[Row] = &[Row {
 }];
 
 /// DELIFEQ, which only Valkey 9 has.
-pub(crate) const DELETE_IF_EQUAL: &[Row] = &[Row {
+pub(crate) const DELETE_IF_EQUAL: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "delifeq",
         arity: 3,
@@ -48,20 +50,20 @@ pub(crate) const DELETE_IF_EQUAL: &[Row] = &[Row {
     },
     run: |call| {
         let (key, value) = (&call.args[1], &call.args[2]);
-        if call.text(key)? != Some(value) {
+        if call.get_string(key)? != Some(value) {
             return Ok(Reply::Integer(0).into());
         }
         call.remove(key);
-        call.notify(Classes::GENERIC, "del", key);
-        Ok(Outcome::changed(Reply::Integer(1), key, delete(key)))
+        call.notify(EventClasses::GENERIC, "del", key);
+        Ok(Outcome::changed(Reply::Integer(1), key, del_command(key)))
     },
 }];
 
 /// The defaults for the specs of SETEX and PSETEX.
 const WITH_TIME: Spec = Spec { arity: 4, flags: WRITE_GROW, uses: &[KeyUse::REPLACES], ..STRING };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "set",
             arity: -3,
@@ -74,7 +76,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: set,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "setnx",
             arity: 3,
@@ -86,7 +88,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: setnx,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "setex",
             usage: "key seconds value",
@@ -94,9 +96,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "2.0.0",
             ..WITH_TIME
         },
-        run: |call| set_for(call, TimeForm::InSeconds, "setex"),
+        run: |call| setex_generic(call, TimeForm::InSeconds, "setex"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "psetex",
             usage: "key milliseconds value",
@@ -104,9 +106,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "2.6.0",
             ..WITH_TIME
         },
-        run: |call| set_for(call, TimeForm::InMillis, "psetex"),
+        run: |call| setex_generic(call, TimeForm::InMillis, "psetex"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "getex",
             arity: -2,
@@ -115,7 +117,7 @@ pub(crate) const ROWS: &[Row] = &[
                     PXAT unix-time-milliseconds|PERSIST]",
             summary: "Get the value of a key and optionally set its expiration",
             since: "6.2.0",
-            uses: &[KeyUse::READS_AND_DATES],
+            uses: &[KeyUse::READS_AND_SETS_TTL],
             ..STRING
         },
         run: getex,
@@ -130,25 +132,25 @@ enum Condition {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Answer {
+enum SetReply {
     Ok,
     OldValue,
 }
 
 /// The TTL option of SET or GETEX.
 #[derive(Clone, PartialEq, Eq)]
-enum Lifetime {
+enum TtlOption {
     /// No option: SET clears the TTL, GETEX keeps it.
-    Unsaid,
+    Unspecified,
     Keep,
     Persist,
     Until(TimeForm, Bytes),
 }
 
-impl Lifetime {
+impl TtlOption {
     /// Returns the absolute expiry, if a time was given; the time must be positive.
     fn expiry(&self, context: &Context, name: &str) -> Result<Option<Expiry>, Reply> {
-        let Lifetime::Until(form, amount) = self else {
+        let TtlOption::Until(form, amount) = self else {
             return Ok(None);
         };
         let amount = integer_argument(amount)?;
@@ -164,8 +166,8 @@ struct Options {
     condition: Condition,
     /// The comparison value of IFEQ.
     expected: Option<Bytes>,
-    answer: Answer,
-    lifetime: Lifetime,
+    reply: SetReply,
+    lifetime: TtlOption,
 }
 
 /// The option syntax to parse; SET and GETEX share only the expiry options.
@@ -181,8 +183,8 @@ fn parse_options(words: &[Bytes], grammar: Grammar) -> Result<Options, Reply> {
     let mut options = Options {
         condition: Condition::Always,
         expected: None,
-        answer: Answer::Ok,
-        lifetime: Lifetime::Unsaid,
+        reply: SetReply::Ok,
+        lifetime: TtlOption::Unspecified,
     };
     let mut words = words.iter();
     while let Some(word) = words.next() {
@@ -213,9 +215,9 @@ fn take_set_option(options: &mut Options, word: &[u8]) -> Option<()> {
         b"XX" if options.condition != Condition::IfMissing => {
             options.condition = Condition::IfPresent;
         }
-        b"GET" => options.answer = Answer::OldValue,
-        b"KEEPTTL" if matches!(options.lifetime, Lifetime::Unsaid | Lifetime::Keep) => {
-            options.lifetime = Lifetime::Keep;
+        b"GET" => options.reply = SetReply::OldValue,
+        b"KEEPTTL" if matches!(options.lifetime, TtlOption::Unspecified | TtlOption::Keep) => {
+            options.lifetime = TtlOption::Keep;
         }
         _ => return None,
     }
@@ -223,11 +225,11 @@ fn take_set_option(options: &mut Options, word: &[u8]) -> Option<()> {
 }
 
 fn take_persist(options: &mut Options, word: &[u8]) -> Option<()> {
-    let unsaid = matches!(options.lifetime, Lifetime::Unsaid | Lifetime::Persist);
-    if !unsaid || !word.eq_ignore_ascii_case(b"PERSIST") {
+    let is_allowed = matches!(options.lifetime, TtlOption::Unspecified | TtlOption::Persist);
+    if !is_allowed || !word.eq_ignore_ascii_case(b"PERSIST") {
         return None;
     }
-    options.lifetime = Lifetime::Persist;
+    options.lifetime = TtlOption::Persist;
     Some(())
 }
 
@@ -238,28 +240,28 @@ fn take_time<'a>(
 ) -> Option<()> {
     let form = TimeForm::of_option(word)?;
     match options.lifetime {
-        Lifetime::Unsaid => {}
-        Lifetime::Until(before, _) if before == form => {}
+        TtlOption::Unspecified => {}
+        TtlOption::Until(before, _) if before == form => {}
         _ => return None,
     }
-    options.lifetime = Lifetime::Until(form, rest.next()?.clone());
+    options.lifetime = TtlOption::Until(form, rest.next()?.clone());
     Some(())
 }
 
-fn set(call: &mut Call) -> Done {
+fn set(call: &mut Call) -> CommandResult {
     let (key, value) = (&call.args[1], &call.args[2]);
     let grammar =
         if call.context.dialect().sets_if_equal { Grammar::SetIfEqual } else { Grammar::Set };
     let options = parse_options(&call.args[3..], grammar)?;
     let expiry = options.lifetime.expiry(call.context, "set")?;
     let present = call.exists(key);
-    let reply = match options.answer {
-        Answer::Ok => None,
-        Answer::OldValue => Some(value_reply(call, key)?),
+    let reply = match options.reply {
+        SetReply::Ok => None,
+        SetReply::OldValue => Some(value_reply(call, key)?),
     };
     let wanted = match options.condition {
         Condition::Always if options.expected.is_some() => {
-            call.text(key)? == options.expected.as_ref()
+            call.get_string(key)? == options.expected.as_ref()
         }
         Condition::Always => true,
         Condition::IfMissing => !present,
@@ -268,31 +270,33 @@ fn set(call: &mut Call) -> Done {
     if !wanted {
         return Ok(reply.unwrap_or(Reply::Null).into());
     }
-    let is_over = |expiry| call.context.dialect().past_times_expire && call.context.is_due(expiry);
+    let is_over = |expiry| {
+        call.context.dialect().past_times_expire && call.context.is_already_expired(expiry)
+    };
     if expiry.is_some_and(is_over) {
         let reply = reply.unwrap_or(Reply::ok());
         return Ok(match present {
-            true => Outcome::changed(reply, key, end(call, key)),
+            true => Outcome::changed(reply, key, expire_now(call, key)),
             false => reply.into(),
         });
     }
     let text = Value::String(value.clone());
     match options.lifetime {
-        Lifetime::Keep => call.update(key, text),
+        TtlOption::Keep => call.update(key, text),
         _ => call.store(key, text),
     }
-    call.notify(Classes::STRING, "set", key);
-    let told = match expiry {
-        Some(expiry) => set_until(call, key, value, expiry),
+    call.notify(EventClasses::STRING, "set", key);
+    let propagated = match expiry {
+        Some(expiry) => apply_expiry(call, key, value, expiry),
         None => without_get(call.args),
     };
-    Ok(Outcome::changed(reply.unwrap_or(Reply::ok()), key, told))
+    Ok(Outcome::changed(reply.unwrap_or(Reply::ok()), key, propagated))
 }
 
 /// Sets the expiry of a just stored value and returns the `SET ... PXAT` to propagate.
-fn set_until(call: &mut Call, key: &Bytes, value: &Bytes, expiry: Expiry) -> Vec<Bytes> {
+fn apply_expiry(call: &mut Call, key: &Bytes, value: &Bytes, expiry: Expiry) -> Vec<Bytes> {
     call.keyspace.set_expiry(key, Some(expiry));
-    call.notify(Classes::GENERIC, "expire", key);
+    call.notify(EventClasses::GENERIC, "expire", key);
     vec![
         Bytes::from_static(b"SET"),
         key.clone(),
@@ -309,28 +313,28 @@ fn without_get(args: &[Bytes]) -> Vec<Bytes> {
     head.iter().chain(options).cloned().collect()
 }
 
-fn setnx(call: &mut Call) -> Done {
+fn setnx(call: &mut Call) -> CommandResult {
     let (key, value) = (&call.args[1], &call.args[2]);
     if call.exists(key) {
         return Ok(Reply::Integer(0).into());
     }
     call.store(key, Value::String(value.clone()));
-    call.notify(Classes::STRING, "set", key);
+    call.notify(EventClasses::STRING, "set", key);
     Ok(call.changed(Reply::Integer(1), vec![key.clone()]))
 }
 
-fn set_for(call: &mut Call, form: TimeForm, name: &str) -> Done {
+fn setex_generic(call: &mut Call, form: TimeForm, name: &str) -> CommandResult {
     let (key, amount, value) = (&call.args[1], &call.args[2], &call.args[3]);
-    let lifetime = Lifetime::Until(form, amount.clone());
+    let lifetime = TtlOption::Until(form, amount.clone());
     let expiry = lifetime.expiry(call.context, name)?.expect("a time was given");
     call.store(key, Value::String(value.clone()));
-    call.notify(Classes::STRING, "set", key);
-    let told = set_until(call, key, value, expiry);
-    Ok(Outcome::changed(Reply::ok(), key, told))
+    call.notify(EventClasses::STRING, "set", key);
+    let propagated = apply_expiry(call, key, value, expiry);
+    Ok(Outcome::changed(Reply::ok(), key, propagated))
 }
 
 /// GETEX. Checks the options first, then the key, and only then the time.
-fn getex(call: &mut Call) -> Done {
+fn getex(call: &mut Call) -> CommandResult {
     let key = &call.args[1];
     let options = parse_options(&call.args[2..], Grammar::Getex)?;
     if call.context.dialect().times_come_first {
@@ -341,20 +345,20 @@ fn getex(call: &mut Call) -> Done {
         return Ok(reply.into());
     }
     if let Some(expiry) = options.lifetime.expiry(call.context, "getex")? {
-        let told = if call.context.is_due(expiry) {
-            end(call, key)
+        let propagated = if call.context.is_already_expired(expiry) {
+            expire_now(call, key)
         } else {
             call.keyspace.set_expiry(key, Some(expiry));
-            call.notify(Classes::GENERIC, "expire", key);
+            call.notify(EventClasses::GENERIC, "expire", key);
             let moment = expiry.millis().to_string().into();
             [Bytes::from_static(b"PEXPIREAT"), key.clone(), moment].into()
         };
-        return Ok(Outcome::changed(reply, key, told));
+        return Ok(Outcome::changed(reply, key, propagated));
     }
-    if options.lifetime == Lifetime::Persist && call.keyspace.set_expiry(key, None).is_some() {
-        call.notify(Classes::GENERIC, "persist", key);
-        let told = vec![Bytes::from_static(b"PERSIST"), key.clone()];
-        return Ok(Outcome::changed(reply, key, told));
+    if options.lifetime == TtlOption::Persist && call.keyspace.set_expiry(key, None).is_some() {
+        call.notify(EventClasses::GENERIC, "persist", key);
+        let propagated = vec![Bytes::from_static(b"PERSIST"), key.clone()];
+        return Ok(Outcome::changed(reply, key, propagated));
     }
     Ok(reply.into())
 }
@@ -429,7 +433,7 @@ mod tests {
     }
 
     #[test]
-    fn set_propagates_the_moment_of_expiry() {
+    fn set_propagates_an_absolute_expiry() {
         Server::master().propagates(&[
             ("set k v", "set k v"),
             ("Set k v ex 100 nx", ""),

@@ -10,12 +10,12 @@ use bytes::Bytes;
 
 use super::{ZSET, Zset};
 use crate::double::double_argument;
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_GROW_FAST;
-use crate::{Classes, KeyUse, Reply, Row, Sizes, Spec};
+use crate::{DataCommand, EncodingLimits, EventClasses, KeyUse, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zadd",
             arity: -4,
@@ -26,9 +26,9 @@ pub(crate) const ROWS: &[Row] = &[
             uses: &[KeyUse::ADJUSTS],
             ..ZSET
         },
-        run: |call| add(call, Step::To),
+        run: |call| zadd_generic(call, ScoreOp::Set),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zincrby",
             arity: 4,
@@ -39,23 +39,23 @@ pub(crate) const ROWS: &[Row] = &[
             uses: &[KeyUse::CHANGES],
             ..ZSET
         },
-        run: |call| add(call, Step::By),
+        run: |call| zadd_generic(call, ScoreOp::Incr),
     },
 ];
 
 /// Whether a score argument replaces the score or increments it (INCR).
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Step {
-    To,
-    By,
+enum ScoreOp {
+    Set,
+    Incr,
 }
 
 /// The NX or XX option of ZADD.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Whose {
-    Anyone,
-    OnlyNew,
-    OnlyKnown,
+enum Condition {
+    Always,
+    IfMissing,
+    IfPresent,
 }
 
 /// The GT or LT option of ZADD.
@@ -74,22 +74,22 @@ enum Counted {
 }
 
 struct Options {
-    whose: Whose,
+    condition: Condition,
     change: Change,
     counted: Counted,
-    step: Step,
+    op: ScoreOp,
 }
 
 impl Options {
     const WORDS: [&str; 6] = ["nx", "xx", "gt", "lt", "ch", "incr"];
 
     /// Parses the leading options; returns them with the remaining score-member pairs.
-    fn read(words: &[Bytes], step: Step) -> Result<(Options, &[Bytes]), Reply> {
+    fn parse(words: &[Bytes], op: ScoreOp) -> Result<(Options, &[Bytes]), Reply> {
         let is = |word: &Bytes, name: &str| word.eq_ignore_ascii_case(name.as_bytes());
         let is_option = |word: &&Bytes| Options::WORDS.iter().any(|name| is(word, name));
         let (options, pairs) = words.split_at(words.iter().take_while(is_option).count());
         let has = |name| options.iter().any(|word| is(word, name));
-        let step = if has("incr") { Step::By } else { step };
+        let op = if has("incr") { ScoreOp::Incr } else { op };
         if pairs.is_empty() || pairs.len() % 2 == 1 {
             return Err(Reply::syntax_error());
         }
@@ -101,13 +101,13 @@ impl Options {
             let error = "ERR GT, LT, and/or NX options at the same time are not compatible";
             return Err(Reply::error(error));
         }
-        if step == Step::By && pairs.len() > 2 {
+        if op == ScoreOp::Incr && pairs.len() > 2 {
             return Err(Reply::error("ERR INCR option supports a single increment-element pair"));
         }
-        let whose = match () {
-            () if has("nx") => Whose::OnlyNew,
-            () if has("xx") => Whose::OnlyKnown,
-            () => Whose::Anyone,
+        let condition = match () {
+            () if has("nx") => Condition::IfMissing,
+            () if has("xx") => Condition::IfPresent,
+            () => Condition::Always,
         };
         let change = match () {
             () if has("gt") => Change::OnlyUp,
@@ -115,18 +115,18 @@ impl Options {
             () => Change::Any,
         };
         let counted = if has("ch") { Counted::Changed } else { Counted::Added };
-        Ok((Options { whose, change, counted, step }, pairs))
+        Ok((Options { condition, change, counted, op }, pairs))
     }
 
     /// Returns a member's new score; `None` if the options forbid the change.
     fn score(&self, before: Option<f64>, given: f64) -> Result<Option<f64>, Reply> {
         let Some(before) = before else {
-            return Ok((self.whose != Whose::OnlyKnown).then_some(given));
+            return Ok((self.condition != Condition::IfPresent).then_some(given));
         };
-        if self.whose == Whose::OnlyNew {
+        if self.condition == Condition::IfMissing {
             return Ok(None);
         }
-        let score = if self.step == Step::By { before + given } else { given };
+        let score = if self.op == ScoreOp::Incr { before + given } else { given };
         if score.is_nan() {
             return Err(Reply::error("ERR resulting score is not a number (NaN)"));
         }
@@ -154,7 +154,7 @@ impl Tally {
         zset: &mut Zset,
         options: &Options,
         (given, member): (f64, &Bytes),
-        sizes: &Sizes,
+        sizes: &EncodingLimits,
     ) -> Result<(), Reply> {
         zset.change(member, sizes, |before| {
             let score = match options.score(before, given) {
@@ -170,27 +170,27 @@ impl Tally {
     }
 }
 
-fn add(call: &mut Call, step: Step) -> Done {
+fn zadd_generic(call: &mut Call, op: ScoreOp) -> CommandResult {
     let (key, sizes) = (&call.args[1], call.context.sizes);
-    let (options, pairs) = Options::read(&call.args[2..], step)?;
+    let (options, pairs) = Options::parse(&call.args[2..], op)?;
     let scores = pairs.iter().step_by(2).map(|score| double_argument(score));
     let scores: Vec<f64> = scores.collect::<Result<_, _>>()?;
     let members = || scores.iter().copied().zip(pairs.iter().skip(1).step_by(2));
-    let tally = call.change_or_make(key, |zset: &mut Zset| {
+    let tally = call.modify_or_create(key, |zset: &mut Zset| {
         let mut tally = Tally::default();
         members().try_for_each(|member| tally.set(zset, &options, member, &sizes))?;
         Ok(tally)
     })?;
-    let reply = match (options.step, options.counted) {
-        (Step::By, _) => tally.score.map_or(Reply::Null, Reply::Double),
-        (Step::To, Counted::Added) => Reply::Integer(tally.added),
-        (Step::To, Counted::Changed) => Reply::Integer(tally.changed),
+    let reply = match (options.op, options.counted) {
+        (ScoreOp::Incr, _) => tally.score.map_or(Reply::Null, Reply::Double),
+        (ScoreOp::Set, Counted::Added) => Reply::Integer(tally.added),
+        (ScoreOp::Set, Counted::Changed) => Reply::Integer(tally.changed),
     };
     if tally.changed == 0 {
         return Ok(reply.into());
     }
-    let event = if options.step == Step::By { "zincr" } else { "zadd" };
-    call.notify(Classes::ZSET, event, key);
+    let event = if options.op == ScoreOp::Incr { "zincr" } else { "zadd" };
+    call.notify(EventClasses::ZSET, event, key);
     Ok(call.changed(reply, vec![key.clone()]))
 }
 
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_what_changed_something() {
+    fn only_changes_are_propagated() {
         Server::master().propagates(&[
             ("zadd k 1 a", "zadd k 1 a"),
             ("zadd k 1 a", ""),

@@ -8,16 +8,16 @@
 
 use bytes::Bytes;
 
-use super::{Scored, Scores, ZSET, Zset, list, sort_scored, store};
+use super::{Scored, Scores, ZSET, Zset, members_reply, sort_scored, store};
 use crate::double::parse_double;
-use crate::execute::{Call, Done, wrong_type};
+use crate::execute::{Call, CommandResult, wrong_type};
 use crate::number::{count_argument, integer_argument};
 use crate::types::set::Set;
 use crate::types::string::WRITE_GROW;
-use crate::{Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Spec, Value};
+use crate::{DataCommand, Flags, KeyRule, KeySpec, KeyUse, Reply, Spec, Value};
 
 /// The defaults for the specs of commands that return or count the result.
-const SHOW: Spec = Spec {
+const RETURNS: Spec = Spec {
     arity: -3,
     flags: Flags::READONLY.with(Flags::MOVABLE_KEYS),
     keys: KeySpec::NONE,
@@ -35,47 +35,47 @@ const STORE: Spec = Spec {
     ..ZSET
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zunion",
             usage: "numkeys key [key ...] [WEIGHTS weight [weight ...]] \
                     [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]",
             summary: "Get the members that any of several sorted sets has",
-            ..SHOW
+            ..RETURNS
         },
-        run: |call| show(call, Operation::Union),
+        run: |call| reply_with(call, Operation::Union),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zinter",
             usage: "numkeys key [key ...] [WEIGHTS weight [weight ...]] \
                     [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]",
             summary: "Get the members that all of several sorted sets have",
-            ..SHOW
+            ..RETURNS
         },
-        run: |call| show(call, Operation::Intersection),
+        run: |call| reply_with(call, Operation::Intersection),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zdiff",
             usage: "numkeys key [key ...] [WITHSCORES]",
             summary: "Get the members of a sorted set that none of several others has",
-            ..SHOW
+            ..RETURNS
         },
-        run: |call| show(call, Operation::Difference),
+        run: |call| reply_with(call, Operation::Difference),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zintercard",
             usage: "numkeys key [key ...] [LIMIT limit]",
             summary: "Count the members that all of several sorted sets have",
             since: "7.0.0",
-            ..SHOW
+            ..RETURNS
         },
         run: zintercard,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zunionstore",
             usage: "destination numkeys key [key ...] [WEIGHTS weight [weight ...]] \
@@ -85,7 +85,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| store_all(call, Operation::Union, "zunionstore"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zinterstore",
             usage: "destination numkeys key [key ...] [WEIGHTS weight [weight ...]] \
@@ -95,7 +95,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: |call| store_all(call, Operation::Intersection, "zinterstore"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zdiffstore",
             usage: "destination numkeys key [key ...]",
@@ -126,22 +126,22 @@ enum Target {
 #[derive(Clone, Copy)]
 enum Aggregate {
     Sum,
-    Least,
-    Greatest,
+    Min,
+    Max,
 }
 
 impl Aggregate {
     fn of(self, one: f64, other: f64) -> f64 {
         match self {
             Aggregate::Sum => number_or_zero(one + other),
-            Aggregate::Least => {
+            Aggregate::Min => {
                 if other < one {
                     other
                 } else {
                     one
                 }
             }
-            Aggregate::Greatest => {
+            Aggregate::Max => {
                 if other > one {
                     other
                 } else {
@@ -195,7 +195,7 @@ struct Source {
 }
 
 /// A parsed union, intersection or difference, with its inputs.
-struct Combined {
+struct SetOp {
     operation: Operation,
     sources: Vec<Source>,
     aggregate: Aggregate,
@@ -204,14 +204,14 @@ struct Combined {
     limit: usize,
 }
 
-impl Combined {
+impl SetOp {
     /// Parses the arguments from `numkeys` on, and looks up the inputs.
-    fn read(
+    fn parse(
         call: &mut Call,
         args: &[Bytes],
         operation: Operation,
         target: Target,
-    ) -> Result<Combined, Reply> {
+    ) -> Result<SetOp, Reply> {
         let count = integer_argument(&args[0])?;
         if count < 1 {
             let name = String::from_utf8_lossy(&call.args[0]).to_ascii_lowercase();
@@ -230,7 +230,7 @@ impl Combined {
             };
             sources.push(Source { members, weight: 1.0 });
         }
-        let mut combined = Combined {
+        let mut combined = SetOp {
             operation,
             sources,
             aggregate: Aggregate::Sum,
@@ -255,8 +255,8 @@ impl Combined {
                 b"aggregate" if has_weights && !rest.is_empty() => {
                     self.aggregate = match rest[0].to_ascii_lowercase().as_slice() {
                         b"sum" => Aggregate::Sum,
-                        b"min" => Aggregate::Least,
-                        b"max" => Aggregate::Greatest,
+                        b"min" => Aggregate::Min,
+                        b"max" => Aggregate::Max,
                         _ => return Err(Reply::syntax_error()),
                     };
                     1
@@ -332,21 +332,21 @@ impl Combined {
     }
 }
 
-fn show(call: &mut Call, operation: Operation) -> Done {
-    let combined = Combined::read(call, &call.args[1..], operation, Target::Reply)?;
+fn reply_with(call: &mut Call, operation: Operation) -> CommandResult {
+    let combined = SetOp::parse(call, &call.args[1..], operation, Target::Reply)?;
     let scores = combined.scores;
-    Ok(list(combined.members(), scores).into())
+    Ok(members_reply(combined.members(), scores).into())
 }
 
-fn store_all(call: &mut Call, operation: Operation, event: &'static str) -> Done {
-    let combined = Combined::read(call, &call.args[2..], operation, Target::Key)?;
+fn store_all(call: &mut Call, operation: Operation, event: &'static str) -> CommandResult {
+    let combined = SetOp::parse(call, &call.args[2..], operation, Target::Key)?;
     let made = Zset::of(combined.members(), &call.context.sizes);
     Ok(store(call, &call.args[1], made, event))
 }
 
-fn zintercard(call: &mut Call) -> Done {
+fn zintercard(call: &mut Call) -> CommandResult {
     let operation = Operation::Intersection;
-    let mut combined = Combined::read(call, &call.args[1..], operation, Target::Count)?;
+    let mut combined = SetOp::parse(call, &call.args[1..], operation, Target::Count)?;
     let limit = combined.limit;
     Ok(Reply::Integer(combined.intersection().take(limit).count() as i64).into())
 }

@@ -19,15 +19,15 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use crate::debug::Mixed;
+use crate::debug::DebugDigest;
 use crate::execute::Call;
 use crate::number::format_double;
-use crate::object::{OBJECT_BYTES, SAMPLES, memory_of_text, size_class, sum_by, table_bytes};
+use crate::object::{OBJECT_BYTES, SAMPLES, estimate_sum, sds_size, size_class, table_bytes};
 use crate::rdb::{encode_len, encode_string, listpack};
 use crate::types::sequence::named::{self, Named};
 use crate::types::sequence::{Item, Iter, Sequence};
-use crate::value::{Held, Kind};
-use crate::{Classes, Dialect, Group, KeySpec, Outcome, Reply, Sizes, Spec};
+use crate::value::{Collection, DataType};
+use crate::{Dialect, EncodingLimits, EventClasses, Group, KeySpec, Outcome, Reply, Spec};
 
 /// The defaults for the specs of sorted set commands.
 const ZSET: Spec = Spec { keys: KeySpec::ONE, group: Group::SortedSet, ..Spec::BLANK };
@@ -68,27 +68,27 @@ fn rank_of(score: f64) -> u64 {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Form {
+enum Encoding {
     #[default]
     Listpack,
     Skiplist,
 }
 
-impl Form {
+impl Encoding {
     /// Returns the encoding of a new sorted set with `count` members, the longest of `longest`
     /// bytes.
-    fn of(count: usize, longest: usize, sizes: &Sizes) -> Form {
+    fn of(count: usize, longest: usize, sizes: &EncodingLimits) -> Encoding {
         let is_small =
             count as u64 <= sizes.zset_entries && longest as u64 <= sizes.zset_value_bytes;
-        if is_small { Form::Listpack } else { Form::Skiplist }
+        if is_small { Encoding::Listpack } else { Encoding::Skiplist }
     }
 
     /// Returns `score` as this encoding stores it.
     fn stored(self, score: f64) -> f64 {
         match self {
             // Adding zero turns minus zero into zero.
-            Form::Listpack => score + 0.0,
-            Form::Skiplist => score,
+            Encoding::Listpack => score + 0.0,
+            Encoding::Skiplist => score,
         }
     }
 }
@@ -100,14 +100,14 @@ pub struct Zset {
     ranked: Sequence<Scored>,
     /// The score of each member, in scan order.
     scores: Sequence<Named<f64>>,
-    form: Form,
+    form: Encoding,
 }
 
 impl Zset {
     /// Builds a sorted set from distinct members.
-    fn of(mut members: Vec<Scored>, sizes: &Sizes) -> Zset {
+    fn of(mut members: Vec<Scored>, sizes: &EncodingLimits) -> Zset {
         let longest = members.iter().map(|one| one.member.len()).max().unwrap_or(0);
-        let form = Form::of(members.len(), longest, sizes);
+        let form = Encoding::of(members.len(), longest, sizes);
         members.iter_mut().for_each(|one| one.score = form.stored(one.score));
         sort_scored(&mut members);
         let mut scores: Vec<_> =
@@ -126,7 +126,7 @@ impl Zset {
     }
 
     /// Sets a member's score, which must not be NaN; returns the previous one.
-    pub fn set(&mut self, member: &Bytes, score: f64, sizes: &Sizes) -> Option<f64> {
+    pub fn set(&mut self, member: &Bytes, score: f64, sizes: &EncodingLimits) -> Option<f64> {
         self.change(member, sizes, |before| (Some(score), before))
     }
 
@@ -135,23 +135,23 @@ impl Zset {
     pub fn change<R>(
         &mut self,
         member: &Bytes,
-        sizes: &Sizes,
+        sizes: &EncodingLimits,
         choose: impl FnOnce(Option<f64>) -> (Option<f64>, R),
     ) -> R {
         let known = self.scores.named_mut(member).map(Named::entry_mut);
         let before = known.as_ref().map(|(_, score)| **score);
-        let (score, said) = choose(before);
-        let Some(score) = score.filter(|&score| before != Some(score)) else { return said };
+        let (score, result) = choose(before);
+        let Some(score) = score.filter(|&score| before != Some(score)) else { return result };
         if before.is_none()
-            && Form::of(self.ranked.len() + 1, member.len(), sizes) == Form::Skiplist
+            && Encoding::of(self.ranked.len() + 1, member.len(), sizes) == Encoding::Skiplist
         {
-            self.form = Form::Skiplist;
+            self.form = Encoding::Skiplist;
         }
         let score = self.form.stored(score);
         let scored = match known {
             Some((name, known)) => {
                 let before = std::mem::replace(known, score);
-                Scored { score, ..leave(&mut self.ranked, before, name) }
+                Scored { score, ..remove_ranked(&mut self.ranked, before, name) }
             }
             None => {
                 self.scores.put(Named::new(member.clone(), score));
@@ -159,13 +159,13 @@ impl Zset {
             }
         };
         self.ranked.put_rank(scored, |known| known.order(score, member));
-        said
+        result
     }
 
     /// Removes a member and returns its score.
     pub fn remove(&mut self, member: &[u8]) -> Option<f64> {
         let (member, score) = self.scores.take(member)?.into_entry();
-        leave(&mut self.ranked, score, &member);
+        remove_ranked(&mut self.ranked, score, &member);
         Some(score)
     }
 
@@ -180,15 +180,15 @@ impl Zset {
     }
 
     /// Returns the rank that `member` has, or would have, with `score`.
-    fn place(&self, score: f64, member: &[u8]) -> usize {
+    fn position(&self, score: f64, member: &[u8]) -> usize {
         let found = self.ranked.search_rank(rank_of(score), |known| known.order(score, member));
-        found.unwrap_or_else(|place| place)
+        found.unwrap_or_else(|index| index)
     }
 
     /// Returns a member's ascending rank and its score.
     pub fn rank(&self, member: &[u8]) -> Option<(usize, f64)> {
         let (member, score) = self.scores.named(member)?.entry();
-        Some((self.place(*score, member), *score))
+        Some((self.position(*score, member), *score))
     }
 
     /// Returns the number of leading members that satisfy `holds`, like `partition_point`.
@@ -196,7 +196,7 @@ impl Zset {
         let found = self
             .ranked
             .search(|known| if holds(known) { Ordering::Less } else { Ordering::Greater });
-        found.unwrap_or_else(|place| place)
+        found.unwrap_or_else(|index| index)
     }
 
     /// Iterates over the members by ascending score.
@@ -210,8 +210,8 @@ impl Zset {
     }
 
     /// Converts to the `skiplist` encoding for good, whatever the size.
-    pub fn become_skiplist(&mut self) {
-        self.form = Form::Skiplist;
+    pub fn convert_to_skiplist(&mut self) {
+        self.form = Encoding::Skiplist;
     }
 
     fn packed(&self) -> Vec<u8> {
@@ -223,7 +223,7 @@ impl Zset {
 }
 
 /// Removes a member with the given score from the by-score index.
-fn leave(ranked: &mut Sequence<Scored>, score: f64, member: &[u8]) -> Scored {
+fn remove_ranked(ranked: &mut Sequence<Scored>, score: f64, member: &[u8]) -> Scored {
     let left = ranked.take_rank(rank_of(score), |known| known.order(score, member));
     left.expect("who has a score has a rank")
 }
@@ -246,15 +246,15 @@ fn packed_score(score: f64, dialect: &Dialect) -> String {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Direction {
     /// The lowest score comes first.
-    Up,
+    Asc,
     /// The highest score comes first.
-    Down,
+    Desc,
 }
 
 impl Direction {
     /// Reorders ascending `members` into this direction.
-    fn turn(self, mut members: Vec<Scored>) -> Vec<Scored> {
-        if self == Direction::Down {
+    fn reorder(self, mut members: Vec<Scored>) -> Vec<Scored> {
+        if self == Direction::Desc {
             members.reverse();
         }
         members
@@ -269,7 +269,7 @@ enum Scores {
 }
 
 /// Builds a reply of members; with scores it is flat in RESP2 and a list of pairs in RESP3.
-fn list(members: Vec<Scored>, scores: Scores) -> Reply {
+fn members_reply(members: Vec<Scored>, scores: Scores) -> Reply {
     let members = members.into_iter();
     match scores {
         Scores::Hidden => Reply::Array(members.map(|one| Reply::Bulk(one.member)).collect()),
@@ -287,24 +287,24 @@ pub(crate) fn store(call: &mut Call, key: &Bytes, made: Zset, event: &'static st
     let reply = Reply::Integer(made.len() as i64);
     if !made.is_empty() {
         call.store(key, made.into_value());
-        call.notify(Classes::ZSET, event, key);
+        call.notify(EventClasses::ZSET, event, key);
     } else if call.remove(key).is_some() {
-        call.notify(Classes::GENERIC, "del", key);
+        call.notify(EventClasses::GENERIC, "del", key);
     } else {
         return reply.into();
     }
     call.changed(reply, vec![key.clone()])
 }
 
-impl Kind for Zset {
+impl DataType for Zset {
     fn type_name(&self) -> &'static str {
         "zset"
     }
 
     fn encoding(&self) -> &'static str {
         match self.form {
-            Form::Listpack => "listpack",
-            Form::Skiplist => "skiplist",
+            Encoding::Listpack => "listpack",
+            Encoding::Skiplist => "skiplist",
         }
     }
 
@@ -314,16 +314,16 @@ impl Kind for Zset {
 
     fn rdb_type(&self) -> u8 {
         match self.form {
-            Form::Listpack => RDB_LISTPACK,
-            Form::Skiplist => RDB_SKIPLIST,
+            Encoding::Listpack => RDB_LISTPACK,
+            Encoding::Skiplist => RDB_SKIPLIST,
         }
     }
 
     /// Writes a skiplist from its last member to its first, which makes loading faster.
     fn save(&self, file: &mut Vec<u8>) {
         match self.form {
-            Form::Listpack => encode_string(&self.packed(), file),
-            Form::Skiplist => {
+            Encoding::Listpack => encode_string(&self.packed(), file),
+            Encoding::Skiplist => {
                 encode_len(self.len(), file);
                 for one in self.iter().rev() {
                     encode_string(&one.member, file);
@@ -333,13 +333,13 @@ impl Kind for Zset {
         }
     }
 
-    fn mix(&self, digest: &mut Mixed) {
+    fn mix(&self, digest: &mut DebugDigest) {
         digest.mix(&3_u32.to_be_bytes());
         for one in self.iter() {
-            let mut pair = Mixed::default();
+            let mut pair = DebugDigest::default();
             pair.mix(&one.member);
             pair.mix(format_double(one.score).as_bytes());
-            digest.add_digest(pair);
+            digest.xor_digest(pair);
         }
     }
 
@@ -347,7 +347,7 @@ impl Kind for Zset {
         self.memory_by(usize::MAX)
     }
 
-    fn weight(&self) -> usize {
+    fn sampled_memory(&self) -> usize {
         self.memory_by(SAMPLES)
     }
 
@@ -363,11 +363,11 @@ impl Zset {
         const HEADS: usize = 16 + 56 + 32 + 544;
         const ENTRY: usize = 24 + 48;
         match self.form {
-            Form::Listpack => OBJECT_BYTES + size_class(self.packed().len()),
-            Form::Skiplist => {
+            Encoding::Listpack => OBJECT_BYTES + size_class(self.packed().len()),
+            Encoding::Skiplist => {
                 let places = table_bytes(self.len() as u64) as usize;
-                let members = self.iter().map(|one| ENTRY + memory_of_text(&one.member));
-                OBJECT_BYTES + HEADS + places + sum_by(samples, members)
+                let members = self.iter().map(|one| ENTRY + sds_size(&one.member));
+                OBJECT_BYTES + HEADS + places + estimate_sum(samples, members)
             }
         }
     }

@@ -7,12 +7,12 @@
 
 use bytes::Bytes;
 
-use super::{Direction, Scored, Scores, ZSET, Zset, list, pair};
-use crate::blocking::{Unit, until_ms};
-use crate::execute::{Call, Done};
+use super::{Direction, Scored, Scores, ZSET, Zset, members_reply, pair};
+use crate::blocking::{Unit, parse_deadline_ms};
+use crate::execute::{Call, CommandResult};
 use crate::number::count_argument;
 use crate::types::string::WRITE_FAST;
-use crate::{Classes, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Spec};
 
 /// The defaults for the specs of ZPOPMIN and ZPOPMAX.
 const POP: Spec = Spec {
@@ -25,7 +25,7 @@ const POP: Spec = Spec {
 };
 
 /// The defaults for the specs of BZPOPMIN and BZPOPMAX.
-const POP_OR_WAIT: Spec = Spec {
+const BLOCKING_POP: Spec = Spec {
     arity: -3,
     flags: WRITE_FAST.with(Flags::NOSCRIPT).with(Flags::BLOCKING),
     keys: KeySpec::new(1, -2, 1),
@@ -33,40 +33,40 @@ const POP_OR_WAIT: Spec = Spec {
     ..POP
 };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zpopmin",
             summary: "Remove and return the members with the least scores",
             ..POP
         },
-        run: |call| pop_one(call, Direction::Up),
+        run: |call| pop_one(call, Direction::Asc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zpopmax",
             summary: "Remove and return the members with the greatest scores",
             ..POP
         },
-        run: |call| pop_one(call, Direction::Down),
+        run: |call| pop_one(call, Direction::Desc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "bzpopmin",
             summary: "Remove and return the member with the least score, or wait for one",
-            ..POP_OR_WAIT
+            ..BLOCKING_POP
         },
-        run: |call| pop_or_wait(call, Direction::Up),
+        run: |call| blocking_pop(call, Direction::Asc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "bzpopmax",
             summary: "Remove and return the member with the greatest score, or wait for one",
-            ..POP_OR_WAIT
+            ..BLOCKING_POP
         },
-        run: |call| pop_or_wait(call, Direction::Down),
+        run: |call| blocking_pop(call, Direction::Desc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zmpop",
             arity: -4,
@@ -80,7 +80,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: zmpop,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "bzmpop",
             arity: -5,
@@ -103,30 +103,30 @@ fn pop(
     from: Direction,
     count: usize,
 ) -> Result<Option<Vec<Scored>>, Reply> {
-    let popped = call.change(key, |zset: &mut Zset| {
+    let popped = call.modify(key, |zset: &mut Zset| {
         let len = zset.len();
         let count = count.min(len);
         let ranks = match from {
-            Direction::Up => 0..count,
-            Direction::Down => len - count..len,
+            Direction::Asc => 0..count,
+            Direction::Desc => len - count..len,
         };
-        Ok(from.turn(zset.take(ranks)))
+        Ok(from.reorder(zset.take(ranks)))
     })?;
     if popped.as_ref().is_some_and(|popped| !popped.is_empty()) {
         let event = match from {
-            Direction::Up => "zpopmin",
-            Direction::Down => "zpopmax",
+            Direction::Asc => "zpopmin",
+            Direction::Desc => "zpopmax",
         };
-        call.notify(Classes::ZSET, event, key);
+        call.notify(EventClasses::ZSET, event, key);
     }
     Ok(popped)
 }
 
 /// Builds the ZPOPMIN or ZPOPMAX to propagate.
-fn told(key: &Bytes, from: Direction, count: Option<usize>) -> Vec<Bytes> {
+fn pop_command(key: &Bytes, from: Direction, count: Option<usize>) -> Vec<Bytes> {
     let name = match from {
-        Direction::Up => "ZPOPMIN",
-        Direction::Down => "ZPOPMAX",
+        Direction::Asc => "ZPOPMIN",
+        Direction::Desc => "ZPOPMAX",
     };
     let count = count.map(|count| Bytes::from(count.to_string()));
     [Bytes::from(name), key.clone()].into_iter().chain(count).collect()
@@ -137,7 +137,7 @@ fn flat(one: Scored) -> [Reply; 2] {
     pair(one).into()
 }
 
-fn pop_one(call: &mut Call, from: Direction) -> Done {
+fn pop_one(call: &mut Call, from: Direction) -> CommandResult {
     let count = match &call.args[2..] {
         [] => None,
         [count] => Some(count_argument(count, 0, "value is out of range, must be positive")?),
@@ -148,40 +148,40 @@ fn pop_one(call: &mut Call, from: Direction) -> Done {
     let is_any = !popped.is_empty();
     let reply = match count {
         None => Reply::Array(popped.into_iter().flat_map(flat).collect()),
-        Some(_) => list(popped, Scores::Shown),
+        Some(_) => members_reply(popped, Scores::Shown),
     };
     Ok(if is_any { call.changed(reply, vec![key.clone()]) } else { reply.into() })
 }
 
-fn pop_or_wait(call: &mut Call, from: Direction) -> Done {
+fn blocking_pop(call: &mut Call, from: Direction) -> CommandResult {
     let (timeout, keys) = call.args[1..].split_last().expect("its arity says that it has one");
-    let until_ms = until_ms(timeout, Unit::Seconds, call.context)?;
+    let until_ms = parse_deadline_ms(timeout, Unit::Seconds, call.context)?;
     for key in call.ready_keys::<Zset>(keys) {
         if let Some(popped) = pop(call, &key, from, 1)? {
             let members = popped.into_iter().flat_map(flat);
             let reply = std::iter::once(Reply::Bulk(key.clone())).chain(members).collect();
-            return Ok(Outcome::changed(Reply::Array(reply), &key, told(&key, from, None)));
+            return Ok(Outcome::changed(Reply::Array(reply), &key, pop_command(&key, from, None)));
         }
     }
-    Ok(call.wait(keys, until_ms, Reply::NullArray))
+    Ok(call.block_on(keys, until_ms, Reply::NullArray))
 }
 
 /// The parsed arguments of ZMPOP or BZMPOP.
-struct Wanted<'a> {
+struct MpopArgs<'a> {
     keys: &'a [Bytes],
     from: Direction,
     count: usize,
 }
 
-impl Wanted<'_> {
+impl MpopArgs<'_> {
     /// Parses the arguments from `numkeys` on.
-    fn read(args: &[Bytes]) -> Result<Wanted<'_>, Reply> {
+    fn parse(args: &[Bytes]) -> Result<MpopArgs<'_>, Reply> {
         let len = count_argument(&args[0], 1, "numkeys should be greater than 0")?;
         let (keys, rest) = args[1..].split_at_checked(len).ok_or_else(Reply::syntax_error)?;
         let (from, options) = rest.split_first().ok_or_else(Reply::syntax_error)?;
         let from = match from.to_ascii_lowercase().as_slice() {
-            b"min" => Direction::Up,
-            b"max" => Direction::Down,
+            b"min" => Direction::Asc,
+            b"max" => Direction::Desc,
             _ => return Err(Reply::syntax_error()),
         };
         let count = match options {
@@ -195,35 +195,35 @@ impl Wanted<'_> {
             }
             _ => return Err(Reply::syntax_error()),
         };
-        Ok(Wanted { keys, from, count })
+        Ok(MpopArgs { keys, from, count })
     }
 
     /// Pops from the first of `keys` that exists; `None` if none does.
     fn pop(&self, call: &mut Call, keys: &[Bytes]) -> Result<Option<Outcome>, Reply> {
         for key in keys {
             if let Some(popped) = pop(call, key, self.from, self.count)? {
-                let told = told(key, self.from, Some(popped.len()));
+                let propagated = pop_command(key, self.from, Some(popped.len()));
                 let pairs = popped.into_iter().map(|one| Reply::Array(flat(one).into())).collect();
                 let reply = Reply::Array(vec![Reply::Bulk(key.clone()), Reply::Array(pairs)]);
-                return Ok(Some(Outcome::changed(reply, key, told)));
+                return Ok(Some(Outcome::changed(reply, key, propagated)));
             }
         }
         Ok(None)
     }
 }
 
-fn zmpop(call: &mut Call) -> Done {
-    let wanted = Wanted::read(&call.args[1..])?;
-    let popped = wanted.pop(call, wanted.keys)?;
+fn zmpop(call: &mut Call) -> CommandResult {
+    let request = MpopArgs::parse(&call.args[1..])?;
+    let popped = request.pop(call, request.keys)?;
     Ok(popped.unwrap_or_else(|| Reply::NullArray.into()))
 }
 
-fn bzmpop(call: &mut Call) -> Done {
-    let wanted = Wanted::read(&call.args[2..])?;
-    let until_ms = until_ms(&call.args[1], Unit::Seconds, call.context)?;
-    let ready = call.ready_keys::<Zset>(wanted.keys);
-    let popped = wanted.pop(call, &ready)?;
-    Ok(popped.unwrap_or_else(|| call.wait(wanted.keys, until_ms, Reply::NullArray)))
+fn bzmpop(call: &mut Call) -> CommandResult {
+    let request = MpopArgs::parse(&call.args[2..])?;
+    let until_ms = parse_deadline_ms(&call.args[1], Unit::Seconds, call.context)?;
+    let ready = call.ready_keys::<Zset>(request.keys);
+    let popped = request.pop(call, &ready)?;
+    Ok(popped.unwrap_or_else(|| call.block_on(request.keys, until_ms, Reply::NullArray)))
 }
 
 #[cfg(test)]
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn replicas_are_told_a_call_that_does_not_wait() {
+    fn blocking_pops_propagate_as_plain_pops() {
         Server::master().propagates(&[
             ("zadd k 1 a 2 b 3 c 4 d 5 e", "zadd k 1 a 2 b 3 c 4 d 5 e"),
             ("zpopmin k 0", ""),
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn who_finds_nobody_waits() {
+    fn a_pop_on_missing_keys_blocks() {
         let mut server = Server::master();
         let outcome = server.run("BZPOPMAX a b 1.5");
         let waits = outcome.waits.expect("nobody is there");

@@ -4,12 +4,12 @@
 //! members as HRANDFIELD samples fields. If all members are returned, the highest score comes
 //! first.
 
-use super::{Direction, Scored, Scores, ZSET, Zset, list};
-use crate::execute::{Call, Done};
-use crate::types::hash::random::{Shown, Wanted};
-use crate::{Flags, KeyUse, Reply, Row, Spec};
+use super::{Direction, Scored, Scores, ZSET, Zset, members_reply};
+use crate::execute::{Call, CommandResult};
+use crate::types::hash::random::{SampleArgs, SampleReply};
+use crate::{DataCommand, Flags, KeyUse, Reply, Spec};
 
-pub(crate) const ROWS: &[Row] = &[Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "zrandmember",
         arity: -2,
@@ -24,21 +24,21 @@ pub(crate) const ROWS: &[Row] = &[Row {
     run: zrandmember,
 }];
 
-fn zrandmember(call: &mut Call) -> Done {
-    let wanted = Wanted::read(&call.args[2..], "withscores")?;
+fn zrandmember(call: &mut Call) -> CommandResult {
+    let wanted = SampleArgs::parse(&call.args[2..], "withscores")?;
     let zset = call.get::<Zset>(&call.args[1])?.cloned().unwrap_or_default();
-    let dice = &mut call.context.dice;
+    let rng = &mut call.context.dice;
     let Some(wanted) = wanted else {
-        let drawn = zset.ranked.get(dice.below(zset.len() as u64) as usize);
-        return Ok(drawn.map_or(Reply::Null, |one| Reply::Bulk(one.member.clone())).into());
+        let sampled = zset.ranked.get(rng.range(zset.len() as u64) as usize);
+        return Ok(sampled.map_or(Reply::Null, |one| Reply::Bulk(one.member.clone())).into());
     };
-    let ranks = wanted.places(zset.len(), dice)?;
-    let drawn: Vec<Scored> =
+    let ranks = wanted.sample_indexes(zset.len(), rng)?;
+    let sampled: Vec<Scored> =
         ranks.into_iter().filter_map(|rank| zset.ranked.get(rank)).cloned().collect();
-    let direction = if drawn.len() == zset.len() { Direction::Down } else { Direction::Up };
+    let direction = if sampled.len() == zset.len() { Direction::Desc } else { Direction::Asc };
     let scores = match wanted.shown {
-        Shown::Alone => Scores::Hidden,
-        Shown::WithValues => Scores::Shown,
+        SampleReply::Alone => Scores::Hidden,
+        SampleReply::WithValues => Scores::Shown,
     };
-    Ok(list(direction.turn(drawn), scores).into())
+    Ok(members_reply(direction.reorder(sampled), scores).into())
 }

@@ -7,18 +7,18 @@
 
 use bytes::Bytes;
 
-use super::range_spec::{By, Limit, Span};
-use super::{Direction, Scored, Scores, ZSET, Zset, list, store};
-use crate::execute::{Call, Done};
+use super::range_spec::{Limit, RangeBy, RangeSpec};
+use super::{Direction, Scored, Scores, ZSET, Zset, members_reply, store};
+use crate::execute::{Call, CommandResult};
 use crate::number::integer_argument;
 use crate::types::string::WRITE_GROW;
-use crate::{Flags, KeySpec, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, Flags, KeySpec, KeyUse, Reply, Spec};
 
 /// The defaults for the specs of commands that return a range.
 const RANGE: Spec = Spec { arity: -4, flags: Flags::READONLY, uses: &[KeyUse::READS], ..ZSET };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zrange",
             usage: "key start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]",
@@ -26,9 +26,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "1.2.0",
             ..RANGE
         },
-        run: |call| show(call, Options::OPEN),
+        run: |call| zrange_generic(call, Options::UNSET),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrevrange",
             usage: "key start stop [WITHSCORES]",
@@ -36,9 +36,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "1.2.0",
             ..RANGE
         },
-        run: |call| show(call, Options::of(By::Rank, Direction::Down)),
+        run: |call| zrange_generic(call, Options::of(RangeBy::Rank, Direction::Desc)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrangebyscore",
             usage: "key min max [WITHSCORES] [LIMIT offset count]",
@@ -46,9 +46,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "1.0.5",
             ..RANGE
         },
-        run: |call| show(call, Options::of(By::Score, Direction::Up)),
+        run: |call| zrange_generic(call, Options::of(RangeBy::Score, Direction::Asc)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrevrangebyscore",
             usage: "key max min [WITHSCORES] [LIMIT offset count]",
@@ -56,9 +56,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "2.2.0",
             ..RANGE
         },
-        run: |call| show(call, Options::of(By::Score, Direction::Down)),
+        run: |call| zrange_generic(call, Options::of(RangeBy::Score, Direction::Desc)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrangebylex",
             usage: "key min max [LIMIT offset count]",
@@ -66,9 +66,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "2.8.9",
             ..RANGE
         },
-        run: |call| show(call, Options::of(By::Letters, Direction::Up)),
+        run: |call| zrange_generic(call, Options::of(RangeBy::Lex, Direction::Asc)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrevrangebylex",
             usage: "key max min [LIMIT offset count]",
@@ -76,9 +76,9 @@ pub(crate) const ROWS: &[Row] = &[
             since: "2.8.9",
             ..RANGE
         },
-        run: |call| show(call, Options::of(By::Letters, Direction::Down)),
+        run: |call| zrange_generic(call, Options::of(RangeBy::Lex, Direction::Desc)),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrangestore",
             arity: -5,
@@ -104,7 +104,7 @@ enum Target {
 /// The range options, from the command's name and its arguments; neither may set one twice.
 #[derive(Clone, Copy)]
 struct Options {
-    by: Option<By>,
+    by: Option<RangeBy>,
     direction: Option<Direction>,
     scores: Scores,
     limit: Limit,
@@ -112,14 +112,14 @@ struct Options {
 
 impl Options {
     /// The initial options of ZRANGE and ZRANGESTORE, whose names imply none.
-    const OPEN: Options =
+    const UNSET: Options =
         Options { by: None, direction: None, scores: Scores::Hidden, limit: Limit::NONE };
 
-    const fn of(by: By, direction: Direction) -> Options {
-        Options { by: Some(by), direction: Some(direction), ..Options::OPEN }
+    const fn of(by: RangeBy, direction: Direction) -> Options {
+        Options { by: Some(by), direction: Some(direction), ..Options::UNSET }
     }
 
-    fn read(mut self, mut words: &[Bytes], target: Target) -> Result<Options, Reply> {
+    fn parse(mut self, mut words: &[Bytes], target: Target) -> Result<Options, Reply> {
         while let [word, rest @ ..] = words {
             words = rest;
             match (word.to_ascii_lowercase().as_slice(), rest) {
@@ -129,9 +129,9 @@ impl Options {
                     self.limit = Limit { offset, count };
                     words = rest;
                 }
-                (b"rev", _) if self.direction.is_none() => self.direction = Some(Direction::Down),
-                (b"bylex", _) if self.by.is_none() => self.by = Some(By::Letters),
-                (b"byscore", _) if self.by.is_none() => self.by = Some(By::Score),
+                (b"rev", _) if self.direction.is_none() => self.direction = Some(Direction::Desc),
+                (b"bylex", _) if self.by.is_none() => self.by = Some(RangeBy::Lex),
+                (b"byscore", _) if self.by.is_none() => self.by = Some(RangeBy::Score),
                 _ => return Err(Reply::syntax_error()),
             }
         }
@@ -147,37 +147,37 @@ fn find(
     options: Options,
     target: Target,
 ) -> Result<(Vec<Scored>, Scores), Reply> {
-    let options = options.read(&args[3..], target)?;
-    let by = options.by.unwrap_or(By::Rank);
-    let direction = options.direction.unwrap_or(Direction::Up);
-    if by == By::Rank && options.limit.count != Limit::NONE.count {
+    let options = options.parse(&args[3..], target)?;
+    let by = options.by.unwrap_or(RangeBy::Rank);
+    let direction = options.direction.unwrap_or(Direction::Asc);
+    if by == RangeBy::Rank && options.limit.count != Limit::NONE.count {
         return Err(Reply::error(
             "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX",
         ));
     }
-    if by == By::Letters && options.scores == Scores::Shown {
+    if by == RangeBy::Lex && options.scores == Scores::Shown {
         return Err(Reply::error(
             "ERR syntax error, WITHSCORES not supported in combination with BYLEX",
         ));
     }
-    let span = match direction {
-        Direction::Down if by != By::Rank => Span::read(by, &args[2], &args[1])?,
-        _ => Span::read(by, &args[1], &args[2])?,
+    let range_spec = match direction {
+        Direction::Desc if by != RangeBy::Rank => RangeSpec::parse(by, &args[2], &args[1])?,
+        _ => RangeSpec::parse(by, &args[1], &args[2])?,
     };
     let found = call.get::<Zset>(&args[0])?.map(|zset| {
-        let ranks = span.ranks(zset, direction, options.limit);
-        direction.turn(zset.range(ranks).cloned().collect())
+        let ranks = range_spec.ranks(zset, direction, options.limit);
+        direction.reorder(zset.range(ranks).cloned().collect())
     });
     Ok((found.unwrap_or_default(), options.scores))
 }
 
-fn show(call: &mut Call, options: Options) -> Done {
+fn zrange_generic(call: &mut Call, options: Options) -> CommandResult {
     let (found, scores) = find(call, &call.args[1..], options, Target::Reply)?;
-    Ok(list(found, scores).into())
+    Ok(members_reply(found, scores).into())
 }
 
-fn zrangestore(call: &mut Call) -> Done {
-    let (found, _) = find(call, &call.args[2..], Options::OPEN, Target::Key)?;
+fn zrangestore(call: &mut Call) -> CommandResult {
+    let (found, _) = find(call, &call.args[2..], Options::UNSET, Target::Key)?;
     let mut made = Zset::default();
     for one in found {
         made.set(&one.member, one.score, &call.context.sizes);
@@ -192,7 +192,7 @@ mod tests {
     const SYNTAX: &str = "(error) ERR syntax error";
 
     #[test]
-    fn ranges_go_by_rank_score_or_letters() {
+    fn ranges_go_by_rank_score_or_lex() {
         Server::master().replies(&[
             ("ZADD k 1 a 2 b 3 c 4 d 5 e", "(integer) 5"),
             ("ZRANGE k 1 2", "1) \"b\"\n2) \"c\""),

@@ -6,7 +6,7 @@
 //! below and above all strings. LIMIT skips `offset` members and takes `count`; a negative offset
 //! selects nothing, and a negative count everything.
 //!
-//! Each bound is modelled as a [`Cut`] between two members, and found by binary search.
+//! Each bound is modelled as a [`RangeBound`] between two members, and found by binary search.
 //!
 //! Members are in lexicographic order only if all have the same score. Otherwise a real server
 //! starts at the first member past the lower bound and continues, whatever follows, up to the first
@@ -18,28 +18,28 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use super::{Direction, Form, Scored, Zset};
-use crate::double::read_double;
+use super::{Direction, Encoding, Scored, Zset};
+use crate::double::strtod;
 use crate::number::integer_argument;
 use crate::{Reply, c_text};
 
 /// The type of a range: by rank, by score or lexicographic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum By {
+pub(super) enum RangeBy {
     Rank,
     Score,
-    Letters,
+    Lex,
 }
 
 /// A parsed range of a sorted set.
-pub(super) enum Span {
+pub(super) enum RangeSpec {
     /// The first and last rank, inclusive; negative ones count from the end.
     Ranks(i64, i64),
-    Between(Cut, Cut),
+    Between(RangeBound, RangeBound),
 }
 
 /// A range bound, as a position between two members or beyond all of them.
-pub(super) enum Cut {
+pub(super) enum RangeBound {
     First,
     Last,
     Score(f64, Side),
@@ -50,29 +50,29 @@ pub(super) enum Cut {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Side {
     Before,
-    Behind,
+    After,
 }
 
 /// The lower or upper bound of a range.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum End {
-    Least,
-    Greatest,
+    Min,
+    Max,
 }
 
 impl End {
     /// The side on which this bound lies if it is inclusive.
     fn closed(self) -> Side {
         match self {
-            End::Least => Side::Before,
-            End::Greatest => Side::Behind,
+            End::Min => Side::Before,
+            End::Max => Side::After,
         }
     }
 
     fn open(self) -> Side {
         match self {
-            End::Least => Side::Behind,
-            End::Greatest => Side::Before,
+            End::Min => Side::After,
+            End::Max => Side::Before,
         }
     }
 }
@@ -88,32 +88,36 @@ impl Limit {
     pub const NONE: Limit = Limit { offset: 0, count: -1 };
 }
 
-impl Span {
+impl RangeSpec {
     /// Parses the lower and the upper bound of a range.
-    pub fn read(by: By, least: &Bytes, greatest: &Bytes) -> Result<Span, Reply> {
-        let between = |read: fn(&Bytes, End) -> Option<Cut>, error| {
-            let cuts = read(least, End::Least).zip(read(greatest, End::Greatest));
-            cuts.map(|(from, to)| Span::Between(from, to)).ok_or_else(|| Reply::error(error))
+    pub fn parse(by: RangeBy, least: &Bytes, greatest: &Bytes) -> Result<RangeSpec, Reply> {
+        let between = |read: fn(&Bytes, End) -> Option<RangeBound>, error| {
+            let cuts = read(least, End::Min).zip(read(greatest, End::Max));
+            cuts.map(|(from, to)| RangeSpec::Between(from, to)).ok_or_else(|| Reply::error(error))
         };
         match by {
-            By::Rank => Ok(Span::Ranks(integer_argument(least)?, integer_argument(greatest)?)),
-            By::Score => between(Cut::of_score, "ERR min or max is not a float"),
-            By::Letters => between(Cut::of_text, "ERR min or max not valid string range item"),
+            RangeBy::Rank => {
+                Ok(RangeSpec::Ranks(integer_argument(least)?, integer_argument(greatest)?))
+            }
+            RangeBy::Score => between(RangeBound::of_score, "ERR min or max is not a float"),
+            RangeBy::Lex => {
+                between(RangeBound::of_text, "ERR min or max not valid string range item")
+            }
         }
     }
 
     /// Resolves the range to ranks, which count from the lowest score in either direction.
     pub fn ranks(&self, zset: &Zset, direction: Direction, limit: Limit) -> Range<usize> {
         let ranks = match self {
-            Span::Ranks(start, stop) => ranks_in(zset.len(), *start, *stop, direction),
-            Span::Between(from, to) => Cuts { zset, from, to }.ranks(direction, limit),
+            RangeSpec::Ranks(start, stop) => ranks_in(zset.len(), *start, *stop, direction),
+            RangeSpec::Between(from, to) => BoundedRange { zset, from, to }.ranks(direction, limit),
         };
         ranks.unwrap_or(0..0)
     }
 
     /// Resolves the range to ascending ranks, without a limit.
     pub fn all_ranks(&self, zset: &Zset) -> Range<usize> {
-        self.ranks(zset, Direction::Up, Limit::NONE)
+        self.ranks(zset, Direction::Asc, Limit::NONE)
     }
 }
 
@@ -123,71 +127,71 @@ fn ranks_in(len: usize, start: i64, stop: i64, direction: Direction) -> Option<R
     let end = usize::try_from(counted(stop)).ok()?.saturating_add(1).min(len);
     let is_any = start < end;
     is_any.then(|| match direction {
-        Direction::Up => start..end,
-        Direction::Down => len - end..len - start,
+        Direction::Asc => start..end,
+        Direction::Desc => len - end..len - start,
     })
 }
 
-impl Cut {
+impl RangeBound {
     /// Parses a score bound with `strtod`, which allows leading spaces. The empty string is zero.
-    fn of_score(text: &Bytes, end: End) -> Option<Cut> {
+    fn of_score(text: &Bytes, end: End) -> Option<RangeBound> {
         let text = c_text(text, text.len());
         let (side, number) = match text {
             [b'(', number @ ..] => (end.open(), number),
             _ => (end.closed(), text),
         };
-        let read = read_double(number);
+        let read = strtod(number);
         let is_number = read.rest.is_empty() && !read.value.is_nan();
-        is_number.then_some(Cut::Score(read.value, side))
+        is_number.then_some(RangeBound::Score(read.value, side))
     }
 
-    fn of_text(text: &Bytes, end: End) -> Option<Cut> {
+    fn of_text(text: &Bytes, end: End) -> Option<RangeBound> {
         match &text[..] {
-            [b'-'] | [b'-', 0, ..] => Some(Cut::First),
-            [b'+'] | [b'+', 0, ..] => Some(Cut::Last),
-            [b'(', ..] => Some(Cut::Text(text.slice(1..), end.open())),
-            [b'[', ..] => Some(Cut::Text(text.slice(1..), end.closed())),
+            [b'-'] | [b'-', 0, ..] => Some(RangeBound::First),
+            [b'+'] | [b'+', 0, ..] => Some(RangeBound::Last),
+            [b'(', ..] => Some(RangeBound::Text(text.slice(1..), end.open())),
+            [b'[', ..] => Some(RangeBound::Text(text.slice(1..), end.closed())),
             _ => None,
         }
     }
 
     /// Whether the bound lies after the member `one`.
-    fn is_behind(&self, one: &Scored) -> bool {
+    fn is_after(&self, one: &Scored) -> bool {
         match self {
-            Cut::First => false,
-            Cut::Last => true,
-            Cut::Score(score, Side::Before) => one.score < *score,
-            Cut::Score(score, Side::Behind) => one.score <= *score,
-            Cut::Text(text, Side::Before) => one.member < text,
-            Cut::Text(text, Side::Behind) => one.member <= text,
+            RangeBound::First => false,
+            RangeBound::Last => true,
+            RangeBound::Score(score, Side::Before) => one.score < *score,
+            RangeBound::Score(score, Side::After) => one.score <= *score,
+            RangeBound::Text(text, Side::Before) => one.member < text,
+            RangeBound::Text(text, Side::After) => one.member <= text,
         }
     }
 }
 
 /// A score or lexicographic range, bound to a sorted set.
-struct Cuts<'a> {
+struct BoundedRange<'a> {
     zset: &'a Zset,
-    from: &'a Cut,
-    to: &'a Cut,
+    from: &'a RangeBound,
+    to: &'a RangeBound,
 }
 
-impl Cuts<'_> {
+impl BoundedRange<'_> {
     fn ranks(&self, direction: Direction, limit: Limit) -> Option<Range<usize>> {
         let (zset, len) = (self.zset, self.zset.len());
         let has_any =
-            self.to.is_behind(zset.ranked.first()?) && !self.from.is_behind(zset.ranked.last()?);
+            self.to.is_after(zset.ranked.first()?) && !self.from.is_after(zset.ranked.last()?);
         let offset = usize::try_from(limit.offset).ok().filter(|_| has_any)?;
         let count = usize::try_from(limit.count).unwrap_or(usize::MAX);
         match direction {
-            Direction::Up => {
+            Direction::Asc => {
                 let first = self.next(self.from, 0);
-                self.to.is_behind(zset.ranked.get(first)?).then_some(())?;
+                self.to.is_after(zset.ranked.get(first)?).then_some(())?;
                 let begin = first.saturating_add(offset).min(len);
                 Some(begin..self.next(self.to, begin).min(begin.saturating_add(count)))
             }
-            Direction::Down => {
+            Direction::Desc => {
                 let last = self.previous(self.to, len).checked_sub(1)?;
-                (!self.from.is_behind(zset.ranked.get(last)?)).then_some(())?;
+                (!self.from.is_after(zset.ranked.get(last)?)).then_some(())?;
                 let end = (last + 1).saturating_sub(offset);
                 Some(self.previous(self.from, end).max(end.saturating_sub(count))..end)
             }
@@ -195,7 +199,7 @@ impl Cuts<'_> {
     }
 
     /// Returns the first rank from `rank` on whose member lies after `cut`.
-    fn next(&self, cut: &Cut, mut rank: usize) -> usize {
+    fn next(&self, cut: &RangeBound, mut rank: usize) -> usize {
         while let Some(score) = self.score_at(rank) {
             rank = rank.max(self.count_before(cut, score));
             if self.is_in_order() || self.score_at(rank) == Some(score) {
@@ -206,7 +210,7 @@ impl Cuts<'_> {
     }
 
     /// Returns the greatest exclusive end, up to `end`, whose last member lies before `cut`.
-    fn previous(&self, cut: &Cut, mut end: usize) -> usize {
+    fn previous(&self, cut: &RangeBound, mut end: usize) -> usize {
         let score_before = |end: usize| self.score_at(end.checked_sub(1)?);
         while let Some(score) = score_before(end) {
             end = end.min(self.count_before(cut, score));
@@ -223,17 +227,17 @@ impl Cuts<'_> {
 
     /// Counts the members before `cut`. If members are ordered only within each score, counts those
     /// with a lower score plus those of `score` that are before `cut`.
-    fn count_before(&self, cut: &Cut, score: f64) -> usize {
+    fn count_before(&self, cut: &RangeBound, score: f64) -> usize {
         let is_asked = |one: &Scored| one.score == score || self.is_in_order();
         self.zset.count_while(|one| match is_asked(one) {
-            true => cut.is_behind(one),
+            true => cut.is_after(one),
             false => one.score < score,
         })
     }
 
     /// Whether a single binary search finds a bound, or at least does no worse than a real server.
     fn is_in_order(&self) -> bool {
-        matches!(self.from, Cut::Score(..)) || self.zset.form == Form::Skiplist
+        matches!(self.from, RangeBound::Score(..)) || self.zset.form == Encoding::Skiplist
     }
 }
 
@@ -266,7 +270,7 @@ mod tests {
 
     /// The expected replies come from a real server, although Redis leaves them unspecified.
     #[test]
-    fn letters_out_of_order_are_gone_through_from_the_first_that_fits() {
+    fn a_lex_range_over_mixed_scores_starts_at_the_first_match() {
         Server::master().replies(&[
             ("ZADD k 1 d 2 a 2 f 3 b 4 e", "(integer) 5"),
             ("ZRANGEBYLEX k [b [e", "1) \"d\"\n2) \"a\""),

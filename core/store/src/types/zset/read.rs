@@ -4,22 +4,22 @@
 //! the highest. A missing member has neither a score nor a rank. ZSCAN returns scores as they are
 //! stored (`db.c: scanGenericCommand`).
 
-use super::range_spec::{By, Span};
-use super::{Direction, Form, Scored, ZSET, Zset, packed_score};
-use crate::execute::{Call, Done};
+use super::range_spec::{RangeBy, RangeSpec};
+use super::{Direction, Encoding, Scored, ZSET, Zset, packed_score};
+use crate::execute::{Call, CommandResult};
 use crate::scan::{Entry, SCAN_MEMBERS, scan_members, table_page};
 use crate::types::sequence::named::Named;
 use crate::types::string::READ_FAST;
-use crate::{Dialect, Group, KeyUse, Reply, Row, Spec, format_double};
+use crate::{DataCommand, Dialect, Group, KeyUse, Reply, Spec, format_double};
 
 /// The defaults for the specs of commands that read a sorted set.
-const READ: Spec = Spec { arity: 3, flags: READ_FAST, uses: &[KeyUse::LOOKS_AT], ..ZSET };
+const READ: Spec = Spec { arity: 3, flags: READ_FAST, uses: &[KeyUse::READS_METADATA], ..ZSET };
 
 /// The defaults for the specs of ZCOUNT and ZLEXCOUNT.
 const COUNT: Spec = Spec { arity: 4, usage: "key min max", uses: &[KeyUse::READS], ..READ };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zcard",
             arity: 2,
@@ -33,7 +33,7 @@ pub(crate) const ROWS: &[Row] = &[
             Ok(Reply::Integer(len as i64).into())
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zscore",
             usage: "key member",
@@ -48,7 +48,7 @@ pub(crate) const ROWS: &[Row] = &[
             Ok(score.map_or(Reply::Null, Reply::Double).into())
         },
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zmscore",
             arity: -3,
@@ -60,7 +60,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: zmscore,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrank",
             usage: "key member",
@@ -69,9 +69,9 @@ pub(crate) const ROWS: &[Row] = &[
             uses: &[KeyUse::READS],
             ..READ
         },
-        run: |call| rank(call, Direction::Up),
+        run: |call| rank(call, Direction::Asc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrevrank",
             usage: "key member",
@@ -80,27 +80,27 @@ pub(crate) const ROWS: &[Row] = &[
             uses: &[KeyUse::READS],
             ..READ
         },
-        run: |call| rank(call, Direction::Down),
+        run: |call| rank(call, Direction::Desc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zcount",
             summary: "Count the members with a score between two scores",
             since: "2.0.0",
             ..COUNT
         },
-        run: |call| count(call, By::Score),
+        run: |call| count(call, RangeBy::Score),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zlexcount",
             summary: "Count the members between two texts, if all have the same score",
             since: "2.8.9",
             ..COUNT
         },
-        run: |call| count(call, By::Letters),
+        run: |call| count(call, RangeBy::Lex),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zscan",
             summary: "Go through the members of a sorted set, page by page",
@@ -114,7 +114,7 @@ pub(crate) const ROWS: &[Row] = &[
     },
 ];
 
-fn zmscore(call: &mut Call) -> Done {
+fn zmscore(call: &mut Call) -> CommandResult {
     let (key, members) = (&call.args[1], &call.args[2..]);
     let zset = call.get::<Zset>(key)?;
     let score =
@@ -122,27 +122,27 @@ fn zmscore(call: &mut Call) -> Done {
     Ok(Reply::Array(members.iter().map(|member| score(member)).collect()).into())
 }
 
-fn rank(call: &mut Call, direction: Direction) -> Done {
+fn rank(call: &mut Call, direction: Direction) -> CommandResult {
     let (key, member) = (&call.args[1], &call.args[2]);
     let found = call.get::<Zset>(key)?.and_then(|zset| {
         let (rank, _) = zset.rank(member)?;
         Some(match direction {
-            Direction::Up => rank,
-            Direction::Down => zset.len() - 1 - rank,
+            Direction::Asc => rank,
+            Direction::Desc => zset.len() - 1 - rank,
         })
     });
     Ok(found.map_or(Reply::Null, |rank| Reply::Integer(rank as i64)).into())
 }
 
-fn count(call: &mut Call, by: By) -> Done {
-    let span = Span::read(by, &call.args[2], &call.args[3])?;
-    let count = call.get::<Zset>(&call.args[1])?.map_or(0, |zset| span.all_ranks(zset).len());
+fn count(call: &mut Call, by: RangeBy) -> CommandResult {
+    let range_spec = RangeSpec::parse(by, &call.args[2], &call.args[3])?;
+    let count = call.get::<Zset>(&call.args[1])?.map_or(0, |zset| range_spec.all_ranks(zset).len());
     Ok(Reply::Integer(count as i64).into())
 }
 
 /// ZRANK and ZREVRANK with the WITHSCORE option, added in Redis 7.2.
-pub(crate) const WITH_SCORE: &[Row] = &[
-    Row {
+pub(crate) const WITH_SCORE: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zrank",
             arity: -3,
@@ -152,9 +152,9 @@ pub(crate) const WITH_SCORE: &[Row] = &[
             uses: &[KeyUse::READS],
             ..READ
         },
-        run: |call| rank_and_score(call, Direction::Up),
+        run: |call| rank_and_score(call, Direction::Asc),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zrevrank",
             arity: -3,
@@ -164,11 +164,11 @@ pub(crate) const WITH_SCORE: &[Row] = &[
             uses: &[KeyUse::READS],
             ..READ
         },
-        run: |call| rank_and_score(call, Direction::Down),
+        run: |call| rank_and_score(call, Direction::Desc),
     },
 ];
 
-fn rank_and_score(call: &mut Call, direction: Direction) -> Done {
+fn rank_and_score(call: &mut Call, direction: Direction) -> CommandResult {
     match &call.args[3..] {
         [] => return rank(call, direction),
         [word] if word.eq_ignore_ascii_case(b"WITHSCORE") => {}
@@ -178,12 +178,12 @@ fn rank_and_score(call: &mut Call, direction: Direction) -> Done {
     let zset = call.get::<Zset>(key)?;
     let found = zset.and_then(|zset| Some((zset.len(), zset.rank(member)?)));
     let Some((len, (place, score))) = found else { return Ok(Reply::NullArray.into()) };
-    let place = if direction == Direction::Up { place } else { len - 1 - place };
+    let place = if direction == Direction::Asc { place } else { len - 1 - place };
     Ok(Reply::Array(vec![Reply::Integer(place as i64), Reply::Double(score)]).into())
 }
 
 fn page(zset: &Zset, cursor: u64, count: usize, dialect: &Dialect) -> (Vec<Entry>, u64) {
-    if zset.form == Form::Listpack {
+    if zset.form == Encoding::Listpack {
         let entry =
             |one: &Scored| (one.member.clone(), Some(packed_score(one.score, dialect).into()));
         return (zset.iter().map(entry).collect(), 0);

@@ -3,18 +3,18 @@
 //! The rule (Redis 7.0, `t_zset.c: zremCommand, zremrangeGenericCommand`): a command is propagated
 //! verbatim if it removed anything; the key is deleted with its last member.
 
-use super::range_spec::{By, Span};
+use super::range_spec::{RangeBy, RangeSpec};
 use super::{ZSET, Zset};
-use crate::execute::{Call, Done};
+use crate::execute::{Call, CommandResult};
 use crate::types::string::WRITE_FAST;
-use crate::{Classes, Flags, KeyUse, Reply, Row, Spec};
+use crate::{DataCommand, EventClasses, Flags, KeyUse, Reply, Spec};
 
 /// The defaults for the specs of commands that remove a range.
 const RANGE: Spec =
     Spec { arity: 4, flags: Flags::WRITE, usage: "key min max", uses: &[KeyUse::SHRINKS], ..ZSET };
 
-pub(crate) const ROWS: &[Row] = &[
-    Row {
+pub(crate) const COMMANDS: &[DataCommand] = &[
+    DataCommand {
         spec: Spec {
             name: "zrem",
             arity: -3,
@@ -27,7 +27,7 @@ pub(crate) const ROWS: &[Row] = &[
         },
         run: zrem,
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zremrangebyrank",
             usage: "key start stop",
@@ -35,50 +35,54 @@ pub(crate) const ROWS: &[Row] = &[
             since: "2.0.0",
             ..RANGE
         },
-        run: |call| remove_range(call, By::Rank, "zremrangebyrank"),
+        run: |call| remove_range(call, RangeBy::Rank, "zremrangebyrank"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zremrangebyscore",
             summary: "Remove the members with a score between two scores",
             since: "1.2.0",
             ..RANGE
         },
-        run: |call| remove_range(call, By::Score, "zremrangebyscore"),
+        run: |call| remove_range(call, RangeBy::Score, "zremrangebyscore"),
     },
-    Row {
+    DataCommand {
         spec: Spec {
             name: "zremrangebylex",
             summary: "Remove the members between two texts, if all have the same score",
             since: "2.8.9",
             ..RANGE
         },
-        run: |call| remove_range(call, By::Letters, "zremrangebylex"),
+        run: |call| remove_range(call, RangeBy::Lex, "zremrangebylex"),
     },
 ];
 
-fn zrem(call: &mut Call) -> Done {
+fn zrem(call: &mut Call) -> CommandResult {
     let members = &call.args[2..];
     remove(call, "zrem", |zset| {
         members.iter().filter(|member| zset.remove(member).is_some()).count()
     })
 }
 
-fn remove_range(call: &mut Call, by: By, event: &'static str) -> Done {
-    let span = Span::read(by, &call.args[2], &call.args[3])?;
-    remove(call, event, |zset| zset.take(span.all_ranks(zset)).len())
+fn remove_range(call: &mut Call, by: RangeBy, event: &'static str) -> CommandResult {
+    let range_spec = RangeSpec::parse(by, &call.args[2], &call.args[3])?;
+    remove(call, event, |zset| zset.take(range_spec.all_ranks(zset)).len())
 }
 
 /// Runs `take`, which returns the number of members it removed, on the command's sorted set, and
 /// replies with that number.
-fn remove(call: &mut Call, event: &'static str, take: impl FnOnce(&mut Zset) -> usize) -> Done {
+fn remove(
+    call: &mut Call,
+    event: &'static str,
+    take: impl FnOnce(&mut Zset) -> usize,
+) -> CommandResult {
     let key = &call.args[1];
-    let count = call.change(key, |zset| Ok(take(zset)))?.unwrap_or(0);
+    let count = call.modify(key, |zset| Ok(take(zset)))?.unwrap_or(0);
     let reply = Reply::Integer(count as i64);
     if count == 0 {
         return Ok(reply.into());
     }
-    call.notify(Classes::ZSET, event, key);
+    call.notify(EventClasses::ZSET, event, key);
     Ok(call.changed(reply, vec![key.clone()]))
 }
 

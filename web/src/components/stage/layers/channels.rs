@@ -1,14 +1,14 @@
 //! The channels layer: subscribers, and the pending entries of consumer groups.
 
 use hashslot_core::view::scene::NodeScene;
-use hashslot_core::view::{NodeOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus};
 
 use super::counted;
 use crate::components::stage::rows::{Row, Tone};
 
 pub fn rows(node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();
-    if node.truth == Truth::Gone {
+    if node.truth == ProcessStatus::Gone {
         return rows;
     }
     for (name, count) in &scene.channels.subscribed {

@@ -1,12 +1,12 @@
 //! The clients layer: a card for each client, and the access rules of each node.
 
 use hashslot_core::base::SLOT_COUNT;
-use hashslot_core::view::Truth;
+use hashslot_core::view::ProcessStatus;
 use hashslot_core::view::scene::{ClientCard, ClientRole, NodeScene};
 use yew::prelude::*;
 
 use super::{Sources, counted, duration};
-use crate::components::stage::geometry::{Area, Place, px};
+use crate::components::stage::geometry::{Point, Rect, px};
 use crate::components::stage::labels::{rect, text};
 use crate::components::stage::layout::{Layout, Metrics, side_by_side};
 use crate::components::stage::rows::{self, Kind, Row, Tone};
@@ -37,7 +37,7 @@ pub(super) fn access(scene: &NodeScene) -> Vec<Row> {
 pub struct Client {
     /// The name by which messages refer to the client.
     pub id: String,
-    pub area: Area,
+    pub area: Rect,
     title: String,
     note: [String; 2],
     rows: Vec<Row>,
@@ -63,15 +63,15 @@ pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Cl
         let oldest = (0..shown.len()).min_by_key(age).unwrap_or_default();
         shown.remove(oldest);
     }
-    let card = |(client, area): (&&ClientCard, Area)| {
+    let card = |(client, area): (&&ClientCard, Rect)| {
         let all = rows_of(sources, client, layout);
         let rows = rows::most_important(&all, layout.metrics.rows(area.height()));
         let (title, note) = heading(sources, client, outside, rows.is_empty().then(|| &all[..]));
         let lead = format!("{title}, {}.", note[0]);
         Client {
             id: client.name.clone(),
-            area: Area { bottom: area.top + layout.metrics.height(rows.len()), ..area },
-            description: all.iter().fold(lead, |text, row| format!("{text} {}", row.spoken())),
+            area: Rect { bottom: area.top + layout.metrics.height(rows.len()), ..area },
+            description: all.iter().fold(lead, |text, row| format!("{text} {}", row.aria_text())),
             title,
             note,
             rows,
@@ -172,7 +172,7 @@ fn rows_of(sources: &Sources, client: &ClientCard, layout: &Layout) -> Vec<Row> 
 
 /// Whether the client's node is stopped or does not exist, so that it has no connection.
 fn is_cut_off(sources: &Sources, client: &ClientCard) -> bool {
-    let is_gone = |port| sources.node(port).is_none_or(|node| node.truth == Truth::Gone);
+    let is_gone = |port| sources.node(port).is_none_or(|node| node.truth == ProcessStatus::Gone);
     sources.stage.seen_by.is_none() && client.node.is_some_and(is_gone)
 }
 
@@ -190,9 +190,9 @@ impl Client {
         html! {
             <g class="client" key={self.id.clone()} {transform} role="img"
                 aria-label={self.description.clone()} data-client={self.id.clone()}>
-                { rect("frame", Area::at(0.0, 0.0, width, self.area.height()), metrics.padding) }
-                { text(&title, Font::Bold, size + 2.0, Place::new(metrics.padding, y), "") }
-                { text(&note, Font::Sans, size, Place::new(x, y), "note") }
+                { rect("frame", Rect::at(0.0, 0.0, width, self.area.height()), metrics.padding) }
+                { text(&title, Font::Bold, size + 2.0, Point::new(metrics.padding, y), "") }
+                { text(&note, Font::Sans, size, Point::new(x, y), "note") }
                 { rows::draw(&self.rows, width, metrics) }
             </g>
         }

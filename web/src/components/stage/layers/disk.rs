@@ -1,7 +1,7 @@
 //! The disk layer: the persisted files that a restart would load.
 
 use hashslot_core::view::scene::{File, NodeScene};
-use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::{Sources, counted};
 use crate::components::stage::rows::{Row, Tone};
@@ -10,7 +10,8 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let disk = &scene.disk;
     let is_stranger = disk.known_nodes == Some(1) && sources.stage.nodes.len() > 1;
     let has_data = scene.keys.count > 0 && node.role == RoleOnStage::Master;
-    if !(has_data || is_stranger || disk.append_only.is_none() || node.truth == Truth::Gone) {
+    if !(has_data || is_stranger || disk.append_only.is_none() || node.truth == ProcessStatus::Gone)
+    {
         return Vec::new();
     }
     let contents = |file: &File| match (&file.sample, file.keys) {

@@ -2,7 +2,7 @@
 
 use hashslot_core::base::Layer;
 use hashslot_core::view::scene::{KeyChip, KeyState, Link, NodeScene};
-use hashslot_core::view::{NodeOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus};
 
 use super::{Sources, counted, duration};
 use crate::components::stage::rows::{Kind, Row, Tone};
@@ -21,7 +21,7 @@ pub fn open_slots(scene: &NodeScene) -> impl Iterator<Item = Row> + '_ {
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     // A stopped process has no keys in memory. The disk layer shows its persisted data.
-    if node.truth == Truth::Gone {
+    if node.truth == ProcessStatus::Gone {
         return Vec::new();
     }
     let cover = sources.cover_of(node.port);

@@ -1,14 +1,14 @@
 //! The memory layer: a gauge against `maxmemory`.
 
 use hashslot_core::view::scene::NodeScene;
-use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::{Sources, bytes};
 use crate::components::stage::rows::{Row, Tone};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let memory = &scene.memory;
-    if node.truth == Truth::Gone {
+    if node.truth == ProcessStatus::Gone {
         return Vec::new();
     }
     let Some(max) = memory.max_bytes else {

@@ -2,7 +2,7 @@
 
 use hashslot_core::base::Layer;
 use hashslot_core::view::scene::NodeScene;
-use hashslot_core::view::{NodeOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus};
 
 use super::{Sources, counted, duration};
 use crate::components::stage::rows::{Row, Tone};
@@ -13,7 +13,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let is_subject = !sources.layers.has(Layer::Opinions) && !sources.layers.has(Layer::Channels);
     let is_complete = scene.opinions.knows.len() + 1 >= all.len();
     if sources.stage.ring.is_empty()
-        || node.truth == Truth::Gone
+        || node.truth == ProcessStatus::Gone
         || is_complete && (!is_subject || all.len() == 1)
     {
         return Vec::new();

@@ -12,10 +12,10 @@ mod messages;
 mod opinions;
 mod replication;
 
-use hashslot_core::base::{Layer, Layers, Span};
-use hashslot_core::lesson::{Sight, Staging};
+use hashslot_core::base::{Layer, Layers, SimDuration};
+use hashslot_core::lesson::{LookTarget, Staging};
 use hashslot_core::view::scene::Scene;
-use hashslot_core::view::{NodeOnStage, Stage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, Stage};
 
 use super::cover::Cover;
 use super::rows::Row;
@@ -30,7 +30,7 @@ pub struct Sources<'a> {
     pub staging: &'a Staging,
     pub cover: Option<&'a Cover>,
     /// The targets that the lesson highlights.
-    pub sights: &'a [Sight],
+    pub sights: &'a [LookTarget],
     /// Whether replication links have no room for a label.
     pub is_narrow: bool,
     /// Whether the lesson is about the local caches of clients.
@@ -69,7 +69,7 @@ impl Sources<'_> {
     }
 
     /// The actual process state of `node`; `None` if the stage shows another node's view.
-    pub fn truth_of(&self, node: &NodeOnStage) -> Option<Truth> {
+    pub fn truth_of(&self, node: &NodeOnStage) -> Option<ProcessStatus> {
         self.stage.seen_by.is_none_or(|viewer| viewer == node.port).then_some(node.truth)
     }
 
@@ -87,7 +87,7 @@ impl Sources<'_> {
     }
 
     pub fn is_marked(&self, port: u16) -> bool {
-        let mut ports = self.sights.iter().flat_map(Sight::ports);
+        let mut ports = self.sights.iter().flat_map(LookTarget::ports);
         self.stage.seen_by == Some(port) || ports.any(|it| it.number() == port)
     }
 }
@@ -97,7 +97,7 @@ fn counted(count: u64, noun: &str) -> String {
 }
 
 /// Formats a duration as `0.4 s`, `12 s` or `5 min`: coarse enough that a card seldom changes.
-pub fn duration(span: Span) -> String {
+pub fn duration(span: SimDuration) -> String {
     match span.millis() {
         millis @ ..9_950 if millis.div_ceil(100) % 10 != 0 => {
             format!("{}.{} s", millis.div_ceil(100) / 10, millis.div_ceil(100) % 10)

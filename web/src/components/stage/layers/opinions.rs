@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hashslot_core::node::{Health, Opinion};
 use hashslot_core::view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
-use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth, owner_in};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage, owner_in};
 
 use super::{Sources, counted, duration};
 use crate::components::stage::rows::{Row, Tone};
@@ -32,7 +32,7 @@ fn tone(opinion: Opinion) -> Option<Tone> {
 /// serves keys.
 pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     let mut rows = Vec::from_iter(verdict(sources, node));
-    if sources.truth_of(node) != Some(Truth::Running) {
+    if sources.truth_of(node) != Some(ProcessStatus::Running) {
         return rows;
     }
     let owner = node.slots.first().and_then(|it| owner_in(&sources.stage.ring, it.first));
@@ -66,7 +66,7 @@ fn verdict(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
             && 2 * all.iter().filter(|it| flags(it, by)).count() > all.len()
     };
     let counts = |by: u16| {
-        sources.stage.seen_by.is_some() || node.truth != Truth::Running || !is_isolated(by)
+        sources.stage.seen_by.is_some() || node.truth != ProcessStatus::Running || !is_isolated(by)
     };
     let flagging = || node.opinions.iter().filter(|it| tone(it.opinion).is_some() && counts(it.by));
     let worst = flagging().max_by_key(|it| tone(it.opinion) == Some(Tone::Bad))?;
@@ -123,7 +123,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if let Some((port, waited)) =
         opinions.awaits.filter(|it| matters(it.0) && !sources.stage.ring.is_empty())
     {
-        let timeout = hashslot_core::base::Span::from_millis(opinions.timeout_ms);
+        let timeout = hashslot_core::base::SimDuration::from_millis(opinions.timeout_ms);
         let times = match sources.is_narrow {
             true => duration(waited),
             false => format!("{} of {}", duration(waited), duration(timeout)),

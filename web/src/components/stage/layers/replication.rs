@@ -2,7 +2,7 @@
 
 use hashslot_core::base::Layer;
 use hashslot_core::view::scene::{Link, NodeScene, Resync};
-use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::{Sources, bytes, counted};
 use crate::components::stage::rows::{Row, Tone};
@@ -17,7 +17,7 @@ pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone
     // The lag would give away the value of the hidden key.
     let is_covered = sources.cover_of(node.port).is_some();
     let (text, tone) = match (replication.link?, replication.resync) {
-        _ if node.truth == Truth::Gone => ("link down".to_owned(), Tone::Bad),
+        _ if node.truth == ProcessStatus::Gone => ("link down".to_owned(), Tone::Bad),
         _ if is_covered => ("hidden".to_owned(), Tone::Plain),
         (Link::Down, _) => ("link down".to_owned(), Tone::Bad),
         (Link::Syncing, _) => ("waits for a full copy".to_owned(), Tone::Warn),
@@ -38,7 +38,7 @@ pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone
 /// The replication rows shown regardless of the active layers: paused writes and, on a narrow
 /// stage, the link state.
 pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
-    if node.truth == Truth::Gone {
+    if node.truth == ProcessStatus::Gone {
         return Vec::new();
     }
     let is_hidden = sources.cover.is_some_and(|cover| cover.hides_pause);
@@ -60,7 +60,7 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     // The offset of an idle shard only counts pings.
-    if node.truth == Truth::Gone || scene.keys.count == 0 {
+    if node.truth == ProcessStatus::Gone || scene.keys.count == 0 {
         return Vec::new();
     }
     let (used, size) = scene.replication.backlog;

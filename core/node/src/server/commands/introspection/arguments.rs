@@ -10,19 +10,19 @@ use hashslot_store::Spec;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Argument {
     pub name: String,
-    pub kind: Kind,
+    pub kind: ArgType,
     /// The literal token that precedes the value, or that is the whole argument.
     pub token: Option<String>,
     /// The index of the key spec, if the argument is a key.
     pub key_spec: Option<usize>,
     pub parts: Vec<Argument>,
-    may_miss: Times,
-    may_repeat: Times,
+    optional: Flag,
+    multiple: Flag,
 }
 
 /// Whether an argument flag (`optional` or `multiple`) is set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Times {
+enum Flag {
     #[default]
     No,
     Yes,
@@ -30,7 +30,7 @@ enum Times {
 
 /// The argument type reported by COMMAND DOCS.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum ArgType {
     #[default]
     Text,
     Integer,
@@ -43,70 +43,70 @@ pub(super) enum Kind {
     Block,
 }
 
-impl Kind {
+impl ArgType {
     pub(super) const fn name(self) -> &'static str {
         match self {
-            Kind::Text => "string",
-            Kind::Integer => "integer",
-            Kind::Double => "double",
-            Kind::Key => "key",
-            Kind::Pattern => "pattern",
-            Kind::UnixTime => "unix-time",
-            Kind::Token => "pure-token",
-            Kind::OneOf => "oneof",
-            Kind::Block => "block",
+            ArgType::Text => "string",
+            ArgType::Integer => "integer",
+            ArgType::Double => "double",
+            ArgType::Key => "key",
+            ArgType::Pattern => "pattern",
+            ArgType::UnixTime => "unix-time",
+            ArgType::Token => "pure-token",
+            ArgType::OneOf => "oneof",
+            ArgType::Block => "block",
         }
     }
 
     /// Infers the type of a value from its name in the usage string.
-    fn of_word(word: &str) -> Kind {
+    fn of_word(word: &str) -> ArgType {
         match word {
-            "key" | "newkey" | "source" | "destination" | "key1" | "key2" => Kind::Key,
-            "pattern" => Kind::Pattern,
-            "unix-time-seconds" | "unix-time-milliseconds" => Kind::UnixTime,
+            "key" | "newkey" | "source" | "destination" | "key1" | "key2" => ArgType::Key,
+            "pattern" => ArgType::Pattern,
+            "unix-time-seconds" | "unix-time-milliseconds" => ArgType::UnixTime,
             "seconds" | "milliseconds" | "ttl" | "frequency" | "cursor" | "count" | "timeout"
             | "numreplicas" | "increment" | "decrement" | "offset" | "start" | "end" | "port"
             | "destination-db" | "index" | "index1" | "index2" | "db" | "slot" | "start-slot"
             | "end-slot" | "config-epoch" | "protover" | "client-id" | "cluster-bus-port"
-            | "len" | "ms" => Kind::Integer,
-            "float" => Kind::Double,
-            _ => Kind::Text,
+            | "len" | "ms" => ArgType::Integer,
+            "float" => ArgType::Double,
+            _ => ArgType::Text,
         }
     }
 }
 
 /// The context of a usage fragment. Inside brackets, `|` needs no surrounding spaces.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum Nesting {
     Outside,
     InBrackets,
 }
 
 impl Argument {
     /// Parses all arguments of a command from its usage string.
-    pub(super) fn read_all(spec: &Spec) -> Vec<Argument> {
-        let mut arguments = read(spec.usage, Place::Outside);
+    pub(super) fn parse_all(spec: &Spec) -> Vec<Argument> {
+        let mut arguments = parse(spec.usage, Nesting::Outside);
         let mut keys_seen = 0;
-        number_keys(&mut arguments, spec.uses.len(), &mut keys_seen);
+        assign_key_specs(&mut arguments, spec.uses.len(), &mut keys_seen);
         arguments
     }
 
     pub(super) fn flags(&self) -> impl Iterator<Item = &'static str> {
-        let rows = [(self.may_miss, "optional"), (self.may_repeat, "multiple")];
-        rows.into_iter().filter(|&(holds, _)| holds == Times::Yes).map(|(_, name)| name)
+        let rows = [(self.optional, "optional"), (self.multiple, "multiple")];
+        rows.into_iter().filter(|&(holds, _)| holds == Flag::Yes).map(|(_, name)| name)
     }
 
     fn value(word: &str) -> Argument {
-        Argument { name: word.to_owned(), kind: Kind::of_word(word), ..Argument::default() }
+        Argument { name: word.to_owned(), kind: ArgType::of_word(word), ..Argument::default() }
     }
 
     fn token(word: &str) -> Argument {
         let (name, token) = (word.to_ascii_lowercase(), Some(word.to_owned()));
-        Argument { name, kind: Kind::Token, token, ..Argument::default() }
+        Argument { name, kind: ArgType::Token, token, ..Argument::default() }
     }
 
     /// Combines `parts` into one argument of type `kind`, joining their names.
-    fn group(kind: Kind, parts: Vec<Argument>) -> Argument {
+    fn group(kind: ArgType, parts: Vec<Argument>) -> Argument {
         let names: Vec<&str> = parts.iter().map(|part| &*part.name).collect();
         Argument { name: names.join("_"), kind, parts, ..Argument::default() }
     }
@@ -114,33 +114,34 @@ impl Argument {
     /// Combines a sequence into a block. A single argument is returned as is; `None` if there is
     /// none.
     fn block(mut parts: Vec<Argument>) -> Option<Argument> {
-        if parts.len() < 2 { parts.pop() } else { Some(Argument::group(Kind::Block, parts)) }
+        if parts.len() < 2 { parts.pop() } else { Some(Argument::group(ArgType::Block, parts)) }
     }
 }
 
 /// Assigns key spec indices to the key arguments: one spec for all keys, or one each.
-fn number_keys(arguments: &mut [Argument], specs: usize, seen: &mut usize) {
+fn assign_key_specs(arguments: &mut [Argument], specs: usize, seen: &mut usize) {
     for argument in arguments {
-        if argument.kind == Kind::Key && specs > 0 {
+        if argument.kind == ArgType::Key && specs > 0 {
             argument.key_spec = Some((*seen).min(specs - 1));
             *seen += 1;
         }
-        number_keys(&mut argument.parts, specs, seen);
+        assign_key_specs(&mut argument.parts, specs, seen);
     }
 }
 
-fn read(text: &str, place: Place) -> Vec<Argument> {
-    let alternatives = alternatives(text, place);
+fn parse(text: &str, nesting: Nesting) -> Vec<Argument> {
+    let alternatives = alternatives(text, nesting);
     if alternatives.len() < 2 {
-        return read_row(text, place);
+        return parse_sequence(text, nesting);
     }
-    let one_each = alternatives.into_iter().filter_map(|one| Argument::block(read_row(one, place)));
-    vec![Argument::group(Kind::OneOf, one_each.collect())]
+    let one_each =
+        alternatives.into_iter().filter_map(|one| Argument::block(parse_sequence(one, nesting)));
+    vec![Argument::group(ArgType::OneOf, one_each.collect())]
 }
 
 /// Splits `text` at the `|` separators outside brackets.
-fn alternatives(text: &str, place: Place) -> Vec<&str> {
-    let is_bar = |at: usize| place == Place::InBrackets || text[..at].ends_with(' ');
+fn alternatives(text: &str, nesting: Nesting) -> Vec<&str> {
+    let is_bar = |at: usize| nesting == Nesting::InBrackets || text[..at].ends_with(' ');
     split(text, |at, byte| byte == b'|' && is_bar(at))
 }
 
@@ -175,15 +176,15 @@ fn is_token(item: &str) -> bool {
 }
 
 /// Parses a sequence of arguments without top-level alternatives.
-fn read_row(text: &str, place: Place) -> Vec<Argument> {
+fn parse_sequence(text: &str, nesting: Nesting) -> Vec<Argument> {
     let items = items(text);
-    if place == Place::InBrackets
+    if nesting == Nesting::InBrackets
         && let [token, values @ ..] = &items[..]
         && is_token(token)
         && values.len() > 1
         && values.iter().all(|value| !is_token(value) && !value.starts_with('['))
     {
-        let block = Argument::block(read_row(&values.join(" "), Place::Outside));
+        let block = Argument::block(parse_sequence(&values.join(" "), Nesting::Outside));
         return block.map(|block| with_token(block, token)).into_iter().collect();
     }
     let (mut found, mut token): (Vec<Argument>, Option<&str>) = (Vec::new(), None);
@@ -194,7 +195,7 @@ fn read_row(text: &str, place: Place) -> Vec<Argument> {
         } else if is_token(item) && !item.contains('|') {
             found.extend(token.replace(item).map(Argument::token));
         } else if item != "..." {
-            let one = read_word(item);
+            let one = parse_word(item);
             let token = token.take().map(str::to_owned);
             found.push(Argument { token: token.or(one.token), ..one });
         }
@@ -208,14 +209,14 @@ fn with_token(argument: Argument, token: &str) -> Argument {
 }
 
 /// Parses a single word, or alternatives such as `<ON|OFF>`.
-fn read_word(item: &str) -> Argument {
+fn parse_word(item: &str) -> Argument {
     let item = item.strip_prefix('<').and_then(|item| item.strip_suffix('>')).unwrap_or(item);
     let one =
         |word: &str| if is_token(word) { Argument::token(word) } else { Argument::value(word) };
     let words: Vec<&str> = item.split('|').filter(|word| !word.is_empty()).collect();
     match words[..] {
         [word] => one(word),
-        _ => Argument::group(Kind::OneOf, words.into_iter().map(one).collect()),
+        _ => Argument::group(ArgType::OneOf, words.into_iter().map(one).collect()),
     }
 }
 
@@ -223,21 +224,21 @@ fn read_word(item: &str) -> Argument {
 /// optional argument.
 fn add_group(found: &mut Vec<Argument>, group: &str) {
     let repeated = group.strip_suffix(" ...");
-    let words = read(repeated.unwrap_or(group), Place::InBrackets);
-    let may_repeat = if repeated.is_some() { Times::Yes } else { Times::No };
+    let words = parse(repeated.unwrap_or(group), Nesting::InBrackets);
+    let multiple = if repeated.is_some() { Flag::Yes } else { Flag::No };
     let before = found.len().checked_sub(words.len()).filter(|_| repeated.is_some());
     if let Some(begin) = before
         && found[begin..] == words[..]
     {
         let parts = found.split_off(begin);
-        let several = Argument::block(parts).map(|block| Argument { may_repeat, ..block });
+        let several = Argument::block(parts).map(|block| Argument { multiple, ..block });
         found.extend(several);
         return;
     }
     let one = Argument::block(words);
     let group = one.map(|one| Argument {
-        may_miss: Times::Yes,
-        may_repeat: if one.may_repeat == Times::Yes { Times::Yes } else { may_repeat },
+        optional: Flag::Yes,
+        multiple: if one.multiple == Flag::Yes { Flag::Yes } else { multiple },
         ..one
     });
     found.extend(group);
@@ -248,14 +249,14 @@ mod tests {
     use super::*;
 
     /// Formats an argument and its children on one line.
-    fn told(argument: &Argument) -> String {
+    fn describe(argument: &Argument) -> String {
         let mut text = argument.name.clone();
         text += ":";
         text += argument.kind.name();
         text.extend(argument.token.iter().map(|token| format!("={token}")));
         text.extend(argument.flags().map(|flag| format!(" {flag}")));
         if !argument.parts.is_empty() {
-            let parts: Vec<String> = argument.parts.iter().map(told).collect();
+            let parts: Vec<String> = argument.parts.iter().map(describe).collect();
             text += &format!("({})", parts.join(", "));
         }
         text
@@ -284,17 +285,18 @@ mod tests {
             ("host key| timeout", "host:string, key:key, timeout:integer"),
             ("slot IMPORTING node-id", "slot:integer, node-id:string=IMPORTING"),
         ] {
-            let arguments: Vec<String> = read(usage, Place::Outside).iter().map(told).collect();
+            let arguments: Vec<String> =
+                parse(usage, Nesting::Outside).iter().map(describe).collect();
             assert_eq!(arguments.join(", "), expected, "{usage}");
         }
     }
 
     #[test]
     fn every_usage_is_read() {
-        for spec in crate::server::commands::introspection::everything(
-            &crate::cluster::test_support::member(7000, None).0,
+        for spec in crate::server::commands::introspection::all_specs(
+            &crate::cluster::test_support::new_node(7000, None).0,
         ) {
-            let arguments = Argument::read_all(spec);
+            let arguments = Argument::parse_all(spec);
             assert_eq!(arguments.is_empty(), spec.usage.is_empty(), "{}", spec.name);
         }
     }

@@ -19,7 +19,7 @@ pub(super) fn entry(mode: &dyn Mode, spec: &'static Spec) -> (Reply, Reply) {
     ];
     let below: Vec<(Reply, Reply)> =
         subcommands(mode, spec).into_iter().map(|spec| entry(mode, spec)).collect();
-    let arguments = if below.is_empty() { Argument::read_all(spec) } else { Vec::new() };
+    let arguments = if below.is_empty() { Argument::parse_all(spec) } else { Vec::new() };
     if !arguments.is_empty() {
         let arguments = arguments.iter().map(argument).collect();
         pairs.push((Reply::bulk("arguments"), Reply::Array(arguments)));

@@ -5,7 +5,7 @@
 //! gives the start of the search (an index or a keyword) and the last key, relative to the start
 //! or, if negative, to the end.
 
-use hashslot_store::{Begin, Find, KeyRule, KeyUse, Reply, Spec};
+use hashslot_store::{BeginSearch, FindKeys, KeyRule, KeyUse, Reply, Spec};
 
 use super::subcommands;
 use crate::server::mode::Mode;
@@ -36,10 +36,11 @@ fn key_specs(spec: &Spec) -> Vec<Reply> {
     let span = if last < 0 { last } else { last - first };
     match spec.uses {
         [] => spec.rules.iter().map(key_rule).collect(),
-        [all] => vec![key_spec(all, at_place(first), range(span, step, 0))],
+        [all] => vec![key_spec(all, begin_at_index(first), range(span, step, 0))],
         each => {
             let places = each.iter().zip(first..);
-            let single = |(key_use, place)| key_spec(key_use, at_place(place), range(0, 1, 0));
+            let single =
+                |(key_use, index)| key_spec(key_use, begin_at_index(index), range(0, 1, 0));
             places.map(single).collect()
         }
     }
@@ -48,17 +49,17 @@ fn key_specs(spec: &Spec) -> Vec<Reply> {
 fn key_rule(rule: &KeyRule) -> Reply {
     let unknown = || method("unknown", Vec::new());
     let begin = match rule.begin {
-        Begin::At(place) => at_place(place),
-        Begin::After(word, from) => after_word(word, from),
-        Begin::Unknown => unknown(),
+        BeginSearch::At(index) => begin_at_index(index),
+        BeginSearch::After(word, from) => begin_at_keyword(word, from),
+        BeginSearch::Unknown => unknown(),
     };
     let find = match rule.find {
-        Find::Range { last, step, limit } => range(last, step, limit),
-        Find::Counted { count_at, first, step } => {
+        FindKeys::Range { last, step, limit } => range(last, step, limit),
+        FindKeys::Counted { count_at, first, step } => {
             let places = [("keynumidx", count_at), ("firstkey", first), ("keystep", step)];
-            method("keynum", places.map(|(name, place)| number(name, place)).into())
+            method("keynum", places.map(|(name, index)| number(name, index)).into())
         }
-        Find::Unknown => unknown(),
+        FindKeys::Unknown => unknown(),
     };
     key_spec(&rule.does, begin, find)
 }
@@ -86,11 +87,11 @@ fn number(name: &'static str, value: i32) -> (Reply, Reply) {
     (Reply::bulk(name), Reply::Integer(i64::from(value)))
 }
 
-fn at_place(place: i32) -> Reply {
-    method("index", vec![number("index", place)])
+fn begin_at_index(index: i32) -> Reply {
+    method("index", vec![number("index", index)])
 }
 
-fn after_word(word: &'static str, from: i32) -> Reply {
+fn begin_at_keyword(word: &'static str, from: i32) -> Reply {
     let word = (Reply::bulk("keyword"), Reply::bulk(word));
     method("keyword", vec![word, number("startfrom", from)])
 }

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use hashslot_store::{KeyRule, KeyUse, Spec};
 
 /// Returns the argument index and access flags of each key of a command.
-pub(in crate::server) fn uses_of_keys(
+pub(in crate::server) fn keys_with_flags(
     spec: &Spec,
     args: &[Bytes],
 ) -> Vec<(usize, &'static [&'static str])> {

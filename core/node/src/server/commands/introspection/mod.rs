@@ -20,17 +20,17 @@ mod key_uses;
 use bytes::Bytes;
 use hashslot_store::{Categories, Group, Reply, Spec, glob_matches};
 
-use crate::server::commands::container::FAMILIES;
-use crate::server::commands::{self, ANY_DATA, Run, ServerRow, TABLES, help};
-use crate::server::connection::Answer;
+use crate::server::commands::container::CONTAINERS;
+use crate::server::commands::{self, Handler, LOADING_STALE, ServerCommand, TABLES, help};
+use crate::server::connection::Response;
 use crate::server::mode::Mode;
 use key_uses::is_keyless;
 
-pub(in crate::server) use key_uses::uses_of_keys;
+pub(in crate::server) use key_uses::keys_with_flags;
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
     const COMMON: Spec = Spec {
-        flags: ANY_DATA,
+        flags: LOADING_STALE,
         since: "2.8.13",
         group: Group::Server,
         categories: Some(Categories::CONNECTION),
@@ -42,44 +42,46 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 const ANY_ORDER: &[&str] = &["nondeterministic_output_order"];
 
 /// COMMAND without a subcommand.
-pub(super) const ALONE: ServerRow = ServerRow {
+pub(super) const COMMAND: ServerCommand = ServerCommand {
     spec: spec("command", -1, "", "All commands.").tips(ANY_ORDER),
-    run: Run::Asks(|_, mode, _, _| Ok(all(mode).into())),
+    run: Handler::WithMode(|_, mode, _, _| Ok(all(mode).into())),
 };
 
-pub(super) const ROWS: &[ServerRow] = &[
-    ServerRow {
+pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
+    ServerCommand {
         spec: spec("command|count", 2, "", "How many commands there are."),
-        run: Run::Asks(|_, mode, _, _| Ok(Reply::Integer(commands(mode).count() as i64).into())),
+        run: Handler::WithMode(|_, mode, _, _| {
+            Ok(Reply::Integer(commands(mode).count() as i64).into())
+        }),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("command|info", -2, "[command-name [command-name ...]]", "What commands are.")
             .tips(ANY_ORDER),
-        run: Run::Asks(|_, mode, _, args| {
+        run: Handler::WithMode(|_, mode, _, args| {
             let info = |spec| info::entry(mode, spec);
-            let info_of = |name: &Bytes| named(mode, name).map_or(Reply::Null, info);
-            Ok(Answer::One(match &args[2..] {
+            let info_of = |name: &Bytes| lookup(mode, name).map_or(Reply::Null, info);
+            Ok(Response::Reply(match &args[2..] {
                 [] => all(mode),
                 names => Reply::Array(names.iter().map(info_of).collect()),
             }))
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             since: "7.0.0",
             ..spec("command|docs", -2, "[command-name [command-name ...]]", "Words on commands.")
         }
         .tips(ANY_ORDER),
-        run: Run::Asks(|_, mode, _, args| {
+        run: Handler::WithMode(|_, mode, _, args| {
             let found: Vec<&Spec> = match &args[2..] {
                 [] => commands(mode).collect(),
-                names => names.iter().filter_map(|name| named(mode, name)).collect(),
+                names => names.iter().filter_map(|name| lookup(mode, name)).collect(),
             };
             let docs = found.into_iter().map(|spec| docs::entry(mode, spec));
             Ok(Reply::Map(docs.collect()).into())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             since: "7.0.0",
             ..spec(
@@ -90,16 +92,16 @@ pub(super) const ROWS: &[ServerRow] = &[
             )
         }
         .tips(ANY_ORDER),
-        run: Run::Asks(|_, mode, _, args| list(mode, &args[2..]).map(Answer::One)),
+        run: Handler::WithMode(|_, mode, _, args| list(mode, &args[2..]).map(Response::Reply)),
     },
-    ServerRow {
+    ServerCommand {
         spec: spec("command|getkeys", -4, "command [argument ...]", "The keys of a call."),
-        run: Run::Asks(|_, mode, _, args| {
-            let keys = keys_of_call(mode, &args[2..])?.into_iter();
+        run: Handler::WithMode(|_, mode, _, args| {
+            let keys = get_keys(mode, &args[2..])?.into_iter();
             Ok(Reply::Array(keys.map(|(key, _)| Reply::Bulk(key)).collect()).into())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec {
             since: "7.0.0",
             ..spec(
@@ -109,27 +111,28 @@ pub(super) const ROWS: &[ServerRow] = &[
                 "The keys of a call, and what it does to them.",
             )
         },
-        run: Run::Asks(|_, mode, _, args| {
-            let keys = keys_of_call(mode, &args[2..])?.into_iter();
+        run: Handler::WithMode(|_, mode, _, args| {
+            let keys = get_keys(mode, &args[2..])?.into_iter();
             Ok(Reply::Array(keys.map(with_flags).collect()).into())
         }),
     },
-    ServerRow {
+    ServerCommand {
         spec: Spec { since: "5.0.0", ..spec("command|help", 2, "", "What there is of COMMAND.") },
-        run: Run::Reply(|_, _, _| Ok(help::lines(help::COMMAND))),
+        run: Handler::Reply(|_, _, _| Ok(help::lines(help::COMMAND))),
     },
 ];
 
 /// Iterates over the top-level commands.
 fn commands(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + use<> {
     let additions = mode.additions();
-    let of_data = hashslot_store::rows().map(|row| &row.spec);
+    let of_data = hashslot_store::data_commands().map(|row| &row.spec);
     let own = TABLES.iter().copied().flatten().map(|row| &row.spec);
     let is_changed = move |spec: &Spec| additions.specs().any(|other| other.name == spec.name);
     let common = of_data.chain(own).filter(move |spec| !is_changed(spec));
     let single = additions.specs().chain(common).filter(|spec| !spec.name.contains('|'));
-    let all = single.chain(FAMILIES.iter().map(|family| &family.spec));
-    let mut kept: Vec<_> = all.filter(|spec| mode.keeps(spec.name.as_bytes())).collect();
+    let all = single.chain(CONTAINERS.iter().map(|family| &family.spec));
+    let mut kept: Vec<_> =
+        all.filter(|spec| mode.uses_server_command(spec.name.as_bytes())).collect();
     kept.extend(mode.commands().into_iter().filter(|spec| !spec.name.contains('|')));
     kept.into_iter()
 }
@@ -138,20 +141,20 @@ fn commands(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + use<> {
 fn subcommands(mode: &dyn Mode, spec: &Spec) -> Vec<&'static Spec> {
     let parent = spec.name;
     let is_own = move |spec: &&Spec| spec.name.split_once('|').is_some_and(|(of, _)| of == parent);
-    let Some(family) = commands::family(parent.as_bytes()) else {
+    let Some(family) = commands::container(parent.as_bytes()) else {
         return mode.commands().into_iter().filter(is_own).collect();
     };
     family.subcommands(mode).chain(mode.additions().specs().filter(is_own)).collect()
 }
 
 /// Iterates over all commands, each followed by its subcommands.
-pub(in crate::server) fn everything(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + '_ {
+pub(in crate::server) fn all_specs(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + '_ {
     commands(mode).flat_map(|spec| std::iter::once(spec).chain(subcommands(mode, spec)))
 }
 
 /// Looks up a command or subcommand by its full name, ignoring case.
-fn named(mode: &dyn Mode, name: &[u8]) -> Option<&'static Spec> {
-    everything(mode).find(|spec| name.eq_ignore_ascii_case(spec.name.as_bytes()))
+fn lookup(mode: &dyn Mode, name: &[u8]) -> Option<&'static Spec> {
+    all_specs(mode).find(|spec| name.eq_ignore_ascii_case(spec.name.as_bytes()))
 }
 
 fn all(mode: &dyn Mode) -> Reply {
@@ -160,14 +163,14 @@ fn all(mode: &dyn Mode) -> Reply {
 
 /// Returns the names of all commands in an ACL category.
 pub(in crate::server) fn names_in(mode: &dyn Mode, category: Categories) -> Vec<Reply> {
-    let found = everything(mode).filter(|spec| spec.all_categories().contains(category));
+    let found = all_specs(mode).filter(|spec| spec.all_categories().contains(category));
     found.map(|spec| Reply::bulk(spec.name)).collect()
 }
 
 fn list(mode: &dyn Mode, words: &[Bytes]) -> Result<Reply, Reply> {
     let name = |spec: &'static Spec| Reply::bulk(spec.name);
     let (kind, wanted) = match words {
-        [] => return Ok(Reply::Array(everything(mode).map(name).collect())),
+        [] => return Ok(Reply::Array(all_specs(mode).map(name).collect())),
         [filter, kind, wanted] if filter.eq_ignore_ascii_case(b"filterby") => (kind, wanted),
         _ => return Err(Reply::syntax_error()),
     };
@@ -180,7 +183,7 @@ fn list(mode: &dyn Mode, words: &[Bytes]) -> Result<Reply, Reply> {
         }
         b"pattern" => {
             let matches = |spec: &&Spec| glob_matches(&wanted, spec.name.as_bytes());
-            everything(mode).filter(matches).map(name).collect()
+            all_specs(mode).filter(matches).map(name).collect()
         }
         _ => return Err(Reply::syntax_error()),
     }))
@@ -190,16 +193,18 @@ fn list(mode: &dyn Mode, words: &[Bytes]) -> Result<Reply, Reply> {
 type Key = (Bytes, &'static [&'static str]);
 
 /// Extracts the keys of a command without executing it. `Err` is the error reply.
-fn keys_of_call(mode: &dyn Mode, args: &[Bytes]) -> Result<Vec<Key>, Reply> {
+fn get_keys(mode: &dyn Mode, args: &[Bytes]) -> Result<Vec<Key>, Reply> {
     let invalid = |what| Reply::error(format!("ERR Invalid {what}"));
-    let spec = commands::find(args, Some(mode)).map_err(|_| invalid("command specified"))?.spec();
+    let spec = commands::lookup_command(args, Some(mode))
+        .map_err(|_| invalid("command specified"))?
+        .spec();
     if is_keyless(spec) {
         return Err(Reply::error("ERR The command has no key arguments"));
     }
     if spec.check_arity(args).is_some() {
         return Err(invalid("number of arguments specified for command"));
     }
-    let keys = uses_of_keys(spec, args).into_iter();
+    let keys = keys_with_flags(spec, args).into_iter();
     Ok(keys.map(|(position, flags)| (args[position].clone(), flags)).collect())
 }
 

@@ -22,8 +22,8 @@ const BASE: &[(&str, RustFn)] = &[
     ("rawequal", base::lua_rawequal),
     ("select", base::lua_select),
     ("unpack", limit::unpack),
-    ("loadstring", load_text),
-    ("load", load_parts),
+    ("loadstring", loadstring),
+    ("load", load_from_reader),
     ("collectgarbage", base::lua_collectgarbage),
     ("gcinfo", base::lua_gcinfo),
 ];
@@ -42,7 +42,7 @@ const STRING: &[(&str, RustFn)] = &[
     ("match", string::str_match),
     ("gmatch", string::str_gmatch),
     ("gfind", string::str_gmatch),
-    ("gsub", limit::substitute),
+    ("gsub", limit::gsub),
     ("dump", dump),
 ];
 
@@ -80,7 +80,7 @@ const MATH: &[(&str, RustFn)] = &[
     ("pow", math::math_pow),
     ("rad", math::math_rad),
     ("random", random),
-    ("randomseed", seed),
+    ("randomseed", randomseed),
     ("sin", math::math_sin),
     ("sinh", math::math_sinh),
     ("sqrt", math::math_sqrt),
@@ -101,7 +101,7 @@ const LIBRARIES: [(&str, &[(&str, RustFn)]); 4] =
     [("string", STRING), ("table", TABLE), ("math", MATH), ("coroutine", COROUTINE)];
 
 /// The index of the string type in the interpreter's per-type metatables.
-pub(super) const OF_STRINGS: usize = 3;
+pub(super) const STRING_METATABLE: usize = 3;
 
 pub(super) fn open(state: &mut State) -> LuaResult<()> {
     let globals = state.global;
@@ -110,19 +110,19 @@ pub(super) fn open(state: &mut State) -> LuaResult<()> {
     let version = stack::string(state, "Lua 5.1");
     stack::set_field(state, globals, "_VERSION", version)?;
     stack::set_field(state, globals, "_G", Val::Table(globals))?;
-    for (name, rows) in LIBRARIES {
-        let library = stack::library(state, rows)?;
+    for (name, functions) in LIBRARIES {
+        let library = stack::library(state, functions)?;
         stack::set_field(state, globals, name, Val::Table(library))?;
         match name {
             "math" => {
                 stack::set_field(state, library, "pi", Val::Num(std::f64::consts::PI))?;
                 stack::set_field(state, library, "huge", Val::Num(f64::INFINITY))?;
             }
-            "table" => stack::add_functions(state, library, super::readonly::OF_TABLES)?,
+            "table" => stack::add_functions(state, library, super::readonly::TABLE_FUNCTIONS)?,
             "string" => {
-                let rules = stack::new_table(state);
-                stack::set_field(state, rules, "__index", Val::Table(library))?;
-                state.gc.type_metatables[OF_STRINGS] = Some(rules);
+                let metatable = stack::new_table(state);
+                stack::set_field(state, metatable, "__index", Val::Table(library))?;
+                state.gc.type_metatables[STRING_METATABLE] = Some(metatable);
             }
             _ => {}
         }
@@ -135,7 +135,7 @@ fn dump(state: &mut State) -> Pushed {
     match stack::arg(state, 1) {
         Val::Function(_) => {
             let code = stack::string(state, b"\x1bLua");
-            stack::give(state, code)
+            stack::return_one(state, code)
         }
         _ => Err(state.type_error(1, "function")),
     }
@@ -146,7 +146,7 @@ pub(super) fn is_compiled(text: &[u8]) -> bool {
     text.starts_with(b"\x1b")
 }
 
-fn load_text(state: &mut State) -> Pushed {
+fn loadstring(state: &mut State) -> Pushed {
     let text = stack::text(state, stack::arg(state, 1)).unwrap_or_default();
     let error = match depth_limit::check(&text, "=(load)") {
         _ if is_compiled(&text) => Some("bad header in precompiled chunk".to_owned()),
@@ -162,18 +162,18 @@ fn load_text(state: &mut State) -> Pushed {
 }
 
 /// `load`: reads a chunk in pieces from a reader function.
-fn load_parts(state: &mut State) -> Pushed {
+fn load_from_reader(state: &mut State) -> Pushed {
     let (from, name) = (stack::arg(state, 1), stack::arg(state, 2));
     if !matches!(from, Val::Function(_)) {
         return Err(state.type_error(1, "function"));
     }
     let mut text = Vec::new();
     loop {
-        let place = state.top;
+        let index = state.top;
         state.push(from);
-        state.call_function(place, 1)?;
-        let part = state.stack_get(place);
-        state.top = place;
+        state.call_function(index, 1)?;
+        let part = state.stack_get(index);
+        state.top = index;
         match stack::string_of(state, part) {
             Some(part) if !part.is_empty() => text.extend(part),
             Some(_) => break,
@@ -186,30 +186,30 @@ fn load_parts(state: &mut State) -> Pushed {
     state.top = state.base;
     state.push(text);
     state.push(name);
-    load_text(state)
+    loadstring(state)
 }
 
 /// `string.format`, with argument checks: `%s` takes only strings and numbers.
 fn format(state: &mut State) -> Pushed {
     let pattern = state.check_string(1)?;
-    let (mut rest, mut place) = (&pattern[..], 1);
+    let (mut rest, mut index) = (&pattern[..], 1);
     while let Some(at) = rest.iter().position(|&byte| byte == b'%') {
         rest = &rest[at + 1..];
         if let [b'%', after @ ..] = rest {
             rest = after;
             continue;
         }
-        place += 1;
-        if place > stack::count(state) {
-            return Err(state.arg_error(place, "no value"));
+        index += 1;
+        if index > stack::arg_count(state) {
+            return Err(state.arg_error(index, "no value"));
         }
-        let kind = option(&mut rest)?;
-        let is_text = matches!(stack::arg(state, place), Val::Str(_) | Val::Num(_));
+        let kind = parse_specifier(&mut rest)?;
+        let is_text = matches!(stack::arg(state, index), Val::Str(_) | Val::Num(_));
         match kind {
-            b's' | b'q' if !is_text => return Err(state.type_error(place, "string")),
+            b's' | b'q' if !is_text => return Err(state.type_error(index, "string")),
             b's' | b'q' => {}
             b'c' | b'd' | b'i' | b'o' | b'u' | b'x' | b'X' | b'e' | b'E' | b'f' | b'g' | b'G' => {
-                state.check_number(place)?;
+                state.check_number(index)?;
             }
             _ => {
                 let kind = char::from(kind);
@@ -221,7 +221,7 @@ fn format(state: &mut State) -> Pushed {
 }
 
 /// Skips the flags, width and precision of a format specifier and returns its conversion letter.
-fn option(rest: &mut &[u8]) -> LuaResult<u8> {
+fn parse_specifier(rest: &mut &[u8]) -> LuaResult<u8> {
     let mut skip = |most: usize, set: &[u8]| {
         let count = rest.iter().take_while(|byte| set.contains(byte)).count().min(most);
         *rest = &rest[count..];
@@ -258,31 +258,31 @@ fn short_name(error: LuaError) -> LuaError {
     }
 }
 
-/// `math.random`, backed by the server's `Random` generator.
+/// `math.random`, backed by the server's `Rand48` generator.
 fn random(state: &mut State) -> Pushed {
-    let Some(drawn) = host::ask(|host| host.random().draw()) else {
+    let Some(sample) = host::with(|host| host.random().next_f64()) else {
         let error = "math.random can only be called inside a script invocation";
         return Err(runtime_error(error));
     };
-    let (low, high, wrong) = match stack::count(state) {
-        0 => return stack::give(state, Val::Num(drawn)),
-        1 => (1.0, whole(state, 1)?, 1),
-        2 => (whole(state, 1)?, whole(state, 2)?, 2),
+    let (low, high, wrong) = match stack::arg_count(state) {
+        0 => return stack::return_one(state, Val::Num(sample)),
+        1 => (1.0, int_arg(state, 1)?, 1),
+        2 => (int_arg(state, 1)?, int_arg(state, 2)?, 2),
         _ => return Err(runtime_error("wrong number of arguments")),
     };
     if low > high {
         return Err(state.arg_error(wrong, "interval is empty"));
     }
-    stack::give(state, Val::Num((drawn * (high - low + 1.0)).floor() + low))
+    stack::return_one(state, Val::Num((sample * (high - low + 1.0)).floor() + low))
 }
 
-fn seed(state: &mut State) -> Pushed {
+fn randomseed(state: &mut State) -> Pushed {
     let seed = state.check_integer(1)? as i32;
-    let set = host::ask(|host| host.random().begin(seed));
+    let set = host::with(|host| host.random().reseed(seed));
     let error = "math.randomseed can only be called inside a script invocation";
     set.map(|()| 0).ok_or_else(|| runtime_error(error))
 }
 
-fn whole(state: &State, place: usize) -> LuaResult<f64> {
-    Ok(f64::from(state.check_integer(place)? as i32))
+fn int_arg(state: &State, index: usize) -> LuaResult<f64> {
+    Ok(f64::from(state.check_integer(index)? as i32))
 }

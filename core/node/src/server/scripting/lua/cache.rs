@@ -7,71 +7,71 @@ use std::cell::RefCell;
 
 use rilua::{Function, Lua, LuaApiMut, LuaResult, Val};
 
-use super::redis::For;
-use super::rewind::{Back, Mark};
+use super::redis::ScriptApi;
+use super::rewind::{Checkpoint, Rewound};
 use super::stack::{self, TableRef};
-use super::{SCRIPT, Task, compile, limit, open, readonly};
+use super::{SCRIPT, ScriptInput, compile, limit, open, readonly};
 
 /// The maximum number of cached interpreters.
-const KEPT: usize = 16;
+const CACHE_SIZE: usize = 16;
 
 thread_local! {
     /// The cached interpreters by script name, most recently used last.
-    static READY: RefCell<Vec<(String, Ready)>> = const { RefCell::new(Vec::new()) };
+    static READY: RefCell<Vec<(String, Interpreter)>> = const { RefCell::new(Vec::new()) };
 }
 
-pub(super) struct Ready {
+pub(super) struct Interpreter {
     pub lua: Lua,
     script: Function,
     /// The writable globals table, in which `KEYS` and `ARGV` are set.
     globals: TableRef,
-    mark: Mark,
+    checkpoint: Checkpoint,
 }
 
-impl Ready {
+impl Interpreter {
     /// Takes the script's interpreter from the cache, or creates one.
-    pub fn take(task: &Task<'_>) -> LuaResult<Self> {
-        let kept = READY.with_borrow_mut(|kept| {
-            let place = kept.iter().rposition(|(name, _)| name == task.name)?;
-            Some(kept.remove(place).1)
+    pub fn take(task: &ScriptInput<'_>) -> LuaResult<Self> {
+        let cached = READY.with_borrow_mut(|cached| {
+            let place = cached.iter().rposition(|(name, _)| name == task.name)?;
+            Some(cached.remove(place).1)
         });
-        kept.map_or_else(|| Self::new(task.text), Ok)
+        cached.map_or_else(|| Self::new(task.text), Ok)
     }
 
     fn new(text: &[u8]) -> LuaResult<Self> {
         let mut lua = Lua::new_empty();
         let state = lua.state_mut();
-        open(state, For::Eval)?;
+        open(state, ScriptApi::Eval)?;
         let globals = state.global;
         for name in ["KEYS", "ARGV"] {
             stack::set_field(state, globals, name, Val::Bool(true))?;
         }
-        readonly::lock_globals(state)?;
+        readonly::protect_globals(state)?;
         let script = compile(&mut lua, text, SCRIPT)?;
-        limit::set(lua.state_mut(), limit::stop);
-        let mark = Mark::set(&mut lua);
-        Ok(Self { lua, script, globals, mark })
+        limit::install(lua.state_mut(), limit::kill_hook);
+        let checkpoint = Checkpoint::take(&mut lua);
+        Ok(Self { lua, script, globals, checkpoint })
     }
 
-    pub fn run(&mut self, task: &Task<'_>) -> LuaResult<Vec<Val>> {
+    pub fn run(&mut self, task: &ScriptInput<'_>) -> LuaResult<Vec<Val>> {
         let state = self.lua.state_mut();
         for (name, texts) in [("KEYS", task.keys), ("ARGV", task.args)] {
-            let list = stack::list_of(state, texts)?;
+            let list = stack::string_array(state, texts)?;
             stack::set_field(state, self.globals, name, Val::Table(list))?;
         }
         self.lua.call_function(&self.script, &[])
     }
 
     /// Rewinds the interpreter and returns it to the cache. Drops it if the run cannot be undone.
-    pub fn keep(mut self, name: &str) {
-        if self.mark.rewind(&mut self.lua) == Back::No {
+    pub fn release(mut self, name: &str) {
+        if self.checkpoint.rewind(&mut self.lua) == Rewound::No {
             return;
         }
-        READY.with_borrow_mut(|kept| {
-            if kept.len() == KEPT {
-                kept.remove(0);
+        READY.with_borrow_mut(|cached| {
+            if cached.len() == CACHE_SIZE {
+                cached.remove(0);
             }
-            kept.push((name.to_owned(), self));
+            cached.push((name.to_owned(), self));
         });
     }
 }
@@ -94,8 +94,8 @@ mod tests {
         content.collect()
     }
 
-    fn run(ready: &mut Ready, args: &[bytes::Bytes]) -> String {
-        let task = Task { name: "", text: b"", keys: &[], args };
+    fn run(ready: &mut Interpreter, args: &[bytes::Bytes]) -> String {
+        let task = ScriptInput { name: "", text: b"", keys: &[], args };
         match ready.run(&task) {
             Ok(values) => {
                 let texts = values.iter().map(|&value| stack::text(ready.lua.state_mut(), value));
@@ -126,12 +126,12 @@ mod tests {
             "KEYS[1] = 'x' ARGV.y = 2 return #KEYS, ARGV.y",
         ];
         for script in scripts {
-            let mut ready = Ready::new(script.as_bytes()).unwrap();
+            let mut ready = Interpreter::new(script.as_bytes()).unwrap();
             let globals = ready.globals;
             let before = tables(&mut ready.lua);
             let first = run(&mut ready, &["one".into()]);
             for args in [vec![], vec!["two".into(); 9]] {
-                assert_eq!(ready.mark.rewind(&mut ready.lua), Back::Yes, "{script}");
+                assert_eq!(ready.checkpoint.rewind(&mut ready.lua), Rewound::Yes, "{script}");
                 let after = tables(&mut ready.lua);
                 for (before, after) in before.iter().zip(&after) {
                     assert!(before.0 == globals || before == after, "{script}");
@@ -139,7 +139,7 @@ mod tests {
                 assert_eq!(before.len(), after.len(), "{script}");
                 run(&mut ready, &args);
             }
-            assert_eq!(ready.mark.rewind(&mut ready.lua), Back::Yes, "{script}");
+            assert_eq!(ready.checkpoint.rewind(&mut ready.lua), Rewound::Yes, "{script}");
             assert_eq!(run(&mut ready, &["one".into()]), first, "{script}");
         }
     }
@@ -153,9 +153,9 @@ mod tests {
             "local t = {} for i = 1, 300 do t[i] = {} end",
         ];
         for script in scripts {
-            let mut ready = Ready::new(script.as_bytes()).unwrap();
+            let mut ready = Interpreter::new(script.as_bytes()).unwrap();
             run(&mut ready, &[]);
-            assert_eq!(ready.mark.rewind(&mut ready.lua), Back::No, "{script}");
+            assert_eq!(ready.checkpoint.rewind(&mut ready.lua), Rewound::No, "{script}");
         }
     }
 }

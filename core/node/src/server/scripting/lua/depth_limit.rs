@@ -11,14 +11,14 @@ use rilua::compiler::lexer::Lexer;
 use rilua::compiler::token::Token;
 use rilua::{LuaResult, runtime_error};
 
-const LINKS_MAX: u32 = 300;
+const CHAIN_MAX: u32 = 300;
 
 /// The scanner state that tracks chain lengths.
 #[derive(Default)]
-struct Reading {
+struct ChainScanner {
     /// The length of the current chain. `around` holds those of the enclosing chains.
-    links: u32,
-    around: Vec<u32>,
+    chain_len: u32,
+    enclosing: Vec<u32>,
     /// Whether a value has just ended, so that a name starts a new statement.
     is_after_value: bool,
     /// Whether the next `do` belongs to a loop.
@@ -27,13 +27,13 @@ struct Reading {
 
 /// Rejects source with a chain that is too long. Other syntax errors are left to the compiler.
 pub(super) fn check(text: &[u8], chunk: &str) -> LuaResult<()> {
-    let (mut lexer, mut reading) = (Lexer::new(text, chunk), Reading::default());
+    let (mut lexer, mut scanner) = (Lexer::new(text, chunk), ChainScanner::default());
     while let Ok((token, span)) = lexer.next() {
         if token == Token::Eos {
             break;
         }
-        reading.take(&token);
-        if reading.links > LINKS_MAX {
+        scanner.feed(&token);
+        if scanner.chain_len > CHAIN_MAX {
             let (name, line) = (&chunk[1..], span.line);
             return Err(runtime_error(format!("{name}:{line}: chunk has too many syntax levels")));
         }
@@ -41,13 +41,13 @@ pub(super) fn check(text: &[u8], chunk: &str) -> LuaResult<()> {
     Ok(())
 }
 
-impl Reading {
-    fn take(&mut self, token: &Token) {
+impl ChainScanner {
+    fn feed(&mut self, token: &Token) {
         let was_after_value = std::mem::replace(&mut self.is_after_value, false);
         match token {
             Token::Name(_) => {
                 if was_after_value {
-                    self.links = 0;
+                    self.chain_len = 0;
                 }
                 self.is_after_value = true;
             }
@@ -55,38 +55,38 @@ impl Reading {
                 self.is_after_value = true;
             }
             Token::Str(_) => {
-                self.links += u32::from(was_after_value);
+                self.chain_len += u32::from(was_after_value);
                 self.is_after_value = true;
             }
             Token::Char(b'(' | b'[' | b'{') => {
-                self.links += u32::from(was_after_value);
+                self.chain_len += u32::from(was_after_value);
                 self.open();
             }
             Token::Char(b')' | b']' | b'}') => self.close(),
             Token::Char(b',' | b';' | b'=') | Token::Local | Token::Return | Token::Then => {
-                self.links = 0;
+                self.chain_len = 0;
             }
             Token::Function | Token::If | Token::Repeat => self.open(),
             Token::While | Token::For => {
                 self.open();
                 self.awaits_do = true;
             }
-            Token::Do if std::mem::take(&mut self.awaits_do) => self.links = 0,
+            Token::Do if std::mem::take(&mut self.awaits_do) => self.chain_len = 0,
             Token::Do => self.open(),
             Token::End | Token::Until => self.close(),
             Token::Else | Token::In | Token::Break => {}
             // Operators and the separators between names.
-            _ => self.links += 1,
+            _ => self.chain_len += 1,
         }
     }
 
     fn open(&mut self) {
-        self.around.push(self.links);
-        self.links = 0;
+        self.enclosing.push(self.chain_len);
+        self.chain_len = 0;
     }
 
     fn close(&mut self) {
-        self.links = self.around.pop().unwrap_or(0);
+        self.chain_len = self.enclosing.pop().unwrap_or(0);
         self.is_after_value = true;
     }
 }

@@ -16,40 +16,40 @@ use rilua::{LuaResult, RustFn, Val, runtime_error};
 use super::stack::{self, Pushed, State};
 
 /// The instruction budget of a script: a few seconds in a browser.
-const STEPS: i32 = 20_000_000;
+const INSTRUCTIONS_MAX: i32 = 20_000_000;
 /// The call depth that resuming a coroutine counts for.
-const CALLS_TO_RESUME: u16 = 5;
+const RESUME_DEPTH: u16 = 5;
 const MEMORY_BYTES: usize = 64 << 20;
 /// The maximum length of a single string, in bytes.
-const TEXT_BYTES: usize = 32 << 20;
+const STRING_BYTES_MAX: usize = 32 << 20;
 
 /// The error of a killed script.
 pub(super) const KILLED: &str = "ERR Script killed by user with SCRIPT KILL...";
 
 /// Sets the instruction and memory limits. The hook `stop` is called once the instructions are used
 /// up.
-pub(super) fn set(state: &mut State, stop: RustFn) {
+pub(super) fn install(state: &mut State, stop: RustFn) {
     state.gc.set_alloc_limit(MEMORY_BYTES);
     state.hook.hook_func = stack::function(state, "(limit)", stop);
     state.hook.hook_mask = MASK_COUNT;
-    state.hook.hook_count = STEPS;
+    state.hook.hook_count = INSTRUCTIONS_MAX;
     state.hook.base_hook_count = 1;
 }
 
 /// The hook for an exhausted budget: fails every further instruction.
-pub(super) fn stop(_: &mut State) -> Pushed {
+pub(super) fn kill_hook(_: &mut State) -> Pushed {
     Err(runtime_error(KILLED))
 }
 
 /// Whether the instruction budget is exhausted.
-pub(super) fn is_over(state: &State) -> bool {
+pub(super) fn is_exhausted(state: &State) -> bool {
     state.hook.hook_count <= 1
 }
 
 /// `coroutine.resume`, charged to the script's instruction budget.
 pub(super) fn resume(state: &mut State) -> Pushed {
     match stack::arg(state, 1) {
-        Val::Thread(thread) => shared(state, thread, coroutine::co_resume),
+        Val::Thread(thread) => with_shared_budget(state, thread, coroutine::co_resume),
         _ => coroutine::co_resume(state),
     }
 }
@@ -61,15 +61,15 @@ pub(super) fn wrap(state: &mut State) -> Pushed {
     let mut outer = RustClosure::new(resume_wrapped, "wrap");
     outer.upvalues = vec![inner];
     let outer = state.gc.alloc_closure(Closure::Rust(outer));
-    stack::give(state, Val::Function(outer))
+    stack::return_one(state, Val::Function(outer))
 }
 
 fn resume_wrapped(state: &mut State) -> Pushed {
-    let inner = stack::kept(state);
-    let Val::Thread(thread) = stack::kept_by(state, inner) else {
+    let inner = stack::upvalue(state);
+    let Val::Thread(thread) = stack::upvalue_of(state, inner) else {
         return Err(runtime_error("the coroutine is gone"));
     };
-    shared(state, thread, |state| {
+    with_shared_budget(state, thread, |state| {
         let (args, place) = (stack::all_args(state), state.top);
         state.push(inner);
         args.into_iter().for_each(|arg| state.push(arg));
@@ -80,12 +80,12 @@ fn resume_wrapped(state: &mut State) -> Pushed {
 
 /// Resumes a coroutine with the script's instruction budget. It inherits the call depth, which
 /// limits nested resumes.
-fn shared(
+fn with_shared_budget(
     state: &mut State,
     thread: GcRef<LuaThread>,
     run: impl FnOnce(&mut State) -> Pushed,
 ) -> Pushed {
-    let (hook, depth) = (state.hook.clone(), state.call_depth + CALLS_TO_RESUME);
+    let (hook, depth) = (state.hook.clone(), state.call_depth + RESUME_DEPTH);
     if let Some(thread) = state.gc.threads.get_mut(thread) {
         (thread.hook, thread.call_depth) = (hook, depth);
     }
@@ -95,20 +95,20 @@ fn shared(
     pushed
 }
 
-fn check_text(bytes: usize) -> LuaResult<()> {
-    if bytes > TEXT_BYTES { Err(rilua::LuaError::Memory) } else { Ok(()) }
+fn check_string_len(bytes: usize) -> LuaResult<()> {
+    if bytes > STRING_BYTES_MAX { Err(rilua::LuaError::Memory) } else { Ok(()) }
 }
 
 /// `string.rep`, with a limit on the result's length.
 pub(super) fn repeat(state: &mut State) -> Pushed {
     let (text, times) = (state.check_string(1)?, state.check_integer(2)?);
-    check_text(text.len().saturating_mul(usize::try_from(times).unwrap_or(0)))?;
+    check_string_len(text.len().saturating_mul(usize::try_from(times).unwrap_or(0)))?;
     string::str_rep(state)
 }
 
 /// `string.gsub`, with a limit on the result's length, since every replacement may be longer than
 /// its match.
-pub(super) fn substitute(state: &mut State) -> Pushed {
+pub(super) fn gsub(state: &mut State) -> Pushed {
     let of = |place| stack::text(state, stack::arg(state, place)).map_or(0, |text| text.len());
     let (text, new) = (of(1), of(3));
     match stack::arg(state, 3) {
@@ -118,7 +118,7 @@ pub(super) fn substitute(state: &mut State) -> Pushed {
             let counting = Val::Function(state.gc.alloc_closure(Closure::Rust(counting)));
             state.stack_set(state.base + 2, counting);
         }
-        Val::Str(_) | Val::Num(_) if new > 1 << 10 => check_text(text.saturating_mul(new))?,
+        Val::Str(_) | Val::Num(_) if new > 1 << 10 => check_string_len(text.saturating_mul(new))?,
         Val::Str(_) | Val::Num(_) => {}
         _ => return Err(state.arg_error(3, "string/function/table expected")),
     }
@@ -128,7 +128,7 @@ pub(super) fn substitute(state: &mut State) -> Pushed {
 /// Gets the `gsub` replacement from a function or table, and fails once the total length exceeds
 /// the limit.
 fn replacement(state: &mut State) -> Pushed {
-    let maker = stack::kept(state);
+    let maker = stack::upvalue(state);
     let value = if let Val::Table(_) = maker {
         let key = stack::arg(state, 1);
         state.gettable(maker, key)?
@@ -145,12 +145,12 @@ fn replacement(state: &mut State) -> Pushed {
         && let [_, Val::Num(all)] = &mut own.upvalues[..]
     {
         *all += bytes as f64;
-        check_text(*all as usize)?;
+        check_string_len(*all as usize)?;
     }
     match value {
-        Val::Nil | Val::Bool(false) | Val::Str(_) | Val::Num(_) => stack::give(state, value),
+        Val::Nil | Val::Bool(false) | Val::Str(_) | Val::Num(_) => stack::return_one(state, value),
         _ => {
-            let (place, kind) = (stack::place(state), value.type_name());
+            let (place, kind) = (stack::location(state), value.type_name());
             Err(runtime_error(format!("{place}: invalid replacement value (a {kind})")))
         }
     }
@@ -177,10 +177,10 @@ pub(super) fn concat(state: &mut State) -> Pushed {
             all.extend(&between);
         }
         all.extend(text);
-        check_text(all.len())?;
+        check_string_len(all.len())?;
     }
     let all = stack::string(state, all);
-    stack::give(state, all)
+    stack::return_one(state, all)
 }
 
 /// `unpack`, with Lua's limit on the number of results.
@@ -192,8 +192,8 @@ pub(super) fn unpack(state: &mut State) -> Pushed {
         Val::Table(list) => stack::len(state, list) as f64,
         _ => return Err(state.type_error(1, "table")),
     };
-    let number = |place, usual| match stack::arg(state, place) {
-        Val::Nil => Ok(usual),
+    let number = |place, default| match stack::arg(state, place) {
+        Val::Nil => Ok(default),
         _ => state.check_number(place),
     };
     let results = number(3, len)? - number(2, 1.0)? + 1.0;

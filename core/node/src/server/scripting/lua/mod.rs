@@ -25,16 +25,16 @@ mod stack;
 mod struct_lib;
 
 use bytes::Bytes;
-use cache::Ready;
+use cache::Interpreter;
 use hashslot_store::{Protocol, Reply};
-pub(super) use host::{Host, Told};
-pub(super) use library::{WRONG_NAME, fcall, is_name, load};
-use redis::For;
+pub(super) use host::{Host, Propagate};
+pub(super) use library::{INVALID_NAME, fcall, is_valid_name, load};
+use redis::ScriptApi;
 use rilua::{Function, Lua, LuaApiMut, LuaError, LuaResult, Val, runtime_error};
 use stack::State;
 
 /// The inputs of one script run.
-pub(super) struct Task<'a> {
+pub(super) struct ScriptInput<'a> {
     /// The script's SHA1 or the function's name, as used in error messages.
     pub name: &'a str,
     /// The source code, without the shebang line.
@@ -44,18 +44,18 @@ pub(super) struct Task<'a> {
 }
 
 /// The result of a script run.
-pub(super) struct Ended {
+pub(super) struct ScriptResult {
     pub reply: Reply,
     /// Whether the reply is an error that is already counted in the statistics.
     pub counted: Counted,
-    pub end: End,
+    pub termination: Termination,
 }
 
 /// Whether a script finished, or exhausted its instruction budget and counts as non-terminating.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum End {
-    Now,
-    Never,
+pub(super) enum Termination {
+    Finished,
+    TimedOut,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,52 +81,66 @@ fn compile(lua: &mut Lua, text: &[u8], chunk: &str) -> LuaResult<Function> {
 }
 
 /// Runs an EVAL script to completion.
-pub(super) fn eval(host: &mut dyn Host, task: &Task<'_>) -> Ended {
-    let mut ready = match Ready::take(task) {
-        Ok(ready) => ready,
+pub(super) fn eval(host: &mut dyn Host, task: &ScriptInput<'_>) -> ScriptResult {
+    let mut interpreter = match Interpreter::take(task) {
+        Ok(interpreter) => interpreter,
         Err(error) => {
-            return ended(Lua::new_empty().state_mut(), Err(error), host.protocol(), task.name);
+            return into_result(
+                Lua::new_empty().state_mut(),
+                Err(error),
+                host.protocol(),
+                task.name,
+            );
         }
     };
-    let result = host::serve(host, || ready.run(task));
-    let ended = ended(ready.lua.state_mut(), result, host.protocol(), task.name);
-    ready.keep(task.name);
-    ended
+    let result = host::scope(host, || interpreter.run(task));
+    let outcome = into_result(interpreter.lua.state_mut(), result, host.protocol(), task.name);
+    interpreter.release(task.name);
+    outcome
 }
 
 /// Opens all libraries that are available to scripts.
-fn open(state: &mut State, who: For) -> LuaResult<()> {
+fn open(state: &mut State, api: ScriptApi) -> LuaResult<()> {
     builtins::open(state)?;
     for library in [json::open, struct_lib::open, msgpack::open, bits::open] {
         library(state)?;
     }
-    redis::open(state, who)
+    redis::open(state, api)
 }
 
 /// Converts a script's return value or uncaught error into its result.
-fn ended(state: &mut State, result: LuaResult<Vec<Val>>, protocol: Protocol, name: &str) -> Ended {
+fn into_result(
+    state: &mut State,
+    result: LuaResult<Vec<Val>>,
+    protocol: Protocol,
+    name: &str,
+) -> ScriptResult {
     match result {
         Ok(values) => {
             let value = values.first().copied().unwrap_or(Val::Nil);
             let counted = was_counted(state, value);
-            Ended { reply: reply::from_value(state, value, protocol), counted, end: End::Now }
+            ScriptResult {
+                reply: reply::from_value(state, value, protocol),
+                counted,
+                termination: Termination::Finished,
+            }
         }
         Err(error) => {
-            let place = place_of(state, &error);
-            let ((text, counted), end) = if limit::is_over(state) {
-                ((limit::KILLED.to_owned(), Counted::No), End::Never)
+            let location = error_location(state, &error);
+            let ((text, counted), termination) = if limit::is_exhausted(state) {
+                ((limit::KILLED.to_owned(), Counted::No), Termination::TimedOut)
             } else {
-                (text_of(state, &error), End::Now)
+                (error_message(state, &error), Termination::Finished)
             };
-            let reply = Reply::error(format!("{text} script: {name}, on {place}."));
-            Ended { reply, counted, end }
+            let reply = Reply::error(format!("{text} script: {name}, on {location}."));
+            ScriptResult { reply, counted, termination }
         }
     }
 }
 
 /// Returns the message of an uncaught error, including its error code, and whether it is already
 /// counted.
-fn text_of(state: &mut State, error: &LuaError) -> (String, Counted) {
+fn error_message(state: &mut State, error: &LuaError) -> (String, Counted) {
     match state.error_object.take() {
         Some(Val::Table(table)) => {
             let text = stack::field(state, table, "err");
@@ -139,7 +153,7 @@ fn text_of(state: &mut State, error: &LuaError) -> (String, Counted) {
         }
         None => match error {
             LuaError::Runtime(error) if !error.message.starts_with("user_") => {
-                (format!("ERR {}: {error}", stack::place(state)), Counted::No)
+                (format!("ERR {}: {error}", stack::location(state)), Counted::No)
             }
             _ => (format!("ERR {error}"), Counted::No),
         },
@@ -156,7 +170,7 @@ fn was_counted(state: &mut State, value: Val) -> Counted {
 
 /// Returns the location of an error: the innermost Lua function, or the line at the start of an
 /// interpreter error.
-fn place_of(state: &State, error: &LuaError) -> String {
+fn error_location(state: &State, error: &LuaError) -> String {
     let text = error.to_string();
     if state.error_object.is_none()
         && let Some((chunk, rest)) = text.split_once(':')
@@ -164,5 +178,5 @@ fn place_of(state: &State, error: &LuaError) -> String {
     {
         return format!("@{chunk}:{line}");
     }
-    format!("@{}", stack::place(state))
+    format!("@{}", stack::location(state))
 }

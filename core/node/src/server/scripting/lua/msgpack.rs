@@ -10,31 +10,31 @@ use super::stack::{self, Pushed, State, TableRef};
 
 const FUNCTIONS: &[(&str, RustFn)] = &[
     ("pack", pack),
-    ("unpack", |state| unpack(state, Part { limit: 0, offset: 0 })),
+    ("unpack", |state| unpack(state, UnpackRange { limit: 0, offset: 0 })),
     ("unpack_one", |state| {
         let offset = state.opt_integer(2, 0)?;
-        unpack(state, Part { limit: 1, offset })
+        unpack(state, UnpackRange { limit: 1, offset })
     }),
     ("unpack_limit", |state| {
         let (limit, offset) = (state.check_integer(2)?, state.opt_integer(3, 0)?);
-        unpack(state, Part { limit, offset })
+        unpack(state, UnpackRange { limit, offset })
     }),
 ];
 
-const WORDS: [(&str, &str); 4] = [
+const METADATA: [(&str, &str); 4] = [
     ("_NAME", "cmsgpack"),
     ("_VERSION", "lua-cmsgpack 0.4.0"),
     ("_COPYRIGHT", "Copyright (C) 2012, Salvatore Sanfilippo"),
     ("_DESCRIPTION", "MessagePack C implementation for Lua"),
 ];
 
-/// The maximum table nesting when encoding; `DEPTH_READ` is that for decoding.
-const DEPTH_WRITTEN: usize = 16;
-const DEPTH_READ: usize = 200;
+/// The maximum table nesting when encoding; `DECODE_DEPTH_MAX` is that for decoding.
+const ENCODE_DEPTH_MAX: usize = 16;
+const DECODE_DEPTH_MAX: usize = 200;
 
 pub(super) fn open(state: &mut State) -> LuaResult<()> {
     let (library, globals) = (stack::library(state, FUNCTIONS)?, state.global);
-    for (name, text) in WORDS {
+    for (name, text) in METADATA {
         let text = stack::string(state, text);
         stack::set_field(state, library, name, text)?;
     }
@@ -42,7 +42,7 @@ pub(super) fn open(state: &mut State) -> LuaResult<()> {
 }
 
 fn pack(state: &mut State) -> Pushed {
-    if stack::count(state) == 0 {
+    if stack::arg_count(state) == 0 {
         return Err(state.arg_error(0, "MessagePack pack needs input."));
     }
     let mut out = Vec::new();
@@ -50,7 +50,7 @@ fn pack(state: &mut State) -> Pushed {
         write(state, &mut out, value, 0)?;
     }
     let text = stack::string(state, out);
-    stack::give(state, text)
+    stack::return_one(state, text)
 }
 
 fn write(state: &State, out: &mut Vec<u8>, value: Val, depth: usize) -> LuaResult<()> {
@@ -66,7 +66,7 @@ fn write(state: &State, out: &mut Vec<u8>, value: Val, depth: usize) -> LuaResul
         }
         Val::Bool(is_true) => out.push(0xc2 | u8::from(is_true)),
         Val::Num(number) => write_number(out, number),
-        Val::Table(table) if depth < DEPTH_WRITTEN => write_table(state, out, table, depth + 1)?,
+        Val::Table(table) if depth < ENCODE_DEPTH_MAX => write_table(state, out, table, depth + 1)?,
         _ => out.push(0xc0),
     }
     Ok(())
@@ -99,7 +99,7 @@ fn write_number(out: &mut Vec<u8>, number: f64) {
         }
         return;
     }
-    let (mark, size) = match number as i64 {
+    let (marker, size) = match number as i64 {
         whole @ -32..=127 => return out.push(whole as u8),
         128..=0xff => (0xcc, 1),
         0x100..=0xffff => (0xcd, 2),
@@ -110,7 +110,7 @@ fn write_number(out: &mut Vec<u8>, number: f64) {
         -2_147_483_648..-32_768 => (0xd2, 4),
         _ => (0xd3, 8),
     };
-    out.push(mark);
+    out.push(marker);
     out.extend(&(number as i64).to_be_bytes()[8 - size..]);
 }
 
@@ -146,12 +146,12 @@ fn write_table(state: &State, out: &mut Vec<u8>, table: TableRef, depth: usize) 
 }
 
 /// The number of values to unpack and the start offset; two zeros mean the whole input.
-struct Part {
+struct UnpackRange {
     limit: i64,
     offset: i64,
 }
 
-fn unpack(state: &mut State, Part { limit, offset }: Part) -> Pushed {
+fn unpack(state: &mut State, UnpackRange { limit, offset }: UnpackRange) -> Pushed {
     let text = state.check_string(1)?;
     let len = text.len();
     if offset < 0 || limit < 0 {
@@ -192,41 +192,41 @@ fn take_number(rest: &mut &[u8], size: usize) -> LuaResult<u64> {
 }
 
 fn read(state: &mut State, rest: &mut &[u8], depth: usize) -> LuaResult<Val> {
-    if depth > DEPTH_READ {
+    if depth > DECODE_DEPTH_MAX {
         let error = "stack overflow (too many return values at once; use unpack_one or \
                      unpack_limit instead.)";
         return Err(runtime_error(error));
     }
-    let mark = take(rest, 1)?[0];
-    let low = usize::from(mark);
-    Ok(match mark {
-        0..=0x7f => Val::Num(mark.into()),
+    let marker = take(rest, 1)?[0];
+    let low = usize::from(marker);
+    Ok(match marker {
+        0..=0x7f => Val::Num(marker.into()),
         0x80..=0x8f => read_map(state, rest, low & 0xf, depth)?,
         0x90..=0x9f => read_array(state, rest, low & 0xf, depth)?,
         0xa0..=0xbf => read_text(state, rest, low & 0x1f)?,
         0xc0 => Val::Nil,
-        0xc2 | 0xc3 => Val::Bool(mark == 0xc3),
+        0xc2 | 0xc3 => Val::Bool(marker == 0xc3),
         0xca => Val::Num(f32::from_bits(take_number(rest, 4)? as u32).into()),
         0xcb => Val::Num(f64::from_bits(take_number(rest, 8)?)),
-        0xcc..=0xcf => Val::Num(take_number(rest, 1 << (mark - 0xcc))? as i64 as f64),
+        0xcc..=0xcf => Val::Num(take_number(rest, 1 << (marker - 0xcc))? as i64 as f64),
         0xd0..=0xd3 => {
-            let size = 1 << (mark - 0xd0);
+            let size = 1 << (marker - 0xd0);
             let unused = 64 - 8 * size as u32;
             Val::Num(((take_number(rest, size)? << unused) as i64 >> unused) as f64)
         }
         0xd9..=0xdb => {
-            let len = take_number(rest, 1 << (mark - 0xd9))?;
+            let len = take_number(rest, 1 << (marker - 0xd9))?;
             read_text(state, rest, len as usize)?
         }
         0xdc | 0xdd => {
-            let len = take_number(rest, 2 << (mark - 0xdc))?;
+            let len = take_number(rest, 2 << (marker - 0xdc))?;
             read_array(state, rest, len as usize, depth)?
         }
         0xde | 0xdf => {
-            let len = take_number(rest, 2 << (mark - 0xde))?;
+            let len = take_number(rest, 2 << (marker - 0xde))?;
             read_map(state, rest, len as usize, depth)?
         }
-        0xe0.. => Val::Num((mark as i8).into()),
+        0xe0.. => Val::Num((marker as i8).into()),
         _ => return Err(runtime_error("Bad data format in input.")),
     })
 }

@@ -10,70 +10,70 @@ use rilua::stdlib::{base, table};
 use rilua::vm::closure::Closure;
 use rilua::{LuaResult, RustFn, Val, runtime_error};
 
-use super::builtins::OF_STRINGS;
+use super::builtins::STRING_METATABLE;
 use super::stack::{self, Pushed, State, TableRef};
 
-const REFUSED: &str = "Attempt to modify a readonly table";
+const READONLY_ERROR: &str = "Attempt to modify a readonly table";
 /// The name of the `__newindex` function that identifies a proxy; a script cannot create a function
 /// with this name.
 const GUARD: &str = "(guard)";
 
 /// Proxy-aware replacements for the base functions that would bypass the protection.
 pub(super) const FUNCTIONS: &[(&str, RustFn)] = &[
-    ("getmetatable", rules_of),
-    ("rawset", |state| guarded(state, base::lua_rawset)),
-    ("setmetatable", |state| guarded(state, base::lua_setmetatable)),
-    ("rawget", |state| opened(state, base::lua_rawget)),
-    ("next", |state| opened(state, base::lua_next)),
-    ("pairs", |state| opened(state, pairs)),
-    ("ipairs", |state| opened(state, base::lua_ipairs)),
+    ("getmetatable", getmetatable),
+    ("rawset", |state| if_writable(state, base::lua_rawset)),
+    ("setmetatable", |state| if_writable(state, base::lua_setmetatable)),
+    ("rawget", |state| unwrapped(state, base::lua_rawget)),
+    ("next", |state| unwrapped(state, base::lua_next)),
+    ("pairs", |state| unwrapped(state, pairs)),
+    ("ipairs", |state| unwrapped(state, base::lua_ipairs)),
 ];
 
 /// Proxy-aware replacements for functions of the `table` library.
-pub(super) const OF_TABLES: &[(&str, RustFn)] = &[
-    ("insert", |state| guarded(state, table::tab_insert)),
-    ("foreach", |state| opened(state, table::tab_foreach)),
+pub(super) const TABLE_FUNCTIONS: &[(&str, RustFn)] = &[
+    ("insert", |state| if_writable(state, table::tab_insert)),
+    ("foreach", |state| unwrapped(state, table::tab_foreach)),
 ];
 
 /// Creates a read-only proxy for `table`.
-pub(super) fn locked(state: &mut State, table: TableRef) -> LuaResult<TableRef> {
-    let (shown, rules) = (stack::new_table(state), stack::new_table(state));
-    let guard = stack::function(state, GUARD, refuse);
-    stack::set_field(state, rules, "__index", Val::Table(table))?;
-    stack::set_field(state, rules, "__newindex", guard)?;
-    attach(state, shown, rules);
+pub(super) fn readonly_proxy(state: &mut State, table: TableRef) -> LuaResult<TableRef> {
+    let (shown, metatable) = (stack::new_table(state), stack::new_table(state));
+    let guard = stack::function(state, GUARD, reject_write);
+    stack::set_field(state, metatable, "__index", Val::Table(table))?;
+    stack::set_field(state, metatable, "__newindex", guard)?;
+    set_metatable(state, shown, metatable);
     Ok(shown)
 }
 
 /// Makes reading a missing key of `table` an error.
-fn be_strict(state: &mut State, table: TableRef) -> LuaResult<()> {
-    let rules = stack::new_table(state);
+fn make_strict(state: &mut State, table: TableRef) -> LuaResult<()> {
+    let metatable = stack::new_table(state);
     let missing = stack::function(state, "(missing)", missing);
-    stack::set_field(state, rules, "__index", missing)?;
-    attach(state, table, rules);
+    stack::set_field(state, metatable, "__index", missing)?;
+    set_metatable(state, table, metatable);
     Ok(())
 }
 
-/// Restricts the globals to those in `shown`, until [`open_globals`] exposes the rest.
+/// Restricts the globals to those in `shown`, until [`unhide_globals`] exposes the rest.
 pub(super) fn hide_globals(state: &mut State, shown: TableRef) -> LuaResult<()> {
     let (all, registry) = (state.global, state.registry);
     stack::set_field(state, registry, ALL, Val::Table(all))?;
     if let Val::Table(redis) = stack::field(state, shown, "redis") {
-        be_strict(state, redis)?;
-        let redis = locked(state, redis)?;
+        make_strict(state, redis)?;
+        let redis = readonly_proxy(state, redis)?;
         stack::set_field(state, shown, "redis", Val::Table(redis))?;
     }
-    be_strict(state, shown)?;
-    state.global = locked(state, shown)?;
+    make_strict(state, shown)?;
+    state.global = readonly_proxy(state, shown)?;
     Ok(())
 }
 
 /// Undoes [`hide_globals`] for the functions created since.
-pub(super) fn open_globals(state: &mut State) -> LuaResult<()> {
+pub(super) fn unhide_globals(state: &mut State) -> LuaResult<()> {
     let (seen, registry) = (state.global, state.registry);
     let all = stack::field(state, registry, ALL);
     match state.gc.tables.get(seen).and_then(|table| table.metatable()) {
-        Some(rules) => stack::set_field(state, rules, "__index", all),
+        Some(metatable) => stack::set_field(state, metatable, "__index", all),
         None => Ok(()),
     }
 }
@@ -82,27 +82,27 @@ const ALL: &str = "all globals";
 const NEXT: &str = "next";
 
 /// Makes the globals and their library tables read-only, and reading an undefined global an error.
-pub(super) fn lock_globals(state: &mut State) -> LuaResult<()> {
+pub(super) fn protect_globals(state: &mut State) -> LuaResult<()> {
     let globals = state.global;
     let mut key = Val::Nil;
     while let Some((name, value)) = stack::next(state, globals, key)? {
         if let Val::Table(library) = value
             && library != globals
         {
-            let shown = locked(state, library)?;
+            let shown = readonly_proxy(state, library)?;
             stack::set(state, globals, name, Val::Table(shown))?;
-            lock_strings(state, library, shown)?;
+            protect_string_metatable(state, library, shown)?;
         }
         key = name;
     }
-    be_strict(state, globals)?;
+    make_strict(state, globals)?;
     let (next, registry) = (stack::field(state, globals, NEXT), state.registry);
     stack::set_field(state, registry, NEXT, next)?;
-    let shown = locked(state, globals)?;
+    let shown = readonly_proxy(state, globals)?;
     let hidden = state.gc.tables.get(shown).and_then(|table| table.metatable());
     if let Some(hidden) = hidden {
         let missing = stack::function(state, "(missing)", missing);
-        show_rules(state, hidden, missing)?;
+        mask_metatable(state, hidden, missing)?;
     }
     stack::set_field(state, globals, "_G", Val::Table(shown))?;
     state.global = shown;
@@ -110,45 +110,49 @@ pub(super) fn lock_globals(state: &mut State) -> LuaResult<()> {
 }
 
 /// If `library` is the string library, makes `getmetatable` of a string expose only its proxy.
-fn lock_strings(state: &mut State, library: TableRef, shown: TableRef) -> LuaResult<()> {
-    let Some(rules) = state.gc.type_metatables[OF_STRINGS] else { return Ok(()) };
-    if stack::field(state, rules, "__index") != Val::Table(library) {
+fn protect_string_metatable(
+    state: &mut State,
+    library: TableRef,
+    shown: TableRef,
+) -> LuaResult<()> {
+    let Some(metatable) = state.gc.type_metatables[STRING_METATABLE] else { return Ok(()) };
+    if stack::field(state, metatable, "__index") != Val::Table(library) {
         return Ok(());
     }
-    show_rules(state, rules, Val::Table(shown))
+    mask_metatable(state, metatable, Val::Table(shown))
 }
 
 /// Makes `getmetatable` return a read-only table that holds only the given `__index`.
-fn show_rules(state: &mut State, rules: TableRef, index: Val) -> LuaResult<()> {
+fn mask_metatable(state: &mut State, metatable: TableRef, index: Val) -> LuaResult<()> {
     let seen = stack::new_table(state);
     stack::set_field(state, seen, "__index", index)?;
-    let seen = locked(state, seen)?;
-    stack::set_field(state, rules, "__metatable", Val::Table(seen))
+    let seen = readonly_proxy(state, seen)?;
+    stack::set_field(state, metatable, "__metatable", Val::Table(seen))
 }
 
-fn attach(state: &mut State, table: TableRef, rules: TableRef) {
+fn set_metatable(state: &mut State, table: TableRef, metatable: TableRef) {
     if let Some(table) = state.gc.tables.get_mut(table) {
-        table.set_metatable(Some(rules));
+        table.set_metatable(Some(metatable));
     }
 }
 
 /// Returns the table behind a read-only proxy; `None` if `value` is not a proxy.
-pub(super) fn behind(state: &mut State, value: Val) -> Option<TableRef> {
+pub(super) fn proxy_target(state: &mut State, value: Val) -> Option<TableRef> {
     let Val::Table(table) = value else { return None };
-    let rules = state.gc.tables.get(table)?.metatable()?;
-    let Val::Function(guard) = stack::field(state, rules, "__newindex") else { return None };
+    let metatable = state.gc.tables.get(table)?.metatable()?;
+    let Val::Function(guard) = stack::field(state, metatable, "__newindex") else { return None };
     let is_guard = match state.gc.closures.get(guard)? {
         Closure::Rust(function) => function.name == GUARD,
         Closure::Lua(_) => false,
     };
-    match stack::field(state, rules, "__index") {
+    match stack::field(state, metatable, "__index") {
         Val::Table(real) if is_guard => Some(real),
         _ => None,
     }
 }
 
-fn refuse(_: &mut State) -> Pushed {
-    Err(runtime_error(REFUSED))
+fn reject_write(_: &mut State) -> Pushed {
+    Err(runtime_error(READONLY_ERROR))
 }
 
 fn missing(state: &mut State) -> Pushed {
@@ -163,37 +167,38 @@ fn missing(state: &mut State) -> Pushed {
 }
 
 /// `getmetatable`, which hides the metatable that implements a proxy.
-fn rules_of(state: &mut State) -> Pushed {
+fn getmetatable(state: &mut State) -> Pushed {
     let value = stack::arg(state, 1);
-    if let (Some(_), Val::Table(shown)) = (behind(state, value), value) {
-        let rules = state.gc.tables.get(shown).and_then(|table| table.metatable());
-        let seen = rules.map_or(Val::Nil, |rules| stack::field(state, rules, "__metatable"));
-        return stack::give(state, seen);
+    if let (Some(_), Val::Table(shown)) = (proxy_target(state, value), value) {
+        let metatable = state.gc.tables.get(shown).and_then(|table| table.metatable());
+        let seen =
+            metatable.map_or(Val::Nil, |metatable| stack::field(state, metatable, "__metatable"));
+        return stack::return_one(state, seen);
     }
     base::lua_getmetatable(state)
 }
 
 /// Calls a standard function that modifies its table argument, rejecting read-only proxies.
-fn guarded(state: &mut State, run: RustFn) -> Pushed {
-    let table = table_of(state)?;
-    if behind(state, table).is_some() {
-        let error = stack::string(state, REFUSED);
+fn if_writable(state: &mut State, run: RustFn) -> Pushed {
+    let table = table_arg(state)?;
+    if proxy_target(state, table).is_some() {
+        let error = stack::string(state, READONLY_ERROR);
         return Err(stack::raise(state, error));
     }
     run(state)
 }
 
 /// Calls a standard function that reads its table argument, unwrapping a read-only proxy first.
-fn opened(state: &mut State, run: RustFn) -> Pushed {
-    let table = table_of(state)?;
-    if let Some(real) = behind(state, table) {
+fn unwrapped(state: &mut State, run: RustFn) -> Pushed {
+    let table = table_arg(state)?;
+    if let Some(real) = proxy_target(state, table) {
         state.stack_set(state.base, Val::Table(real));
     }
     run(state)
 }
 
 /// Returns the first argument, which must be a table.
-fn table_of(state: &State) -> LuaResult<Val> {
+fn table_arg(state: &State) -> LuaResult<Val> {
     match stack::arg(state, 1) {
         table @ Val::Table(_) => Ok(table),
         _ => Err(state.type_error(1, "table")),

@@ -12,7 +12,7 @@ use hashslot_store::Protocol;
 use rilua::stdlib::base;
 use rilua::{LuaError, LuaResult, RustFn, Val};
 
-use super::host::{self, Told};
+use super::host::{self, Propagate};
 use super::reply;
 use super::stack::{self, Pushed, State, TableRef};
 
@@ -20,25 +20,25 @@ const VERSION: &str = "7.0.15";
 const VERSION_NUMBER: f64 = 0x0007_000f as f64;
 
 const FUNCTIONS: &[(&str, RustFn)] = &[
-    ("call", |state| call(state, Failure::Raised)),
-    ("pcall", |state| call(state, Failure::Returned)),
+    ("call", |state| call(state, OnError::Raise)),
+    ("pcall", |state| call(state, OnError::Return)),
     ("log", log),
     ("setresp", set_protocol),
     ("sha1hex", sha1hex),
     ("error_reply", error_reply),
     ("status_reply", status_reply),
     ("set_repl", set_replication),
-    ("acl_check_cmd", may_call),
+    ("acl_check_cmd", acl_check_cmd),
 ];
 
 /// The functions that only EVAL scripts have.
-const OF_EVAL: &[(&str, RustFn)] = &[
-    ("breakpoint", |state| stack::give(state, Val::Bool(false))),
+const EVAL_FUNCTIONS: &[(&str, RustFn)] = &[
+    ("breakpoint", |state| stack::return_one(state, Val::Bool(false))),
     ("debug", |_| Ok(0)),
-    ("replicate_commands", |state| stack::give(state, Val::Bool(true))),
+    ("replicate_commands", |state| stack::return_one(state, Val::Bool(true))),
 ];
 
-const NUMBERS: &[(&str, f64)] = &[
+const CONSTANTS: &[(&str, f64)] = &[
     ("LOG_DEBUG", 0.0),
     ("LOG_VERBOSE", 1.0),
     ("LOG_NOTICE", 2.0),
@@ -46,35 +46,35 @@ const NUMBERS: &[(&str, f64)] = &[
     ("REDIS_VERSION_NUM", VERSION_NUMBER),
     ("REPL_NONE", 0.0),
     ("REPL_AOF", 1.0),
-    ("REPL_SLAVE", REPLICAS as f64),
-    ("REPL_REPLICA", REPLICAS as f64),
+    ("REPL_SLAVE", REPL_REPLICA as f64),
+    ("REPL_REPLICA", REPL_REPLICA as f64),
     ("REPL_ALL", 3.0),
 ];
 /// The number of leading entries of `NUMBERS` that are available while a library is loading.
-const WHILE_LOADING: usize = 5;
+const LOAD_TIME_CONSTANTS: usize = 5;
 const LOG_WARNING: f64 = 3.0;
-const REPLICAS: i64 = 2;
+const REPL_REPLICA: i64 = 2;
 
 /// Whether a command's error is raised (`redis.call`) or returned (`redis.pcall`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Failure {
-    Raised,
-    Returned,
+enum OnError {
+    Raise,
+    Return,
 }
 
 /// The kind of code for which the `redis` table is built: EVAL scripts or functions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum For {
+pub(super) enum ScriptApi {
     Eval,
     Functions,
 }
 
-pub(super) fn open(state: &mut State, who: For) -> LuaResult<()> {
+pub(super) fn open(state: &mut State, api: ScriptApi) -> LuaResult<()> {
     let redis = stack::library(state, FUNCTIONS)?;
-    if who == For::Eval {
-        stack::add_functions(state, redis, OF_EVAL)?;
+    if api == ScriptApi::Eval {
+        stack::add_functions(state, redis, EVAL_FUNCTIONS)?;
     }
-    add_constants(state, redis, NUMBERS)?;
+    add_constants(state, redis, CONSTANTS)?;
     let globals = state.global;
     stack::set_field(state, globals, "redis", Val::Table(redis))?;
     stack::add_functions(state, globals, &[("pcall", protected_call)])
@@ -91,10 +91,10 @@ fn add_constants(state: &mut State, redis: TableRef, numbers: &[(&str, f64)]) ->
 
 /// Builds the globals that a library sees while loading; `more` adds functions to its `redis`
 /// table.
-pub(super) fn for_loading(state: &mut State, more: &[(&str, RustFn)]) -> LuaResult<TableRef> {
+pub(super) fn load_time_globals(state: &mut State, more: &[(&str, RustFn)]) -> LuaResult<TableRef> {
     let (redis, globals) = (stack::library(state, more)?, stack::new_table(state));
     stack::add_functions(state, redis, &[("log", log)])?;
-    add_constants(state, redis, &NUMBERS[..WHILE_LOADING])?;
+    add_constants(state, redis, &CONSTANTS[..LOAD_TIME_CONSTANTS])?;
     stack::set_field(state, globals, "redis", Val::Table(redis))?;
     Ok(globals)
 }
@@ -113,37 +113,37 @@ pub(super) fn fail(state: &mut State, text: &str) -> LuaError {
 }
 
 /// Returns the error for calling the function `name` outside a script invocation.
-fn outside(state: &mut State, name: &str) -> LuaError {
+fn no_invocation_error(state: &mut State, name: &str) -> LuaError {
     fail(state, &format!("{name} can only be called inside a script invocation"))
 }
 
-fn call(state: &mut State, failure: Failure) -> Pushed {
+fn call(state: &mut State, on_error: OnError) -> Pushed {
     let args = match arguments(state) {
         Ok(args) => args,
         Err(text) => {
             let error = error(state, text)?;
-            return settle(state, error, failure);
+            return raise_or_return(state, error, on_error);
         }
     };
-    let Some((answer, protocol)) = host::ask(|host| (host.call(args), host.protocol())) else {
-        return Err(outside(state, "redis.call/pcall"));
+    let Some((response, protocol)) = host::with(|host| (host.call(args), host.protocol())) else {
+        return Err(no_invocation_error(state, "redis.call/pcall"));
     };
-    match answer {
-        Ok(answer) => {
-            let value = reply::into_value(state, &answer, protocol)?;
-            match answer.is_error() {
-                true => settle(state, value, failure),
-                false => stack::give(state, value),
+    match response {
+        Ok(response) => {
+            let value = reply::into_value(state, &response, protocol)?;
+            match response.is_error() {
+                true => raise_or_return(state, value, on_error),
+                false => stack::return_one(state, value),
             }
         }
         Err(text) => {
-            let error = refusal(state, &text)?;
-            settle(state, error, failure)
+            let error = rejection_error(state, &text)?;
+            raise_or_return(state, error, on_error)
         }
     }
 }
 
-fn refusal(state: &mut State, text: &str) -> LuaResult<Val> {
+fn rejection_error(state: &mut State, text: &str) -> LuaResult<Val> {
     let error = match text.strip_prefix('-') {
         Some(text) => reply::one_field(state, "err", |state| Ok(stack::string(state, text)))?,
         None => error(state, text)?,
@@ -152,10 +152,10 @@ fn refusal(state: &mut State, text: &str) -> LuaResult<Val> {
     Ok(error)
 }
 
-fn settle(state: &mut State, error: Val, failure: Failure) -> Pushed {
-    match failure {
-        Failure::Raised => Err(stack::raise(state, error)),
-        Failure::Returned => stack::give(state, error),
+fn raise_or_return(state: &mut State, error: Val, on_error: OnError) -> Pushed {
+    match on_error {
+        OnError::Raise => Err(stack::raise(state, error)),
+        OnError::Return => stack::return_one(state, error),
     }
 }
 
@@ -183,7 +183,7 @@ fn protected_call(state: &mut State) -> Pushed {
 }
 
 fn log(state: &mut State) -> Pushed {
-    if stack::count(state) < 2 {
+    if stack::arg_count(state) < 2 {
         return Err(fail(state, "redis.log() requires two arguments or more."));
     }
     match number(state, 1) {
@@ -196,15 +196,15 @@ fn log(state: &mut State) -> Pushed {
 }
 
 /// Returns an argument as a number, if it is one or converts to one.
-fn number(state: &State, place: usize) -> Option<f64> {
-    state.check_number(place).ok()
+fn number(state: &State, index: usize) -> Option<f64> {
+    state.check_number(index).ok()
 }
 
 fn set_protocol(state: &mut State) -> Pushed {
-    if !host::is_there() {
-        return Err(outside(state, "redis.setresp"));
+    if !host::is_set() {
+        return Err(no_invocation_error(state, "redis.setresp"));
     }
-    if stack::count(state) != 1 {
+    if stack::arg_count(state) != 1 {
         return Err(fail(state, "redis.setresp() requires one argument."));
     }
     let protocol = match number(state, 1).unwrap_or(0.0) as i64 {
@@ -212,15 +212,15 @@ fn set_protocol(state: &mut State) -> Pushed {
         3 => Protocol::Resp3,
         _ => return Err(fail(state, "RESP version must be 2 or 3.")),
     };
-    host::ask(|host| host.speak(protocol));
+    host::with(|host| host.set_protocol(protocol));
     Ok(0)
 }
 
 fn set_replication(state: &mut State) -> Pushed {
-    if !host::is_there() {
-        return Err(outside(state, "redis.set_repl"));
+    if !host::is_set() {
+        return Err(no_invocation_error(state, "redis.set_repl"));
     }
-    if stack::count(state) != 1 {
+    if stack::arg_count(state) != 1 {
         return Err(fail(state, "redis.set_repl() requires two arguments."));
     }
     let flags = number(state, 1).unwrap_or(0.0) as i64;
@@ -228,40 +228,40 @@ fn set_replication(state: &mut State) -> Pushed {
         let error = "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.";
         return Err(fail(state, error));
     }
-    let told = if flags & REPLICAS == 0 { Told::No } else { Told::Yes };
-    host::ask(|host| host.replicate(told));
+    let propagate = if flags & REPL_REPLICA == 0 { Propagate::No } else { Propagate::Yes };
+    host::with(|host| host.set_propagation(propagate));
     Ok(0)
 }
 
-fn may_call(state: &mut State) -> Pushed {
-    if !host::is_there() {
-        return Err(outside(state, "redis.acl_check_cmd"));
+fn acl_check_cmd(state: &mut State) -> Pushed {
+    if !host::is_set() {
+        return Err(no_invocation_error(state, "redis.acl_check_cmd"));
     }
     let args = arguments(state).map_err(|text| fail(state, text))?;
-    match host::ask(|host| host.may_call(&args)).flatten() {
-        Some(may) => stack::give(state, Val::Bool(may)),
+    match host::with(|host| host.acl_check(&args)).flatten() {
+        Some(may) => stack::return_one(state, Val::Bool(may)),
         None => Err(fail(state, "Invalid command passed to redis.acl_check_cmd()")),
     }
 }
 
 fn sha1hex(state: &mut State) -> Pushed {
-    if stack::count(state) != 1 {
+    if stack::arg_count(state) != 1 {
         return Err(fail(state, "wrong number of arguments"));
     }
     let text = stack::text(state, stack::arg(state, 1)).unwrap_or_default();
     let digest = stack::string(state, hashslot_store::sha1_hex(&text));
-    stack::give(state, digest)
+    stack::return_one(state, digest)
 }
 
 /// Returns the function's argument if there is exactly one and it is a string.
 fn only_string(state: &State) -> Option<Vec<u8>> {
-    stack::string_of(state, stack::arg(state, 1)).filter(|_| stack::count(state) == 1)
+    stack::string_of(state, stack::arg(state, 1)).filter(|_| stack::arg_count(state) == 1)
 }
 
 fn error_reply(state: &mut State) -> Pushed {
     let Some(text) = only_string(state) else {
         let error = error(state, "wrong number or type of arguments")?;
-        return stack::give(state, error);
+        return stack::return_one(state, error);
     };
     let text = text.strip_prefix(b"-").unwrap_or(&text);
     let text = match text.contains(&b' ') {
@@ -270,14 +270,14 @@ fn error_reply(state: &mut State) -> Pushed {
     };
     let end = text.trim_ascii_end().len().max(1);
     let error = reply::one_field(state, "err", |state| Ok(stack::string(state, &text[..end])))?;
-    stack::give(state, error)
+    stack::return_one(state, error)
 }
 
 fn status_reply(state: &mut State) -> Pushed {
     let Some(text) = only_string(state) else {
         let error = error(state, "wrong number or type of arguments")?;
-        return stack::give(state, error);
+        return stack::return_one(state, error);
     };
     let status = reply::one_field(state, "ok", |state| Ok(stack::string(state, text)))?;
-    stack::give(state, status)
+    stack::return_one(state, status)
 }

@@ -16,10 +16,10 @@ use super::stack::{self, State, TableRef};
 
 /// The maximum table nesting in a reply. Redis allows more: it stops when the Lua stack is full.
 const DEPTH_MAX: usize = 100;
-const PARTS_MAX: usize = 1_000_000;
+const ELEMENTS_MAX: usize = 1_000_000;
 
 /// Encodes and decodes a reply, to get it as a client of `protocol` would see it.
-fn heard(reply: &Reply, protocol: Protocol) -> Reply {
+fn round_trip(reply: &Reply, protocol: Protocol) -> Reply {
     if let Reply::Integer(_) | Reply::Bulk(_) = reply {
         return reply.clone();
     }
@@ -30,7 +30,7 @@ fn heard(reply: &Reply, protocol: Protocol) -> Reply {
 
 /// Converts a command's reply to a Lua value.
 pub(super) fn into_value(state: &mut State, reply: &Reply, protocol: Protocol) -> LuaResult<Val> {
-    value_of(state, heard(reply, protocol), protocol)
+    value_of(state, round_trip(reply, protocol), protocol)
 }
 
 fn value_of(state: &mut State, reply: Reply, protocol: Protocol) -> LuaResult<Val> {
@@ -120,29 +120,29 @@ pub(super) const COUNTED: &str = "ignore_error_stats_update";
 
 /// Converts a Lua value to a reply.
 pub(super) fn from_value(state: &mut State, value: Val, protocol: Protocol) -> Reply {
-    Reading { protocol, parts: 0 }.reply(state, value, 0)
+    ReplyBuilder { protocol, parts: 0 }.reply(state, value, 0)
 }
 
 /// The state of a conversion from a Lua value to a reply.
-struct Reading {
+struct ReplyBuilder {
     protocol: Protocol,
     /// The number of elements converted so far. It is limited because a table may contain itself.
     parts: usize,
 }
 
-impl Reading {
+impl ReplyBuilder {
     fn reply(&mut self, state: &mut State, value: Val, depth: usize) -> Reply {
         self.parts += 1;
-        if depth > DEPTH_MAX || self.parts > PARTS_MAX {
+        if depth > DEPTH_MAX || self.parts > ELEMENTS_MAX {
             return Reply::error("ERR reached lua stack limit");
         }
         match value {
             Val::Str(_) => Reply::Bulk(stack::text(state, value).unwrap_or_default().into()),
             Val::Bool(is_true) if self.protocol == Protocol::Resp3 => Reply::Boolean(is_true),
             Val::Bool(true) => Reply::Integer(1),
-            Val::Num(number) => Reply::Integer(whole(number)),
+            Val::Num(number) => Reply::Integer(truncate(number)),
             Val::Table(table) => {
-                simple(state, table).unwrap_or_else(|| self.parts(state, table, depth + 1))
+                scalar_reply(state, table).unwrap_or_else(|| self.parts(state, table, depth + 1))
             }
             _ => Reply::Null,
         }
@@ -162,7 +162,7 @@ impl Reading {
         let mut parts = Vec::new();
         loop {
             let part = stack::get(state, table, Val::Num((parts.len() + 1) as f64));
-            if part.is_nil() || self.parts > PARTS_MAX {
+            if part.is_nil() || self.parts > ELEMENTS_MAX {
                 return Reply::Array(parts);
             }
             parts.push(self.reply(state, part, depth));
@@ -171,14 +171,14 @@ impl Reading {
 }
 
 /// Truncates a number to an integer. Out-of-range values become `i64::MIN`, as in C.
-fn whole(number: f64) -> i64 {
+fn truncate(number: f64) -> i64 {
     const LIMIT: f64 = 9_223_372_036_854_775_808.0;
     if (-LIMIT..LIMIT).contains(&number) { number as i64 } else { i64::MIN }
 }
 
 /// Converts a table that stands for a scalar reply (`err`, `ok`, `double`, ...); `None` for an
 /// aggregate.
-fn simple(state: &mut State, table: TableRef) -> Option<Reply> {
+fn scalar_reply(state: &mut State, table: TableRef) -> Option<Reply> {
     let line = |text: Vec<u8>| String::from_utf8_lossy(&text).replace(['\r', '\n'], " ");
     if let Some(text) = text_field(state, table, "err") {
         return Some(Reply::error(String::from_utf8_lossy(&text)));

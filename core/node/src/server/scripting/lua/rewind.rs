@@ -17,59 +17,59 @@ use super::stack::{self, State, TableRef};
 
 /// The spare slots reserved per arena (strings, tables, closures, ...). A run that needs more
 /// cannot be rewound.
-const ROOM: usize = 256;
+const SPARE_SLOTS: usize = 256;
 
 /// A checkpoint of an idle interpreter.
-pub(super) struct Mark {
+pub(super) struct Checkpoint {
     /// The number of objects in each arena. `room` holds the arenas' capacities.
     counts: [u32; 5],
-    room: [u32; 5],
+    capacities: [u32; 5],
     bytes: usize,
     threshold: usize,
     global: TableRef,
     hook: HookState,
-    values: usize,
+    stack_len: usize,
     /// An unreferenced table. It is gone if a garbage collection has run.
-    witness: TableRef,
+    canary: TableRef,
 }
 
 /// Whether an interpreter was restored to its checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Back {
+pub(super) enum Rewound {
     Yes,
     No,
 }
 
-impl Mark {
+impl Checkpoint {
     /// Reserves arena slots and takes a checkpoint of an idle interpreter.
-    pub fn set(lua: &mut Lua) -> Self {
+    pub fn take(lua: &mut Lua) -> Self {
         let state = lua.state_mut();
-        let witness = stack::new_table(state);
-        make_room(&mut state.gc, state.global);
-        let (counts, room) = sizes(&state.gc);
+        let canary = stack::new_table(state);
+        reserve_slots(&mut state.gc, state.global);
+        let (counts, capacities) = sizes(&state.gc);
         let usage = &state.gc.gc_state;
         Self {
             counts,
-            room,
+            capacities,
             bytes: usage.total_bytes,
             threshold: usage.gc_threshold,
             global: state.global,
             hook: state.hook.clone(),
-            values: state.stack.len(),
-            witness,
+            stack_len: state.stack.len(),
+            canary,
         }
     }
 
     /// Undoes everything since the checkpoint, if possible.
-    pub fn rewind(&self, lua: &mut Lua) -> Back {
+    pub fn rewind(&self, lua: &mut Lua) -> Rewound {
         let state = lua.state_mut();
         let gc = &mut state.gc;
-        let was_cleaned = gc.gc_state.phase != GcPhase::Pause || !gc.tables.is_valid(self.witness);
-        if was_cleaned || sizes(gc).1 != self.room || state.current_thread.is_some() {
-            return Back::No;
+        let was_collected = gc.gc_state.phase != GcPhase::Pause || !gc.tables.is_valid(self.canary);
+        if was_collected || sizes(gc).1 != self.capacities || state.current_thread.is_some() {
+            return Rewound::No;
         }
         let [strings, tables, closures, upvalues, threads] = self.counts;
-        for string in since(&gc.string_arena, strings) {
+        for string in allocated_since(&gc.string_arena, strings) {
             gc.strings.remove(string, &gc.string_arena);
             gc.string_arena.free(string);
         }
@@ -79,12 +79,12 @@ impl Mark {
         free(&mut gc.threads, threads);
         (gc.gc_state.total_bytes, gc.gc_state.gc_threshold) = (self.bytes, self.threshold);
         self.clear(state);
-        Back::Yes
+        Rewound::Yes
     }
 
     /// Resets the stacks, hooks and error state that a run leaves behind.
     fn clear(&self, state: &mut State) {
-        state.stack.truncate(self.values);
+        state.stack.truncate(self.stack_len);
         state.stack.fill(Val::Nil);
         state.call_stack.truncate(1);
         (state.base, state.top, state.ci) = (1, 1, 0);
@@ -103,23 +103,23 @@ fn sizes(gc: &Gc) -> ([u32; 5], [u32; 5]) {
     let (strings, tables, closures) = (&gc.string_arena, &gc.tables, &gc.closures);
     let (upvalues, threads) = (&gc.upvalues, &gc.threads);
     let counts = [strings.len(), tables.len(), closures.len(), upvalues.len(), threads.len()];
-    let room = [
+    let capacities = [
         strings.capacity(),
         tables.capacity(),
         closures.capacity(),
         upvalues.capacity(),
         threads.capacity(),
     ];
-    (counts, room)
+    (counts, capacities)
 }
 
 /// Reserves `ROOM` slots in each arena by allocating and freeing that many objects.
-fn make_room(gc: &mut Gc, global: TableRef) {
+fn reserve_slots(gc: &mut Gc, global: TableRef) {
     let (bytes, strings) = (gc.gc_state.total_bytes, gc.string_arena.len());
-    for number in 0..ROOM {
+    for number in 0..SPARE_SLOTS {
         gc.intern_string(format!("\0{number}").as_bytes());
     }
-    for string in since(&gc.string_arena, strings) {
+    for string in allocated_since(&gc.string_arena, strings) {
         gc.strings.remove(string, &gc.string_arena);
         gc.string_arena.free(string);
     }
@@ -130,25 +130,25 @@ fn make_room(gc: &mut Gc, global: TableRef) {
     fill(&mut gc.threads, || LuaThread::new(Val::Nil, global));
 }
 
-fn fill<T>(arena: &mut Arena<T>, thing: impl Fn() -> T) {
+fn fill<T>(arena: &mut Arena<T>, object: impl Fn() -> T) {
     let count = arena.len();
-    for _ in 0..ROOM {
-        arena.alloc(thing(), Color::White0);
+    for _ in 0..SPARE_SLOTS {
+        arena.alloc(object(), Color::White0);
     }
     free(arena, count);
 }
 
 fn free<T>(arena: &mut Arena<T>, count: u32) {
-    for thing in since(arena, count) {
-        arena.free(thing);
+    for object in allocated_since(arena, count) {
+        arena.free(object);
     }
 }
 
 /// Returns the objects allocated since the arena held `count` objects, newest first. They are
 /// contiguous, because nothing older was freed.
-fn since<T>(arena: &Arena<T>, count: u32) -> Vec<GcRef<T>> {
+fn allocated_since<T>(arena: &Arena<T>, count: u32) -> Vec<GcRef<T>> {
     let new = arena.iter().skip(count as usize).take((arena.len() - count) as usize);
-    let mut new: Vec<GcRef<T>> = new.map(|(thing, ..)| thing).collect();
+    let mut new: Vec<GcRef<T>> = new.map(|(object, ..)| object).collect();
     new.reverse();
     new
 }

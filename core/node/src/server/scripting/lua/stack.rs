@@ -12,18 +12,18 @@ pub(super) type TableRef = GcRef<table::Table>;
 pub(super) type Pushed = LuaResult<u32>;
 
 /// Returns the number of arguments of the running function.
-pub(super) fn count(state: &State) -> usize {
+pub(super) fn arg_count(state: &State) -> usize {
     state.top.saturating_sub(state.base)
 }
 
 /// Returns the argument at a 1-based index; nil if it is absent.
-pub(super) fn arg(state: &State, place: usize) -> Val {
-    if place <= count(state) { state.stack_get(state.base + place - 1) } else { Val::Nil }
+pub(super) fn arg(state: &State, index: usize) -> Val {
+    if index <= arg_count(state) { state.stack_get(state.base + index - 1) } else { Val::Nil }
 }
 
 /// Returns all arguments of the running function.
 pub(super) fn all_args(state: &State) -> Vec<Val> {
-    (1..=count(state)).map(|place| arg(state, place)).collect()
+    (1..=arg_count(state)).map(|index| arg(state, index)).collect()
 }
 
 /// Returns the bytes of a string, or of a number as Lua formats it; `None` for other types.
@@ -89,11 +89,11 @@ pub(super) fn len(state: &State, table: TableRef) -> usize {
 }
 
 /// Creates a Lua array of strings.
-pub(super) fn list_of(state: &mut State, texts: &[bytes::Bytes]) -> LuaResult<TableRef> {
+pub(super) fn string_array(state: &mut State, texts: &[bytes::Bytes]) -> LuaResult<TableRef> {
     let list = new_table(state);
-    for (place, bytes) in texts.iter().enumerate() {
+    for (index, bytes) in texts.iter().enumerate() {
         let value = string(state, bytes);
-        set(state, list, Val::Num((place + 1) as f64), value)?;
+        set(state, list, Val::Num((index + 1) as f64), value)?;
     }
     Ok(list)
 }
@@ -103,18 +103,18 @@ pub(super) fn function(state: &mut State, name: &str, run: RustFn) -> Val {
 }
 
 /// Creates a table of Rust functions.
-pub(super) fn library(state: &mut State, rows: &[(&str, RustFn)]) -> LuaResult<TableRef> {
+pub(super) fn library(state: &mut State, functions: &[(&str, RustFn)]) -> LuaResult<TableRef> {
     let table = new_table(state);
-    add_functions(state, table, rows)?;
+    add_functions(state, table, functions)?;
     Ok(table)
 }
 
 pub(super) fn add_functions(
     state: &mut State,
     table: TableRef,
-    rows: &[(&str, RustFn)],
+    functions: &[(&str, RustFn)],
 ) -> LuaResult<()> {
-    for (name, run) in rows {
+    for (name, run) in functions {
         let function = function(state, name, *run);
         set_field(state, table, name, function)?;
     }
@@ -128,25 +128,25 @@ pub(super) fn raise(state: &mut State, value: Val) -> LuaError {
 }
 
 /// Pushes `value` as the function's only result.
-pub(super) fn give(state: &mut State, value: Val) -> Pushed {
+pub(super) fn return_one(state: &mut State, value: Val) -> Pushed {
     state.push(value);
     Ok(1)
 }
 
 /// Returns the first upvalue of the running Rust function.
-pub(super) fn kept(state: &State) -> Val {
-    kept_by(state, state.stack_get(state.call_stack[state.ci].func))
+pub(super) fn upvalue(state: &State) -> Val {
+    upvalue_of(state, state.stack_get(state.call_stack[state.ci].func))
 }
 
 /// Returns the first upvalue of a Rust closure; nil if there is none.
-pub(super) fn kept_by(state: &State, function: Val) -> Val {
+pub(super) fn upvalue_of(state: &State, function: Val) -> Val {
     let Val::Function(function) = function else { return Val::Nil };
     let found = state.gc.closures.get(function).and_then(Closure::as_rust);
     found.and_then(|function| function.upvalues.first().copied()).unwrap_or(Val::Nil)
 }
 
 /// Returns `source:line` of the innermost Lua frame.
-pub(super) fn place(state: &State) -> String {
+pub(super) fn location(state: &State) -> String {
     let frames = state.call_stack[..=state.ci].iter().rev();
     let mut lines = frames.filter_map(|frame| {
         let Val::Function(function) = state.stack_get(frame.func) else { return None };

@@ -17,7 +17,7 @@ pub(super) fn open(state: &mut State) -> LuaResult<()> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Order {
+enum Endian {
     Big,
     Little,
 }
@@ -26,14 +26,14 @@ enum Order {
 struct Format {
     text: Vec<u8>,
     at: usize,
-    order: Order,
+    order: Endian,
     align: usize,
 }
 
 impl Format {
     fn of(state: &State) -> LuaResult<Format> {
         let text = state.check_string(1)?;
-        Ok(Format { text, at: 0, order: Order::Little, align: 1 })
+        Ok(Format { text, at: 0, order: Endian::Little, align: 1 })
     }
 
     /// Parses the next option. Returns its letter and its size in bytes.
@@ -62,12 +62,12 @@ impl Format {
         Ok(Some((letter, size)))
     }
 
-    fn number(&mut self, usual: usize) -> LuaResult<usize> {
+    fn number(&mut self, default: usize) -> LuaResult<usize> {
         let digits = self.text[self.at..].iter().take_while(|byte| byte.is_ascii_digit());
         let digits: Vec<u8> = digits.copied().collect();
         self.at += digits.len();
         if digits.is_empty() {
-            return Ok(usual);
+            return Ok(default);
         }
         let number = digits
             .iter()
@@ -76,7 +76,7 @@ impl Format {
     }
 
     /// Returns the padding needed to align a value at offset `at`.
-    fn gap(&self, at: usize, letter: u8, size: usize) -> usize {
+    fn padding(&self, at: usize, letter: u8, size: usize) -> usize {
         if size == 0 || letter == b'c' {
             return 0;
         }
@@ -89,8 +89,8 @@ impl Format {
         const ALIGN_MAX: usize = 8;
         match letter {
             b' ' => {}
-            b'>' => self.order = Order::Big,
-            b'<' => self.order = Order::Little,
+            b'>' => self.order = Endian::Big,
+            b'<' => self.order = Endian::Little,
             b'!' => {
                 let align = self.number(ALIGN_MAX)?;
                 if !align.is_power_of_two() {
@@ -109,7 +109,7 @@ impl Format {
 
     /// Converts bytes between little-endian and the format's byte order.
     fn ordered(&self, mut bytes: Vec<u8>) -> Vec<u8> {
-        if self.order == Order::Big {
+        if self.order == Endian::Big {
             bytes.reverse();
         }
         bytes
@@ -120,32 +120,32 @@ fn pack(state: &mut State) -> Pushed {
     let mut format = Format::of(state)?;
     // Makes a missing argument appear as nil in error messages.
     state.push(Val::Nil);
-    let (mut out, mut place) = (Vec::new(), 1);
+    let (mut out, mut index) = (Vec::new(), 1);
     while let Some((letter, size)) = format.next()? {
-        out.resize(out.len() + format.gap(out.len(), letter, size), 0);
+        out.resize(out.len() + format.padding(out.len(), letter, size), 0);
         let is_value = b"bBhHlLTiIfdcs".contains(&letter);
-        place += usize::from(is_value);
+        index += usize::from(is_value);
         match letter {
             b'x' => out.push(0),
             b'f' => {
-                let bytes = (state.check_number(place)? as f32).to_le_bytes();
+                let bytes = (state.check_number(index)? as f32).to_le_bytes();
                 out.extend(format.ordered(bytes.to_vec()));
             }
             b'd' => {
-                let bytes = state.check_number(place)?.to_le_bytes();
+                let bytes = state.check_number(index)?.to_le_bytes();
                 out.extend(format.ordered(bytes.to_vec()));
             }
             b'c' | b's' => {
-                let text = state.check_string(place)?;
+                let text = state.check_string(index)?;
                 let size = if size == 0 { text.len() } else { size };
                 if text.len() < size {
-                    return Err(state.arg_error(place + 1, "string too short"));
+                    return Err(state.arg_error(index + 1, "string too short"));
                 }
                 out.extend(&text[..size]);
                 out.extend((letter == b's').then_some(0));
             }
             _ if is_value => {
-                let number = state.check_number(place)?;
+                let number = state.check_number(index)?;
                 let number = if number < 0.0 { number as i64 as u64 } else { number as u64 };
                 let mut bytes = number.to_le_bytes().to_vec();
                 bytes.resize(size, 0);
@@ -155,7 +155,7 @@ fn pack(state: &mut State) -> Pushed {
         }
     }
     let text = stack::string(state, out);
-    stack::give(state, text)
+    stack::return_one(state, text)
 }
 
 fn unpack(state: &mut State) -> Pushed {
@@ -167,7 +167,7 @@ fn unpack(state: &mut State) -> Pushed {
     }
     let (mut at, mut values) = (start as usize - 1, Vec::new());
     while let Some((letter, mut size)) = format.next()? {
-        at = at.saturating_add(format.gap(at, letter, size));
+        at = at.saturating_add(format.padding(at, letter, size));
         let too_short = |size: usize| at.checked_add(size).is_none_or(|end| end > data.len());
         let error = || state.arg_error(2, "data string too short");
         if too_short(size) {
@@ -232,7 +232,7 @@ fn size(state: &mut State) -> Pushed {
     let mut format = Format::of(state)?;
     let mut at = 0usize;
     while let Some((letter, size)) = format.next()? {
-        at = at.saturating_add(format.gap(at, letter, size));
+        at = at.saturating_add(format.padding(at, letter, size));
         if letter == b's' || letter == b'c' && size == 0 {
             let option = if letter == b's' { "s" } else { "c0" };
             let error = format!("option '{option}' has no fixed size");
@@ -243,5 +243,5 @@ fn size(state: &mut State) -> Pushed {
         }
         at = at.saturating_add(size);
     }
-    stack::give(state, Val::Num(at as f64))
+    stack::return_one(state, Val::Num(at as f64))
 }

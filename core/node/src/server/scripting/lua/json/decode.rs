@@ -8,7 +8,7 @@ use super::{DECODE_DEPTH, DECODE_INVALID, NULL};
 use crate::server::scripting::lua::stack::{self, Pushed, State, TableRef};
 
 /// The JSON parser state. Reads past the end of the input yield NUL.
-struct Reader {
+struct Parser {
     text: Vec<u8>,
     at: usize,
     depth: i32,
@@ -31,7 +31,7 @@ enum Token {
     Colon,
     Comma,
     End,
-    Wrong(&'static str),
+    Error(&'static str),
 }
 
 impl Token {
@@ -48,7 +48,7 @@ impl Token {
             Token::Colon => "T_COLON",
             Token::Comma => "T_COMMA",
             Token::End => "T_END",
-            Token::Wrong(why) => why,
+            Token::Error(why) => why,
         }
     }
 }
@@ -57,10 +57,10 @@ impl Token {
 const FIRST: Val = Val::Num(1.0);
 
 /// A token with its start offset.
-type Found = (Token, usize);
+type SpannedToken = (Token, usize);
 
 pub(super) fn decode(state: &mut State) -> Pushed {
-    if stack::count(state) != 1 {
+    if stack::arg_count(state) != 1 {
         return Err(state.arg_error(1, "expected 1 argument"));
     }
     let text = state.check_string(1)?;
@@ -68,23 +68,23 @@ pub(super) fn decode(state: &mut State) -> Pushed {
         return Err(runtime_error("JSON parser does not support UTF-16 or UTF-32"));
     }
     let (depth_max, invalid) = (DECODE_DEPTH.get(state), DECODE_INVALID.get(state));
-    let mut reader = Reader { text, at: 0, depth: 0, depth_max, invalid };
-    let first = reader.next();
-    let value = reader.value(state, first)?;
-    match reader.next() {
-        (Token::End, _) => stack::give(state, value),
+    let mut parser = Parser { text, at: 0, depth: 0, depth_max, invalid };
+    let first = parser.next();
+    let value = parser.value(state, first)?;
+    match parser.next() {
+        (Token::End, _) => stack::return_one(state, value),
         found => unexpected("the end", &found),
     }
 }
 
-fn unexpected<T>(expected: &str, (token, at): &Found) -> LuaResult<T> {
+fn unexpected<T>(expected: &str, (token, at): &SpannedToken) -> LuaResult<T> {
     let (found, place) = (token.name(), at + 1);
     Err(runtime_error(format!("Expected {expected} but found {found} at character {place}")))
 }
 
-impl Reader {
+impl Parser {
     /// Parses a value. Open tables are kept on an explicit stack, since nesting may be deep.
-    fn value(&mut self, state: &mut State, mut found: Found) -> LuaResult<Val> {
+    fn value(&mut self, state: &mut State, mut found: SpannedToken) -> LuaResult<Val> {
         let mut open: Vec<(TableRef, Val)> = Vec::new();
         loop {
             let mut value = match found.0 {
@@ -145,7 +145,7 @@ impl Reader {
     }
 
     /// Parses an object key and the colon after it.
-    fn key(&mut self, state: &mut State, found: Found) -> LuaResult<Val> {
+    fn key(&mut self, state: &mut State, found: SpannedToken) -> LuaResult<Val> {
         let (Token::Text(key), _) = found else { return unexpected("object key string", &found) };
         match self.next() {
             (Token::Colon, _) => Ok(stack::string(state, key)),
@@ -171,7 +171,7 @@ impl Reader {
         self.text[self.at..].starts_with(word.as_bytes())
     }
 
-    fn next(&mut self) -> Found {
+    fn next(&mut self) -> SpannedToken {
         while matches!(self.byte(self.at), b' ' | b'\t' | b'\n' | b'\r') {
             self.at += 1;
         }
@@ -184,14 +184,14 @@ impl Reader {
             b',' => Token::Comma,
             b':' => Token::Colon,
             0 => return (Token::End, start),
-            _ => return self.long(start),
+            _ => return self.long_token(start),
         };
         self.at += 1;
         (simple, start)
     }
 
     /// Lexes a multi-character token. An error in a string is reported at the offending offset.
-    fn long(&mut self, start: usize) -> Found {
+    fn long_token(&mut self, start: usize) -> SpannedToken {
         let mut word = |len: usize, token| {
             self.at += len;
             (token, start)
@@ -199,20 +199,20 @@ impl Reader {
         match self.text[start] {
             b'"' => {
                 let text = self.quoted();
-                let wrong = |why| (Token::Wrong(why), self.at);
+                let wrong = |why| (Token::Error(why), self.at);
                 text.map_or_else(wrong, |text| (Token::Text(text), start))
             }
             b't' if self.text[start..].starts_with(b"true") => word(4, Token::Boolean(true)),
             b'f' if self.text[start..].starts_with(b"false") => word(5, Token::Boolean(false)),
             b'n' if self.text[start..].starts_with(b"null") => word(4, Token::Null),
             b'-' | b'0'..=b'9' if self.invalid == 0 && self.is_invalid() => {
-                (Token::Wrong("invalid number"), start)
+                (Token::Error("invalid number"), start)
             }
             b'-' | b'0'..=b'9' => self.number(start),
             b'+' | b'i' | b'I' | b'n' | b'N' if self.invalid != 0 && self.is_invalid() => {
                 self.number(start)
             }
-            _ => (Token::Wrong("invalid token"), start),
+            _ => (Token::Error("invalid token"), start),
         }
     }
 
@@ -230,9 +230,9 @@ impl Reader {
         }
     }
 
-    fn number(&mut self, start: usize) -> Found {
-        let Some((number, len)) = c_number(&self.text[start..]) else {
-            return (Token::Wrong("invalid number"), start);
+    fn number(&mut self, start: usize) -> SpannedToken {
+        let Some((number, len)) = strtod(&self.text[start..]) else {
+            return (Token::Error("invalid number"), start);
         };
         self.at += len;
         (Token::Number(number), start)
@@ -254,7 +254,8 @@ impl Reader {
                         b'f' => 12,
                         b'r' => b'\r',
                         b'u' => {
-                            let (point, len) = self.point().ok_or("invalid unicode escape code")?;
+                            let (point, len) =
+                                self.unicode_escape().ok_or("invalid unicode escape code")?;
                             text.extend(point.encode_utf8(&mut [0; 4]).bytes());
                             self.at += len;
                             continue;
@@ -276,7 +277,7 @@ impl Reader {
 
     /// Decodes a `\u00e9` escape or a surrogate pair. Returns the character and the escape's
     /// length.
-    fn point(&self) -> Option<(char, usize)> {
+    fn unicode_escape(&self) -> Option<(char, usize)> {
         const LEN: usize = 6;
         let unit = |at: usize| {
             let digits = (0..4).map(|place| char::from(self.byte(at + 2 + place)).to_digit(16));
@@ -295,7 +296,7 @@ impl Reader {
 }
 
 /// Parses a numeric prefix like C's `strtod`. Returns the number and its length.
-fn c_number(text: &[u8]) -> Option<(f64, usize)> {
+fn strtod(text: &[u8]) -> Option<(f64, usize)> {
     let sign = usize::from(matches!(text.first(), Some(b'+' | b'-')));
     let rest = &text[sign..];
     let signed = |number: f64| if text[0] == b'-' { -number } else { number };

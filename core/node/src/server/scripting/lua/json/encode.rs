@@ -6,7 +6,7 @@ use super::{ENCODE_DEPTH, ENCODE_INVALID, PRECISION, SPARSE_CONVERT, SPARSE_RATI
 use crate::server::scripting::lua::stack::{self, Pushed, State, TableRef};
 
 /// The JSON encoder: its output buffer and settings.
-struct Writer {
+struct Encoder {
     out: Vec<u8>,
     depth_max: i32,
     invalid: i32,
@@ -22,7 +22,7 @@ struct Sparse {
 }
 
 /// A table that is being encoded, with the position reached.
-enum Open {
+enum OpenTable {
     Array {
         table: TableRef,
         len: i32,
@@ -35,20 +35,20 @@ enum Open {
     },
 }
 
-impl Open {
+impl OpenTable {
     fn is_new(&self) -> bool {
         match self {
-            Open::Array { place, .. } => *place == 0,
-            Open::Object { key, .. } => key.is_nil(),
+            OpenTable::Array { place, .. } => *place == 0,
+            OpenTable::Object { key, .. } => key.is_nil(),
         }
     }
 }
 
 pub(super) fn encode(state: &mut State) -> Pushed {
-    if stack::count(state) != 1 {
+    if stack::arg_count(state) != 1 {
         return Err(state.arg_error(1, "expected 1 argument"));
     }
-    let mut writer = Writer {
+    let mut encoder = Encoder {
         out: Vec::new(),
         depth_max: ENCODE_DEPTH.get(state),
         invalid: ENCODE_INVALID.get(state),
@@ -59,23 +59,23 @@ pub(super) fn encode(state: &mut State) -> Pushed {
             safe: SPARSE_SAFE.get(state),
         },
     };
-    writer.value(state, stack::arg(state, 1))?;
-    let text = stack::string(state, writer.out);
-    stack::give(state, text)
+    encoder.value(state, stack::arg(state, 1))?;
+    let text = stack::string(state, encoder.out);
+    stack::return_one(state, text)
 }
 
-fn refuse<T>(value: Val, reason: &str) -> LuaResult<T> {
+fn encode_error<T>(value: Val, reason: &str) -> LuaResult<T> {
     Err(runtime_error(format!("Cannot serialise {}: {reason}", value.type_name())))
 }
 
-impl Writer {
+impl Encoder {
     /// Encodes a value. Open tables are kept on an explicit stack, since nesting may be deep.
     fn value(&mut self, state: &State, value: Val) -> LuaResult<()> {
         let (mut next, mut open) = (Some(value), Vec::new());
         while let Some(value) = next {
             match value {
                 Val::Table(table) => open.push(self.open(state, table, open.len() as i32 + 1)?),
-                value => self.simple(state, value)?,
+                value => self.scalar(state, value)?,
             }
             next = None;
             while next.is_none()
@@ -90,19 +90,19 @@ impl Writer {
         Ok(())
     }
 
-    fn simple(&mut self, state: &State, value: Val) -> LuaResult<()> {
+    fn scalar(&mut self, state: &State, value: Val) -> LuaResult<()> {
         match value {
             Val::Str(_) => self.text(&stack::text(state, value).unwrap_or_default()),
             Val::Num(number) => self.number(number)?,
             Val::Bool(true) => self.out.extend(b"true"),
             Val::Bool(false) => self.out.extend(b"false"),
             Val::Nil | Val::LightUserdata(0) => self.out.extend(b"null"),
-            _ => refuse(value, "type not supported")?,
+            _ => encode_error(value, "type not supported")?,
         }
         Ok(())
     }
 
-    fn open(&mut self, state: &State, table: TableRef, depth: i32) -> LuaResult<Open> {
+    fn open(&mut self, state: &State, table: TableRef, depth: i32) -> LuaResult<OpenTable> {
         if depth > self.depth_max {
             let error = format!("Cannot serialise, excessive nesting ({depth})");
             return Err(runtime_error(error));
@@ -110,23 +110,23 @@ impl Writer {
         let len = self.array_len(state, table)?.filter(|&len| len > 0);
         self.out.push(if len.is_some() { b'[' } else { b'{' });
         Ok(match len {
-            Some(len) => Open::Array { table, len, place: 0 },
-            None => Open::Object { table, key: Val::Nil },
+            Some(len) => OpenTable::Array { table, len, place: 0 },
+            None => OpenTable::Object { table, key: Val::Nil },
         })
     }
 
     /// Writes the separator and key of a table's next element and returns its value. At the end,
     /// writes the closing bracket and returns `None`.
-    fn element(&mut self, state: &State, open: &mut Open) -> LuaResult<Option<Val>> {
+    fn element(&mut self, state: &State, open: &mut OpenTable) -> LuaResult<Option<Val>> {
         let comma: &[u8] = if open.is_new() { b"" } else { b"," };
         match open {
-            Open::Array { len, place, .. } if place == len => self.out.push(b']'),
-            Open::Array { table, place, .. } => {
+            OpenTable::Array { len, place, .. } if place == len => self.out.push(b']'),
+            OpenTable::Array { table, place, .. } => {
                 self.out.extend(comma);
                 *place += 1;
                 return Ok(Some(stack::get(state, *table, Val::Num((*place).into()))));
             }
-            Open::Object { table, key } => {
+            OpenTable::Object { table, key } => {
                 if let Some((next, value)) = stack::next(state, *table, *key)? {
                     self.out.extend(comma);
                     self.key(state, next)?;
@@ -147,7 +147,7 @@ impl Writer {
                 self.out.push(b'"');
             }
             Val::Str(_) => self.text(&stack::text(state, key).unwrap_or_default()),
-            _ => refuse(key, "table key must be a number or string")?,
+            _ => encode_error(key, "table key must be a number or string")?,
         }
         self.out.push(b':');
         Ok(())
@@ -155,11 +155,11 @@ impl Writer {
 
     /// Returns the largest index of a table that encodes as an array; `None` if it is an object.
     fn array_len(&self, state: &State, table: TableRef) -> LuaResult<Option<i32>> {
-        let (mut most, mut count, mut key) = (0, 0, Val::Nil);
+        let (mut max_index, mut count, mut key) = (0, 0, Val::Nil);
         while let Some((next, _)) = stack::next(state, table, key)? {
             match next {
                 Val::Num(place) if place >= 1.0 && place.fract() == 0.0 => {
-                    most = most.max(place as i32);
+                    max_index = max_index.max(place as i32);
                     count += 1;
                 }
                 _ => return Ok(None),
@@ -167,17 +167,17 @@ impl Writer {
             key = next;
         }
         let Sparse { convert, ratio, safe } = self.sparse;
-        let is_sparse = ratio > 0 && i64::from(most) > i64::from(count) * i64::from(ratio);
-        match is_sparse && most > safe {
-            true if convert == 0 => refuse(Val::Table(table), "excessively sparse array"),
+        let is_sparse = ratio > 0 && i64::from(max_index) > i64::from(count) * i64::from(ratio);
+        match is_sparse && max_index > safe {
+            true if convert == 0 => encode_error(Val::Table(table), "excessively sparse array"),
             true => Ok(None),
-            false => Ok(Some(most)),
+            false => Ok(Some(max_index)),
         }
     }
 
     fn number(&mut self, number: f64) -> LuaResult<()> {
         match self.invalid {
-            0 if !number.is_finite() => refuse(Val::Num(number), "must not be NaN or Inf")?,
+            0 if !number.is_finite() => encode_error(Val::Num(number), "must not be NaN or Inf")?,
             1 if number.is_nan() => self.out.extend(b"nan"),
             2 if !number.is_finite() => self.out.extend(b"null"),
             _ => self.out.extend(hashslot_store::format_digits(number, self.digits).into_bytes()),

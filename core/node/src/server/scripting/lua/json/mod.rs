@@ -22,34 +22,34 @@ const FUNCTIONS: &[(&str, RustFn)] = &[
     ("encode", encode::encode),
     ("decode", decode::decode),
     ("encode_sparse_array", |state| {
-        at_most(state, 3)?;
-        let convert = choose(state, 1, &SPARSE_CONVERT, &["off", "on"])?;
-        let ratio = set_within(state, 2, &SPARSE_RATIO, (0, i32::MAX))?;
-        let safe = set_within(state, 3, &SPARSE_SAFE, (0, i32::MAX))?;
+        check_max_args(state, 3)?;
+        let convert = enum_option(state, 1, &SPARSE_CONVERT, &["off", "on"])?;
+        let ratio = integer_option(state, 2, &SPARSE_RATIO, (0, i32::MAX))?;
+        let safe = integer_option(state, 3, &SPARSE_SAFE, (0, i32::MAX))?;
         [convert, ratio, safe].into_iter().for_each(|value| state.push(value));
         Ok(3)
     }),
-    ("encode_max_depth", |state| number_alone(state, &ENCODE_DEPTH, i32::MAX)),
-    ("decode_max_depth", |state| number_alone(state, &DECODE_DEPTH, i32::MAX)),
-    ("encode_number_precision", |state| number_alone(state, &PRECISION, 14)),
+    ("encode_max_depth", |state| single_integer_option(state, &ENCODE_DEPTH, i32::MAX)),
+    ("decode_max_depth", |state| single_integer_option(state, &DECODE_DEPTH, i32::MAX)),
+    ("encode_number_precision", |state| single_integer_option(state, &PRECISION, 14)),
     ("encode_keep_buffer", |state| {
-        at_most(state, 1)?;
-        let value = choose(state, 1, &KEEP_BUFFER, &["off", "on"])?;
-        stack::give(state, value)
+        check_max_args(state, 1)?;
+        let value = enum_option(state, 1, &KEEP_BUFFER, &["off", "on"])?;
+        stack::return_one(state, value)
     }),
     ("encode_invalid_numbers", |state| {
-        at_most(state, 1)?;
-        let value = choose(state, 1, &ENCODE_INVALID, &["off", "on", "null"])?;
-        stack::give(state, value)
+        check_max_args(state, 1)?;
+        let value = enum_option(state, 1, &ENCODE_INVALID, &["off", "on", "null"])?;
+        stack::return_one(state, value)
     }),
     ("decode_invalid_numbers", |state| {
-        at_most(state, 1)?;
-        let value = choose(state, 1, &DECODE_INVALID, &["off", "on"])?;
-        stack::give(state, value)
+        check_max_args(state, 1)?;
+        let value = enum_option(state, 1, &DECODE_INVALID, &["off", "on"])?;
+        stack::return_one(state, value)
     }),
     ("new", |state| {
         let library = library(state)?;
-        stack::give(state, Val::Table(library))
+        stack::return_one(state, Val::Table(library))
     }),
 ];
 
@@ -90,7 +90,7 @@ fn library(state: &mut State) -> LuaResult<TableRef> {
 
 impl Setting {
     fn get(&self, state: &mut State) -> i32 {
-        let Val::Table(settings) = stack::kept(state) else { return self.1 };
+        let Val::Table(settings) = stack::upvalue(state) else { return self.1 };
         match stack::field(state, settings, self.0) {
             Val::Num(value) => value as i32,
             _ => self.1,
@@ -98,35 +98,35 @@ impl Setting {
     }
 
     fn set(&self, state: &mut State, value: i32) -> LuaResult<()> {
-        let Val::Table(settings) = stack::kept(state) else { return Ok(()) };
+        let Val::Table(settings) = stack::upvalue(state) else { return Ok(()) };
         stack::set_field(state, settings, self.0, Val::Num(value.into()))
     }
 }
 
-fn at_most(state: &State, count: usize) -> LuaResult<()> {
-    match stack::count(state) {
+fn check_max_args(state: &State, count: usize) -> LuaResult<()> {
+    match stack::arg_count(state) {
         given if given > count => Err(state.arg_error(count + 1, "found too many arguments")),
         _ => Ok(()),
     }
 }
 
-fn number_alone(state: &mut State, setting: &Setting, most: i32) -> Pushed {
-    at_most(state, 1)?;
-    let value = set_within(state, 1, setting, (1, most))?;
-    stack::give(state, value)
+fn single_integer_option(state: &mut State, setting: &Setting, max: i32) -> Pushed {
+    check_max_args(state, 1)?;
+    let value = integer_option(state, 1, setting, (1, max))?;
+    stack::return_one(state, value)
 }
 
-/// Sets an integer setting from argument `place`, unless that is nil. Returns the current value.
-fn set_within(
+/// Sets an integer setting from argument `index`, unless that is nil. Returns the current value.
+fn integer_option(
     state: &mut State,
-    place: usize,
+    index: usize,
     setting: &Setting,
-    (least, most): (i32, i32),
+    (min, max): (i32, i32),
 ) -> LuaResult<Val> {
-    if !stack::arg(state, place).is_nil() {
-        let value = state.check_integer(place)? as i32;
-        if !(least..=most).contains(&value) {
-            let error = format!("expected integer between {least} and {most}");
+    if !stack::arg(state, index).is_nil() {
+        let value = state.check_integer(index)? as i32;
+        if !(min..=max).contains(&value) {
+            let error = format!("expected integer between {min} and {max}");
             return Err(state.arg_error(1, &error));
         }
         setting.set(state, value)?;
@@ -134,24 +134,29 @@ fn set_within(
     Ok(Val::Num(setting.get(state).into()))
 }
 
-/// Sets a setting to one of `words` from argument `place`, unless that is nil. Returns the current
+/// Sets a setting to one of `options` from argument `index`, unless that is nil. Returns the current
 /// value.
-fn choose(state: &mut State, place: usize, setting: &Setting, words: &[&str]) -> LuaResult<Val> {
-    match stack::arg(state, place) {
+fn enum_option(
+    state: &mut State,
+    index: usize,
+    setting: &Setting,
+    options: &[&str],
+) -> LuaResult<Val> {
+    match stack::arg(state, index) {
         Val::Nil => {}
         Val::Bool(is_on) => setting.set(state, is_on.into())?,
         _ => {
-            let word = state.check_string(place)?;
-            let chosen = words.iter().position(|known| known.as_bytes() == word);
+            let word = state.check_string(index)?;
+            let chosen = options.iter().position(|known| known.as_bytes() == word);
             let Some(chosen) = chosen else {
                 let word = String::from_utf8_lossy(&word);
-                return Err(state.arg_error(place, &format!("invalid option '{word}'")));
+                return Err(state.arg_error(index, &format!("invalid option '{word}'")));
             };
             setting.set(state, chosen as i32)?;
         }
     }
     Ok(match setting.get(state) {
         value @ (0 | 1) => Val::Bool(value == 1),
-        value => stack::string(state, words[value as usize]),
+        value => stack::string(state, options[value as usize]),
     })
 }

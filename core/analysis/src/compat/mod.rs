@@ -1,0 +1,3 @@
+//! Deprecated names of earlier releases. Nothing in hashslot uses them.
+
+mod methods;
