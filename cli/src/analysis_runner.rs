@@ -19,7 +19,8 @@ pub fn complete(study: &mut impl Study) -> Result<(), Failure> {
     run_with(study, |_| Ok(ControlFlow::Continue(())))
 }
 
-/// Runs a study, calling `after_job` after each job. The callback may print results or stop the study.
+/// Runs a study, calling `after_job` after each job. The callback may print results or stop the
+/// study.
 pub fn run_with<S: Study>(
     study: &mut S,
     mut after_job: impl FnMut(&mut S) -> Result<ControlFlow<()>, Failure>,

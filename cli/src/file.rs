@@ -1,4 +1,4 @@
-//! Reading and writing the user's files. Every output file goes through [`write`].
+//! Reading and writing the user's files. Every output file goes through [`write()`].
 //!
 //! A file is written under a temporary name and then renamed, so a full disk or a kill leaves
 //! either the old file or the new one. A file that hashslot did not write is never replaced.
@@ -16,7 +16,7 @@ use crate::terminal::sanitize;
 /// The first words of a saved run file.
 pub const RUN_LEAD: &str = "hashslot session";
 
-/// How [`write`] treats an existing file, and who may read a new one.
+/// How [`write()`] treats an existing file, and who may read a new one.
 #[derive(Clone, Copy)]
 pub enum Mode<'a> {
     /// The file must not exist.
@@ -28,7 +28,7 @@ pub enum Mode<'a> {
     Replace(&'a str, &'a dyn Fn(&[u8]) -> bool),
 }
 
-/// Fails if [`write`] would refuse the path, so that a command can fail before doing its work.
+/// Fails if [`write()`] would refuse the path, so that a command can fail before doing its work.
 pub fn check(path: &Path, mode: Mode) -> Result<(), Failure> {
     let refused = |why: &str| Failure::usage(format!("{} {why}: name another file", shown(path)));
     match (mode, fs::metadata(path)) {

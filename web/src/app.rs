@@ -1,7 +1,7 @@
 //! The root component, which lays out the web app.
 //!
-//! Components send requests to the lab through the [`LabClient`] in the context and render the plain
-//! data that comes back, so each can be read on its own. There is one lab for each of the two
+//! Components send requests to the lab through the [`LabClient`] in the context and render the
+//! plain data that comes back, so each can be read on its own. There is one lab for each of the two
 //! [`Worlds`]; components get only the lab of the shown world.
 
 use std::rc::Rc;
@@ -147,7 +147,9 @@ fn panels(
             <Timeline shown={model.shown.clone()} motion={model.motion}
                 far_end={model.connection} />
             if model.panels.sheet == Some(Sheet::Share) { <Share /> }
-            if model.panels.sheet == Some(Sheet::Course) { <Course lessons={here.lessons.clone()} /> }
+            if model.panels.sheet == Some(Sheet::Course) {
+                <Course lessons={here.lessons.clone()} />
+            }
             if model.panels.sheet == Some(Sheet::Keys) {
                 <Keys shown={model.shown.clone()} pace={model.pace} />
             }
@@ -220,5 +222,5 @@ pub const OFFLINE_NOTICE: &str = concat!(
     env!("CARGO_PKG_VERSION"),
     "; the server may have a newer one. Reload the page to try again."
 );
-const CONNECTION_LOST: &str = "The connection to the server is lost. You see the last state that it sent. The \
-                    page tries again by itself.";
+const CONNECTION_LOST: &str = "The connection to the server is lost. You see the last state \
+    that it sent. The                 page tries again by itself.";

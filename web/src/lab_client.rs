@@ -108,8 +108,8 @@ impl LabClient {
         self.state.borrow_mut().is_playing = is_playing;
     }
 
-    /// Sends an action like [`LabClient::act`], and also passes the response to `on_answer`. A script
-    /// line runs at the shown time, or, during playback, at the end of the run.
+    /// Sends an action like [`LabClient::act`], and also passes the response to `on_answer`. A
+    /// script line runs at the shown time, or, during playback, at the end of the run.
     pub fn act_then(&self, ask: RequestKind, on_answer: impl FnOnce(&ResponseKind) + 'static) {
         if self.state.borrow().is_playing && matches!(ask, RequestKind::Do { .. }) {
             self.fetch(RequestKind::Seek { elapsed: SimDuration::MAX }, drop);
@@ -126,8 +126,8 @@ impl LabClient {
         self.transport.send(ask, on_answer);
     }
 
-    /// Stores a checkpoint of the lab, which [`LabClient::stop`] restores if the next action takes too
-    /// long.
+    /// Stores a checkpoint of the lab, which [`LabClient::stop`] restores if the next action takes
+    /// too long.
     pub fn set_checkpoint(&self, link: String) {
         self.state.borrow_mut().link = Some(link);
     }

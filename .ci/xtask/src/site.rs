@@ -82,8 +82,8 @@ fn with_build_section(wasm: &[u8], build: &str) -> Vec<u8> {
     [wasm, &header, NAME, build.as_bytes()].concat()
 }
 
-/// Adds each released text that no lesson has any more, as `COMMIT-FILE`. `hashslot-lessons` makes the
-/// same choice.
+/// Adds each released text that no lesson has any more, as `COMMIT-FILE`. `hashslot-lessons` makes
+/// the same choice.
 fn with_released_lessons(mut lessons: Texts) -> Result<Texts> {
     for release in entries(&root().join("tests/released"))?.iter().filter(|path| path.is_dir()) {
         for (file, text) in lessons_in(&release.join("lessons"))? {

@@ -10,8 +10,8 @@ use hashslot_core::sim::step::Line;
 
 use super::Cluster;
 
-/// Runs a whole lesson on `cluster` and returns the deviations from its expected output. `on_line` is
-/// called after each line with its line number, action and output.
+/// Runs a whole lesson on `cluster` and returns the deviations from its expected output. `on_line`
+/// is called after each line with its line number, action and output.
 pub fn play(
     lesson: Arc<Lesson>,
     cluster: &mut Cluster,

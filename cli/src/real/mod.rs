@@ -12,8 +12,8 @@
 //! - [`Nodes`] is the interface to the real nodes of a cluster, [`Target`] the backend they run on,
 //!   and [`NodeRegistry`] tracks the state of each node's process.
 //! - [`Processes`] runs the nodes as child processes, each on its own loopback address. Partitions
-//!   use nftables, and a [`ServerBinary`] is the server binary. A watchdog shell cleans up if hashslot
-//!   is killed.
+//!   use nftables, and a [`ServerBinary`] is the server binary. A watchdog shell cleans up if
+//!   hashslot is killed.
 //! - [`docker`] runs the nodes as containers. On both backends, a proxy adds latency and loss to
 //!   links, or drops bus messages by type.
 //! - [`clean()`] removes the leftovers of earlier runs; owner labels distinguish them from

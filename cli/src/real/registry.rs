@@ -118,7 +118,8 @@ impl NodeRegistry {
             }
             ProcessState::Ended | ProcessState::Crashed if data == DiskState::TornConfig => {
                 Err(LiveError::new(
-                    "a torn nodes.conf works only in the simulator: a real process would end at once",
+                    "a torn nodes.conf works only in the simulator: a real process would end \
+                     at once",
                 ))
             }
             ProcessState::Ended | ProcessState::Crashed => Ok(()),

@@ -41,8 +41,8 @@ impl ServerBinary {
         match simulated.includes(&program.version) {
             true => Ok(program),
             false => Err(LiveError::new(format!(
-                "{} has version {}, but the simulated nodes follow {}: set {SERVER_VAR} to the path \
-                 of such a server",
+                "{} has version {}, but the simulated nodes follow {}: set {SERVER_VAR} \
+                 to the path of such a server",
                 path.display(),
                 program.version,
                 simulated.title()

@@ -12,7 +12,7 @@ use crate::diagram::Diagram;
 use crate::export::Format;
 use crate::{
     Change, ClusterSpec, Comparison, Cost, Experiment, OddsPoint, Property, SavedRun,
-    SearchFinding, SearchStrategy, odds, search,
+    SearchFinding, SearchStrategy, odds,
 };
 
 /// An analysis that is computed in rounds of independent jobs.
@@ -30,6 +30,7 @@ pub trait Study {
 
 /// A self-contained, serialisable unit of work.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Job {
     /// Plays the runs of one seed, searching for the `wanted` properties.
     Scout { terrain: ClusterSpec, seed: u64, tactic: SearchStrategy, wanted: Vec<Property> },
@@ -51,6 +52,7 @@ pub enum Job {
 
 /// The result of a [`Job`], with one variant per job variant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Outcome {
     /// The properties found for a seed, and the number of runs played.
     Scouted { seed: u64, seen: Vec<Property>, runs: u64 },
@@ -80,7 +82,7 @@ impl Job {
                 Outcome::Scouted { seed: *seed, seen, runs: candidates.runs }
             }
             Job::Shorten { terrain, seed, tactic, quarry: property } => {
-                Outcome::Shortened(search::shorten(terrain, *seed, *tactic, *property)?)
+                Outcome::Shortened(crate::search::shorten(terrain, *seed, *tactic, *property)?)
             }
             Job::Measure { experiment, value, seed } => {
                 Outcome::Measured(experiment.measure(value, *seed)?)

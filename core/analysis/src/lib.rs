@@ -3,6 +3,8 @@
 //! A study is divided into jobs that can run in parallel. It starts either from a saved run, or
 //! from a cluster specification on which it plays its own runs.
 
+#![warn(missing_docs)]
+
 mod cluster_spec;
 mod compare;
 mod compat;
@@ -25,7 +27,7 @@ pub use odds::{Odds, OddsPoint, OddsReport};
 pub use saved_run::{SavedRun, link_to};
 pub use search::property::Property;
 pub use search::searcher::{Candidates, DelayedStep, MinimalRun, SearchStrategy, SeededCluster};
-pub use search::{LessonText, Search, SearchFinding, Seeds};
+pub use search::{LessonText, Search, SearchFinding, Seeds, search};
 pub use shrink::{ddmin, shrink};
 pub use sweep::measure::{Cost, measure};
 pub use sweep::{Experiment, METRICS, Metric, Series, SeriesStats, Spread, Sweep, histogram};

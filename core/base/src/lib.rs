@@ -1,4 +1,6 @@
-//! Base types shared by the whole crate: time, RNG, ids, hash slots, digests and argument quoting.
+//! Base types of the hashslot simulator: time, RNG, ids, hash slots, digests and argument quoting.
+
+#![warn(missing_docs)]
 
 mod cjk;
 #[doc(hidden)]

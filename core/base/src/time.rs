@@ -1,8 +1,8 @@
 //! Time in whole microseconds.
 //!
 //! A [`Time`] is an instant on some clock: the world's (zero at its creation) or a node's own
-//! (microseconds since the Unix epoch, according to that node). A [`SimDuration`] is a duration. Both are
-//! integers, so results are identical on every machine.
+//! (microseconds since the Unix epoch, according to that node). A [`SimDuration`] is a duration.
+//! Both are integers, so results are identical on every machine.
 
 use std::fmt;
 use std::str::FromStr;
@@ -121,7 +121,8 @@ impl std::ops::Mul<u64> for SimDuration {
     }
 }
 
-/// Prints the shortest exact form that [`SimDuration::from_str`] reads back: `250us`, `900ms`, `1.5s`.
+/// Prints the shortest exact form that [`SimDuration::from_str`] reads back: `250us`, `900ms`,
+/// `1.5s`.
 impl fmt::Display for SimDuration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (unit, name) = match self.0 {

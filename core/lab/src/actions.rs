@@ -52,7 +52,8 @@ pub struct ActionLog(Vec<Action>);
 const ACTIONS_MAX: usize = 5_000;
 
 impl ActionLog {
-    /// Records `request` if it changes state. `past` is the displayed time, or `None` at the present.
+    /// Records `request` if it changes state. `past` is the displayed time, or `None` at the
+    /// present.
     pub fn record(&mut self, request: &RequestKind, past: Option<SimDuration>) {
         let action = match request {
             RequestKind::Continue => Action::Continue(1),

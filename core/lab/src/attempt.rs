@@ -19,7 +19,7 @@ use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::{ConditionKind, Goal, GoalCondition};
-use crate::transcript::lines_of;
+use crate::lines_of;
 
 /// The interval at which conditions are polled.
 const POLL_INTERVAL: SimDuration = SimDuration::from_millis(100);

@@ -13,6 +13,8 @@
 //! - evaluation of goal attempts, and validation of the goals themselves;
 //! - step transcripts, queries such as `$ events` and `$ why`, and the built-in lessons.
 
+#![warn(missing_docs)]
+
 mod actions;
 mod attempt;
 mod builtin;
@@ -38,6 +40,7 @@ mod viewpoint;
 pub use attempt::Check;
 pub use builtin::{BUILTIN_LESSONS, BuiltinLesson, Fetch};
 pub use course::{CHAPTERS, Chapter, FIRST_LESSON, ONE_HOUR, course_order};
+pub use hashslot_sim::session::{lines_of, printed};
 pub use inspect::inspect;
 pub use opening::own_key;
 pub use player::{Pause, Player};
@@ -48,7 +51,7 @@ pub use response::{
 };
 pub use served::{Clock, Live, ServedStatus, WatchMode};
 pub use share_link::{PREFIX as LINK_LEAD, repair_fragment as mended_address};
-pub use transcript::{lines_of, perform, printed, setup_of};
+pub use transcript::{perform, setup_of};
 
 use hashslot_base::{ActorId, Time};
 use hashslot_sim::step::{Line, Port};

@@ -21,8 +21,8 @@ pub(super) struct Horizon {
 }
 
 impl Workspace {
-    /// Runs the remaining steps of a `lab` block. Each is recorded as [`RequestKind::Continue`], so links
-    /// keep their format. Does nothing unless `block` is the current block.
+    /// Runs the remaining steps of a `lab` block. Each is recorded as [`RequestKind::Continue`], so
+    /// links keep their format. Does nothing unless `block` is the current block.
     pub(super) fn run_block(&mut self, block: usize) -> Result<(), String> {
         let is_setup = match self.player.lesson().blocks.get(block) {
             Some(Block::Lab(lab)) => lab.is_setup(),

@@ -222,7 +222,7 @@ impl Player {
             let step = action.to_string();
             let (world, trace) = (self.session.world(), self.session.trace());
             let prints = |&at: &usize| {
-                trace.get(at).is_some_and(|it| !transcript::lines_of(world, it).is_empty())
+                trace.get(at).is_some_and(|it| !crate::lines_of(world, it).is_empty())
             };
             let printed_until = (position..trace.len()).rfind(prints).map_or(0, |at| at + 1);
             let printed = printed.clone();

@@ -17,6 +17,7 @@ pub struct Request {
 /// The payload of a lab request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum RequestKind {
     /// Returns the hashslot version.
     Version,

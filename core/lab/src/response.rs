@@ -37,6 +37,7 @@ impl Response {
 /// The payload of a lab response.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ResponseKind {
     /// The hashslot version.
     Version { version: String },
@@ -154,7 +155,7 @@ pub struct ViewState {
     pub commands: Vec<Mark>,
     /// The number of events up to and including the displayed one.
     pub until: usize,
-    /// Whether [`Ask::Advance`](crate::Ask) has nothing more to show.
+    /// Whether [`Ask::Advance`](crate::RequestKind) has nothing more to show.
     pub is_caught_up: bool,
     /// The port of the node that the `redis-cli -c` client is connected to.
     pub cli_at: u16,

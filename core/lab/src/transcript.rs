@@ -1,11 +1,10 @@
 //! Step transcripts: a line's output, as `redis-cli --no-raw` would print it.
 
 use hashslot_node::Switch;
+use hashslot_sim::World;
 use hashslot_sim::bootstrap::Setup;
-use hashslot_sim::event::{Event, EventKind};
-use hashslot_sim::session::Session;
-use hashslot_sim::step::{ClientKind, ClientName, Line, Step};
-use hashslot_sim::{Trace, World};
+use hashslot_sim::session::{Session, printed};
+use hashslot_sim::step::{Line, Step};
 
 use crate::inspect::inspect;
 use crate::lesson::FrontMatter;
@@ -39,35 +38,6 @@ fn unknown_node(world: &World, line: &Line) -> Option<String> {
     let is_about_nodes = matches!(line, Line::Ask(_) | Line::Step(Step::RunUntil { .. }));
     let ports = if is_about_nodes { line.ports() } else { Vec::new() };
     ports.into_iter().find_map(|port| world.require_node(port).err())
-}
-
-/// Returns the client output and rejections from trace position `from` on.
-pub fn printed(world: &World, trace: &Trace, from: usize) -> Vec<String> {
-    trace.from(from).flat_map(|event| lines_of(world, event)).collect()
-}
-
-/// Returns the output lines of one event.
-pub fn lines_of(world: &World, event: &Event) -> Vec<String> {
-    match &event.kind {
-        EventKind::Refused(hint) => vec![format!("(refused) {hint}")],
-        EventKind::Client(note) => {
-            let owner = world.clients().iter().find(|(_, actor)| *actor == event.id.owner);
-            owner.map_or_else(Vec::new, |(name, _)| {
-                let kind = world.client(name).map_or(ClientKind::Plain, |(_, c)| c.kind());
-                note.lines(&prompt_name(name), kind)
-            })
-        }
-        _ => Vec::new(),
-    }
-}
-
-/// Returns a client's name as it appears before the `>` of its prompt.
-fn prompt_name(name: &ClientName) -> String {
-    match name {
-        ClientName::Cli => String::new(),
-        ClientName::Node(port) => port.number().to_string(),
-        ClientName::Named(name) => name.as_str().to_owned(),
-    }
 }
 
 /// Builds the world setup that a lesson's front matter describes.

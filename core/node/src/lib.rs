@@ -1,9 +1,11 @@
 //! One simulated Redis process, as a pure state machine.
 //!
 //! [`Node::handle`] takes the time and an input and produces effects; it has no access to a clock,
-//! a socket or another node. A node is a redis-server ([`Server`]) with its cluster state
-//! ([`Cluster`]), or a standalone server if `cluster-enabled` is off; such a server may be a
-//! [`Sentinel`]. This module only routes inputs to these parts and orders their work.
+//! a socket or another node. A node is a redis-server (`Server`) with its cluster state
+//! (`Cluster`), or a standalone server if `cluster-enabled` is off; such a server may be a
+//! `Sentinel`. This module only routes inputs to these parts and orders their work.
+
+#![warn(missing_docs)]
 
 mod cluster;
 #[doc(hidden)]

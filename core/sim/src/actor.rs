@@ -43,6 +43,7 @@ pub struct Server {
 
 /// The state of a server process.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Process {
     /// Handling inputs normally.
     Running,

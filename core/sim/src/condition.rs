@@ -13,6 +13,7 @@ use crate::step::scan::Scan;
 
 /// A predicate over the current state of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Condition {
     /// The node's ROLE is master.
     IsMaster(Port),

@@ -30,6 +30,7 @@ pub struct Event {
 
 /// The type and payload of an event.
 #[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum EventKind {
     /// A step was applied.
     Step(Box<Step>),
@@ -86,6 +87,7 @@ pub enum Lifecycle {
 
 /// A summary of a packet, as stored in the trace.
 #[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum PacketSummary {
     /// A bus message without a subject node; `epoch` is the sender's current epoch.
     Bus { kind: Kind, epoch: u32 },

@@ -10,6 +10,8 @@
 //! A world also evaluates conditions, checks invariants and hazards, and accepts connections from
 //! external clients. A [`Session`] adds history, rewinding and branches.
 
+#![warn(missing_docs)]
+
 pub mod actor;
 pub mod bootstrap;
 pub mod checker;
@@ -17,6 +19,7 @@ pub mod client;
 #[doc(hidden)]
 pub mod compat;
 pub mod condition;
+mod error;
 pub mod event;
 pub mod external;
 pub mod network;
@@ -30,6 +33,7 @@ mod world;
 pub use bootstrap::Setup;
 pub use client::Client;
 pub use client::workload::Workload;
+pub use error::Error;
 pub use event::{Event, EventKind};
 pub use external::{ExternalInput, ExternalOutput};
 pub use session::Session;

@@ -15,6 +15,7 @@ use crate::network::connection::{ConnKey, SocketId};
 
 /// A scheduled entry of the event queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Due {
     /// A server's cron timer; ignored if it belongs to an earlier incarnation.
     Tick { actor: ActorId, incarnation: u32 },

@@ -22,6 +22,7 @@ pub struct PendingStep {
 
 /// The condition that completes an applied step.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum StepWait {
     /// The step is already complete.
     ForNothing,

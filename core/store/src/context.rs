@@ -55,10 +55,11 @@ pub struct Context {
     pub listened: EventClasses,
     /// The keyspace events emitted so far, limited to the classes in `listened`.
     pub events: Vec<KeyEvent>,
-    /// The ready key that unblocked the client, when a blocked command is retried; see [`Waits`].
+    /// The ready key that unblocked the client, when a blocked command is retried; see
+    /// [`BlockRequest`](crate::BlockRequest).
     pub woken_by: Option<Bytes>,
     /// Keys signalled as ready (they gained data or were deleted), each with the group of blocked
-    /// commands to retry; see [`Waits`].
+    /// commands to retry; see [`BlockRequest`](crate::BlockRequest).
     pub ready: Vec<(Group, Bytes)>,
     /// Keys that this command found expired and deleted.
     pub(super) expired: Vec<Bytes>,

@@ -6,6 +6,8 @@
 //! commands to propagate, and the modified keys. This layer knows nothing of slot ownership or
 //! migration.
 
+#![warn(missing_docs)]
+
 mod blocking;
 mod command;
 #[doc(hidden)]

@@ -32,8 +32,8 @@ pub struct BlockRequest {
     pub keys: Vec<Bytes>,
     /// The deadline in Unix milliseconds; `None` blocks forever.
     pub until_ms: Option<i64>,
-    /// The command to retry, with the ready key in [`Context::woken_by`]. If it blocks again, the
-    /// client keeps its queue position and its deadline.
+    /// The command to retry, with the ready key in [`woken_by`](crate::Context::woken_by). If it
+    /// blocks again, the client keeps its queue position and its deadline.
     pub again: Args,
 }
 

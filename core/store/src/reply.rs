@@ -13,6 +13,7 @@ use crate::{Dialect, shortest_double};
 
 /// A reply, independent of the protocol version.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Reply {
     /// A simple string, without line breaks: `OK`, `PONG`, `string`.
     Simple(Cow<'static, str>),

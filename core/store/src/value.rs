@@ -1,7 +1,8 @@
 //! The value of a key: one of six data types.
 //!
-//! All types implement a common interface ([`DataType`]); a type's own commands reach the concrete type
-//! through [`Collection`]. Values are persistent data structures, so a clone is an O(1) snapshot.
+//! All types implement a common interface ([`DataType`]); a type's own commands reach the concrete
+//! type through [`Collection`]. Values are persistent data structures, so a clone is an O(1)
+//! snapshot.
 
 use bytes::Bytes;
 

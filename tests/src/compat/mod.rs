@@ -5,8 +5,8 @@
 //! against real Redis, so that its own failures are not blamed on the simulator.
 //!
 //! - [`Servers`] starts, kills and restarts real or simulated nodes.
-//! - [`redis_cli`] runs redis-cli and captures its output; [`masks`] removes the nondeterministic
-//!   parts.
+//! - [`redis_cli`] runs redis-cli and captures its output; [`redis_cli_output`] removes the
+//!   nondeterministic parts.
 //! - [`program`] runs a client library's test script and injects the faults that it requests.
 
 pub mod program;

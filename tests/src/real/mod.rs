@@ -159,8 +159,8 @@ pub struct RawReply {
 }
 
 impl Connection {
-    /// Sends raw bytes and reads until EOF or until the connection is idle for `idle_timeout`. Returns the
-    /// data and whether the peer closed.
+    /// Sends raw bytes and reads until EOF or until the connection is idle for `idle_timeout`.
+    /// Returns the data and whether the peer closed.
     pub fn exchange(&mut self, bytes: &[u8], idle_timeout: Duration) -> (Bytes, PeerClosed) {
         // The write may fail if the peer has closed; the read below shows that.
         let _ = self.stream.write_all(bytes);

@@ -172,7 +172,8 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
                 <p class="buttons">
                     <button id="primary" class="primary continue" type="button"
                         onclick={ask(RequestKind::Continue)}>{ "Continue" }</button>
-                    <button class="watch" type="button" onclick={ask(RequestKind::WhatIf { option: 0 })}>
+                    <button class="watch" type="button"
+                        onclick={ask(RequestKind::WhatIf { option: 0 })}>
                         { "Watch a solution" }
                     </button>
                     if stars != Some(3) { { begin_again(props) } }

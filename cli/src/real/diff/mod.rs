@@ -86,8 +86,8 @@ pub fn simulate_all(plan: &Plan) -> Result<Simulated, Stopped> {
     Ok(Simulated { recordings, profile: plan.setup.profile })
 }
 
-/// Runs a lesson on a real target and compares it with the simulated runs. `on_line` is called before
-/// each line.
+/// Runs a lesson on a real target and compares it with the simulated runs. `on_line` is called
+/// before each line.
 pub fn compare(
     plan: Plan,
     simulated: &Simulated,

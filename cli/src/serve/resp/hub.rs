@@ -155,8 +155,8 @@ impl Hub {
         self.waiting.push(mailbox);
     }
 
-    /// Opens the simulated connection for a socket; `host` is as in [`ExternalInput::Open`]. Connection
-    /// IDs are never reused.
+    /// Opens the simulated connection for a socket; `host` is as in [`ExternalInput::Open`].
+    /// Connection IDs are never reused.
     pub fn open(&mut self, mailbox: Rc<Mailbox>, to: Port, host: Option<IpAddr>) -> ConnId {
         let conn = ConnId(self.conns_opened);
         self.conns_opened += 1;

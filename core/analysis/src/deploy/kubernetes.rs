@@ -82,7 +82,7 @@ fi
     )
 }
 
-/// Returns the hostnames for the certificate used with [`write`].
+/// Returns the hostnames for the certificate used with [`write()`].
 pub fn names(count: usize) -> Vec<String> {
     names_in(count, None)
 }

@@ -19,7 +19,7 @@ pub fn escape_controls(text: &str) -> String {
     escaped
 }
 
-/// Like [`escape_controls`], but keeps line breaks. Each line ends with `\n`.
+/// Like `escape_controls`, but keeps line breaks. Each line ends with `\n`.
 pub fn escape_lines(text: &str) -> String {
     text.lines().map(|line| escape_controls(line) + "\n").collect()
 }

@@ -19,7 +19,8 @@ pub struct FailedRun {
     begin: World,
     /// The steps with their times, excluding those that only wait.
     steps: Vec<(Time, Step)>,
-    /// The failure's category, as in [`Hazard::CATEGORIES`](hashslot_sim::checker::hazard::Hazard::CATEGORIES).
+    /// The failure's category, as in
+    /// [`Hazard::CATEGORIES`](hashslot_sim::checker::hazard::Hazard::CATEGORIES).
     pub way: &'static str,
     /// The time of its first occurrence.
     pub at: Time,

@@ -2,7 +2,7 @@
 //!
 //! Each seed determines a cluster, a workload and a minute of random faults. The invariants are
 //! checked on every event, and after the last fault all nodes have a minute to agree. A failing run
-//! is a script, which [`shrink`] minimises and the shell can play like any other.
+//! is a script, which [`shrink`](crate::shrink()) minimises and the shell can play like any other.
 //!
 //! The same machinery searches for minimal runs that show a hazard, estimates how likely a hazard
 //! was, and measures what a failure costs clients.

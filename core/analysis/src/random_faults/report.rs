@@ -24,7 +24,8 @@ pub struct SeedReport {
     pub has_lost_slots: bool,
     /// The number of workload writes that were acknowledged.
     pub writes_acknowledged: u64,
-    /// The count of each hazard category, in the order of [`hashslot_sim::checker::hazard::Hazard::CATEGORIES`].
+    /// The count of each hazard category, in the order of
+    /// [`hashslot_sim::checker::hazard::Hazard::CATEGORIES`].
     pub hazards: Vec<(&'static str, u32)>,
     /// The digest of the run.
     pub digest: u64,

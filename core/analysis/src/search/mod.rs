@@ -11,6 +11,7 @@ mod scenarios;
 pub(crate) mod searcher;
 
 use hashslot_lab::view::counted;
+use hashslot_sim::Error;
 
 use crate::{ClusterSpec, Job, Outcome, Property, SearchStrategy, Study};
 
@@ -45,6 +46,31 @@ pub struct Search {
     /// The properties and seeds whose runs are waiting to be minimised.
     candidates: Vec<(Property, u64)>,
     found: Vec<SearchFinding>,
+}
+
+/// Searches the first `seeds` seeds with random faults, on the current thread, and returns the
+/// shortest run that it finds with the property. Use [`Search`] to run the jobs in parallel.
+///
+/// # Errors
+///
+/// [`Error::Analysis`] if the cluster is invalid, or the property names a node that it lacks.
+pub fn search(
+    cluster: ClusterSpec,
+    property: Property,
+    seeds: u64,
+) -> Result<Option<SearchFinding>, Error> {
+    let seeds = Seeds { first: 0, stride: 1, count: seeds };
+    let mut search = Search::new(cluster, SearchStrategy::Random, seeds, &[property])
+        .map_err(Error::Analysis)?;
+    loop {
+        let jobs = search.round();
+        if jobs.is_empty() {
+            return Ok(search.found.pop());
+        }
+        for job in jobs {
+            search.take(job.work().map_err(Error::Analysis)?);
+        }
+    }
 }
 
 impl Search {

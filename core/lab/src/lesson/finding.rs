@@ -10,6 +10,7 @@ use super::{Exchange, Lesson};
 
 /// A discrepancy between a lesson and its run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Finding {
     /// A step of a `lab` block printed unexpected output.
     Output(Mismatch),

@@ -21,6 +21,7 @@ pub struct Markdown {
 
 /// A block of prose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Node {
     /// A heading of level 1 to 6.
     Heading { level: u8, inlines: Vec<Inline> },
@@ -40,6 +41,7 @@ pub enum Node {
 
 /// A run of text within a block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Inline {
     /// Plain text.
     Text(String),

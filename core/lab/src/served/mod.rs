@@ -7,8 +7,8 @@
 //!
 //! For each request, a front end does the following. If [`Lab::wants_snapshot`] is true, it first
 //! passes the newest snapshot to [`Lab::refresh`]. If [`Lab::is_for_served`] is true, it executes
-//! the request on the served cluster, refreshes, and responds with [`Lab::served_response`]. Every other
-//! request goes to [`Lab::handle`].
+//! the request on the served cluster, refreshes, and responds with [`Lab::served_response`]. Every
+//! other request goes to [`Lab::handle`].
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;

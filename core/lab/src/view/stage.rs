@@ -86,6 +86,7 @@ pub struct NodeOnStage {
 
 /// A node's role, with its master identified by port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum RoleOnStage {
     /// A master.
     Master,

@@ -53,6 +53,7 @@ pub struct PeerView<'a> {
 
 /// The role of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Role {
     /// A master.
     Master,

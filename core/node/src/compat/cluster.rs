@@ -132,7 +132,8 @@ impl Cluster {
             || header.current_epoch > self.epochs.current
             || header.config_epoch > cold.config_epoch
             || header.manual != Manual::None
-            // `update_address_if_needed`, `copy_flag`, `process_sender_role`, `process_sender_slots`
+            // `update_address_if_needed`, `copy_flag`, `process_sender_role`,
+            // `process_sender_slots`
             || peer.addr != (Addr { ip, ..header.addr })
             || differs(Flags::NOFAILOVER)
             || differs(Flags::MASTER)

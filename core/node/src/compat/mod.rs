@@ -1,5 +1,5 @@
-//! Deprecated names of earlier releases. Nothing in hashslot uses them; `hashslot-core` exports them
-//! at their old paths.
+//! Deprecated names of earlier releases. Nothing in hashslot uses them; `hashslot-core` exports
+//! them at their old paths.
 
 #![allow(deprecated, missing_docs)]
 

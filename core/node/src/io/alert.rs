@@ -23,6 +23,7 @@ pub struct Alert {
 
 /// The numeric details of a Sentinel event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Figure {
     /// The event has no numeric details.
     None,

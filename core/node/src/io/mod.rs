@@ -31,6 +31,7 @@ pub enum Service {
 
 /// An input to a node's state machine.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Input {
     /// The process has started.
     Started,
@@ -79,6 +80,7 @@ pub enum Packet {
 
 /// An action that a node requests from the world.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Effect {
     /// Opens a connection.
     Connect { conn: ConnId, to: Ipv4Addr, port: u16, service: Service },

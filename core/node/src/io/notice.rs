@@ -16,6 +16,7 @@ use super::repl_message::ReplId;
 
 /// An event that produces one or a few lines in the server log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Notice {
     // The process.
     /// A cluster node has started, with a loaded or newly generated id.
@@ -198,6 +199,7 @@ pub enum Identity {
 
 /// Why a master rejected a partial resync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum NotContinued {
     /// The replica requested a full resync.
     NothingKnown { replica: Addr },

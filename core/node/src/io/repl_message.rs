@@ -31,6 +31,7 @@ pub struct ReplEntry {
 
 /// A message between a master and its replica.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ReplMessage {
     /// The replica's PING, which opens the handshake.
     Ping,

@@ -122,8 +122,8 @@ impl Server {
         client.login == AuthState::Required && self.acl.default_auth() == AuthState::Required
     }
 
-    /// Authenticates a client as `user`. `Err` is the error reply; `command` is the command name for
-    /// the ACL log.
+    /// Authenticates a client as `user`. `Err` is the error reply; `command` is the command name
+    /// for the ACL log.
     pub(super) fn authenticate(
         &mut self,
         conn: ConnId,

@@ -39,7 +39,8 @@ pub struct Client {
     pub(super) caching: Caching,
     pub(super) reply_mode: ReplyMode,
     pub(super) last_command: Option<&'static str>,
-    /// The time of connection, in Unix seconds. `last_interaction_s` is the time of the last input or reply.
+    /// The time of connection, in Unix seconds. `last_interaction_s` is the time of the last input
+    /// or reply.
     pub(super) created_s: u64,
     pub(super) last_interaction_s: u64,
     /// The recent peak size of the query buffer. `said` is that of the output buffer.

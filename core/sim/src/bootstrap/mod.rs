@@ -11,7 +11,6 @@ use hashslot_base::{ActorId, Addr, ConnId, Digest, EventId, SimDuration, Time};
 use hashslot_node::{Config, Effect, Input, Node, Packet, Profile, Service, Version};
 use hashslot_store::{Reply, decode_reply, encode_command};
 
-use crate::World;
 use crate::actor::{Actor, PendingInput, Process, Server, TICK};
 use crate::client::WAITING_AFTER;
 use crate::event::{EventKind, Lifecycle};
@@ -21,6 +20,7 @@ use crate::scheduler::{Due, Queue};
 use crate::step::Port;
 use crate::trace::{Level, Trace};
 use crate::world::effects::{CausedBy, Scratch};
+use crate::{Error, World};
 pub use create_cluster::slots_of;
 use progress::Forming;
 
@@ -83,6 +83,27 @@ impl Default for Setup {
 }
 
 impl Setup {
+    /// Returns the setup with a redis.conf setting changed on every node.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Setting`] if the setting is unknown or the value is invalid.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// # use hashslot_sim::{Error, Setup};
+    /// let setup = Setup::default().with_setting("cluster-node-timeout", "2000")?;
+    /// assert_eq!(setup.config.node_timeout_ms, 2_000);
+    /// assert!(setup.with_setting("cluster-node-timeout", "soon").is_err());
+    /// # Ok::<(), Error>(())
+    /// ```
+    pub fn with_setting(mut self, name: &str, value: &str) -> Result<Setup, Error> {
+        let invalid = |reason| Error::Setting { name: name.to_owned(), reason };
+        self.config.set_at_start(name, value).map_err(invalid)?;
+        Ok(self)
+    }
+
     /// Switches to the profile of another server version, and to its default backlog size.
     pub fn with_version(self, version: Version) -> Setup {
         let mut config = self.config;

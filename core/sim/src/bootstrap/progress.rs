@@ -9,6 +9,7 @@ use std::sync::OnceLock;
 
 /// The progress of cluster formation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Forming {
     /// Each node knows `known` of the `nodes` nodes, on average.
     Joining { known: u16, nodes: u16 },

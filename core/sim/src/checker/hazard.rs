@@ -56,6 +56,7 @@ pub const HAZARDS: &[HazardSpec] = &[
 
 /// An occurrence of a hazard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Hazard {
     /// An acknowledged write is no longer held by any node that may own its slot.
     WriteLost {
@@ -146,6 +147,7 @@ pub struct HazardContext<'a> {
 
 /// An occurrence that triggers a hazard check.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum HazardTrigger {
     /// A replica was promoted to master.
     Promoted(ActorId),

@@ -18,6 +18,7 @@ pub type Endpoint = SocketAddrV4;
 
 /// An input to a client's state machine.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ClientInput {
     /// The user submits a command.
     Ask(Args),
@@ -35,6 +36,7 @@ pub enum ClientInput {
 
 /// An output of a client's state machine, performed by the world.
 #[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ClientEffect {
     /// Opens a connection to a node.
     Connect { conn: ConnId, to: Endpoint },
@@ -101,6 +103,7 @@ pub enum WorkloadError {
 /// A trace record made by a client. Each round trip is one [`ClientNote::Asked`] followed by its
 /// outcome.
 #[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ClientNote {
     /// A command was sent to a node.
     Asked { node: Endpoint, args: Args },

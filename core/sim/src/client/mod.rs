@@ -5,10 +5,10 @@
 //! cluster-*aware* client caches the slot map, sends each command directly to the slot's owner, and
 //! updates the map when it is stale.
 //!
-//! One state machine serves all three. Each command is a [`Request`] that goes through round trips
+//! One state machine serves all three. Each command is a `Request` that goes through round trips
 //! of three types: the command itself, a preceding ASKING, or a slot map refresh. Requests are
 //! served one at a time, in FIFO order. The differences between the kinds are captured in
-//! [`RetryPolicy`].
+//! `RetryPolicy`.
 //!
 //! The following client mirrors `redis-cli.c: cliSendCommand, cliReadReply, issueCommandRepeat`
 //! (Redis 7.0): it does not limit redirects, and sends ASKING as a separate round trip. The aware

@@ -36,6 +36,7 @@ const REDIRECT_SCAN_MAX: usize = 16 << 10;
 /// An action of an external client. The caller assigns connection IDs, increasing from 0, and never
 /// reuses one.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ExternalInput {
     /// Opens a connection. `host` is the address by which the client reaches the nodes, if it
     /// differs from their shared one; nodes then announce that address to it.
@@ -48,6 +49,7 @@ pub enum ExternalInput {
 
 /// A notification from the simulation to an external client.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ExternalOutput {
     /// The connection was established.
     Up { conn: ConnId },

@@ -67,6 +67,7 @@ impl SocketId {
 
 /// The TCP state of one end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum SocketState {
     /// The SYN was sent, and retransmitted `retries` times.
     Connecting { retries: u8 },

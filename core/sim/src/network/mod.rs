@@ -33,6 +33,7 @@ use pipe::{
 
 /// An output of the network, to be handled by the world.
 #[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Output {
     /// An input for the actor `to`; `peer` is the other end, and `cause` the event that sent it.
     Arrival { to: ActorId, peer: Option<ActorId>, input: Input, cause: Option<EventId> },

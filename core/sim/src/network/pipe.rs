@@ -100,6 +100,7 @@ pub struct SendContext<'a> {
 
 /// The outcome of an attempt to send a pipe's waiting segments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum SendOutcome {
     /// There was nothing to send.
     Idle,

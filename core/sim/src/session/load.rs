@@ -40,6 +40,7 @@ pub enum Progress {
 
 /// The result of comparing a replay with the digest in the saved run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Ending {
     /// The replay has the recorded digest.
     Same,
@@ -58,8 +59,8 @@ impl Ending {
         match self {
             Ending::Same => None,
             Ending::Differs { said: recorded } => Some(format!(
-                "The file says {recorded:016x}: this version of hashslot plays the run differently, or \
-                 the file was changed. The version that wrote it plays it as it was."
+                "The file says {recorded:016x}: this version of hashslot plays the run \
+                 differently, or the file was changed. The version that wrote it plays it as it was."
             )),
             Ending::Missing => Some(
                 "The last line of the file is missing, perhaps because its writer was killed: it \

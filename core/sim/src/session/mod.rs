@@ -15,6 +15,7 @@
 
 mod branch;
 mod checkpoint;
+mod execute;
 mod external;
 mod header;
 mod load;
@@ -31,6 +32,7 @@ use crate::condition::Condition;
 use crate::step::Step;
 use crate::{Level, Setup, Trace, World};
 pub use branch::Branch;
+pub use execute::{lines_of, printed};
 pub use load::{Ending, Loader, Progress};
 pub use replay::{ReplayState, ReplayStop};
 pub use script::{Entry, Script};

@@ -81,8 +81,8 @@ impl ReplayState {
         }
     }
 
-    /// Continues the wait of the pending step. Returns [`ReplayStop::ToTheTime`] if it extends beyond
-    /// `to`.
+    /// Continues the wait of the pending step. Returns [`ReplayStop::ToTheTime`] if it extends
+    /// beyond `to`.
     fn wait(&mut self, script: &Script, to: Time, trace: &mut Trace) -> ReplayStop {
         let Some(begun) = &self.pending_step else {
             return ReplayStop::ToTheEnd;

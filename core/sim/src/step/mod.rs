@@ -32,6 +32,7 @@ pub use verbs::{MESSAGE_KINDS, VERBS, Verb};
 /// An action on the world: a client command, a fault, a configuration change, or the passing of
 /// time.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Step {
     /// A client sends a command, and time runs until the reply arrives (by default at most a
     /// second). The arguments indexed in `ids` stand for node IDs: see [`Step::with_ids`].
@@ -111,6 +112,7 @@ impl Step {
 
 /// A read-only query of the world; it does not advance time.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Query {
     /// The `last` most recent events, of one node or of all.
     Events { node: Option<Port>, last: u32 },

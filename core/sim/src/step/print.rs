@@ -209,7 +209,12 @@ macro_rules! print_by_row {
     )*};
 }
 
-print_by_row!(ClientKind: CLIENT_KINDS, MessageKind: MESSAGE_KINDS, ForcedSample: DRAWS, PathDirection: WAYS);
+print_by_row!(
+    ClientKind: CLIENT_KINDS,
+    MessageKind: MESSAGE_KINDS,
+    ForcedSample: DRAWS,
+    PathDirection: WAYS
+);
 
 /// Implements `FromStr`, `Serialize` and `Deserialize` through the text form.
 macro_rules! text_form {

@@ -278,7 +278,8 @@ impl World {
         Ok(())
     }
 
-    /// Calls `act` for the path `from` to `to`, and also for the reverse path with `PathDirection::BothWays`.
+    /// Calls `act` for the path `from` to `to`, and also for the reverse path with
+    /// `PathDirection::BothWays`.
     fn for_each_direction(
         &mut self,
         from: impl Into<Party>,

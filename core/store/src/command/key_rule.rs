@@ -34,6 +34,7 @@ pub enum BeginSearch {
 
 /// The `find_keys` step of a key spec: which arguments are keys, relative to the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum FindKeys {
     /// Key spec `range`: `lastkey` (relative to the start; negative counts from the end),
     /// `keystep`, and `limit` (if above 1, only `1/limit` of the remaining arguments are keys).

@@ -15,6 +15,7 @@ pub(crate) struct AccessInfo(u32);
 
 /// The kind of access tracking that a server uses for its keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum AccessTracking {
     /// LRU: the time of the last access.
     #[default]

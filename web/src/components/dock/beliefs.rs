@@ -97,7 +97,8 @@ fn Matrix(props: &MatrixProps) -> Html {
             .collect::<Vec<_>>();
         let chosen = (props.at.0 == row.by).then_some(props.at.1);
         html! {
-            <Row key={row.by} by={row.by} is_gone={row.truth == ProcessStatus::Gone} {cells} {chosen}
+            <Row key={row.by} by={row.by} is_gone={row.truth == ProcessStatus::Gone}
+                {cells} {chosen}
                 ports={ports.clone()} on_pick={props.on_pick.clone()}
                 is_pointed={props.pointed.contains(&row.by)} />
         }

@@ -85,6 +85,7 @@ pub struct GoalCondition {
 
 /// The kind of a goal condition: a world state or a command's reply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ConditionKind {
     /// `condition` has held continuously for `held`.
     State { condition: Condition, held: SimDuration },

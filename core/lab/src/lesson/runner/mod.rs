@@ -50,6 +50,7 @@ pub enum Target {
 
 /// A request from the runner to its driver. Each variant names the `Observation` that it expects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum RunnerRequest {
     /// Show the prose of `block`. Expects `Seen`.
     Show { block: usize },

@@ -49,6 +49,7 @@ pub struct ClientCard {
 
 /// The kind of client that a card represents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ClientRole {
     /// The unnamed clients of the prompts `>` and `7000>`, shown as one.
     #[default]

@@ -30,6 +30,7 @@ pub struct Opinions {
 
 /// The state of a replica's or Sentinel's election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Candidacy {
     /// The replica, of this `rank`, will request votes after `left`.
     Waiting { rank: u64, left: SimDuration },
@@ -45,6 +46,7 @@ pub enum Candidacy {
 
 /// A node's response to a vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Vote {
     /// The node voted for the node at port `to` in `epoch`.
     Granted { epoch: u64, to: u16 },

@@ -23,6 +23,7 @@ pub struct Replication {
 
 /// The state of a replica's link to its master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum Link {
     /// Not connected.
     Down,

@@ -1,7 +1,8 @@
 //! The text format of nodes.conf: writer and parser.
 //!
 //! The simulated file must match the real one, and a corrupt file must have the same consequences.
-//! So the saved state ([`NodesConf`]) is serialized to this text, and a restart reads only the text.
+//! So the saved state ([`NodesConf`]) is serialized to this text, and a restart reads only the
+//! text.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterSaveConfig, clusterLoadConfig`): a line for each node as
 //! in CLUSTER NODES, then `vars currentEpoch N lastVoteEpoch N`. Parsing:

@@ -350,8 +350,8 @@ impl Server {
         if self.is_replica() || self.pauses.any() { Role::Replica } else { Role::Master }
     }
 
-    /// Sends the reply of a command that returned [`Response::Deferred`] and resumes its client, unless
-    /// another command of the same transaction defers its reply too.
+    /// Sends the reply of a command that returned [`Response::Deferred`] and resumes its client,
+    /// unless another command of the same transaction defers its reply too.
     pub(super) fn finish_deferred_command(
         &mut self,
         mode: &mut dyn Mode,

@@ -110,8 +110,8 @@ fn slow_log_advice(server: &Server, threshold_ms: u64) -> String {
         Err(_) => format!(
             "- There are latency issues with potentially slow commands you are using. Try to \
              enable the Slow Log Redis feature using the command 'CONFIG SET \
-             slowlog-log-slower-than {threshold_us}'. If the Slow log is disabled Redis is not able to \
-             log slow commands execution for you.\n"
+             slowlog-log-slower-than {threshold_us}'. If the Slow log is disabled Redis is \
+             not able to log slow commands execution for you.\n"
         ),
         Ok(slow_log_us) if slow_log_us / 1_000 > threshold_ms => format!(
             "- Your current Slow Log configuration only logs events that are slower than your \

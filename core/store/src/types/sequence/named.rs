@@ -16,7 +16,8 @@ pub struct Named<T> {
 }
 
 /// The fingerprint of a name. The digest consumes eight bytes per step and each step is invertible,
-/// so two names of equal length up to [`Fingerprint::EXACT_BYTES`] are equal if their fingerprints are.
+/// so two names of equal length up to [`Fingerprint::EXACT_BYTES`] are equal if their fingerprints
+/// are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Fingerprint {
     digest: u64,

@@ -134,8 +134,8 @@ fn integer_option(
     Ok(Val::Num(setting.get(state).into()))
 }
 
-/// Sets a setting to one of `options` from argument `index`, unless that is nil. Returns the current
-/// value.
+/// Sets a setting to one of `options` from argument `index`, unless that is nil. Returns the
+/// current value.
 fn enum_option(
     state: &mut State,
     index: usize,
