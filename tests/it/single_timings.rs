@@ -178,7 +178,7 @@ impl Run {
         self.world.apply(&step, &mut self.trace);
     }
 
-    /// Starts the measurement and applies this step.
+    /// Applies a step, and makes it the origin from which the times of facts are measured.
     fn begin(&mut self, line: &str) {
         self.begun = (self.world.now(), self.trace.len());
         self.step(line);

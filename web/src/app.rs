@@ -9,6 +9,7 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
+use crate::cluster_switch::{ServerMode, World, Worlds, use_world};
 use crate::components::course::Course;
 use crate::components::dock::Dock;
 use crate::components::header::Header;
@@ -32,7 +33,6 @@ use crate::model::{Action, Model, Sheet, UiError};
 use crate::navigation::{use_address, use_progress};
 use crate::polling::use_polling;
 use crate::reveal::is_setup;
-use crate::worlds::{ServerMode, World, Worlds, use_world};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

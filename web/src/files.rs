@@ -9,10 +9,10 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, FileList, HtmlAnchorElement, Url};
 use yew::prelude::*;
 
+use crate::cluster_switch::{World, Worlds};
 use crate::lab_client::LabClient;
 use crate::model::Action;
 use crate::navigation::open_file;
-use crate::worlds::{World, Worlds};
 
 /// The maximum size of a file to open, in bytes: a run has to fit into the browser's memory several
 /// times.

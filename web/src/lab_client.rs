@@ -9,10 +9,10 @@ use std::rc::Rc;
 use hashslot_core::base::SimDuration;
 use yew::prelude::*;
 
+use crate::cluster_switch::World;
 use crate::lab::{RequestKind, ResponseKind};
 use crate::model::{Action, Model};
 use crate::transport::{ConnectionState, Transport};
-use crate::worlds::World;
 
 /// Sends requests to one lab and dispatches the responses to the model. Clones share the
 /// connection.

@@ -16,6 +16,7 @@
 //! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
+mod cluster_switch;
 mod components;
 mod course;
 mod crash;
@@ -36,7 +37,6 @@ pub mod transport;
 pub mod trial;
 pub mod wire;
 mod worker;
-mod worlds;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -50,9 +50,9 @@ pub fn start_page(offered: &str) {
     let root =
         gloo::utils::document().get_element_by_id("app").expect("index.html has an element #app");
     let offer = match offered {
-        "cluster" => worlds::ServerMode::Cluster,
-        "lesson" => worlds::ServerMode::Lesson,
-        _ => worlds::ServerMode::PageOnly,
+        "cluster" => cluster_switch::ServerMode::Cluster,
+        "lesson" => cluster_switch::ServerMode::Lesson,
+        _ => cluster_switch::ServerMode::PageOnly,
     };
     let notice = (offered == "kept").then_some(app::OFFLINE_NOTICE);
     let intro = root.query_selector(".intro").ok().flatten();

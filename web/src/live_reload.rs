@@ -9,12 +9,12 @@ use serde::Deserialize;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
+use crate::cluster_switch::{self, ServerMode};
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
 use crate::navigation::{file_of_fragment, show_open_error};
 use crate::storage::OWN_PREFIX;
 use crate::texts;
-use crate::worlds::{self, ServerMode};
 
 const POLL_INTERVAL_MS: u32 = 1_000;
 
@@ -35,12 +35,12 @@ pub fn use_live_reload(client: &LabClient, offer: ServerMode) {
     let last = use_mut_ref(|| None::<LessonFile>);
     let wanted = use_mut_ref(String::new);
     use_effect_with((), move |()| {
-        let fragment = worlds::page_fragment(offer).unwrap_or_default();
+        let fragment = cluster_switch::page_fragment(offer).unwrap_or_default();
         let is_own = fragment.contains(OWN_PREFIX) || file_of_fragment(&fragment).is_some();
         let is_elsewhere = !fragment.is_empty() && !is_own;
         let poll = move || {
             let (client, last) = (client.clone(), last.clone());
-            if let Some(file) = file_of_fragment(&worlds::fragment()) {
+            if let Some(file) = file_of_fragment(&cluster_switch::fragment()) {
                 *wanted.borrow_mut() = file.to_owned();
             }
             let path = format!("written.json?file={}", wanted.borrow());

@@ -13,6 +13,7 @@ use hashslot_core::lesson::Block;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
+use crate::cluster_switch::{self, ServerMode};
 use crate::lab::{
     LINK_LEAD, Lesson, LessonState, RequestKind, ResponseKind, RunnerRequest, ViewState,
 };
@@ -20,7 +21,6 @@ use crate::lab_client::{LabClient, Navigation};
 use crate::model::{Action, Arrival, Model};
 use crate::reveal::is_setup;
 use crate::storage::{self, OWN_PREFIX, Progress};
-use crate::worlds::{self, ServerMode};
 use crate::{course, texts};
 
 const CHANGED: &str = "This lesson, or the simulator, has changed since you were here. What you \
@@ -37,7 +37,7 @@ const NOT_KEPT: &str = "Your browser cannot keep your place in this lesson: its 
 pub fn use_address(client: &LabClient, offer: ServerMode) {
     let client = client.clone();
     use_effect_with((), move |()| {
-        match (worlds::page_fragment(offer), storage::load_from_history()) {
+        match (cluster_switch::page_fragment(offer), storage::load_from_history()) {
             (Some(fragment), Some((link, arrival))) => {
                 client.record_address(&fragment);
                 resume(link, arrival, open_request(&fragment), &client);
@@ -69,7 +69,7 @@ fn open_request(fragment: &str) -> RequestKind {
 }
 
 fn open_address(client: &LabClient, offer: ServerMode) {
-    let Some(fragment) = worlds::page_fragment(offer) else { return };
+    let Some(fragment) = cluster_switch::page_fragment(offer) else { return };
     let is_written = offer == ServerMode::Lesson
         && (fragment.is_empty() || file_of_fragment(&fragment).is_some());
     // Returning from the served cluster keeps the open lesson. A lesson being edited is opened by
@@ -81,7 +81,7 @@ fn open_address(client: &LabClient, offer: ServerMode) {
 
 /// Navigates to a fragment of the in-browser world, as if a link were clicked.
 pub fn navigate(fragment: &str, client: &LabClient) {
-    worlds::push_fragment(fragment);
+    cluster_switch::push_fragment(fragment);
     client.record_address(fragment);
     open_fragment(fragment, client);
 }
@@ -170,7 +170,7 @@ pub fn open_file(file: String, source: String, client: &LabClient) {
     let handle = client.clone();
     open_text(file, source, None, client, move |own| {
         let address = own.map(|key| format!("lesson={key}")).unwrap_or_default();
-        worlds::push_fragment(&address);
+        cluster_switch::push_fragment(&address);
         handle.record_address(&address);
     });
 }

@@ -9,10 +9,10 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::view::Traffic;
 use yew::prelude::*;
 
+use crate::cluster_switch::{World, Worlds};
 use crate::lab::{RequestKind, ServedStatus, ViewState, WatchMode};
 use crate::lab_client::LabClient;
 use crate::model::{ConnectionStatus, Model};
-use crate::worlds::{World, Worlds};
 
 /// The polling interval, in ms.
 const POLL_INTERVAL_MS: u32 = 100;

@@ -13,7 +13,7 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Port, Step, VERBS};
 
-use crate::attempt::Attempt;
+use crate::goal_attempt::Attempt;
 use crate::lesson::{
     Block, ConditionKind, Finding, Flaw, Goal, Lesson, Mode, Observation, RunnerRequest, StepUse,
     error_of,

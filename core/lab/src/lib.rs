@@ -16,11 +16,11 @@
 #![warn(missing_docs)]
 
 mod actions;
-mod attempt;
 mod builtin;
 #[doc(hidden)]
 pub mod compat;
 mod course;
+mod goal_attempt;
 mod goal_validation;
 mod inspect;
 pub mod lesson;
@@ -37,9 +37,9 @@ pub mod view;
 mod view_state;
 mod viewpoint;
 
-pub use attempt::Check;
 pub use builtin::{BUILTIN_LESSONS, BuiltinLesson, Fetch};
 pub use course::{CHAPTERS, Chapter, FIRST_LESSON, ONE_HOUR, course_order};
+pub use goal_attempt::Check;
 pub use hashslot_sim::session::{lines_of, printed};
 pub use inspect::inspect;
 pub use opening::own_key;

@@ -15,7 +15,7 @@ use hashslot_sim::session::{Bookmark, Session};
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::attempt::Attempt;
+use crate::goal_attempt::Attempt;
 use crate::lesson::{
     Block, Exchange, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerRequest, Stage, Target,
 };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
-use crate::attempt::Check;
+use crate::goal_attempt::Check;
 use crate::lesson::{Lesson, RunnerRequest};
 use crate::player::Pause;
 use crate::served::Live;

@@ -13,6 +13,7 @@ use yew::prelude::*;
 use super::selected_value;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
+use crate::cluster_switch::{ServerMode, World, Worlds};
 use crate::course::Entry;
 use crate::files;
 use crate::lab::Lesson;
@@ -20,7 +21,6 @@ use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::storage::{Progress, is_finished_on_platform, own_lessons};
-use crate::worlds::{ServerMode, World, Worlds};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -192,7 +192,7 @@ fn on_key(on_move: &Callback<Control>) -> Callback<KeyboardEvent> {
 /// The piecewise linear mapping between simulated time and position on the bar.
 #[derive(Clone)]
 struct TimeScale {
-    /// The position of each mark, in percent.
+    /// The position of each milestone on the timeline, in percent of its width.
     marks: Vec<f64>,
     /// The (time, position) pairs of the start, the marks and the end, in order.
     knots: Vec<(u64, f64)>,

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::worlds::{World, Worlds};
+use crate::cluster_switch::{World, Worlds};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

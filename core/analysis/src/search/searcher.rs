@@ -36,7 +36,7 @@ pub struct SeededCluster {
     world: World,
 }
 
-/// The strategy that generates the runs of a seed.
+/// How a search generates the fault scenarios that it tries on each seed's cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SearchStrategy {
     /// Random faults.

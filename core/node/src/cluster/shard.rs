@@ -51,7 +51,8 @@ impl Cluster {
         }
     }
 
-    /// Applies the shard id in a sender's header (`updateShardId`, rule 2).
+    /// Records the shard id that a sender announces (`updateShardId`). A master's id also applies
+    /// to its replicas; a replica's id is accepted only if it matches its master's.
     pub(super) fn update_shard_id(&mut self, sender: PeerIdx, header: &Header) {
         if header.shard.is_none() || header.shard == self.shard_of(sender) {
             return;

@@ -60,7 +60,8 @@ impl Ending {
             Ending::Same => None,
             Ending::Differs { said: recorded } => Some(format!(
                 "The file says {recorded:016x}: this version of hashslot plays the run \
-                 differently, or the file was changed. The version that wrote it plays it as it was."
+                 differently, or the file was changed. The version that wrote it plays it as it \
+                 was."
             )),
             Ending::Missing => Some(
                 "The last line of the file is missing, perhaps because its writer was killed: it \

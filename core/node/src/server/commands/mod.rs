@@ -49,7 +49,7 @@ pub(super) enum Handler {
     Reply(fn(&mut Server, ConnId, &[Bytes]) -> Result<Reply, Reply>),
     /// May send any number of replies, or block the client.
     Response(fn(&mut Server, ConnId, &[Bytes]) -> CommandResult),
-    /// Like `Response`, but also has access to the server's `Mode`.
+    /// A handler that also needs the node's cluster or Sentinel state.
     WithMode(fn(&mut Server, &mut dyn Mode, ConnId, &[Bytes]) -> CommandResult),
 }
 

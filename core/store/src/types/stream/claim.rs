@@ -178,7 +178,8 @@ fn check_group(call: &mut Call) -> Result<(), Reply> {
     }
 }
 
-/// Runs `take` on the command's group, which must exist, and builds the outcome from its reply.
+/// The common part of XCLAIM and XAUTOCLAIM: `take` moves pending entries of the group, which must
+/// exist, to the consumer; this builds the outcome and its propagation.
 fn run_claim<'a>(
     call: &mut Call<'a>,
     mut claim: Claim<'a>,

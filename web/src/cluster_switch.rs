@@ -62,7 +62,8 @@ impl World {
 }
 
 impl Worlds {
-    /// Switches to a world. The in-browser world returns to its last fragment.
+    /// Switches between the served cluster and the in-browser simulation by setting the URL
+    /// fragment. The simulation returns to the lesson URL that it had last.
     pub fn go(&self, world: World) {
         let left = self.page.address();
         set_fragment(match (world, left.as_str()) {
