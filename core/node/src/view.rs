@@ -96,6 +96,12 @@ impl Node {
         self.cluster.iter().flat_map(Cluster::open_slots)
     }
 
+    /// The number of cluster nodes that this node knows, including itself (`cluster_known_nodes`);
+    /// 0 outside a cluster. Takes constant time.
+    pub fn known_nodes(&self) -> usize {
+        self.cluster.as_ref().map_or(0, crate::cluster::Cluster::known_nodes)
+    }
+
     /// This node's view of every known node, itself first. Empty for a standalone server.
     pub fn peer_views(&self) -> impl Iterator<Item = PeerView<'_>> {
         let offset = self.replication().offset();

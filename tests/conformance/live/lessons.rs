@@ -5,7 +5,6 @@
 //! is therefore retried alone and must pass then: a wrong rule fails every time.
 
 use std::sync::Arc;
-use std::thread;
 use std::time::Instant;
 
 use hashslot::parallel;

@@ -199,7 +199,7 @@ impl Cluster {
     pub(super) fn manual_failover_check_timeout(&mut self, server: &mut Server) {
         let Some(ManualFailover { deadline_ms, peer, .. }) = self.manual else { return };
         if deadline_ms < server.now_ms() {
-            let scope = server.out().begin(Fact::FailoverTimedOut { peer: peer });
+            let scope = server.out().begin(Fact::FailoverTimedOut { peer });
             self.reset_manual_failover(server);
             server.out().end(scope);
         }

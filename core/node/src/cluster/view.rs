@@ -120,6 +120,11 @@ impl Cluster {
         self.open.iter().map(|(slot, open)| (slot, open.map(|peer| self.peers[peer].id)))
     }
 
+    /// The number of known nodes, including this one.
+    pub fn known_nodes(&self) -> usize {
+        self.peers.indices().len()
+    }
+
     /// This node's view of every known node, itself first. `offset` is its own replication offset.
     pub fn peer_views(&self, offset: u64) -> impl Iterator<Item = PeerView<'_>> {
         self.peers.indices().iter().map(move |&index| self.peer_view_at(index, offset))

@@ -102,7 +102,7 @@ impl World {
 
     fn forming(&self) -> Forming {
         let nodes = self.setup.nodes();
-        let known = |node: &Node| node.peer_views().count().min(usize::from(nodes));
+        let known = |node: &Node| node.known_nodes().min(usize::from(nodes));
         let pairs: usize = self.servers().map(|(_, _, server)| known(&server.node)).sum();
         match (pairs / usize::from(nodes).max(1)) as u16 {
             known if known < nodes => Forming::Joining { known, nodes },

@@ -19,10 +19,10 @@ const RECONF_TIMEOUT_MS: u64 = 10_000;
 
 /// The progress of each replica that was sent SLAVEOF, by instance index.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reconf(BTreeMap<usize, Progress>);
+pub(super) struct Reconf(BTreeMap<usize, ReconfState>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Progress {
+enum ReconfState {
     Sent { at_ms: u64 },
     InProgress,
     Done,
@@ -32,18 +32,18 @@ impl Reconf {
     /// A replica's `reconf_*` flag in SENTINEL REPLICAS.
     pub fn flag(&self, at: usize) -> Option<&'static str> {
         self.of(at).map(|progress| match progress {
-            Progress::Sent { .. } => "reconf_sent",
-            Progress::InProgress => "reconf_inprog",
-            Progress::Done => "reconf_done",
+            ReconfState::Sent { .. } => "reconf_sent",
+            ReconfState::InProgress => "reconf_inprog",
+            ReconfState::Done => "reconf_done",
         })
     }
 
-    fn of(&self, at: usize) -> Option<Progress> {
+    fn of(&self, at: usize) -> Option<ReconfState> {
         self.0.get(&at).copied()
     }
 
     fn in_progress(&self) -> u64 {
-        self.0.values().filter(|&&progress| progress != Progress::Done).count() as u64
+        self.0.values().filter(|&&progress| progress != ReconfState::Done).count() as u64
     }
 }
 
@@ -55,10 +55,10 @@ impl Group {
             }
             let is_connected = self.instances[at].is_connected();
             let next = match self.reconf.of(at) {
-                None if is_connected => Progress::Sent { at_ms: ctx.now_ms() },
-                Some(Progress::Sent { at_ms }) if ctx.age_ms(at_ms) > RECONF_TIMEOUT_MS => {
+                None if is_connected => ReconfState::Sent { at_ms: ctx.now_ms() },
+                Some(ReconfState::Sent { at_ms }) if ctx.age_ms(at_ms) > RECONF_TIMEOUT_MS => {
                     ctx.emit(self.alert(Signal::ReconfIgnored, at));
-                    Progress::Done
+                    ReconfState::Done
                 }
                 Some(_) | None => continue,
             };
@@ -71,7 +71,7 @@ impl Group {
 
     pub(super) fn reconfigure_rest(&mut self, ctx: &mut SentinelContext) {
         for at in self.other_replicas() {
-            let is_left = matches!(self.reconf.of(at), None | Some(Progress::InProgress));
+            let is_left = matches!(self.reconf.of(at), None | Some(ReconfState::InProgress));
             if is_left && self.instances[at].is_connected() {
                 self.send_slaveof(
                     at,
@@ -84,20 +84,20 @@ impl Group {
     }
 
     pub(super) fn are_all_reconfigured(&self) -> bool {
-        let is_done = |at| self.reconf.of(at) == Some(Progress::Done);
+        let is_done = |at| self.reconf.of(at) == Some(ReconfState::Done);
         self.other_replicas().all(|at| is_done(at) || self.instances[at].is_down())
     }
 
     /// Advances a replica's reconfiguration state from its latest INFO.
     pub(super) fn update_reconf_progress(&mut self, at: usize, ctx: &mut SentinelContext) {
         let report = self.instances[at].report();
-        let was_sent = matches!(self.reconf.of(at), Some(Progress::Sent { .. }));
+        let was_sent = matches!(self.reconf.of(at), Some(ReconfState::Sent { .. }));
         if was_sent && report.master == Some(self.current_master_addr()) {
-            self.reconf.0.insert(at, Progress::InProgress);
+            self.reconf.0.insert(at, ReconfState::InProgress);
             ctx.emit(self.alert(Signal::ReconfBegun, at));
         }
-        if self.reconf.of(at) == Some(Progress::InProgress) && report.is_linked {
-            self.reconf.0.insert(at, Progress::Done);
+        if self.reconf.of(at) == Some(ReconfState::InProgress) && report.is_linked {
+            self.reconf.0.insert(at, ReconfState::Done);
             ctx.emit(self.alert(Signal::ReconfDone, at));
         }
     }
