@@ -24,7 +24,7 @@ pub enum Persistence {
     Nothing,
 }
 
-/// What happens to the nodes when the cluster is dropped.
+/// The cleanup policy for the nodes, applied when the cluster is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CleanupPolicy {
     /// Stop the nodes and remove their files.

@@ -119,7 +119,7 @@ pub struct ViewState {
     pub is_present: bool,
     /// The nodes, slot owners and network faults.
     pub stage: Stage,
-    /// Which messages are displayed.
+    /// The filter for messages in flight.
     pub traffic: Traffic,
     /// The displayed event, if any.
     pub now: Option<EventDescription>,

@@ -13,8 +13,9 @@ use hashslot_core::node::Version;
 /// How many random bytes are in a password.
 const PASSWORD_BYTES: usize = 24;
 
-/// What `masteruser` needs for CLUSTER MIGRATESLOTS. The source logs in at the target as this user
-/// and sends the keys as ordinary write commands. Older servers refuse the unknown subcommand.
+/// The ACL rules that `masteruser` needs for CLUSTER MIGRATESLOTS. The source authenticates at the
+/// target as this user and sends the keys as ordinary write commands. Older servers refuse the
+/// unknown subcommand.
 const SLOT_MIGRATION: &str =
     " ~* +@write -flushall -flushdb +select +multi +exec +cluster|syncslots";
 

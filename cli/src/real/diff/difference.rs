@@ -58,7 +58,7 @@ pub struct Difference {
     /// The text of the step as executed.
     pub action: String,
     pub kind: Kind,
-    /// Where the difference was observed, such as a node's log or a field of a reply.
+    /// The location of the difference, such as a node's log or a field of a reply.
     pub place: String,
     /// The values in the simulated runs, each with the number of seeds that gave it.
     pub expected: Vec<String>,

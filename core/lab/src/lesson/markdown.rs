@@ -195,7 +195,7 @@ fn read_code(kind: CodeBlockKind, events: &mut Events) -> Node {
     Node::Code { language, text: skip(events) }
 }
 
-/// Where `read_inlines` stops.
+/// The stop condition of `read_inlines`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Until {
     /// At the end of the enclosing element; the end event is consumed.

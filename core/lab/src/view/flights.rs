@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::events::named;
 use super::names::Names;
 
-/// Which messages are displayed.
+/// The filter that selects the in-flight messages drawn on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Traffic {
     /// No messages.
