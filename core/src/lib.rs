@@ -5,7 +5,7 @@
 //! a master and reads its key from the promoted replica:
 //!
 //! ```
-//! use hashslot_core::{Error, Port, Session, Setup};
+//! use hashslot_core::{Error, Node, Port, Session, Setup};
 //!
 //! // Three masters on ports 7000 to 7002, and their replicas on 7003 to 7005.
 //! let setup = Setup::default().with_setting("cluster-node-timeout", "2000")?;
@@ -18,7 +18,8 @@
 //!
 //! assert_eq!(session.execute("7000> GET user:1")?, "(error) MOVED 10778 127.0.0.1:7004");
 //! assert_eq!(session.execute("7004> GET user:1")?, "\"alice\"");
-//! assert!(session.world().node(Port::new(7004).unwrap()).unwrap().is_master());
+//! let promoted = Port::new(7004).and_then(|port| session.world().node(port));
+//! assert!(promoted.is_some_and(Node::is_master));
 //! # Ok::<(), Error>(())
 //! ```
 //!

@@ -90,7 +90,7 @@ impl File {
 
     /// Whether this is library source of one of the core's crates.
     fn is_core(&self) -> bool {
-        self.is_in("core/") && self.path.contains("/src/") && self.path != "core/src/lib.rs"
+        self.is_in("core/") && self.path.contains("/src/")
     }
 
     fn name(&self) -> &str {
