@@ -26,6 +26,7 @@ use crate::components::terminal::Terminal;
 use crate::components::timeline::Timeline;
 use crate::course::{Entry, use_course};
 use crate::doctor::{Aliases, DoctorColumn, ShareDiagnosis};
+use crate::editor::{self, Editor};
 use crate::files::use_dropped_files;
 use crate::hooks::{use_busy_indicator, use_keys, use_playback, use_title};
 use crate::incident::{IncidentColumn, KnownNodes};
@@ -59,7 +60,8 @@ pub fn App(props: &Props) -> Html {
     use_live_reload(&page, offer);
     use_progress(&here, &page);
     use_title(&here);
-    use_dropped_files(&worlds, here.doctor.is_some() && worlds.shown == World::Page);
+    let takes_files = here.doctor.is_some() || here.editor.is_some();
+    use_dropped_files(&worlds, takes_files && worlds.shown == World::Page);
     use_busy_indicator(&page);
     use_auto_advance(&here, &page);
     use_polling(&there, &server, &worlds);
@@ -83,6 +85,7 @@ pub fn App(props: &Props) -> Html {
         model.is_investigating().then_some("investigating"),
         model.panels.is_presenting.then_some("presenting"),
         (worlds.shown == World::Served).then_some("served"),
+        model.editor.as_ref().map(Editor::class),
         model.doctor.as_ref().map(|_| "diagnosing"),
         model.doctor.as_ref().filter(|it| !it.has_copy()).map(|_| "without-stage"),
     );
@@ -153,12 +156,13 @@ fn panels(
     };
     html! {
         <>
-            <Header lesson={model.lesson.clone().filter(|_| model.doctor.is_none())} {course}
-                is_diagnosing={model.doctor.is_some()}
+            <Header lesson={model.lesson.clone().filter(|_| model.tool().is_none())} {course}
+                tool={model.tool()}
                 open={here.key.clone()} arrival={here.arrival.clone()}
                 block={revealed.map(|it| it.state.block)}
                 engine={model.engine.clone()} elapsed={shown.map(|it| it.elapsed)}
                 worlds={worlds.clone()} />
+            { editor::view(model) }
             { column }
             if let Some((lesson, shown)) = incident.filter(|_| model.is_investigating()) {
                 <KnownNodes shown={shown.clone()} lesson={lesson.clone()} />
@@ -177,7 +181,7 @@ fn panels(
                 is_busy={model.is_busy} forming={model.forming.clone()} />
             <Timeline shown={model.shown.clone()} motion={model.motion}
                 far_end={model.connection} />
-            if model.panels.sheet == Some(Sheet::Share) {
+            if model.panels.sheet == Some(Sheet::Share) && model.editor.is_none() {
                 if let Some(doctor) = &model.doctor {
                     <ShareDiagnosis examination={doctor.examination.clone()} />
                 } else {

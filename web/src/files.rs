@@ -20,12 +20,12 @@ use crate::navigation::open_file;
 /// times.
 const FILE_MAX: f64 = 8_000_000.0;
 
-/// Hook: opens a file that is dropped anywhere in the window, unless Diagnose takes it.
+/// Hook: opens a file that is dropped anywhere in the window, unless Diagnose or the editor takes it.
 #[hook]
-pub fn use_dropped_files(worlds: &Worlds, is_diagnosing: bool) {
-    use_effect_with((worlds.clone(), is_diagnosing), move |(worlds, _)| {
+pub fn use_dropped_files(worlds: &Worlds, is_taken: bool) {
+    use_effect_with((worlds.clone(), is_taken), move |(worlds, _)| {
         let worlds = worlds.clone();
-        let listeners = (!is_diagnosing).then(|| on_drop(move |files| open_first(files, &worlds)));
+        let listeners = (!is_taken).then(|| on_drop(move |files| open_first(files, &worlds)));
         move || drop(listeners)
     });
 }
@@ -81,22 +81,30 @@ fn open(file: File, client: LabClient) {
 
 /// Reads and decodes a text file. An error is a sentence for the user.
 pub async fn read(file: &File) -> Result<String, String> {
-    let name = file.name();
-    let buffer = JsFuture::from(file.array_buffer()).await;
-    let bytes =
-        Uint8Array::new(&buffer.map_err(|_| format!("{name} could not be read."))?).to_vec();
+    let (name, bytes) = (file.name(), bytes_of(file).await?);
     let document =
         Document::read(&bytes).map_err(|why| format!("{name} cannot be read: {why}."))?;
     Ok(document.text.into_owned())
 }
 
+/// Reads a file. An error is a sentence for the user.
+pub async fn bytes_of(file: &File) -> Result<Vec<u8>, String> {
+    let buffer = JsFuture::from(file.array_buffer()).await;
+    let buffer = buffer.map_err(|_| format!("{} could not be read.", file.name()))?;
+    Ok(Uint8Array::new(&buffer).to_vec())
+}
+
 /// Saves a text as a downloaded file.
 pub fn save(name: &str, text: &str) {
-    let parts = Array::of1(&JsValue::from_str(text));
+    save_bytes(name, text.as_bytes());
+}
+
+pub fn save_bytes(name: &str, bytes: &[u8]) {
+    let parts = Array::of1(&Uint8Array::from(bytes));
     let options = BlobPropertyBag::new();
     // With a text MIME type, some browsers add `.txt` to the name.
     options.set_type("application/octet-stream");
-    let saved = Blob::new_with_str_sequence_and_options(&parts, &options)
+    let saved = Blob::new_with_u8_array_sequence_and_options(&parts, &options)
         .and_then(|blob| Url::create_object_url_with_blob(&blob))
         .and_then(|url| {
             download(name, &url)?;

@@ -28,7 +28,7 @@ const TICK_MS: u32 = 100;
 #[hook]
 pub fn use_title(model: &Model) {
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone());
-    let title = model.doctor.as_ref().map(|_| "Diagnose".to_owned()).or(title);
+    let title = model.tool().map(str::to_owned).or(title);
     use_effect_with(title, |title| {
         let name = title.as_ref().map_or("hashslot".to_owned(), |it| format!("{it} - hashslot"));
         document().set_title(&name);

@@ -22,7 +22,7 @@ use crate::lab_client::{LabClient, Navigation};
 use crate::model::{Action, Arrival, Model, Playback};
 use crate::reveal::is_setup;
 use crate::storage::{self, OWN_PREFIX, Progress};
-use crate::{course, doctor, incident, texts};
+use crate::{course, doctor, editor, incident, texts};
 
 const CHANGED: &str = "This lesson, or the simulator, has changed since you were here. What you \
                        see may differ from what you saw then.";
@@ -32,14 +32,14 @@ const NOT_KEPT: &str = "Your browser cannot keep your place: its storage is full
                         switched off. Before you close this page, save a file: Share, Save as a \
                         file.";
 
-/// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`), `#sandbox`, `#diagnose`, or a
-/// whole lab (`#lab=...`). A fragment for the served cluster leaves the open lesson unchanged.
+/// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`), `#sandbox`, `#diagnose`,
+/// `#write`, or a whole lab (`#lab=...`). A fragment for the served cluster leaves the open lesson unchanged.
 #[hook]
 pub fn use_address(client: &LabClient, offer: ServerMode) {
     let client = client.clone();
     use_effect_with((), move |()| {
         match (cluster_switch::page_fragment(offer), storage::load_from_history()) {
-            (Some(fragment), Some((link, arrival))) => {
+            (Some(fragment), Some((link, arrival))) if !editor::is_address(&fragment) => {
                 client.record_address(&fragment);
                 match doctor::is_address(&fragment) {
                     true if doctor::is_address(&link) => doctor::open(&link, &client),
@@ -100,6 +100,9 @@ fn open_fragment(fragment: &str, client: &LabClient) {
     }
     if doctor::is_address(fragment) {
         return doctor::open(fragment, client);
+    }
+    if editor::is_address(fragment) {
+        return editor::open(fragment, client);
     }
     if let Some(file) = file_of_fragment(fragment) {
         return open_course_file(file.to_owned(), client.clone());
@@ -275,15 +278,18 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
             is_begun(setup, shown),
         )
     });
-    // The copy of a diagnosed cluster is no lesson of the user.
-    let key = model.key.clone().filter(|_| model.doctor.is_none());
-    use_effect_with((key, arrival, version), move |(key, arrival, version)| {
+    // The copy of a diagnosed cluster and the preview of a draft are no lessons of the user.
+    let is_stored = model.tool().is_none();
+    use_effect_with((model.key.clone(), arrival, version), move |(key, arrival, version)| {
         let (Some(key), Some((is_done, .., is_begun))) = (key.clone(), version) else { return };
         let (arrival, is_done) = (arrival.clone(), *is_done);
         let is_own = *is_begun && arrival != Arrival::Visit;
         let handle = client.clone();
         client.fetch(RequestKind::Link, move |answer| {
             let ResponseKind::Link { text: link } = answer else { return };
+            if !is_stored {
+                return handle.set_checkpoint(link);
+            }
             storage::save_to_history(&link, &arrival);
             let progress = Progress { is_done, link: link.clone() };
             let is_kept = match key == SANDBOX_KEY {

@@ -31,11 +31,12 @@ const LINK_MAX: usize = 256 << 10;
 /// The prefix of a history state that comes from another user's shared link.
 const VISIT: &str = "visit ";
 
-fn local_storage() -> Option<Storage> {
+pub fn local_storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
-fn prefixed(key: &str) -> String {
+/// The key in the browser's storage for a key of this site and student.
+pub fn prefixed(key: &str) -> String {
     document_element().get_attribute("data-storage").unwrap_or_default() + key
 }
 

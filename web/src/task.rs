@@ -1,11 +1,17 @@
 //! The tasks that run in a worker of their own (`study.js`), beside the lab.
 
+use gloo::events::EventListener;
 use hashslot_core::analysis::Job;
+use hashslot_core::lab::authoring;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
+use web_sys::{ErrorEvent, MessageEvent, Worker};
+use yew::Callback;
 
 use crate::doctor::{self, Text};
-use crate::wire;
+use crate::transport::spawn_worker;
+use crate::{crash, wire};
 
 /// The error if the browser refuses to start a worker.
 pub const NO_WORKER: &str = "the browser cannot start a worker: check the network, and open the \
@@ -18,6 +24,12 @@ pub enum Task {
     Study(Box<Job>),
     /// The texts of Diagnose; yields an `Examination`.
     Examine(Vec<Text>),
+    /// The test of a draft; yields a `Report`.
+    Check(String),
+    /// An action of the editor at a line; yields an `Edit`.
+    Edit { text: String, line: usize, action: authoring::Action },
+    /// Yields the URL fragment that opens a draft.
+    Link { file: String, text: String },
 }
 
 /// Runs one task; called by `study.js`. A panic is thrown as an error with its message.
@@ -27,5 +39,47 @@ pub fn run_job(task: &JsValue) -> JsValue {
     match wire::decode(task) {
         Task::Study(job) => wire::encode(&job.work()),
         Task::Examine(texts) => wire::encode(&doctor::examine(&texts)),
+        Task::Check(text) => wire::encode(&Ok::<_, String>(authoring::check(&text))),
+        Task::Edit { text, line, action } => wire::encode(&authoring::edit(&text, line, &action)),
+        Task::Link { file, text } => wire::encode(&authoring::link(&file, &text)),
+    }
+}
+
+/// One task in a new worker, which ends with the task or when this is dropped.
+pub struct RunningTask {
+    worker: Worker,
+    _listeners: [EventListener; 2],
+}
+
+impl RunningTask {
+    /// Starts a task, and passes its result to `on_end`. Returns `None` if that is at once an
+    /// error.
+    pub fn start<T: DeserializeOwned + 'static>(
+        task: &Task,
+        on_end: Callback<Result<T, String>>,
+    ) -> Option<RunningTask> {
+        let worker =
+            spawn_worker("study.js").filter(|it| it.post_message(&wire::encode(task)).is_ok());
+        let Some(worker) = worker else {
+            on_end.emit(Err(NO_WORKER.to_owned()));
+            return None;
+        };
+        let (on_message, done) = (on_end.clone(), worker.clone());
+        let message = EventListener::new(&worker, "message", move |event| {
+            done.terminate();
+            on_message.emit(wire::decode(&event.unchecked_ref::<MessageEvent>().data()));
+        });
+        let error = EventListener::new(&worker, "error", move |event| {
+            let panic = event.dyn_ref::<ErrorEvent>().inspect(|it| crash::report(&it.message()));
+            let why = panic.map_or(NO_WORKER, |_| "the work has stopped because of an error");
+            on_end.emit(Err(why.to_owned()));
+        });
+        Some(RunningTask { worker, _listeners: [message, error] })
+    }
+}
+
+impl Drop for RunningTask {
+    fn drop(&mut self) {
+        self.worker.terminate();
     }
 }

@@ -1,5 +1,5 @@
-// A worker of Experiments or Diagnose. Its first message is the compiled wasm module; the others
-// are tasks.
+// A worker of Experiments, Diagnose or the editor. Its first message is the compiled wasm module;
+// the others are tasks.
 import init, { isOfBuild, run_job } from "./hashslot.js?BUILD_OF_THE_SITE";
 
 let started;

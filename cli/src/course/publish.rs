@@ -5,7 +5,6 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
-use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
 use hashslot_core::view::counted;
 
@@ -106,24 +105,5 @@ fn read(path: &Path) -> Result<Vec<Text>, Failure> {
 
 /// Returns the errors of a lesson, or of its first failing variant.
 fn test(name: &str, source: &str) -> Vec<Diagnostic> {
-    let lesson = match Lesson::parse(name, source) {
-        Ok(lesson) => lesson,
-        Err(mistakes) => return mistakes,
-    };
-    let of_variant = |row: usize| {
-        let mut found = Lesson::parse(name, &lesson.variant(row)).map_or_else(|it| it, play);
-        let words = lesson.front.variants[row].join(", ");
-        found.iter_mut().for_each(|one| one.message.push_str(&format!(", with {words}")));
-        found
-    };
-    let variants = (1..lesson.variant_count()).map(of_variant);
-    let mut all = std::iter::once(play(lesson.clone())).chain(variants);
-    all.find(|found| !found.is_empty()).unwrap_or_default()
-}
-
-fn play(lesson: Lesson) -> Vec<Diagnostic> {
-    let player = Player::test(lesson.into());
-    // As in `hashslot test`, a reworded explanation is not an error.
-    let mistakes = player.findings().iter().filter(|finding| !finding.is_wording());
-    mistakes.map(|finding| finding.diagnostic(player.lesson())).collect()
+    Lesson::parse(name, source).map_or_else(|mistakes| mistakes, |lesson| lesson.mistakes(false))
 }

@@ -13,12 +13,14 @@
 //! - evaluation of goal attempts, and validation of the goals themselves;
 //! - [`incident`]s, during which the lab shows only what the learner has found out;
 //! - the [`sandbox`], which has no lesson and in which time runs;
+//! - [`authoring`]: the preview, the recording and the generated blocks of the editor;
 //! - the [`diagnosis`] of a node's state, and the [`survival`] of losses;
 //! - step transcripts, queries such as `$ events` and `$ why`, and the built-in lessons.
 
 #![warn(missing_docs)]
 
 mod actions;
+pub mod authoring;
 mod builtin;
 #[doc(hidden)]
 pub mod compat;
@@ -101,6 +103,8 @@ struct Workspace {
     idle_until: Option<Time>,
     /// The watch state, if this is a served cluster.
     watch: Option<WatchState>,
+    /// The queries so far, while the editor records.
+    queries: Option<authoring::Queries>,
 }
 
 impl Lab {
@@ -135,6 +139,7 @@ impl Lab {
             RequestKind::OpenSandbox(sandbox) => self.open_sandbox(sandbox),
             RequestKind::Again => self.open_again(),
             RequestKind::OpenRewritten { file, source } => self.open_rewritten(&file, &source),
+            RequestKind::Author(request) => self.on_author(request),
             other => {
                 self.workspace.as_mut().ok_or(NOTHING_OPEN)?.handle(other, &mut self.viewpoint)
             }
@@ -155,6 +160,7 @@ impl Workspace {
             actions: ActionLog::default(),
             idle_until: None,
             watch,
+            queries: None,
         }
     }
 
@@ -314,6 +320,9 @@ impl Workspace {
         }
         let done = self.player.do_line(line);
         let printed = done.map_err(|error| format!("{}; {}", error.message, error.help))?;
+        if let (Some(queries), Ok(query @ Line::Ask(_))) = (&mut self.queries, Line::parse(line)) {
+            queries.add(query, self.player.session().branch());
+        }
         let cli_at = self.cli_at();
         self.player.seek(self.cursor.at);
         Ok(ResponseKind::Did { printed, cli_at, shown: Box::new(self.view_state(viewpoint)) })

@@ -17,7 +17,7 @@ use crate::{
 const TEXT_MAX: usize = 8 << 20;
 /// The error when a lesson cannot be fetched: the web app's server is gone or has a different
 /// build.
-const NO_TEXT: &str =
+pub(super) const NO_TEXT: &str =
     "this lesson cannot be loaded: reload the page, and check that its server runs";
 /// The prefix of a saved run.
 const SESSION_PREFIX: &str = "hashslot session";

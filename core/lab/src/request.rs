@@ -3,6 +3,7 @@
 use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
+use crate::authoring::AuthorRequest;
 use crate::incident::IncidentRequest;
 use crate::sandbox::Sandbox;
 use crate::view::{Direction, EventKinds, Filter, Traffic};
@@ -122,4 +123,6 @@ pub enum RequestKind {
     Survival,
     /// Asks for a hint, ends the incident, or begins it again.
     Incident(IncidentRequest),
+    /// Shows or records for the editor.
+    Author(AuthorRequest),
 }

@@ -7,6 +7,7 @@ use hashslot_base::SimDuration;
 use hashslot_sim::Session;
 use serde::{Deserialize, Serialize};
 
+use crate::authoring::RecordedStep;
 use crate::diagnosis::Diagnosis;
 use crate::goal_attempt::Check;
 use crate::incident::IncidentState;
@@ -91,6 +92,8 @@ pub enum ResponseKind {
     Diagnosis(Box<Diagnosis>),
     /// The verdicts on all single losses.
     Survival(Box<Survival>),
+    /// The steps that the editor has recorded.
+    Recorded(Vec<RecordedStep>),
 }
 
 /// The index entry of a built-in lesson.

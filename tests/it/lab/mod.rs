@@ -1,5 +1,6 @@
 //! Tests of the lab's request/response protocol, without a browser.
 
+mod authoring;
 mod faults;
 mod hostile;
 mod lessons;

@@ -17,12 +17,12 @@ use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::cluster_switch::{ServerMode, World, Worlds};
 use crate::course::Entry;
-use crate::files;
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::storage::{Progress, is_finished_on_platform, own_lessons};
+use crate::{editor, files};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -38,7 +38,8 @@ pub struct Props {
     /// The simulated time shown on the stage.
     pub elapsed: Option<SimDuration>,
     pub worlds: Worlds,
-    pub is_diagnosing: bool,
+    /// The name of the tool that is shown in place of a lesson.
+    pub tool: Option<&'static str>,
 }
 
 #[component]
@@ -46,7 +47,7 @@ pub fn Header(props: &Props) -> Html {
     let client = use_lab_client();
     let lesson = props.lesson.as_ref().filter(|_| props.worlds.shown == World::Page);
     let title = lesson.map(|lesson| lesson.front.title.clone());
-    let title = title.or(props.is_diagnosing.then(|| "Diagnose".to_owned()));
+    let title = title.or(props.tool.map(str::to_owned));
     html! {
         <header class="top">
             <h1 class="brand logo"><i /><i /><i /><span>{ "hashslot" }</span></h1>
@@ -73,7 +74,7 @@ pub fn Header(props: &Props) -> Html {
             <Menu lesson={props.lesson.clone()} course={props.course.clone()}
                 open={props.open.clone()}
                 engine={props.engine.clone()} arrival={props.arrival.clone()}
-                worlds={props.worlds.clone()} is_diagnosing={props.is_diagnosing}
+                worlds={props.worlds.clone()} is_in_tool={props.tool.is_some()}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
     }
@@ -120,7 +121,7 @@ struct MenuProps {
     open: Option<AttrValue>,
     arrival: Arrival,
     worlds: Worlds,
-    is_diagnosing: bool,
+    is_in_tool: bool,
 }
 
 #[component]
@@ -164,7 +165,7 @@ fn Menu(props: &MenuProps) -> Html {
     });
     let is_lesson = props.worlds.shown == World::Page
         && props.open.as_deref() != Some(SANDBOX_KEY)
-        && !props.is_diagnosing;
+        && !props.is_in_tool;
     html! {
         <details class="menu" id="lessons" ontoggle={on_toggle}>
             <summary aria-label="Menu" title="Menu">{ "\u{22ef}" }</summary>
@@ -192,6 +193,12 @@ fn Menu(props: &MenuProps) -> Html {
                     <a href="#diagnose" onclick={|_| { close_menu(); }}>
                         <strong>{ "Diagnose" }</strong>
                         <span class="about">{ "Paste the output of a real cluster" }</span>
+                    </a>
+                </li>
+                <li>
+                    <a href="#write" onclick={|_| { close_menu(); }}>
+                        <strong>{ "Write a lesson" }</strong>
+                        <span class="about">{ "For teachers: the editor and your drafts" }</span>
                     </a>
                 </li>
                 { for builtin }
@@ -227,6 +234,11 @@ fn restart_items(props: &MenuProps) -> Html {
         close_menu();
         page.dispatch(Action::OpenSheet(Some(Sheet::Course)));
     };
+    let page = props.worlds.page.clone();
+    let on_copy = move |_: MouseEvent| {
+        close_menu();
+        editor::copy_open_lesson(&page);
+    };
     html! {
         <li class="beginnings">
             <button id="again" type="button" onclick={on_lesson}>
@@ -236,6 +248,7 @@ fn restart_items(props: &MenuProps) -> Html {
                 { "Start the course again ..." }
             </button>
             if let Some(lesson) = lesson.filter(|it| !it.source.is_empty()) {
+                <button id="edit-copy" type="button" onclick={on_copy}>{ "Edit a copy" }</button>
                 { servers(lesson, &props.worlds.page) }
             }
         </li>

@@ -23,6 +23,7 @@ use super::prose::Prose;
 use super::quiz::QuizBlock;
 use super::transcript::transcript;
 use crate::course::{self, Entry};
+use crate::editor;
 use crate::hooks::use_is_printing;
 use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
@@ -249,7 +250,7 @@ const LAST_TOP_BLOCK: usize = 1;
 fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
     let seen = use_mut_ref(BTreeSet::<usize>::new);
     use_effect_with(step, move |step| {
-        let Some((block, _)) = step else { return };
+        let Some((block, _)) = step.as_ref().filter(|_| !editor::has_focus()) else { return };
         let primary = element("#primary");
         if let Some(primary) = &primary {
             let options = FocusOptions::new();

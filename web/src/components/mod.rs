@@ -30,7 +30,7 @@ mod study_button;
 pub mod terminal;
 pub mod timeline;
 mod track;
-mod transcript;
+pub mod transcript;
 mod world_switch;
 
 use hashslot_core::base::SimDuration;

@@ -6,7 +6,7 @@ use hashslot_core::lab::paste_link;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::examination::{Examination, Examiner, Text};
+use super::examination::{Examination, Text};
 use super::form::Form;
 use super::report::ReportView;
 use super::{ADDRESS, Doctor};
@@ -14,6 +14,7 @@ use crate::lab::RequestKind;
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival};
 use crate::storage;
+use crate::task::{RunningTask, Task};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -26,7 +27,7 @@ pub struct Props {
 pub fn DoctorColumn(props: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
-    let examiner = use_mut_ref(|| None::<Examiner>);
+    let examiner = use_mut_ref(|| None::<RunningTask>);
     let is_working = use_state_eq(|| false);
     let error = use_state_eq(|| None::<AttrValue>);
     let link = props.doctor.link.clone();
@@ -48,8 +49,7 @@ pub fn DoctorColumn(props: &Props) -> Html {
         Callback::from(move |texts: Vec<Text>| {
             error.set(None);
             is_working.set(true);
-            let started = Examiner::start(texts, on_end.clone());
-            examiner.replace(started.map_err(|why| on_end.emit(Err(why))).ok());
+            examiner.replace(RunningTask::start(&Task::Examine(texts), on_end.clone()));
         })
     };
     use_effect_with(shared.clone(), {

@@ -1,17 +1,9 @@
-//! The examination of a text, and the worker that runs it.
+//! The examination of a text, which a task worker runs.
 
-use gloo::events::EventListener;
 use hashslot_core::doctor::paste::{Input, anonymized, without_passwords};
 use hashslot_core::doctor::{self, Paste, Report};
 use hashslot_core::lab::paste_link;
 use serde::{Deserialize, Serialize};
-use wasm_bindgen::JsCast;
-use web_sys::{ErrorEvent, MessageEvent, Worker};
-use yew::Callback;
-
-use crate::task::{NO_WORKER, Task};
-use crate::transport::spawn_worker;
-use crate::{crash, wire};
 
 /// The pasted text, whose name is empty, or a file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -56,37 +48,4 @@ fn links(texts: &[Text]) -> Option<Links> {
         named: paste_link::write(&without_passwords(&whole)),
         anonymous: paste_link::write(&anonymized(&whole)),
     })
-}
-
-/// A running examination. Dropping it ends the worker.
-pub struct Examiner {
-    worker: Worker,
-    _listeners: [EventListener; 2],
-}
-
-impl Examiner {
-    /// Starts to examine `texts`, and passes the result to `on_end`.
-    pub fn start(
-        texts: Vec<Text>,
-        on_end: Callback<Result<Examination, String>>,
-    ) -> Result<Examiner, String> {
-        let worker = spawn_worker("study.js").ok_or(NO_WORKER)?;
-        let on_message = on_end.clone();
-        let message = EventListener::new(&worker, "message", move |event| {
-            on_message.emit(wire::decode(&event.unchecked_ref::<MessageEvent>().data()));
-        });
-        let error = EventListener::new(&worker, "error", move |event| {
-            let panic = event.dyn_ref::<ErrorEvent>().inspect(|it| crash::report(&it.message()));
-            let why = panic.map_or(NO_WORKER, |_| "the work has stopped because of an error");
-            on_end.emit(Err(why.to_owned()));
-        });
-        worker.post_message(&wire::encode(&Task::Examine(texts))).map_err(|_| NO_WORKER)?;
-        Ok(Examiner { worker, _listeners: [message, error] })
-    }
-}
-
-impl Drop for Examiner {
-    fn drop(&mut self) {
-        self.worker.terminate();
-    }
 }

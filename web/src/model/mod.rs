@@ -14,6 +14,7 @@ use hashslot_core::lesson::LookTarget;
 use yew::prelude::*;
 
 use crate::doctor::Doctor;
+use crate::editor::Editor;
 use crate::incident;
 use crate::lab::{
     Lesson, LessonInfo, Pause, Reason, Redirected, ResponseKind, RunnerRequest, ViewState,
@@ -65,6 +66,10 @@ pub struct Model {
     pub panels: Panels,
     /// The state of Diagnose, if it is open. The lesson is then the simulated copy.
     pub doctor: Option<Doctor>,
+    /// The editor, if it is open. The lesson is then its preview.
+    pub editor: Option<Editor>,
+    /// The number of the user's actions in this lesson.
+    pub actions: u32,
 }
 
 /// Lines for the terminal. `serial` tells equal lines of two moments apart.
@@ -164,6 +169,8 @@ pub enum Action {
     CloseLesson,
     /// Closes the current lesson, and shows Diagnose.
     OpenDoctor(Doctor),
+    /// Closes the current lesson, and shows the editor.
+    OpenEditor(Editor),
     Answered(ResponseKind),
     /// The response to an action of the learner; the stage plays its outcome automatically.
     Acted(ResponseKind),
@@ -210,10 +217,15 @@ impl Reducible for Model {
                 model = Model { doctor: Some(doctor), ..model.without_lesson() };
                 model.panels = Panels::default();
             }
+            Action::OpenEditor(editor) => {
+                model = Model { editor: Some(editor), ..model.without_lesson() };
+                model.panels = Panels::default();
+            }
             Action::Answered(answer) => model.apply_response(answer),
             Action::Acted(answer) => {
                 model.why = None;
                 model.picked = None;
+                model.actions += 1;
                 model.hold = model.hold.or_else(|| model.hold_for(&answer));
                 model.apply_response(answer);
                 model.follow();
@@ -344,6 +356,7 @@ impl Model {
             | ResponseKind::Slots(_)
             | ResponseKind::Writes(_)
             | ResponseKind::Survival(_)
+            | ResponseKind::Recorded(_)
             | ResponseKind::Link { .. }
             | ResponseKind::Saved { .. } => {}
         }
@@ -443,6 +456,12 @@ impl Model {
             self.is_following = true;
             self.start_playback();
         }
+    }
+
+    /// The name of the tool that uses the lab in place of a lesson.
+    pub fn tool(&self) -> Option<&'static str> {
+        let editor = self.editor.as_ref().map(|_| "Write a lesson");
+        self.doctor.as_ref().map(|_| "Diagnose").or(editor)
     }
 
     /// Whether an incident is open.

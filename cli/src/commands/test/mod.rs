@@ -9,7 +9,6 @@ mod diff;
 mod live;
 mod report;
 mod seeds;
-mod variants;
 
 use std::ffi::OsString;
 use std::fs;
@@ -205,10 +204,9 @@ fn check(found: &LessonSource, args: &TestArgs) -> Result<Outcome, Failure> {
     Ok(match args.on.real() {
         None => {
             let own = Outcome::of_test(&Player::test(Arc::clone(&lesson)), args.strict);
-            match own.findings().is_empty() {
-                true => variants::check(&lesson, args.strict).unwrap_or(own),
-                false => own,
-            }
+            let of_variants =
+                own.findings().is_empty().then(|| lesson.mistakes_of_variants(args.strict));
+            of_variants.filter(|found| !found.is_empty()).map_or(own, Outcome::Failed)
         }
         Some(real) => {
             let found = live::play_on(real, args.image.as_deref(), args.allow_outside, &lesson)?;

@@ -69,16 +69,13 @@ const WORDING_HELP: &str =
 impl Outcome {
     /// The outcome of a run. Unless the test is strict, reworded explanations are only notes.
     pub fn of(lesson: &Lesson, found: &[Finding], is_strict: bool) -> Outcome {
-        let lines: Vec<&str> = lesson.source.lines().collect();
-        let diagnostic = |finding: &Finding| finding.diagnostic_in(&lesson.file, &lines);
-        let errors = found.iter().filter(|finding| is_strict || !finding.is_wording());
-        let errors: Vec<Diagnostic> = errors.map(diagnostic).collect();
+        let errors = lesson.mistakes_among(found, is_strict);
         if !errors.is_empty() {
             return Outcome::Failed(errors);
         }
         let note =
             |it: Diagnostic| Diagnostic { help: format!("{}\n{WORDING_HELP}", it.help), ..it };
-        Outcome::Passed(found.iter().map(diagnostic).map(note).collect())
+        Outcome::Passed(lesson.mistakes_among(found, true).into_iter().map(note).collect())
     }
 
     pub fn of_test(player: &Player, is_strict: bool) -> Outcome {

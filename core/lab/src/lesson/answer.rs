@@ -49,6 +49,11 @@ fn filter_async(options: &[Choice], output: &[String]) -> Vec<String> {
     output.iter().filter(|line| keep_async || !is_async(line)).cloned().collect()
 }
 
+/// Returns the reply in a step's output, without redirect notes and the output of other clients.
+pub(crate) fn reply_in(output: &[String]) -> Vec<String> {
+    comparable_output(&[], &filter_async(&[], output))
+}
+
 fn has_async(option: &[ExpectedLine]) -> bool {
     option.iter().any(|line| is_async(&line.text))
 }

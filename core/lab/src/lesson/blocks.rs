@@ -1,6 +1,6 @@
 //! Splits a lesson's body into interactive (live) blocks and the prose between them.
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use hashslot_base::TextError;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
@@ -85,6 +85,22 @@ pub(super) fn read(body: usize, diagnostics: &mut Diagnostics, names: &mut Names
     }
     blocks.extend(prose(&source, prose_from..source.len(), line_at));
     blocks
+}
+
+/// Returns the 1-based lines of each paragraph, list or other top-level element of a body that
+/// starts at the 0-based line `body`.
+pub(crate) fn extents(text: &str, body: usize) -> Vec<RangeInclusive<usize>> {
+    let source = markdown(text.lines().skip(body));
+    let line_ends: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
+    let line_at = |byte: usize| body + line_ends.partition_point(|&end| end < byte) + 1;
+    let (mut found, mut end) = (Vec::new(), 0);
+    for (_, range) in Parser::new_ext(&source, extensions()).into_offset_iter() {
+        if range.start >= end {
+            end = range.end;
+            found.push(line_at(range.start)..=line_at(source[..end].trim_end().len()));
+        }
+    }
+    found
 }
 
 /// Joins lines into one text, normalizing block markers to ASCII.

@@ -59,7 +59,7 @@ pub enum Order {
 pub type Ids = BTreeMap<Port, String>;
 
 impl ExpectedLine {
-    pub(super) fn parse(line: usize, text: &str) -> ExpectedLine {
+    pub(crate) fn parse(line: usize, text: &str) -> ExpectedLine {
         let typed = LineKind::Output.normalize(text.trim_end());
         let pattern = match typed.strip_prefix('\\') {
             Some(plain) => Pattern::Pieces(vec![Piece::Text(plain.to_owned())]),

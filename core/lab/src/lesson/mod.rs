@@ -13,6 +13,7 @@
 mod answer;
 mod assets;
 mod blocks;
+mod check;
 mod config;
 mod diagnostic;
 mod expected;
@@ -39,13 +40,17 @@ use hashslot_base::{Document, TextError};
 use serde::{Deserialize, Serialize};
 
 pub use answer::is_answer;
+pub(crate) use answer::reply_in;
 pub use assets::{kind_of_picture, with_links, with_pictures};
 pub use blocks::BlockTarget;
+pub(crate) use blocks::extents;
 pub use diagnostic::{Colour, Diagnostic, render_all};
+pub(crate) use expected::trimmed;
 pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
 pub(crate) use finding::error_of;
 pub use finding::{Finding, Flaw, Mismatch};
 pub use front_matter::{FrontMatter, Stage};
+pub(crate) use goal::is_free_step;
 pub use goal::{Budget, ConditionKind, Goal, GoalCondition, StepUse, Tool, Unit};
 pub use hashslot_node::Version;
 pub(crate) use incident::refusal as incident_refusal;

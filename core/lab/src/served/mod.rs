@@ -171,6 +171,7 @@ impl Lab {
             | RequestKind::OpenText { .. }
             | RequestKind::OpenRewritten { .. }
             | RequestKind::OpenSandbox(_)
+            | RequestKind::Author(_)
             | RequestKind::Again
                 if self.served.is_some() =>
             {

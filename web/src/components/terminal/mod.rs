@@ -169,7 +169,9 @@ fn use_focus(is_open: bool, field: &NodeRef) {
     let field = field.clone();
     let before = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with(is_open, move |&is_open| {
-        if is_open {
+        if crate::editor::has_focus() {
+            before.take();
+        } else if is_open {
             let active = document().active_element();
             *before.borrow_mut() = active.and_then(|it| it.dyn_into().ok());
             focus(&field);

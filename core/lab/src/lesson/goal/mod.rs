@@ -23,6 +23,7 @@ use super::predict::LessonStep;
 use crate::survival::Demand;
 pub(super) use read::read;
 pub use tool::Tool;
+pub(crate) use tool::is_free_step;
 
 /// A `goal` block: a task with a step budget.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -51,6 +51,14 @@ impl Tool {
         wrong(format!("`{text}` is neither a verb nor a command"), help)
     }
 
+    /// Returns the narrowest tool that covers `step`; `None` for an unknown command.
+    pub(crate) fn of(step: &Step) -> Option<Tool> {
+        let Some(args) = step.sent_command() else {
+            return step.to_string().split(' ').nth(1).map(|verb| Tool::Verb(verb.to_owned()));
+        };
+        Some(Tool::Command(spec_of(&args)?.name.split('|').map(str::to_ascii_uppercase).collect()))
+    }
+
     pub(super) fn covers(&self, step: &Step) -> bool {
         match (self, step.sent_command()) {
             (Tool::Command(words), Some(args)) => begins_with(&args, words),
@@ -94,7 +102,7 @@ fn is_free_verb(example: &str) -> bool {
 }
 
 /// Whether `step` is free: it advances time, creates a client, or sends a read-only command.
-pub(super) fn is_free_step(step: &Step) -> bool {
+pub(crate) fn is_free_step(step: &Step) -> bool {
     const CHANGES: [Flags; 3] = [Flags::WRITE, Flags::ADMIN, Flags::MAY_REPLICATE];
     match (&*step.without_address(), step.sent_command()) {
         (_, Some(args)) => {

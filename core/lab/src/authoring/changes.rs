@@ -1,0 +1,69 @@
+//! The conditions that have become true between two states. A lesson waits for these instead of a
+//! time, so that it also holds for other seeds and on real nodes.
+
+use hashslot_base::SimDuration;
+use hashslot_sim::condition::{Condition, Opinion};
+use hashslot_sim::step::{Port, Step};
+use hashslot_sim::{Session, World};
+
+use crate::view;
+
+/// The default timeout of `$ run until`.
+const WITHIN: SimDuration = SimDuration::from_secs(60);
+
+/// The ports of the nodes that are running.
+pub fn running(world: &World) -> Vec<Port> {
+    world.servers().filter(|(.., server)| server.is_running()).map(|(_, port, _)| port).collect()
+}
+
+/// The node that `replica` replicates, as it believes.
+pub fn master_of(world: &World, replica: Port) -> Option<Port> {
+    let id = world.node(replica)?.master()?;
+    world.servers().find(|(.., server)| server.node.id() == id).map(|(_, port, _)| port)
+}
+
+/// Returns the conditions that hold in `after` but not in `before`, the most significant first.
+pub fn between(before: &World, after: &World) -> Vec<Condition> {
+    let nodes = running(after);
+    // Two of them may be cut off. The last node is a Sentinel, if there are any.
+    let observers: Vec<Port> = nodes.iter().take(3).chain(nodes.last()).copied().collect();
+    let pairs = || {
+        let of_all = |&by: &Port| after.servers().map(move |(_, of, _)| (by, of));
+        observers.iter().flat_map(of_all)
+    };
+    let flipped = |ports: &[Port], old: fn(Port) -> Condition, new: fn(Port) -> Condition| {
+        ports.iter().copied().filter(|&port| before.holds(&old(port))).map(new).collect::<Vec<_>>()
+    };
+    let is_replica = |node| Condition::IsReplica { node, of: None };
+    let mut found = flipped(&nodes, is_replica, Condition::IsMaster);
+    found.extend(flipped(&observers, Condition::ClusterOk, Condition::ClusterFail));
+    for what in [Opinion::Fail, Opinion::Odown, Opinion::Pfail, Opinion::Sdown] {
+        found.extend(pairs().map(|(by, of)| Condition::Sees { by, of, what }));
+    }
+    found.extend(flipped(&observers, Condition::ClusterFail, Condition::ClusterOk));
+    let linked =
+        |&replica: &Port| Some(Condition::Linked { replica, master: master_of(after, replica)? });
+    found.extend(nodes.iter().filter_map(linked));
+    for arc in view::stage(after).ring {
+        let Some((&by, owner)) = nodes.first().zip(arc.owner.and_then(Port::new)) else { continue };
+        let ends = [arc.slots.first, arc.slots.last];
+        found.extend(ends.map(|slot| Condition::SeesOwner { by, owner, slot }));
+    }
+    found.extend(pairs().map(|(by, of)| Condition::Knows { by, of }));
+    found.push(Condition::Settled);
+    found.retain(|condition| after.holds(condition) && !before.holds(condition));
+    found
+}
+
+/// Returns the `$ run until` steps that lead to the state after `span`; none if nothing changes.
+pub fn waits(session: &Session, span: SimDuration) -> Vec<Step> {
+    let (mut later, mut waited) = (session.clone(), session.clone());
+    later.run_for(span);
+    let Some(&first) = between(session.world(), later.world()).first() else { return Vec::new() };
+    waited.run_until(&first, span);
+    let within = if waited.now().since(session.now()) < WITHIN { WITHIN } else { span.max(WITHIN) };
+    let settles =
+        later.world().holds(&Condition::Settled) && !waited.world().holds(&Condition::Settled);
+    let conditions = [first].into_iter().chain(settles.then_some(Condition::Settled));
+    conditions.map(|condition| Step::RunUntil { condition, within }).collect()
+}

@@ -1,0 +1,140 @@
+//! The search for counter-runs: few steps after which a command gets another reply.
+
+use bytes::Bytes;
+use hashslot_base::{SimDuration, slot_of_key};
+use hashslot_node::spec_of;
+use hashslot_sim::condition::Condition;
+use hashslot_sim::step::{ClientName, Line, Port, Step};
+use hashslot_sim::{Session, World};
+
+use super::changes::{self, master_of, running};
+use super::{output, runs};
+use crate::lesson::{error_of, reply_in};
+use crate::{perform, view};
+
+/// The line of a candidate that waits for its effect.
+const WAIT: &str = "$ run 30s";
+const WAIT_SPAN: SimDuration = SimDuration::from_secs(30);
+
+/// A counter-run, and the reply after it as a lesson would write it.
+pub struct CounterRun {
+    pub steps: Vec<Step>,
+    pub reply: Vec<String>,
+}
+
+/// Plays the candidates for `step` on copies of `session`, the most instructive first.
+pub fn search(session: &Session, step: &Step) -> Vec<CounterRun> {
+    let candidates = Scene::of(session.world(), step).map(|scene| scene.candidates(step));
+    candidates.iter().flatten().filter_map(|lines| play(session.clone(), lines, step)).collect()
+}
+
+fn play(mut session: Session, lines: &[String], asked: &Step) -> Option<CounterRun> {
+    let mut steps = Vec::new();
+    for line in lines {
+        let waits =
+            Some(line).filter(|it| *it == WAIT).map(|_| changes::waits(&session, WAIT_SPAN));
+        let next =
+            waits.filter(|it| !it.is_empty()).or_else(|| Some(vec![Step::parse(line).ok()?]));
+        for step in next? {
+            let printed = perform(&mut session, &Line::Step(step.clone()));
+            let is_late = matches!(&step, Step::RunUntil { condition, .. } if !session.world().holds(condition));
+            if is_late || error_of(&step, &printed).is_some() {
+                return None;
+            }
+            steps.push(step);
+        }
+    }
+    let printed = perform(&mut session, &Line::Step(asked.clone()));
+    let reply = output::written(&reply_in(&printed), session.world());
+    (!reply.is_empty() && !runs::is_refused(&printed)).then_some(CounterRun { steps, reply })
+}
+
+/// The nodes and the key that a command concerns.
+struct Scene<'a> {
+    world: &'a World,
+    key: Option<Bytes>,
+    /// The node that gets the command.
+    asked: Port,
+    /// The master of the key, or else of the asked node.
+    owner: Port,
+}
+
+impl<'a> Scene<'a> {
+    fn of(world: &'a World, step: &Step) -> Option<Scene<'a>> {
+        let args = step.sent_command().unwrap_or_default();
+        let key = spec_of(&args).and_then(|spec| spec.keys_of(&args).next().cloned());
+        let owner = key.as_ref().and_then(|key| {
+            let slot = slot_of_key(key);
+            let mut ring = view::stage(world).ring.into_iter();
+            Port::new(ring.find(|arc| (arc.slots.first..=arc.slots.last).contains(&slot))?.owner?)
+        });
+        let asked = match step {
+            Step::Command { client: ClientName::Node(port), .. } => *port,
+            _ => owner.or_else(|| running(world).first().copied())?,
+        };
+        let owner = owner.or_else(|| master_of(world, asked)).unwrap_or(asked);
+        Some(Scene { world, key, asked, owner })
+    }
+
+    fn candidates(&self, step: &Step) -> Vec<Vec<String>> {
+        let (asked, owner) = (self.asked, self.owner);
+        let and_wait = |line: String| vec![line, WAIT.to_owned()];
+        let nodes = running(self.world);
+        let replica = nodes.iter().find(|&&node| master_of(self.world, node) == Some(owner));
+        let is_other_master = |node: &&Port| **node != asked && self.is_master(**node);
+        let victim = [owner].iter().chain(&nodes).find(is_other_master).copied();
+
+        let mut all = vec![self.slot_migration(), vec![format!("{asked}> READONLY")]];
+        all.push(vec![WAIT.to_owned()]);
+        all.extend(self.repairs().into_iter().map(and_wait));
+        all.push(self.on_key("DEL", &[]).into_iter().collect());
+        all.extend(victim.map(|victim| {
+            vec![format!("$ kill {victim}"), format!("$ run until {asked} cluster fail")]
+        }));
+        all.extend(replica.map(|replica| and_wait(format!("{replica}> CLUSTER FAILOVER"))));
+        all.push(vec![step.to_string()]);
+        all.push(self.on_key("SET", &["hello"]).into_iter().collect());
+        all.push(vec![format!("{owner}> FLUSHALL")]);
+        all.extend(victim.map(|victim| and_wait(format!("$ kill {victim}"))));
+        all.push(vec![format!("$ kill {asked}")]);
+        all.retain(|lines| !lines.is_empty());
+        all
+    }
+
+    fn is_master(&self, node: Port) -> bool {
+        self.world.holds(&Condition::IsMaster(node))
+    }
+
+    /// The steps that end a fault.
+    fn repairs(&self) -> Vec<String> {
+        let stopped = self.world.servers().filter(|(.., server)| !server.is_running()).take(2);
+        let starts = |(_, port, _)| [format!("$ restart {port}"), format!("$ resume {port}")];
+        let has_faults = !view::stage(self.world).faults.is_empty();
+        stopped.flat_map(starts).chain(has_faults.then(|| "$ heal".to_owned())).collect()
+    }
+
+    /// A command on the key, sent to its master.
+    fn on_key(&self, name: &'static str, rest: &[&'static str]) -> Option<String> {
+        let args =
+            [name.into(), self.key.clone()?].into_iter().chain(rest.iter().map(|&it| it.into()));
+        Some(Step::command(ClientName::Node(self.owner), args.collect()).to_string())
+    }
+
+    /// The steps that move the key's slot to the asked node; none if that cannot own it.
+    fn slot_migration(&self) -> Vec<String> {
+        let (to, from) = (self.asked, self.owner);
+        let Some(key) = self.key.clone().filter(|_| to != from && self.is_master(to)) else {
+            return Vec::new();
+        };
+        let slot = slot_of_key(&key).number();
+        let set = |at: Port, state: &str, of: Port| {
+            format!("{at}> CLUSTER SETSLOT {slot} {state} <id {of}>")
+        };
+        let Some(address) = self.world.addr_of(to) else { return Vec::new() };
+        let (ip, port) = (address.ip.to_string(), address.port.to_string());
+        let args = vec!["MIGRATE".into(), ip.into(), port.into(), key, "0".into(), "5000".into()];
+        let migrate = Step::command(ClientName::Node(from), args).to_string();
+        let (open, close) = ([set(to, "IMPORTING", from), set(from, "MIGRATING", to)], [to, from]);
+        open.into_iter().chain([migrate]).chain(close.map(|at| set(at, "NODE", to))).collect()
+    }
+}

@@ -1,0 +1,170 @@
+//! Writes a `goal` block: the recorded steps are its solution, and what they have changed is its
+//! condition.
+
+use hashslot_base::SimDuration;
+use hashslot_sim::Session;
+use hashslot_sim::condition::{Condition, Opinion};
+use hashslot_sim::step::{ClientName, Line, Port, Step};
+
+use super::place::Place;
+use super::runs::Runs;
+use super::{Edit, changes, fenced, keyed, output};
+use crate::lesson::{Block, Finding, Flaw, Lesson, Tool, is_free_step, reply_in};
+use crate::{goal_validation, perform};
+
+/// How long to wait for the effect of the steps, if the author has not.
+const EFFECT_WITHIN: SimDuration = SimDuration::from_secs(30);
+/// The number of changes that are tried as the condition.
+const CONDITIONS_TRIED: usize = 4;
+const REPLY_LINES_MAX: usize = 4;
+
+const NO_GOAL: &str = "These steps reach nothing that waiting would not reach. Do what your \
+                       students should do: stop a node, or send a command.";
+
+/// A possible goal.
+#[derive(Clone)]
+struct Candidate {
+    state: Option<Condition>,
+    answer: Option<Answer>,
+    solution: Vec<Step>,
+}
+
+/// The last step of a solution, and its reply.
+#[derive(Clone)]
+struct Answer {
+    step: Step,
+    reply: Vec<String>,
+}
+
+pub fn of_recording(place: &Place, lines: &[Line]) -> Result<Edit, String> {
+    let runs = Runs::after(place.before)?;
+    let valid = |candidate: Candidate| candidate.validated(place, runs.own());
+    let found = candidates(runs.own(), lines).into_iter().find_map(valid).ok_or(NO_GOAL)?;
+    Ok(place.insert(&found.block(), Some(&found.task())))
+}
+
+fn candidates(start: &Session, lines: &[Line]) -> Vec<Candidate> {
+    let mut session = start.clone();
+    let (solution, answer) = play(&mut session, lines);
+    let (read, write) = match answer {
+        Some(answer) if is_free_step(&answer.step) => (Some(answer), None),
+        answer => (None, answer),
+    };
+    let changed = |end: &Session| {
+        changes::between(start.world(), end.world()).into_iter().take(CONDITIONS_TRIED)
+    };
+    let candidate = |state, answer| Candidate { state, answer, solution: solution.clone() };
+    let mut all: Vec<_> = changed(&session).map(|it| candidate(Some(it), read.clone())).collect();
+    all.extend(read.map(|answer| candidate(None, Some(answer))));
+    session.run_for(EFFECT_WITHIN);
+    for condition in changed(&session) {
+        let mut later = candidate(Some(condition), None);
+        later.solution.extend(Step::parse(&format!("$ run until {condition}")));
+        all.push(later);
+    }
+    all.extend(write.map(|answer| candidate(None, Some(answer))));
+    all
+}
+
+/// Performs the steps among `lines`. Returns them without redirects, which would count as further
+/// steps, and the last step with its reply.
+fn play(session: &mut Session, lines: &[Line]) -> (Vec<Step>, Option<Answer>) {
+    let (mut steps, mut answer, mut redirected_to) = (Vec::new(), None, None);
+    for line in lines {
+        let Line::Step(step) = line else { continue };
+        let (mut step, printed) = (step.clone(), perform(session, line));
+        if let Step::Command { client: client @ ClientName::Cli, .. } = &mut step {
+            redirected_to = redirect_target(&printed, session).or(redirected_to);
+            *client = redirected_to.map_or(ClientName::Cli, ClientName::Node);
+        }
+        let reply = output::written(&reply_in(&printed), session.world());
+        let has_answer = matches!(&step, Step::Command { ids, .. } if ids.is_empty())
+            && (1..=REPLY_LINES_MAX).contains(&reply.len());
+        answer = has_answer.then(|| Answer { step: step.clone(), reply });
+        steps.push(step);
+    }
+    (steps, answer)
+}
+
+fn redirect_target(printed: &[String], session: &Session) -> Option<Port> {
+    let note = printed.iter().rfind(|line| line.starts_with("-> Redirected"))?;
+    let mut ports = session.world().servers().map(|(_, port, _)| port);
+    ports.find(|&port| {
+        let address = session.world().addr_of(port);
+        address.is_some_and(|it| note.ends_with(&format!(" {}:{}", it.ip, it.port)))
+    })
+}
+
+impl Answer {
+    /// The command, without its prompt.
+    fn command(&self) -> String {
+        self.step.to_string().split_once("> ").map(|(_, it)| it.to_owned()).unwrap_or_default()
+    }
+}
+
+impl Candidate {
+    /// Returns the goal without needless steps at its end, if it passes the test of goals.
+    fn validated(mut self, place: &Place, start: &Session) -> Option<Candidate> {
+        let text = Place { before: place.before, after: "" }.insert(&self.block(), None).text;
+        let lesson = Lesson::parse("", &text).ok()?;
+        let Some(Block::Goal(goal)) = lesson.blocks.last() else { return None };
+        match goal_validation::flaws(start, goal)[..] {
+            [] => Some(self),
+            [Finding::Goal { line, flaw: Flaw::Needless }] => {
+                self.solution.truncate(goal.solution.iter().position(|it| it.line == line)?);
+                self.validated(place, start)
+            }
+            _ => None,
+        }
+    }
+
+    fn block(&self) -> String {
+        let mut counted: Vec<&Step> = self.solution.iter().filter(|it| !is_free_step(it)).collect();
+        if let Some(answer) = self.answer.as_ref().filter(|_| counted.is_empty()) {
+            let is_same = |step: &&Step| Tool::of(step) == Tool::of(&answer.step);
+            counted = self.solution.iter().filter(is_same).collect();
+        }
+        let mut tools: Vec<String> =
+            counted.iter().filter_map(|it| Some(Tool::of(it)?.to_string())).collect();
+        tools.sort();
+        tools.dedup();
+        let mut rows = vec![self.task(), format!("tools: {}", tools.join(", "))];
+        rows.push(format!("limit: {}", counted.len() + 1));
+        rows.extend(self.state.map(|condition| format!("when: {condition}")));
+        if let Some(answer) = &self.answer {
+            rows.push(format!(
+                "when: {} answers {}",
+                answer.command(),
+                answer.reply.join("\n    ")
+            ));
+        }
+        rows.extend(self.solution.iter().map(|step| keyed("solution", step)));
+        fenced("goal", rows)
+    }
+
+    fn task(&self) -> String {
+        let answer = self.answer.as_ref().map(|answer| {
+            format!("Get the answer `{}` to `{}`.", answer.reply[0], answer.command())
+        });
+        self.state.map(task_of).into_iter().chain(answer).collect::<Vec<_>>().join(" ")
+    }
+}
+
+fn task_of(condition: Condition) -> String {
+    match condition {
+        Condition::IsMaster(node) => format!("Make {node} a master."),
+        Condition::ClusterFail(node) => format!("Make {node} say that the cluster is down."),
+        Condition::ClusterOk(node) => format!("Make {node} serve its clients again."),
+        Condition::Sees { by, of, what: Opinion::Fail | Opinion::Odown } => {
+            format!("Make {by} believe that {of} has failed.")
+        }
+        Condition::Sees { by, of, .. } => format!("Make {by} suspect {of}."),
+        Condition::Linked { replica, master } => format!("Make {replica} a replica of {master}."),
+        Condition::SeesOwner { owner, slot, .. } => {
+            format!("Make {owner} the owner of slot {}.", slot.number())
+        }
+        Condition::Knows { by, of } => format!("Make {by} know {of}."),
+        Condition::Settled => "Make all nodes agree.".to_owned(),
+        other => format!("Reach this state: {other}."),
+    }
+}

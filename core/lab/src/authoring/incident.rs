@@ -1,0 +1,164 @@
+//! Writes an incident: the steps so far become its hidden faults, and the simulator looks for a
+//! symptom that lasts and for a solution.
+
+use hashslot_base::{SimDuration, Slot, slot_of_key};
+use hashslot_node::spec_of;
+use hashslot_sim::Session;
+use hashslot_sim::step::{ClientName, Line, Name, Port, Step};
+
+use super::changes::running;
+use super::place::{Place, front_matter};
+use super::{Edit, fenced, keyed, parse, repairs, runs};
+use crate::lesson::{Finding, IncidentFlaw, Lesson, reply_in};
+use crate::{Player, perform, view};
+
+/// The time between the last fault and the start of the incident.
+const AFTERMATH: SimDuration = SimDuration::from_secs(30);
+const PROBES_MAX: usize = 8;
+const REQUIREMENTS_MAX: usize = 2;
+const SURVIVES: &str = "when: survives any node";
+
+const SYMPTOM: &str = "Write here what the users report.";
+const NO_SYMPTOM: &str = "This is no incident yet: the cluster works, or it heals by waiting or by \
+                          restarting all nodes. Break more. For example, stop a master and its \
+                          replica, or cut two masters off.";
+
+/// An incident without its solution.
+struct Outline<'a> {
+    /// The text before the block.
+    head: &'a str,
+    faults: &'a [Step],
+    gone: &'a [Port],
+    requirements: Vec<String>,
+}
+
+pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
+    let lesson = runs::lesson_before(place.before)?;
+    let (session, faults, client) = play(&lesson, &[&runs::lines_of(&lesson), recorded].concat())?;
+    let head = format!(
+        "{}\n# {}\n\nSay here what an operator knows about this system. Its application has the \
+         prompt `{client}>`.\n",
+        front_matter(place.before),
+        lesson.front.title
+    );
+    let failing = failing_writes(&session, &faults, &client);
+    let is_cluster = session.setup().config.cluster_enabled.is_on();
+    let requirements = match failing.is_empty() {
+        true => [SURVIVES.to_owned()].into_iter().filter(|_| is_cluster).collect(),
+        false => failing,
+    };
+    let stopped = repairs::stopped(session.world());
+    let mut unsolved = None;
+    // A restart must not be enough, so some machines may have to stay away.
+    for count in 0..=stopped.len().min(3) {
+        let (gone, requirements) = (&stopped[..count], requirements.clone());
+        let outline = Outline { head: &head, faults: &faults, gone, requirements };
+        if !outline.has_lasting_symptom() {
+            continue;
+        }
+        let mut solutions = repairs::candidates(&session, &faults, gone).into_iter();
+        match solutions.find(|it| outline.findings(it).is_some_and(|found| found.is_empty())) {
+            Some(solution) => return Ok(outline.edit(&solution)),
+            None => unsolved = unsolved.or_else(|| Some(outline.edit(&[]))),
+        }
+    }
+    unsolved.ok_or_else(|| NO_SYMPTOM.to_owned())
+}
+
+/// Plays `lines` as hidden steps, and returns the run, the steps and the application's client. The
+/// prompt `>` belongs to the learner, so that client sends its commands.
+fn play(lesson: &Lesson, lines: &[Line]) -> Result<(Session, Vec<Step>, ClientName), String> {
+    let mut session = runs::start(lesson, 0)?;
+    let is_taken = |name: &Name| {
+        lines.iter().any(|it| it.to_string().starts_with(&format!("$ client {name} ")))
+    };
+    let mut names = ["app", "shop", "application"].into_iter().filter_map(Name::parse);
+    let name = names.find(|name| !is_taken(name)).ok_or("Rename the client \"app\" first.")?;
+    let app = ClientName::Named(name);
+    let steps = lines.iter().filter_map(|line| match line {
+        Line::Step(step) => Some(step.clone()),
+        Line::Ask(_) => None,
+    });
+    let mut faults = Vec::new();
+    let mut apply = |session: &mut Session, step: Step| {
+        perform(session, &Line::Step(step.clone()));
+        faults.push(step);
+    };
+    let connect = |session: &Session| {
+        let via = running(session.world()).first().copied();
+        let via = via.filter(|_| session.world().client(&app).is_none())?;
+        Step::parse(&format!("$ client {app} aware via {via}")).ok()
+    };
+    for mut step in steps.chain([Step::Run(AFTERMATH)]) {
+        if let Step::Command { client: client @ ClientName::Cli, .. } = &mut step {
+            *client = app.clone();
+            connect(&session).into_iter().for_each(|it| apply(&mut session, it));
+        }
+        apply(&mut session, step);
+    }
+    connect(&session).into_iter().for_each(|it| apply(&mut session, it));
+    Ok((session, faults, app))
+}
+
+/// Returns `when:` lines for writes of the application that fail. It tries the slots that the
+/// steps name, and one of each range.
+fn failing_writes(session: &Session, faults: &[Step], client: &ClientName) -> Vec<String> {
+    let ring = view::stage(session.world()).ring;
+    let ranges = ring.iter().map(|arc| (arc.slots.first, arc.slots.last));
+    let named = faults.iter().rev().filter_map(slot_in).map(|slot| (slot, slot));
+    let key_in = |(first, last): (Slot, Slot)| {
+        let mut keys = (1..1_000_000).map(|number| format!("order:{number}"));
+        keys.find(|key| (first..=last).contains(&slot_of_key(key.as_bytes())))
+    };
+    let mut keys: Vec<String> =
+        ranges.take(PROBES_MAX).chain(named.take(PROBES_MAX)).filter_map(key_in).collect();
+    keys.push("order:1".to_owned());
+    let mut failing = Vec::new();
+    for key in keys {
+        let line = format!("{client}> SET {key} paid");
+        let printed = Line::parse(&line).map(|line| perform(&mut session.clone(), &line));
+        let requirement = format!("when: {line} answers OK");
+        if printed.is_ok_and(|it| reply_in(&it) != ["OK"]) && !failing.contains(&requirement) {
+            failing.push(requirement);
+        }
+    }
+    failing.truncate(REQUIREMENTS_MAX);
+    failing
+}
+
+/// The slot of a command's key, or the one that a `CLUSTER` command names.
+fn slot_in(step: &Step) -> Option<Slot> {
+    let args = step.sent_command()?;
+    let spec = spec_of(&args)?;
+    let named = args.get(2).filter(|_| spec.name.starts_with("cluster|"));
+    let number = named.and_then(|arg| Slot::new(str::from_utf8(arg).ok()?.parse().ok()?));
+    number.or_else(|| spec.keys_of(&args).next().map(|key| slot_of_key(key)))
+}
+
+impl Outline<'_> {
+    fn edit(&self, solution: &[String]) -> Edit {
+        let mut rows = vec![SYMPTOM.to_owned()];
+        rows.extend(self.faults.iter().map(|step| keyed("fault", step)));
+        rows.extend(self.gone.iter().map(|node| format!("gone: {node}")));
+        rows.extend(self.requirements.iter().cloned());
+        rows.push("hint: Write here where to look first.".to_owned());
+        rows.extend(solution.iter().map(|line| keyed("solution", line)));
+        let after = "\n## What happened\n\nExplain the cause here. Students see this at the end.\n";
+        let place = Place { before: self.head, after };
+        Edit { is_new_lesson: true, ..place.insert(&fenced("incident", rows), Some(SYMPTOM)) }
+    }
+
+    /// Tests the incident with a solution; `None` if it does not parse.
+    fn findings(&self, solution: &[String]) -> Option<Vec<Finding>> {
+        let lesson = parse(&self.edit(solution).text).ok()?;
+        Some(Player::test(lesson.into()).findings().to_vec())
+    }
+
+    /// Whether nothing is wrong with the incident but its solution.
+    fn has_lasting_symptom(&self) -> bool {
+        let is_unsolved = |finding: &Finding| {
+            matches!(finding, Finding::Incident { flaw: IncidentFlaw::Unsolved(_), .. })
+        };
+        self.findings(&["$ run 1s".to_owned()]).is_some_and(|found| found.iter().all(is_unsolved))
+    }
+}

@@ -1,0 +1,185 @@
+//! Authoring: what the editor of the web app does with the text of a lesson.
+//!
+//! The Markdown text is the only state. [`check`] tests it, and [`edit`] returns it with a block
+//! added, whose output, options or conditions the simulator has found. Both take `\n` line endings;
+//! a [`Draft`] maps them to those of the file. An [`AuthorRequest`] makes a lab show the text, and
+//! record steps.
+
+mod changes;
+mod counter_runs;
+mod draft;
+mod goal;
+mod incident;
+mod output;
+mod place;
+mod prediction;
+mod recording;
+mod repairs;
+mod requests;
+mod runs;
+mod sandbox;
+
+use std::ops::Range;
+
+use hashslot_sim::step::Line;
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::{Diagnostic, ErrorCodes, Finding, Lesson, update};
+use crate::{Lab, Player, RequestKind, ResponseKind};
+pub use draft::Draft;
+use place::Place;
+pub use place::insertion_line;
+pub(crate) use recording::Queries;
+pub use recording::RecordedStep;
+pub use requests::AuthorRequest;
+use runs::Runs;
+
+/// The text of a new lesson.
+pub const NEW_LESSON: &str = "---
+format: 1
+redis: \"7.0\"
+title: My lesson
+about: Say in one sentence what your students learn.
+minutes: 5
+misconception: \"Write here what many people believe, and what is wrong.\"
+cluster: { masters: 3, replicas: 1, node-timeout: 5s, seed: 7 }
+---
+
+# My lesson
+
+This cluster has three masters. Each master has one replica.
+
+";
+
+const QUESTION: &str = "Write your question here.";
+const QUIZ_OPTIONS: &str = "\
+( ) A wrong answer | Say here why it is wrong.
+(x) The right answer | Say here why it is right.
+---
+Everybody sees this line after answering.";
+
+/// The result of testing a text.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    /// What `hashslot test` reports, except for missing files.
+    pub mistakes: Vec<Diagnostic>,
+    /// Whether [`Action::UpdateOutput`] would correct any of them.
+    pub has_other_output: bool,
+}
+
+/// A change that the editor makes. The strings are recorded steps, as lines of a script.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Action {
+    /// Adds a `lab` block with the steps and their output.
+    Steps(Vec<String>),
+    /// Adds a prediction of the last command, after a `lab` block with the steps before it.
+    Prediction(Vec<String>),
+    /// Turns the step at the caret into a prediction.
+    PredictStep,
+    /// Adds a quiz to fill in.
+    Quiz,
+    /// Adds a goal to reach the state after the steps, which are its solution.
+    Goal(Vec<String>),
+    /// Writes an incident whose hidden steps are those of the lesson so far, and these.
+    Incident(Vec<String>),
+    /// Rewrites all expected output that differs from the run.
+    UpdateOutput,
+}
+
+/// The result of an [`Action`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Edit {
+    /// The whole new text.
+    pub text: String,
+    /// The bytes of `text` to select: a placeholder, or the position at which to write on. `None`
+    /// leaves the caret where it is.
+    pub selection: Option<Range<usize>>,
+    /// Whether the text is another lesson, which does not replace the edited one.
+    pub is_new_lesson: bool,
+}
+
+/// Tests a text as `hashslot test` does.
+pub fn check(text: &str) -> Report {
+    let lesson = match Lesson::parse("", text) {
+        Ok(lesson) => lesson,
+        Err(mistakes) => return Report { mistakes, has_other_output: false },
+    };
+    let player = Player::test(lesson.into());
+    let (lesson, findings) = (player.lesson(), player.findings());
+    let mut mistakes = lesson.mistakes_among(findings, false);
+    if mistakes.is_empty() {
+        mistakes = lesson.mistakes_of_variants(false);
+    }
+    let is_output = |it: &Finding| matches!(it, Finding::Output(_)) && !it.is_wording();
+    Report { mistakes, has_other_output: findings.iter().any(is_output) }
+}
+
+/// Applies an action to a text whose caret is on the 1-based `line`.
+///
+/// # Errors
+///
+/// If the text before the caret has a mistake, or the steps do not suit the action. The message is
+/// a sentence for the author.
+pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
+    let place = Place::at(text, line);
+    match action {
+        Action::Steps(steps) => {
+            let block = Runs::after(place.before)?.lab_block(&parse_lines(steps)?);
+            Ok(place.insert(&block.ok_or(NO_STEPS)?, None))
+        }
+        Action::Prediction(steps) => prediction::of_recording(&place, &parse_lines(steps)?),
+        Action::PredictStep => prediction::of_written_step(text, line),
+        Action::Quiz => Ok(place.insert(&fenced("quiz", [QUESTION, QUIZ_OPTIONS]), Some(QUESTION))),
+        Action::Goal(steps) => goal::of_recording(&place, &parse_lines(steps)?),
+        Action::Incident(steps) => incident::of_recording(&place, &parse_lines(steps)?),
+        Action::UpdateOutput => {
+            let player = Player::test(parse(text)?.into());
+            let updated = update(player.lesson(), player.findings(), ErrorCodes::Accept);
+            let text = updated.map_err(|mistakes| first_mistake(&mistakes))?;
+            Ok(Edit { text, selection: None, is_new_lesson: false })
+        }
+    }
+}
+
+/// Returns the URL fragment that opens a lesson at its beginning.
+///
+/// # Errors
+///
+/// If the text is no lesson; the message is a sentence for the author.
+pub fn link(file: &str, text: &str) -> Result<String, String> {
+    parse(text)?;
+    let mut lab = Lab::new();
+    lab.open_text(file, text)?;
+    match lab.dispatch(RequestKind::Link)? {
+        ResponseKind::Link { text } => Ok(text),
+        _ => Err("This lesson has no link.".to_owned()),
+    }
+}
+
+const NO_STEPS: &str = "Do something first: click a node, or type a command in the terminal.";
+
+fn parse(text: &str) -> Result<Lesson, String> {
+    Lesson::parse("", text).map_err(|mistakes| first_mistake(&mistakes))
+}
+
+fn first_mistake(mistakes: &[Diagnostic]) -> String {
+    let line = mistakes.first().map_or(1, |mistake| mistake.line);
+    format!("First correct the mistake in line {line}.")
+}
+
+fn parse_lines(lines: &[String]) -> Result<Vec<Line>, String> {
+    let parse = |line: &String| Line::parse(line).map_err(|it| format!("{line}: {}.", it.message));
+    lines.iter().map(parse).collect()
+}
+
+/// Returns a fenced block, without a final line ending.
+fn fenced(kind: &str, lines: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let body: String = lines.into_iter().map(|line| format!("{}\n", line.as_ref())).collect();
+    format!("```{kind}\n{body}```")
+}
+
+/// Formats a step as the value of a key such as `counter:`, where a verb needs no prompt.
+fn keyed(key: &str, step: impl ToString) -> String {
+    let step = step.to_string();
+    format!("{key}: {}", step.strip_prefix("$ ").unwrap_or(&step))
+}

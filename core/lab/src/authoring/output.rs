@@ -1,0 +1,111 @@
+//! Expected output that also holds for other seeds and on real nodes: node ids and random numbers
+//! become wildcards.
+
+use hashslot_sim::World;
+
+use crate::lesson::{escape, trimmed};
+
+/// Longer output is cut to `LINES_KEPT` lines and `...`.
+const LINES_MAX: usize = 30;
+const LINES_KEPT: usize = 10;
+
+/// Returns printed lines as expected output, with wildcards for node ids.
+pub fn written(printed: &[String], world: &World) -> Vec<String> {
+    let write = |line: &String| match escape(line.trim_end()) {
+        literal if literal.starts_with('\\') => literal,
+        line => with_id_wildcards(&line, world),
+    };
+    trimmed(printed).iter().map(write).collect()
+}
+
+/// Replaces each node id in `text` by `<id PORT>`.
+pub fn with_id_wildcards(text: &str, world: &World) -> String {
+    let replace = |text: String, (id, port)| text.replace::<&String>(&id, &format!("<id {port}>"));
+    match text.len() < 40 {
+        true => text.to_owned(),
+        false => {
+            let ids = world.servers().map(|(_, port, server)| (server.node.id().to_string(), port));
+            ids.fold(text.to_owned(), replace)
+        }
+    }
+}
+
+/// Returns the expected output for the outputs of several seeds, the lesson's own first. What
+/// differs by more than numbers and order is kept as the lesson's own run printed it.
+pub fn expected(outputs: &[Vec<String>]) -> Vec<String> {
+    let sorted = |lines: &Vec<String>| {
+        let mut lines = lines.clone();
+        lines.sort_by_cached_key(|line| without_numbers(line));
+        lines
+    };
+    if let Some(lines) = merged(outputs) {
+        return shortened(lines);
+    }
+    match merged(&outputs.iter().map(sorted).collect::<Vec<_>>()) {
+        Some(lines) => ["unordered".to_owned()].into_iter().chain(shortened(lines)).collect(),
+        None => shortened(common_ends(outputs)),
+    }
+}
+
+/// Returns the first output, with `...` for the lines between those that all outputs begin and end
+/// with. A short output is kept whole: there, the difference is the point.
+fn common_ends(outputs: &[Vec<String>]) -> Vec<String> {
+    let own = &outputs[0];
+    if own.len() <= LINES_KEPT {
+        return own.clone();
+    }
+    let is_head = |&count: &usize| outputs.iter().all(|it| it.starts_with(&own[..count]));
+    let head = (1..own.len()).take_while(is_head).count();
+    let is_tail =
+        |&count: &usize| outputs.iter().all(|it| it[head..].ends_with(&own[own.len() - count..]));
+    let tail = (1..own.len() - head).take_while(is_tail).count();
+    [&own[..head], &["...".to_owned()], &own[own.len() - tail..]].concat()
+}
+
+fn shortened(mut lines: Vec<String>) -> Vec<String> {
+    if lines.len() > LINES_MAX {
+        lines.truncate(LINES_KEPT);
+        lines.retain(|line| line != "...");
+        lines.push("...".to_owned());
+    }
+    lines
+}
+
+/// Merges outputs line by line; `None` unless they differ only in numbers.
+pub fn merged(outputs: &[Vec<String>]) -> Option<Vec<String>> {
+    let own = outputs.first().filter(|own| outputs.iter().all(|it| it.len() == own.len()))?;
+    let merge = |index: usize| {
+        let all: Vec<Vec<&str>> = outputs.iter().map(|lines| tokens(&lines[index])).collect();
+        let first = all.first().filter(|first| all.iter().all(|it| it.len() == first.len()))?;
+        let token = |(at, &token): (usize, &&str)| match all.iter().all(|it| it[at] == token) {
+            true => Some(token.to_owned()),
+            false => all.iter().all(|it| is_number(it[at])).then(|| "<int>".to_owned()),
+        };
+        first.iter().enumerate().map(token).collect::<Option<String>>()
+    };
+    (0..own.len()).map(merge).collect()
+}
+
+/// Returns a line without its numbers, other than those in `<id PORT>`.
+pub fn without_numbers(line: &str) -> String {
+    tokens(line).into_iter().filter(|token| !is_number(token)).collect()
+}
+
+fn is_number(token: &str) -> bool {
+    token.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Splits a line into numbers, id wildcards and single characters.
+fn tokens(mut line: &str) -> Vec<&str> {
+    let mut tokens = Vec::new();
+    while let Some(first) = line.chars().next() {
+        let length = match first {
+            '0'..='9' => line.find(|it: char| !it.is_ascii_digit()).unwrap_or(line.len()),
+            _ if line.starts_with("<id ") => line.find('>').map_or(line.len(), |at| at + 1),
+            _ => first.len_utf8(),
+        };
+        tokens.push(&line[..length]);
+        line = &line[length..];
+    }
+    tokens
+}

@@ -1,0 +1,52 @@
+//! The place in a text at which a block is inserted: after the paragraph or block with the caret.
+
+use super::Edit;
+use crate::lesson::extents;
+
+/// A text, split at the start of a line.
+pub struct Place<'a> {
+    pub before: &'a str,
+    pub after: &'a str,
+}
+
+/// Returns the 1-based line after which a block goes if the caret is on `line`. From the front
+/// matter, that is the end of the lesson.
+pub fn insertion_line(text: &str, line: usize) -> usize {
+    let body = front_matter(text).lines().count();
+    let extents = extents(text, body);
+    let found = extents.iter().rfind(|lines| line <= body || *lines.start() <= line);
+    found.map_or(body, |lines| *lines.end())
+}
+
+/// Returns the start of `text`, up to the end of its front matter.
+pub fn front_matter(text: &str) -> &str {
+    let mut fences = text.lines().enumerate().filter(|(_, line)| line.trim_end() == "---");
+    fences.nth(1).map_or("", |(index, _)| split_after(text, index + 1).0)
+}
+
+/// Splits `text` after `count` lines.
+pub fn split_after(text: &str, count: usize) -> (&str, &str) {
+    text.split_at(text.split_inclusive('\n').take(count).map(str::len).sum())
+}
+
+impl<'a> Place<'a> {
+    pub fn at(text: &'a str, line: usize) -> Place<'a> {
+        let (before, after) = split_after(text, insertion_line(text, line));
+        Place { before, after }
+    }
+
+    /// Inserts `block` between blank lines. Selects the last `placeholder` in it, or else puts the
+    /// caret after it.
+    pub fn insert(&self, block: &str, placeholder: Option<&str>) -> Edit {
+        let missing = ["\n\n", "\n"].iter().position(|end| self.before.ends_with(end));
+        let head = format!("{}{}", self.before, "\n".repeat(missing.unwrap_or(2)));
+        let gap = if self.after.starts_with('\n') { "\n" } else { "\n\n" };
+        let end = head.len() + block.len() + if self.after.trim().is_empty() { 2 } else { 1 };
+        let found = placeholder.and_then(|it| Some((head.len() + block.rfind(it)?, it.len())));
+        Edit {
+            text: format!("{head}{block}{gap}{}", self.after),
+            selection: Some(found.map_or(end..end, |(start, length)| start..start + length)),
+            is_new_lesson: false,
+        }
+    }
+}

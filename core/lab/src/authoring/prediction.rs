@@ -1,0 +1,153 @@
+//! Writes a `predict` block for a command: its reply, and wrong options with their counter-runs.
+
+use hashslot_base::slot_of_key;
+use hashslot_sim::step::{ClientName, Line, Step};
+
+use super::counter_runs::{self, CounterRun};
+use super::place::{Place, split_after};
+use super::runs::{self, Runs};
+use super::{Edit, fenced, keyed, output};
+use crate::lesson::{Block, ExpectedLine, Ids, is_answer, reply_in};
+use crate::perform;
+
+const WRONG_OPTIONS_MAX: usize = 3;
+/// An option shows only one line of a longer reply.
+const OPTION_LINES_MAX: usize = 3;
+
+const NO_COMMAND: &str = "A prediction asks for the answer to a command. So end with a command, \
+                          such as GET user:1.";
+const NO_STEP: &str = "First click on a command in your text, such as \"7000> GET user:1\". Or \
+                       choose Record, and type one.";
+const NO_OPTIONS: &str =
+    "This command always gets the same answer, so there is nothing to predict.";
+
+/// Inserts a prediction of the last command of `lines`, between `lab` blocks with the others.
+pub fn of_recording(place: &Place, lines: &[Line]) -> Result<Edit, String> {
+    let (index, step) = lines
+        .iter()
+        .enumerate()
+        .rev()
+        .find_map(|(index, line)| Some((index, command(line)?)))
+        .ok_or(NO_COMMAND)?;
+    let mut runs = Runs::after(place.before)?;
+    let before = runs.lab_block(&lines[..index]);
+    let prediction = block(&mut runs, step)?;
+    let after = runs.lab_block(&lines[index + 1..]);
+    let blocks: Vec<String> = [before, Some(prediction), after].into_iter().flatten().collect();
+    Ok(place.insert(&blocks.join("\n\n"), Some(&question(step))))
+}
+
+/// Splits the `lab` block at the step on `line`, and makes that step a prediction.
+pub fn of_written_step(text: &str, line: usize) -> Result<Edit, String> {
+    let place = Place::at(text, line);
+    let lesson = runs::lesson_before(place.before)?;
+    let Some(Block::Lab(lab)) = lesson.blocks.last() else { return Err(NO_STEP.to_owned()) };
+    let closing = place.before.lines().count();
+    let index = lab.exchanges.iter().rposition(|exchange| exchange.line <= line);
+    let index = index.filter(|_| line <= closing).ok_or(NO_STEP)?;
+    let step = command(&lab.exchanges[index].action).ok_or(NO_STEP)?;
+
+    let lines: Vec<&str> = place.before.lines().collect();
+    let first = if index == 0 { lab.line } else { lab.exchanges[index].line };
+    let mut before = split_after(text, first - 1).0.to_owned();
+    if index > 0 {
+        before.push_str(&format!("{}\n", lines[closing - 1]));
+    }
+    let after = match lab.exchanges.get(index + 1) {
+        Some(next) => format!("{}\n{}", lines[lab.line - 1], split_after(text, next.line - 1).1),
+        None => place.after.to_owned(),
+    };
+    let prediction = block(&mut Runs::after(&before)?, step)?;
+    Ok(Place { before: &before, after: &after }.insert(&prediction, Some(&question(step))))
+}
+
+fn command(line: &Line) -> Option<&Step> {
+    match line {
+        Line::Step(step) => step.sent_command().map(|_| step),
+        Line::Ask(_) => None,
+    }
+}
+
+fn question(step: &Step) -> String {
+    match step {
+        Step::Command { client: ClientName::Node(port), .. } => format!("What does {port} answer?"),
+        _ => "What is the answer?".to_owned(),
+    }
+}
+
+/// An option of the block.
+struct Choice {
+    lines: Vec<String>,
+    counters: Vec<Step>,
+    /// What the step prints after the counter-run.
+    printed: Vec<String>,
+}
+
+impl Choice {
+    fn new(start: &Runs, step: &Step, lines: Vec<String>, counters: Vec<Step>) -> Choice {
+        let (mut session, mut printed) = (start.own().clone(), Vec::new());
+        for step in counters.iter().chain([step]) {
+            printed = perform(&mut session, &Line::Step(step.clone()));
+        }
+        Choice { lines, counters, printed }
+    }
+
+    fn matches(&self, other: &Choice) -> bool {
+        let lines: Vec<_> = self.lines.iter().map(|line| ExpectedLine::parse(0, line)).collect();
+        is_answer(&lines, &other.printed, &mut Ids::default())
+    }
+
+    fn rows(&self) -> impl Iterator<Item = String> {
+        let counters = self.counters.iter().map(|step| keyed("counter", step));
+        let rows = self.lines.iter().cloned().chain(counters).enumerate();
+        rows.map(|(index, row)| format!("{} {row}", if index == 0 { "( )" } else { "   " }))
+    }
+}
+
+/// Performs `step`, and returns its `predict` block.
+fn block(runs: &mut Runs, step: &Step) -> Result<String, String> {
+    let start = runs.clone();
+    let outputs = runs.perform(&Line::Step(step.clone()));
+    let replies: Vec<Vec<String>> = outputs.iter().map(|lines| reply_in(lines)).collect();
+    let reply = output::merged(&replies).unwrap_or_else(|| replies[0].clone());
+    let found = counter_runs::search(start.own(), step);
+    let shown = distinguishing_line(&reply, &found);
+    let mut options = vec![Choice::new(&start, step, excerpt(&reply, shown), Vec::new())];
+    for CounterRun { steps, reply } in found {
+        let lines = excerpt(&reply, shown);
+        if options.len() > WRONG_OPTIONS_MAX || options.iter().any(|it| it.lines == lines) {
+            continue;
+        }
+        let new = Choice::new(&start, step, lines, steps);
+        if new.matches(&new) && options.iter().all(|it| !it.matches(&new) && !new.matches(it)) {
+            options.push(new);
+        }
+    }
+    if options.len() < 2 || options[0].lines.is_empty() {
+        return Err(NO_OPTIONS.to_owned());
+    }
+    // The right option must not always be the first.
+    let shift = slot_of_key(step.to_string().as_bytes()).index() % options.len();
+    options.rotate_right(shift);
+    let head = [format!("ask: {}", question(step)), step.to_string()];
+    Ok(fenced("predict", head.into_iter().chain(options.iter().flat_map(Choice::rows))))
+}
+
+/// The index of the first line of a reply whose words differ after some counter-run; `None` if all
+/// replies are short enough to be shown whole.
+fn distinguishing_line(reply: &[String], found: &[CounterRun]) -> Option<usize> {
+    let differs = |(own, other): (&String, &String)| {
+        !own.contains("<int>") && output::without_numbers(own) != output::without_numbers(other)
+    };
+    let others = || found.iter().map(|it| &it.reply[..]).filter(|other| other.len() > 1);
+    let first = others().filter_map(|other| reply.iter().zip(other).position(differs)).min();
+    others().chain([reply]).any(|it| it.len() > OPTION_LINES_MAX).then_some(first.unwrap_or(0))
+}
+
+/// Returns the line `shown` of a reply between wildcards, or all of it.
+fn excerpt(reply: &[String], shown: Option<usize>) -> Vec<String> {
+    let Some(shown) = shown.filter(|_| reply.len() > 1) else { return reply.to_vec() };
+    let shown = shown.min(reply.len() - 1);
+    let lead = (shown > 0).then(|| "...".to_owned());
+    lead.into_iter().chain([reply[shown].clone(), "...".to_owned()]).collect()
+}

@@ -1,0 +1,138 @@
+//! The script of a branch as steps of a lesson.
+//!
+//! A script has node ids and spans in which time has passed. A lesson has `<id PORT>` and
+//! `$ run until`. So the script is played again on a copy, and the output is that of the lesson's
+//! steps.
+
+use hashslot_base::{SimDuration, Time};
+use hashslot_sim::Session;
+use hashslot_sim::session::{Branch, Entry};
+use hashslot_sim::step::{ClientName, Line, Step};
+use serde::{Deserialize, Serialize};
+
+use super::output::with_id_wildcards;
+use super::{changes, runs};
+use crate::perform;
+
+const SECOND: SimDuration = SimDuration::from_secs(1);
+
+/// A step of a recording.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedStep {
+    /// The step, as a line of a script.
+    pub line: String,
+    /// Its output.
+    pub printed: Vec<String>,
+}
+
+/// The queries of a recording, such as `$ log`, which no script has.
+#[derive(Default)]
+pub struct Queries(Vec<Asked>);
+
+struct Asked {
+    line: Line,
+    /// The length of the script at that time, and its last entry.
+    entries: usize,
+    last: Option<Entry>,
+}
+
+impl Queries {
+    pub fn add(&mut self, line: Line, branch: &Branch) {
+        let script = branch.script();
+        self.0.push(Asked { line, entries: script.len(), last: script.last().cloned() });
+    }
+
+    /// The queries that were asked after this many entries of `branch`.
+    fn after<'a>(&'a self, entries: usize, branch: &'a Branch) -> impl Iterator<Item = &'a Line> {
+        let last = entries.checked_sub(1).and_then(|index| branch.script().get(index));
+        // A `Pass` grows while time passes.
+        let is_here = move |asked: &&Asked| match (asked.last.as_ref(), last) {
+            (Some(Entry::Pass(then)), Some(Entry::Pass(now))) => then <= now,
+            (then, now) => then == now,
+        };
+        self.0.iter().filter(move |it| it.entries == entries).filter(is_here).map(|it| &it.line)
+    }
+}
+
+/// What becomes of time in which nothing changes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum IdleTime {
+    Kept,
+    /// It is the time that the author took to think, so at most a second is kept.
+    Shortened,
+}
+
+struct Replay {
+    session: Session,
+    steps: Vec<RecordedStep>,
+    /// The time that the original branch has reached.
+    clock: Time,
+}
+
+/// Returns the entries of `branch` from `first` on, as steps that continue `start`.
+pub fn steps(
+    start: Session,
+    (branch, first): (&Branch, usize),
+    queries: &Queries,
+    idle: IdleTime,
+) -> Vec<RecordedStep> {
+    let script = branch.script();
+    let is_cli = |entry: Option<&Entry>| matches!(entry, Some(Entry::Step(it)) if matches!(**it, Step::Command { client: ClientName::Cli, .. }));
+    let mut replay = Replay { clock: start.now(), session: start, steps: Vec::new() };
+    for index in first..=script.len() {
+        queries.after(index, branch).for_each(|query| replay.perform(query));
+        match (script.get(index), script.get(index + 1)) {
+            (Some(Entry::Step(step)), Some(&Entry::Break(at))) if step.only_waits() => {
+                replay.wait_until(at, SimDuration::MAX);
+            }
+            (Some(Entry::Step(step)), _) => replay.step(step, branch),
+            (Some(&Entry::Pass(at)), next) => {
+                let is_typing = is_cli(script.get(index.wrapping_sub(1))) && is_cli(next);
+                let idle_max = match idle {
+                    IdleTime::Kept => SimDuration::MAX,
+                    IdleTime::Shortened if is_typing || next.is_none() => SimDuration::ZERO,
+                    IdleTime::Shortened if replay.steps.is_empty() => SimDuration::ZERO,
+                    IdleTime::Shortened => SECOND,
+                };
+                replay.wait_until(at, idle_max);
+            }
+            (Some(&Entry::Break(at)), _) => replay.clock = at,
+            (Some(Entry::Outside(..)) | None, _) => {}
+        }
+    }
+    replay.steps
+}
+
+impl Replay {
+    fn perform(&mut self, line: &Line) {
+        let printed = perform(&mut self.session, line);
+        if !runs::is_refused(&printed) {
+            self.steps.push(RecordedStep { line: line.to_string(), printed });
+        }
+    }
+
+    fn step(&mut self, step: &Step, original: &Branch) {
+        let worlds = [self.session.world(), original.world()];
+        let text = worlds.iter().fold(step.to_string(), |text, it| with_id_wildcards(&text, it));
+        let since = self.session.now();
+        self.perform(&Line::parse(&text).unwrap_or_else(|_| Line::Step(step.clone())));
+        self.clock = self.clock + self.session.now().since(since);
+    }
+
+    /// Waits for what changes until the original time `at`, and then for at most `idle_max`.
+    fn wait_until(&mut self, at: Time, idle_max: SimDuration) {
+        let span = at.max(self.clock).since(self.clock).min(Step::RUN_MAX);
+        let (since, waits) = (self.session.now(), changes::waits(&self.session, span));
+        self.clock = at;
+        waits.iter().for_each(|wait| self.perform(&Line::Step(wait.clone())));
+        let rest = span.saturating_sub(self.session.now().since(since)).min(idle_max).millis();
+        let rest = match waits.is_empty() {
+            true => (rest + 50) / 100 * 100,
+            false if rest < 2_000 => 0,
+            false => rest / 1_000 * 1_000,
+        };
+        if rest > 0 {
+            self.perform(&Line::Step(Step::Run(SimDuration::from_millis(rest))));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! The requests of the editor to a lab.
+
+use hashslot_sim::session::Entry;
+use serde::{Deserialize, Serialize};
+
+use super::place::Place;
+use super::recording::{self, IdleTime, Queries};
+use super::{runs, sandbox};
+use crate::builtin::find_version;
+use crate::lesson::{Block, Lesson, Observation, RunnerRequest};
+use crate::opening::NO_TEXT;
+use crate::player::LESSON;
+use crate::share_link::LabSource;
+use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Workspace};
+
+/// The file name of a draft in a lab.
+const FILE: &str = "draft.md";
+const TOO_EARLY: &str = "You have gone back to a time before the recording. Choose Undo.";
+
+/// A request of the editor. `line` is the 1-based line of the caret.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum AuthorRequest {
+    /// Opens a text, and plays it up to `line` with the right answers. A question there stays open.
+    Preview { text: String, line: usize },
+    /// Opens a text up to the place of a new block, plays all of it, and starts a recording.
+    Record { text: String, line: usize },
+    /// Returns the steps from the start of the recording to the end of the displayed branch.
+    Recorded,
+    /// Returns the open lesson or sandbox as the text of a lesson.
+    Source,
+}
+
+impl Lab {
+    pub(crate) fn on_author(&mut self, request: AuthorRequest) -> LabResult {
+        match request {
+            AuthorRequest::Preview { text, line } => self.preview(&text, line),
+            AuthorRequest::Record { text, line } => {
+                let before = Place::at(&text, line).before;
+                if Lesson::parse(FILE, &text).is_ok_and(|lesson| lesson.incident().is_some()) {
+                    return Err(runs::IN_INCIDENT.to_owned());
+                }
+                runs::lesson_before(before)?;
+                let opened = self.preview(before, usize::MAX)?;
+                self.workspace.as_mut().ok_or(NOTHING_OPEN)?.queries = Some(Queries::default());
+                Ok(opened)
+            }
+            AuthorRequest::Recorded => self.workspace.as_ref().ok_or(NOTHING_OPEN)?.recorded(),
+            AuthorRequest::Source => self.source(),
+        }
+    }
+
+    fn preview(&mut self, text: &str, line: usize) -> LabResult {
+        let opened = self.open_text(FILE, text)?;
+        let (ResponseKind::Opened { note, .. }, Some(workspace)) = (&opened, &mut self.workspace)
+        else {
+            return Ok(opened);
+        };
+        while let Some((request, observation)) = workspace.next_input(line) {
+            workspace.player.seek_present();
+            workspace.player.observe(observation)?;
+            workspace.player.play_to_pause();
+            workspace.actions.record(&request, None);
+        }
+        workspace.catch_up();
+        workspace.previous = None;
+        Ok(workspace.opened(&self.viewpoint, note.clone()))
+    }
+
+    fn source(&self) -> LabResult {
+        let workspace = self.workspace.as_ref().ok_or(NOTHING_OPEN)?;
+        let (file, text) = match &workspace.opened {
+            LabSource::Shelved { id, sum } => {
+                let lesson = find_version(id, sum).ok_or(NO_TEXT)?;
+                (lesson.file.to_owned(), lesson.text(self.fetch).ok_or(NO_TEXT)?.into_owned())
+            }
+            LabSource::Text { .. } if workspace.player.lesson().file.is_empty() => {
+                return Err("This is a saved run, not a lesson.".to_owned());
+            }
+            LabSource::Text { file, source } => (file.clone(), source.clone()),
+            LabSource::Sandbox(start) => {
+                (String::new(), sandbox::lesson(start, workspace.player.session().branch())?)
+            }
+        };
+        Ok(ResponseKind::Saved { file, text })
+    }
+}
+
+impl Workspace {
+    /// Returns what a learner who knows all answers does next; `None` if `line` is reached.
+    fn next_input(&self, line: usize) -> Option<(RequestKind, Observation)> {
+        let (blocks, index) = (&self.player.lesson().blocks, self.player.block());
+        let is_passed = blocks.get(index + 1).map_or(usize::MAX, Block::line) <= line;
+        let go_on = (RequestKind::Continue, Observation::Seen);
+        match (blocks.get(index)?, self.player.next()) {
+            (Block::Prose(_) | Block::Look(_), _) => Some(go_on),
+            (Block::Lab(lab), _) => (lab.line <= line || lab.is_setup()).then_some(go_on),
+            (Block::Incident(_), _) => None,
+            _ if !is_passed => None,
+            (Block::Predict(predict), RunnerRequest::Predict { .. }) => {
+                let mut options = predict.options.iter();
+                let option = options.position(|it| it.counters.is_empty() && it.never.is_none());
+                let option = option.unwrap_or(0);
+                Some((RequestKind::Choose { option }, Observation::Chosen(option)))
+            }
+            (Block::Quiz(quiz), RunnerRequest::Quiz { .. }) => {
+                let options: Vec<usize> =
+                    (0..quiz.options.len()).filter(|&it| quiz.options[it].is_right).collect();
+                Some((
+                    RequestKind::ChooseAll { options: options.clone() },
+                    Observation::ChosenAll(options),
+                ))
+            }
+            _ => Some(go_on),
+        }
+    }
+
+    fn recorded(&self) -> LabResult {
+        let queries = self.queries.as_ref().ok_or("nothing is being recorded")?;
+        let mut start = self.player.session().clone();
+        start.switch(LESSON);
+        let (lesson, branch) = (start.branch().script(), self.player.session().branch());
+        let first = lesson.len();
+        let is_continued = lesson.iter().eq(branch.script().iter().take(first))
+            && !matches!(branch.script().get(first), Some(Entry::Break(_)));
+        if !is_continued {
+            return Err(TOO_EARLY.to_owned());
+        }
+        let steps = recording::steps(start, (branch, first), queries, IdleTime::Kept);
+        Ok(ResponseKind::Recorded(steps))
+    }
+}

@@ -1,0 +1,82 @@
+//! The run of a lesson up to a place, with the same run under other seeds beside it.
+
+use hashslot_sim::Session;
+use hashslot_sim::step::Line;
+
+use super::{fenced, output, parse};
+use crate::lesson::{Block, Lesson};
+use crate::{perform, setup_of};
+
+/// The number of other seeds, which show what in an output is random.
+const OTHER_SEEDS: u64 = 2;
+
+/// The lesson's own run, and then those with other seeds.
+#[derive(Clone)]
+pub struct Runs(Vec<Session>);
+
+/// Parses the start of a lesson, to which a block can be added.
+pub fn lesson_before(text: &str) -> Result<Lesson, String> {
+    let lesson = parse(text)?;
+    match lesson.incident() {
+        Some(_) => Err(IN_INCIDENT.to_owned()),
+        None => Ok(lesson),
+    }
+}
+
+pub const IN_INCIDENT: &str =
+    "An incident has no other blocks. Write further steps as \"fault:\" or \"solution:\" lines.";
+
+/// The lines of a lesson's own run, in order.
+pub fn lines_of(lesson: &Lesson) -> Vec<Line> {
+    let of_block = |block: &Block| match block {
+        Block::Lab(lab) => lab.exchanges.iter().map(|it| it.action.clone()).collect(),
+        Block::Predict(predict) => vec![Line::Step(predict.step.clone())],
+        _ => Vec::new(),
+    };
+    lesson.blocks.iter().flat_map(of_block).collect()
+}
+
+/// Starts the cluster of a lesson, with `offset` added to its seed.
+pub fn start(lesson: &Lesson, offset: u64) -> Result<Session, String> {
+    let mut setup = setup_of(&lesson.front);
+    setup.seed = setup.seed.wrapping_add(offset);
+    Session::try_new(setup).ok_or_else(|| "The cluster of this lesson does not form.".to_owned())
+}
+
+/// Whether a step was rejected, so that it did nothing.
+pub fn is_refused(printed: &[String]) -> bool {
+    printed.iter().any(|line| line.starts_with("(refused) "))
+}
+
+impl Runs {
+    /// Plays the start of a lesson.
+    pub fn after(text: &str) -> Result<Runs, String> {
+        let lesson = lesson_before(text)?;
+        let sessions = (0..=OTHER_SEEDS).map(|offset| start(&lesson, offset));
+        let mut runs = Runs(sessions.collect::<Result<_, _>>()?);
+        for line in lines_of(&lesson) {
+            runs.perform(&line);
+        }
+        Ok(runs)
+    }
+
+    pub fn own(&self) -> &Session {
+        &self.0[0]
+    }
+
+    /// Performs a line, and returns the output of each run as a lesson would write it.
+    pub fn perform(&mut self, line: &Line) -> Vec<Vec<String>> {
+        let written = |run: &mut Session| output::written(&perform(run, line), run.world());
+        self.0.iter_mut().map(written).collect()
+    }
+
+    /// Performs `lines`, and returns them as a `lab` block; `None` if there are none.
+    pub fn lab_block(&mut self, lines: &[Line]) -> Option<String> {
+        let mut rows = Vec::new();
+        for line in lines {
+            rows.push(line.to_string());
+            rows.extend(output::expected(&self.perform(line)));
+        }
+        (!rows.is_empty()).then(|| fenced("lab", rows))
+    }
+}

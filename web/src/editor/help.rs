@@ -1,0 +1,33 @@
+//! A short reference of the lesson format, above the text.
+
+use yew::prelude::*;
+
+/// What to write, and what it means.
+const ROWS: [(&str, &str); 12] = [
+    ("## Heading, **bold**, `code`", "Markdown for your text"),
+    ("<!-- a note -->", "for teachers; the lesson does not show it"),
+    ("7000> GET user:1", "asks the node 7000"),
+    ("> GET user:1", "follows redirects, like redis-cli -c"),
+    ("$ kill 7001", "also crash, restart, pause, cut, heal"),
+    ("$ run 5s", "waits; or: $ run until 7004 is master"),
+    ("<int>, <any>, ...", "in output: any number, any text, any lines"),
+    ("counter: STEP", "in a prediction: the option is right after this step"),
+    ("never: REASON", "in a prediction: why the option is never right"),
+    ("(x) answer | feedback", "in a quiz: the right answer; use [x] for several"),
+    ("tools: kill, SET", "in a goal: what students may use; limit: says how often"),
+    ("hint: TEXT", "in a goal or an incident: students can ask for it"),
+];
+
+pub fn help() -> Html {
+    html! {
+        <div id="editor-help" tabindex="0" role="group" aria-label="Help">
+            <p>{ "New blocks go below the paragraph or block with the cursor. The lesson beside \
+                  the text is played up to there. Ctrl+Z undoes any change." }</p>
+            <dl>
+                { for ROWS.map(|(text, meaning)| html! {
+                    <div><dt><code>{ text }</code></dt><dd>{ meaning }</dd></div>
+                }) }
+            </dl>
+        </div>
+    }
+}

@@ -1,0 +1,137 @@
+//! The effects of a changing text: it is stored, tested and played.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::timers::callback::{Interval, Timeout};
+use gloo::utils::window;
+use hashslot_core::lab::authoring::{AuthorRequest, Draft, Report};
+use web_sys::ScrollLogicalPosition;
+use yew::prelude::*;
+
+use super::drafts::{self, Lifetime};
+use super::{Opened, open_file};
+use crate::components::lesson::{element, scroll_to};
+use crate::files;
+use crate::lab::{Lesson, RequestKind, ResponseKind};
+use crate::lab_client::LabClient;
+use crate::model::Action;
+use crate::task::{RunningTask, Task};
+
+/// The pauses in typing after which the text is played and tested, in ms.
+const PREVIEW_AFTER_MS: u32 = 300;
+const CHECK_AFTER_MS: u32 = 600;
+
+/// The result of the last test, and the text that it was of.
+#[derive(PartialEq)]
+pub struct Checked {
+    pub text: AttrValue,
+    pub report: Result<Report, String>,
+}
+
+/// Hook: starts a draft of a file that is dropped in the window.
+#[hook]
+pub fn use_dropped_lessons(client: &LabClient) {
+    let client = client.clone();
+    use_effect_with((), move |()| {
+        let listeners = files::on_drop(move |files| open_file(files, &client));
+        move || drop(listeners)
+    });
+}
+
+/// Hook: keeps the draft at `text`, and stores it. `on_other_tab` gets the text if another tab
+/// changes the same draft.
+#[hook]
+pub fn use_stored_draft(
+    opened: &Opened,
+    text: &AttrValue,
+    on_other_tab: Callback<String>,
+) -> (Rc<RefCell<Draft>>, Lifetime) {
+    let draft = use_mut_ref(|| opened.draft.clone());
+    let lifetime = use_state_eq(|| Lifetime::Browser);
+    use_effect_with(text.clone(), {
+        let (id, draft, lifetime) = (opened.id.clone(), draft.clone(), lifetime.setter());
+        move |text| {
+            draft.borrow_mut().set_text(text);
+            lifetime.set(drafts::save(&id, &draft.borrow()));
+        }
+    });
+    use_effect_with(*lifetime, {
+        let (id, draft) = (opened.id.clone(), draft.clone());
+        move |lifetime| {
+            let listener = match lifetime {
+                Lifetime::Browser => EventListener::new(&window(), "storage", move |_| {
+                    let own = draft.borrow().text();
+                    let stored = drafts::load(&id).map(|stored| stored.text());
+                    stored.into_iter().filter(|it| *it != own).for_each(|it| on_other_tab.emit(it));
+                }),
+                // The browser then asks before it closes the tab.
+                Lifetime::Tab => {
+                    let active = EventListenerOptions::enable_prevent_default();
+                    let ask = |event: &Event| event.prevent_default();
+                    EventListener::new_with_options(&window(), "beforeunload", active, ask)
+                }
+            };
+            move || drop(listener)
+        }
+    });
+    (draft, *lifetime)
+}
+
+/// Hook: tests the text after a pause in typing. A newer text ends the test of an older one.
+#[hook]
+pub fn use_check(text: &AttrValue) -> Option<Rc<Checked>> {
+    let checked = use_state(|| None);
+    let setter = checked.setter();
+    use_effect_with(text.clone(), move |text| {
+        let (text, task) = (text.clone(), Rc::new(Cell::new(None)));
+        let slot = Rc::downgrade(&task);
+        let timeout = Timeout::new(CHECK_AFTER_MS, move || {
+            let check = Task::Check(text.to_string());
+            let on_end =
+                move |report| setter.set(Some(Rc::new(Checked { text: text.clone(), report })));
+            slot.upgrade().inspect(|slot| slot.set(RunningTask::start(&check, on_end.into())));
+        });
+        move || drop((timeout, task))
+    });
+    (*checked).clone()
+}
+
+/// Hook: plays `text` up to the block with the caret, and scrolls to that block. The last version
+/// that parsed stays. Without a text, the lab is left alone.
+#[hook]
+pub fn use_preview(
+    text: Option<AttrValue>,
+    line: usize,
+    lesson: Option<&Lesson>,
+    client: &LabClient,
+) {
+    let block = lesson.and_then(|it| it.blocks.iter().rposition(|block| block.line() <= line));
+    let client = client.clone();
+    use_effect_with((text, block), move |(text, _)| {
+        let mut request =
+            text.as_ref().map(|it| AuthorRequest::Preview { text: it.to_string(), line });
+        let is_current = Rc::new(());
+        let current = Rc::downgrade(&is_current);
+        // Requests must not pile up behind a long simulation.
+        let timer = Interval::new(PREVIEW_AFTER_MS, move || {
+            let Some(request) = request.take_if(|_| !client.is_waiting()) else { return };
+            let (handle, current) = (client.clone(), current.clone());
+            client.fetch(RequestKind::Author(request), move |answer| {
+                let ResponseKind::Opened { lesson, .. } = &answer else { return };
+                let block = lesson.blocks.iter().rposition(|block| block.line() <= line);
+                if current.upgrade().is_some() {
+                    handle.dispatch(Action::Answered(answer));
+                    Timeout::new(0, move || show_block(block.unwrap_or(0))).forget();
+                }
+            });
+        });
+        move || drop((timer, is_current))
+    });
+}
+
+fn show_block(index: usize) {
+    let block = element(&format!("[data-block='{index}']"));
+    block.inspect(|block| scroll_to(block, ScrollLogicalPosition::Nearest));
+}

@@ -1,0 +1,67 @@
+//! The result of the test, below the text.
+
+use std::rc::Rc;
+
+use hashslot_core::lesson::Diagnostic;
+use hashslot_core::view::counted;
+use yew::prelude::*;
+
+use super::button;
+use super::hooks::Checked;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub checked: Option<Rc<Checked>>,
+    /// Whether the text has changed since.
+    pub is_outdated: bool,
+    pub on_mistake: Callback<Diagnostic>,
+    pub on_update: Callback<()>,
+}
+
+#[component]
+pub fn Mistakes(props: &Props) -> Html {
+    let report = props.checked.as_ref().map(|checked| &checked.report);
+    let mistakes = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.mistakes);
+    let (state, summary) = match report {
+        Some(Ok(_)) if !props.is_outdated && mistakes.is_empty() => {
+            ("passed", "\u{2713} No mistakes: the lesson passes its test.".to_owned())
+        }
+        Some(Ok(_)) if !props.is_outdated => ("failed", counted(mistakes.len() as u64, "mistake")),
+        Some(Err(why)) if !props.is_outdated => ("failed", format!("Not tested: {why}.")),
+        _ => ("testing", "Testing the lesson ...".to_owned()),
+    };
+    let item = |mistake: &Diagnostic| {
+        let (on_mistake, chosen) = (props.on_mistake.clone(), mistake.clone());
+        html! {
+            <li>
+                <button type="button" onclick={move |_| on_mistake.emit(chosen.clone())}>
+                    <b>{ format!("Line {}: ", mistake.line) }</b>{ with_code(&mistake.message) }
+                    <span class="dim">{ with_code(&mistake.help) }</span>
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <div id="test" data-state={state}>
+            <div class="summary">
+                <p role="status">{ summary }</p>
+                if report.is_some_and(|it| it.as_ref().is_ok_and(|it| it.has_other_output)) {
+                    { button("update-output", "Use what the cluster printed", props.on_update.clone()) }
+                }
+            </div>
+            if !mistakes.is_empty() { <ul>{ for mistakes.iter().map(item) }</ul> }
+        </div>
+    }
+}
+
+/// Renders the parts of a message that stand between backticks as code.
+fn with_code(text: &str) -> Html {
+    if text.contains("``") {
+        return html! { { text } };
+    }
+    let part = |(index, part): (usize, &str)| match index % 2 {
+        0 => html! { { part } },
+        _ => html! { <code>{ part }</code> },
+    };
+    text.split('`').enumerate().map(part).collect()
+}

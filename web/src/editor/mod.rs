@@ -1,0 +1,158 @@
+//! The editor: a lesson's Markdown beside the lesson itself.
+//!
+//! The text is the only state. The lab plays it up to the caret, so the lesson column and the stage
+//! are the preview. Task workers test the text and generate blocks, with
+//! [`hashslot_core::lab::authoring`]. Nothing is sent anywhere.
+
+mod drafts;
+mod help;
+mod highlight;
+mod hooks;
+mod mistakes;
+mod recording;
+mod save;
+mod source;
+mod start;
+mod workbench;
+
+use std::ops::Range;
+use std::rc::Rc;
+
+use gloo::utils::document;
+use hashslot_core::lab::authoring::{AuthorRequest, Draft};
+use hashslot_core::lesson::Lesson;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::FileList;
+use yew::prelude::*;
+
+use crate::lab::{RequestKind, ResponseKind};
+use crate::lab_client::LabClient;
+use crate::model::{Action, Model, Sheet};
+use crate::{cluster_switch, files};
+use start::StartPage;
+use workbench::Workbench;
+
+/// The URL fragment of the start page. That of a draft adds `=ID`.
+const ADDRESS: &str = "write";
+const GONE: &str = "This browser does not have that draft. A draft stays in the browser in which \
+                    it was written. To move it, save it as a file.";
+
+/// What the editor shows.
+#[derive(Clone, PartialEq)]
+pub enum Editor {
+    Start,
+    Draft(Rc<Opened>),
+}
+
+/// A draft as it was when it was opened.
+#[derive(PartialEq)]
+pub struct Opened {
+    id: String,
+    draft: Draft,
+    selection: Option<Range<usize>>,
+}
+
+impl Editor {
+    /// The class of the page's root element.
+    pub fn class(&self) -> &'static str {
+        match self {
+            Editor::Start => "before-writing",
+            Editor::Draft(_) => "writing",
+        }
+    }
+}
+
+/// Renders the editor, if it is open.
+pub fn view(model: &Model) -> Html {
+    match &model.editor {
+        None => Html::default(),
+        Some(Editor::Start) => html! { <StartPage lessons={model.lessons.clone()} /> },
+        Some(Editor::Draft(opened)) => html! {
+            <Workbench key={opened.id.clone()} opened={opened.clone()} lesson={model.lesson.clone()}
+                actions={model.actions} is_saving={model.panels.sheet == Some(Sheet::Share)}
+                run={model.shown.as_ref().map(|it| (it.lanes.iter().position(|it| it.is_current), it.present))} />
+        },
+    }
+}
+
+/// Whether a URL fragment names the start page or a draft.
+pub fn is_address(fragment: &str) -> bool {
+    fragment.split('=').next() == Some(ADDRESS)
+}
+
+/// Opens a fragment for which [`is_address`] holds.
+pub fn open(fragment: &str, client: &LabClient) {
+    let Some((_, id)) = fragment.split_once('=') else {
+        return client.dispatch(Action::OpenEditor(Editor::Start));
+    };
+    match drafts::load(id) {
+        Some(draft) => show(Opened { id: id.to_owned(), draft, selection: None }, client),
+        None => {
+            client.dispatch(Action::OpenEditor(Editor::Start));
+            complain(GONE, client);
+        }
+    }
+}
+
+/// Whether the author is at the text. The preview must not take the focus then.
+pub fn has_focus() -> bool {
+    document().active_element().is_some_and(|element| element.id() == "source")
+}
+
+/// Starts a draft with the text of the lesson or sandbox that the lab has open.
+pub fn copy_open_lesson(client: &LabClient) {
+    let handle = client.clone();
+    client.fetch(RequestKind::Author(AuthorRequest::Source), move |answer| match answer {
+        ResponseKind::Saved { file, text } => {
+            // A sandbox has no file, and its lesson goes on at the end.
+            let end = file.is_empty().then_some(text.len()..text.len());
+            create(Draft::new(&file, &text), end, &handle);
+        }
+        ResponseKind::Refused { hint } => complain(&hint, &handle),
+        _ => {}
+    });
+}
+
+/// Starts a draft of the first file of a list.
+fn open_file(list: Option<FileList>, client: &LabClient) {
+    let Some(file) = list.and_then(|list| list.get(0)) else { return };
+    let (name, client) = (file.name(), client.clone());
+    // UTF-16 takes twice the bytes.
+    if file.size() > 2.0 * Lesson::SIZE_MAX as f64 {
+        return complain(&format!("{name} is too large. A lesson has at most 1 MB."), &client);
+    }
+    spawn_local(async move {
+        let unreadable = |why| format!("{name} cannot be read: {why}.");
+        let bytes = files::bytes_of(&file).await;
+        match bytes.and_then(|bytes| Draft::of_file(&name, &bytes).map_err(unreadable)) {
+            Ok(draft) => create(draft, None, &client),
+            Err(why) => complain(&why, &client),
+        }
+    });
+}
+
+/// Opens a new draft at an address of its own.
+fn create(draft: Draft, selection: Option<Range<usize>>, client: &LabClient) {
+    let id = drafts::new_id();
+    let address = address_of(&id);
+    cluster_switch::push_fragment(&address);
+    client.record_address(&address);
+    show(Opened { id, draft, selection }, client);
+}
+
+fn show(opened: Opened, client: &LabClient) {
+    client.dispatch(Action::Notice(None));
+    client.dispatch(Action::OpenEditor(Editor::Draft(Rc::new(opened))));
+}
+
+fn complain(text: &str, client: &LabClient) {
+    client.dispatch(Action::Notice(Some(text.to_owned().into())));
+}
+
+fn address_of(id: &str) -> String {
+    format!("{ADDRESS}={id}")
+}
+
+fn button(id: &'static str, text: &'static str, onclick: Callback<()>) -> Html {
+    html! { <button {id} type="button" onclick={onclick.reform(|_| ())}>{ text }</button> }
+}

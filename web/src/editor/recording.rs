@@ -1,0 +1,131 @@
+//! The recording, which takes the place of the lesson column: its steps, and what they can become.
+
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::authoring::{Action as EditAction, AuthorRequest, RecordedStep};
+use web_sys::ScrollLogicalPosition;
+use yew::prelude::*;
+
+use super::button;
+use crate::components::lesson::{element, scroll_to};
+use crate::components::transcript::output;
+use crate::lab::{RequestKind, ResponseKind};
+use crate::lab_client::{LabClient, use_lab_client};
+use crate::model::Action;
+
+/// The most output lines of a step that are shown.
+const LINES_MAX: usize = 4;
+const PRESENT: RequestKind = RequestKind::Seek { elapsed: SimDuration::MAX };
+
+/// The id, the name and the explanation of a button, and the action that it makes of the steps.
+type Use = (&'static str, &'static str, &'static str, fn(Vec<String>) -> EditAction);
+
+const USES: [Use; 4] = [
+    ("as-steps", "Steps", "Students run them, and see the output.", EditAction::Steps),
+    ("as-prediction", "A prediction", "Students guess the last answer.", EditAction::Prediction),
+    ("as-goal", "A goal", "Students must reach this state.", EditAction::Goal),
+    ("as-incident", "An incident", "A new draft: find and repair this.", EditAction::Incident),
+];
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    /// The request that started the recording.
+    pub start: AuthorRequest,
+    /// Changes whenever the steps may have changed.
+    pub moment: (u32, Option<(Option<usize>, SimDuration)>),
+    /// Why the last action failed, or what is being done.
+    pub message: Html,
+    pub on_action: Callback<EditAction>,
+    pub on_cancel: Callback<()>,
+}
+
+#[component]
+pub fn Recording(props: &Props) -> Html {
+    let client = use_lab_client();
+    let steps = use_state_eq(Vec::<RecordedStep>::new);
+    let refusal = use_state_eq(|| None::<String>);
+    use_effect_with(props.moment, {
+        let (client, steps, refusal) = (client.clone(), steps.setter(), refusal.setter());
+        move |_| {
+            client.fetch(
+                RequestKind::Author(AuthorRequest::Recorded),
+                move |answer| match answer {
+                    ResponseKind::Recorded(recorded) => {
+                        steps.set(recorded);
+                        refusal.set(None);
+                    }
+                    ResponseKind::Refused { hint } => refusal.set(Some(hint)),
+                    _ => {}
+                },
+            );
+        }
+    });
+    use_effect_with(steps.len(), |_| {
+        let last = element("#recorded > :last-child");
+        last.inspect(|last| scroll_to(last, ScrollLogicalPosition::Nearest));
+    });
+    let lines: Vec<String> = steps.iter().map(|step| step.line.clone()).collect();
+    let on_undo = {
+        let (client, start) = (client.clone(), props.start.clone());
+        let kept = lines[..lines.len().saturating_sub(usize::from(refusal.is_none()))].to_vec();
+        Callback::from(move |()| replay(&start, &kept, &client))
+    };
+    let wait = |request: RequestKind| {
+        let client = client.clone();
+        Callback::from(move |()| {
+            client.fetch(PRESENT, drop);
+            client.act(request.clone());
+        })
+    };
+    let step = |step: &RecordedStep| {
+        let mut printed = step.printed.clone();
+        if printed.len() > LINES_MAX {
+            printed.splice(LINES_MAX - 1.., ["...".to_owned()]);
+        }
+        html! {
+            <div class="step done"><code class="prompt">{ &step.line }</code>{ output(&printed) }</div>
+        }
+    };
+    let choice = |(id, name, about, action): Use| {
+        let lines = lines.clone();
+        let onclick = props.on_action.reform(move |_| action(lines.clone()));
+        html! { <button {id} type="button" {onclick}><b>{ name }</b><span>{ about }</span></button> }
+    };
+    html! {
+        <section class="recording beside-editor" aria-label="Recording">
+            <header>
+                <h2>{ "Recording" }</h2>
+                { button("cancel-recording", "Cancel", props.on_cancel.clone()) }
+            </header>
+            <div class="so-far" tabindex="0" role="group" aria-label="Recorded steps">
+                if steps.is_empty() {
+                    <p>{ "Click a node, or type a command in the terminal. Time stands still \
+                          until you wait." }</p>
+                } else {
+                    <div id="recorded" class="transcript">{ for steps.iter().map(step) }</div>
+                }
+            </div>
+            <p class="buttons">
+                { button("wait-second", "Wait 1 s", wait(RequestKind::Do { line: "$ run 1s".to_owned() })) }
+                { button("wait-change", "Wait for a change", wait(RequestKind::PlayOn)) }
+                { button("undo-step", "Undo", on_undo) }
+            </p>
+            if let Some(hint) = &*refusal {
+                <p class="editor-message" role="alert">{ hint }</p>
+            }
+            { props.message.clone() }
+            <h3>{ "Keep this as" }</h3>
+            <div class="uses">{ for USES.map(choice) }</div>
+        </section>
+    }
+}
+
+/// Starts the recording again, with these steps.
+fn replay(start: &AuthorRequest, lines: &[String], client: &LabClient) {
+    client.dispatch(Action::Look);
+    client.play(RequestKind::Author(start.clone()));
+    for line in lines {
+        client.fetch(RequestKind::Do { line: line.clone() }, drop);
+        client.fetch(PRESENT, drop);
+    }
+    client.act(RequestKind::Show);
+}
