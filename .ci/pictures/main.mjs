@@ -169,6 +169,30 @@ async function sandbox(browser, origin) {
 }
 
 /**
+ * The editor with a prediction that it has written.
+ * @param {Browser} browser
+ * @param {string} origin
+ * @returns {Promise<Files>}
+ */
+async function editor(browser, origin) {
+  const page = await newPage(browser, { viewport: LAPTOP, ...SHARP_TEXT });
+  await page.goto(`${origin}/index.html#write`);
+  await page.click("#new-lesson");
+  await page.click("#record");
+  for (const line of ["SET user:1 alice", "7000> GET user:1"]) {
+    await page.fill("#terminal-line", line);
+    await page.press("#terminal-line", "Enter");
+    await page.locator("#recorded").getByText(line).waitFor();
+  }
+  await page.click("#as-prediction");
+  await page.locator("main.lesson").getByText("CLUSTERDOWN").waitFor();
+  await page.waitForSelector("#test[data-state=passed]");
+  const picture = await page.screenshot();
+  await page.close();
+  return { "docs/images/editor.png": await compress(picture) };
+}
+
+/**
  * A served cluster that redirects a real client.
  * @param {Browser} browser
  * @param {string} program
@@ -227,6 +251,7 @@ try {
   // Not in parallel with the others, because these run in real time.
   const served = await realClient(browser, program);
   const built = await sandbox(browser, origin);
+  const written = await editor(browser, origin);
   const [{ gif, hero }, chapters, why, diagram] = await Promise.all([
     animation(browser, origin),
     chapterPictures(browser, origin),
@@ -240,6 +265,7 @@ try {
     ...diagram,
     ...served,
     ...built,
+    ...written,
   });
 } finally {
   await browser.close();

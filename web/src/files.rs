@@ -20,7 +20,7 @@ use crate::navigation::open_file;
 /// times.
 const FILE_MAX: f64 = 8_000_000.0;
 
-/// Hook: opens a file that is dropped anywhere in the window, unless Diagnose or the editor takes it.
+/// Hook: opens a file that is dropped anywhere in the window, unless a tool takes it.
 #[hook]
 pub fn use_dropped_files(worlds: &Worlds, is_taken: bool) {
     use_effect_with((worlds.clone(), is_taken), move |(worlds, _)| {

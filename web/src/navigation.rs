@@ -33,7 +33,8 @@ const NOT_KEPT: &str = "Your browser cannot keep your place: its storage is full
                         file.";
 
 /// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`), `#sandbox`, `#diagnose`,
-/// `#write`, or a whole lab (`#lab=...`). A fragment for the served cluster leaves the open lesson unchanged.
+/// `#write`, or a whole lab (`#lab=...`). A fragment for the served cluster leaves the open lesson
+/// unchanged.
 #[hook]
 pub fn use_address(client: &LabClient, offer: ServerMode) {
     let client = client.clone();

@@ -197,3 +197,16 @@ fn the_table_lists_every_lesson_as_equal() {
         assert!(row.contains("| equal |"), "{row}");
     }
 }
+
+#[test]
+fn the_lesson_that_the_browser_test_writes_plays_on_real_nodes() {
+    let Some(_) = program() else { return };
+    let lesson = hashslot_tests::root().join("tests/e2e/browser/editor.md");
+    let mut command = Command::new(binary());
+    command.arg("test").arg(lesson).args(["--on", "processes"]);
+    let passed = retry("the lesson of the editor", 2, || {
+        let output = command.output().expect("the binary runs");
+        if output.status.success() { Ok(()) } else { Err(text(&output.stderr)) }
+    });
+    passed.unwrap_or_else(|report| panic!("{report}"));
+}

@@ -9,6 +9,7 @@ mod crashes;
 mod diagnosis;
 mod digests;
 mod doctor;
+mod editor;
 mod forming;
 mod frames;
 mod goals;

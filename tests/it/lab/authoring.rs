@@ -16,11 +16,12 @@ fn ask(lab: &mut Lab, ask: RequestKind) -> ResponseKind {
     lab.handle(Request { id: 1, ask }).remove(0).answer
 }
 
-/// Does `lines` as a user would; `play` is the button that lets time pass.
+/// Does `lines` as a user would; `play` and `wait` are the buttons that let time pass.
 fn act(lab: &mut Lab, lines: &[&str]) {
     for line in lines {
         let request = match *line {
             "play" => RequestKind::PlayOn,
+            "wait" => RequestKind::Author(AuthorRequest::Wait),
             line => RequestKind::Do { line: line.to_owned() },
         };
         let answer = ask(lab, request);
@@ -156,7 +157,7 @@ fn a_goal_asks_for_what_the_steps_have_changed() {
             &["7004> CLUSTER FAILOVER", "$ run 9s", "$ run 9s"],
             &["tools: CLUSTER FAILOVER", failover],
         ),
-        (&["$ kill 7002", "$ kill 7005", "$ run 20s"], &["limit: 3\nwhen: 7000 cluster fail\n"]),
+        (&["$ kill 7002", "$ kill 7005", "wait"], &["limit: 3\nwhen: 7000 cluster fail\n"]),
         (&["7001> GET user:1"], &["tools: GET\n", "when: GET user:1 answers \"alice\"\n"]),
         (&["> SET foo 1", "> GET foo"], &["solution: 7002> SET foo 1\nsolution: 7002> GET foo"]),
     ];
@@ -218,6 +219,8 @@ fn the_check_finds_what_the_test_finds_and_can_update_the_output() {
 
     let varied = with_key().replace("minutes: 5\n", "minutes: 5\nvariants: |\n  user:1\n  foo\n");
     assert!(authoring::check(&varied).mistakes[0].message.ends_with(", with foo"));
+    let slow = authoring::check(&NEW_LESSON.replace("seed: 7", "latency: 4s")).mistakes;
+    assert_eq!((slow[0].line, &*slow[0].message), (8, "the cluster of this lesson does not form"));
     let broken = with_key().replace("$ run", "$ rnu");
     let refusal = authoring::edit(&broken, END, &Action::Goal(Vec::new())).unwrap_err();
     assert!(refusal.ends_with(&format!("line {}.", line_of(&broken, "rnu"))), "{refusal}");

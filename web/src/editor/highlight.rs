@@ -52,7 +52,8 @@ pub fn lines(text: &str, mistakes: &[Diagnostic], marker: Option<usize>) -> Html
             mistake.map(|_| "has-mistake"),
             (marker == Some(index + 1)).then_some("goes-here")
         );
-        html! { <div {class}>{ mistake.map_or_else(|| html! { { line } }, |it| underlined(line, it)) }</div> }
+        let content = mistake.map_or_else(|| html! { { line } }, |it| underlined(line, it));
+        html! { <div {class}>{ content }</div> }
     };
     text.split('\n').enumerate().map(render).collect()
 }

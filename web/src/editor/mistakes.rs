@@ -46,7 +46,8 @@ pub fn Mistakes(props: &Props) -> Html {
             <div class="summary">
                 <p role="status">{ summary }</p>
                 if report.is_some_and(|it| it.as_ref().is_ok_and(|it| it.has_other_output)) {
-                    { button("update-output", "Use what the cluster printed", props.on_update.clone()) }
+                    { button("update-output", "Use what the cluster printed",
+                        props.on_update.clone()) }
                 }
             </div>
             if !mistakes.is_empty() { <ul>{ for mistakes.iter().map(item) }</ul> }

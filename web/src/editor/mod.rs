@@ -19,13 +19,14 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use gloo::utils::document;
+use hashslot_core::base::SimDuration;
 use hashslot_core::lab::authoring::{AuthorRequest, Draft};
 use hashslot_core::lesson::Lesson;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::lab::{RequestKind, ResponseKind};
+use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::LabClient;
 use crate::model::{Action, Model, Sheet};
 use crate::{cluster_switch, files};
@@ -36,6 +37,9 @@ use workbench::Workbench;
 const ADDRESS: &str = "write";
 const GONE: &str = "This browser does not have that draft. A draft stays in the browser in which \
                     it was written. To move it, save it as a file.";
+
+/// The lab's branch, unless it is the lesson's, and the time at its end.
+type Run = (Option<usize>, SimDuration);
 
 /// What the editor shows.
 #[derive(Clone, PartialEq)]
@@ -70,9 +74,13 @@ pub fn view(model: &Model) -> Html {
         Some(Editor::Draft(opened)) => html! {
             <Workbench key={opened.id.clone()} opened={opened.clone()} lesson={model.lesson.clone()}
                 actions={model.actions} is_saving={model.panels.sheet == Some(Sheet::Share)}
-                run={model.shown.as_ref().map(|it| (it.lanes.iter().position(|it| it.is_current), it.present))} />
+                run={model.shown.as_deref().map(run_of)} />
         },
     }
+}
+
+fn run_of(shown: &ViewState) -> Run {
+    (shown.branch().map(|lane| lane.branch), shown.present)
 }
 
 /// Whether a URL fragment names the start page or a draft.

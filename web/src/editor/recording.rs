@@ -5,7 +5,7 @@ use hashslot_core::lab::authoring::{Action as EditAction, AuthorRequest, Recorde
 use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
-use super::button;
+use super::{Run, button};
 use crate::components::lesson::{element, scroll_to};
 use crate::components::transcript::output;
 use crate::lab::{RequestKind, ResponseKind};
@@ -31,7 +31,7 @@ pub struct Props {
     /// The request that started the recording.
     pub start: AuthorRequest,
     /// Changes whenever the steps may have changed.
-    pub moment: (u32, Option<(Option<usize>, SimDuration)>),
+    pub moment: (u32, Option<Run>),
     /// Why the last action failed, or what is being done.
     pub message: Html,
     pub on_action: Callback<EditAction>,
@@ -60,8 +60,9 @@ pub fn Recording(props: &Props) -> Html {
         }
     });
     use_effect_with(steps.len(), |_| {
-        let last = element("#recorded > :last-child");
-        last.inspect(|last| scroll_to(last, ScrollLogicalPosition::Nearest));
+        for selector in ["#recorded > :last-child", ".goes-here + *"] {
+            element(selector).inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+        }
     });
     let lines: Vec<String> = steps.iter().map(|step| step.line.clone()).collect();
     let on_undo = {
@@ -71,43 +72,47 @@ pub fn Recording(props: &Props) -> Html {
     };
     let wait = |request: RequestKind| {
         let client = client.clone();
-        Callback::from(move |()| {
-            client.fetch(PRESENT, drop);
-            client.act(request.clone());
-        })
+        Callback::from(move |()| client.act(request.clone()))
     };
+    let on_wait = wait(RequestKind::Author(AuthorRequest::Wait));
+    let on_second = wait(RequestKind::Do { line: "$ run 1s".to_owned() });
     let step = |step: &RecordedStep| {
         let mut printed = step.printed.clone();
         if printed.len() > LINES_MAX {
             printed.splice(LINES_MAX - 1.., ["...".to_owned()]);
         }
         html! {
-            <div class="step done"><code class="prompt">{ &step.line }</code>{ output(&printed) }</div>
+            <div class="step done">
+                <code class="prompt">{ &step.line }</code>{ output(&printed) }
+            </div>
         }
     };
     let choice = |(id, name, about, action): Use| {
         let lines = lines.clone();
         let onclick = props.on_action.reform(move |_| action(lines.clone()));
-        html! { <button {id} type="button" {onclick}><b>{ name }</b><span>{ about }</span></button> }
+        html! {
+            <button {id} type="button" {onclick}><b>{ name }</b><span>{ about }</span></button>
+        }
     };
     html! {
         <section class="recording beside-editor" aria-label="Recording">
             <header>
                 <h2>{ "Recording" }</h2>
+                { button("undo-step", "Undo", on_undo) }
                 { button("cancel-recording", "Cancel", props.on_cancel.clone()) }
             </header>
             <div class="so-far" tabindex="0" role="group" aria-label="Recorded steps">
                 if steps.is_empty() {
-                    <p>{ "Click a node, or type a command in the terminal. Time stands still \
-                          until you wait." }</p>
+                    <p>{ "Click a node, or type a command in the terminal, such as " }
+                        <code>{ "SET user:1 alice" }</code>{ ". Time stands still until you wait." }
+                    </p>
                 } else {
                     <div id="recorded" class="transcript">{ for steps.iter().map(step) }</div>
                 }
             </div>
             <p class="buttons">
-                { button("wait-second", "Wait 1 s", wait(RequestKind::Do { line: "$ run 1s".to_owned() })) }
-                { button("wait-change", "Wait for a change", wait(RequestKind::PlayOn)) }
-                { button("undo-step", "Undo", on_undo) }
+                { button("wait-effect", "Wait for the result", on_wait) }
+                { button("wait-second", "Wait 1 s", on_second) }
             </p>
             if let Some(hint) = &*refusal {
                 <p class="editor-message" role="alert">{ hint }</p>

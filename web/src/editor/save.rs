@@ -32,7 +32,7 @@ pub fn SaveSheet(props: &Props) -> Html {
             if props.has_mistakes {
                 <p class="warning">{ "The lesson still has mistakes. You can save it anyway." }</p>
             }
-            <p>{ "The file is plain Markdown. Keep it, because your browser may delete drafts." }</p>
+            <p>{ "The file is plain Markdown. Keep it: your browser may delete drafts." }</p>
             <p>
                 <button id="save-lesson" class="primary" type="button" onclick={on_save}>
                     { "Save " }{ props.draft.file_name() }

@@ -73,7 +73,9 @@ pub fn Source(props: &Props) -> Html {
         <div class={classes!("source", is_plain.then_some("plain"))}>
             <div class="source-text">
                 <div class="source-lines" aria-hidden="true">
-                    if !is_plain { { highlight::lines(&props.text, &props.mistakes, props.marker) } }
+                    if !is_plain {
+                        { highlight::lines(&props.text, &props.mistakes, props.marker) }
+                    }
                 </div>
                 <textarea id="source" ref={area} aria-label="Text of the lesson" spellcheck="false"
                     autocapitalize="off" autocomplete="off" readonly={props.is_locked}

@@ -88,7 +88,8 @@ pub fn StartPage(props: &Props) -> Html {
                     <p>{ "Choose a lesson (.md), or drop it on this page." }</p>
                     <label class="add-files">
                         { "Open a file ..." }
-                        <input id="lesson-file" type="file" accept=".md,text/*" onchange={on_file} />
+                        <input id="lesson-file" type="file" accept=".md,text/*"
+                            onchange={on_file} />
                     </label>
                 </li>
             </ul>

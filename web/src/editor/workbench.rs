@@ -4,7 +4,6 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_core::base::SimDuration;
 use hashslot_core::lab::authoring::{
     Action as EditAction, AuthorRequest, Draft, Edit, insertion_line,
 };
@@ -18,12 +17,15 @@ use super::mistakes::Mistakes;
 use super::recording::Recording;
 use super::save::SaveSheet;
 use super::source::{Change, Source};
-use super::{Opened, button, create};
+use super::{Opened, Run, button, create};
+use crate::hooks::use_is_narrow;
 use crate::lab::{Lesson, RequestKind, ResponseKind};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Sheet};
 use crate::task::{RunningTask, Task};
 
+const FIRST_STEP: &str = "Choose Record, and do something with the cluster. You can keep it as \
+                          steps, a prediction, a goal or an incident.";
 const ONLY_IN_TAB: &str = "Your browser's storage is full or switched off. This draft survives a \
                            reload, but save it as a file before you close this tab.";
 
@@ -34,8 +36,7 @@ pub struct Props {
     pub lesson: Option<Arc<Lesson>>,
     /// The number of the user's actions in the lab.
     pub actions: u32,
-    /// The lab's branch and its end.
-    pub run: Option<(Option<usize>, SimDuration)>,
+    pub run: Option<Run>,
     pub is_saving: bool,
 }
 
@@ -131,9 +132,11 @@ pub fn Workbench(props: &Props) -> Html {
     use_preview(previewed, state.line, props.lesson.as_deref(), &client);
     use_pending_action(&state, &send, &client);
     use_dropped_lessons(&client);
+    // On a phone, the terminal would cover the recording.
+    let is_narrow = use_is_narrow();
     use_effect_with(state.is_recording, {
         let client = client.clone();
-        move |&is_recording| client.dispatch(Action::ShowTerminal(is_recording))
+        move |&is_recording| client.dispatch(Action::ShowTerminal(is_recording && !is_narrow))
     });
 
     let report = checked.as_ref().and_then(|checked| checked.report.as_ref().ok());
@@ -157,6 +160,9 @@ pub fn Workbench(props: &Props) -> Html {
                 if lifetime == Lifetime::Tab {
                     <p id="only-in-tab" class="editor-message" role="alert">{ ONLY_IN_TAB }</p>
                 }
+                if !state.text.contains("```") && !state.is_recording {
+                    <p class="editor-message tip">{ FIRST_STEP }</p>
+                }
                 <Source text={state.text.clone()} change={state.change.clone()} {mistakes}
                     marker={state.is_recording.then(|| insertion_line(&state.text, state.line))}
                     is_locked={state.is_locked()} on_text={send.reform(Event::Typed)}
@@ -166,7 +172,8 @@ pub fn Workbench(props: &Props) -> Html {
             </section>
             if state.is_recording {
                 <Recording start={state.record_request()} moment={(props.actions, props.run)}
-                    message={message(&state, &send)} on_cancel={send.reform(|()| Event::Record(false))}
+                    message={message(&state, &send)}
+                    on_cancel={send.reform(|()| Event::Record(false))}
                     on_action={send.reform(|action| Event::Apply(Some(action)))} />
             } else if props.lesson.is_none() && has_mistakes {
                 <section class="beside-editor" aria-label="Lesson">
@@ -185,18 +192,21 @@ fn tools(state: &State, send: &Callback<Event>, client: &LabClient) -> Html {
     };
     let insert = |id: &'static str, text: &'static str, title: &'static str, action: EditAction| {
         let onclick = send.reform(move |_| Event::Apply(Some(action.clone())));
-        html! { <button {id} {title} type="button" disabled={state.is_locked()} {onclick}>{ text }</button> }
+        let disabled = state.is_locked();
+        html! { <button {id} {title} type="button" {disabled} {onclick}>{ text }</button> }
     };
     let client = client.clone();
     let on_save = Callback::from(move |()| client.dispatch(Action::OpenSheet(Some(Sheet::Share))));
     html! {
         <div class="editor-tools">
             <button id="record" type="button" disabled={state.is_locked()} onclick={on_record}
-                title="Do something with the cluster, and keep it as steps, a prediction, a goal or an incident">
+                title="Record steps, a prediction, a goal or an incident">
                 { "Record" }
             </button>
-            { insert("predict", "Prediction", "Make a prediction of the command at the cursor", EditAction::PredictStep) }
-            { insert("add-quiz", "Quiz", "Add a question with answers to choose from", EditAction::Quiz) }
+            { insert("predict", "Prediction", "Make a prediction of the command at the cursor",
+                EditAction::PredictStep) }
+            { insert("add-quiz", "Quiz", "Add a question with answers to choose from",
+                EditAction::Quiz) }
             <span class="gap" />
             <button id="show-lesson" type="button" disabled={state.is_recording}
                 onclick={send.reform(|_| Event::ToggleLesson)}>
@@ -204,7 +214,7 @@ fn tools(state: &State, send: &Callback<Event>, client: &LabClient) -> Html {
             </button>
             <button id="show-help" type="button" aria-expanded={state.shows_help.to_string()}
                 onclick={send.reform(|_| Event::ToggleHelp)}>{ "Help" }</button>
-            { button("save", "Save ...", on_save) }
+            { button("save", "Save", on_save) }
         </div>
     }
 }

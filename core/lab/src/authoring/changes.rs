@@ -9,7 +9,8 @@ use hashslot_sim::{Session, World};
 use crate::view;
 
 /// The default timeout of `$ run until`.
-const WITHIN: SimDuration = SimDuration::from_secs(60);
+pub const WITHIN: SimDuration = SimDuration::from_secs(60);
+const STABLE_FOR: SimDuration = SimDuration::from_secs(5);
 
 /// The ports of the nodes that are running.
 pub fn running(world: &World) -> Vec<Port> {
@@ -62,8 +63,12 @@ pub fn waits(session: &Session, span: SimDuration) -> Vec<Step> {
     let Some(&first) = between(session.world(), later.world()).first() else { return Vec::new() };
     waited.run_until(&first, span);
     let within = if waited.now().since(session.now()) < WITHIN { WITHIN } else { span.max(WITHIN) };
-    let settles =
-        later.world().holds(&Condition::Settled) && !waited.world().holds(&Condition::Settled);
+    // Nodes also agree for a moment in the middle of a failover, which real nodes may not show.
+    let mut much_later = later.clone();
+    much_later.run_for(STABLE_FOR);
+    let settles = later.world().holds(&Condition::Settled)
+        && !waited.world().holds(&Condition::Settled)
+        && between(later.world(), much_later.world()).is_empty();
     let conditions = [first].into_iter().chain(settles.then_some(Condition::Settled));
     conditions.map(|condition| Step::RunUntil { condition, within }).collect()
 }

@@ -37,7 +37,10 @@ fn play(mut session: Session, lines: &[String], asked: &Step) -> Option<CounterR
             waits.filter(|it| !it.is_empty()).or_else(|| Some(vec![Step::parse(line).ok()?]));
         for step in next? {
             let printed = perform(&mut session, &Line::Step(step.clone()));
-            let is_late = matches!(&step, Step::RunUntil { condition, .. } if !session.world().holds(condition));
+            let is_late = match &step {
+                Step::RunUntil { condition, .. } => !session.world().holds(condition),
+                _ => false,
+            };
             if is_late || error_of(&step, &printed).is_some() {
                 return None;
             }

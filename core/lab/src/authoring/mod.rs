@@ -91,7 +91,7 @@ pub enum Action {
 pub struct Edit {
     /// The whole new text.
     pub text: String,
-    /// The bytes of `text` to select: a placeholder, or the position at which to write on. `None`
+    /// The bytes of `text` to select: a sentence to replace, or the position at which to write on. `None`
     /// leaves the caret where it is.
     pub selection: Option<Range<usize>>,
     /// Whether the text is another lesson, which does not replace the edited one.

@@ -35,14 +35,14 @@ impl<'a> Place<'a> {
         Place { before, after }
     }
 
-    /// Inserts `block` between blank lines. Selects the last `placeholder` in it, or else puts the
+    /// Inserts `block` between blank lines. Selects the last `sample` in it, or else puts the
     /// caret after it.
-    pub fn insert(&self, block: &str, placeholder: Option<&str>) -> Edit {
+    pub fn insert(&self, block: &str, sample: Option<&str>) -> Edit {
         let missing = ["\n\n", "\n"].iter().position(|end| self.before.ends_with(end));
         let head = format!("{}{}", self.before, "\n".repeat(missing.unwrap_or(2)));
         let gap = if self.after.starts_with('\n') { "\n" } else { "\n\n" };
         let end = head.len() + block.len() + if self.after.trim().is_empty() { 2 } else { 1 };
-        let found = placeholder.and_then(|it| Some((head.len() + block.rfind(it)?, it.len())));
+        let found = sample.and_then(|it| Some((head.len() + block.rfind(it)?, it.len())));
         Edit {
             text: format!("{head}{block}{gap}{}", self.after),
             selection: Some(found.map_or(end..end, |(start, length)| start..start + length)),

@@ -77,7 +77,10 @@ pub fn steps(
     idle: IdleTime,
 ) -> Vec<RecordedStep> {
     let script = branch.script();
-    let is_cli = |entry: Option<&Entry>| matches!(entry, Some(Entry::Step(it)) if matches!(**it, Step::Command { client: ClientName::Cli, .. }));
+    let is_cli = |entry: Option<&Entry>| match entry {
+        Some(Entry::Step(step)) => matches!(**step, Step::Command { client: ClientName::Cli, .. }),
+        _ => false,
+    };
     let mut replay = Replay { clock: start.now(), session: start, steps: Vec::new() };
     for index in first..=script.len() {
         queries.after(index, branch).for_each(|query| replay.perform(query));

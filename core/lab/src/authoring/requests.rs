@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::place::Place;
 use super::recording::{self, IdleTime, Queries};
-use super::{runs, sandbox};
+use super::{changes, runs, sandbox};
 use crate::builtin::find_version;
 use crate::lesson::{Block, Lesson, Observation, RunnerRequest};
 use crate::opening::NO_TEXT;
@@ -15,6 +15,7 @@ use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Workspace};
 
 /// The file name of a draft in a lab.
 const FILE: &str = "draft.md";
+const NO_EFFECT: &str = "Waiting changes no role, slot or opinion here.";
 const TOO_EARLY: &str = "You have gone back to a time before the recording. Choose Undo.";
 
 /// A request of the editor. `line` is the 1-based line of the caret.
@@ -26,6 +27,8 @@ pub enum AuthorRequest {
     Preview { text: String, line: usize },
     /// Opens a text up to the place of a new block, plays all of it, and starts a recording.
     Record { text: String, line: usize },
+    /// Waits at the end of the displayed branch until the steps so far have had their effect.
+    Wait,
     /// Returns the steps from the start of the recording to the end of the displayed branch.
     Recorded,
     /// Returns the open lesson or sandbox as the text of a lesson.
@@ -47,6 +50,7 @@ impl Lab {
                 Ok(opened)
             }
             AuthorRequest::Recorded => self.workspace.as_ref().ok_or(NOTHING_OPEN)?.recorded(),
+            AuthorRequest::Wait => self.wait_for_effect(),
             AuthorRequest::Source => self.source(),
         }
     }
@@ -66,6 +70,23 @@ impl Lab {
         workspace.catch_up();
         workspace.previous = None;
         Ok(workspace.opened(&self.viewpoint, note.clone()))
+    }
+
+    fn wait_for_effect(&mut self) -> LabResult {
+        let workspace = self.workspace.as_mut().ok_or(NOTHING_OPEN)?;
+        let (cursor, viewpoint) = (workspace.cursor, &mut self.viewpoint);
+        workspace.show_present();
+        let waits = changes::waits(workspace.player.session(), changes::WITHIN);
+        if waits.is_empty() {
+            return Err(NO_EFFECT.to_owned());
+        }
+        for wait in waits {
+            workspace.handle(RequestKind::Do { line: wait.to_string() }, viewpoint)?;
+            workspace.show_present();
+        }
+        // The front end plays what has happened.
+        workspace.move_cursor(cursor);
+        workspace.handle(RequestKind::Show, viewpoint)
     }
 
     fn source(&self) -> LabResult {

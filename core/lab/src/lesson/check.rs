@@ -1,7 +1,28 @@
-//! The mistakes that a test finds in a lesson and its variants, as diagnostics.
+//! The mistakes that only playing a lesson finds, as diagnostics.
 
-use super::{Diagnostic, Finding, Lesson};
-use crate::Player;
+use hashslot_sim::Session;
+
+use super::diagnostic::Diagnostics;
+use super::{Diagnostic, Finding, FrontMatter, Lesson};
+use crate::{Player, setup_of};
+
+/// A cluster forms if its latency is below this, and its node timeout this many times as long.
+const SAFE_LATENCY_MS: u64 = 100;
+const SAFE_RATIO: u64 = 20;
+
+/// Reports a cluster that does not form. Only a doubtful one is tried, since that takes time.
+pub(super) fn formation(front: &FrontMatter, diagnostics: &mut Diagnostics) {
+    let setup = setup_of(front);
+    let latency = setup.delay.latency.millis() + 1;
+    let is_safe =
+        latency <= SAFE_LATENCY_MS && latency * SAFE_RATIO <= setup.config.node_timeout_ms;
+    if !is_safe && Session::try_new(setup).is_none() {
+        let is_stage = |line: &&str| line.starts_with("cluster") || line.starts_with("sentinel");
+        let line = diagnostics.lines().iter().position(is_stage).unwrap_or(0) + 1;
+        let help = "a message must arrive well within the node timeout";
+        diagnostics.add_line(line, "the cluster of this lesson does not form", help);
+    }
+}
 
 impl Lesson {
     /// Tests the lesson. Returns its mistakes, or else those of its first variant that has any.

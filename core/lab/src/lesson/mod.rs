@@ -202,6 +202,7 @@ fn read(diagnostics: &mut diagnostic::Diagnostics) -> (Option<FrontMatter>, Vec<
         return (None, Vec::new());
     };
     let front = front_matter::read(yaml, diagnostics);
+    front.iter().for_each(|front| check::formation(front, diagnostics));
     let mut names = names::Names::new(front.as_ref().map(|front| &front.cluster));
     let mut blocks = blocks::read(body, diagnostics, &mut names);
     incident::take_debrief(&mut blocks, diagnostics);
