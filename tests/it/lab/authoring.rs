@@ -339,3 +339,27 @@ fn the_stored_draft_of_format_1_opens() {
     assert_eq!((draft.file_name().as_str(), draft.title()), ("keys.md", "Keys"));
     assert_eq!(draft.bytes(), b"\xef\xbb\xbf---\r\ntitle: Keys\r\n");
 }
+
+#[test]
+fn slow_a_prediction_made_in_a_shipped_lesson_leaves_it_without_mistakes() {
+    let (mut made, mut refused) = (0, Vec::new());
+    for lesson in BuiltinLesson::all() {
+        let blocks = Lesson::parse("", lesson.source).unwrap().blocks;
+        let steps = blocks.iter().flat_map(|block| match block {
+            Block::Lab(lab) => &lab.exchanges[..],
+            _ => &[],
+        });
+        for step in steps.filter(|it| !it.action.to_string().starts_with('$')).step_by(9) {
+            match authoring::edit(lesson.source, step.line, &Action::PredictStep) {
+                Ok(edit) => {
+                    let mistakes = authoring::check(&edit.text).mistakes;
+                    assert_eq!(mistakes, [], "{}:{}", lesson.file, step.line);
+                    made += 1;
+                }
+                Err(why) => refused.push(format!("{}:{}: {why}", lesson.file, step.line)),
+            }
+        }
+    }
+    println!("{made} predictions; refused: {refused:#?}");
+    assert!(refused.len() * 10 < made);
+}
