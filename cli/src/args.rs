@@ -6,6 +6,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use crate::commands::capture::CaptureArgs;
 #[cfg(unix)]
 use crate::commands::check::CheckArgs;
+use hashslot::class::ClassArgs;
 use hashslot::course::SiteArgs;
 
 use crate::commands::clean::CleanArgs;
@@ -64,7 +65,7 @@ pub struct Args {
 /// The subcommands as `--help` lists them: grouped by audience, the most common first.
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Commands for learning", &["serve", "run", "shell", "slot"]),
-    ("Commands for teaching", &["new", "test", "site", "variant", "results", "editor"]),
+    ("Commands for teaching", &["new", "test", "site", "class", "variant", "results", "editor"]),
     (
         "Commands for your clients and clusters",
         &["doctor", "ctl", "check", "capture", "replay", "export"],
@@ -111,6 +112,8 @@ pub enum Command {
     Site(SiteArgs),
     /// Check lessons: every step, prediction and counter-run
     Test(TestArgs),
+    /// Teach a live class: students join on their phones, vote, and hand in
+    Class(ClassArgs),
     /// Write a lesson a little differently for each student
     Variant(VariantArgs),
     /// Show what students have done, from the files that they saved on the page

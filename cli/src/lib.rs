@@ -3,6 +3,7 @@
 
 pub mod archive;
 pub mod certificates;
+pub mod class;
 mod compat;
 pub mod course;
 pub mod failure;

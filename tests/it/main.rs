@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod addresses;
+mod class;
 mod cli;
 mod determinism;
 mod diagnosis;

@@ -7,6 +7,7 @@ mod binary;
 pub mod browser;
 #[cfg(unix)]
 pub mod bus;
+pub mod class;
 #[cfg(all(unix, feature = "tools"))]
 pub mod client_matrix;
 pub mod cluster_manager;

@@ -9,6 +9,7 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
+use crate::class::{self, ClassRoot};
 use crate::cluster_switch::{ServerMode, World, Worlds, use_world};
 use crate::components::course::Course;
 use crate::components::dock::Dock;
@@ -100,7 +101,8 @@ pub fn App(props: &Props) -> Html {
     let notice = here.notice.clone().map(|text| {
         html! { <Notice {text} page={page.clone()} /> }
     });
-    html! {
+    let class_course = class::is_offered().then(|| course.clone());
+    let app = html! {
         <>
         { notice }
         <div {class}>
@@ -113,6 +115,12 @@ pub fn App(props: &Props) -> Html {
             { terminal(World::Served, &there, &server) }
         </div>
         </>
+    };
+    match class_course {
+        Some(course) => {
+            html! { <ClassRoot model={here} client={page} {course}>{ app }</ClassRoot> }
+        }
+        None => app,
     }
 }
 

@@ -16,6 +16,7 @@
 //! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
+mod class;
 mod cluster_switch;
 mod components;
 mod course;

@@ -45,12 +45,13 @@ fn owner() -> String {
     if document_element().has_attribute("data-student") { prefixed("") } else { String::new() }
 }
 
-fn get(key: &str) -> Option<String> {
+/// Reads a value of this site and student.
+pub fn get(key: &str) -> Option<String> {
     local_storage()?.get_item(&prefixed(key)).ok().flatten()
 }
 
 /// Stores a value. Returns `false` if the storage is full or unavailable.
-fn set(key: &str, value: &str) -> bool {
+pub fn set(key: &str, value: &str) -> bool {
     local_storage().is_some_and(|storage| storage.set_item(&prefixed(key), value).is_ok())
 }
 

@@ -2,7 +2,7 @@
 // it is downloaded and compiled only once. boot.js reports any failure here.
 import init, { isOfBuild, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
 import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
-import { PREFIX, STUDENT, migrate, read } from "./storage.js?BUILD_OF_THE_SITE";
+import { PREFIX, STUDENT, migrate, prefixOf, read } from "./storage.js?BUILD_OF_THE_SITE";
 
 const { build, kept } = document.documentElement.dataset;
 const PATIENCE_MS = 5000;
@@ -11,11 +11,29 @@ const PATIENCE_MS = 5000;
 document.documentElement.dataset.storage = PREFIX;
 if (STUDENT) document.documentElement.dataset.student = STUDENT;
 
+// The links of a class. The teacher's secret leaves the address bar at once: it is on a projector.
+const query = new URLSearchParams(location.search);
+if (query.has("teach")) history.replaceState(null, "", location.pathname);
+
 // The lesson that was open last on this site, or null.
-const lastLesson = () => read("last");
+const lastLesson = () => read("last", document.documentElement.dataset.storage);
+
+// Tells the wasm module its role in the class `id`. Each class and role has its own storage, so a
+// student who has played the lesson before begins again. A link with a code is always a student's.
+function enterClass(id) {
+  const { dataset } = document.documentElement;
+  const teacher = `teacher of ${id}`;
+  const secret = query.has("code") ? null : (query.get("teach") ?? read("secret", prefixOf(teacher)));
+  if (secret !== null) dataset.secret = secret;
+  if (query.has("code")) dataset.code = query.get("code");
+  dataset.class = id;
+  dataset.student = secret === null ? `student of ${id}` : teacher;
+  dataset.storage = prefixOf(dataset.student);
+}
 
 // The server's `worlds.json`: `served` if it runs a cluster, `written` if it serves an author's
-// files, `course` and `first` if it has lessons of its own. Empty if the request fails.
+// files, `course` and `first` if it has lessons of its own, `class` if it runs one. Empty if the
+// request fails.
 async function fetchWorlds() {
   if (kept !== undefined) return {};
   try {
@@ -32,14 +50,15 @@ async function wantsCoursePage(worlds) {
   // Only a served cluster or an author's lesson stays at the root URL, where it can be reloaded. If
   // its server is down, the lab shows a notice.
   if (kept !== undefined) return performance.getEntriesByType("navigation")[0]?.type !== "reload";
-  const { served, written, course } = await worlds;
-  return !served && (!written || course !== undefined);
+  const { served, written, course, class: id } = await worlds;
+  return !served && !id && (!written || course !== undefined);
 }
 
 // The argument of `start_page`. On a first visit, also points the URL at the site's first lesson.
 async function offer(worlds) {
   if (kept !== undefined) return "kept";
-  const { served, written, first, course } = await worlds;
+  const { served, written, first, course, class: id } = await worlds;
+  if (id) enterClass(id);
   migrate(({ key, title }) => course?.some((it) => it.key === key || it.title === title) ?? true);
   const namesNoLesson = ["", "#page"].includes(location.hash);
   if (first && namesNoLesson && !lastLesson()) history.replaceState(null, "", `#${first}`);
@@ -60,9 +79,10 @@ if (await wantsCoursePage(worlds)) {
 }
 
 // Registers the service worker for offline use. The app works without it: it is unavailable on
-// remote pages over plain HTTP, and in some frames even accessing the property throws.
+// remote pages over plain HTTP, and in some frames even accessing the property throws. A class is
+// of no use without its server.
 try {
-  navigator.serviceWorker?.register("sw.js").catch(() => {});
+  if (!(await worlds).class) navigator.serviceWorker?.register("sw.js").catch(() => {});
 } catch (error) {
   console.info("Nothing is kept for when there is no network.", error.message);
 }

@@ -18,9 +18,9 @@ const BUILD_MARKER: &str = "BUILD_OF_THE_SITE";
 /// Replaced by the file names of the lessons.
 const LESSONS_MARKER: &str = "LESSONS_OF_THE_SITE";
 /// The parts of `lab.css`, in cascade order.
-const STYLE_SHEETS: [&str; 17] = [
+const STYLE_SHEETS: [&str; 18] = [
     "tokens", "base", "layout", "lesson", "stage", "picture", "timeline", "says", "dock",
-    "terminal", "sheet", "sandbox", "doctor", "incident", "course", "print", "study",
+    "terminal", "sheet", "sandbox", "doctor", "incident", "class", "course", "print", "study",
 ];
 
 /// Text files by name.

@@ -4,6 +4,7 @@
 pub(crate) mod capture;
 #[cfg(unix)]
 pub(crate) mod check;
+pub(crate) mod class;
 pub(crate) mod clean;
 pub(crate) mod completion;
 pub(crate) mod ctl;
@@ -45,6 +46,7 @@ pub fn run(args: Args) -> Result<(), Failure> {
         Some(Command::Sweep(sweep)) => sweep::run(&sweep),
         Some(Command::Site(site)) => site::run(&site),
         Some(Command::Test(test)) => test::run(&test),
+        Some(Command::Class(class)) => class::run(&class),
         Some(Command::Variant(variant)) => variant::run(&variant),
         Some(Command::Results(results)) => results::run(&results),
         #[cfg(unix)]

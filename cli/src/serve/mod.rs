@@ -6,13 +6,13 @@
 //! stops on Ctrl-C or SIGTERM.
 
 pub mod http;
-mod listen;
+pub(crate) mod listen;
 mod negotiate;
 mod preview;
 mod ready;
 pub mod resp;
-mod shutdown;
-mod static_files;
+pub(crate) mod shutdown;
+pub(crate) mod static_files;
 
 #[doc(hidden)]
 pub use crate::compat::in_serve::*;
@@ -242,7 +242,7 @@ fn greeting(
 }
 
 /// Prints the addresses. From here on the server only waits for clients.
-fn print_addresses(lines: &[String]) -> Result<(), Failure> {
+pub(crate) fn print_addresses(lines: &[String]) -> Result<(), Failure> {
     crate::progress::stop();
     let mut out = output::stdout();
     writeln!(out, "{}", lines.join("\n"))?;
@@ -257,7 +257,7 @@ fn open_browser(args: &ServeArgs, url: &str) {
 
 /// Replaces an unspecified address, such as 0.0.0.0, with loopback, so that a local browser can use
 /// it.
-fn reachable(address: SocketAddr) -> SocketAddr {
+pub(crate) fn reachable(address: SocketAddr) -> SocketAddr {
     match address {
         SocketAddr::V4(v4) if v4.ip().is_unspecified() => {
             (Ipv4Addr::LOCALHOST, address.port()).into()
@@ -269,7 +269,7 @@ fn reachable(address: SocketAddr) -> SocketAddr {
     }
 }
 
-async fn serve_http(listener: TcpListener, router: Router) -> io::Result<()> {
+pub(crate) async fn serve_http(listener: TcpListener, router: Router) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
     axum::serve(listener, router).await

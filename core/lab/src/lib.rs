@@ -14,12 +14,14 @@
 //! - [`incident`]s, during which the lab shows only what the learner has found out;
 //! - the [`sandbox`], which has no lesson and in which time runs;
 //! - the [`diagnosis`] of a node's state, and the [`survival`] of losses;
+//! - the protocol of a live [`class`];
 //! - step transcripts, queries such as `$ events` and `$ why`, and the built-in lessons.
 
 #![warn(missing_docs)]
 
 mod actions;
 mod builtin;
+pub mod class;
 #[doc(hidden)]
 pub mod compat;
 mod course;

@@ -38,7 +38,8 @@ pub enum RequestKind {
     Continue,
     /// Answers a prediction with the index of an option.
     Choose { option: usize },
-    /// Answers a quiz with the indices of the chosen options.
+    /// Answers a quiz with the indices of the chosen options. With none, it passes a quiz or a
+    /// prediction unanswered.
     ChooseAll { options: Vec<usize> },
     /// Plays the counter-run of an option.
     WhatIf { option: usize },

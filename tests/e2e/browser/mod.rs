@@ -3,6 +3,7 @@
 mod access;
 mod all_lessons;
 mod alone;
+mod class;
 mod commands;
 mod course;
 mod crashes;

@@ -7,6 +7,7 @@
 
 #[cfg(unix)]
 mod age;
+mod class;
 #[cfg(unix)]
 mod clients;
 mod doctor;
@@ -103,8 +104,8 @@ fn report(measures: &[Measurement]) -> io::Result<()> {
 }
 
 /// The benchmark parts that can be selected, as in `make bench PARTS="core groups"`.
-const PARTS: [&str; 8] =
-    ["core", "doctor", "age", "clients", "groups", "page", "worker", "studies"];
+const PARTS: [&str; 9] =
+    ["core", "doctor", "class", "age", "clients", "groups", "page", "worker", "studies"];
 
 /// Runs the given parts, or all if none is given, and prints the table. Only a full run is written
 /// to `target/bench.json`.
@@ -123,6 +124,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
         match part {
             "core" => measures.extend(measure_native()),
             "doctor" => measures.extend(doctor::measure()),
+            "class" => measures.extend(class::measure()),
             #[cfg(unix)]
             "age" => measures.extend(age::measure()?),
             #[cfg(unix)]

@@ -15,6 +15,7 @@ use yew::prelude::*;
 use super::selected_value;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
+use crate::class::{ClassTools, use_mode};
 use crate::cluster_switch::{ServerMode, World, Worlds};
 use crate::course::Entry;
 use crate::files;
@@ -44,6 +45,7 @@ pub struct Props {
 #[component]
 pub fn Header(props: &Props) -> Html {
     let client = use_lab_client();
+    let is_in_class = use_mode().is_some();
     let lesson = props.lesson.as_ref().filter(|_| props.worlds.shown == World::Page);
     let title = lesson.map(|lesson| lesson.front.title.clone());
     let title = title.or(props.is_diagnosing.then(|| "Diagnose".to_owned()));
@@ -60,7 +62,8 @@ pub fn Header(props: &Props) -> Html {
             <div class="progress-bar">
                 { for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }
             </div>
-            <div class="tools">
+            if is_in_class { <ClassTools /> }
+            <div class="tools" hidden={is_in_class}>
                 if props.open.as_deref() != Some(SANDBOX_KEY) || props.worlds.shown != World::Page {
                     <a class="to-sandbox" href="#sandbox">{ "Sandbox" }</a>
                 }

@@ -22,6 +22,7 @@ use super::prediction::Prediction;
 use super::prose::Prose;
 use super::quiz::QuizBlock;
 use super::transcript::transcript;
+use crate::class::{self, Mode, Question, use_mode};
 use crate::course::{self, Entry};
 use crate::hooks::use_is_printing;
 use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest};
@@ -58,6 +59,7 @@ pub fn LessonColumn(props: &Props) -> Html {
             _ => client.act(ask),
         }
     });
+    let mode = use_mode();
     let is_printing = use_is_printing();
     use_highlights(props, &client);
     let open = props.lesson.as_ref().zip(props.revealed.as_ref());
@@ -82,13 +84,16 @@ pub fn LessonColumn(props: &Props) -> Html {
     let count = if is_printing { usize::MAX } else { state.block + 1 };
     let place = props.place.as_deref();
     let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, it)| {
-        let content = block(index, it, revealed, props, on_do);
+        let content = block(index, it, revealed, props, mode, on_do);
         html! {
             <div class="lesson-block" data-block={index.to_string()} key={index}>{ content }</div>
         }
     });
+    let is_following = mode == Some(Mode::Following);
+    let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
     html! {
-        <main class="lesson" aria-label="Lesson" tabindex="-1">
+        <main class={classes!("lesson", is_following.then_some("following"))} aria-label="Lesson"
+            tabindex="-1">
             if let Some(UiError::InvalidLesson(texts)) = &props.trouble {
                 <div class="mistakes" role="alert">{ lesson_errors(texts) }</div>
             }
@@ -102,6 +107,7 @@ pub fn LessonColumn(props: &Props) -> Html {
                     start_again_button(&props.arrival, &client),
                 ) }
             }
+            { for mode.map(|mode| class::foot(mode, revealed)) }
             if let Some(next) = next { <NextAction {next} /> }
         </main>
     }
@@ -136,13 +142,20 @@ fn block(
     block: &Block,
     revealed: &Revealed,
     props: &Props,
+    mode: Option<Mode>,
     on_do: &Callback<RequestKind>,
 ) -> Html {
     let (state, is_for_room) = (&revealed.state, props.is_presenting);
     let is_here = state.pause == Pause::Waiting && index == state.block;
     let is_current = is_here && !revealed.is_held;
     let verdict = state.verdicts.get(&index).cloned();
+    let is_vote =
+        mode == Some(Mode::Teaching) || mode == Some(Mode::Following) && verdict.is_none();
     match block {
+        Block::Predict(_) | Block::Quiz(_) if is_vote => html! {
+            <Question {index} block={block.clone()} {verdict} {is_current}
+                picked={props.picked.filter(|_| is_current)} {on_do} />
+        },
         Block::Prose(text) => html! { <Prose text={text.text.clone()} /> },
         Block::Lab(lab) => transcript(lab, &state.done, is_here && revealed.is_held),
         Block::Predict(predict) => html! {

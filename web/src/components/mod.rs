@@ -17,7 +17,7 @@ pub mod mention;
 mod next_action;
 pub mod notice;
 mod pace;
-mod prediction;
+pub mod prediction;
 pub mod prose;
 mod quiz;
 pub mod served;
@@ -30,7 +30,7 @@ mod study_button;
 pub mod terminal;
 pub mod timeline;
 mod track;
-mod transcript;
+pub mod transcript;
 mod world_switch;
 
 use hashslot_core::base::SimDuration;

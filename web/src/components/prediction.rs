@@ -3,7 +3,7 @@
 //! Nothing is marked right beforehand. After a wrong answer the page offers the run in which it
 //! would have been right, or the rule that forbids it.
 
-use hashslot_core::lesson::{Choice, ExpectedLine, Predict};
+use hashslot_core::lesson::{Choice, CounterRun, ExpectedLine, Predict};
 use yew::prelude::*;
 
 use super::prose::{inline_md, prose};
@@ -68,6 +68,8 @@ pub fn Prediction(props: &Props) -> Html {
         Some(RunnerRequest::Verdict { chosen, .. }) if !is_neutral => Some(*chosen),
         _ => None,
     };
+    // A student who follows a class may have passed the question unanswered.
+    let committed = committed.filter(|&chosen| chosen < props.predict.options.len());
     let right = match &props.verdict {
         Some(RunnerRequest::Verdict { right, .. }) => *right,
         _ => None,
@@ -193,9 +195,9 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
     let Some(RunnerRequest::Verdict { chosen, right, got, counter, .. }) = &props.verdict else {
         return Html::default();
     };
-    let Some(choice) = props.predict.options.get(*chosen) else { return Html::default() };
+    let choice = props.predict.options.get(*chosen);
     let is_wrong = committed.is_some() && *right != committed;
-    let can_ask = is_wrong && !choice.counters.is_empty() && counter.is_none();
+    let can_ask = is_wrong && choice.is_some_and(|it| !it.counters.is_empty()) && counter.is_none();
     let on_what_if = {
         let option = *chosen;
         props.on_do.reform(move |_: MouseEvent| RequestKind::WhatIf { option })
@@ -210,11 +212,11 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
                 { "Redis answered:" }
             </p>
             { output(got) }
-            if let (true, Some(never)) = (is_wrong, &choice.never) {
+            if let (true, Some(never)) = (is_wrong, choice.and_then(|it| it.never.as_ref())) {
                 <div class="never">{ prose(never) }</div>
             }
-            if let (Some(_), Some(counter)) = (committed, counter) {
-                { counter_run(choice, &counter.got, counter.came_true) }
+            if let (Some(choice), Some(run)) = (committed.and(choice), counter) {
+                { counter_run(choice, run, "your answer") }
             }
             if props.is_current {
                 <p class="buttons">
@@ -235,21 +237,21 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
 }
 
 /// Renders the counterfactual run, forked at the same time, in which the answer would have been
-/// right.
-fn counter_run(choice: &Choice, got: &[String], came_true: bool) -> Html {
+/// right. `name` is what the text calls that answer.
+pub fn counter_run(choice: &Choice, run: &CounterRun, name: &str) -> Html {
     let steps = choice.counters.iter().map(|counter| {
         html! { <code class="prompt">{ counter.step.to_string() }</code> }
     });
-    let outcome = match came_true {
-        true => "Then your answer is right:",
-        false => "Even then it prints:",
+    let outcome = match run.came_true {
+        true => format!("Then {name} is right:"),
+        false => "Even then it prints:".to_owned(),
     };
     html! {
         <div class="counter">
             <p>{ "From the same moment, in a separate run, after these steps:" }</p>
             { for steps }
             <p>{ outcome }</p>
-            { output(got) }
+            { output(&run.got) }
         </div>
     }
 }

@@ -93,9 +93,9 @@ pub fn QuizBlock(props: &Props) -> Html {
                     { "Check" }
                 </button>
             }
-            if let Some((_, is_right)) = committed {
+            if let Some((chosen, is_right)) = committed {
                 <div class="verdict" role="status">
-                    if !is_neutral {
+                    if !is_neutral && !chosen.is_empty() {
                         <p><strong>{ if is_right { "Right." } else { "No." } }</strong></p>
                     }
                     { prose(&props.quiz.explanation) }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use hashslot_core::lesson::LookTarget;
 
+use crate::class::ClassSheet;
 use crate::sandbox::Form;
 
 /// The open panels and the highlighted targets.
@@ -38,6 +39,7 @@ pub enum Sheet {
     HandIn,
     Keys,
     Sandbox(Form),
+    Class(ClassSheet),
 }
 
 impl Panels {

@@ -27,6 +27,7 @@ use crate::lab::{Request, RequestKind, Response, ResponseKind};
 use crate::{crash, wire};
 use main_thread::MainThreadEndpoint;
 use socket::SocketEndpoint;
+pub(crate) use socket::address as socket_address;
 use worker::WorkerEndpoint;
 pub use worker::spawn_worker;
 

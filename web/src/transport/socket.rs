@@ -28,7 +28,7 @@ pub struct SocketEndpoint(Option<(WebSocket, [EventListener; 3])>);
 impl SocketEndpoint {
     /// Connects. `failures` is the number of consecutive failed attempts so far.
     pub fn open(connection: &WeakConnection, failures: u32) -> SocketEndpoint {
-        let socket = address().and_then(|address| WebSocket::new(&address).ok());
+        let socket = address(SOCKET_PATH).and_then(|address| WebSocket::new(&address).ok());
         if socket.is_none() {
             retry(connection, failures);
         }
@@ -52,9 +52,9 @@ impl SocketEndpoint {
     }
 }
 
-/// The WebSocket's URL: resolved against the document, with the scheme `ws` or `wss`.
-fn address() -> Option<String> {
-    let url = Url::new_with_base(SOCKET_PATH, &document().base_uri().ok()??).ok()?;
+/// A WebSocket's URL: resolved against the document, with the scheme `ws` or `wss`.
+pub fn address(path: &str) -> Option<String> {
+    let url = Url::new_with_base(path, &document().base_uri().ok()??).ok()?;
     url.set_protocol(if url.protocol() == "https:" { "wss:" } else { "ws:" });
     url.set_hash("");
     Some(url.href())

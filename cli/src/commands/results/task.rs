@@ -54,11 +54,11 @@ pub fn of_block(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> 
         (Some(RunnerRequest::Verdict { chosen, right, .. }), Block::Predict(predict)) => {
             let is_right = Some(*chosen) == *right;
             let answer = predict.options.get(*chosen).map(|it| predicted(it, is_right));
-            (Some(is_right), 0, Vec::from_iter(answer))
+            (answer.is_some().then_some(is_right), 0, Vec::from_iter(answer))
         }
         (Some(RunnerRequest::QuizVerdict { is_right, chosen, .. }), Block::Quiz(quiz)) => {
             let options = chosen.iter().filter_map(|&index| quiz.options.get(index));
-            (Some(*is_right), 0, options.map(ticked).collect())
+            ((!chosen.is_empty()).then_some(*is_right), 0, options.map(ticked).collect())
         }
         (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
             (Some(spent.is_some()), spent.map_or(0, |spent| goal.stars(spent)), Vec::new())

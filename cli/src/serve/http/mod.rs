@@ -26,6 +26,7 @@ use serde_json::json;
 use tokio::sync::Semaphore;
 
 pub use guard::Guard;
+pub(crate) use guard::constant_time_eq;
 
 use super::resp::control::Control;
 use super::static_files::{self, POLICY};

@@ -16,7 +16,7 @@
 pub mod clock;
 pub mod control;
 mod hub;
-mod limits;
+pub(crate) mod limits;
 mod listeners;
 mod mailbox;
 mod peer;

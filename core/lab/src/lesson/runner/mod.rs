@@ -58,12 +58,14 @@ pub enum RunnerRequest {
     Look { block: usize },
     /// Perform `action`, which is on `line` of the file. Expects `Printed`.
     Perform { line: usize, action: Line },
-    /// Show the prediction question of `block`. Expects `Chosen`.
+    /// Show the prediction question of `block`. Expects `Chosen`, or an empty `ChosenAll` to pass
+    /// it unanswered.
     Predict { block: usize },
     /// Show the outcome of a prediction. Expects `Seen`, or `WhatIf` to play an option's
     /// counter-run.
     Verdict {
         block: usize,
+        /// The learner's option; one past the last if the question was passed unanswered.
         chosen: usize,
         /// The option that matches the run.
         right: Option<usize>,

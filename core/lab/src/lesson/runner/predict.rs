@@ -12,7 +12,7 @@ use crate::lesson::{Finding, Predict, error_of};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Question {
     stage: Stage,
-    /// The index of the option that the learner chose; 0 in a test.
+    /// The index of the option that the learner chose; 0 in a test; one past the last for none.
     chosen: usize,
     /// The step's output on the lesson's main run.
     got: Vec<String>,
@@ -104,6 +104,10 @@ impl Question {
         let next = match (self.stage, observation) {
             (Stage::Ask, Observation::Chosen(chosen)) if *chosen < predict.options.len() => {
                 self.chosen = *chosen;
+                Stage::Mark
+            }
+            (Stage::Ask, Observation::ChosenAll(chosen)) if chosen.is_empty() => {
+                self.chosen = predict.options.len();
                 Stage::Mark
             }
             (Stage::Mark, Observation::Seen) => Stage::Step,
@@ -228,6 +232,6 @@ impl Question {
             }
             _ => true,
         };
-        is_stage && is_option(self.chosen)
+        is_stage && self.chosen <= predict.options.len()
     }
 }

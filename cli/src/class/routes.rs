@@ -1,0 +1,94 @@
+//! The HTTP routes of a class: the web app, the lessons, and the WebSocket.
+//!
+//! Nothing about students is served over plain requests, and no file of the class's folder.
+
+use std::sync::Arc;
+
+use axum::extract::ws::WebSocketUpgrade;
+use axum::extract::{Path, Request, State};
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::get;
+use axum::{Json, Router};
+use hashslot_core::lab::class::{Message, SOCKET_PATH};
+use serde_json::{Value, json};
+use tokio::sync::Semaphore;
+
+use super::connection::{self, FRAME_BYTES_MAX};
+use super::hub::Hub;
+use super::syllabus::{ClassLesson, Syllabus};
+use crate::serve::http::Guard;
+use crate::serve::static_files;
+
+/// The most open WebSockets: a full class, and pages that are reconnecting.
+const CONNECTIONS_MAX: usize = 700;
+const READ_BUFFER_BYTES: usize = 4 << 10;
+const CROWDED: &str = "Too many pages are connected to this class. Wait a moment.";
+
+struct Site {
+    syllabus: Syllabus,
+    id: String,
+    hub: Hub,
+    guard: Guard,
+    connections: Arc<Semaphore>,
+}
+
+/// Builds the router. `id` is the public id of the class.
+pub fn router(syllabus: Syllabus, id: String, hub: Hub, guard: Guard) -> Router {
+    let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+    let site = Arc::new(Site { syllabus, id, hub, guard, connections });
+    Router::new()
+        .route(&format!("/{SOCKET_PATH}"), get(socket))
+        .route("/worlds.json", get(worlds_json))
+        .route("/course/{file}", get(lesson_text))
+        .route("/lessons.html", get(|| async { Redirect::temporary("/") }))
+        .fallback_service(static_files::router())
+        .layer(from_fn_with_state(site.clone(), check))
+        .with_state(site)
+}
+
+/// Middleware: the Host and Origin checks, and the headers that static files already have.
+async fn check(State(site): State<Arc<Site>>, request: Request, next: Next) -> Response {
+    if let Err(refused) = site.guard.allow(request.headers()) {
+        return refused.into_response();
+    }
+    let mut response = next.run(request).await;
+    let headers = response.headers_mut();
+    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response
+}
+
+async fn socket(State(site): State<Arc<Site>>, upgrade: WebSocketUpgrade) -> Response {
+    let permit = site.connections.clone().try_acquire_owned();
+    let upgrade = upgrade.max_message_size(FRAME_BYTES_MAX).max_frame_size(FRAME_BYTES_MAX);
+    upgrade.read_buffer_size(READ_BUFFER_BYTES).on_upgrade(async move |socket| match permit {
+        Ok(_permit) => connection::serve(socket, site.hub.clone()).await,
+        // A page cannot read the response to a refused handshake.
+        Err(_) => connection::close_with(socket, &Message::Busy { hint: CROWDED.into() }).await,
+    })
+}
+
+async fn worlds_json(State(site): State<Arc<Site>>) -> Json<Value> {
+    let entry = |ClassLesson { key, address, lesson }: &ClassLesson| {
+        let front = &lesson.front;
+        json!({
+            "key": key, "address": address,
+            "title": front.title, "about": front.about, "minutes": front.minutes,
+        })
+    };
+    let lessons = &site.syllabus.lessons;
+    let course: Vec<Value> = lessons.iter().map(entry).collect();
+    Json(
+        json!({ "served": false, "class": site.id, "first": lessons[0].address, "course": course }),
+    )
+}
+
+async fn lesson_text(State(site): State<Arc<Site>>, Path(file): Path<String>) -> Response {
+    let address = format!("file={}", file.strip_suffix(".md").unwrap_or_default());
+    match site.syllabus.lessons.iter().find(|it| it.address == address) {
+        Some(found) => found.lesson.source.clone().into_response(),
+        None => (StatusCode::NOT_FOUND, "The class has no such lesson\n").into_response(),
+    }
+}

@@ -1,0 +1,3 @@
+//! `hashslot class`. It is part of the library, because it shares the HTTP server with `serve`.
+
+pub use hashslot::class::run;

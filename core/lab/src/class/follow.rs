@@ -1,0 +1,71 @@
+//! Places in a lesson, and the requests that take a student's lab to the teacher's place.
+//!
+//! A follower plays the lesson itself instead of receiving the teacher's lab, so that its saved lab
+//! has the student's own answers and goal attempts.
+
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::RunnerRequest;
+use crate::{LessonState, Pause, RequestKind};
+
+/// A place in a lesson. It is a part of the stored journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    /// The lesson's storage key.
+    pub lesson: String,
+    /// The index of the current block; at least the number of blocks when the lesson is over.
+    pub block: usize,
+    /// Whether the block is a question whose verdict is shown.
+    pub is_revealed: bool,
+}
+
+impl Place {
+    /// The place of a lab in the lesson with the key `lesson`.
+    pub fn of(lesson: &str, state: &LessonState) -> Place {
+        let is_revealed =
+            matches!(state.ask, RunnerRequest::Verdict { .. } | RunnerRequest::QuizVerdict { .. });
+        Place { lesson: lesson.to_owned(), block: state.block, is_revealed }
+    }
+
+    /// Whether the question in `block` of this lesson has been revealed.
+    pub fn has_revealed(&self, block: usize) -> bool {
+        self.block > block || self.block == block && self.is_revealed
+    }
+
+    /// Whether a lab in the same lesson has yet to get here.
+    pub fn is_ahead_of(&self, state: &LessonState) -> bool {
+        match state.ask {
+            RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. } => {
+                self.has_revealed(state.block)
+            }
+            _ => self.block > state.block,
+        }
+    }
+}
+
+/// Returns the next request that takes a lab towards `target` in the same lesson. `vote` has the
+/// student's options for the current block; without any, a question is passed unanswered.
+///
+/// Returns `None` at or beyond the target, at text, which a front end passes by itself, and in an
+/// incident, which only the student ends.
+pub fn step_towards(target: &Place, state: &LessonState, vote: &[usize]) -> Option<RequestKind> {
+    if !target.is_ahead_of(state) {
+        return None;
+    }
+    match (&state.ask, vote) {
+        _ if state.pause == Pause::Away => Some(RequestKind::BackToLesson),
+        (RunnerRequest::Predict { .. }, &[option]) => Some(RequestKind::Choose { option }),
+        (RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. }, _) => {
+            Some(RequestKind::ChooseAll { options: vote.to_vec() })
+        }
+        (RunnerRequest::Perform { .. }, _) => Some(RequestKind::RunBlock { block: state.block }),
+        (
+            RunnerRequest::Verdict { .. }
+            | RunnerRequest::QuizVerdict { .. }
+            | RunnerRequest::Goal { .. }
+            | RunnerRequest::GoalVerdict { .. },
+            _,
+        ) => Some(RequestKind::Continue),
+        _ => None,
+    }
+}

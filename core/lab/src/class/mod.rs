@@ -1,0 +1,127 @@
+//! The protocol of a live class, and the rule by which a student's lab follows the teacher's.
+//!
+//! Every participant simulates in their own browser. The server only relays places and votes, as
+//! JSON over a WebSocket. A page sends one [`Request`] at a time, and gets one reply. Every request
+//! is idempotent, so a page resends the unanswered one after it has reconnected. Between replies,
+//! the server pushes snapshots: the [`Lead`] to students, the [`Overview`] to the teacher.
+
+mod follow;
+mod overview;
+
+use serde::{Deserialize, Serialize};
+
+pub use follow::{Place, step_towards};
+pub use overview::{Invitation, Overview, Position, RosterRow, Tally};
+
+/// The URL path of the WebSocket.
+pub const SOCKET_PATH: &str = "class";
+/// The maximum size of a [`Request::HandIn`], in bytes of JSON.
+pub const HAND_IN_BYTES_MAX: usize = 2 << 20;
+/// The refusal of a larger one.
+pub const HAND_IN_TOO_LARGE: &str = "Your work has more than 2 MB, which is too large to send. \
+    Save it as a file: choose \"Hand in your work\" in the menu.";
+
+/// A request of a page. The first on a connection is `Teach` or `Join`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Request {
+    /// Enters as the teacher.
+    Teach { secret: String },
+    /// Enters as a student, who is new unless the token is known.
+    Join(Credentials),
+    /// Reports the sender's place. The teacher's becomes part of the [`Lead`].
+    Move(Place),
+    /// Answers a question. For students only.
+    Vote(Vote),
+    /// Asks for help, or withdraws the request. For students only.
+    Help { is_wanted: bool },
+    /// Hands in the saved lab of each begun lesson. For students only.
+    HandIn { labs: Vec<String> },
+    /// Sets the pace. For the teacher only.
+    SetPace(Pace),
+    /// Tests the connection.
+    Ping,
+}
+
+/// A message of the server: a reply, or a pushed snapshot.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Message {
+    /// The reply to `Teach`.
+    Teaching(Invitation),
+    /// The reply to `Join`, with this student's own votes.
+    Joined { name: String, votes: Vec<Vote>, lead: Lead },
+    /// The reply to any other request. What it changed is on disk.
+    Done,
+    /// The request changed nothing, and must not be resent; `hint` says what to do.
+    Refused { hint: String },
+    /// The server closes the connection because of a limit. The page may reconnect and resend.
+    Busy { hint: String },
+    /// The server closes the connection because the same person has opened another.
+    Replaced,
+    /// Pushed to students.
+    Lead(Lead),
+    /// Pushed to the teacher.
+    Overview(Overview),
+}
+
+/// What a student presents in order to join.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Credentials {
+    /// The code of the class.
+    pub code: String,
+    /// A random secret that identifies the student. The page chooses it, so that a repeated `Join`
+    /// does not add a second student.
+    pub token: String,
+    /// The name that the teacher sees. Only the first `Join` sets it.
+    pub name: String,
+}
+
+/// A student's answer to a prediction or a quiz. It is a part of the stored journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Vote {
+    /// The lesson's storage key.
+    pub lesson: String,
+    /// The index of the question's block.
+    pub block: usize,
+    /// The indices of the chosen options, ascending. Empty withdraws the vote.
+    pub options: Vec<usize>,
+    /// Whether the student has seen the verdict, so that no later vote replaces this one.
+    pub is_final: bool,
+}
+
+impl Vote {
+    /// Whether this answers the question in `block` of `lesson`.
+    pub fn is_for(&self, lesson: &str, block: usize) -> bool {
+        self.lesson == lesson && self.block == block
+    }
+}
+
+/// Who advances the students' lessons.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Pace {
+    /// The teacher does, and a verdict stays hidden until the teacher reveals it.
+    #[default]
+    Follow,
+    /// Each student does.
+    Own,
+}
+
+/// What students know of the teacher. It is a part of the stored journal.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lead {
+    /// Who advances the students' lessons.
+    pub pace: Pace,
+    /// `None` until the teacher has opened a lesson.
+    pub place: Option<Place>,
+}
+
+impl Lead {
+    /// The place that students follow; `None` at their own pace.
+    pub fn followed(&self) -> Option<&Place> {
+        self.place.as_ref().filter(|_| self.pace == Pace::Follow)
+    }
+}

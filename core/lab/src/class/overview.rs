@@ -1,0 +1,77 @@
+//! What only the teacher of a live class gets: the invitation, the roster and the totals.
+
+use serde::{Deserialize, Serialize};
+
+use super::Lead;
+
+/// What the projector shows so that students can join.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Invitation {
+    /// The host and port to type.
+    pub address: String,
+    /// The code of the class.
+    pub code: String,
+    /// Whether the server listens on loopback, where other machines cannot reach it.
+    pub is_loopback: bool,
+    /// The QR code of the address with the code, as SVG path data with one unit per module.
+    pub qr_path: String,
+    /// The side of the QR code in modules, including its quiet zone.
+    pub qr_size: u32,
+}
+
+/// The state of the class.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Overview {
+    /// What the students have been told.
+    pub lead: Lead,
+    /// The students, in the order in which they joined.
+    pub roster: Vec<RosterRow>,
+    /// The totals of each question in the teacher's lesson.
+    pub tallies: Vec<Tally>,
+}
+
+/// The state of one student. It has no answers, because the room may see it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RosterRow {
+    /// The name that the student gave.
+    pub name: String,
+    /// Whether the student's page is connected.
+    pub is_online: bool,
+    /// `None` until the page has reported its place to this process.
+    pub position: Option<Position>,
+    /// Whether the student has asked for help.
+    pub wants_help: bool,
+    /// The minutes spent at one step, if they are so many that the student is probably stuck.
+    pub stuck_minutes: Option<u64>,
+    /// Whether the class's folder has a file of this student.
+    pub has_handed_in: bool,
+}
+
+impl RosterRow {
+    /// Whether the teacher should look after this student.
+    pub fn is_stuck(&self) -> bool {
+        self.is_online && (self.wants_help || self.stuck_minutes.is_some())
+    }
+}
+
+/// A student's progress, counted in the blocks that need an action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Position {
+    /// The lesson's title.
+    pub title: String,
+    /// The number of such blocks that the student has left behind.
+    pub done: usize,
+    /// The number of such blocks in the lesson.
+    pub total: usize,
+}
+
+/// The totals of one question.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Tally {
+    /// The index of the question's block.
+    pub block: usize,
+    /// The number of students who have voted.
+    pub voters: usize,
+    /// The votes for each option.
+    pub counts: Vec<usize>,
+}

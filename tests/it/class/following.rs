@@ -1,0 +1,103 @@
+//! A lab that follows the teacher, and the results of what it hands in.
+
+use std::fs;
+
+use hashslot_core::lab::class::{Message, Place, Request, step_towards};
+use hashslot_core::lab::{self, Lab, LessonState, RequestKind, ResponseKind};
+use hashslot_core::lesson::RunnerRequest;
+use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, place};
+
+use super::{assert_refused, hashslot};
+
+struct Follower(Lab);
+
+impl Follower {
+    fn open(source: &str) -> Follower {
+        let mut follower = Follower(Lab::new());
+        follower.ask(RequestKind::OpenText { file: "a.md".to_owned(), source: source.to_owned() });
+        follower
+    }
+
+    fn ask(&mut self, ask: RequestKind) -> ResponseKind {
+        let answer = self.0.handle(lab::Request { id: 0, ask }).remove(0).answer;
+        assert!(!matches!(answer, ResponseKind::Refused { .. }), "{answer:?}");
+        answer
+    }
+
+    /// Follows as the page does, with these votes by block.
+    fn follow(&mut self, target: &Place, votes: &[(usize, &[usize])]) -> LessonState {
+        loop {
+            let ResponseKind::Shown(shown) = self.ask(RequestKind::Show) else { panic!() };
+            let state = &*shown.lesson;
+            let vote = votes.iter().find(|it| it.0 == state.block).map_or(&[][..], |it| it.1);
+            let read_on = state.can_read_on().then_some(RequestKind::Continue);
+            let Some(step) = read_on.or(step_towards(target, state, vote)) else {
+                return state.clone();
+            };
+            self.ask(step);
+        }
+    }
+
+    fn hand_in(&mut self) -> Request {
+        let ResponseKind::Link { text } = self.ask(RequestKind::Link) else { panic!() };
+        Request::HandIn { labs: vec![text] }
+    }
+}
+
+#[test]
+fn a_follower_has_no_verdict_before_the_teacher_reveals_it() {
+    let (mut ann, votes) = (Follower::open(LESSON), [(PREDICTION, &[1][..])]);
+    let state = ann.follow(&place(PREDICTION), &votes);
+    assert_eq!(
+        (state.ask, state.verdicts.len()),
+        (RunnerRequest::Predict { block: PREDICTION }, 0)
+    );
+    ann.ask(RequestKind::Do { line: "$ kill 7000".to_owned() });
+    let state = ann.follow(&Place { is_revealed: true, ..place(PREDICTION) }, &votes);
+    assert!(matches!(state.ask, RunnerRequest::Verdict { chosen: 1, right: Some(2), .. }));
+}
+
+#[test]
+fn a_late_student_passes_predictions_quizzes_and_goals() {
+    let source = lab::BuiltinLesson::find("hash-slots").unwrap().source;
+    assert!(["predict", "quiz", "goal"].iter().all(|it| source.contains(&format!("```{it}"))));
+    assert_eq!(Follower::open(source).follow(&place(usize::MAX), &[]).ask, RunnerRequest::Done);
+}
+
+#[test]
+fn results_read_the_folder_with_names_as_text_and_no_answer_that_nobody_gave() {
+    let mut server = ClassServer::start();
+    let students: [(&str, &[(usize, &[usize])]); 3] = [
+        ("=1+1", &[(PREDICTION, &[2]), (QUIZ, &[0, 1])]),
+        ("../Bob, \"B\"", &[(PREDICTION, &[0])]),
+        ("Zo\u{eb} <b>", &[]),
+    ];
+    for (number, (name, votes)) in students.into_iter().enumerate() {
+        let (mut page, mut lab) = (server.connect(), Follower::open(LESSON));
+        page.ask(&server.join(number, name));
+        assert_eq!(page.ask(&lab.hand_in()), Message::Done);
+        lab.follow(&place(usize::MAX), votes);
+        assert_eq!(page.ask(&lab.hand_in()), Message::Done, "it replaces the first");
+        let labs = vec!["lab=2.a\nlab=2.b".to_owned()];
+        assert_refused(page.ask(&Request::HandIn { labs }), "nothing to hand in");
+    }
+    server.kill();
+    let files = fs::read_dir(server.folder()).unwrap().map(|it| it.unwrap().file_name());
+    let mut files: Vec<_> = files.collect();
+    files.sort();
+    assert_eq!(files, [".journal", "001-1-1.lab", "002-Bob-B.lab", "003-Zo\u{eb}-b.lab"]);
+
+    let output = hashslot(&server, &["results", "class-lesson", "--lessons", "lesson.md", "--csv"]);
+    let table = String::from_utf8(output.stdout).unwrap();
+    let rows: Vec<&str> = table.lines().skip(1).collect();
+    let expected = [
+        "\"'=1+1\",Where is my key?,2,2,2,",
+        "\"../Bob, \"\"B\"\"\",Where is my key?,2,1,0,",
+        "Zo\u{eb} <b>,Where is my key?,2,0,0,",
+    ];
+    assert!(output.status.success() && rows.len() == 3, "{table}");
+    assert!(rows.iter().zip(expected).all(|(row, start)| row.starts_with(start)), "{table}");
+
+    server.restart();
+    assert!(server.teacher().overview(|_| true).roster.iter().all(|row| row.has_handed_in));
+}

@@ -1,0 +1,64 @@
+//! A follower's open question. A choice is a vote, and can change until the teacher reveals the
+//! answer. The lab does not run the question before that, so the page has no verdict to show.
+
+use hashslot_core::lab::class::{Request, Vote};
+use hashslot_core::lesson::{Block, Marks};
+use yew::prelude::*;
+
+use super::question::{Props, legend, letter, options};
+use super::state::Delivery;
+use super::use_class;
+
+#[component]
+pub fn Ballot(props: &Props) -> Html {
+    let (class, block) = (use_class(), props.index);
+    let lesson = class.lesson.as_deref().unwrap_or_default().to_owned();
+    let vote = class.state.vote(&lesson, block);
+    let chosen = vote.map(|(vote, _)| vote.options.clone()).unwrap_or_default();
+    let takes_several = matches!(&props.block, Block::Quiz(quiz) if quiz.marks == Marks::Several);
+    let on_pick = class.on_send.reform({
+        let chosen = chosen.clone();
+        move |option: usize| {
+            let mut options = if takes_several { chosen.clone() } else { Vec::new() };
+            match options.binary_search(&option) {
+                Ok(at) => drop(options.remove(at)),
+                Err(at) => options.insert(at, option),
+            }
+            Request::Vote(Vote { lesson: lesson.clone(), block, options, is_final: false })
+        }
+    });
+    use_effect_with(props.picked, {
+        let on_pick = on_pick.clone();
+        move |picked| picked.iter().for_each(|&option| on_pick.emit(option))
+    });
+    let option = |(index, text): (usize, Html)| {
+        let id = (index == 0 && props.is_current).then_some("primary");
+        html! {
+            <label class="option">
+                <input {id} type={if takes_several { "checkbox" } else { "radio" }}
+                    name={format!("vote-{block}")} value={index.to_string()}
+                    checked={chosen.contains(&index)} disabled={!props.is_current}
+                    onchange={on_pick.reform(move |_: Event| index)} />
+                { text }
+            </label>
+        }
+    };
+    let letters = chosen.iter().map(|&option| letter(option)).collect::<Vec<_>>().join(", ");
+    let receipt = match vote.map(|it| it.1).filter(|_| !chosen.is_empty()) {
+        None if takes_several => "Choose all answers that are right.".to_owned(),
+        None => "Choose one answer.".to_owned(),
+        Some(Delivery::Sending) => format!("Sending {letters} ..."),
+        Some(Delivery::Refused) => format!("{letters} is not counted."),
+        Some(Delivery::Stored) if !props.is_current => format!("You voted {letters}."),
+        Some(Delivery::Stored) => format!("You voted {letters}. You can still change it."),
+    };
+    html! {
+        <div class="card ballot">
+            <fieldset>
+                { legend(&props.block) }
+                { for options(&props.block).into_iter().enumerate().map(option) }
+            </fieldset>
+            <p class="receipt" role="status">{ receipt }</p>
+        </div>
+    }
+}

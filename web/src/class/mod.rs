@@ -1,0 +1,70 @@
+//! A live class: the page of the teacher or of a student of `hashslot class`.
+//!
+//! The lab is the ordinary one. [`ClassRoot`] wraps it, keeps the connection, and moves a
+//! follower's lab along. The header and the lesson column ask for the [`Mode`], and then show the
+//! controls of the class. `page.js` decides the role, and gives each class its own storage.
+
+mod ballot;
+mod follow;
+mod foot;
+mod hand_in;
+mod invitation;
+mod join;
+mod poll;
+mod question;
+mod root;
+mod roster;
+mod socket;
+mod state;
+mod tools;
+
+use gloo::utils::document_element;
+use hashslot_core::lab::class::Request;
+use yew::prelude::*;
+
+pub use foot::foot;
+pub use question::Question;
+pub use root::ClassRoot;
+pub use tools::ClassTools;
+
+/// How this page takes part in a class. It is a context of its own, because it rarely changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Teaching,
+    Following,
+    OwnPace,
+}
+
+/// The teacher's dialogs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClassSheet {
+    Invitation,
+    Roster,
+}
+
+/// The context of the components of a class.
+#[derive(Clone, PartialEq)]
+struct Class {
+    state: UseReducerHandle<state::State>,
+    on_send: Callback<Request>,
+    /// The storage key of the open lesson, if it is one of the class.
+    lesson: Option<AttrValue>,
+    /// The storage keys of all lessons of the class.
+    lessons: Vec<String>,
+}
+
+/// Whether the server of this page runs a class.
+pub fn is_offered() -> bool {
+    document_element().has_attribute("data-class")
+}
+
+/// Hook: the mode; `None` outside a class.
+#[hook]
+pub fn use_mode() -> Option<Mode> {
+    use_context::<Mode>()
+}
+
+#[hook]
+fn use_class() -> Class {
+    use_context::<Class>().expect("only a class has these components")
+}

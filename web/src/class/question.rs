@@ -1,0 +1,65 @@
+//! A prediction or a quiz in a class: a [`Poll`] for the teacher, a [`Ballot`] for a follower.
+
+use hashslot_core::lesson::Block;
+use yew::prelude::*;
+
+use super::ballot::Ballot;
+use super::poll::Poll;
+use super::{Mode, use_mode};
+use crate::components::prose::inline_md;
+use crate::lab::{RequestKind, RunnerRequest};
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct Props {
+    pub index: usize,
+    pub block: Block,
+    /// The result; `None` until the teacher has revealed it.
+    pub verdict: Option<RunnerRequest>,
+    /// Whether this is the lesson's current block.
+    pub is_current: bool,
+    /// The option that was chosen by a click on a node.
+    pub picked: Option<usize>,
+    pub on_do: Callback<RequestKind>,
+}
+
+#[component]
+pub fn Question(props: &Props) -> Html {
+    match use_mode() {
+        Some(Mode::Teaching) => html! { <Poll ..props.clone() /> },
+        _ => html! { <Ballot ..props.clone() /> },
+    }
+}
+
+/// Renders the question, as the first children of a `fieldset`.
+pub fn legend(block: &Block) -> Html {
+    let (kind, text, step) = match block {
+        Block::Predict(predict) => ("Predict", &predict.ask, Some(predict.step.to_string())),
+        Block::Quiz(quiz) => ("Question", &quiz.question, None),
+        _ => return Html::default(),
+    };
+    html! {
+        <>
+            <legend><span class="kind">{ kind }</span>{ inline_md(text) }</legend>
+            if let Some(step) = step { <code class="prompt question">{ step }</code> }
+        </>
+    }
+}
+
+/// Renders the text of each option, as it is shown while the question is open.
+pub fn options(block: &Block) -> Vec<Html> {
+    match block {
+        Block::Predict(predict) => (0..predict.options.len())
+            .map(|index| html! { <code>{ predict.shown(index).join("\n") }</code> })
+            .collect(),
+        Block::Quiz(quiz) => {
+            quiz.options.iter().map(|it| html! { <span>{ inline_md(&it.text) }</span> }).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The letter of an option, as the style sheet counts them: A to Z, AA, AB.
+pub fn letter(option: usize) -> String {
+    let last = char::from(b'A' + (option % 26) as u8);
+    format!("{}{last}", (option / 26).checked_sub(1).map(letter).unwrap_or_default())
+}

@@ -1,0 +1,109 @@
+//! The component around the lab in a class. It owns the connection, and shows the form for joining
+//! until the page has entered.
+
+use std::rc::Rc;
+
+use gloo::utils::document_element;
+use hashslot_core::lab::class::{Message, Request, Vote};
+use yew::prelude::*;
+
+use super::follow::{use_following, use_reports};
+use super::invitation::InvitationSheet;
+use super::join::Join;
+use super::roster::RosterSheet;
+use super::socket::Socket;
+use super::state::{Entry, Event, State};
+use super::{Class, ClassSheet, Mode};
+use crate::lab_client::LabClient;
+use crate::model::{Action, Model, Sheet};
+use crate::{course, storage};
+
+/// The storage keys of the teacher's secret, which `page.js` reads, and of unanswered votes.
+const SECRET: &str = "secret";
+const UNSENT: &str = "unsent";
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub model: UseReducerHandle<Model>,
+    pub client: LabClient,
+    pub course: Rc<Vec<course::Entry>>,
+    pub children: Html,
+}
+
+#[component]
+pub fn ClassRoot(props: &Props) -> Html {
+    let Props { model, client, course, children } = props;
+    let state = use_reducer_eq(State::default);
+    let on_send = use_socket(&state, client);
+    let secret = use_memo((), |()| document_element().get_attribute("data-secret"));
+    let lessons: Vec<String> = course.iter().map(|entry| entry.key.clone()).collect();
+    let is_of_class =
+        |key: &AttrValue| model.doctor.is_none() && lessons.iter().any(|it| it == key);
+    let lesson = model.key.clone().filter(is_of_class);
+    let class = Class { state: state.clone(), on_send: on_send.clone(), lesson, lessons };
+    use_reports(&class, model);
+    use_following(&class, model, client, course);
+    use_projector(&state, (*secret).clone(), model, client);
+    let Some(mode) = state.mode() else {
+        let (entry, outage) = (state.entry.clone(), state.outage.clone());
+        return html! { <Join {entry} {outage} secret={(*secret).clone()} {on_send} /> };
+    };
+    html! {
+        <ContextProvider<Class> context={class}>
+            if let Some(outage) = &state.outage {
+                <p class="notice outage" role="alert">{ outage }</p>
+            }
+            <ContextProvider<Mode> context={mode}>{ children.clone() }</ContextProvider<Mode>>
+            <ContextProvider<LabClient> context={client.clone()}>
+                if model.panels.sheet == Some(Sheet::Class(ClassSheet::Invitation)) {
+                    <InvitationSheet />
+                }
+                if model.panels.sheet == Some(Sheet::Class(ClassSheet::Roster)) { <RosterSheet /> }
+            </ContextProvider<LabClient>>
+        </ContextProvider<Class>>
+    }
+}
+
+/// Hook: the callback that sends a request. Unanswered votes are stored, and survive a reload.
+#[hook]
+fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<Request> {
+    let (dispatcher, client) = (state.dispatcher(), client.clone());
+    let on_send = use_memo((), move |()| {
+        let socket = Socket::new(Callback::from(move |event| {
+            if let Event::Received(_, Message::Refused { hint }) = &event {
+                client.dispatch(Action::Notice(Some(hint.clone().into())));
+            }
+            dispatcher.dispatch(event);
+        }));
+        Callback::from(move |request| socket.send(request))
+    });
+    let resend = (*on_send).clone();
+    use_effect_with((), move |()| {
+        let stored =
+            storage::get(UNSENT).and_then(|it| serde_json::from_str::<Vec<Vote>>(&it).ok());
+        stored.into_iter().flatten().for_each(|vote| resend.emit(Request::Vote(vote)));
+    });
+    use_effect_with(state.unsent(), |votes| {
+        storage::set(UNSENT, &serde_json::to_string(votes).unwrap_or_default());
+    });
+    (*on_send).clone()
+}
+
+/// Hook: once the teacher has entered, keeps the secret for a reload and starts presenter mode. It
+/// shows the invitation if the room is empty.
+#[hook]
+fn use_projector(state: &State, secret: Option<String>, model: &Model, client: &LabClient) {
+    let is_empty = state.overview.as_ref().is_some_and(|it| it.roster.is_empty());
+    let is_teaching = matches!(state.entry, Entry::Teacher(_)) && state.overview.is_some();
+    let (client, is_presenting) = (client.clone(), model.panels.is_presenting);
+    use_effect_with(secret.filter(|_| is_teaching), move |secret| {
+        let Some(secret) = secret else { return };
+        storage::set(SECRET, secret);
+        if !is_presenting {
+            client.dispatch(Action::TogglePresent);
+        }
+        if is_empty {
+            client.dispatch(Action::OpenSheet(Some(Sheet::Class(ClassSheet::Invitation))));
+        }
+    });
+}
