@@ -11,8 +11,8 @@ use hashslot_core::lab::own_key;
 use tempfile::TempDir;
 use tungstenite::WebSocket;
 
-use crate::binary;
 use crate::wait::TIMEOUT;
+use crate::{binary, ports};
 
 /// The lesson of a [`ClassServer`].
 pub const LESSON: &str = include_str!("../cli/class.md");
@@ -41,7 +41,7 @@ impl ClassServer {
     pub fn start() -> ClassServer {
         let home = TempDir::new().expect("there is a folder for temporary files");
         fs::write(home.path().join("lesson.md"), LESSON).expect("the folder is writable");
-        let (process, greeting) = spawn(&home, &["--port", "0"]);
+        let (process, greeting) = spawn(&home, &["--port", &ports::take(1).to_string()]);
         let word_after = |lead: &str| {
             let rest = greeting.split_once(lead).expect("the greeting has it").1;
             rest.split(' ').next().unwrap_or_default().to_owned()
@@ -60,7 +60,12 @@ impl ClassServer {
 
     /// Starts the killed server again, without naming its port.
     pub fn restart(&mut self) {
-        (self.process, self.greeting) = spawn(&self.home, &[]);
+        self.restart_with(&[]);
+    }
+
+    /// Starts the killed server again, with extra arguments.
+    pub fn restart_with(&mut self, more: &[&str]) {
+        (self.process, self.greeting) = spawn(&self.home, more);
         self.address = address_in(&self.greeting);
     }
 

@@ -37,7 +37,10 @@ function enterClass(id) {
 async function fetchWorlds() {
   if (kept !== undefined) return {};
   try {
-    const answer = await fetch("worlds.json", { signal: AbortSignal.timeout(PATIENCE_MS) });
+    // A whole class may be loading the page at once, and its links are of no use without this.
+    const isForClass = query.has("code") || query.has("teach");
+    const signal = isForClass ? null : AbortSignal.timeout(PATIENCE_MS);
+    const answer = await fetch("worlds.json", { signal });
     return { ...(await answer.json()) };
   } catch {
     return {};

@@ -53,8 +53,14 @@ async fn check(State(site): State<Arc<Site>>, request: Request, next: Next) -> R
     if let Err(refused) = site.guard.allow(request.headers()) {
         return refused.into_response();
     }
+    let host = request.headers().get(header::HOST).map_or(&[][..], HeaderValue::as_bytes);
+    let is_local = [&b"127."[..], b"localhost", b"[::1]"].iter().any(|it| host.starts_with(it));
     let mut response = next.run(request).await;
     let headers = response.headers_mut();
+    if !is_local {
+        // Over plain HTTP, browsers ignore this header and report it as an error.
+        headers.remove("cross-origin-opener-policy");
+    }
     headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     response

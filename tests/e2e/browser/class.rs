@@ -87,7 +87,7 @@ async fn join_by_typing(browser: &Browser, server: &ClassServer) -> Page {
     assert_accessible(&page, "class-join").await;
     page.type_into("#class-code", &server.code[5..]).await;
     page.click("#join").await;
-    page.wait_for_text(".class-foot", "when your teacher goes on").await;
+    page.wait_for_text(".class-foot", "Your teacher leads").await;
     assert_eq!(page.evaluate("return isSecureContext").await, false);
     assert!(texts(&page, ".lesson .run").await.is_empty(), "a follower cannot run ahead");
     page

@@ -22,7 +22,9 @@ fn a_kill_during_a_vote_loses_no_acknowledged_answer_and_doubles_none() {
     let late = students.iter_mut().skip(20).map(|it| it.reply() == Some(Message::Done));
     let acknowledged: Vec<bool> = [true; 20].into_iter().chain(late).collect();
 
+    let address = server.address.clone();
     server.restart();
+    assert_eq!(server.address, address);
     assert!(server.greeting.contains("continues, with 60 students"), "{}", server.greeting);
     let mut teacher = server.teacher();
     for (number, is_acknowledged) in acknowledged.into_iter().enumerate() {

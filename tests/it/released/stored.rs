@@ -10,6 +10,7 @@ use std::process::{Command, Output};
 use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
+use hashslot_core::lab::class::{Pace, Vote};
 use hashslot_core::lab::incident::IncidentRequest;
 use hashslot_core::lab::{
     BUILTIN_INCIDENTS, BUILTIN_LESSONS, LINK_LEAD, Pause, Player, RequestKind, ResponseKind,
@@ -19,6 +20,7 @@ use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
 use hashslot_core::sim::session::{Ending, Session};
 use hashslot_core::store::dataset_digest;
 use hashslot_tests::binary;
+use hashslot_tests::class::ClassServer;
 use serde::{Deserialize, Serialize};
 
 use super::{new_release, releases};
@@ -403,4 +405,20 @@ fn a_course_that_was_handed_in_has_a_row_for_each_lesson() {
     let rows: Vec<&str> = table.lines().skip(1).collect();
     let expected = ["Ann Lee,Hash slots,5,5,0,1,0,0,yes,", "Ann Lee,Split brain,7,7,2,1,0,0,yes,"];
     assert_eq!(rows, expected);
+}
+
+#[test]
+fn a_class_continues_from_its_journal() {
+    let mut server = ClassServer::start();
+    server.kill();
+    let stored = hashslot_tests::root().join("tests/released/class-1.journal");
+    fs::copy(stored, server.folder().join(".journal")).unwrap();
+    server.restart_with(&["--port", "0"]);
+    server.code = "KXBTRM".to_owned();
+    server.link = "?teach=0123456789abcdef0123456789abcdef".to_owned();
+    let vote = Vote { lesson: "redirects".to_owned(), block: 3, options: vec![1], is_final: true };
+    assert_eq!(server.student(1).1, [vote]);
+    let overview = server.teacher().overview(|_| true);
+    let names: Vec<&str> = overview.roster.iter().map(|row| row.name.as_str()).collect();
+    assert_eq!((names, overview.lead.pace), (vec!["Ann Lee", "Zo\u{eb}"], Pace::Own));
 }

@@ -1,11 +1,14 @@
 //! The hooks that connect the lab to the class: they report what happens in it, and move a
 //! follower's lab to the teacher's place.
 
+use gloo::timers::callback::Timeout;
 use hashslot_core::lab::class::{Place, Request, Vote, step_towards};
 use hashslot_core::lesson::Block;
+use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
 use super::{Class, Mode};
+use crate::components::lesson::{element, scroll_to};
 use crate::course::Entry;
 use crate::lab::{Lesson, RequestKind, RunnerRequest};
 use crate::lab_client::LabClient;
@@ -100,5 +103,24 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
         Some((ask @ (RequestKind::CatchUp | RequestKind::BackToLesson), ..)) => client.look(ask),
         Some((ask, ..)) => client.act_in_lesson(ask),
         None => {}
+    });
+}
+
+/// Hook: scrolls a follower's question or its verdict into view, since the follower has no button
+/// that would lead there.
+#[hook]
+pub fn use_question_in_view(class: &Class, model: &Model) {
+    let is_due = class.state.mode() == Some(Mode::Following) && model.hold.is_none();
+    let open = class.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| is_due);
+    use_effect_with(open.map(|(key, shown)| Place::of(key, &shown.lesson)), |place| {
+        let selector = place.as_ref().map(|Place { block, .. }| {
+            format!("[data-block='{block}'] :is(.ballot, .predict .verdict, .quiz .verdict)")
+        });
+        // The lesson column scrolls to its new blocks first.
+        let timeout = Timeout::new(0, move || {
+            let found = selector.and_then(|selector| element(&selector));
+            found.inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+        });
+        move || drop(timeout)
     });
 }

@@ -17,7 +17,7 @@ pub fn foot(mode: Mode, revealed: &Revealed) -> Html {
         (Mode::Following, RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. })
         | (Mode::Teaching | Mode::OwnPace, _) => Html::default(),
         (Mode::Following, _) => html! {
-            <p class="class-foot dim">{ "The lesson goes on when your teacher goes on." }</p>
+            <p class="class-foot dim">{ "Your teacher leads the lesson." }</p>
         },
     }
 }

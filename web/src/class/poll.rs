@@ -4,10 +4,12 @@
 
 use hashslot_core::lab::class::Tally;
 use hashslot_core::lesson::{Block, Predict};
+use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::question::{Props, legend, letter, options};
 use super::use_class;
+use crate::components::lesson::scroll_to;
 use crate::components::prediction::counter_run;
 use crate::components::prose::{inline_md, prose};
 use crate::components::transcript::output;
@@ -17,6 +19,11 @@ use crate::lab::{RequestKind, RunnerRequest};
 pub fn Poll(props: &Props) -> Html {
     let class = use_class();
     let wants_bars = use_state(|| false);
+    let card = use_node_ref();
+    use_effect_with((*wants_bars, card.clone()), |(wants_bars, card)| {
+        let card = card.cast::<HtmlElement>().filter(|_| *wants_bars);
+        card.inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+    });
     let has_bars = *wants_bars || props.verdict.is_some();
     let is_of_lesson =
         class.state.lead.place.as_ref().map(|it| &*it.lesson) == class.lesson.as_deref();
@@ -47,7 +54,7 @@ pub fn Poll(props: &Props) -> Html {
         ),
     };
     html! {
-        <div class="card poll">
+        <div class="card poll" ref={card}>
             <fieldset>
                 { legend(&props.block) }
                 { for options(&props.block).into_iter().enumerate().map(option) }

@@ -7,7 +7,7 @@ use gloo::utils::document_element;
 use hashslot_core::lab::class::{Message, Request, Vote};
 use yew::prelude::*;
 
-use super::follow::{use_following, use_reports};
+use super::follow::{use_following, use_question_in_view, use_reports};
 use super::invitation::InvitationSheet;
 use super::join::Join;
 use super::roster::RosterSheet;
@@ -43,6 +43,7 @@ pub fn ClassRoot(props: &Props) -> Html {
     let class = Class { state: state.clone(), on_send: on_send.clone(), lesson, lessons };
     use_reports(&class, model);
     use_following(&class, model, client, course);
+    use_question_in_view(&class, model);
     use_projector(&state, (*secret).clone(), model, client);
     let Some(mode) = state.mode() else {
         let (entry, outage) = (state.entry.clone(), state.outage.clone());
