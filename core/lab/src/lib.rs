@@ -15,6 +15,7 @@
 //! - the [`sandbox`], which has no lesson and in which time runs;
 //! - [`authoring`]: the preview, the recording and the generated blocks of the editor;
 //! - the [`diagnosis`] of a node's state, and the [`survival`] of losses;
+//! - the protocol of a live [`class`];
 //! - step transcripts, queries such as `$ events` and `$ why`, and the built-in lessons.
 
 #![warn(missing_docs)]
@@ -22,6 +23,7 @@
 mod actions;
 pub mod authoring;
 mod builtin;
+pub mod class;
 #[doc(hidden)]
 pub mod compat;
 mod course;

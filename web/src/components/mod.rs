@@ -17,7 +17,7 @@ pub mod mention;
 mod next_action;
 pub mod notice;
 mod pace;
-mod prediction;
+pub mod prediction;
 pub mod prose;
 mod quiz;
 pub mod served;
