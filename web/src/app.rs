@@ -95,9 +95,9 @@ pub fn App(props: &Props) -> Html {
         let is_open = model.panels.is_terminal_open && worlds.shown == world;
         html! {
             <ContextProvider<LabClient> context={client.clone()}>
-                <Terminal {is_open} shown={model.shown.clone()} lesson={model.key.clone()}
-                    motion={model.motion} output={model.output.clone()}
-                    input={model.input.clone()} />
+                <Terminal key={model.previews} {is_open} shown={model.shown.clone()}
+                    lesson={model.key.clone()} motion={model.motion}
+                    output={model.output.clone()} input={model.input.clone()} />
             </ContextProvider<LabClient>>
         }
     };
@@ -165,7 +165,7 @@ fn panels(
     html! {
         <>
             <Header lesson={model.lesson.clone().filter(|_| model.tool().is_none())} {course}
-                tool={model.tool()}
+                tool={model.tool()} is_writing={matches!(model.editor, Some(Editor::Draft(_)))}
                 open={here.key.clone()} arrival={here.arrival.clone()}
                 block={revealed.map(|it| it.state.block)}
                 engine={model.engine.clone()} elapsed={shown.map(|it| it.elapsed)}

@@ -20,7 +20,8 @@ const LESSONS_MARKER: &str = "LESSONS_OF_THE_SITE";
 /// The parts of `lab.css`, in cascade order.
 const STYLE_SHEETS: [&str; 19] = [
     "tokens", "base", "layout", "lesson", "stage", "picture", "timeline", "says", "dock",
-    "terminal", "sheet", "sandbox", "doctor", "incident", "editor", "class", "course", "print", "study",
+    "terminal", "sheet", "sandbox", "doctor", "incident", "editor", "class", "course", "print",
+    "study",
 ];
 
 /// Text files by name.

@@ -68,7 +68,7 @@ impl Connection {
         send(&mut self.socket, frame(&welcome)).await?;
         let (mut heard, mut pings) = (Instant::now(), 0);
         loop {
-            let patience = (IDLE_TIMEOUT * (pings + 1)).saturating_sub(heard.elapsed());
+            let remaining = (IDLE_TIMEOUT * (pings + 1)).saturating_sub(heard.elapsed());
             let message = tokio::select! {
                 _ = pushes.changed() => pushes.borrow_and_update().clone(),
                 received = self.socket.recv() => {
@@ -80,7 +80,7 @@ impl Connection {
                         received => self.answer(received).await?,
                     }
                 }
-                () = sleep(patience) => {
+                () = sleep(remaining) => {
                     if pings > 0 {
                         return None;
                     }

@@ -61,7 +61,7 @@ impl Course {
 <a id="start" href="{start}">Start</a>
 <a id="sandbox" href="index.html#sandbox">Sandbox</a>
 <a id="to-diagnose" href="index.html#diagnose">Diagnose</a>
-<a id="to-write" href="index.html#write">Write a lesson</a>
+<p class="for-teachers">For teachers: <a href="index.html#write">Write a lesson</a></p>
 </div>
 {figure}</div>
 {path}<div class="course-heading">

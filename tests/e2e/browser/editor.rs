@@ -93,7 +93,10 @@ async fn a_lesson_with_a_prediction_a_quiz_and_a_goal_is_written_by_doing_it() {
     page.screenshot("editor").await;
     assert_eq!(page.audit("editor").await, Vec::<String>::new());
 
-    let file = save(&page, "my-lesson.md").await;
+    page.click("#next-sample").await;
+    page.press("Failover").await;
+    page.wait_for_text("#next-sample", "8 sample texts").await;
+    let file = save(&page, "failover.md").await;
     assert_eq!(str::from_utf8(&file).unwrap(), WRITTEN);
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("my-lesson.md"), file).unwrap();

@@ -169,6 +169,27 @@ fn a_goal_asks_for_what_the_steps_have_changed() {
 }
 
 #[test]
+fn one_wait_after_a_restart_is_enough_for_a_failover_back() {
+    let text = add(&with_key(), &["$ kill 7001", "wait"], Action::Steps);
+    let lines = ["$ restart 7001", "wait", "7001> CLUSTER FAILOVER", "wait"];
+    let text = add(&text, &lines, Action::Goal);
+    assert_has(&text, &["Make 7001 a master.", "solution: run until 7001 linked to 7004\n"]);
+}
+
+#[test]
+fn samples_are_reported_until_they_are_replaced() {
+    let samples = |text: &str| -> Vec<String> {
+        authoring::check(text).samples.into_iter().map(|it| text[it].to_owned()).collect()
+    };
+    let text = authoring::edit(NEW_LESSON, END, &Action::Quiz).unwrap().text;
+    assert_eq!(samples(&text).len(), 10);
+    let text = text.replace("title: My lesson", "title: My lesson on slots");
+    assert!(samples(&text)[0].starts_with("Say in one sentence"));
+    let own = samples(&text).iter().fold(text, |text, sample| text.replace(sample, &sample[..5]));
+    assert_eq!(samples(&own), [""; 0]);
+}
+
+#[test]
 fn an_incident_gets_a_symptom_that_lasts_and_a_solution() {
     let cases: [(&[&str], &[&str]); 4] = [
         (&["$ kill 7001"], &["gone: 7001\nwhen: survives any node\n", "solution: add node 7006"]),
@@ -176,15 +197,15 @@ fn an_incident_gets_a_symptom_that_lasts_and_a_solution() {
             &["$ kill 7001", "$ kill 7004"],
             &["gone: 7001\nwhen: app> SET", "solution: restart 7004"],
         ),
-        (&["$ partition 7001 7004 | 7000"], &["solution: heal 7000 <-> 7001"]),
-        (&["7001> CLUSTER SETSLOT 10778 MIGRATING <id 7000>"], &["when: app> SET order:"]),
+        (&["$ partition 7001 7004 | 7000"], &["keep: user:1\n", "solution: heal 7000 <-> 7001"]),
+        (&["7001> CLUSTER SETSLOT 10778 MIGRATING <id 7000>"], &["when: app> SET user:"]),
     ];
     for (lines, parts) in cases {
         let lines: Vec<String> = lines.iter().map(|&line| line.to_owned()).collect();
         let edit = authoring::edit(&with_key(), END, &Action::Incident(lines)).unwrap();
         assert!(edit.is_new_lesson);
         let text = passed(edit.text);
-        assert_has(&text, &["fault: app> SET user:1 alice\n"]);
+        assert_has(&text, &["title: \"Incident: My lesson\"\n", "fault: app> SET user:1 alice\n"]);
         assert_has(&text, parts);
     }
     let without_replicas = NEW_LESSON.replace("replicas: 1", "replicas: 0");

@@ -41,6 +41,8 @@ pub struct Props {
     pub worlds: Worlds,
     /// The name of the tool that is shown in place of a lesson.
     pub tool: Option<&'static str>,
+    /// Whether the editor has a draft open.
+    pub is_writing: bool,
 }
 
 #[component]
@@ -64,6 +66,7 @@ pub fn Header(props: &Props) -> Html {
                 { for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }
             </div>
             if is_in_class { <ClassTools /> }
+            if props.is_writing { <a class="to-drafts" href="#write">{ "Your drafts" }</a> }
             <div class="tools" hidden={is_in_class}>
                 if props.open.as_deref() != Some(SANDBOX_KEY) || props.worlds.shown != World::Page {
                     <a class="to-sandbox" href="#sandbox">{ "Sandbox" }</a>

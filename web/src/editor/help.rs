@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 /// What to write, and what it means.
-const ROWS: [(&str, &str); 12] = [
+const ROWS: [(&str, &str); 17] = [
     ("## Heading, **bold**, `code`", "Markdown for your text"),
     ("<!-- a note -->", "for teachers; the lesson does not show it"),
     ("7000> GET user:1", "asks the node 7000"),
@@ -11,10 +11,15 @@ const ROWS: [(&str, &str); 12] = [
     ("$ kill 7001", "also crash, restart, pause, cut, heal"),
     ("$ run 5s", "waits; or: $ run until 7004 is master"),
     ("<int>, <any>, ...", "in output: any number, any text, any lines"),
-    ("counter: STEP", "in a prediction: the option is right after this step"),
+    ("( ) OPTION", "in a prediction: the right one has no counter: and no never:"),
+    ("counter: STEP", "in a prediction: the option would be right after this step"),
     ("never: REASON", "in a prediction: why the option is never right"),
     ("(x) answer | feedback", "in a quiz: the right answer; use [x] for several"),
     ("tools: kill, SET", "in a goal: what students may use; limit: says how often"),
+    ("when: 7004 is master", "in a goal or an incident: what must be true at the end"),
+    ("solution: STEP", "your solution, which the test plays"),
+    ("fault: STEP", "in an incident: what happened before, hidden from students"),
+    ("gone: 7001, keep: KEY", "a node that cannot be restarted; a key that must survive"),
     ("hint: TEXT", "in a goal or an incident: students can ask for it"),
 ];
 

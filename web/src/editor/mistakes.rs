@@ -1,5 +1,6 @@
 //! The result of the test, below the text.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use hashslot_core::lesson::Diagnostic;
@@ -15,6 +16,8 @@ pub struct Props {
     /// Whether the text has changed since.
     pub is_outdated: bool,
     pub on_mistake: Callback<Diagnostic>,
+    /// Gets the bytes of a sample text.
+    pub on_sample: Callback<Range<usize>>,
     pub on_update: Callback<()>,
 }
 
@@ -24,12 +27,14 @@ pub fn Mistakes(props: &Props) -> Html {
     let mistakes = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.mistakes);
     let (state, summary) = match report {
         Some(Ok(_)) if !props.is_outdated && mistakes.is_empty() => {
-            ("passed", "\u{2713} No mistakes: the lesson passes its test.".to_owned())
+            ("passed", "\u{2713} No mistakes".to_owned())
         }
         Some(Ok(_)) if !props.is_outdated => ("failed", counted(mistakes.len() as u64, "mistake")),
         Some(Err(why)) if !props.is_outdated => ("failed", format!("Not tested: {why}.")),
         _ => ("testing", "Testing the lesson ...".to_owned()),
     };
+    let samples = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.samples);
+    let sample = samples.first().filter(|_| state == "passed").cloned();
     let item = |mistake: &Diagnostic| {
         let (on_mistake, chosen) = (props.on_mistake.clone(), mistake.clone());
         html! {
@@ -48,6 +53,12 @@ pub fn Mistakes(props: &Props) -> Html {
                 if report.is_some_and(|it| it.as_ref().is_ok_and(|it| it.has_other_output)) {
                     { button("update-output", "Use what the cluster printed",
                         props.on_update.clone()) }
+                }
+                if let Some(sample) = sample {
+                    <button id="next-sample" type="button"
+                        onclick={props.on_sample.reform(move |_| sample.clone())}>
+                        { counted(samples.len() as u64, "sample text") }{ " to replace" }
+                    </button>
                 }
             </div>
             if !mistakes.is_empty() { <ul>{ for mistakes.iter().map(item) }</ul> }

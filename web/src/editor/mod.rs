@@ -13,6 +13,8 @@ mod recording;
 mod save;
 mod source;
 mod start;
+mod state;
+mod toolbar;
 mod workbench;
 
 use std::ops::Range;

@@ -23,7 +23,7 @@ const USES: [Use; 4] = [
     ("as-steps", "Steps", "Students run them, and see the output.", EditAction::Steps),
     ("as-prediction", "A prediction", "Students guess the last answer.", EditAction::Prediction),
     ("as-goal", "A goal", "Students must reach this state.", EditAction::Goal),
-    ("as-incident", "An incident", "A new draft: find and repair this.", EditAction::Incident),
+    ("as-incident", "An incident", "Students repair this, in a new draft.", EditAction::Incident),
 ];
 
 #[derive(Properties, PartialEq)]

@@ -11,7 +11,8 @@ use crate::task::{RunningTask, Task};
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub draft: Draft,
-    pub has_mistakes: bool,
+    /// What is not finished yet.
+    pub warning: Option<&'static str>,
 }
 
 #[component]
@@ -26,17 +27,24 @@ pub fn SaveSheet(props: &Props) -> Html {
         }
     });
     let draft = props.draft.clone();
-    let on_save = move |_: MouseEvent| files::save_bytes(&draft.file_name(), &draft.bytes());
+    let is_saved = use_state(|| false);
+    let saved = is_saved.setter();
+    let on_save = move |_: MouseEvent| {
+        files::save_bytes(&draft.file_name(), &draft.bytes());
+        saved.set(true);
+    };
     html! {
         <SheetPanel id="save-sheet" title="Save your lesson">
-            if props.has_mistakes {
-                <p class="warning">{ "The lesson still has mistakes. You can save it anyway." }</p>
+            if let Some(warning) = props.warning {
+                <p class="warning">{ warning }{ " You can save it anyway." }</p>
             }
-            <p>{ "The file is plain Markdown. Keep it: your browser may delete drafts." }</p>
+            <p>{ "This browser stores your draft as you type, but may delete it one day. So keep \
+                  the file. Students open it by dropping it on this page." }</p>
             <p>
                 <button id="save-lesson" class="primary" type="button" onclick={on_save}>
                     { "Save " }{ props.draft.file_name() }
                 </button>
+                <span role="status" class="dim">{ is_saved.then_some(" It is in your downloads.") }</span>
             </p>
             <h3>{ "A link for your students" }</h3>
             { match &*link {
@@ -47,7 +55,7 @@ pub fn SaveSheet(props: &Props) -> Html {
                         <p>{ "It opens the lesson at its beginning. The whole text is in the link, \
                               also your notes. After a change, copy it again." }</p>
                         <LinkField fragment={fragment.clone()}
-                            if_long="Send the file instead. Students drop it on this page." />
+                            if_long="Send the file instead." />
                     </>
                 },
             } }

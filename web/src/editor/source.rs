@@ -107,7 +107,7 @@ fn apply(area: &HtmlTextAreaElement, change: &Change) {
     area.set_selection_range(start, end).ok();
     let line = format!(".source-lines > :nth-child({})", line_of_caret(area));
     let show =
-        move || element(&line).iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Center));
+        move || element(&line).iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
     Timeout::new(0, show).forget();
 }
 

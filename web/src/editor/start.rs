@@ -60,7 +60,7 @@ pub fn StartPage(props: &Props) -> Html {
         <main class="lesson editor-start" aria-label="Write a lesson">
             <h2>{ "Write a lesson" }</h2>
             <p>{ "You write the words. hashslot records what you do with the cluster, finds wrong \
-                  answers for your questions, and tests the lesson. Your text stays in this \
+                  answers for your questions, and tests the lesson. Your drafts stay in this \
                   browser." }</p>
             <ul class="ways">
                 <li>

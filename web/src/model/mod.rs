@@ -3,6 +3,7 @@
 //! The lab owns the simulation state. The model holds the latest response, the playback state, and
 //! which panels are open.
 
+mod action;
 mod panels;
 
 use std::rc::Rc;
@@ -10,7 +11,6 @@ use std::sync::Arc;
 
 use hashslot_core::base::Layers;
 use hashslot_core::lab::diagnosis::Diagnosis;
-use hashslot_core::lesson::LookTarget;
 use yew::prelude::*;
 
 use crate::doctor::Doctor;
@@ -22,6 +22,7 @@ use crate::lab::{
 use crate::polling::live_status;
 use crate::reveal::{Hold, Revealed, hide_setup};
 use crate::transport::ConnectionState;
+pub use action::Action;
 pub use panels::{Panels, Sheet, Tab};
 
 /// The UI state of one world.
@@ -70,6 +71,8 @@ pub struct Model {
     pub editor: Option<Editor>,
     /// The number of the user's actions in this lesson.
     pub actions: u32,
+    /// The number of texts that the editor has opened. Each gets an empty terminal.
+    pub previews: u32,
 }
 
 /// Lines for the terminal. `serial` tells equal lines of two moments apart.
@@ -143,6 +146,7 @@ pub enum Pace {
 
 /// The status message after a minute with only heartbeats.
 const NOTHING_HAPPENS: &str = "Nothing will happen by itself. Stop a node?";
+const NOTHING_HAPPENS_AT_GOAL: &str = "Nothing will happen by itself. What is your next step?";
 
 const SANDBOX_IDLE: &str = "The clock has stopped, because you did nothing for two minutes.";
 
@@ -158,51 +162,6 @@ pub enum UiError {
     Rejected(AttrValue),
     /// The lesson has errors; holds the formatted diagnostics.
     InvalidLesson(Vec<AttrValue>),
-}
-
-/// An action of the model's reducer.
-#[derive(Clone)]
-pub enum Action {
-    /// The state of the connection changed.
-    ConnectionChanged(ConnectionState),
-    /// Closes the current lesson, because another one is being opened.
-    CloseLesson,
-    /// Closes the current lesson, and shows Diagnose.
-    OpenDoctor(Doctor),
-    /// Closes the current lesson, and shows the editor.
-    OpenEditor(Editor),
-    Answered(ResponseKind),
-    /// The response to an action of the learner; the stage plays its outcome automatically.
-    Acted(ResponseKind),
-    /// The response to a periodic poll of a served cluster, or to a tick of the sandbox.
-    Polled(ResponseKind),
-    Play,
-    /// Runs the sandbox at full speed.
-    Rush,
-    Pause,
-    /// Pauses playback before a seek, so that it stays at the state that is returned.
-    Look,
-    SetPace(Pace),
-    /// Shows a one-off status message.
-    Status(AttrValue),
-    OpenTab(Option<Tab>),
-    OpenSheet(Option<Sheet>),
-    ToggleTerminal,
-    ShowTerminal(bool),
-    /// Runs a script line in the terminal, as if it had been typed.
-    Enter(String),
-    TogglePresent,
-    Busy(bool),
-    /// A lesson was opened: how it was entered, and the lab's response.
-    Arrived(Arrival, ResponseKind),
-    /// Shows an important notice; `None` dismisses it.
-    Notice(Option<AttrValue>),
-    Highlight(Vec<LookTarget>),
-    ShowLayers(Layers),
-    /// A click on a node chose this option of the open prediction.
-    Pick(usize),
-    /// Closes the topmost panel.
-    Escape,
 }
 
 impl Reducible for Model {
@@ -329,6 +288,9 @@ impl Model {
             ResponseKind::Opened { lesson, key, shown, note, .. } => {
                 self.lesson = Some(lesson);
                 self.key = Some(key.into());
+                if self.editor.is_some() {
+                    (self.previews, self.input) = (self.previews + 1, Rc::default());
+                }
                 self.why = None;
                 self.hold = None;
                 self.motion = Playback::Paused;
@@ -395,6 +357,9 @@ impl Model {
         self.is_rushing &= shown.redis_cli.work.is_some();
         let (pauses, idle_note) = match shown.sandbox {
             Some(_) => (shown.is_idle, SANDBOX_IDLE),
+            None if matches!(shown.lesson.ask, RunnerRequest::Goal { .. }) => {
+                (shown.is_present || stops, NOTHING_HAPPENS_AT_GOAL)
+            }
             None => (shown.is_present || stops, NOTHING_HAPPENS),
         };
         self.motion = match (pauses, self.motion) {

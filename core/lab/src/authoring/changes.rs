@@ -10,6 +10,8 @@ use crate::view;
 
 /// The default timeout of `$ run until`.
 pub const WITHIN: SimDuration = SimDuration::from_secs(60);
+/// The number of new replication links that a wait names.
+const LINKS_MAX: usize = 2;
 const STABLE_FOR: SimDuration = SimDuration::from_secs(5);
 
 /// The ports of the nodes that are running.
@@ -37,14 +39,17 @@ pub fn between(before: &World, after: &World) -> Vec<Condition> {
     };
     let is_replica = |node| Condition::IsReplica { node, of: None };
     let mut found = flipped(&nodes, is_replica, Condition::IsMaster);
+    let demoted = flipped(&nodes, Condition::IsMaster, is_replica);
+    let successor = |condition: &Condition| master_of(after, *condition.ports().first()?);
+    found.extend(demoted.iter().filter_map(successor).map(Condition::IsMaster));
     found.extend(flipped(&observers, Condition::ClusterOk, Condition::ClusterFail));
     for what in [Opinion::Fail, Opinion::Odown, Opinion::Pfail, Opinion::Sdown] {
         found.extend(pairs().map(|(by, of)| Condition::Sees { by, of, what }));
     }
-    found.extend(flipped(&observers, Condition::ClusterFail, Condition::ClusterOk));
     let linked =
         |&replica: &Port| Some(Condition::Linked { replica, master: master_of(after, replica)? });
     found.extend(nodes.iter().filter_map(linked));
+    found.extend(flipped(&observers, Condition::ClusterFail, Condition::ClusterOk));
     for arc in view::stage(after).ring {
         let Some((&by, owner)) = nodes.first().zip(arc.owner.and_then(Port::new)) else { continue };
         let ends = [arc.slots.first, arc.slots.last];
@@ -58,17 +63,24 @@ pub fn between(before: &World, after: &World) -> Vec<Condition> {
 
 /// Returns the `$ run until` steps that lead to the state after `span`; none if nothing changes.
 pub fn waits(session: &Session, span: SimDuration) -> Vec<Step> {
-    let (mut later, mut waited) = (session.clone(), session.clone());
+    let mut later = session.clone();
     later.run_for(span);
-    let Some(&first) = between(session.world(), later.world()).first() else { return Vec::new() };
-    waited.run_until(&first, span);
-    let within = if waited.now().since(session.now()) < WITHIN { WITHIN } else { span.max(WITHIN) };
+    let changes = between(session.world(), later.world());
+    let links = changes.iter().filter(|it| matches!(it, Condition::Linked { .. })).take(LINKS_MAX);
     // Nodes also agree for a moment in the middle of a failover, which real nodes may not show.
     let mut much_later = later.clone();
     much_later.run_for(STABLE_FOR);
-    let settles = later.world().holds(&Condition::Settled)
-        && !waited.world().holds(&Condition::Settled)
+    let is_settled = later.world().holds(&Condition::Settled)
         && between(later.world(), much_later.world()).is_empty();
-    let conditions = [first].into_iter().chain(settles.then_some(Condition::Settled));
-    conditions.map(|condition| Step::RunUntil { condition, within }).collect()
+    let settled = (is_settled && !changes.is_empty()).then_some(&Condition::Settled);
+    let (mut waited, mut steps) = (session.clone(), Vec::new());
+    for &condition in changes.first().into_iter().chain(links).chain(settled) {
+        if !waited.world().holds(&condition) {
+            let since = waited.now();
+            waited.run_until(&condition, span);
+            let within = if waited.now().since(since) < WITHIN { WITHIN } else { span.max(WITHIN) };
+            steps.push(Step::RunUntil { condition, within });
+        }
+    }
+    steps
 }

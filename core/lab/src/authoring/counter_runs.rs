@@ -96,7 +96,7 @@ impl<'a> Scene<'a> {
         }));
         all.extend(replica.map(|replica| and_wait(format!("{replica}> CLUSTER FAILOVER"))));
         all.push(vec![step.to_string()]);
-        all.push(self.on_key("SET", &["hello"]).into_iter().collect());
+        all.push(self.on_key("SET", &["hello", "NX"]).into_iter().collect());
         all.push(vec![format!("{owner}> FLUSHALL")]);
         all.extend(victim.map(|victim| and_wait(format!("$ kill {victim}"))));
         all.push(vec![format!("$ kill {asked}")]);

@@ -8,6 +8,7 @@ use hashslot_sim::step::{ClientName, Line, Name, Port, Step};
 
 use super::changes::running;
 use super::place::{Place, front_matter};
+use super::samples::{DEBRIEF, HINT, SYMPTOM, SYSTEM};
 use super::{Edit, fenced, keyed, parse, repairs, runs};
 use crate::lesson::{Finding, IncidentFlaw, Lesson, reply_in};
 use crate::{Player, perform, view};
@@ -18,7 +19,8 @@ const PROBES_MAX: usize = 8;
 const REQUIREMENTS_MAX: usize = 2;
 const SURVIVES: &str = "when: survives any node";
 
-const SYMPTOM: &str = "Write here what the users report.";
+const NOTE: &str = "<!-- This is a new draft. Your lesson is unchanged, under Your drafts. Help explains \
+                    the lines below. -->";
 const NO_SYMPTOM: &str = "This is no incident yet: the cluster works, or it heals by waiting or by \
                           restarting all nodes. Break more. For example, stop a master and its \
                           replica, or cut two masters off.";
@@ -35,11 +37,15 @@ struct Outline<'a> {
 pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
     let lesson = runs::lesson_before(place.before)?;
     let (session, faults, client) = play(&lesson, &[&runs::lines_of(&lesson), recorded].concat())?;
+    // With its own title, the incident also gets its own file name.
+    let title = format!("Incident: {}", lesson.front.title.replace(['"', '\\'], ""));
+    let front = front_matter(place.before).lines().map(|line| match line.starts_with("title") {
+        true => format!("title: \"{title}\"\n"),
+        false => format!("{line}\n"),
+    });
+    let front: String = front.collect();
     let head = format!(
-        "{}\n# {}\n\nSay here what an operator knows about this system. Its application has the \
-         prompt `{client}>`.\n",
-        front_matter(place.before),
-        lesson.front.title
+        "{front}\n# {title}\n\n{NOTE}\n\n{SYSTEM} Its application has the prompt `{client}>`.\n"
     );
     let failing = failing_writes(&session, &faults, &client);
     let is_cluster = session.setup().config.cluster_enabled.is_on();
@@ -58,7 +64,7 @@ pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
         }
         let mut solutions = repairs::candidates(&session, &faults, gone).into_iter();
         match solutions.find(|it| outline.findings(it).is_some_and(|found| found.is_empty())) {
-            Some(solution) => return Ok(outline.edit(&solution)),
+            Some(solution) => return Ok(outline.with_kept_key(&solution).edit(&solution)),
             None => unsolved = unsolved.or_else(|| Some(outline.edit(&[]))),
         }
     }
@@ -106,16 +112,19 @@ fn failing_writes(session: &Session, faults: &[Step], client: &ClientName) -> Ve
     let ring = view::stage(session.world()).ring;
     let ranges = ring.iter().map(|arc| (arc.slots.first, arc.slots.last));
     let named = faults.iter().rev().filter_map(slot_in).map(|slot| (slot, slot));
+    // The keys look like the author's, without a hash tag.
+    let own = last_key(faults).unwrap_or_default().replace(['{', '}'], "");
+    let prefix = own.split(':').next().filter(|it| !it.is_empty()).unwrap_or("order");
     let key_in = |(first, last): (Slot, Slot)| {
-        let mut keys = (1..1_000_000).map(|number| format!("order:{number}"));
+        let mut keys = (100..1_000_000).map(|number| format!("{prefix}:{number}"));
         keys.find(|key| (first..=last).contains(&slot_of_key(key.as_bytes())))
     };
     let mut keys: Vec<String> =
         ranges.take(PROBES_MAX).chain(named.take(PROBES_MAX)).filter_map(key_in).collect();
-    keys.push("order:1".to_owned());
+    keys.push(format!("{prefix}:100"));
     let mut failing = Vec::new();
     for key in keys {
-        let line = format!("{client}> SET {key} paid");
+        let line = format!("{client}> SET {key} new");
         let printed = Line::parse(&line).map(|line| perform(&mut session.clone(), &line));
         let requirement = format!("when: {line} answers OK");
         if printed.is_ok_and(|it| reply_in(&it) != ["OK"]) && !failing.contains(&requirement) {
@@ -135,15 +144,35 @@ fn slot_in(step: &Step) -> Option<Slot> {
     number.or_else(|| spec.keys_of(&args).next().map(|key| slot_of_key(key)))
 }
 
+/// The last key that the steps use, if it is plain enough for a `keep:` line.
+fn last_key(faults: &[Step]) -> Option<String> {
+    let key = |step: &Step| {
+        let args = step.sent_command()?;
+        String::from_utf8(spec_of(&args)?.keys_of(&args).next()?.to_vec()).ok()
+    };
+    let is_plain = |it: char| it.is_ascii_alphanumeric() || ":-_{}".contains(it);
+    faults.iter().rev().filter_map(key).find(|key| !key.is_empty() && key.chars().all(is_plain))
+}
+
 impl Outline<'_> {
+    /// Also demands that the author's last key keeps its value, if it does after `solution`.
+    fn with_kept_key(mut self, solution: &[String]) -> Self {
+        let count = self.requirements.len();
+        self.requirements.extend(last_key(self.faults).map(|key| format!("keep: {key}")));
+        if self.findings(solution).is_none_or(|found| !found.is_empty()) {
+            self.requirements.truncate(count);
+        }
+        self
+    }
+
     fn edit(&self, solution: &[String]) -> Edit {
         let mut rows = vec![SYMPTOM.to_owned()];
         rows.extend(self.faults.iter().map(|step| keyed("fault", step)));
         rows.extend(self.gone.iter().map(|node| format!("gone: {node}")));
         rows.extend(self.requirements.iter().cloned());
-        rows.push("hint: Write here where to look first.".to_owned());
+        rows.push(format!("hint: {HINT}"));
         rows.extend(solution.iter().map(|line| keyed("solution", line)));
-        let after = "\n## What happened\n\nExplain the cause here. Students see this at the end.\n";
+        let after = &format!("\n## What happened\n\n{DEBRIEF}\n");
         let place = Place { before: self.head, after };
         Edit { is_new_lesson: true, ..place.insert(&fenced("incident", rows), Some(SYMPTOM)) }
     }

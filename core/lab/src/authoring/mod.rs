@@ -17,6 +17,7 @@ mod recording;
 mod repairs;
 mod requests;
 mod runs;
+mod samples;
 mod sandbox;
 
 use std::ops::Range;
@@ -33,30 +34,8 @@ pub(crate) use recording::Queries;
 pub use recording::RecordedStep;
 pub use requests::AuthorRequest;
 use runs::Runs;
-
-/// The text of a new lesson.
-pub const NEW_LESSON: &str = "---
-format: 1
-redis: \"7.0\"
-title: My lesson
-about: Say in one sentence what your students learn.
-minutes: 5
-misconception: \"Write here what many people believe, and what is wrong.\"
-cluster: { masters: 3, replicas: 1, node-timeout: 5s, seed: 7 }
----
-
-# My lesson
-
-This cluster has three masters. Each master has one replica.
-
-";
-
-const QUESTION: &str = "Write your question here.";
-const QUIZ_OPTIONS: &str = "\
-( ) A wrong answer | Say here why it is wrong.
-(x) The right answer | Say here why it is right.
----
-Everybody sees this line after answering.";
+pub use samples::NEW_LESSON;
+use samples::{QUESTION, QUIZ_OPTIONS};
 
 /// The result of testing a text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,6 +44,8 @@ pub struct Report {
     pub mistakes: Vec<Diagnostic>,
     /// Whether [`Action::UpdateOutput`] would correct any of them.
     pub has_other_output: bool,
+    /// The bytes of the sample texts that the author has yet to replace.
+    pub samples: Vec<Range<usize>>,
 }
 
 /// A change that the editor makes. The strings are recorded steps, as lines of a script.
@@ -91,8 +72,8 @@ pub enum Action {
 pub struct Edit {
     /// The whole new text.
     pub text: String,
-    /// The bytes of `text` to select: a sentence to replace, or the position at which to write on. `None`
-    /// leaves the caret where it is.
+    /// The bytes of `text` to select: a sample to replace, or the position at which to write on.
+    /// `None` leaves the caret where it is.
     pub selection: Option<Range<usize>>,
     /// Whether the text is another lesson, which does not replace the edited one.
     pub is_new_lesson: bool,
@@ -102,7 +83,7 @@ pub struct Edit {
 pub fn check(text: &str) -> Report {
     let lesson = match Lesson::parse("", text) {
         Ok(lesson) => lesson,
-        Err(mistakes) => return Report { mistakes, has_other_output: false },
+        Err(mistakes) => return Report { mistakes, ..Report::default() },
     };
     let player = Player::test(lesson.into());
     let (lesson, findings) = (player.lesson(), player.findings());
@@ -111,7 +92,11 @@ pub fn check(text: &str) -> Report {
         mistakes = lesson.mistakes_of_variants(false);
     }
     let is_output = |it: &Finding| matches!(it, Finding::Output(_)) && !it.is_wording();
-    Report { mistakes, has_other_output: findings.iter().any(is_output) }
+    Report {
+        mistakes,
+        has_other_output: findings.iter().any(is_output),
+        samples: samples::find(text),
+    }
 }
 
 /// Applies an action to a text whose caret is on the 1-based `line`.

@@ -6,7 +6,8 @@ use hashslot_sim::step::Step;
 use super::place::{Place, front_matter};
 use super::recording::{self, IdleTime, Queries};
 use super::runs::{self, Runs};
-use super::{NEW_LESSON, parse, parse_lines};
+use super::samples::{NEW_LESSON, SANDBOX};
+use super::{parse, parse_lines};
 use crate::lesson::Stage;
 use crate::sandbox::{Sandbox, Shape};
 
@@ -41,7 +42,7 @@ pub fn lesson(sandbox: &Sandbox, branch: &Branch) -> Result<String, String> {
         _ => format!("{line}\n"),
     };
     let front: String = front_matter(NEW_LESSON).lines().map(line).collect();
-    let text = format!("{front}\n# My lesson\n\nSay here what these steps show.\n");
+    let text = format!("{front}\n# My lesson\n\n{SANDBOX}\n");
     let start = runs::start(&parse(&text)?, 0)?;
     let steps = recording::steps(start, (branch, first), &Queries::default(), IdleTime::Shortened);
     let lines = parse_lines(&steps.into_iter().map(|step| step.line).collect::<Vec<_>>())?;
