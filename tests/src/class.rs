@@ -41,7 +41,8 @@ impl ClassServer {
     pub fn start() -> ClassServer {
         let home = TempDir::new().expect("there is a folder for temporary files");
         fs::write(home.path().join("lesson.md"), LESSON).expect("the folder is writable");
-        let (process, greeting) = spawn(&home, &["--port", &ports::take(1).to_string()]);
+        let (process, greeting) =
+            spawn(Command::new(binary()), &home, &["--port", &ports::take(1).to_string()]);
         let word_after = |lead: &str| {
             let rest = greeting.split_once(lead).expect("the greeting has it").1;
             rest.split(' ').next().unwrap_or_default().to_owned()
@@ -65,8 +66,23 @@ impl ClassServer {
 
     /// Starts the killed server again, with extra arguments.
     pub fn restart_with(&mut self, more: &[&str]) {
-        (self.process, self.greeting) = spawn(&self.home, more);
+        (self.process, self.greeting) = spawn(Command::new(binary()), &self.home, more);
         self.address = address_in(&self.greeting);
+    }
+
+    /// Starts the killed server again, unable to write more than 2 KB to a file.
+    #[cfg(unix)]
+    pub fn restart_on_a_small_disk(&mut self) {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", r#"trap '' XFSZ; ulimit -f 2; exec "$0" "$@""#]).arg(binary());
+        shell.stderr(Stdio::piped());
+        (self.process, self.greeting) = spawn(shell, &self.home, &[]);
+    }
+
+    /// Waits until the server ends by itself. Returns its exit code and any piped error output.
+    pub fn wait(&mut self) -> (Option<i32>, String) {
+        let said = self.process.stderr.take().and_then(|it| std::io::read_to_string(it).ok());
+        (self.process.wait().ok().and_then(|status| status.code()), said.unwrap_or_default())
     }
 
     /// The folder that keeps the class.
@@ -117,8 +133,7 @@ impl Drop for ClassServer {
     }
 }
 
-fn spawn(home: &TempDir, more: &[&str]) -> (Child, String) {
-    let mut command = Command::new(binary());
+fn spawn(mut command: Command, home: &TempDir, more: &[&str]) -> (Child, String) {
     command.args(["class", "lesson.md", "--no-open", "--allow-host", HOST]);
     command.args(more).current_dir(home);
     let mut process = command.stdout(Stdio::piped()).spawn().expect("the binary was built");

@@ -23,7 +23,8 @@ const lastLesson = () => read("last", document.documentElement.dataset.storage);
 function enterClass(id) {
   const { dataset } = document.documentElement;
   const teacher = `teacher of ${id}`;
-  const secret = query.has("code") ? null : (query.get("teach") ?? read("secret", prefixOf(teacher)));
+  const known = query.get("teach") ?? read("secret", prefixOf(teacher));
+  const secret = query.has("code") ? null : known;
   if (secret !== null) dataset.secret = secret;
   if (query.has("code")) dataset.code = query.get("code");
   dataset.class = id;

@@ -137,8 +137,8 @@ impl State {
         match member {
             Member::Teacher => Message::Teaching(self.invitation.clone()),
             Member::Student(number) => {
-                let (student, lead) = (&self.room.students[number], self.room.lead.clone());
-                Message::Joined { name: student.name.clone(), votes: student.votes.clone(), lead }
+                let votes = self.room.students[number].votes.clone();
+                Message::Joined { votes, lead: self.room.lead.clone() }
             }
         }
     }

@@ -72,6 +72,25 @@ fn a_torn_last_line_is_cut_off_and_the_class_goes_on() {
     assert_eq!((overview.lead.pace, &overview.tallies[0].counts[..]), (Pace::Own, &[0, 1, 1][..]));
 }
 
+#[cfg(unix)]
+#[test]
+fn a_vote_that_cannot_be_written_is_not_acknowledged() {
+    let mut server = ClassServer::start();
+    server.kill();
+    server.restart_on_a_small_disk();
+    let mut ann = server.student(0).0;
+    let is_acknowledged = |round: &usize| {
+        ann.send(&predict(round % 3));
+        ann.reply() == Some(Message::Done)
+    };
+    let last = (0..100).take_while(is_acknowledged).last().unwrap();
+    assert!(last < 99, "the journal has no room for 100 votes");
+    let (code, said) = server.wait();
+    assert!(code == Some(1) && said.contains(".journal cannot be written"), "{said}");
+    server.restart();
+    assert_eq!(server.student(0).1, [vote(PREDICTION, &[last % 3])]);
+}
+
 #[test]
 fn a_folder_that_is_in_use_damaged_or_foreign_is_refused_and_kept() {
     let mut server = ClassServer::start();

@@ -9,6 +9,9 @@ use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, place};
 
 use super::{assert_refused, hashslot};
 
+/// The options that a student has chosen, by block.
+type Votes<'a> = &'a [(usize, &'a [usize])];
+
 struct Follower(Lab);
 
 impl Follower {
@@ -24,8 +27,8 @@ impl Follower {
         answer
     }
 
-    /// Follows as the page does, with these votes by block.
-    fn follow(&mut self, target: &Place, votes: &[(usize, &[usize])]) -> LessonState {
+    /// Follows as the page does.
+    fn follow(&mut self, target: &Place, votes: Votes) -> LessonState {
         loop {
             let ResponseKind::Shown(shown) = self.ask(RequestKind::Show) else { panic!() };
             let state = &*shown.lesson;
@@ -67,7 +70,7 @@ fn a_late_student_passes_predictions_quizzes_and_goals() {
 #[test]
 fn results_read_the_folder_with_names_as_text_and_no_answer_that_nobody_gave() {
     let mut server = ClassServer::start();
-    let students: [(&str, &[(usize, &[usize])]); 3] = [
+    let students: [(&str, Votes); 3] = [
         ("=1+1", &[(PREDICTION, &[2]), (QUIZ, &[0, 1])]),
         ("../Bob, \"B\"", &[(PREDICTION, &[0])]),
         ("Zo\u{eb} <b>", &[]),

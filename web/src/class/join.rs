@@ -36,11 +36,11 @@ pub fn Join(props: &Props) -> Html {
     let known = use_memo((), |()| stored_credentials());
     let (code, name) = (use_node_ref(), use_node_ref());
     let enter = {
-        let (known, secret, fields) = (known.clone(), props.secret.clone(), [&code, &name]);
-        let fields = fields.map(NodeRef::clone);
+        let (known, secret) = (known.clone(), props.secret.clone());
+        let typed = [code.clone(), name.clone()];
         props.on_send.reform(move |()| match secret.clone() {
             Some(secret) => Request::Teach { secret },
-            None => Request::Join(typed_credentials(&known, &fields)),
+            None => Request::Join(typed_credentials(&known, &typed)),
         })
     };
     use_effect_with((), {
@@ -76,16 +76,7 @@ pub fn Join(props: &Props) -> Html {
             <h1>{ if is_teacher { "Your class" } else { "Join the class" } }</h1>
             <form {onsubmit}>
                 if !is_teacher && props.entry != Entry::Replaced {
-                    <label>
-                        { "Code of the class" }
-                        <input id="class-code" ref={code} type="text" required=true maxlength="20"
-                            autocapitalize="characters" autocomplete="off" spellcheck="false" />
-                    </label>
-                    <label>
-                        { "Your name" }
-                        <input id="class-name" ref={name} type="text" required=true
-                            maxlength={NAME_MAX.to_string()} autocomplete="name" />
-                    </label>
+                    { fields(code, name) }
                 }
                 if let Some(problem) = problem { <p class="trouble" role="alert">{ problem }</p> }
                 <button id="join" class="primary" type="submit">{ button }</button>
@@ -96,6 +87,23 @@ pub fn Join(props: &Props) -> Html {
                 </p>
             }
         </main>
+    }
+}
+
+fn fields(code: NodeRef, name: NodeRef) -> Html {
+    html! {
+        <>
+            <label>
+                { "Code of the class" }
+                <input id="class-code" ref={code} type="text" required=true maxlength="20"
+                    autocapitalize="characters" autocomplete="off" spellcheck="false" />
+            </label>
+            <label>
+                { "Your name" }
+                <input id="class-name" ref={name} type="text" required=true
+                    maxlength={NAME_MAX.to_string()} autocomplete="name" />
+            </label>
+        </>
     }
 }
 

@@ -2,14 +2,15 @@
 //!
 //! The bars come later than the count so that early votes do not sway the others.
 
+use gloo::events::EventListener;
 use hashslot_core::lab::class::Tally;
 use hashslot_core::lesson::{Block, Predict};
 use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::question::{Props, legend, letter, options};
-use super::use_class;
-use crate::components::lesson::scroll_to;
+use super::{Class, use_class};
+use crate::components::lesson::{element, scroll_to};
 use crate::components::prediction::counter_run;
 use crate::components::prose::{inline_md, prose};
 use crate::components::transcript::output;
@@ -17,20 +18,12 @@ use crate::lab::{RequestKind, RunnerRequest};
 
 #[component]
 pub fn Poll(props: &Props) -> Html {
-    let class = use_class();
-    let wants_bars = use_state(|| false);
-    let card = use_node_ref();
-    use_effect_with((*wants_bars, card.clone()), |(wants_bars, card)| {
-        let card = card.cast::<HtmlElement>().filter(|_| *wants_bars);
-        card.inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
-    });
+    let (tally, online) = turnout(&use_class(), props.index);
+    let (card, wants_bars) = (use_node_ref(), use_state(|| false));
     let has_bars = *wants_bars || props.verdict.is_some();
-    let is_of_lesson =
-        class.state.lead.place.as_ref().map(|it| &*it.lesson) == class.lesson.as_deref();
-    let overview = class.state.overview.as_ref().filter(|_| is_of_lesson);
-    let tally = overview.and_then(|it| it.tallies.iter().find(|it| it.block == props.index));
-    let tally = tally.cloned().unwrap_or_default();
-    let online = overview.map_or(0, |it| it.roster.iter().filter(|row| row.is_online).count());
+    let is_below = use_is_below(&card, props.is_current && !has_bars);
+    use_effect_with((*wants_bars).then(|| card.clone()), |it| it.iter().for_each(bring_into_view));
+    let on_reveal = props.on_do.reform(|_| RequestKind::ChooseAll { options: Vec::new() });
     let option = |(index, text): (usize, Html)| {
         let count = tally.counts.get(index).copied().unwrap_or(0);
         let is_right = is_right(props, index);
@@ -43,15 +36,13 @@ pub fn Poll(props: &Props) -> Html {
         }
     };
     let (name, onclick) = match &props.block {
+        _ if !has_bars && is_below => {
+            let card = card.clone();
+            ("Show the question \u{2193}", Callback::from(move |_| bring_into_view(&card)))
+        }
         _ if !has_bars => ("Show the votes", Callback::from(move |_| wants_bars.set(true))),
-        block => (
-            if matches!(block, Block::Predict(_)) {
-                "Let the run decide"
-            } else {
-                "Show the answer"
-            },
-            props.on_do.reform(|_: MouseEvent| RequestKind::ChooseAll { options: Vec::new() }),
-        ),
+        Block::Predict(_) => ("Let the run decide", on_reveal),
+        _ => ("Show the answer", on_reveal),
     };
     html! {
         <div class="card poll" ref={card}>
@@ -75,6 +66,43 @@ pub fn Poll(props: &Props) -> Html {
             }
         </div>
     }
+}
+
+/// The totals of the question in `block`, and the number of students who are online.
+fn turnout(class: &Class, block: usize) -> (Tally, usize) {
+    let Some(overview) = &class.state.overview else { return Default::default() };
+    // Just after a change of the lesson, the totals are still those of the last one.
+    let counted = overview.lead.place.as_ref().map(|place| place.lesson.as_str());
+    let tally = overview.tallies.iter().find(|tally| tally.block == block);
+    let tally = tally.filter(|_| counted == class.lesson.as_deref()).cloned();
+    (tally.unwrap_or_default(), overview.roster.iter().filter(|row| row.is_online).count())
+}
+
+/// Hook: whether scrolling down would show more of the card. A remote control cannot scroll, so the
+/// primary button does.
+#[hook]
+fn use_is_below(card: &NodeRef, is_watched: bool) -> bool {
+    const SLACK_PX: f64 = 24.0;
+    let is_below = use_state_eq(|| false);
+    let (card, setter) = (card.clone(), is_below.setter());
+    use_effect_with(is_watched, move |&is_watched| {
+        let column = element("main.lesson").zip(card.cast::<HtmlElement>());
+        let listener = column.filter(|_| is_watched).map(|(column, card)| {
+            let check = move |column: &HtmlElement| {
+                let [column, card] = [column, &card].map(|it| it.get_bounding_client_rect());
+                let way = (card.top() - column.top()).min(card.bottom() - column.bottom());
+                setter.set(way > SLACK_PX);
+            };
+            check(&column);
+            EventListener::new(&column.clone(), "scroll", move |_| check(&column))
+        });
+        move || drop(listener)
+    });
+    *is_below
+}
+
+fn bring_into_view(card: &NodeRef) {
+    card.cast::<HtmlElement>().inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
 }
 
 /// Whether the option has been revealed as right.

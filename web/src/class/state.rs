@@ -114,7 +114,7 @@ impl State {
         let delivery = if message == Message::Done { Delivery::Stored } else { Delivery::Refused };
         match (request, message) {
             (_, Message::Teaching(invitation)) => self.enter(Entry::Teacher(invitation.into())),
-            (_, Message::Joined { votes, lead, .. }) => {
+            (_, Message::Joined { votes, lead }) => {
                 self.enter(Entry::Student);
                 self.lead = lead;
                 self.votes.retain(|(_, delivery)| *delivery == Delivery::Sending);

@@ -52,7 +52,7 @@ pub enum Message {
     /// The reply to `Teach`.
     Teaching(Invitation),
     /// The reply to `Join`, with this student's own votes.
-    Joined { name: String, votes: Vec<Vote>, lead: Lead },
+    Joined { votes: Vec<Vote>, lead: Lead },
     /// The reply to any other request. What it changed is on disk.
     Done,
     /// The request changed nothing, and must not be resent; `hint` says what to do.
