@@ -13,7 +13,7 @@ use super::journal::{self, Record};
 use crate::failure::Failure;
 use crate::file::{self, shown};
 
-const JOURNAL: &str = ".journal";
+pub const JOURNAL: &str = ".journal";
 /// The name of a student's file until it is complete, so that a crash leaves no visible part.
 const PART: &str = ".hand-in.part";
 /// The most characters of a student's name in a file name.

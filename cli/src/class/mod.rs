@@ -16,6 +16,7 @@ mod overview;
 mod room;
 mod routes;
 mod syllabus;
+mod voters;
 
 use std::ffi::OsString;
 use std::io;
@@ -35,7 +36,8 @@ use folder::ClassFolder;
 use hub::Hub;
 use journal::{Identity, Record};
 use room::Room;
-use syllabus::Syllabus;
+pub use syllabus::Syllabus;
+pub use voters::{Voter, read as read_voters};
 
 const EXAMPLES: &str = "\
 Examples:

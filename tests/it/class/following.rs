@@ -5,9 +5,9 @@ use std::fs;
 use hashslot_core::lab::class::{Message, Place, Request, step_towards};
 use hashslot_core::lab::{self, Lab, LessonState, RequestKind, ResponseKind};
 use hashslot_core::lesson::RunnerRequest;
-use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, place};
+use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, place, vote};
 
-use super::{assert_refused, hashslot};
+use super::{assert_refused, hashslot, predict};
 
 /// The options that a student has chosen, by block.
 type Votes<'a> = &'a [(usize, &'a [usize])];
@@ -103,4 +103,33 @@ fn results_read_the_folder_with_names_as_text_and_no_answer_that_nobody_gave() {
 
     server.restart();
     assert!(server.teacher().overview(|_| true).roster.iter().all(|row| row.has_handed_in));
+}
+
+#[test]
+fn the_votes_of_a_student_who_does_not_hand_in_are_in_the_results() {
+    let server = ClassServer::start();
+    let (mut ann, mut bob) = (server.student(0).0, server.student(1).0);
+    for request in [predict(0), predict(2), Request::Vote(vote(QUIZ, &[0]))] {
+        assert_eq!(ann.ask(&request), Message::Done);
+    }
+    assert_eq!(bob.ask(&predict(1)), Message::Done);
+    let folder = server.folder();
+    let results = |more: &[&str]| {
+        let output = hashslot(&server, &[&["results", folder.to_str().unwrap()], more].concat());
+        (output.status.code(), String::from_utf8(output.stdout).unwrap())
+    };
+    let (code, table) = results(&[]);
+    assert!(code == Some(1) && table.contains("add --lessons"), "{table}");
+
+    let mut follower = Follower::open(LESSON);
+    follower.follow(&place(QUIZ), &[(PREDICTION, &[1][..])]);
+    assert_eq!(bob.ask(&follower.hand_in()), Message::Done);
+    let (code, table) = results(&["--lessons", "lesson.md", "--csv"]);
+    let row = |row: &str| {
+        let cells: Vec<&str> = row.split(',').collect();
+        (format!("{} {} {}", cells[0], cells[3], cells[4]), row.contains("not handed in"))
+    };
+    let rows: Vec<_> = table.lines().skip(1).map(row).collect();
+    let expected = [("Student 1 1 0".to_owned(), false), ("Student 0 2 1".to_owned(), true)];
+    assert_eq!((code, &rows[..]), (Some(0), &expected[..]), "{table}");
 }

@@ -173,7 +173,10 @@ fn one_wait_after_a_restart_is_enough_for_a_failover_back() {
     let text = add(&with_key(), &["$ kill 7001", "wait"], Action::Steps);
     let lines = ["$ restart 7001", "wait", "7001> CLUSTER FAILOVER", "wait"];
     let text = add(&text, &lines, Action::Goal);
-    assert_has(&text, &["Make 7001 a master.", "solution: run until 7001 linked to 7004\n"]);
+    assert_has(
+        &text,
+        &["when: 7004 linked to 7001\n", "solution: run until 7001 linked to 7004\n"],
+    );
 }
 
 #[test]

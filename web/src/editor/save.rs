@@ -44,7 +44,9 @@ pub fn SaveSheet(props: &Props) -> Html {
                 <button id="save-lesson" class="primary" type="button" onclick={on_save}>
                     { "Save " }{ props.draft.file_name() }
                 </button>
-                <span role="status" class="dim">{ is_saved.then_some(" It is in your downloads.") }</span>
+                <span role="status" class="dim">
+                    { is_saved.then_some(" It is in your downloads.") }
+                </span>
             </p>
             <h3>{ "A link for your students" }</h3>
             { match &*link {

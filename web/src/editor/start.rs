@@ -62,6 +62,7 @@ pub fn StartPage(props: &Props) -> Html {
             <p>{ "You write the words. hashslot records what you do with the cluster, finds wrong \
                   answers for your questions, and tests the lesson. Your drafts stay in this \
                   browser." }</p>
+            <DraftList />
             <ul class="ways">
                 <li>
                     <h3>{ "From nothing" }</h3>
@@ -93,7 +94,6 @@ pub fn StartPage(props: &Props) -> Html {
                     </label>
                 </li>
             </ul>
-            <DraftList />
         </main>
     }
 }

@@ -33,8 +33,9 @@ pub struct Submission {
 /// A file's path within the directory or archive, and its saved lab or an error.
 type Entry = (PathBuf, Result<String, String>);
 
-/// Collects the submissions in a file, a directory or a ZIP archive.
-pub fn find(path: &Path) -> Result<Vec<Submission>, Failure> {
+/// Collects the submissions in a file, a directory or a ZIP archive. A directory without any is an
+/// error, unless it `has_votes`.
+pub fn find(path: &Path, has_votes: bool) -> Result<Vec<Submission>, Failure> {
     let unreadable = |error| Failure::usage(format!("{} cannot be read: {error}", shown(path)));
     let mut entries = Vec::new();
     if has_extension(path, &["zip"]) && path.is_file() {
@@ -49,7 +50,7 @@ pub fn find(path: &Path) -> Result<Vec<Submission>, Failure> {
     entries.sort_by(|a, b| a.0.cmp(&b.0));
     let with_lab: BTreeSet<PathBuf> =
         entries.iter().filter(|it| it.1.is_ok()).map(|it| owner(&it.0)).collect();
-    if with_lab.is_empty() {
+    if with_lab.is_empty() && !has_votes {
         return Err(Failure::usage(format!(
             "no saved lab is in {}: students save one with Share, Save as a file",
             shown(path)

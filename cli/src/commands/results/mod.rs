@@ -6,6 +6,7 @@ mod files;
 mod summary;
 mod table;
 mod task;
+mod votes;
 mod work;
 
 use std::ffi::OsString;
@@ -63,11 +64,14 @@ pub struct ResultsArgs {
 
 pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     let copies = Copies::read(&args.lessons)?;
-    let mut found = Vec::new();
+    let (mut found, mut voters) = (Vec::new(), Vec::new());
     for path in &args.files {
-        found.extend(files::find(path)?);
+        let of_class = hashslot::class::read_voters(path)?;
+        found.extend(files::find(path, !of_class.is_empty())?);
+        voters.extend(of_class);
     }
-    let rows: Vec<Row> = found.into_iter().flat_map(|it| read(it, &copies)).collect();
+    let mut rows: Vec<Row> = found.into_iter().flat_map(|it| read(it, &copies)).collect();
+    votes::add_rows(&mut rows, &voters, &args.lessons, &copies)?;
     let columns: Vec<_> = copies.lessons().flat_map(columns::of).collect();
     let mut out = output::stdout();
     match (args.csv, args.json) {

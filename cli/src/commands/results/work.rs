@@ -32,6 +32,10 @@ pub struct Work {
 }
 
 impl Work {
+    pub fn with_remark(self, remark: &str) -> Work {
+        Work { remark: Some(remark.to_owned()), ..self }
+    }
+
     /// The title under which the work of different students is compared.
     pub fn title(&self) -> &str {
         self.original_title.as_deref().unwrap_or(&self.lesson)
@@ -47,7 +51,7 @@ pub fn read(student: &str, lab: String, copies: &Copies) -> Result<Work, String>
         }
         Comparison::Changed(copy) => {
             let lab = hand_in::with_lesson(&lab, &copy.source).ok_or(NO_LAB)?;
-            Work { remark: Some(CHANGED.to_owned()), ..replay(student, lab)? }
+            replay(student, lab)?.with_remark(CHANGED)
         }
         Comparison::Unknown => Work { is_verified: false, ..replay(student, lab)? },
     })

@@ -38,8 +38,15 @@ struct Answer {
 
 pub fn of_recording(place: &Place, lines: &[Line]) -> Result<Edit, String> {
     let runs = Runs::after(place.before)?;
-    let valid = |candidate: Candidate| candidate.validated(place, runs.own());
-    let found = candidates(runs.own(), lines).into_iter().find_map(valid).ok_or(NO_GOAL)?;
+    let changes = |it: &Candidate| it.solution.iter().filter(|step| !is_free_step(step)).count();
+    let mut shortened = None;
+    // A restarted master is a master for a moment. A goal that needs every step is better.
+    let whole = candidates(runs.own(), lines).into_iter().find_map(|candidate| {
+        let (count, valid) = (changes(&candidate), candidate.validated(place, runs.own())?);
+        shortened.get_or_insert_with(|| valid.clone());
+        (changes(&valid) == count).then_some(valid)
+    });
+    let found = whole.or(shortened).ok_or(NO_GOAL)?;
     Ok(place.insert(&found.block(), Some(&found.task())))
 }
 
