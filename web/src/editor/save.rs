@@ -35,9 +35,6 @@ pub fn SaveSheet(props: &Props) -> Html {
     };
     html! {
         <SheetPanel id="save-sheet" title="Save your lesson">
-            if let Some(warning) = props.warning {
-                <p class="warning">{ warning }{ " You can save it anyway." }</p>
-            }
             <p>{ "This browser stores your draft as you type, but may delete it one day. So keep \
                   the file. Students open it by dropping it on this page." }</p>
             <p>
@@ -48,6 +45,9 @@ pub fn SaveSheet(props: &Props) -> Html {
                     { is_saved.then_some(" It is in your downloads.") }
                 </span>
             </p>
+            if let Some(warning) = props.warning {
+                <p class="warning">{ warning }</p>
+            }
             <h3>{ "A link for your students" }</h3>
             { match &*link {
                 None => html! { <p class="dim">{ "..." }</p> },
