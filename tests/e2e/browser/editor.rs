@@ -219,3 +219,19 @@ async fn the_sandbox_becomes_a_lesson_and_its_state_an_incident() {
     wait_for_source(&page, "No alarm rings.").await;
     page.assert_clean().await;
 }
+
+#[tokio::test]
+async fn a_draft_that_is_open_twice_loses_no_key() {
+    const TYPED: &str = "Every key of this sentence arrives in both pages.";
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let page = start_page(&browser, &server, Screen::DESKTOP).await;
+    page.click("#new-lesson").await;
+    page.find(PASSED).await;
+    page.evaluate("window.other = open(location.href)").await;
+    let other = "other.document.querySelector('#source')?.value";
+    page.wait_for_value(&format!("return {other} === {TEXT}")).await;
+    page.type_into("#source", TYPED).await;
+    page.wait_for_value(&format!("return {other}.endsWith({TYPED:?})")).await;
+    wait_for_source(&page, TYPED).await;
+}

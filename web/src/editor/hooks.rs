@@ -50,9 +50,14 @@ pub fn use_stored_draft(
 ) -> (Rc<RefCell<Draft>>, Lifetime) {
     let draft = use_mut_ref(|| opened.draft.clone());
     let lifetime = use_state_eq(|| Lifetime::Browser);
+    let is_stored = use_mut_ref(|| false);
     use_effect_with(text.clone(), {
         let (id, draft, lifetime) = (opened.id.clone(), draft.clone(), lifetime.setter());
         move |text| {
+            // Storing another tab's text again would overwrite what was typed there since.
+            if is_stored.replace(true) && draft.borrow().text() == **text {
+                return;
+            }
             draft.borrow_mut().set_text(text);
             lifetime.set(drafts::save(&id, &draft.borrow()));
         }
@@ -62,9 +67,11 @@ pub fn use_stored_draft(
         move |lifetime| {
             let listener = match lifetime {
                 Lifetime::Browser => EventListener::new(&window(), "storage", move |_| {
-                    let own = draft.borrow().text();
-                    let stored = drafts::load(&id).map(|stored| stored.text());
-                    stored.into_iter().filter(|it| *it != own).for_each(|it| on_other_tab.emit(it));
+                    let is_new = |stored: &Draft| stored.text() != draft.borrow().text();
+                    let Some(stored) = drafts::load(&id).filter(is_new) else { return };
+                    let text = stored.text();
+                    draft.replace(stored);
+                    on_other_tab.emit(text);
                 }),
                 // The browser then asks before it closes the tab.
                 Lifetime::Tab => {
