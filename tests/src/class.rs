@@ -28,7 +28,7 @@ const HOST: &str = "lab.test";
 pub struct ClassServer {
     process: Child,
     pub home: TempDir,
-    /// What it printed at startup.
+    /// The server's startup output.
     pub greeting: String,
     /// The host and port.
     pub address: String,

@@ -37,7 +37,7 @@ pub enum Record {
     Lead(Lead),
 }
 
-/// What is chosen once, when a class begins.
+/// The id, credentials and port of a class, fixed at its creation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
     /// Public. It separates what browsers store for different classes at one address.

@@ -45,7 +45,7 @@ pub struct Student {
     pub has_handed_in: bool,
 }
 
-/// Somebody who has entered.
+/// An authenticated participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Member {
     Teacher,

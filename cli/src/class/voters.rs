@@ -10,7 +10,7 @@ use super::journal::{self, Record};
 use crate::failure::Failure;
 use crate::file::shown;
 
-/// What one student has voted for in one lesson.
+/// One student's votes in one lesson.
 pub struct Voter {
     pub name: String,
     /// The lesson's storage key.

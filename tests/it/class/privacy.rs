@@ -1,4 +1,4 @@
-//! Who may enter, and what a student can read or do.
+//! Authentication, and the isolation of students.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;

@@ -1,4 +1,4 @@
-//! What the editor does with a text: recording, generated blocks, and the bytes of a draft.
+//! Authoring: recording, generated blocks, and the bytes of a draft.
 
 use std::fs;
 use std::path::Path;

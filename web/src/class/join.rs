@@ -107,7 +107,7 @@ fn fields(code: NodeRef, name: NodeRef) -> Html {
     }
 }
 
-/// What this browser used last, with a new token if it has none. A code in the URL comes first.
+/// The stored credentials, with a new token if there is none. A code in the URL comes first.
 fn stored_credentials() -> Credentials {
     let code = document_element().get_attribute("data-code").or_else(|| storage::get(CODE));
     let token = storage::get(TOKEN).unwrap_or_else(|| {

@@ -1,4 +1,4 @@
-//! What the page knows of its class, and the reducer that applies the events of the socket.
+//! The client state of a class, and the reducer that applies the events of the socket.
 
 use std::rc::Rc;
 

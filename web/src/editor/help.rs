@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-/// What to write, and what it means.
+/// Syntax examples with their meanings.
 const ROWS: [(&str, &str); 17] = [
     ("## Heading, **bold**, `code`", "Markdown for your text"),
     ("<!-- a note -->", "for teachers; the lesson does not show it"),

@@ -43,7 +43,7 @@ const GONE: &str = "This browser does not have that draft. A draft stays in the 
 /// The lab's branch, unless it is the lesson's, and the time at its end.
 type Run = (Option<usize>, SimDuration);
 
-/// What the editor shows.
+/// The editor's current page.
 #[derive(Clone, PartialEq)]
 pub enum Editor {
     Start,

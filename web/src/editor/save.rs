@@ -11,7 +11,7 @@ use crate::task::{RunningTask, Task};
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub draft: Draft,
-    /// What is not finished yet.
+    /// A warning about mistakes or remaining sample texts.
     pub warning: Option<&'static str>,
 }
 

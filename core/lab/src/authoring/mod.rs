@@ -1,4 +1,4 @@
-//! Authoring: what the editor of the web app does with the text of a lesson.
+//! Authoring: the editor's checks and edits on the text of a lesson.
 //!
 //! The Markdown text is the only state. [`check`] tests it, and [`edit`] returns it with a block
 //! added, whose output, options or conditions the simulator has found. Both take `\n` line endings;
@@ -40,7 +40,7 @@ use samples::{QUESTION, QUIZ_OPTIONS};
 /// The result of testing a text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// What `hashslot test` reports, except for missing files.
+    /// The diagnostics of `hashslot test`, except for missing files.
     pub mistakes: Vec<Diagnostic>,
     /// Whether [`Action::UpdateOutput`] would correct any of them.
     pub has_other_output: bool,

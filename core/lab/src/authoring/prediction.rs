@@ -79,7 +79,7 @@ fn question(step: &Step) -> String {
 struct Choice {
     lines: Vec<String>,
     counters: Vec<Step>,
-    /// What the step prints after the counter-run.
+    /// The step's output after the counter-run.
     printed: Vec<String>,
 }
 

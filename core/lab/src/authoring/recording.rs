@@ -54,7 +54,7 @@ impl Queries {
     }
 }
 
-/// What becomes of time in which nothing changes.
+/// The policy for idle time, in which no condition changes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum IdleTime {
     Kept,

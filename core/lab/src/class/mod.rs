@@ -67,7 +67,7 @@ pub enum Message {
     Overview(Overview),
 }
 
-/// What a student presents in order to join.
+/// A student's class code, token and name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
     /// The code of the class.
@@ -110,7 +110,7 @@ pub enum Pace {
     Own,
 }
 
-/// What students know of the teacher. It is a part of the stored journal.
+/// The pace and the teacher's place, as pushed to students. It is a part of the stored journal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lead {
     /// Who advances the students' lessons.

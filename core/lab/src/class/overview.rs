@@ -1,10 +1,10 @@
-//! What only the teacher of a live class gets: the invitation, the roster and the totals.
+//! The teacher-only messages of a live class: the invitation, the roster and the totals.
 
 use serde::{Deserialize, Serialize};
 
 use super::Lead;
 
-/// What the projector shows so that students can join.
+/// The address, code and QR code with which students join.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invitation {
     /// The host and port to type.
@@ -22,7 +22,7 @@ pub struct Invitation {
 /// The state of the class.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overview {
-    /// What the students have been told.
+    /// The pace and place last pushed to the students.
     pub lead: Lead,
     /// The students, in the order in which they joined.
     pub roster: Vec<RosterRow>,
