@@ -214,7 +214,7 @@ fn an_incident_gets_a_symptom_that_lasts_and_a_solution() {
     let without_replicas = NEW_LESSON.replace("replicas: 1", "replicas: 0");
     assert_has(&add(&without_replicas, &["$ kill 7001"], Action::Incident), &["--cluster fix"]);
     let refusal = record(&with_key(), &[], Action::Incident).unwrap_err();
-    assert!(refusal.contains("no incident yet"), "{refusal}");
+    assert!(refusal.contains("not an incident yet"), "{refusal}");
 }
 
 #[test]

@@ -21,9 +21,9 @@ const SURVIVES: &str = "when: survives any node";
 
 const NOTE: &str = "<!-- This is a new draft. Your lesson is unchanged, under Your drafts. Help \
                     explains the lines below. -->";
-const NO_SYMPTOM: &str = "This is no incident yet: the cluster works, or it heals by waiting or by \
-                          restarting all nodes. Break more. For example, stop a master and its \
-                          replica, or cut two masters off.";
+const NO_SYMPTOM: &str = "This is not an incident yet: the cluster works, or it heals by waiting \
+                          or by restarting all nodes. Break more. For example, stop a master and \
+                          its replica.";
 
 /// An incident without its solution.
 struct Outline<'a> {

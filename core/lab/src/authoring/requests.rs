@@ -15,7 +15,7 @@ use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Workspace};
 
 /// The file name of a draft in a lab.
 const FILE: &str = "draft.md";
-const NO_EFFECT: &str = "Waiting changes no role, slot or opinion here.";
+const NO_EFFECT: &str = "Nothing changes by waiting. Stop a node, or send a command.";
 const TOO_EARLY: &str = "You have gone back to a time before the recording. Choose Undo.";
 
 /// A request of the editor. `line` is the 1-based line of the caret.
