@@ -61,9 +61,12 @@ async fn a_lesson_with_a_prediction_a_quiz_and_a_goal_is_written_by_doing_it() {
     page.find(PASSED).await;
     page.press("We store a key, and stop its <b id=injected>master</b>.").await;
     page.wait_for_text("main.lesson", "<b id=injected>master").await;
+    page.find("#next-sample").await;
 
     record(&page).await;
     enter(&page, "SET user:1 alice").await;
+    // A click on a sample text must not end the recording.
+    page.evaluate("document.querySelector('#next-sample').click()").await;
     enter(&page, "DEL user:1").await;
     page.click("#undo-step").await;
     page.wait_for_value("return !document.querySelector('#recorded').textContent.includes('DEL')")

@@ -15,6 +15,8 @@ pub struct Props {
     pub checked: Option<Rc<Checked>>,
     /// Whether the text has changed since.
     pub is_outdated: bool,
+    /// Whether the buttons are disabled. They would end a recording, and lose its steps.
+    pub is_locked: bool,
     pub on_mistake: Callback<Diagnostic>,
     /// Gets the bytes of a sample text.
     pub on_sample: Callback<Range<usize>>,
@@ -47,7 +49,7 @@ pub fn Mistakes(props: &Props) -> Html {
         }
     };
     html! {
-        <div id="test" data-state={state}>
+        <fieldset id="test" data-state={state} aria-label="Test" disabled={props.is_locked}>
             <div class="summary">
                 <p role="status">{ summary }</p>
                 if report.is_some_and(|it| it.as_ref().is_ok_and(|it| it.has_other_output)) {
@@ -62,7 +64,7 @@ pub fn Mistakes(props: &Props) -> Html {
                 }
             </div>
             if !mistakes.is_empty() { <ul>{ for mistakes.iter().map(item) }</ul> }
-        </div>
+        </fieldset>
     }
 }
 

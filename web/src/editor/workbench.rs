@@ -100,6 +100,7 @@ pub fn Workbench(props: &Props) -> Html {
                     <p class="editor-message tip">{ FIRST_STEP }</p>
                 }
                 <Mistakes {checked} {is_outdated} {on_mistake} {on_sample}
+                    is_locked={state.is_locked()}
                     on_update={send.reform(|()| Event::Apply(Some(EditAction::UpdateOutput)))} />
             </section>
             if state.is_recording {
