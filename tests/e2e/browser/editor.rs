@@ -64,7 +64,10 @@ async fn a_lesson_with_a_prediction_a_quiz_and_a_goal_is_written_by_doing_it() {
     page.find("#next-sample").await;
 
     record(&page).await;
+    page.click("#as-goal").await;
+    page.wait_for_text("#refusal", "not a goal yet").await;
     enter(&page, "SET user:1 alice").await;
+    page.wait_for_value("return !document.querySelector('#refusal')").await;
     // A click on a sample text must not end the recording.
     page.evaluate("document.querySelector('#next-sample').click()").await;
     enter(&page, "DEL user:1").await;

@@ -165,7 +165,7 @@ fn a_goal_asks_for_what_the_steps_have_changed() {
         assert_has(&add(&with_key(), lines, Action::Goal), parts);
     }
     let refusal = record(NEW_LESSON, &["$ run 5s"], Action::Goal).unwrap_err();
-    assert!(refusal.contains("reach nothing"), "{refusal}");
+    assert!(refusal.contains("not a goal yet"), "{refusal}");
 }
 
 #[test]

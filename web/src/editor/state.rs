@@ -33,6 +33,8 @@ pub enum Event {
     Record(bool),
     Apply(Option<EditAction>),
     Refused(String),
+    /// The user has acted in the lab, which outdates a refusal.
+    Acted,
     ToggleLesson,
     ToggleHelp,
 }
@@ -79,6 +81,7 @@ impl Reducible for State {
             Event::Record(is_on) => (state.is_recording, state.pending) = (is_on, None),
             Event::Apply(action) => state.pending = action,
             Event::Refused(why) => (state.refusal, state.pending) = (Some(why), None),
+            Event::Acted => {}
             Event::ToggleLesson => state.shows_lesson = !self.shows_lesson,
             Event::ToggleHelp => state.shows_help = !self.shows_help,
         }

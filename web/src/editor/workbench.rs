@@ -55,6 +55,10 @@ pub fn Workbench(props: &Props) -> Html {
     use_preview(previewed, state.line, props.lesson.as_deref(), &client);
     use_pending_action(&state, &send, &client);
     use_dropped_lessons(&client);
+    use_effect_with(props.actions, {
+        let send = send.clone();
+        move |_| send.emit(Event::Acted)
+    });
     // On a phone, the terminal would cover the recording.
     let is_narrow = use_is_narrow();
     use_effect_with(state.is_recording, {

@@ -18,8 +18,8 @@ const EFFECT_WITHIN: SimDuration = SimDuration::from_secs(30);
 const CONDITIONS_TRIED: usize = 4;
 const REPLY_LINES_MAX: usize = 4;
 
-const NO_GOAL: &str = "These steps reach nothing that waiting would not reach. Do what your \
-                       students should do: stop a node, or send a command.";
+const NO_GOAL: &str = "This is not a goal yet: students would not have to do anything. Do what \
+                       they should do. For example, stop a node, or send a command.";
 
 /// A possible goal.
 #[derive(Clone)]
