@@ -1,29 +1,36 @@
 # Everything that one does with this repository. Longer work is done by the scripts in .ci/.
 
-# For `make run`: options of `hashslot serve`, such as ARGS="--no-open --port 9000".
+# For `make run` and `make watch`: options of `hashslot serve`, such as ARGS="--no-open --port 9000".
 ARGS ?=
+# For `make test`: the areas to test, such as PARTS="lessons docs"; everything if it is empty.
 # For `make bench`: what to measure, such as PARTS="clients groups"; everything if it is empty.
 # For `make conformance`: what to check, such as PARTS="servers fuzz"; everything if it is empty.
 PARTS ?=
 # For `make clients`: further clients, such as CLIENTS='"Jedis 6=java -cp jedis.jar:. Steady"'.
 CLIENTS ?=
 
-.PHONY: help run build install test conformance site pictures package bench clients soak fuzz fmt lint
+.PHONY: help run watch build install test conformance site pictures package bench clients soak fuzz fmt lint
 
 help: ## List these targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 13
 
-run: build ## Build the lab, serve it, and open it in the browser
-	cargo run --quiet -p hashslot -- serve $(ARGS)
+run: ## Build the lab, serve it, and open it in the browser
+	@.ci/setup build
+	@[ -e target/site/index.html ] || echo "Building the lab (about four minutes, only the first time) ..."
+	cargo xtask run $(ARGS)
 
-build: ## Build the page and the program, without starting it
-	.ci/build
+watch: ## The same, and update the page whenever a lesson, a style sheet or its code changes
+	@.ci/setup build
+	cargo xtask watch $(ARGS)
+
+build: site ## Build the page and the program, without starting it
+	cargo build --bin hashslot
 
 install: site ## Install the optimised program, with its page, into cargo's bin folder
 	cargo install --locked --force --path cli
 
-test: ## Run the tests that give the same verdict every time
-	.ci/tests
+test: ## Run the tests that give the same verdict every time; PARTS selects areas
+	.ci/tests $(PARTS)
 
 conformance: ## Check against real clusters in real time, and try the packages; needs an idle machine
 	.ci/conformance $(PARTS)

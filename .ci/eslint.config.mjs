@@ -12,7 +12,12 @@ const strict = {
 
 export default [
   {
-    files: ["web/static/{boot,intro,page,lessons,study}.js", "cli/src/course/scorm.js", "tests/src/browser/*.js"],
+    files: [
+      "web/static/{boot,intro,page,lessons,study}.js",
+      "cli/src/course/scorm.js",
+      "tests/src/browser/*.js",
+      ".ci/xtask/src/*.js",
+    ],
     languageOptions: { globals: globals.browser },
     rules: strict,
   },

@@ -16,6 +16,7 @@
 //! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
+mod catalogue;
 mod class;
 mod cluster_switch;
 mod components;
@@ -45,6 +46,12 @@ pub mod wire;
 mod worker;
 
 use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Runs when the module is instantiated, on the main thread and in every worker.
+#[wasm_bindgen(start)]
+fn initialize() {
+    catalogue::install();
+}
 
 /// Renders the app into `#app` and starts its worker. Called once, by `page.js`. `offered` is the
 /// server's mode: `cluster` (it runs a cluster), `lesson` (it serves a lesson being edited), `page`

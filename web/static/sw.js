@@ -19,7 +19,8 @@ const FILES = ["./", LIST, ...PARTS.map((part) => `${part}?${BUILD}`)];
 const PICTURES = "stages.json";
 // A site with its own course lists this among its lessons. From other servers it is never cached.
 const WORLDS = "worlds.json";
-// The app requests a lesson by its checksum, and rejects the text of another build.
+// The URLs of the built-in lessons end with a checksum, so a page of a newer build never gets the
+// cached text of this one.
 const LESSONS = "LESSONS_OF_THE_SITE".split(" ");
 const PATIENCE_MS = 5000;
 let wasStale = false;
@@ -109,7 +110,8 @@ async function openPage(request, name) {
 addEventListener("fetch", (event) => {
   const { request } = event;
   const { href, search } = new URL(request.url);
-  const name = href.slice(self.registration.scope.length).replace(/[?#].*/, "");
+  const path = href.slice(self.registration.scope.length);
+  const name = path.replace(/[?#].*/, "");
   if (request.method !== "GET" || !href.startsWith(self.registration.scope)) return;
   if (request.mode === "navigate" && (name === "" || name === "index.html")) {
     event.respondWith(openPage(request, "./"));
@@ -119,7 +121,7 @@ addEventListener("fetch", (event) => {
     event.respondWith(keptOf(request).then((kept) => kept ?? fetch(request)));
   } else if (name === WORLDS && LESSONS.includes(name)) {
     event.respondWith(fetch(request).catch(async () => (await keptOf(name)) ?? Response.error()));
-  } else if (LESSONS.includes(name)) {
-    event.respondWith(keptOf(name).then((kept) => kept ?? fetch(request)));
+  } else if (LESSONS.includes(path)) {
+    event.respondWith(keptOf(path).then((kept) => kept ?? fetch(request)));
   }
 });

@@ -2,20 +2,30 @@
 
 mod api;
 mod intro;
+mod lessons;
+mod server;
 mod site;
 mod wasm;
+mod watch;
 
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use anyhow::{Context, Result, bail, ensure};
+use axum::Router;
+
+use server::Options;
+use site::Site;
+use wasm::{Module, Profile};
 
 const USAGE: &str = "\
 usage: cargo xtask TASK
 
   site               build the page into target/site
   site --wasm-pack   the same with wasm-pack, as for the packages; fails if the result differs
+  run [OPTIONS]      build the page and serve it; the options are those of `hashslot serve`
+  watch [OPTIONS]    the same, and rebuild on every change; --port and --no-open only
   api CHECKOUT       print a Rust file that names every path that CHECKOUT exports";
 
 fn main() -> ExitCode {
@@ -31,11 +41,22 @@ fn main() -> ExitCode {
 
 fn run(args: &[&str]) -> Result<()> {
     match args {
-        ["site"] => site::write(&wasm::build()?),
+        ["site"] => write_site(&wasm::build(Profile::Shipped)?),
         ["site", "--wasm-pack"] => {
             let packed = wasm::build_with_wasm_pack()?;
-            ensure!(packed == wasm::build()?, "wasm-pack built another page than the tested one");
-            site::write(&packed)
+            let tested = wasm::build(Profile::Shipped)?;
+            ensure!(packed == tested, "wasm-pack built another page than the tested one");
+            write_site(&packed)
+        }
+        ["run", args @ ..] => {
+            write_site(&wasm::build(Profile::Shipped)?)?;
+            match Options::parse(args) {
+                Some(options) => server::serve(&site_dir(), Router::new(), &options),
+                None => serve_with_cli(args),
+            }
+        }
+        ["watch", args @ ..] => {
+            watch::run(&Options::parse(args).context("watch takes only --port N and --no-open")?)
         }
         ["api", checkout] => api::print(Path::new(checkout)),
         ["help" | "--help" | "-h"] => {
@@ -44,6 +65,30 @@ fn run(args: &[&str]) -> Result<()> {
         }
         _ => bail!("unknown task\n\n{USAGE}"),
     }
+}
+
+fn write_site(module: &Module) -> Result<()> {
+    Site::assemble(module)?.write(&site_dir())
+}
+
+/// Builds the CLI and runs `hashslot serve`. On Unix it replaces this process, so that it gets the
+/// signals.
+fn serve_with_cli(args: &[&str]) -> Result<()> {
+    eprintln!("These options need the program, which takes a few minutes to build the first time.");
+    let mut command = cargo();
+    command.args(["run", "--bin", "hashslot", "--", "serve"]).args(args);
+    #[cfg(unix)]
+    return Err(std::os::unix::process::CommandExt::exec(&mut command).into());
+    #[cfg(not(unix))]
+    execute(&mut command)
+}
+
+fn site_dir() -> PathBuf {
+    target_dir().join("site")
+}
+
+fn target_dir() -> PathBuf {
+    root().join("target")
 }
 
 /// The root of the repository.

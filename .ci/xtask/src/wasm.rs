@@ -10,11 +10,28 @@ use std::{env, fs};
 use anyhow::{Context, Result};
 use wasm_bindgen_cli_support::Bindgen;
 
-use crate::{cargo, execute, root};
+use crate::{cargo, execute, root, target_dir};
 
 const TARGET: &str = "wasm32-unknown-unknown";
-const PROFILE: &str = "web";
 const NAME: &str = "hashslot";
+
+/// A cargo profile for the module.
+#[derive(Clone, Copy)]
+pub enum Profile {
+    /// The page of `make run`, the tests and the packages.
+    Shipped,
+    /// The page of `make watch`: larger, and quicker to rebuild.
+    Incremental,
+}
+
+impl Profile {
+    fn name(self) -> &'static str {
+        match self {
+            Profile::Shipped => "web",
+            Profile::Incremental => "watch",
+        }
+    }
+}
 
 /// The output of wasm-bindgen.
 #[derive(PartialEq, Eq)]
@@ -33,11 +50,12 @@ impl Module {
 }
 
 /// Builds the module with cargo and the wasm-bindgen library.
-pub fn build() -> Result<Module> {
+pub fn build(profile: Profile) -> Result<Module> {
+    let profile = profile.name();
     let args = ["build", "--locked", "--package=hashslot-web", "--lib"];
-    execute(for_wasm(cargo().args(args).args(["--target", TARGET, "--profile", PROFILE])))?;
-    let compiled = target_dir().join(TARGET).join(PROFILE).join("hashslot_web.wasm");
-    let out = target_dir().join("wasm-bindgen");
+    execute(for_wasm(cargo().args(args).args(["--target", TARGET, "--profile", profile])))?;
+    let compiled = target_dir().join(TARGET).join(profile).join("hashslot_web.wasm");
+    let out = target_dir().join("wasm-bindgen").join(profile);
     // The copy is written last, so an interrupted run is repeated.
     let (input, last_input) = (fs::read(&compiled)?, out.join("input.wasm"));
     if fs::read(&last_input).ok().as_ref() != Some(&input) {
@@ -60,7 +78,8 @@ pub fn build_with_wasm_pack() -> Result<Module> {
     let path = env::var_os("PATH").unwrap_or_default();
     let mut command = Command::new(tools.join("wasm-pack"));
     command
-        .args(["--log-level", "error", "build", "web", "--target", "web", "--profile", PROFILE])
+        .args(["--log-level", "error", "build", "web", "--target", "web"])
+        .args(["--profile", Profile::Shipped.name()])
         .args(["--no-opt", "--mode", "no-install", "--no-typescript", "--no-pack"])
         .args(["--out-name", NAME, "--out-dir"])
         .arg(&out)
@@ -83,8 +102,4 @@ fn for_wasm(command: &mut Command) -> &mut Command {
         .current_dir(root())
         .env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"))
         .env("CARGO_TARGET_DIR", target_dir())
-}
-
-fn target_dir() -> PathBuf {
-    root().join("target")
 }

@@ -8,9 +8,10 @@
 //! demand.
 
 use std::borrow::Cow;
+use std::sync::LazyLock;
 
 use hashslot_base::Digest;
-use hashslot_lessons::{CURRENT, INCIDENTS, RELEASED, Text};
+use hashslot_lessons::{CURRENT, Catalogue, INCIDENTS, Text};
 
 use crate::lesson::FrontMatter;
 use crate::response::LessonInfo;
@@ -40,8 +41,19 @@ pub const BUILTIN_LESSONS: &[BuiltinLesson] = &index::<{ CURRENT.len() }>(CURREN
 /// The built-in incidents, easiest first. They are opened like lessons, but are in no chapter.
 pub const BUILTIN_INCIDENTS: &[BuiltinLesson] = &index::<{ INCIDENTS.len() }>(INCIDENTS);
 
-/// Previously released versions that differ from the current ones.
-const EARLIER: &[BuiltinLesson] = &index::<{ RELEASED.len() }>(RELEASED);
+/// The catalogue in use. The web app installs its own, and has none in the constants above.
+static INDEX: LazyLock<Index> = LazyLock::new(|| {
+    let Catalogue { lessons, incidents, released } = Catalogue::get();
+    let convert = |texts: &[Text]| texts.iter().map(from_text).collect();
+    Index { lessons: convert(lessons), incidents: convert(incidents), released: convert(released) }
+});
+
+struct Index {
+    lessons: Vec<BuiltinLesson>,
+    incidents: Vec<BuiltinLesson>,
+    /// Previously released versions that differ from the current ones.
+    released: Vec<BuiltinLesson>,
+}
 
 /// Converts the `N` texts of `hashslot-lessons` at compile time.
 const fn index<const N: usize>(texts: &[Text]) -> [BuiltinLesson; N] {
@@ -50,16 +62,25 @@ const fn index<const N: usize>(texts: &[Text]) -> [BuiltinLesson; N] {
     let mut lessons = [EMPTY; N];
     let mut at = 0;
     while at < N {
-        let Text { id, file, source, front, sum, path, .. } = texts[at];
-        lessons[at] = BuiltinLesson { id, file, source, front, sum, path };
+        lessons[at] = from_text(&texts[at]);
         at += 1;
     }
     lessons
 }
 
+const fn from_text(text: &Text) -> BuiltinLesson {
+    let Text { id, file, source, front, sum, path, .. } = *text;
+    BuiltinLesson { id, file, source, front, sum, path }
+}
+
+/// The ids of the current lessons, without incidents.
+pub(super) fn lesson_ids() -> Vec<&'static str> {
+    INDEX.lessons.iter().map(|builtin| builtin.id).collect()
+}
+
 /// Finds the version of lesson `id` with checksum `sum`, or else the current version.
 pub(super) fn find_version(id: &str, sum: &str) -> Option<&'static BuiltinLesson> {
-    let mut all = BuiltinLesson::all().chain(EARLIER).filter(|builtin| builtin.id == id);
+    let mut all = BuiltinLesson::all().chain(&INDEX.released).filter(|builtin| builtin.id == id);
     let same = all.find(|builtin| builtin.sum == sum);
     same.or_else(|| BuiltinLesson::all().find(|builtin| builtin.id == id))
 }
@@ -74,7 +95,7 @@ fn checksum(text: &str) -> String {
 impl BuiltinLesson {
     /// Iterates over the current lessons, and then the incidents.
     pub fn all() -> impl Iterator<Item = &'static BuiltinLesson> {
-        BUILTIN_LESSONS.iter().chain(BUILTIN_INCIDENTS)
+        INDEX.lessons.iter().chain(&INDEX.incidents)
     }
 
     /// Finds a lesson by id, file name or number (`8`, `08`), or an incident by id or file name.
@@ -97,7 +118,7 @@ impl BuiltinLesson {
 
     /// Whether this is one of the built-in incidents.
     pub fn is_incident(&self) -> bool {
-        BUILTIN_INCIDENTS.iter().any(|incident| incident.id == self.id)
+        INDEX.incidents.iter().any(|incident| incident.id == self.id)
     }
 
     /// The lesson's number, from its file name.
@@ -152,8 +173,8 @@ mod tests {
 
     #[test]
     fn a_lesson_is_found_by_its_checksum_and_else_as_it_is_today() {
-        assert!(!EARLIER.is_empty());
-        for released in EARLIER {
+        assert!(!INDEX.released.is_empty());
+        for released in &INDEX.released {
             let found = find_version(released.id, released.sum).expect("it was released");
             assert_eq!(found.source, released.source);
             let today = find_version(released.id, "00000000").expect("it is shipped still");
@@ -164,7 +185,7 @@ mod tests {
 
     #[test]
     fn a_fetched_text_must_match_its_checksum() {
-        for builtin in BuiltinLesson::all().chain(EARLIER) {
+        for builtin in BuiltinLesson::all().chain(&INDEX.released) {
             assert_eq!(builtin.sum, checksum(builtin.source), "{}", builtin.path);
             assert!(builtin.source.starts_with(builtin.front));
         }

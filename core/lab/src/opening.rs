@@ -3,14 +3,13 @@
 use hashslot_base::Digest;
 use hashslot_sim::session::Session;
 
-use crate::builtin::find_version;
+use crate::builtin::{find_version, lesson_ids};
 use crate::incident::IncidentRequest;
 use crate::lesson::{Colour, Lesson};
 use crate::sandbox::SANDBOX_KEY;
 use crate::share_link::{self, LabSource, LinkError, Saved};
 use crate::{
-    BUILTIN_LESSONS, Lab, LabResult, NOTHING_OPEN, Player, RequestKind, ResponseKind, Viewpoint,
-    Workspace,
+    Lab, LabResult, NOTHING_OPEN, Player, RequestKind, ResponseKind, Viewpoint, Workspace,
 };
 
 /// The maximum size of a text that can be opened, in bytes.
@@ -32,8 +31,7 @@ impl Lab {
     /// one.
     fn open_builtin_version(&mut self, id: &str, sum: &str) -> LabResult {
         let builtin = find_version(id, sum).ok_or_else(|| {
-            let known: Vec<&str> = BUILTIN_LESSONS.iter().map(|builtin| builtin.id).collect();
-            format!("there is no lesson {id}; the lessons are {}", known.join(", "))
+            format!("there is no lesson {id}; the lessons are {}", lesson_ids().join(", "))
         })?;
         let text = builtin.text(self.fetch).ok_or(NO_TEXT)?;
         let opened = LabSource::Shelved { id: id.to_owned(), sum: builtin.sum() };

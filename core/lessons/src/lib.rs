@@ -5,6 +5,10 @@
 
 #![warn(missing_docs)]
 
+mod catalogue;
+
+pub use catalogue::Catalogue;
+
 /// One version of a lesson.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]

@@ -1,0 +1,50 @@
+//! The lessons of the site: their files, and the catalogue that the wasm module reads at startup.
+
+#[path = "../../../core/lessons/scan.rs"]
+mod scan;
+
+use anyhow::{Result, ensure};
+
+use crate::root;
+pub use scan::LessonFile;
+
+/// All versions of the built-in lessons.
+pub struct Lessons {
+    /// The current lessons, the current incidents, and earlier versions.
+    tables: [Vec<LessonFile>; 3],
+}
+
+impl Lessons {
+    pub fn read() -> Result<Lessons> {
+        Ok(Lessons { tables: scan::scan(&root())? })
+    }
+
+    /// The current lessons, without incidents.
+    pub fn current(&self) -> &[LessonFile] {
+        &self.tables[0]
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &LessonFile> {
+        self.tables.iter().flatten()
+    }
+
+    /// The input of `hashslot_lessons::Catalogue::decode`.
+    pub fn catalogue(&self) -> Result<String> {
+        let mut encoded = String::new();
+        for table in &self.tables {
+            for lesson in table {
+                let (file, front) = (&lesson.file, lesson.front());
+                ensure!(
+                    !front.contains(['\x1d', '\x1e', '\x1f']),
+                    "{file} has a control character"
+                );
+                for field in [&lesson.id, file, front, &lesson.sum(), &lesson.url()] {
+                    encoded.extend([field, "\x1f"]);
+                }
+                encoded.push('\x1e');
+            }
+            encoded.push('\x1d');
+        }
+        Ok(encoded)
+    }
+}

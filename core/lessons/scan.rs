@@ -1,0 +1,94 @@
+//! Finds the lesson files of a checkout. A module of this crate's build script and of `xtask`, so
+//! that the program and the site have the same catalogue.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use hashslot_base::Digest;
+
+/// The folders below the root that hold lessons, current or released.
+pub const FOLDERS: [&str; 3] = ["docs/lessons/en", "docs/lessons/incidents", "tests/released"];
+
+/// One version of a lesson.
+pub struct LessonFile {
+    pub id: String,
+    pub file: String,
+    /// The file name on the site, unique among all versions.
+    pub site_name: String,
+    pub source: String,
+}
+
+/// The current lessons, the current incidents, and the released texts that differ from them.
+pub fn scan(root: &Path) -> io::Result<[Vec<LessonFile>; 3]> {
+    let [lessons, incidents, releases] = FOLDERS.map(|folder| root.join(folder));
+    let lessons = read_folder(&lessons, "")?;
+    let incidents = read_folder(&incidents, "incident-")?;
+    let mut released: Vec<LessonFile> = Vec::new();
+    for release in entries(&releases)? {
+        for (folder, kind) in [("lessons", ""), ("incidents", "incident-")] {
+            let folder = release.join(folder);
+            if !folder.is_dir() {
+                continue;
+            }
+            for lesson in read_folder(&folder, &format!("{}-{kind}", name_of(&release)))? {
+                let mut known = lessons.iter().chain(&incidents).chain(&released);
+                if !known.any(|known| known.source == lesson.source) {
+                    released.push(lesson);
+                }
+            }
+        }
+    }
+    Ok([lessons, incidents, released])
+}
+
+impl LessonFile {
+    /// The start of the source, up to the end of the front matter.
+    pub fn front(&self) -> &str {
+        const END: &str = "\n---\n";
+        self.source.find(END).map_or(&self.source, |at| &self.source[..at + END.len()])
+    }
+
+    /// The checksum that identifies the source in links. `hashslot-lab` verifies it.
+    pub fn sum(&self) -> String {
+        let mut digest = Digest::new();
+        digest.bytes(self.source.as_bytes());
+        format!("{:08x}", digest.value() as u32)
+    }
+
+    /// The URL of the source, relative to the web app.
+    pub fn url(&self) -> String {
+        format!("{}?{}", self.site_name, self.sum())
+    }
+}
+
+/// Reads the files named `NUMBER-ID.md`; `prefix` precedes their names on the site.
+fn read_folder(folder: &Path, prefix: &str) -> io::Result<Vec<LessonFile>> {
+    let mut lessons = Vec::new();
+    for path in entries(folder)? {
+        let file = name_of(&path);
+        let parts = file.strip_suffix(".md").and_then(|stem| stem.split_once('-'));
+        let Some((_, id)) = parts.filter(|(number, _)| number.parse::<u16>().is_ok()) else {
+            continue;
+        };
+        let source = fs::read_to_string(&path).map_err(|error| with_path(&path, &error))?;
+        let (id, site_name) = (id.to_owned(), format!("{prefix}{file}"));
+        lessons.push(LessonFile { id, file, site_name, source });
+    }
+    Ok(lessons)
+}
+
+/// Lists a folder, sorted by name.
+fn entries(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let entries = fs::read_dir(folder).map_err(|error| with_path(folder, &error))?;
+    let mut paths = entries.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
+    paths.sort();
+    Ok(paths)
+}
+
+fn name_of(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+fn with_path(path: &Path, error: &io::Error) -> io::Error {
+    io::Error::new(error.kind(), format!("cannot read {}: {error}", path.display()))
+}
