@@ -118,8 +118,8 @@ pub fn Form(props: &Props) -> Html {
         <section class="paste" hidden={props.is_hidden}>
             <h2>{ "What is wrong with my cluster?" }</h2>
             <p>
-                { "Paste what your nodes print, as it is. You get the cause, and a repair that \
-                   was tried on a simulated copy. " }
+                { "Paste what your nodes print, as it is. You get the cause, and a repair or \
+                   advice. The report says whether a repair was tried on a simulated copy. " }
                 <strong>{ "Your text stays in this browser." }</strong>
             </p>
             <textarea id="paste" ref={field} aria-label="The output of your nodes" {onkeydown}
