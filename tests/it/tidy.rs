@@ -15,6 +15,8 @@ struct Ban {
 enum Scope {
     Everywhere,
     Core,
+    /// The Rust code that runs in the browser: the core and the web app.
+    Page,
     /// Everything but the web app, whose input fields have an attribute of that name.
     OutsideTheWeb,
 }
@@ -25,7 +27,7 @@ const fn ban(text: &'static str, scope: Scope, instead: &'static str) -> Ban {
 
 const FINISH: &str = "finish it, or leave it out";
 const TIME: &str = "time comes in as an argument";
-const LIBM: &str = "std's differs between native and wasm: use libm";
+const LIBM: &str = "std's differs between native and wasm: use integer arithmetic";
 
 const BANS: &[Ban] = &[
     ban("TODO", Scope::Everywhere, FINISH),
@@ -37,6 +39,7 @@ const BANS: &[Ban] = &[
     ban("for now", Scope::Everywhere, FINISH),
     ban("placeholder", Scope::OutsideTheWeb, FINISH),
     ban("#[ignore", Scope::Everywhere, "a test that is not run shows nothing"),
+    ban("target_arch", Scope::Page, "clippy checks this code for the host only"),
     ban("dbg!", Scope::Everywhere, "take it out"),
     ban("/work/", Scope::Everywhere, "a path of one machine is of no use on another"),
     ban("/tmp/", Scope::Everywhere, "a path of one machine is of no use on another"),
@@ -152,6 +155,7 @@ fn banned_words_are_not_used() {
         let applies = |ban: &&Ban| match ban.scope {
             Scope::Everywhere => true,
             Scope::Core => file.is_core(),
+            Scope::Page => file.is_core() || file.is_in("web/src/"),
             Scope::OutsideTheWeb => !file.is_in("web/"),
         };
         let bans: Vec<&Ban> = BANS.iter().filter(applies).collect();

@@ -1,5 +1,12 @@
 //! Text metrics. SVG does not wrap or clip text, so every label is measured before it is drawn.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use gloo::utils::{body, document, window};
+use wasm_bindgen::JsCast;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+
 /// A font of the stage. The style sheet has a class of the same name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Font {
@@ -45,23 +52,18 @@ impl Font {
 }
 
 /// The advance of a character in em, measured once with the fonts of this browser.
-#[cfg(target_arch = "wasm32")]
 fn advance(font: Font, letter: char) -> f64 {
-    use std::cell::RefCell;
-    use std::collections::BTreeMap;
-
+    // Unit tests run without a browser.
+    if cfg!(test) {
+        return 0.6;
+    }
     thread_local!(static KNOWN: RefCell<BTreeMap<(Font, char), f64>> = RefCell::default());
     KNOWN.with_borrow_mut(|known| {
         *known.entry((font, letter)).or_insert_with(|| measure(font, letter).unwrap_or(1.0))
     })
 }
 
-#[cfg(target_arch = "wasm32")]
 fn measure(font: Font, letter: char) -> Option<f64> {
-    use gloo::utils::{body, document, window};
-    use wasm_bindgen::JsCast;
-    use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
-
     let (weight, token) = match font {
         Font::Sans => (400, "--sans"),
         Font::Bold => (700, "--sans"),
@@ -72,12 +74,6 @@ fn measure(font: Font, letter: char) -> Option<f64> {
     let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.unchecked_into();
     context.set_font(&format!("{weight} 100px {family}"));
     Some(context.measure_text(&letter.to_string()).ok()?.width() / 100.0)
-}
-
-/// A fixed advance for unit tests, which run without a browser.
-#[cfg(not(target_arch = "wasm32"))]
-fn advance(_: Font, _: char) -> f64 {
-    0.6
 }
 
 #[cfg(test)]
