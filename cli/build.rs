@@ -36,8 +36,16 @@ fn find_site(out: &Path) -> io::Result<PathBuf> {
     }
     let here = PathBuf::from(env_var("CARGO_MANIFEST_DIR"));
     let packaged = here.join("site");
-    if packaged.is_dir() {
+    // In a checkout it is a symlink, or a text file where git creates no symlinks.
+    if fs::symlink_metadata(&packaged).is_ok_and(|metadata| metadata.is_dir()) {
         return Ok(packaged);
+    }
+    if here.join("Cargo.toml.orig").exists() {
+        println!(
+            "cargo::error=this crate was packaged without the page: run `make site` in a checkout \
+             that has symlinks, and package it again"
+        );
+        return Err(io::ErrorKind::NotFound.into());
     }
     let root = here.parent().unwrap_or(&here);
     match root.ancestors().any(|folder| folder.ends_with("git/checkouts")) {
