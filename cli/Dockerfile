@@ -1,5 +1,5 @@
-# The program alone: `docker run -p 7878:7878 hashslot`. Its folder is made by .ci/package, which puts
-# the program there with the few libraries that it needs.
+# `docker run -p 7878:7878 hashslot`. .ci/package assembles the build context: the program of the
+# wheel, and its shared libraries.
 FROM scratch
 COPY . /
 EXPOSE 7878
