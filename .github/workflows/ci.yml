@@ -1,4 +1,4 @@
-# Runs .ci/run for every pull request and every change of main.
+# Runs the three parts of .ci/run in parallel, for every pull request and every change of main.
 name: ci
 on:
   pull_request:
@@ -10,18 +10,39 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  ci:
+  check:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: test, command: make test, minutes: 45 }
+          - { name: lint, command: make lint, minutes: 25 }
+          - { name: real-nodes, command: .ci/real-nodes, minutes: 35 }
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    # Debian 12 has Redis 7.0.15. The Docker engine of the tests and nftables need the privileges.
+    timeout-minutes: ${{ matrix.minutes }}
+    # Debian 12 has Redis 7.0.15. nftables needs the privileges; the Docker engine of .ci/docker
+    # needs them and the host's cgroup namespace.
     container:
       image: rust:1.95-bookworm
-      options: --privileged --init --shm-size 2g
+      options: --privileged --cgroupns host --init --shm-size 2g
     steps:
       - uses: actions/checkout@v4
-      - run: rustup component add clippy rustfmt
-      - run: .ci/run
-      - if: failure()
+      - if: matrix.name == 'lint'
+        run: rustup component add clippy rustfmt
+      # .ci/setup installs actionlint with it.
+      - if: matrix.name == 'lint'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-version: 2.3.2-0
+          init-shell: none
+      - uses: Swatinem/rust-cache@v2
+        with:
+          key: ${{ matrix.name }}-${{ hashFiles('.ci/setup') }}
+          cache-directories: .tools
+          save-if: ${{ github.ref == 'refs/heads/main' }}
+      - run: ${{ matrix.command }}
+      - if: failure() && matrix.name == 'test'
         uses: actions/upload-artifact@v4
         with:
           name: screenshots

@@ -10,13 +10,22 @@ jobs:
   conformance:
     runs-on: ubuntu-latest
     timeout-minutes: 150
-    # Debian 12 has Redis 7.0.15. The Docker engine of the tests and nftables need the privileges.
+    # The same container as in ci.yml.
     container:
       image: rust:1.95-bookworm
-      options: --privileged --init --shm-size 2g
+      options: --privileged --cgroupns host --init --shm-size 2g
     steps:
+      # `cargo install --git` clones this checkout, so it must not be shallow.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
+      # .ci/servers installs Redis 8.8 with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-version: 2.3.2-0
+          init-shell: none
+      - uses: Swatinem/rust-cache@v2
       - run: make conformance
       - if: always()
         uses: actions/upload-artifact@v4
