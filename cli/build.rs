@@ -1,9 +1,9 @@
 //! Build script: embeds each file of the web app in the binary, plain and compressed.
 //!
-//! The site directory is the first of: `HASHSLOT_SITE`; `site` beside this file, in a packaged
-//! crate; `target/site`, the output of `make site`. A clean clone has none: the file table is then
-//! empty, the build still succeeds, and `serve` explains how to build the web app. With
-//! `cargo install --git` the user has no clone to build it in, so this script builds it.
+//! The site directory is the first of: `HASHSLOT_SITE`; `site` beside this file, which a packaged
+//! crate must have; `target/site`, the output of `make site`. A clean clone has none: the file
+//! table is then empty, the build still succeeds, and `serve` explains how to build the web app.
+//! With `cargo install --git` the user has no clone to build it in, so this script builds it.
 //!
 //! Files are compressed once at build time, never while serving a request. The output is `site.rs`
 //! in `OUT_DIR`, an array of `File`.
