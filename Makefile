@@ -46,6 +46,7 @@ pictures: build ## Retake the pictures of the README, the docs and the course pa
 	node .ci/pictures/main.mjs
 
 package: ## Write the packages to target/packages, and try each
+	.ci/setup containers
 	.ci/docker .ci/package
 
 bench: site ## Measure speed and size, into target/bench.json

@@ -2,7 +2,7 @@
 //! `OUT_DIR`.
 //!
 //! In the repository the lessons are in `docs/lessons` and `tests/released`. A packaged crate
-//! can hold only its own folder, so it has them at the same paths under `texts`.
+//! can hold only its own folder, so `texts` has symlinks to them, unless git creates none.
 //!
 //! A wasm build embeds only each lesson's front matter, and with the feature `runtime-catalogue`
 //! nothing: it then does not depend on any lesson file.
@@ -31,7 +31,7 @@ fn main() -> io::Result<()> {
 fn read_tables() -> io::Result<[Vec<LessonFile>; 3]> {
     let here = PathBuf::from(variable("CARGO_MANIFEST_DIR"));
     let packaged = here.join("texts");
-    let root = if packaged.is_dir() { packaged } else { here.join("../..") };
+    let root = if packaged.join("docs/lessons").is_dir() { packaged } else { here.join("../..") };
     for folder in scan::FOLDERS {
         println!("cargo::rerun-if-changed={}", root.join(folder).display());
     }

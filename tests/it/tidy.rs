@@ -132,7 +132,7 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>) {
     entries.sort();
     for path in entries {
         let name = path.file_name().unwrap().to_str().unwrap();
-        if WRITTEN_BY_TOOLS.contains(&name) {
+        if WRITTEN_BY_TOOLS.contains(&name) || path.is_symlink() {
             continue;
         }
         if path.is_dir() {

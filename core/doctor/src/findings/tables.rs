@@ -2,7 +2,8 @@
 //!
 //! These rules need no copy, so they also serve for a cluster that is too large, a table that is
 //! incomplete, and tables that contradict each other. They also cover what a table shows only for a
-//! moment of the copy, such as a handshake. Their repairs are untried.
+//! moment of the copy, such as a handshake. Their repairs are untried, except that of an open
+//! slot.
 
 use hashslot_base::SlotSet;
 use hashslot_lab::view::{Sentence, counted};
