@@ -1,6 +1,7 @@
 //! Build tasks that are too involved for the Makefile.
 
 mod api;
+mod course_page;
 mod intro;
 mod lessons;
 mod server;

@@ -13,7 +13,7 @@ use wasm_encoder::{CustomSection, Section};
 
 use crate::lessons::{LessonFile, Lessons};
 use crate::wasm::Module;
-use crate::{intro, root};
+use crate::{course_page, intro, root};
 
 /// Replaced by the build id in the files of `web/static`.
 const BUILD_MARKER: &str = "BUILD_OF_THE_SITE";
@@ -41,6 +41,8 @@ impl Site {
         let lessons = Lessons::read()?;
         let mut assets = read_folder(&root().join("web/static"))?;
         assets.insert("lab.css".into(), format!("{}/* {BUILD_MARKER} */\n", style_sheet()?));
+        let course = course_page::with_index(&assets["lessons.html"], lessons.current())?;
+        assets.insert("lessons.html".into(), course);
         assets.insert("intros.json".into(), intros(lessons.current()));
         assets.insert("hashslot.js".into(), module.bindings.clone() + &build_check());
         let texts = lessons.all().map(|lesson| (lesson.site_name.clone(), lesson.source.clone()));

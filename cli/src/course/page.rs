@@ -2,7 +2,8 @@
 //!
 //! It is static HTML, so it renders at once and works without scripts. `web/static/lessons.js` adds
 //! progress, search and pictures. The page of the built-in course is the golden file
-//! `web/static/lessons.html`; a test writes it.
+//! `web/static/lessons.html`; a test writes it. In place of the search index it has the ids of the
+//! lessons, which `cargo xtask site` indexes, so that it does not change with their prose.
 
 use hashslot_core::lab::{BUILTIN_INCIDENTS, BuiltinLesson, CHAPTERS, Chapter, ONE_HOUR};
 use serde_json::json;
@@ -24,10 +25,13 @@ const HERO_FIGURE: &str = r#"<div class="course-live">
 impl Course {
     /// Renders the course page; `build` is the build ID appended to asset URLs.
     pub fn page(&self, build: &str) -> String {
+        self.render(build, &search::index(self.entries.iter().map(|entry| &entry.stems)))
+    }
+
+    fn render(&self, build: &str, index: &str) -> String {
         let title = escaped(&self.title);
         let start = self.entries.first().map_or("index.html#page".to_owned(), href);
         let count = self.entries.len();
-        let index = search::index(&self.entries);
         let (figure, path, lessons) = match self.is_built_in {
             true => (HERO_FIGURE, self.one_hour(), self.chapters() + &incidents()),
             false => ("", String::new(), self.list(0..count, "h3")),
@@ -199,7 +203,7 @@ mod tests {
     use std::path::Path;
     use std::{env, fs};
 
-    use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON};
+    use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON, course_order};
 
     use super::*;
     use crate::course::Text;
@@ -210,12 +214,13 @@ mod tests {
     #[test]
     fn the_list_beside_the_lab_is_that_of_the_program() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/lessons.html");
-        let page = Course::built_in().page(BUILD);
+        let ids = json!(course_order().collect::<Vec<_>>());
+        let page = Course::built_in().render(BUILD, &ids.to_string());
         if env::var_os("UPDATE_GOLDEN").is_some() {
             fs::write(&file, &page).unwrap();
         }
         let written = fs::read_to_string(&file).unwrap_or_default();
-        assert!(page == written, "write it again: UPDATE_GOLDEN=1 cargo test -p hashslot --lib");
+        assert!(page == written, "write it again: UPDATE_GOLDEN=1 make test PARTS=units");
     }
 
     #[test]
@@ -226,6 +231,22 @@ mod tests {
         let intro = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/intro.js");
         let constant = format!("FIRST_LESSON = \"{FIRST_LESSON}\"");
         assert!(fs::read_to_string(intro).unwrap().contains(&constant));
+    }
+
+    #[test]
+    fn terms_of_redis_lead_to_their_lessons() {
+        let entries = Course::built_in().entries;
+        for (word, lesson) in [
+            ("crossslot", "hash-slots"),
+            ("resharding", "open-slots"),
+            ("eviction", "memory"),
+            ("ttl", "caches"),
+        ] {
+            let has_word = |entry: &&Entry| entry.stems.is_superset(&search::stems(word));
+            let found: Vec<&Entry> = entries.iter().filter(has_word).collect();
+            assert!(found.iter().any(|entry| entry.key == lesson), "{word}");
+            assert!(found.len() < entries.len() / 2, "{word}");
+        }
     }
 
     #[test]

@@ -1,14 +1,12 @@
 //! The full-text index of a course: an inverted index from word stems to lessons.
 //!
 //! `web/static/lessons.js` queries it. The index carries the stemmer's parameters, so that the
-//! script stems a query by the same rule.
+//! script stems a query by the same rule. `xtask` includes this file, to index the built-in lessons.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use serde_json::json;
-
-use super::Entry;
 
 /// The stemmer strips the first of these that leaves at least `STEM_MIN` characters.
 const SUFFIXES: [&str; 10] = ["ions", "ence", "ion", "ing", "ies", "ed", "es", "e", "s", "y"];
@@ -33,12 +31,12 @@ fn stem(word: &str) -> &str {
     stems.find(|stem| stem.chars().count() >= STEM_MIN).unwrap_or(word)
 }
 
-/// The index as JSON; a lesson is named by its position in `entries`. Stems are alphanumeric, so
+/// The index as JSON; a lesson is named by its position in `lessons`. Stems are alphanumeric, so
 /// the result needs no escaping inside a `<script>` element.
-pub fn index(entries: &[Entry]) -> String {
+pub fn index<'a>(lessons: impl Iterator<Item = &'a BTreeSet<String>>) -> String {
     let mut stems: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for (position, entry) in entries.iter().enumerate() {
-        for stem in &entry.stems {
+    for (position, lesson) in lessons.enumerate() {
+        for stem in lesson {
             stems.entry(stem).or_default().push(position);
         }
     }
@@ -47,27 +45,7 @@ pub fn index(entries: &[Entry]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::Value;
-
     use super::*;
-    use crate::course::Course;
-
-    #[test]
-    fn terms_of_redis_lead_to_their_lessons() {
-        let entries = Course::built_in().entries;
-        let index: Value = serde_json::from_str(&index(&entries)).unwrap();
-        for (word, lesson) in [
-            ("crossslot", "hash-slots"),
-            ("resharding", "open-slots"),
-            ("eviction", "memory"),
-            ("ttl", "caches"),
-        ] {
-            let position = entries.iter().position(|entry| entry.key == lesson).unwrap();
-            let found = index["stems"][stem(word)].as_array().expect(word);
-            assert!(found.contains(&json!(position)), "{word}");
-            assert!(found.len() < entries.len() / 2, "{word}");
-        }
-    }
 
     #[test]
     fn forms_of_a_word_share_a_stem() {
