@@ -358,7 +358,7 @@ fn an_edit_keeps_the_encoding_and_the_endings_of_other_lines() {
 
 #[test]
 fn the_stored_draft_of_format_1_opens() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("released/draft-1.txt");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("released/3bca6030/drafts/draft-1.txt");
     let draft = Draft::load(&fs::read_to_string(path).unwrap()).unwrap();
     assert_eq!((draft.file_name().as_str(), draft.title()), ("keys.md", "Keys"));
     assert_eq!(draft.bytes(), b"\xef\xbb\xbf---\r\ntitle: Keys\r\n");

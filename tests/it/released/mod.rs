@@ -1,20 +1,24 @@
 //! Compatibility with released commits. `tests/released/README.md` describes the stored files, and
 //! how `STORE_RELEASE=<commit>` writes them for a new release.
 
+mod classes;
 mod names;
 #[cfg(unix)]
 mod routes;
+mod state;
 mod stored;
+mod writer;
 
-// Each of these must compile; the programs must also run.
+/// Compiles only while every name of `rust-names.txt` exists. `tests/build.rs` generates it.
 #[cfg(unix)]
+#[allow(warnings, clippy::all, clippy::unwrap_used)]
+mod rust_names {
+    include!(concat!(env!("OUT_DIR"), "/rust_names.rs"));
+}
+
 #[rustfmt::skip]
-#[path = "../../released/6928b8e/api.rs"]
-mod api_6928b8e;
-#[cfg(unix)]
-#[rustfmt::skip]
-#[path = "../../released/cd5da01/api.rs"]
-mod api_cd5da01;
+#[path = "../../released/3bca6030/program.rs"]
+mod program_3bca6030;
 #[rustfmt::skip]
 #[path = "../../released/6928b8e/program.rs"]
 mod program_6928b8e;
@@ -23,10 +27,13 @@ mod program_6928b8e;
 mod program_cd5da01;
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::fmt::Debug;
+use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use hashslot_tests::root;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 /// The folder of each release.
 fn releases() -> Vec<PathBuf> {
@@ -34,13 +41,49 @@ fn releases() -> Vec<PathBuf> {
     let mut folders: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     folders.retain(|path| path.is_dir());
     folders.sort();
-    assert!(folders.len() >= 2, "{folders:?}");
+    assert!(folders.len() >= 3, "{folders:?}");
     folders
 }
 
 /// The folder of the release named by `STORE_RELEASE`, if it is set.
 fn new_release() -> Option<PathBuf> {
     Some(root().join("tests/released").join(env::var_os("STORE_RELEASE")?))
+}
+
+/// The files with this extension in the `kind` folder of every release.
+fn stored(kind: &str, ending: &str) -> Vec<PathBuf> {
+    let folders = releases().into_iter().map(|release| release.join(kind));
+    let mut found: Vec<PathBuf> = folders
+        .filter(|folder| folder.is_dir())
+        .flat_map(|folder| fs::read_dir(folder).unwrap())
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.extension().is_some_and(|extension| extension == ending))
+        .collect();
+    found.sort();
+    found
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+/// Reads the state that is stored beside the file at `path`.
+fn state_beside<T: DeserializeOwned>(path: &Path) -> T {
+    serde_json::from_str(&read(&path.with_extension("json"))).unwrap()
+}
+
+/// With `UPDATE_GOLDEN`, replaces the state that is stored beside the file at `path`.
+fn update_state(path: &Path, found: &impl Serialize) {
+    if env::var_os("UPDATE_GOLDEN").is_some() {
+        let text = serde_json::to_string_pretty(found).unwrap() + "\n";
+        fs::write(path.with_extension("json"), text).unwrap();
+    }
+}
+
+/// Asserts that `found` is the state that is stored beside the file at `path`.
+fn assert_state<T: Debug + PartialEq + Serialize + DeserializeOwned>(path: &Path, found: &T) {
+    update_state(path, found);
+    assert_eq!(*found, state_beside(path), "{}", path.display());
 }
 
 /// Asserts that `today` contains every line of each release's stored `list`.
@@ -55,7 +98,7 @@ fn assert_still_there(list: &str, today: &BTreeSet<String>) {
         if list == "python.txt" && release.ends_with("cd5da01") {
             continue;
         }
-        let text = fs::read_to_string(release.join(list)).unwrap();
+        let text = read(&release.join(list));
         assert!(text.lines().count() > 10, "{list} is a short list");
         let gone: Vec<&str> = text.lines().filter(|line| !today.contains(*line)).collect();
         assert!(gone.is_empty(), "{list} of {}: gone are {gone:#?}", release.display());
@@ -73,8 +116,6 @@ fn a_program_written_against_6928b8e_runs() {
 }
 
 #[test]
-fn a_link_to_a_diagnosis_opens_to_its_text() {
-    let stored = |name| fs::read_to_string(root().join("tests/released").join(name)).unwrap();
-    let text = hashslot_core::lab::paste_link::read(&stored("diagnose-1.link"));
-    assert_eq!(text, Ok(stored("diagnose-1.txt")));
+fn a_program_written_against_3bca6030_runs() {
+    program_3bca6030::main();
 }

@@ -4,23 +4,24 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use hashslot_core::lab::BUILTIN_LESSONS;
+use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::sim::condition::FORMS;
 use hashslot_core::sim::step::{Line, VERBS};
-use hashslot_tests::{binary, root, shape};
+use hashslot_tests::{binary, class, root, shape};
 
-use super::{assert_still_there, new_release, releases};
+use super::{assert_still_there, new_release, releases, stored};
 
-fn print(args: &[&str]) -> String {
+fn print(args: &[&str], codes: &[i32]) -> String {
     let output = Command::new(binary()).args(args).current_dir(root()).output().unwrap();
-    assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
+    let is_expected = output.status.code().is_some_and(|code| codes.contains(&code));
+    assert!(is_expected, "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()
 }
 
 /// Collects the subcommands, options and named values from the help texts, recursively, each
 /// prefixed with its command.
 fn collect_help_names(command: &[&str], found: &mut BTreeSet<String>) {
-    let help = print(&[command, &["--help"]].concat());
+    let help = print(&[command, &["--help"]].concat(), &[0]);
     let (mut part, mut option) = ("", String::new());
     let mut add = |words: &[&str]| found.insert([command, words].concat().join(" "));
     let mut commands = Vec::new();
@@ -62,27 +63,44 @@ fn commands_options_and_values_stay() {
     assert_still_there("command-line.txt", &found);
 }
 
+/// Runs a command that must end with one of the exit `codes`, and adds the fields that it prints.
+fn collect_fields(args: &[&str], codes: &[i32], found: &mut BTreeSet<String>) {
+    for line in print(args, codes).lines() {
+        let value: serde_json::Value = serde_json::from_str(line).unwrap();
+        let kind = value["kind"].as_str().unwrap_or_default().to_owned();
+        let paths = shape::of(&value).into_iter();
+        found.extend(paths.map(|path| format!("{} {kind} {path}", args[0])));
+    }
+}
+
 #[test]
 fn the_fields_of_json_stay() {
     let mut found = BTreeSet::new();
     for args in [
         &["run", "8", "--json"][..],
         &["run", "3", "--json"],
-        &["test", "--json"],
         &["slot", "--json", "{a}b", "c"],
         &["run", "1", "--json"],
+        &["run", "the-new-shop", "--json"],
+        &["run", "tests/released/6928b8e/sessions/just-opened.session", "--json"],
         &["events", "8", "--as", "json", "--all"],
         &["explore", "--find", "stale-replica", "--json"],
         &["odds", "tests/released/6928b8e/findings/two-masters.md", "--tries", "10", "--json"],
         &["results", "tests/released/6928b8e/results", "--json"],
+        &["results", "tests/released/3bca6030/results", "--json"],
         &["sweep", "replicas", "1", "--runs", "2", "--json"],
     ] {
-        for line in print(args).lines() {
-            let value: serde_json::Value = serde_json::from_str(line).unwrap();
-            let kind = value["kind"].as_str().unwrap_or_default().to_owned();
-            let paths = shape::of(&value).into_iter();
-            found.extend(paths.map(|path| format!("{} {kind} {path}", args[0])));
-        }
+        collect_fields(args, &[0], &mut found);
+    }
+    // A lesson with a wrong output has a finding, and its update has a change.
+    let folder = tempfile::tempdir().unwrap();
+    let lesson = folder.path().join("wrong.md");
+    fs::write(&lesson, class::LESSON.replacen("\nOK\n", "\nDONE\n", 1)).unwrap();
+    collect_fields(&["test", lesson.to_str().unwrap(), "--json"], &[1], &mut found);
+    collect_fields(&["test", lesson.to_str().unwrap(), "--json", "--update"], &[0], &mut found);
+    for paste in stored("diagnoses", "txt") {
+        // The exit code says whether the cluster has a fault.
+        collect_fields(&["doctor", paste.to_str().unwrap(), "--json"], &[0, 1], &mut found);
     }
     assert_still_there("json.txt", &found);
 }
@@ -92,7 +110,7 @@ fn steps_and_conditions_stay() {
     if let Some(folder) = new_release() {
         let steps = VERBS.iter().map(|verb| format!("{}\n", verb.example));
         let conditions = FORMS.iter().map(|form| format!("$ run until {}\n", form.example));
-        let lessons = BUILTIN_LESSONS.iter().flat_map(|lesson| lesson.source.lines());
+        let lessons = BuiltinLesson::all().flat_map(|lesson| lesson.source.lines());
         let used = lessons.filter(|line| line.starts_with("$ ") && Line::parse(line).is_ok());
         let all: BTreeSet<String> =
             steps.chain(conditions).chain(used.map(|line| format!("{line}\n"))).collect();
