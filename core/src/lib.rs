@@ -76,28 +76,153 @@ pub use {
 #[allow(deprecated)]
 #[doc(hidden)]
 pub use compat::{data, explore, study, words, world};
-#[doc(inline)]
-pub use {
-    hashslot_analysis as analysis, hashslot_base as base, hashslot_doctor as doctor,
-    hashslot_sim as sim, hashslot_store as store,
-};
+
+// Every name below is a promise to users, so each layer's items are listed and no crate is
+// re-exported whole. A front end that alone needs an item depends on the layer's crate.
+
+pub mod base {
+    //! Base types of the hashslot simulator: time, RNG, ids, hash slots, digests and argument
+    //! quoting.
+
+    #[doc(hidden)]
+    pub use hashslot_base::compat;
+    #[doc(inline)]
+    pub use hashslot_base::{
+        ActorId, Addr, ConnId, ConnMap, DecodeError, Digest, Document, EventId, Layer, Layers,
+        LineKind, NameMap, NodeId, ParseDurationError, QuoteError, QuoteProblem, SLOT_COUNT,
+        SimDuration, SimRng, Slot, SlotRange, SlotSet, TextError, TextFormat, Time, Word,
+        escape_arg, hash_tag, is_cjk, narrow, narrowed, nearest, push_quoted, quote_arg,
+        slot_of_key, split_args, split_bytes, split_words,
+    };
+}
+
+pub mod store {
+    //! The data layer of a single Redis server: the keyspace, the data types and their commands,
+    //! RESP and RDB.
+    //!
+    //! Each command is a table entry defined next to its handler. [`execute`] looks it up, checks
+    //! the arity and runs it on a [`Keyspace`]. The resulting [`Outcome`] is plain data: the reply,
+    //! the commands to propagate, and the modified keys. This layer knows nothing of slot ownership
+    //! or migration.
+
+    #[doc(hidden)]
+    pub use hashslot_store::compat;
+    #[doc(inline)]
+    pub use hashslot_store::{
+        AccessTracking, Args, Aux, BeginSearch, BlockRequest, Categories, CommandReader, Context,
+        DATABASES, DataCommand, Dialect, EncodingLimits, EventClasses, Expiry, FindKeys, Flags,
+        Function, Group, IntegerSharing, KeyAccess, KeyEvent, KeyRule, KeySpec, KeyUse, Keyspace,
+        Libraries, Library, Limits, LookupStats, MemoryAccounting, MemoryUsage, NEWER_COMMANDS,
+        Outcome, Peer, PrintForm, Protocol, ProtocolError, Reply, Role, SLOT_LINK_BYTES,
+        ScriptFlags, Spec, Value, active_expire, append_footer, c_text, command_len, data_commands,
+        dataset_digest, debug_object, debug_sdslen, decode_command, decode_reply,
+        encode_array_head, encode_command, encode_reply, execute, field_expiries,
+        find_data_command, for_each_chunk, format_digits, format_double, glob_matches,
+        has_valid_footer, in_transaction, int_argument, integer_argument, keyspace_lookups,
+        parse_function_dump, parse_integer, print_reply, push_command, random_key, rdb_file,
+        sha1_hex, shortest_double, subcommands, unknown_command, unknown_subcommand, value_digest,
+    };
+}
 
 /// One Redis process as a pure state machine: server, cluster protocol and Sentinel.
 pub mod node {
     #[doc(inline)]
-    pub use hashslot_node::*;
+    pub use hashslot_node::{
+        Alert, Announced, AuthFailure, BacklogMiss, Blocker, Body, BrokenRule, BusRules,
+        CausedEffect, CommandRules, ConfError, Config, CorruptNodesConf, DiskError, Effect,
+        Effects, ElectionImpossible, Endpoint, EpochSet, Exchanged, Fact, FailCleared, FailedWrite,
+        FailoverRules, FailoverWay, FailureScope, Figure, Flags, Fsync, FullSyncReason, Gauges,
+        Gossip, GossipPick, HandoverRefused, HandshakeError, Hardware, Header, Health, Identity,
+        ImportReason, Input, Kind, LinkPhase, Linked, LoadedDataset, LoadedFrom, Manual, Message,
+        MigrationFailure, MigrationRefused, MonitoredMaster, Node, NodesConf, NotContinued, Notice,
+        Open, Opinion, Packet, PeerIdx, PeerView, PendingWork, Profile, Progress, Publication,
+        PubsubRouting, QuorumCheck, RandomChoice, Reassignment, ReplId, ReplMessage,
+        ReplconfOption, ReplicaBuffer, ReplicaReason, ResetKind, Role, Round, Service,
+        SettingGroup, Setup, SharedMessage, Signal, StateHeld, StateReason, Switch, Topic,
+        UnknownVersion, Update, UpdateIgnored, Version, VoteIgnored, VoteRefused, Work, WorkStatus,
+        all_specs, digest_heartbeat, process_id, sample_gossip_entries, sample_ping_target,
+        spec_of, specs,
+    };
+    #[doc(hidden)]
+    pub use hashslot_node::{Times, compat};
 
     #[doc(hidden)]
     pub use crate::compat::node::*;
 }
 
+pub mod sim {
+    //! The deterministic discrete-event simulator.
+    //!
+    //! A [`World`] is the current state of a simulation: the actors, the network between them, and
+    //! the event queue. `step_once` dispatches the next queue entry; `apply` executes a user's
+    //! step. Everything that happens is an event, recorded in the [`Trace`] that the caller passes
+    //! in.
+    //!
+    //! A world is a value. Cloning is cheap because actors and connections are copy-on-write;
+    //! rewinding means replaying from an earlier clone.
+    //!
+    //! A world also evaluates conditions, checks invariants and hazards, and accepts connections
+    //! from external clients. A [`Session`] adds history, rewinding and branches.
+
+    #[doc(hidden)]
+    pub use hashslot_sim::compat;
+    #[doc(inline)]
+    pub use hashslot_sim::{
+        Client, Error, Event, EventKind, ExternalInput, ExternalOutput, Level, PendingStep,
+        Session, Setup, StepWait, Trace, WaitOutcome, Workload, World, actor, bootstrap, checker,
+        client, condition, directory, event, external, network, placement, redis_cli, scheduler,
+        session, step, trace, wait,
+    };
+}
+
 /// The interactive lab that the web app drives through requests and responses.
 pub mod lab {
+    #[doc(hidden)]
+    pub use hashslot_lab::compat;
     #[doc(inline)]
-    pub use hashslot_lab::*;
+    pub use hashslot_lab::{
+        Arrow, BUILTIN_INCIDENTS, BUILTIN_LESSONS, BuiltinLesson, CHAPTERS, Chapter, Check, Clock,
+        FIRST_LESSON, Fetch, LINK_LEAD, Lab, Lane, LessonInfo, LessonState, Live, Mark, ONE_HOUR,
+        Pause, Player, Reason, Request, RequestKind, Response, ResponseKind, ServedStatus,
+        StepRecord, ViewState, WatchMode, authoring, class, course_order, diagnosis, hand_in,
+        incident, inspect, lesson, lines_of, mended_address, own_key, paste_link, perform, printed,
+        sandbox, setup_of, survival, view,
+    };
 
     #[doc(hidden)]
     pub use crate::compat::lab::*;
+}
+
+pub mod analysis {
+    //! Studies: analyses of a whole run or of many runs, shared by the web app and the CLI.
+    //!
+    //! A study is divided into jobs that can run in parallel. It starts either from a saved run, or
+    //! from a cluster specification on which it plays its own runs.
+
+    #[doc(inline)]
+    pub use hashslot_analysis::{
+        Candidates, Change, ClusterSpec, Comparison, Continuation, Cost, DelayedStep, Experiment,
+        FailedRun, Fork, Job, LessonText, METRICS, Metric, MinimalRun, Odds, OddsPoint, OddsReport,
+        Outcome, Property, SavedRun, Search, SearchFinding, SearchStrategy, SeededCluster, Seeds,
+        Series, SeriesStats, Side, SingleJob, Spread, Study, Sweep, ddmin, deploy, diagram, export,
+        histogram, link_to, measure, random_faults, search, shrink,
+    };
+}
+
+pub mod doctor {
+    //! Diagnosis of a real cluster from the text that its nodes and tools print.
+    //!
+    //! 1. [`paste`] reads the text into tables of nodes, INFO fields, settings, log entries and
+    //!    errors.
+    //! 2. `copy` rebuilds the cluster in the simulator. There the rules of Why find the problems
+    //!    and try the repairs, which `findings` restates for the real cluster. [`capture`] writes
+    //!    the same copy as a lesson.
+    //! 3. `symptoms` recognises the problems that logs, settings and errors state directly.
+    //!
+    //! The result is a [`Report`]. Addresses in the text are only values: nothing connects to them.
+
+    #[doc(inline)]
+    pub use hashslot_doctor::{Paste, ReadError, Release, Report, capture, examine, paste, report};
 }
 
 /// Lessons: the Markdown format, its parser and its runner.
