@@ -27,7 +27,7 @@ usage: cargo xtask TASK
   site --wasm-pack   the same with wasm-pack, as for the packages; fails if the result differs
   run [OPTIONS]      build the page and serve it; the options are those of `hashslot serve`
   watch [OPTIONS]    the same, and rebuild on every change; --port and --no-open only
-  api CHECKOUT       print a Rust file that names every path that CHECKOUT exports";
+  api COMMIT         add the exported Rust names to the released ones, as those of COMMIT";
 
 fn main() -> ExitCode {
     let args: Vec<String> = env::args().skip(1).collect();
@@ -59,7 +59,7 @@ fn run(args: &[&str]) -> Result<()> {
         ["watch", args @ ..] => {
             watch::run(&Options::parse(args).context("watch takes only --port N and --no-open")?)
         }
-        ["api", checkout] => api::print(Path::new(checkout)),
+        ["api", release] => api::update(release),
         ["help" | "--help" | "-h"] => {
             println!("{USAGE}");
             Ok(())

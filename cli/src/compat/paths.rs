@@ -1,5 +1,5 @@
 //! The paths and names of earlier releases, as deprecated aliases. Nothing in hashslot uses them;
-//! `tests/released/*/api.rs` checks that they compile.
+//! `tests/released/rust-names.txt` lists them, and the tests check that they compile.
 
 #[deprecated(note = "moved to `real::diff`")]
 #[cfg(unix)]
