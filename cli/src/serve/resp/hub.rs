@@ -439,20 +439,16 @@ mod tests {
 
     use super::*;
 
-    /// Tries several times, because the test may not be scheduled in time.
+    /// Catching up advances by at least one slice, however little of its budget is left, and the
+    /// input itself by at most one more.
     #[test]
     fn input_first_catches_up_an_idle_world() {
-        const SLEPT: Duration = Duration::from_millis(80);
         let session = Session::new(Setup { masters: 1, replicas: 0, ..Setup::default() });
-        let slept = session.now() + SimDuration::from_micros(SLEPT.as_micros() as u64);
-        let port = Port::new(7000).expect("it is a port");
-        let is_present = |_| {
-            let clock = Clock::new(Instant::now() - SLEPT, session.now(), 100);
-            let mut hub = Hub::new(session.clone(), clock, None);
-            hub.admit();
-            hub.open(Rc::new(Mailbox::new()), port, None);
-            hub.session().now() >= slept
-        };
-        assert!((0..20).any(is_present));
+        let (idle, begun) = (SLICE + SLICE, session.now());
+        let clock = Clock::new(Instant::now() - Duration::from_micros(idle.micros()), begun, 100);
+        let mut hub = Hub::new(session, clock, None);
+        hub.admit();
+        hub.open(Rc::new(Mailbox::new()), Port::new(7000).expect("it is a port"), None);
+        assert!(hub.session().now() >= begun + idle);
     }
 }
