@@ -5,11 +5,9 @@
 mod addresses;
 mod class;
 mod cli;
-mod determinism;
 mod diagnosis;
 mod docs;
 mod doctor;
-mod english;
 mod exploration;
 mod exports;
 mod failover_timing;

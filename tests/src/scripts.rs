@@ -3,6 +3,9 @@
 use std::fs;
 use std::path::Path;
 
+/// The seeds of the recorded runs with external clients.
+pub const OUTSIDE_SEEDS: [u64; 3] = [1, 2, 3];
+
 /// The name and source of a golden script or a recorded run.
 pub struct ScriptFile {
     /// The relative path, `<concern>/<claim>.txt`.
@@ -34,7 +37,7 @@ pub fn runs() -> Vec<ScriptFile> {
         name: format!("outside, seed {seed}"),
         source: crate::external_clients::recorded(seed),
     };
-    scripts().into_iter().chain((1..=3).map(outside)).collect()
+    scripts().into_iter().chain(OUTSIDE_SEEDS.map(outside)).collect()
 }
 
 /// Maps `work` over the items with one thread per CPU, keeping their order.

@@ -11,18 +11,6 @@ use super::page::{TestLab, has_done, killed};
 const LESSON: &str = "a-master-dies";
 
 #[test]
-fn each_lesson_is_played_to_its_end_in_requests_and_responses() {
-    for builtin in BUILTIN_LESSONS {
-        let mut page = TestLab::at(builtin.id);
-        let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
-        assert!(last.branch().is_none(), "{}", builtin.id);
-        assert!(!last.lesson.done.is_empty(), "{}", builtin.id);
-        let present = page.present();
-        assert!(present.is_present && present.elapsed == last.present, "{}", builtin.id);
-    }
-}
-
-#[test]
 fn a_replica_takes_over_for_its_master() {
     let mut page = TestLab::at(LESSON);
     let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
@@ -42,36 +30,6 @@ fn nothing_is_shown_failed_before_a_node_believes_it() {
     let dead = moment.stage.nodes.iter().find(|node| node.port == 7001).unwrap();
     assert_eq!(dead.opinions.len(), 5);
     assert!(dead.opinions.iter().all(|opinion| opinion.opinion == Opinion::Ok));
-}
-
-/// At each marked moment of each lesson, every node shown as flagging another PFAIL or FAIL has its
-/// own earlier or simultaneous event that says so.
-#[test]
-fn every_opinion_on_the_stage_has_an_event_behind_it() {
-    let mut found = 0;
-    for builtin in BUILTIN_LESSONS {
-        let mut page = TestLab::at(builtin.id);
-        let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
-        for mark in &last.marks {
-            let shown = page.shown(RequestKind::ShowEvent { position: mark.position });
-            for node in &shown.stage.nodes {
-                let is_bad = |opinion| matches!(opinion, Opinion::Pfail | Opinion::Fail);
-                for it in node.opinions.iter().filter(|it| is_bad(it.opinion)) {
-                    let ask = RequestKind::WhyBelief { by: it.by, of: node.port };
-                    let ResponseKind::Why(chain) = page.request(ask) else { panic!("no chain") };
-                    let told = &chain.first().expect("a belief has an event").told;
-                    let place = format!("{}, {}: {}", builtin.id, mark.text, told.text);
-                    assert!(told.elapsed <= shown.elapsed, "{place}");
-                    assert!(told.node == it.by.to_string(), "{place}");
-                    let says_so = told.text.contains("FAIL") || told.text.contains("failed");
-                    let names_it = told.text.contains(&node.port.to_string());
-                    assert!(says_so && names_it, "{place}");
-                    found += 1;
-                }
-            }
-        }
-    }
-    assert!(found > 20, "{found} opinions were seen");
 }
 
 #[test]

@@ -10,38 +10,6 @@ use hashslot_core::view::{Direction, Filter};
 use super::page::{TestLab, has_done, killed};
 
 const LESSON: &str = "a-master-dies";
-/// The maximum length of a built-in lesson's link, in bytes.
-const LINK_MAX: usize = 2_048;
-
-/// Opens the link of `page` in a fresh lab, asserts that the state and the digest are the same, and
-/// returns that lab.
-fn assert_opens_the_same(page: &mut TestLab) -> TestLab {
-    let link = page.link();
-    let (shown, digest) = (page.show(), page.digest());
-    let mut fresh = TestLab::new();
-    let opened = fresh.open("link", &link);
-    assert_eq!(opened.note, None);
-    assert_eq!(opened.shown, shown);
-    assert_eq!(fresh.digest(), digest);
-    assert_eq!(fresh.link(), link, "shared on, it is the same link");
-    fresh
-}
-
-#[test]
-fn a_link_of_each_lessons_end_is_short_and_opens_the_same_in_a_fresh_lab() {
-    for builtin in BUILTIN_LESSONS {
-        let mut page = TestLab::at(builtin.id);
-        page.play_until(|shown| shown.lesson.pause == Pause::Over);
-        page.present();
-        let link = page.link();
-        assert!(link.len() < LINK_MAX, "{}: {} bytes", builtin.id, link.len());
-        let in_an_address = |c: char| c.is_ascii_alphanumeric() || "=.-_".contains(c);
-        assert!(link.chars().all(in_an_address), "{link}");
-        let mut fresh = TestLab::new();
-        assert_eq!(fresh.open("link", &link).id.as_deref(), Some(builtin.id));
-        assert_opens_the_same(&mut page);
-    }
-}
 
 #[test]
 fn a_link_carries_every_step_of_a_lesson() {
@@ -49,7 +17,7 @@ fn a_link_carries_every_step_of_a_lesson() {
     let mut shown = page.show();
     for turn in 0..300 {
         if turn % 5 == 0 {
-            assert_opens_the_same(&mut page);
+            page.reopened();
         }
         if shown.lesson.pause == Pause::Over {
             return;
@@ -70,7 +38,7 @@ fn a_link_carries_own_runs_answers_and_counter_runs() {
     };
     assert_ne!(Some(chosen), right, "the lesson changed: choose another wrong option");
     page.shown(RequestKind::WhatIf { option: 2 });
-    let mut fresh = assert_opens_the_same(&mut page);
+    let mut fresh = page.reopened().0;
     let shown = fresh.show();
     assert!(
         matches!(&shown.lesson.ask, RunnerRequest::Verdict { counter: Some(_), .. }),
@@ -86,12 +54,12 @@ fn a_link_carries_own_runs_answers_and_counter_runs() {
     page.shown(RequestKind::BackToLesson);
     page.shown(RequestKind::Do { line: "$ pause 7000".to_owned() });
     page.shown(RequestKind::BackToLesson);
-    assert_opens_the_same(&mut page);
+    page.reopened();
     let lanes = page.show().lanes.len();
     page.shown(RequestKind::Drop { branch: lanes - 1 });
     page.shown(RequestKind::Switch { branch: lanes - 2 });
     page.shown(RequestKind::Step { direction: Direction::Back, filter: Filter::Moments });
-    let mut fresh = assert_opens_the_same(&mut page);
+    let mut fresh = page.reopened().0;
     assert!(killed(&fresh.present()));
     assert_eq!(
         fresh.shown(RequestKind::BackToLesson).lesson,
@@ -201,7 +169,7 @@ fn a_lesson_that_is_not_shipped_travels_in_its_link() {
     let opened = page.open("mine.md", &source);
     assert_eq!(opened.id, None);
     page.play_until(|shown| shown.lesson.pause == Pause::Over);
-    let mut fresh = assert_opens_the_same(&mut page);
+    let mut fresh = page.reopened().0;
     let lesson =
         match fresh.request(RequestKind::OpenText { file: "l".to_owned(), source: page.link() }) {
             ResponseKind::Opened { lesson, id, .. } => {
@@ -234,7 +202,7 @@ fn a_saved_run_opens_as_the_same_run() {
     assert_eq!(fresh.digest(), digest);
     assert_eq!(fresh.saved().1, text);
     fresh.shown(RequestKind::Do { line: "$ restart 7002".to_owned() });
-    assert_opens_the_same(&mut fresh);
+    fresh.reopened();
 }
 
 #[test]

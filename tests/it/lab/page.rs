@@ -93,6 +93,19 @@ impl TestLab {
         }
     }
 
+    /// Opens the share link in a fresh lab, and asserts that state and digest are the same there.
+    pub fn reopened(&mut self) -> (TestLab, Opened) {
+        let link = self.link();
+        let (shown, digest) = (self.show(), self.digest());
+        let mut fresh = TestLab::new();
+        let opened = fresh.open("link", &link);
+        assert_eq!(opened.note, None);
+        assert_eq!(opened.shown, shown);
+        assert_eq!(fresh.digest(), digest);
+        assert_eq!(fresh.link(), link, "shared on, it is the same link");
+        (fresh, opened)
+    }
+
     /// Saves the run and returns the file name and its contents.
     pub fn saved(&mut self) -> (String, String) {
         match self.request(RequestKind::SaveRun) {

@@ -1,12 +1,10 @@
 //! Goals: how a learner reaches one, which steps count, and that par is the minimum.
 
-use std::fs;
-use std::path::Path;
 use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::{Lab, Pause, Player, Request, RequestKind, ResponseKind, ViewState};
-use hashslot_core::lesson::{Block, Colour, Finding, Flaw, Lesson, RunnerRequest, render_all};
+use hashslot_core::lesson::{Finding, Flaw, Lesson, RunnerRequest};
 
 const LESSON: &str = r#"---
 format: 1
@@ -200,38 +198,16 @@ fn a_link_opens_at_the_goal_as_it_was() {
     assert_eq!(spent(&other.run_lines(&["$ run 10s"])), Some(2));
 }
 
-/// Searches a lesson's goals for cheaper solutions. Returns the number of goals and the findings.
-fn searched(file: &str, source: &str) -> (usize, Vec<Finding>) {
-    let lesson = Arc::new(Lesson::parse(file, source).unwrap());
-    let goals = lesson.blocks.iter().filter(|block| matches!(block, Block::Goal(_))).count();
-    (goals, Player::search(lesson, 20_000))
-}
-
-#[test]
-fn no_solution_costs_less_than_those_in_the_lessons() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/lessons/en");
-    let mut count = 0;
-    for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
-        let (file, source) = (path.display().to_string(), fs::read_to_string(&path).unwrap());
-        let (goals, found) = searched(&file, &source);
-        let lesson = Lesson::parse(&file, &source).unwrap();
-        let found: Vec<_> = found.iter().map(|one| one.diagnostic(&lesson)).collect();
-        assert!(found.is_empty(), "{}", render_all(&found, Colour::Plain));
-        count += goals;
-    }
-    assert!(count >= 22, "{count}");
-}
-
 #[test]
 fn a_search_finds_a_cheaper_solution() {
     let dear = LESSON.replace("solution: kill 7001", "solution: kill 7004\nsolution: kill 7001");
-    let (_, found) = searched("t.md", &dear);
+    let lesson = Arc::new(Lesson::parse("t.md", &dear).unwrap());
+    let found = Player::search(Arc::clone(&lesson), 20_000);
     let [Finding::Goal { flaw: Flaw::Cheaper(steps), .. }] = &found[..] else {
         panic!("{found:?}");
     };
     assert_eq!(steps.len(), 2);
     assert!(steps.contains(&"$ kill 7001".to_owned()), "{steps:?}");
-    let lesson = Arc::new(Lesson::parse("t.md", &dear).unwrap());
     let found = Player::search(lesson, 1);
     assert!(matches!(&found[..], [Finding::Goal { flaw: Flaw::Unproven(1), .. }]), "{found:?}");
 }

@@ -1,11 +1,9 @@
 //! Lesson files: parsing, diagnostics and running.
 
+mod documented;
 mod errors;
 mod forms;
 mod found;
 mod goals;
-mod other_servers;
 mod parser;
 mod runner;
-mod seeds;
-mod shipped;

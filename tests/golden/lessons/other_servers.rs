@@ -1,13 +1,15 @@
 //! Each lesson passes on the newest profiles, or `docs/lessons/other-servers.md` says where not.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 
-use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson, Player};
-use hashslot_core::lesson::{Finding, Lesson};
+use hashslot_core::lab::Player;
+use hashslot_core::lesson::Finding;
 use hashslot_core::node::Version;
 use hashslot_core::sim::step::Line;
-use hashslot_tests::{root, seeds};
+use hashslot_tests::root;
+
+use super::LessonFile;
 
 const PAGE: &str = "docs/lessons/other-servers.md";
 const NEWEST: [Version; 2] = [Version::Redis8_8, Version::Valkey9];
@@ -17,22 +19,18 @@ const STEPS_MAX: usize = 4;
 /// The steps that differ, in backticks as on the page, by lesson file and server.
 type Table = BTreeMap<(String, &'static str), String>;
 
-#[test]
-fn every_lesson_passes_on_the_newest_servers_or_its_differences_are_listed() {
-    let runs: Vec<_> = BUILTIN_LESSONS.iter().flat_map(|it| NEWEST.map(|on| (it, on))).collect();
-    let rows = seeds::play(runs.len() as u64, |index| {
-        let (lesson, version) = runs[index as usize];
-        ((lesson.file.to_owned(), version.title()), differing_steps(lesson, version))
-    });
-    let found: Table = rows.into_iter().filter(|(_, steps)| !steps.is_empty()).collect();
-    let listed = listed();
-    let keys: BTreeSet<_> = found.keys().chain(listed.keys()).collect();
-    let advice = |key: &(String, &'static str)| match found.get(key) {
-        Some(steps) => format!("| [{}](en/{}) | {} | {steps} | ... |", &key.0[..2], key.0, key.1),
-        None => format!("{} passes on {}: remove its row", key.0, key.1),
+pub fn differs_as_listed(file: &LessonFile) {
+    let (listed, name) = (listed(), &file.name);
+    let advice = |version: Version| {
+        let (server, steps) = (version.title(), differing_steps(file, version));
+        let row = listed.get(&(name.clone(), server));
+        match steps.is_empty() {
+            true => row.map(|_| format!("{name} passes on {server}: remove its row")),
+            false => (row != Some(&steps))
+                .then(|| format!("| [{}](en/{name}) | {server} | {steps} | ... |", &name[..2])),
+        }
     };
-    let wrong = keys.into_iter().filter(|key| found.get(key) != listed.get(key));
-    let wrong: Vec<String> = wrong.map(advice).collect();
+    let wrong: Vec<String> = NEWEST.into_iter().filter_map(advice).collect();
     assert!(
         wrong.is_empty(),
         "{PAGE} needs these rows; `hashslot test NUMBER --profile SERVER` shows the output:\n{}",
@@ -40,14 +38,20 @@ fn every_lesson_passes_on_the_newest_servers_or_its_differences_are_listed() {
     );
 }
 
-fn differing_steps(builtin: &BuiltinLesson, version: Version) -> String {
-    let mut lesson = Lesson::parse(builtin.file, builtin.source).unwrap();
+pub fn assert_lists_only(files: &[LessonFile]) {
+    for (name, _) in listed().into_keys() {
+        assert!(files.iter().any(|file| file.name == name), "{PAGE} lists {name}, which is gone");
+    }
+}
+
+fn differing_steps(file: &LessonFile, version: Version) -> String {
+    let mut lesson = file.parse();
     if lesson.front.version == version {
         return String::new();
     }
     lesson.front.version = version;
     let player = Player::test(lesson.into());
-    let lines: Vec<&str> = builtin.source.lines().collect();
+    let lines: Vec<&str> = file.source.lines().collect();
     let mut steps: Vec<String> = Vec::new();
     for finding in player.findings() {
         let step = format!("`{}`", step_of(finding, &lines).replace('|', "\\|"));

@@ -2,7 +2,7 @@
 //!
 //! The golden scripts produce most sentences; events for the rest are built by hand here.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 use hashslot_core::Session;
@@ -19,8 +19,46 @@ use hashslot_core::sim::client::{ClientNote, Failure, Recovery, Redirect, Timing
 use hashslot_core::sim::event::{Event, EventKind};
 use hashslot_core::sim::step::{Line, Query};
 use hashslot_core::view::{Names, Sentence, english, sentence_of};
-use hashslot_digest::Script;
-use hashslot_tests::scripts::{ScriptFile, par_map, scripts};
+
+/// The keys of the templates that a run uses. Asserts that each sentence fits its template.
+pub fn checked_templates(player: &Player) -> BTreeSet<String> {
+    let (names, trace) = (Names::of(player.session().world()), player.session().trace());
+    let of_events = trace.from(trace.start()).map(|event| sentence_of(event, &names));
+    checked_keys(of_events.chain(answers_in(player)))
+}
+
+/// Asserts that the tables are well-formed, and have no templates but those `in_scripts` and those
+/// of rare events.
+pub fn assert_all_used(in_scripts: BTreeSet<String>) {
+    for table in english::tables() {
+        assert!(table.is_sorted_by(|one, other| one.0 < other.0));
+        table.iter().for_each(|(_, template)| assert!(!fields_of(template).contains("")));
+    }
+    let used = &in_scripts | &checked_keys(sentences_of_rare_events().into_iter());
+    let keys = english::tables().flatten().map(|(key, _)| *key);
+    // The tests of diagnoses and goals cover these sentences, which have no fields.
+    let elsewhere = ["advice-goal", "outlook-unknown", "remedy-untried"];
+    let unused: Vec<&str> =
+        keys.filter(|key| !used.contains(*key) && !elsewhere.contains(key)).collect();
+    assert!(unused.is_empty(), "{unused:#?}");
+}
+
+/// Compares each combination of key and field names with its template, once.
+fn checked_keys(sentences: impl Iterator<Item = Sentence>) -> BTreeSet<String> {
+    let mut checked: BTreeMap<String, Sentence> = BTreeMap::new();
+    for sentence in sentences {
+        if checked.get(&sentence.key).is_some_and(|known| has_same_fields(known, &sentence)) {
+            continue;
+        }
+        assert_eq!(template_error(&sentence), None);
+        checked.insert(sentence.key.clone(), sentence);
+    }
+    checked.into_keys().collect()
+}
+
+fn has_same_fields(one: &Sentence, other: &Sentence) -> bool {
+    one.fields.iter().map(|(name, _)| name).eq(other.fields.iter().map(|(name, _)| name))
+}
 
 /// The `{field}` names in a template.
 fn fields_of(template: &str) -> BTreeSet<&str> {
@@ -39,24 +77,10 @@ fn template_error(sentence: &Sentence) -> Option<String> {
     (!is_exact).then(|| format!("{} is given {given:?} for {template:?}", sentence.key))
 }
 
-/// The sentences of a script's trace: one per template, plus all invalid ones.
-fn sentences_in(found: &ScriptFile) -> Vec<Sentence> {
-    let played = Script::parse(&found.name, &found.source).unwrap().play();
-    let session = played.player.session();
-    let names = Names::of(session.world());
-    let mut keys = BTreeSet::new();
-    let trace = session.trace();
-    let all = trace.from(trace.start()).map(|event| sentence_of(event, &names));
-    let all = all.chain(answers_in(&played.player));
-    all.filter(|sentence| template_error(sentence).is_some() || keys.insert(sentence.key.clone()))
-        .collect()
-}
-
 /// The sentences of the diagnoses and verdicts that a script asks for.
 fn answers_in(player: &Player) -> Vec<Sentence> {
-    if !player.done().iter().any(|it| it.step.starts_with("$ why") || it.step == "$ survival") {
-        return Vec::new();
-    }
+    let asks = |done: &StepRecord| done.step.starts_with("$ why") || done.step == "$ survival";
+    let Some(last) = player.done().iter().rposition(asks) else { return Vec::new() };
     let mut session = Session::new(player.session().setup().clone());
     let play = |done: &StepRecord| match Line::parse(&done.step).unwrap() {
         Line::Ask(Query::Why(node)) => {
@@ -70,7 +94,7 @@ fn answers_in(player: &Player) -> Vec<Sentence> {
             None
         }
     };
-    player.done().iter().filter_map(play).flatten().collect()
+    player.done()[..=last].iter().filter_map(play).flatten().collect()
 }
 
 fn sentences_of_survival(found: Survival) -> Vec<Sentence> {
@@ -86,7 +110,11 @@ fn sentences_of_diagnosis(diagnosis: &Diagnosis) -> Vec<Sentence> {
             all.push(obstacle.reason.clone());
         }
         all.extend(
-            finding.remedies.iter().flat_map(|it| it.actions.iter().chain(&it.loss)).cloned(),
+            finding
+                .remedies
+                .iter()
+                .flat_map(|remedy| remedy.actions.iter().chain(&remedy.loss))
+                .cloned(),
         );
     }
     all
@@ -169,27 +197,4 @@ fn sentences_of_rare_events() -> Vec<Sentence> {
         Event { id, at: Time::ZERO, cause: None, changed: false, kind }
     };
     facts.chain(notes).chain(hazards).map(|kind| sentence_of(&event(kind), &names)).collect()
-}
-
-#[test]
-fn templates_are_sorted_and_their_braces_are_closed() {
-    for table in english::tables() {
-        assert!(table.is_sorted_by(|one, other| one.0 < other.0));
-        table.iter().for_each(|(_, template)| assert!(!fields_of(template).contains("")));
-    }
-}
-
-#[test]
-fn every_template_is_used_with_its_fields() {
-    let in_scripts = par_map(&scripts(), sentences_in).into_iter().flatten();
-    let sentences: Vec<Sentence> = in_scripts.chain(sentences_of_rare_events()).collect();
-    let errors: BTreeSet<String> = sentences.iter().filter_map(template_error).collect();
-    assert!(errors.is_empty(), "{errors:#?}");
-    let used: BTreeSet<&str> = sentences.iter().map(|sentence| sentence.key.as_str()).collect();
-    let keys = english::tables().flatten().map(|(key, _)| *key);
-    // The tests of diagnoses and goals cover these sentences, which have no fields.
-    let elsewhere = ["advice-goal", "outlook-unknown", "remedy-untried"];
-    let unused: Vec<&str> =
-        keys.filter(|key| !used.contains(key) && !elsewhere.contains(key)).collect();
-    assert!(unused.is_empty(), "{unused:#?}");
 }
