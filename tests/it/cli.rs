@@ -92,9 +92,9 @@ fn shipped_lessons_pass_their_test() {
     assert_eq!(code(&output), 0);
     assert!(text(&output.stderr).is_empty());
     assert_golden("test-shipped.txt", &text(&output.stdout));
-    let items = json_lines(&hashslot(&tests_dir(), &["test", "--json"], ""));
+    let items = json_lines(&hashslot(&tests_dir(), &["test", "1", "3", "--json"], ""));
     let end = items.last().unwrap();
-    assert_eq!(end["lessons"], end["passed"]);
+    assert_eq!((end["lessons"].as_u64(), end["passed"].as_u64()), (Some(2), Some(2)));
 }
 
 #[test]

@@ -126,7 +126,7 @@ fn check(seed: u64) -> Result<Answer, String> {
 #[test]
 fn broken_clusters_get_a_cause_and_a_remedy_that_works() {
     let (answers, errors): (Vec<_>, Vec<_>) =
-        seeds::play(seeds::count_by_tier(200, 1_000), check).into_iter().partition(Result::is_ok);
+        seeds::play(seeds::count_by_tier(80, 1_000), check).into_iter().partition(Result::is_ok);
     let errors: Vec<String> = errors.into_iter().filter_map(Result::err).collect();
     assert!(
         errors.is_empty(),

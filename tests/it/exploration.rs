@@ -6,6 +6,7 @@
 //! `explore` show, with deliberately broken rules, that each invariant can fail.
 
 use hashslot_core::analysis::random_faults::{SeedReport, Summary, explore, setup};
+use hashslot_core::analysis::{Property, SearchStrategy, SeededCluster};
 use hashslot_tests::seeds;
 
 /// At most one in this many runs may lose slots (see `explore::play`).
@@ -33,6 +34,15 @@ fn no_seed_of_random_faults_breaks_an_invariant() {
         println!("seed {seed:?} reaches: {way}");
         assert!(seed.is_some(), "no seed reaches {way}:\n{summary}");
     }
+}
+
+#[test]
+fn the_search_finds_no_violation_where_all_rules_are_kept() {
+    seeds::play(seeds::count_by_tier(8, 60), |seed| {
+        let cluster = SeededCluster::new(&setup(seed)).unwrap();
+        let found = cluster.search(SearchStrategy::Random, &[Property::Invariant]);
+        assert!(found.runs > 5 && found.leads.is_empty(), "seed {seed}: {:?}", found.leads);
+    });
 }
 
 /// Whether a run reached the hazard variant at index `place`.

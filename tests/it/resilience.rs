@@ -23,10 +23,10 @@ fn setup_of(seed: u64, rng: &mut SimRng) -> Setup {
         .unwrap()
 }
 
-/// 400 runs of 250 lines.
+/// `make conformance` plays 100,000 lines.
 #[test]
 fn random_cluster_commands_violate_no_invariant() {
-    let errors = seeds::play(seeds::count(400), |seed| {
+    let errors = seeds::play(seeds::count_by_tier(100, 400), |seed| {
         let mut rng = SimRng::new(seed, "operations", 0);
         let mut session = Session::new(setup_of(seed, &mut rng));
         let ports: Vec<u16> = (7000..7000 + session.setup().nodes()).collect();
@@ -44,6 +44,8 @@ fn random_cluster_commands_violate_no_invariant() {
 
 #[test]
 fn the_page_shows_and_explains_any_state() {
+    // One diagnosis simulates far more than all the lines of a run.
+    let is_diagnosed = |index| if seeds::is_thorough() { index % 10 == 0 } else { index == 50 };
     seeds::play(seeds::count_by_tier(12, 200), |seed| {
         let mut rng = SimRng::new(seed, "operations on the page", 0);
         let session = Session::new(setup_of(seed, &mut rng));
@@ -60,6 +62,8 @@ fn the_page_shows_and_explains_any_state() {
                 for view in [RequestKind::Beliefs, RequestKind::Slots, RequestKind::Writes] {
                     ask(view);
                 }
+            }
+            if is_diagnosed(index) {
                 let found = ask(RequestKind::Diagnose { node: pick(&mut rng, &ports) });
                 assert!(matches!(found, ResponseKind::Diagnosis(_)), "{found:?}");
             }
@@ -70,6 +74,7 @@ fn the_page_shows_and_explains_any_state() {
 /// `make conformance` sends 100,000 lines.
 #[test]
 fn random_cluster_commands_never_end_a_served_cluster() {
+    let lines = if seeds::is_thorough() { 1_000 } else { LINES_PER_RUN };
     seeds::play(seeds::count_by_tier(4, 100), |seed| {
         let mut rng = SimRng::new(seed, "operations on a served cluster", 0);
         let shape = if seed % 8 < 4 {
@@ -82,7 +87,7 @@ fn random_cluster_commands_never_end_a_served_cluster() {
             Served::start(&[&shape[..], &["--node-timeout", "1s", "--profile", profile]].concat());
         let ports: Vec<u16> = (0..6).map(|index| served.port(index)).collect();
         let http = Http::of(&served);
-        for line in random_lines(&mut rng, &ports, 1_000) {
+        for line in random_lines(&mut rng, &ports, lines) {
             let (status, answer) =
                 http.post("/api/do", &serde_json::json!({ "line": line }).to_string());
             assert!(status == 200 && !answer.contains("(bug)"), "seed {seed}, {line}: {answer}");

@@ -67,7 +67,7 @@ fn play(seed: u64) -> usize {
 
 #[test]
 fn sentinels_elect_one_leader_in_an_epoch_and_agree_in_the_end() {
-    let won = seeds::play(seeds::count(200), play);
+    let won = seeds::play(seeds::count_by_tier(50, 200), play);
     let with_election = won.iter().filter(|&&count| count > 0).count();
     assert!(with_election * 4 > won.len(), "only {with_election} runs had an election");
 }

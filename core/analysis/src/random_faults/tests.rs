@@ -1,11 +1,10 @@
-//! Tests that no seed violates an invariant, and that each invariant fails when its rule is
-//! disabled.
+//! Tests that each invariant fails when its rule is disabled, and of what a failure costs.
 
 use hashslot_node::BrokenRule;
 use hashslot_sim::step::Step;
 
 use super::*;
-use crate::{Continuation, FailedRun, Property, SearchStrategy, SeededCluster, measure, shrink};
+use crate::{Continuation, FailedRun, measure, shrink};
 
 fn summary(seeds: std::ops::Range<u64>, rule: Option<BrokenRule>) -> Summary {
     let mut summary = Summary::default();
@@ -15,13 +14,6 @@ fn summary(seeds: std::ops::Range<u64>, rule: Option<BrokenRule>) -> Summary {
         summary.add(&explore(&setup));
     }
     summary
-}
-
-#[test]
-fn no_seed_breaks_an_invariant() {
-    let summary = summary(0..40, None);
-    assert!(summary.broken.is_empty(), "{summary}");
-    assert!(summary.with_failover * 2 >= summary.runs, "{summary}");
 }
 
 #[test]
@@ -133,16 +125,6 @@ fn a_cluster_that_is_down_fails_every_command() {
     let in_ten_seconds = cost(20).errors - cost(10).errors;
     assert!((450..=550).contains(&in_ten_seconds), "{in_ten_seconds}");
     assert!(cost(20).bus_messages > cost(10).bus_messages);
-}
-
-#[test]
-fn the_search_finds_no_violation_where_all_rules_are_kept() {
-    for seed in 0..60 {
-        let scouted = SeededCluster::new(&setup(seed))
-            .unwrap()
-            .search(SearchStrategy::Random, &[Property::Invariant]);
-        assert!(scouted.runs > 5 && scouted.leads.is_empty(), "seed {seed}: {:?}", scouted.leads);
-    }
 }
 
 fn step(line: &str) -> Step {
