@@ -64,8 +64,10 @@ fn a_text_of_ten_megabytes_is_refused() {
 fn a_text_as_long_as_one_may_be_is_read_in_a_moment() {
     let units =
         ["a", "\n", "- ", "> ", "*", "_a", "[", "[a](b) ", "`", "```lab\n", "$ x\n", "&amp;"];
+    // `make conformance` goes up to the limit, and measures the time.
+    let kilobytes = if hashslot_tests::seeds::is_thorough() { 1_000 } else { 100 };
     for unit in units {
-        let body = unit.repeat((1_000 << 10) / unit.len());
+        let body = unit.repeat((kilobytes << 10) / unit.len());
         open(&lesson(SMALL, &body));
         open(&unit.repeat((2_000 << 10) / unit.len()));
     }

@@ -12,6 +12,8 @@ use serde_json::Value;
 
 const PROPERTIES: usize = 7;
 const FAULTS_MAX: u64 = 4;
+/// A condition that the first runs of a search meet.
+const CONDITION: &str = "7000 cluster fail";
 
 fn explore(more: &[&str]) -> Output {
     let mut command = Command::new(binary());
@@ -42,7 +44,7 @@ fn slow_each_trouble_is_found_in_few_faults_and_plays_again() {
 
 #[test]
 fn the_same_options_find_the_same() {
-    let some = ["--runs", "1000", "--find", "two-masters", "--find", "lost-in-failover"];
+    let some = ["--runs", "1000", "--find", "stale-replica"];
     let options = if seeds::is_thorough() { &some[..2] } else { &some };
     assert_eq!(findings(options), findings(options));
 }
@@ -127,8 +129,7 @@ fn slow_each_broken_rule_breaks_an_invariant_that_holds_without_it() {
 #[test]
 fn one_fault_is_enough_for_a_condition() {
     for tactic in [&[][..], &["--orders", "1"]] {
-        let find =
-            &findings(&[tactic, &["--until", "7000 cluster fail", "--runs", "8"]].concat())[0];
+        let find = &findings(&[tactic, &["--until", CONDITION, "--runs", "8"]].concat())[0];
         assert_eq!(find["faults"], 1, "{find}");
         assert!(!replayed(find, "condition").contains("did not come true"));
     }
@@ -137,8 +138,7 @@ fn one_fault_is_enough_for_a_condition() {
 
 #[test]
 fn the_best_find_of_all_parts_is_kept_in_any_order() {
-    let part =
-        |shard| findings(&["--find", "empty-master", "--runs", "64", "--shard", shard]).remove(0);
+    let part = |shard| findings(&["--until", CONDITION, "--runs", "8", "--shard", shard]).remove(0);
     let (short, mut long) = (part("1/2"), part("2/2"));
     assert_ne!(short["seed"], long["seed"]);
     long["faults"] = 9.into();
