@@ -18,7 +18,9 @@ mod scripts;
 
 use std::env;
 use std::process::ExitCode;
+use std::time::Instant;
 
+use hashslot_tests::report;
 use libtest_mimic::{Arguments, Trial};
 
 fn main() -> ExitCode {
@@ -40,8 +42,11 @@ fn is_updating() -> bool {
 
 /// Creates a test that fails by panicking.
 fn trial(name: impl Into<String>, test: impl FnOnce() + Send + 'static) -> Trial {
-    Trial::test(name, move || {
+    let name = name.into();
+    Trial::test(name.clone(), move || {
+        let begun = Instant::now();
         test();
+        report::took(&name, begun.elapsed());
         Ok(())
     })
 }

@@ -3,6 +3,7 @@
 
 use std::fs::File;
 use std::io::{self, Write};
+use std::time::Duration;
 use std::{env, thread};
 
 /// Reports that the current test is skipped. Panics with `CI=true`.
@@ -34,10 +35,19 @@ pub fn retry<T>(
     attempt()
 }
 
+/// Records the duration of a test, for the list of the slowest ones.
+pub fn took(test: &str, duration: Duration) {
+    append(&format!("took {:.3} {test}\n", duration.as_secs_f64()));
+}
+
 fn report(kind: &str, text: &str) {
     let line = format!("{kind} {}: {text}\n", thread::current().name().unwrap_or("(a worker)"));
     // Direct writes bypass the output capture of the test runner.
     let _ = io::stderr().write_all(line.as_bytes());
+    append(&line);
+}
+
+fn append(line: &str) {
     if let Some(path) = env::var_os("HASHSLOT_REPORT") {
         let file = File::options().create(true).append(true).open(path);
         file.and_then(|mut file| file.write_all(line.as_bytes())).expect("the report is writable");

@@ -84,7 +84,7 @@ fn the_fields_of_json_stay() {
         &["run", "the-new-shop", "--json"],
         &["run", "tests/released/6928b8e/sessions/just-opened.session", "--json"],
         &["events", "8", "--as", "json", "--all"],
-        &["explore", "--find", "stale-replica", "--json"],
+        &["explore", "--find", "stale-replica", "--runs", "1000", "--json"],
         &["odds", "tests/released/6928b8e/findings/two-masters.md", "--tries", "10", "--json"],
         &["results", "tests/released/6928b8e/results", "--json"],
         &["results", "tests/released/3bca6030/results", "--json"],
