@@ -1,6 +1,6 @@
 //! The steps about addresses on real nodes.
 //!
-//! Each address of a script stands for an address in the run's own loopback network, with the same
+//! Each address of a script stands for an address in the run's own network, with the same
 //! ports. No node and no client ever connects to the script's address itself.
 
 use std::net::SocketAddrV4;
@@ -115,7 +115,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Drops the packets to each address that no machine has any more. Loopback would refuse them.
+    /// Drops the packets to each address that no machine has any more, instead of refusing them.
     fn silence_vacant_addresses(&mut self) -> LiveResult {
         let paths = self.reference.network().paths();
         let is_vacant = |at: &SocketAddrV4| {

@@ -340,6 +340,7 @@ impl Cluster {
         let silent = || LiveError::new(format!("{port} does not report its id"));
         let addr = self.nodes.place(port).ok_or_else(silent)?;
         let door = self.nodes.door(port).ok_or_else(silent)?;
+        self.names.add_door(*addr.ip(), door);
         match self.reference.addr_of(port).zip(self.nodes.roll().addr(port)) {
             Some((at, real)) if !self.is_at_usual_address(port) => self.names.add_site(at, real),
             _ => self.names.add_node(port, *addr.ip(), door),

@@ -27,6 +27,7 @@
 
 mod add_sentinel;
 mod address;
+mod address_table;
 mod address_translator;
 mod addresses;
 mod admin;

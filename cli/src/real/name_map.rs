@@ -17,10 +17,12 @@ use hashslot_core::store::Reply;
 #[derive(Clone, Debug, Default)]
 pub struct NameMap {
     addresses: BTreeMap<Port, Ipv4Addr>,
-    /// The address at which this machine reaches each node.
+    /// The address at which this machine reaches each node at its usual address.
     client_addrs: BTreeMap<Port, SocketAddrV4>,
     /// The real address for each address of the script that is not the usual one of a node.
     sites: BTreeMap<SocketAddrV4, Addr>,
+    /// The address at which this machine reaches the client port of each real IP address.
+    doors: BTreeMap<Ipv4Addr, SocketAddrV4>,
     /// The client addresses of the script that a firewall has closed.
     pub(super) closed: Vec<SocketAddrV4>,
     /// Maps real node IDs to script IDs.
@@ -45,6 +47,11 @@ impl NameMap {
         self.sites.insert(endpoint_of(at), real);
     }
 
+    /// Registers the address at which this machine reaches the client port of a real IP address.
+    pub(super) fn add_door(&mut self, ip: Ipv4Addr, door: SocketAddrV4) {
+        self.doors.insert(ip, door);
+    }
+
     pub(super) fn site(&self, at: SocketAddrV4) -> Option<Addr> {
         self.sites.get(&at).copied()
     }
@@ -66,13 +73,14 @@ impl NameMap {
 
     /// Whether this machine reaches every node at the address that the node announces.
     pub(super) fn is_routable(&self) -> bool {
-        self.client_addrs.iter().all(|(port, addr)| self.addresses.get(port) == Some(addr.ip()))
+        self.doors.iter().all(|(ip, door)| ip == door.ip())
     }
 
     pub(super) fn client_addr(&self, of: SocketAddrV4) -> Option<SocketAddrV4> {
         let addr = Port::new(of.port()).and_then(|port| self.client_addrs.get(&port));
         let usual = addr.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied();
-        self.site(of).map(endpoint_of).or(usual).filter(|_| !self.closed.contains(&of))
+        let door = |real: Addr| self.doors.get(&real.ip).copied().unwrap_or(endpoint_of(real));
+        self.site(of).map(door).or(usual).filter(|_| !self.closed.contains(&of))
     }
 
     /// Rewrites the addresses and node IDs in a command to the real ones.

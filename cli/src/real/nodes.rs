@@ -71,6 +71,15 @@ impl Default for Options {
 }
 
 impl Options {
+    /// Returns the script's address of each initial node.
+    pub(super) fn initial_addresses(&self, first_port: u16, count: u16) -> Vec<(Port, Addr)> {
+        let ports = (first_port..first_port + count).filter_map(Port::new);
+        let placed = |(index, port): (usize, Port)| {
+            (port, self.addresses.get(index).copied().unwrap_or(Addr::loopback(port.number())))
+        };
+        ports.enumerate().map(placed).collect()
+    }
+
     pub(super) fn is_sentinel(&self, port: Port) -> bool {
         self.sentinels.contains(&port.number()) || self.added_sentinels.contains(&port)
     }
@@ -216,6 +225,6 @@ pub trait Nodes: Send {
 }
 
 /// The error of a backend that cannot choose addresses or close ports.
-pub(super) fn needs_processes() -> LiveError {
-    LiveError::new("containers keep their addresses and ports: play the lesson with --on processes")
+fn needs_processes() -> LiveError {
+    LiveError::new("these nodes keep their addresses and ports: use --on processes")
 }

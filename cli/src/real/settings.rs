@@ -3,7 +3,7 @@
 use hashslot_core::base::Addr;
 use hashslot_core::node::Config;
 use hashslot_core::sim::Setup;
-use hashslot_core::sim::step::Port;
+use hashslot_core::sim::step::{BUS_OFFSET, Port};
 
 use super::nodes::{Options, Persistence};
 
@@ -28,6 +28,12 @@ pub fn addresses(setup: &Setup) -> Vec<Addr> {
     let ports = (setup.first_port..setup.first_port + setup.nodes()).filter_map(Port::new);
     let has_addresses = setup.address.is_some() || setup.config.cluster_port != 0;
     ports.filter(|_| has_addresses).map(|port| setup.addr_of(port)).collect()
+}
+
+/// The lines of redis.conf that make a node listen on the ports of `addr`.
+pub fn port_lines(Addr { port, bus_port, .. }: Addr) -> String {
+    let bus_port = if port.checked_add(BUS_OFFSET) == Some(bus_port) { 0 } else { bus_port };
+    format!("port {port}\ncluster-port {bus_port}\n")
 }
 
 /// Returns the command-line arguments that follow the path of redis.conf.

@@ -4,7 +4,6 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::docker::{Containers, Docker};
-use super::nodes::needs_processes;
 use super::{LiveError, Nodes, Options, Processes, ServerBinary};
 
 /// The backend on which real nodes run.
@@ -63,7 +62,6 @@ impl Target {
             Target::Processes(program) => {
                 Box::new(Processes::start(program, first_port, count, options)?)
             }
-            Target::Docker(_) if !options.addresses.is_empty() => return Err(needs_processes()),
             Target::Docker(docker) => {
                 Box::new(Containers::start(docker, first_port, count, options)?)
             }

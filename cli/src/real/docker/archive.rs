@@ -15,6 +15,9 @@ use crate::real::LiveError;
 /// A node's data directory inside its container.
 pub const FOLDER: &str = "/data";
 
+/// The name under which [`fetch`] downloads all files of a node.
+pub const ALL_FILES: &str = ".";
+
 /// Downloads a file from a node's data directory as a tar archive; `None` on any error, such as a
 /// missing file.
 pub async fn fetch(api: &Docker, container: &str, name: &str) -> Option<Bytes> {

@@ -1,8 +1,8 @@
 //! Real nodes in Docker containers, with fault injection.
 //!
-//! Kill, start and pause go through the Docker daemon. To lose files, a node's container is
-//! replaced, and the surviving files are copied to the new one. The containers and the network are
-//! removed on drop, including after a panic or Ctrl-C.
+//! Kill, start and pause go through the Docker daemon. To lose files or to change its address, a
+//! node's container is replaced, and the surviving files are copied to the new one. The containers
+//! and the network are removed on drop, including after a panic or Ctrl-C.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -13,17 +13,20 @@ use std::time::{Duration, Instant};
 use bollard::query_parameters::{
     InspectContainerOptions, KillContainerOptionsBuilder, RemoveContainerOptionsBuilder,
 };
-use hashslot_core::base::SimDuration;
+use bytes::Bytes;
+use hashslot_core::base::{Addr, SimDuration};
+use hashslot_core::node::Service;
 use hashslot_core::sim::step::{DiskState, MessageKind, Port};
 use hashslot_core::store::Reply;
 use tokio::task::JoinSet;
 
 use super::engine::{Docker, error_message};
 use super::network::{NODES_MAX, Network};
-use super::pair::{ContainerFactory, ContainerPair, SETTINGS, StartConfig};
+use super::pair::{ContainerFactory, Holder, SETTINGS, StartConfig};
 use super::sweep::remove_run;
-use super::{archive, interrupt, namespace};
+use super::{archive, interrupt};
 use crate::errln;
+use crate::real::address_table::AddressTable;
 use crate::real::connection::Connection;
 use crate::real::faults::firewall::Firewall;
 use crate::real::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
@@ -39,17 +42,20 @@ const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The nodes of one cluster, running in Docker containers.
 pub struct Containers {
-    docker: Docker,
-    factory: ContainerFactory,
+    pub(super) docker: Docker,
+    pub(super) factory: ContainerFactory,
     options: Options,
-    roll: NodeRegistry,
-    pairs: BTreeMap<Port, ContainerPair>,
+    pub(super) roll: NodeRegistry,
+    pub(super) addresses: AddressTable,
+    pub(super) holders: BTreeMap<Ipv4Addr, Holder>,
+    /// The ID of the container that runs each node's server.
+    servers: BTreeMap<Port, String>,
     /// The logs of containers that have been replaced.
     past_logs: BTreeMap<Port, String>,
-    cuts: BTreeSet<(Port, Port)>,
+    pub(super) cuts: BTreeSet<(Port, Port)>,
     paths: ProxiedLinks,
-    /// The firewall in each node's network namespace.
-    firewalls: BTreeMap<Port, Firewall>,
+    /// The firewall in each holder's network namespace.
+    pub(super) firewalls: BTreeMap<Ipv4Addr, Firewall>,
     version: String,
 }
 
@@ -75,15 +81,17 @@ impl Containers {
             factory: ContainerFactory::new(docker, network, run),
             options,
             roll: NodeRegistry::default(),
-            pairs: BTreeMap::new(),
+            addresses: AddressTable::default(),
+            holders: BTreeMap::new(),
+            servers: BTreeMap::new(),
             past_logs: BTreeMap::new(),
             cuts: BTreeSet::new(),
             paths: ProxiedLinks::default(),
             firewalls: BTreeMap::new(),
             version: String::new(),
         };
-        let ports: Vec<Port> = (first_port..first_port + count).filter_map(Port::new).collect();
-        let started = containers.check_version().and_then(|()| containers.start_nodes(&ports));
+        let nodes = containers.options.initial_addresses(first_port, count);
+        let started = containers.check_version().and_then(|()| containers.start_nodes(&nodes));
         if let Err(err) = started {
             containers.options.afterwards = CleanupPolicy::Remove;
             return Err(err);
@@ -108,51 +116,72 @@ impl Containers {
         &self.factory.run
     }
 
-    /// Creates and starts nodes concurrently, and waits until they reply.
-    fn start_nodes(&mut self, ports: &[Port]) -> LiveResult {
-        let first = self.roll.len() as u16;
+    /// Starts nodes concurrently, each for an address of the script, and waits until they reply.
+    fn start_nodes(&mut self, nodes: &[(Port, Addr)]) -> LiveResult {
         let mut tasks = JoinSet::new();
-        for (index, &port) in ports.iter().enumerate() {
-            let ip = self.factory.network.ip(first + index as u16);
-            let started = self.factory.clone().start_pair(port, ip, self.settings(port)?);
-            self.docker.spawn(&mut tasks, started);
+        for &(port, at) in nodes {
+            let addr = self.real_addr(at)?;
+            self.addresses.record_start(port, at);
+            self.update_silence(Some(addr.ip))?;
+            let holder = self.holders.get(&addr.ip).cloned();
+            let config = self.start_config(port, self.conf(port), addr)?;
+            let started = self.factory.clone().start_pair(port, addr, holder, config);
+            self.docker.spawn(&mut tasks, async move { (port, addr, started.await) });
         }
-        let started: Result<Vec<ContainerPair>, LiveError> =
-            self.docker.run(tasks.join_all()).into_iter().collect();
-        let mut started = started?;
-        started.sort_unstable_by_key(|pair| pair.port);
-        for pair in started {
-            self.roll.register(pair.port, pair.ip);
-            let port = pair.port;
-            self.pairs.insert(port, pair);
+        let mut started = self.docker.run(tasks.join_all());
+        started.sort_unstable_by_key(|&(port, ..)| port);
+        for (port, addr, pair) in started {
+            let (holder, server) = pair?;
+            self.roll.register(port, addr.ip);
+            self.roll.relocate(port, addr);
+            self.holders.insert(addr.ip, holder);
+            self.servers.insert(port, server);
         }
-        ports.iter().try_for_each(|&port| self.await_node(port))
+        nodes.iter().try_for_each(|&(port, _)| self.await_node(port))
+    }
+
+    /// Starts an ended node again, at the real address `addr` or at its last one.
+    fn start_again(&mut self, port: Port, data: DiskState, addr: Option<Addr>) -> LiveResult {
+        if self.roll.state(port) == Some(ProcessState::Running) && self.is_ending(port)? {
+            self.roll.set_state(port, ProcessState::Ended);
+        }
+        self.roll.may_restart(port, data)?;
+        let Some(addr) = addr.or(self.roll.addr(port)) else { return Ok(()) };
+        if self.roll.addr(port) != Some(addr) {
+            self.relocate(port, data, addr)?;
+        } else if data != DiskState::Keep {
+            self.replace(port, data, addr)?;
+        }
+        self.update_silence(Some(addr.ip))?;
+        self.docker.run(self.factory.start(self.server(port)?))?;
+        self.roll.set_state(port, ProcessState::Running);
+        self.await_node(port)
     }
 
     fn await_node(&mut self, port: Port) -> LiveResult {
-        let pair = self.pair(port)?;
+        let (server, door) = (self.server(port)?, self.holder(self.roll.ip(port)?)?.door);
         let begun = Instant::now();
         loop {
-            if let Some(version) = version_at(pair.door) {
+            if let Some(version) = version_at(door) {
                 self.version = version;
                 return Ok(());
             }
-            let has_ended = begun.elapsed() > Duration::from_millis(500) && !self.is_running(pair);
+            let has_ended =
+                begun.elapsed() > Duration::from_millis(500) && !self.is_running(server);
             if has_ended || begun.elapsed() > START_TIMEOUT {
                 let log = self.log_text(port);
                 let last = log.trim_end().lines().last().unwrap_or("nothing").to_owned();
                 return Err(LiveError::new(format!(
-                    "redis-server of {} does not answer at {} as node {port}; it said: {last}",
-                    self.docker.image(),
-                    pair.door
+                    "redis-server of {} does not answer at {door} as node {port}; it said: {last}",
+                    self.docker.image()
                 )));
             }
             thread::sleep(POLL);
         }
     }
 
-    fn is_running(&self, pair: &ContainerPair) -> bool {
-        let asked = self.factory.api.inspect_container(&pair.node, None::<InspectContainerOptions>);
+    fn is_running(&self, server: &str) -> bool {
+        let asked = self.factory.api.inspect_container(server, None::<InspectContainerOptions>);
         let seen = self.docker.run(asked);
         seen.is_ok_and(|seen| seen.state.and_then(|state| state.running) == Some(true))
     }
@@ -161,7 +190,7 @@ impl Containers {
     fn is_ending(&self, port: Port) -> Result<bool, LiveError> {
         let begun = Instant::now();
         loop {
-            let seen = self.factory.api.inspect_container(&self.pair(port)?.node, None);
+            let seen = self.factory.api.inspect_container(self.server(port)?, None);
             let seen =
                 self.docker.run(seen).map_err(|error| LiveError::new(error_message(&error)))?;
             let runs = seen.state.and_then(|state| state.running) != Some(false);
@@ -172,17 +201,23 @@ impl Containers {
         }
     }
 
-    fn settings(&self, port: Port) -> Result<StartConfig, LiveError> {
+    /// Returns the text of a new node's redis.conf.
+    fn conf(&self, port: Port) -> String {
         let all = settings::of_a_node(port, &self.options).into_iter();
-        let text: String = all.map(|(name, value)| format!("{name} {value}\n")).collect();
-        archive::single_file(SETTINGS, &text)
+        all.map(|(name, value)| format!("{name} {value}\n")).collect()
+    }
+
+    /// Returns how to start a node with the redis.conf `conf`, on the ports of `addr`.
+    fn start_config(&self, port: Port, conf: String, addr: Addr) -> Result<StartConfig, LiveError> {
+        archive::single_file(SETTINGS, &(conf + &settings::port_lines(addr)))
             .map(|files| StartConfig { files, flags: settings::flags(port, &self.options) })
             .map_err(|error| LiveError::new(format!("redis.conf cannot be packed: {error}")))
     }
 
-    fn pair(&self, port: Port) -> Result<&ContainerPair, LiveError> {
+    fn server(&self, port: Port) -> Result<&str, LiveError> {
         self.roll.ip(port)?;
-        self.pairs.get(&port).ok_or_else(|| LiveError::new(format!("{port} has no container")))
+        let server = self.servers.get(&port).map(String::as_str);
+        server.ok_or_else(|| LiveError::new(format!("{port} has no container")))
     }
 
     /// Sends SIGKILL to the node's container, even a paused one, and records the new state.
@@ -193,78 +228,64 @@ impl Containers {
     }
 
     fn signal(&self, port: Port, signal: &str) -> LiveResult {
-        let pair = self.pair(port)?;
+        let server = self.server(port)?;
         let options = KillContainerOptionsBuilder::default().signal(signal).build();
-        let done = self.docker.run(self.factory.api.kill_container(&pair.node, Some(options)));
+        let done = self.docker.run(self.factory.api.kill_container(server, Some(options)));
         done.map_err(|error| {
             LiveError::new(format!("{port} cannot get {signal}: {}", error_message(&error)))
         })
     }
 
-    /// Simulates a dead machine: drops its packets if the firewall works, or else disconnects it
-    /// from the network.
-    fn silence(&mut self, port: Port, ip: Ipv4Addr) -> LiveResult {
-        if self.firewall(port).and_then(|firewall| firewall.silence(ip)).is_ok() {
-            return Ok(());
-        }
-        let holder = self.pair(port)?.holder.clone();
-        self.docker.run(self.factory.disconnect(&holder))
-    }
-
-    fn unsilence(&mut self, port: Port, ip: Ipv4Addr) -> LiveResult {
-        if self.firewalls.get(&port).is_some_and(|firewall| firewall.table().is_some()) {
-            return self.firewall(port)?.unsilence(ip);
-        }
-        let holder = self.pair(port)?.holder.clone();
-        self.docker.run(self.factory.reconnect(&holder, ip))?;
-        let addr = self.docker.run(self.factory.client_addr(&holder, port, ip))?;
-        if let Some(pair) = self.pairs.get_mut(&port) {
-            pair.door = addr;
-        }
-        Ok(())
-    }
-
-    /// Replaces a node's container with a new one, keeping nodes.conf unless `data` loses it.
-    fn replace(&mut self, port: Port, data: DiskState) -> LiveResult {
-        let pair = self.pair(port)?.clone();
+    /// Replaces a node's container with one at the real address `addr`, which gets the files that
+    /// `data` keeps.
+    pub(super) fn replace(&mut self, port: Port, data: DiskState, addr: Addr) -> LiveResult {
+        let (kept, conf) = self.kept_files(port, data)?;
+        let config = self.start_config(port, conf, addr)?;
         let log = self.log_text(port);
         self.past_logs.insert(port, log);
-        let table = match data {
-            DiskState::LostConfig => None,
-            _ => self.docker.run(archive::fetch(&self.factory.api, &pair.node, NODES_CONF)),
-        };
-        let settings = self.settings(port)?;
+        let (old, holder) = (self.server(port)?, self.holder(addr.ip)?);
         let (api, factory) = (&self.factory.api, &self.factory);
-        let node = self.docker.run(async {
+        let server = self.docker.run(async {
             let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
-            let removed = api.remove_container(&pair.node, Some(options)).await;
+            let removed = api.remove_container(old, Some(options)).await;
             removed.map_err(|error| LiveError::new(error_message(&error)))?;
-            let node = factory.make_node(port, &pair.holder, settings).await?;
-            if let Some(table) = table {
-                archive::upload(api, &node, table).await?;
-            }
-            Ok::<String, LiveError>(node)
+            factory.make_node(port, &holder.id, kept, config).await
         })?;
-        self.pairs.insert(port, ContainerPair { node, ..pair });
+        self.servers.insert(port, server);
         Ok(())
+    }
+
+    /// Returns a tar archive of the files that `data` keeps, and the text of redis.conf.
+    fn kept_files(
+        &self,
+        port: Port,
+        data: DiskState,
+    ) -> Result<(Option<Bytes>, String), LiveError> {
+        let server = self.server(port)?;
+        let fetch = |name| self.docker.run(archive::fetch(&self.factory.api, server, name));
+        match data {
+            DiskState::Keep => {
+                let conf = fetch(SETTINGS).and_then(|conf| archive::text_of(&conf));
+                let (files, conf) = fetch(archive::ALL_FILES).zip(conf).ok_or_else(|| {
+                    LiveError::new(format!("the engine cannot copy the files of {port}"))
+                })?;
+                Ok((Some(files), conf + "\n"))
+            }
+            DiskState::Empty | DiskState::TornConfig => Ok((fetch(NODES_CONF), self.conf(port))),
+            DiskState::LostConfig => Ok((None, self.conf(port))),
+        }
     }
 }
 
 impl LinkFaults for Containers {
     fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
         let namespace = self.firewall(port)?.namespace().map(Path::to_owned);
+        self.addresses.record_proxy()?;
         Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace })
     }
 
-    /// Returns the node's firewall, looking up its network namespace on first use.
     fn firewall(&mut self, port: Port) -> Result<&mut Firewall, LiveError> {
-        if !self.firewalls.contains_key(&port) {
-            let holder = self.pair(port)?.holder.clone();
-            let found = namespace::of(&self.factory.api, self.docker.reach(), &holder);
-            let namespace = self.docker.run(found)?;
-            self.firewalls.insert(port, Firewall::inside(namespace));
-        }
-        Ok(self.firewalls.get_mut(&port).expect("it was put there if it was not"))
+        self.firewall_at(self.roll.ip(port)?)
     }
 
     fn paths(&mut self) -> &mut ProxiedLinks {
@@ -282,7 +303,7 @@ impl Nodes for Containers {
     }
 
     fn door(&self, port: Port) -> Option<SocketAddrV4> {
-        self.pairs.get(&port).map(|pair| pair.door)
+        self.holders.get(&self.roll.addr(port)?.ip).map(|holder| holder.door)
     }
 
     /// Always `None`: a container's PIDs are not meaningful on this machine.
@@ -291,21 +312,25 @@ impl Nodes for Containers {
     }
 
     fn file(&self, port: Port, name: &str) -> String {
-        let Ok(pair) = self.pair(port) else { return String::new() };
-        let archive = self.docker.run(archive::fetch(&self.factory.api, &pair.node, name));
+        let Ok(server) = self.server(port) else { return String::new() };
+        let archive = self.docker.run(archive::fetch(&self.factory.api, server, name));
         archive.and_then(|archive| archive::text_of(&archive)).unwrap_or_default()
     }
 
     fn log_text(&self, port: Port) -> String {
         let mut text = self.past_logs.get(&port).cloned().unwrap_or_default();
-        let Ok(pair) = self.pair(port) else { return text };
-        text.push_str(&self.docker.run(archive::log(&self.factory.api, &pair.node)));
+        let Ok(server) = self.server(port) else { return text };
+        text.push_str(&self.docker.run(archive::log(&self.factory.api, server)));
         text
     }
 
     fn add(&mut self, port: Port) -> LiveResult {
+        self.add_at(port, Addr::loopback(port.number()))
+    }
+
+    fn add_at(&mut self, port: Port, at: Addr) -> LiveResult {
         self.roll.may_add(port)?;
-        self.start_nodes(&[port])
+        self.start_nodes(&[(port, at)])
     }
 
     fn expect_sentinel(&mut self, port: Port) -> LiveResult {
@@ -327,7 +352,7 @@ impl Nodes for Containers {
     /// Silences the machine before killing the process, so that peers see no connection reset.
     fn crash(&mut self, port: Port) -> LiveResult {
         self.roll.may_crash(port)?;
-        self.silence(port, self.roll.ip(port)?)?;
+        self.silence(self.roll.ip(port)?)?;
         match self.roll.state(port) {
             Some(ProcessState::Running | ProcessState::Paused) => {
                 self.end(port, ProcessState::Crashed)
@@ -340,26 +365,29 @@ impl Nodes for Containers {
     }
 
     fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
-        if self.roll.state(port) == Some(ProcessState::Running) && self.is_ending(port)? {
-            self.roll.set_state(port, ProcessState::Ended);
+        self.start_again(port, data, None)
+    }
+
+    fn restart_at(&mut self, port: Port, data: DiskState, at: Addr) -> LiveResult {
+        let addr = self.real_addr(at)?;
+        self.start_again(port, data, Some(addr))
+    }
+
+    fn close_ports(&mut self, ports: &[(Port, Service)]) -> LiveResult {
+        match ports {
+            [] => Ok(()),
+            _ => Err(LiveError::new("the ports of a container stay open: use --on processes")),
         }
-        self.roll.may_restart(port, data)?;
-        if data != DiskState::Keep {
-            self.replace(port, data)?;
-        }
-        if self.roll.state(port) == Some(ProcessState::Crashed) {
-            self.unsilence(port, self.roll.ip(port)?)?;
-            self.roll.set_state(port, ProcessState::Ended);
-        }
-        let node = self.pair(port)?.node.clone();
-        self.docker.run(self.factory.start(&node))?;
-        self.roll.set_state(port, ProcessState::Running);
-        self.await_node(port)
+    }
+
+    fn vacate(&mut self, ips: &[Ipv4Addr]) -> LiveResult {
+        self.addresses.vacant = ips.to_vec();
+        self.update_silence(None)
     }
 
     fn pause(&mut self, port: Port) -> LiveResult {
         self.roll.may_pause(port)?;
-        let done = self.docker.run(self.factory.api.pause_container(&self.pair(port)?.node));
+        let done = self.docker.run(self.factory.api.pause_container(self.server(port)?));
         done.map_err(|error| {
             LiveError::new(format!("{port} cannot be paused: {}", error_message(&error)))
         })?;
@@ -369,7 +397,7 @@ impl Nodes for Containers {
 
     fn resume(&mut self, port: Port) -> LiveResult {
         self.roll.may_resume(port)?;
-        let done = self.docker.run(self.factory.api.unpause_container(&self.pair(port)?.node));
+        let done = self.docker.run(self.factory.api.unpause_container(self.server(port)?));
         done.map_err(|error| {
             LiveError::new(format!("{port} cannot resume: {}", error_message(&error)))
         })?;
@@ -398,10 +426,8 @@ impl Nodes for Containers {
 
     fn heal_all(&mut self) -> LiveResult {
         self.paths.heal_all();
-        for (from, to) in self.cuts.clone() {
-            self.heal(from, to)?;
-        }
-        Ok(())
+        self.cuts.clear();
+        self.firewalls.values_mut().try_for_each(Firewall::heal_all)
     }
 
     fn slow(

@@ -13,6 +13,7 @@
 //! - Partitions are firewall rules in the network namespace of each container.
 //! - [`sweep`] removes the leftovers of dead runs; a signal handler cleans up on Ctrl-C.
 
+mod addresses;
 mod archive;
 mod containers;
 mod engine;

@@ -16,6 +16,8 @@ use bollard::query_parameters::{
     CreateContainerOptionsBuilder, InspectContainerOptions, RemoveContainerOptionsBuilder,
 };
 use bytes::Bytes;
+use hashslot_core::base::Addr;
+use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::step::Port;
 
 use super::archive::{self, FOLDER};
@@ -47,15 +49,14 @@ pub struct ContainerFactory {
     init: bool,
 }
 
-/// The two containers of a node: the address holder and the server.
+/// The container that holds an address.
 #[derive(Clone, Debug)]
-pub struct ContainerPair {
-    pub port: Port,
-    pub ip: Ipv4Addr,
-    /// The address at which this machine reaches the node.
+pub struct Holder {
+    pub id: String,
+    /// The client address within the cluster's network.
+    pub addr: SocketAddrV4,
+    /// The address at which this machine reaches `addr`. It is valid while the holder runs.
     pub door: SocketAddrV4,
-    pub holder: String,
-    pub node: String,
 }
 
 impl ContainerFactory {
@@ -84,39 +85,59 @@ impl ContainerFactory {
         Ok(output.ok().and_then(|output| version_in(&output)))
     }
 
-    /// Creates and starts both containers of a node.
+    /// Starts a node at the real address `addr`, beside its `holder` or else a new one. Returns the
+    /// holder and the ID of the server's container.
     pub async fn start_pair(
         self,
         port: Port,
-        ip: Ipv4Addr,
+        addr: Addr,
+        holder: Option<Holder>,
         start: StartConfig,
-    ) -> Result<ContainerPair, LiveError> {
-        let holder = self.create(&format!("redis-{port}-address"), self.holder(port, ip)).await?;
-        self.start(&holder).await?;
-        let door = match self.client_addr(&holder, port, ip).await {
-            Ok(door) => door,
-            Err(err) => return Err(self.diagnose(&holder, err).await),
+    ) -> Result<(Holder, String), LiveError> {
+        let holder = match holder {
+            Some(holder) => holder,
+            None => self.start_holder(&format!("redis-{port}-address"), port, addr).await?,
         };
         let started = async {
-            let node = self.make_node(port, &holder, start).await?;
+            let node = self.make_node(port, &holder.id, None, start).await?;
             self.start(&node).await?;
             Ok(node)
         };
         match started.await {
-            Ok(node) => Ok(ContainerPair { port, ip, door, holder, node }),
-            Err(err) => Err(self.diagnose(&holder, err).await),
+            Ok(node) => Ok((holder, node)),
+            Err(err) => Err(self.diagnose(&holder.id, err).await),
         }
     }
 
-    /// Creates a node's server container in the network of `holder`, and uploads its configuration.
+    /// Creates and starts the holder of the real address `addr`, for the node `port`.
+    pub async fn start_holder(
+        &self,
+        name: &str,
+        port: Port,
+        addr: Addr,
+    ) -> Result<Holder, LiveError> {
+        let addr = endpoint_of(addr);
+        let id = self.create(name, self.holder(port, addr)).await?;
+        self.start(&id).await?;
+        match self.door(&id, addr).await {
+            Ok(door) => Ok(Holder { id, addr, door }),
+            Err(err) => Err(self.diagnose(&id, err).await),
+        }
+    }
+
+    /// Creates a node's server container in the network of `holder`, and uploads the tar archive
+    /// `kept` and then its configuration.
     pub async fn make_node(
         &self,
         port: Port,
         holder: &str,
+        kept: Option<Bytes>,
         start: StartConfig,
     ) -> Result<String, LiveError> {
         let node = self.create(&format!("redis-{port}"), self.node(holder, start.flags)).await?;
-        archive::upload(&self.api, &node, start.files).await?;
+        for files in kept.into_iter().chain([start.files]) {
+            archive::upload(&self.api, &node, files).await?;
+        }
         Ok(node)
     }
 
@@ -159,28 +180,23 @@ impl ContainerFactory {
         })
     }
 
-    /// Reconnects the holder to the network at address `ip`.
-    pub async fn reconnect(&self, holder: &str, ip: Ipv4Addr) -> Result<(), LiveError> {
+    /// Reconnects a holder to the network, and returns it with its new published port.
+    pub async fn reconnect(&self, holder: &Holder) -> Result<Holder, LiveError> {
         let request = NetworkConnectRequest {
-            container: holder.to_owned(),
-            endpoint_config: Some(endpoint(ip)),
+            container: holder.id.clone(),
+            endpoint_config: Some(endpoint(*holder.addr.ip())),
         };
         let done = self.api.connect_network(&self.network.name, request).await;
         done.map_err(|error| {
             LiveError::new(format!("cannot connect it: {}", error_message(&error)))
-        })
+        })?;
+        Ok(Holder { door: self.door(&holder.id, holder.addr).await?, ..holder.clone() })
     }
 
-    /// Returns the address at which this machine reaches a node. It is valid while the holder runs.
-    pub async fn client_addr(
-        &self,
-        holder: &str,
-        port: Port,
-        ip: Ipv4Addr,
-    ) -> Result<SocketAddrV4, LiveError> {
-        let Reach::Published(at) = self.reach else {
-            return Ok(SocketAddrV4::new(ip, port.number()));
-        };
+    /// Returns the address at which this machine reaches a holder's client address `addr`.
+    async fn door(&self, holder: &str, addr: SocketAddrV4) -> Result<SocketAddrV4, LiveError> {
+        let Reach::Published(at) = self.reach else { return Ok(addr) };
+        let port = addr.port();
         let unknown =
             || LiveError::new(format!("the engine does not report where it publishes {port}"));
         let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
@@ -192,9 +208,9 @@ impl ContainerFactory {
         Ok(SocketAddrV4::new(at, number.ok_or_else(unknown)?))
     }
 
-    fn holder(&self, port: Port, ip: Ipv4Addr) -> ContainerCreateBody {
+    fn holder(&self, port: Port, addr: SocketAddrV4) -> ContainerCreateBody {
         let name = &self.network.name;
-        let endpoints = HashMap::from([(name.clone(), endpoint(ip))]);
+        let endpoints = HashMap::from([(name.clone(), endpoint(*addr.ip()))]);
         let host = HostConfig { network_mode: Some(name.clone()), ..self.host() };
         let idle = ["--port", "0", "--unixsocket", "holder.sock", "--save", ""];
         let body = ContainerCreateBody {
@@ -206,10 +222,10 @@ impl ContainerFactory {
         };
         let Reach::Published(at) = self.reach else { return body };
         let binding = PortBinding { host_ip: Some(at.to_string()), host_port: None };
-        let bindings = HashMap::from([(exposed(port), Some(vec![binding]))]);
+        let bindings = HashMap::from([(exposed(addr.port()), Some(vec![binding]))]);
         let host = body.host_config.unwrap_or_default();
         ContainerCreateBody {
-            exposed_ports: Some(vec![exposed(port)]),
+            exposed_ports: Some(vec![exposed(addr.port())]),
             host_config: Some(HostConfig { port_bindings: Some(bindings), ..host }),
             ..body
         }
@@ -267,6 +283,6 @@ fn endpoint(ip: Ipv4Addr) -> EndpointSettings {
     EndpointSettings { ipam_config: Some(config), ..EndpointSettings::default() }
 }
 
-fn exposed(port: Port) -> String {
+fn exposed(port: u16) -> String {
     format!("{port}/tcp")
 }

@@ -20,11 +20,12 @@ use hashslot_core::base::{Addr, SimDuration};
 use hashslot_core::node::{Service, Version};
 use hashslot_core::sim::step::{DiskState, MessageKind, Port};
 
+use super::address_table::AddressTable;
 use super::faults::firewall::Firewall;
 use super::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
 use super::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options};
 use super::{LiveError, NodeRegistry, ProcessState, ServerBinary, settings};
-use addresses::{Addresses, conf_lines, proxy_error};
+use addresses::conf_lines;
 use loopback::LoopbackSubnet;
 use reaper::Reaper;
 use redis_server::{LOG, Process};
@@ -37,7 +38,7 @@ pub struct Processes {
     cuts: BTreeSet<(Port, Port)>,
     paths: ProxiedLinks,
     subnet: LoopbackSubnet,
-    addresses: Addresses,
+    addresses: AddressTable,
     program: ServerBinary,
     /// The servers of the nodes that were upgraded.
     upgraded: BTreeMap<Port, ServerBinary>,
@@ -76,17 +77,16 @@ impl Processes {
             folder,
             reaper,
             subnet,
-            addresses: Addresses::default(),
+            addresses: AddressTable::default(),
             program: program.clone(),
             upgraded: BTreeMap::new(),
             options,
         };
-        let ports: Vec<Port> = (first_port..first_port + count).filter_map(Port::new).collect();
-        for (index, &port) in ports.iter().enumerate() {
-            let at = processes.options.addresses.get(index).copied();
-            processes.launch(port, at.unwrap_or(Addr::loopback(port.number())))?;
+        let nodes = processes.options.initial_addresses(first_port, count);
+        for &(port, at) in &nodes {
+            processes.launch(port, at)?;
         }
-        for port in ports {
+        for (port, _) in nodes {
             processes.await_node(port)?;
         }
         Ok(processes)
@@ -105,7 +105,7 @@ impl Processes {
     /// Starts a new node at the real address that stands for the script's address `at`.
     fn launch(&mut self, port: Port, at: Addr) -> LiveResult {
         let addr = self.real_addr(at)?;
-        self.addresses.has_moves |= at != Addr::loopback(port.number());
+        self.addresses.record_start(port, at);
         self.update_silence(Some(addr.ip))?;
         self.spawn(port, addr)?;
         self.roll.register(port, addr.ip);
@@ -173,10 +173,7 @@ impl Processes {
 
 impl LinkFaults for Processes {
     fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
-        if self.addresses.has_moves {
-            return Err(proxy_error());
-        }
-        self.addresses.has_proxies = true;
+        self.addresses.record_proxy()?;
         Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace: None })
     }
 
