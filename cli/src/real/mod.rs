@@ -31,6 +31,7 @@ mod address_table;
 mod address_translator;
 mod addresses;
 mod admin;
+mod bus_protection;
 mod clean;
 mod clients;
 pub(crate) mod cluster;

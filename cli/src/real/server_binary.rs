@@ -3,10 +3,11 @@
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::OnceLock;
 
 use hashslot_core::node::Version;
 
-use super::LiveError;
+use super::{LiveError, bus_protection};
 
 /// The environment variable that overrides the redis-server on the PATH.
 const SERVER_VAR: &str = "HASHSLOT_REDIS_SERVER";
@@ -21,6 +22,7 @@ const MIN_MAJOR: u32 = 7;
 pub struct ServerBinary {
     path: PathBuf,
     version: String,
+    bus_flags: OnceLock<&'static [&'static str]>,
 }
 
 impl ServerBinary {
@@ -80,7 +82,9 @@ impl ServerBinary {
             ))
         })?;
         match version_in(&String::from_utf8_lossy(&output.stdout)) {
-            Some(version) => Ok(ServerBinary { path: path.to_owned(), version }),
+            Some(version) => {
+                Ok(ServerBinary { path: path.to_owned(), version, bus_flags: OnceLock::new() })
+            }
             None => Err(LiveError::new(format!(
                 "{shown} does not say which version it is: set {SERVER_VAR} to the path of a \
                  redis-server 7.0"
@@ -99,6 +103,16 @@ impl ServerBinary {
         must_form_a_stage(&self.version).map_err(|err| {
             let shown = self.path.display();
             LiveError::new(format!("{shown}: {err}, and set {SERVER_VAR} to its path"))
+        })
+    }
+
+    /// Returns the arguments that this server needs for a bus without TLS. Asks it on first use.
+    pub(super) fn bus_flags(&self) -> &'static [&'static str] {
+        self.bus_flags.get_or_init(|| {
+            // If the server cannot be run, its start reports that.
+            let output = Command::new(&self.path).args(bus_protection::PROBE).output();
+            let stderr = output.map(|output| output.stderr).unwrap_or_default();
+            bus_protection::flags_for(&String::from_utf8_lossy(&stderr))
         })
     }
 

@@ -5,6 +5,7 @@ use hashslot_core::node::Config;
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::{BUS_OFFSET, Port};
 
+use super::bus_protection;
 use super::nodes::{Options, Persistence};
 
 const NODE_TIMEOUT: &str = "cluster-node-timeout";
@@ -36,9 +37,16 @@ pub fn port_lines(Addr { port, bus_port, .. }: Addr) -> String {
     format!("port {port}\ncluster-port {bus_port}\n")
 }
 
-/// Returns the command-line arguments that follow the path of redis.conf.
-pub fn flags(port: Port, options: &Options) -> &'static [&'static str] {
-    if options.is_sentinel(port) { &["--sentinel"] } else { &[] }
+/// Returns the command-line arguments that follow the path of redis.conf. `for_server` are those
+/// that the node's server needs for a bus without TLS. They are not in the file, which must outlast
+/// a change of the server, and a setting in `options` replaces them.
+pub fn flags(port: Port, options: &Options, for_server: &[&'static str]) -> Vec<&'static str> {
+    let is_set = |(name, _): &(String, String)| name.eq_ignore_ascii_case(bus_protection::SETTING);
+    match options.is_sentinel(port) {
+        true => vec!["--sentinel"],
+        false if options.settings.iter().any(is_set) => Vec::new(),
+        false => for_server.to_vec(),
+    }
 }
 
 /// Returns a node's redis.conf settings. Those from `options` come last, so they override the

@@ -4,12 +4,15 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hashslot_tests::binary;
 use hashslot_tests::live::engine::docker_with_shell;
 use hashslot_tests::real::RealServer;
 use hashslot_tests::report::skip;
 use serde_json::Value;
+
+use super::protected_bus;
 
 /// A lesson with an uneven topology that `redis-cli --cluster create` would not produce.
 const UNEVEN: &str = "\
@@ -227,9 +230,29 @@ fn root() -> &'static Path {
 struct ComposeProject<'a> {
     compose: PathBuf,
     folder: &'a Path,
+    /// All projects use the same subnet.
+    _subnet: MutexGuard<'static, ()>,
 }
 
 impl ComposeProject<'_> {
+    /// Starts the project in `folder`, and waits until its cluster has formed. Returns `None` and
+    /// reports a skip if Docker Compose is missing.
+    fn up(folder: &Path) -> Option<ComposeProject<'_>> {
+        static SUBNET: Mutex<()> = Mutex::new(());
+        let compose = root().join(".tools/compose/docker-compose");
+        if !compose.exists() {
+            skip("Docker Compose is not in .tools/compose: .ci/servers");
+            return None;
+        }
+        let _subnet = SUBNET.lock().unwrap_or_else(PoisonError::into_inner);
+        let project = ComposeProject { compose, folder, _subnet };
+        stdout_of(project.run(&["up", "--detach"]));
+        let formed = project.run(&["wait", "form"]);
+        let log = stdout_of(project.run(&["logs"]));
+        assert!(log.contains("The cluster is ready."), "{log} {formed:?}");
+        Some(project)
+    }
+
     fn run(&self, words: &[&str]) -> Output {
         let mut command = Command::new(&self.compose);
         command.args(["--file", "compose.yaml"]).args(words).current_dir(self.folder);
@@ -246,21 +269,30 @@ impl Drop for ComposeProject<'_> {
 #[test]
 fn compose_starts_the_cluster_of_a_lesson_and_it_is_captured() {
     let Some((_, image)) = docker_with_shell() else { return };
-    let compose = root().join(".tools/compose/docker-compose");
-    if !compose.exists() {
-        return skip("Docker Compose is not in .tools/compose: .ci/servers");
-    }
     let folder = folder("compose");
     let args = ["export", "compose", "uneven.md", "--clients", "services", "--image", &image];
     hashslot(&folder, &[&args[..], &["--secure", "--out", "compose.yaml"]].concat());
-    let composed = ComposeProject { compose, folder: &folder };
-    stdout_of(composed.run(&["up", "--detach"]));
-    let formed = composed.run(&["wait", "form"]);
-    let log = stdout_of(composed.run(&["logs", "form"]));
-    assert!(log.contains("The cluster is ready."), "{log} {formed:?}");
+    let Some(composed) = ComposeProject::up(&folder) else { return };
     let captured = stdout_of(as_admin(&folder, &["capture", "172.30.77.10:7000"]));
     assert_eq!(lab_of(&captured), lab_of(UNEVEN));
-    assert!(captured.contains("| 7000 | `node-7000:7000` |"), "{captured}");
+    assert!(captured.contains("| 7000 | `node-7000:7000` with TLS |"), "{captured}");
     drop(composed);
     fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn compose_starts_an_image_whether_or_not_its_server_protects_its_bus() {
+    let (Some((_, older)), Some(protected)) = (docker_with_shell(), protected_bus::image()) else {
+        return;
+    };
+    for (image, entry_point_runs) in [(older, 0), (protected, 2)] {
+        let folder = folder("compose-probe");
+        let args = "export compose --masters 2 --replicas 0 --clients services --out compose.yaml";
+        hashslot(&folder, &args.split(' ').chain(["--image", &image]).collect::<Vec<_>>());
+        let Some(composed) = ComposeProject::up(&folder) else { return };
+        let log = stdout_of(composed.run(&["logs"]));
+        assert_eq!(log.matches(protected_bus::ENTRY_POINT_LINE).count(), entry_point_runs, "{log}");
+        drop(composed);
+        fs::remove_dir_all(folder).expect("the folder goes");
+    }
 }

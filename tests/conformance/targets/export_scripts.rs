@@ -11,6 +11,8 @@ use hashslot_tests::live::program_of;
 use hashslot_tests::real::RealServer;
 use hashslot_tests::wait::eventually;
 
+use super::protected_bus;
+
 /// Replaces 6379, where this machine may have a server of its own.
 const PORT: &str = "22140";
 
@@ -86,17 +88,47 @@ fn script(resources: &str, name: &str) -> String {
         .replace("-h \"${place%:*}\"", "-h \"$(resolve \"${place%:*}\")\"")
 }
 
-#[test]
-fn the_kubernetes_job_reconnects_nodes_whose_services_have_new_addresses() {
-    if !RealServer::is_installed() {
-        return;
-    }
-    let sandbox = Sandbox::new("kubernetes");
+/// Creates a sandbox with the scripts of `export kubernetes`.
+fn kubernetes_sandbox(name: &str) -> Sandbox {
+    let sandbox = Sandbox::new(name);
     sandbox.add_program("getent", "grep \" $2\\$\" hosts");
     let resources = sandbox.run("\"$0\" export kubernetes");
     for name in ["start.sh", "form.sh"] {
         fs::write(sandbox.0.join(name), script(&resources, name)).unwrap();
     }
+    sandbox
+}
+
+#[test]
+fn pods_start_with_a_server_that_protects_its_bus() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let sandbox = kubernetes_sandbox("protected-pods");
+    protected_bus::install(&sandbox.0.join("bin"));
+    let _pods = Pods::start(&sandbox, [21, 22, 23, 24, 25, 26]);
+    assert_eq!(sandbox.run("sh form.sh"), "The cluster is ready.\n");
+}
+
+#[test]
+fn a_script_starts_a_server_that_protects_its_bus_on_loopback() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let sandbox = Sandbox::new("protected-script");
+    protected_bus::install(&sandbox.0.join("bin"));
+    sandbox.run("\"$0\" export script --replicas 0 --first-port 22160 --out c.sh");
+    let printed = sandbox
+        .run("trap 'sh c.sh stop' EXIT; sh c.sh start && redis-cli -p 22160 config get bind");
+    assert_eq!(printed, "The cluster is ready.\nbind\n127.0.0.1\n");
+}
+
+#[test]
+fn the_kubernetes_job_reconnects_nodes_whose_services_have_new_addresses() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let sandbox = kubernetes_sandbox("kubernetes");
     let ask = |host: u8, command: &str| {
         sandbox.run(&format!("redis-cli -c -h 127.0.36.{host} -p {PORT} {command}"))
     };

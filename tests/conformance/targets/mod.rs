@@ -1,9 +1,11 @@
 //! Real targets (processes and Docker): faults have observable effects, and nothing is left behind.
 
+mod addresses;
 mod export;
 #[cfg(target_os = "linux")]
 mod export_scripts;
 mod faults;
 mod leftovers;
 mod lessons;
+mod protected_bus;
 mod troubles;

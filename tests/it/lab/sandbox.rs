@@ -114,6 +114,24 @@ fn rewinding_undoes_one_step_and_the_next_one_forks() {
 }
 
 #[test]
+fn the_first_command_that_starts_a_node_says_what_newer_servers_need() {
+    let mut page = cluster();
+    for step in ["$ kill 7001", "$ restart 7001", "$ add node 7006"] {
+        page.print(step);
+    }
+    let log = page.show().sandbox.unwrap().log;
+    let commands: Vec<_> = log.iter().filter_map(|entry| entry.real_command.as_deref()).collect();
+    assert_eq!(
+        commands[1..],
+        [
+            "redis-server --port 7001 --cluster-enabled yes \
+             # from Redis 8.12 on, add: --bind 127.0.0.1 --cluster-bus-port-protected-mode no",
+            "redis-server --port 7006 --cluster-enabled yes"
+        ]
+    );
+}
+
+#[test]
 fn a_node_leaves_the_stage_only_when_nobody_knows_it() {
     let mut page = cluster();
     page.print("$ kill 7004");

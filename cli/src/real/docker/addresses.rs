@@ -23,7 +23,7 @@ impl Containers {
         Ok(Addr { ip: self.factory.network.ip(index), ..at })
     }
 
-    /// Gives an ended node a container at the real address `addr`, with the files that `data` keeps.
+    /// Gives an ended node a container at the real address `addr`, with the files `data` keeps.
     pub(super) fn relocate(&mut self, port: Port, data: DiskState, addr: Addr) -> LiveResult {
         self.addresses.record_move()?;
         if !self.holders.contains_key(&addr.ip) {

@@ -31,8 +31,8 @@ use crate::real::connection::Connection;
 use crate::real::faults::firewall::Firewall;
 use crate::real::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
 use crate::real::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options};
-use crate::real::server_binary::must_form_a_stage;
-use crate::real::{LiveError, NodeRegistry, ProcessState, owner, settings};
+use crate::real::server_binary::{must_form_a_stage, version_in};
+use crate::real::{LiveError, NodeRegistry, ProcessState, bus_protection, owner, settings};
 
 /// How long a server may take to start.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
@@ -57,6 +57,8 @@ pub struct Containers {
     /// The firewall in each holder's network namespace.
     pub(super) firewalls: BTreeMap<Ipv4Addr, Firewall>,
     version: String,
+    /// The arguments that the image's server needs for a bus without TLS.
+    bus_flags: &'static [&'static str],
 }
 
 impl Containers {
@@ -89,9 +91,10 @@ impl Containers {
             paths: ProxiedLinks::default(),
             firewalls: BTreeMap::new(),
             version: String::new(),
+            bus_flags: &[],
         };
         let nodes = containers.options.initial_addresses(first_port, count);
-        let started = containers.check_version().and_then(|()| containers.start_nodes(&nodes));
+        let started = containers.probe_server().and_then(|()| containers.start_nodes(&nodes));
         if let Err(err) = started {
             containers.options.afterwards = CleanupPolicy::Remove;
             return Err(err);
@@ -99,16 +102,18 @@ impl Containers {
         Ok(containers)
     }
 
-    /// Checks the image's server version, because a server that is too old exits immediately
-    /// without explanation.
-    fn check_version(&self) -> LiveResult {
-        match self.docker.run(self.factory.version())? {
-            Some(version) => must_form_a_stage(&version).map_err(|err| {
+    /// Asks the image's server for its version, because one that is too old exits immediately
+    /// without explanation, and then for the arguments that it needs.
+    fn probe_server(&mut self) -> LiveResult {
+        let output = |name, args| self.docker.run(self.factory.output(name, args));
+        if let Some(version) = version_in(&output("version", &["--version"])?) {
+            must_form_a_stage(&version).map_err(|err| {
                 let image = self.docker.image();
                 LiveError::new(format!("the image {image}: {err}, and name its image with --image"))
-            }),
-            None => Ok(()),
+            })?;
         }
+        self.bus_flags = bus_protection::flags_for(&output("probe", &bus_protection::PROBE)?);
+        Ok(())
     }
 
     /// Returns the name of this run, which labels all its containers and its network.
@@ -209,8 +214,9 @@ impl Containers {
 
     /// Returns how to start a node with the redis.conf `conf`, on the ports of `addr`.
     fn start_config(&self, port: Port, conf: String, addr: Addr) -> Result<StartConfig, LiveError> {
+        let flags = settings::flags(port, &self.options, self.bus_flags);
         archive::single_file(SETTINGS, &(conf + &settings::port_lines(addr)))
-            .map(|files| StartConfig { files, flags: settings::flags(port, &self.options) })
+            .map(|files| StartConfig { files, flags })
             .map_err(|error| LiveError::new(format!("redis.conf cannot be packed: {error}")))
     }
 

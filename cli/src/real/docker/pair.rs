@@ -23,19 +23,18 @@ use hashslot_core::sim::step::Port;
 use super::archive::{self, FOLDER};
 use super::engine::{Docker as Engine, Reach, error_message, status};
 use super::network::Network;
-use crate::real::server_binary::version_in;
 use crate::real::{LiveError, owner};
 
 const SERVER: &str = "redis-server";
-/// The timeout for `redis-server --version`.
-const VERSION_TIMEOUT: Duration = Duration::from_secs(10);
+/// The timeout for a server that only prints something and exits.
+const OUTPUT_TIMEOUT: Duration = Duration::from_secs(10);
 pub const SETTINGS: &str = "redis.conf";
 
 /// The configuration file and command-line flags of a server.
 pub struct StartConfig {
     /// A tar archive that contains redis.conf.
     pub files: Bytes,
-    pub flags: &'static [&'static str],
+    pub flags: Vec<&'static str>,
 }
 
 /// Creates the containers of one cluster's nodes.
@@ -71,18 +70,20 @@ impl ContainerFactory {
         }
     }
 
-    /// Runs `redis-server --version` in a temporary container. Returns `None` if it prints no
-    /// version.
-    pub async fn version(&self) -> Result<Option<String>, LiveError> {
-        let body = ContainerCreateBody { cmd: Some(vec!["--version".to_owned()]), ..self.body() };
-        let asked = self.create(&format!("redis-version-{}", self.run), body).await?;
+    /// Runs redis-server with `args` in a temporary container, and returns its output; empty if it
+    /// does not exit in time.
+    pub async fn output(&self, name: &str, args: &[&str]) -> Result<String, LiveError> {
+        let cmd = Some(args.iter().map(|&arg| arg.to_owned()).collect());
+        let host = HostConfig { network_mode: Some("none".to_owned()), ..HostConfig::default() };
+        let body = ContainerCreateBody { cmd, host_config: Some(host), ..self.body() };
+        let asked = self.create(&format!("redis-{name}-{}", self.run), body).await?;
         self.start(&asked).await?;
         let output =
-            tokio::time::timeout(VERSION_TIMEOUT, archive::log_to_the_end(&self.api, &asked)).await;
+            tokio::time::timeout(OUTPUT_TIMEOUT, archive::log_to_the_end(&self.api, &asked)).await;
         let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
         // If this fails, the container is removed with the run.
         let _ = self.api.remove_container(&asked, Some(options)).await;
-        Ok(output.ok().and_then(|output| version_in(&output)))
+        Ok(output.unwrap_or_default())
     }
 
     /// Starts a node at the real address `addr`, beside its `holder` or else a new one. Returns the
@@ -134,7 +135,7 @@ impl ContainerFactory {
         kept: Option<Bytes>,
         start: StartConfig,
     ) -> Result<String, LiveError> {
-        let node = self.create(&format!("redis-{port}"), self.node(holder, start.flags)).await?;
+        let node = self.create(&format!("redis-{port}"), self.node(holder, &start.flags)).await?;
         for files in kept.into_iter().chain([start.files]) {
             archive::upload(&self.api, &node, files).await?;
         }

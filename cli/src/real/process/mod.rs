@@ -115,9 +115,9 @@ impl Processes {
 
     fn spawn(&mut self, port: Port, addr: Addr) -> LiveResult {
         let folder = self.node_folder(port);
-        let flags = settings::flags(port, &self.options);
         let program = self.upgraded.get(&port).unwrap_or(&self.program);
-        let process = Process::spawn(program, &folder, &self.settings(port, addr), flags)?;
+        let flags = settings::flags(port, &self.options, program.bus_flags());
+        let process = Process::spawn(program, &folder, &self.settings(port, addr), &flags)?;
         self.reaper.track(process.pid());
         self.running.insert(port, process);
         Ok(())

@@ -10,6 +10,9 @@ use super::secrets::{ADMIN, AUTHORITY, NODE_FILES};
 
 const FILE: &str = include_str!("compose.yaml");
 const NODE: &str = include_str!("compose_node.yaml");
+const COMMAND: &str = include_str!("compose_command.yaml");
+/// The command for an image whose server may be of any version.
+const PROBING_COMMAND: &str = include_str!("compose_probing_command.yaml");
 
 /// The directory in which Compose mounts secrets.
 const SECRETS: &str = "/run/secrets";
@@ -82,8 +85,12 @@ fn node(plan: &DeployPlan, clients: ClientLocation, index: usize, port: usize) -
         }
         ClientLocation::Services => (format!("node-{port}"), String::new()),
     };
+    let command = match plan.starts_without_probe() {
+        true => COMMAND.to_owned(),
+        false => plan.fill_bus_probe(PROBING_COMMAND, 8).replace('$', "$$"),
+    };
     let node = plan
-        .fill(NODE, SECRETS)
+        .fill(&NODE.replace("COMMAND\n", &command), SECRETS)
         .replace("BIND", "ADDRESS 127.0.0.1")
         .replace("PORT", &port.to_string())
         .replace("NAME", &name)

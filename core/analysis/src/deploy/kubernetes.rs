@@ -50,7 +50,7 @@ pub fn write_in(plan: &DeployPlan, namespace: Option<&str>) -> String {
     let reach = plan.connect_command(" -c", SECRETS);
     let reach = if plan.secrets.is_some() { format!("sh -c '{reach}'") } else { reach };
     let resources = plan
-        .fill(RESOURCES, SECRETS)
+        .fill(&plan.fill_bus_probe(RESOURCES, 4), SECRETS)
         .replace("REACH", &reach)
         .replace("COUNT", &count.to_string())
         .replace("PLACES\n", &places.collect::<String>())

@@ -23,8 +23,9 @@ data:
     own="hashslot-node-${HOSTNAME##*-}"
     until address="$(getent hosts "$own")"; do sleep 0.2; done
 HOSTS
+PROBE
     exec SERVER LISTEN --dir /data \
-        SETTINGS \
+        SETTINGS UNPROTECTED \
         --cluster-announce-ip "${address%% *}" ANNOUNCED
   form.sh: |
 FORM

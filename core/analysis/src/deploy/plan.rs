@@ -2,6 +2,7 @@
 
 use hashslot_node::Version;
 
+use super::indented;
 use super::secrets::Secrets;
 use super::topology::ClusterShape;
 
@@ -18,7 +19,8 @@ pub struct DeployPlan {
     first_port: u16,
 }
 
-/// The server binary, the client binary, and the nearest image that still gets security fixes.
+/// The server binary, the client binary, and the nearest image that still gets security fixes. Each
+/// tag names a minor version that starts a cluster node without TLS by default.
 fn programs(version: Version) -> [&'static str; 3] {
     match version {
         Version::Redis7 => ["redis-server", "redis-cli", "redis:7.2"],
@@ -35,6 +37,12 @@ const SECURE: &str = "SECRETS/node.conf --port 0 --tls-port PORT --bind BIND \
                       --tls-cluster yes --tls-replication yes --tls-auth-clients no \
                       --tls-ca-cert-file SECRETS/ca.crt --tls-cert-file SECRETS/node.crt \
                       --tls-key-file SECRETS/node.key --aclfile SECRETS/users.acl";
+
+/// Shell code that asks the server whether it has `cluster-bus-port-protected-mode`. The invalid
+/// port makes every server exit while it reads its configuration.
+const BUS_PROBE: &str = include_str!("bus_protection.sh");
+/// The arguments of an unsecured node after [`BUS_PROBE`]. They do not change where it listens.
+const BUS_ARGUMENTS: &str = " ${bus:+\"$bus\" no}";
 
 impl DeployPlan {
     /// Creates a plan. `image` overrides the official image for the shape's server version.
@@ -79,6 +87,22 @@ impl DeployPlan {
             .replace("CLIENT", &self.client)
             .replace("SETTINGS", &settings)
             .replace("SECRETS", secrets)
+    }
+
+    /// Substitutes the line `PROBE`, indented by `columns`, and the word `UNPROTECTED` of a shell
+    /// script that starts a node. A node with TLS needs neither.
+    pub(super) fn fill_bus_probe(&self, template: &str, columns: usize) -> String {
+        let (probe, arguments) = match self.secrets {
+            None => (indented(&BUS_PROBE.replace("SERVER", self.server), columns), BUS_ARGUMENTS),
+            Some(_) => (String::new(), ""),
+        };
+        template.replace("PROBE\n", &probe).replace(" UNPROTECTED", arguments)
+    }
+
+    /// Whether the nodes are known to start without a probe: they have TLS, or the default image.
+    pub(super) fn starts_without_probe(&self) -> bool {
+        let [.., official] = programs(self.shape.version);
+        self.secrets.is_some() || self.image == official
     }
 
     /// Substitutes the image name. Call this last, because the name may contain any template word.

@@ -19,7 +19,7 @@ pub fn write(plan: &DeployPlan) -> String {
     let addresses = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
     let bootstrap = Bootstrap { plan, addresses, resolve: bootstrap::IDENTITY, secrets: SECRETS };
     let reach = plan.connect_command(&format!(" -c -p {}", ports[0]), "secrets");
-    plan.fill(SCRIPT, SECRETS)
+    plan.fill(&plan.fill_bus_probe(SCRIPT, 4), SECRETS)
         .replace("REACH", &reach)
         .replace("HERE\n", if plan.secrets.is_some() { HERE } else { "" })
         .replace("PORTS", &ports.join(" "))

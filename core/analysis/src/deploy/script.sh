@@ -10,6 +10,7 @@ folder="${FOLDER:-hashslot-cluster}"
 HERE
 
 start() {
+PROBE
     for port in $ports; do
         mkdir -p "$folder/$port"
         if [ -e "$folder/$port/node.pid" ] && CLIENT -p "$port" ping >/dev/null 2>&1; then
@@ -17,7 +18,7 @@ start() {
         fi
         SERVER LISTEN --dir "$folder/$port" --daemonize yes \
             --logfile node.log --pidfile "$(cd "$folder/$port" && pwd)/node.pid" \
-            SETTINGS
+            SETTINGS UNPROTECTED
     done
 }
 

@@ -5,7 +5,7 @@ use hashslot_sim::session::lines_of;
 use hashslot_sim::{EventKind, Trace, World};
 use serde::{Deserialize, Serialize};
 
-use super::real_command::real_command;
+use super::real_command::{real_command, starts_cluster_node, with_newer_servers};
 use crate::view::shortened;
 
 /// How many steps a view has, and how many of the last lines of each one's output.
@@ -75,6 +75,12 @@ impl Log {
             let printed = lines[omitted..].iter().map(|(_, line)| line.clone()).collect();
             LogEntry { printed, omitted, ..entry.clone() }
         };
-        steps.iter().zip(ends).map(entry).collect()
+        let mut entries: Vec<LogEntry> = steps.iter().zip(ends).map(entry).collect();
+        // Once is enough: a cluster has many nodes.
+        let mut commands = entries.iter_mut().filter_map(|entry| entry.real_command.as_mut());
+        if let Some(first) = commands.find(|command| starts_cluster_node(command)) {
+            *first = with_newer_servers(first);
+        }
+        entries
     }
 }

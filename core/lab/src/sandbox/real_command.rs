@@ -4,11 +4,27 @@ use hashslot_node::Service;
 use hashslot_sim::World;
 use hashslot_sim::step::{AddressStep, DiskState, Port, Step};
 
+/// What a server that is newer than the simulated ones needs. The option alone would make its bus
+/// port, which has no authentication, reachable from the network.
+const NEWER_SERVERS: &str =
+    "# from Redis 8.12 on, add: --bind 127.0.0.1 --cluster-bus-port-protected-mode no";
+const CLUSTER_MODE: &str = "--cluster-enabled yes";
+
+/// Whether a result of [`real_command`] starts a cluster node.
+pub fn starts_cluster_node(command: &str) -> bool {
+    command.contains(CLUSTER_MODE)
+}
+
+/// Adds a shell comment on newer servers to a command that starts a cluster node.
+pub fn with_newer_servers(command: &str) -> String {
+    format!("{command} {NEWER_SERVERS}")
+}
+
 /// Returns the command; `None` for a step that is a real command already, or that has none.
 pub fn real_command(step: &Step, world: &World) -> Option<String> {
     let signal = |name: &str, node: &Port| format!("pkill -{name} -f 'redis-server.*:{node}'");
     let start = |node: &Port| match world.setup().config.cluster_enabled.is_on() {
-        true => format!("redis-server --port {node} --cluster-enabled yes"),
+        true => format!("redis-server --port {node} {CLUSTER_MODE}"),
         false => format!("redis-server --port {node}"),
     };
     Some(match step {

@@ -1,0 +1,4 @@
+    command: >-
+      SERVER LISTEN --dir /data
+      SETTINGS
+      --cluster-announce-hostname NAME --cluster-preferred-endpoint-type hostname
