@@ -44,9 +44,14 @@ fn ids_of_shards_are_no_difference_on_another_server() {
 fn a_difference_ends_with_1_and_is_told_in_every_form() {
     let Some(_) = program() else { return };
     let folder = folder("different");
+    // The simulator lacks this subcommand of DEBUG, so it is only sent for a trusted lesson.
     let lines = ["7000> SET <script> v", "$ run 100ms", "7000> DEBUG HTSTATS-KEY <script>"];
     let lesson = source(ONE_NODE, &lines);
-    let output = replay(&folder, &lesson, &["--report", "json", "--output", "report.json"]);
+    let output = replay(
+        &folder,
+        &lesson,
+        &["--allow-outside", "--report", "json", "--output", "report.json"],
+    );
     assert_eq!(code(&output), 1, "{}", text(&output.stderr));
     assert_eq!(text(&output.stdout), "");
     let json = fs::read_to_string(folder.join("report.json")).expect("the report is there");
@@ -67,9 +72,13 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
             .as_str()
             .is_some_and(|message| message.contains("ERR unknown subcommand"))
     );
-    assert_eq!(report["again"], "hashslot replay made.md --on processes");
+    assert_eq!(report["again"], "hashslot replay made.md --on processes --allow-outside");
 
-    let output = replay(&folder, &lesson, &["--report", "html", "--output", "report.html"]);
+    let output = replay(
+        &folder,
+        &lesson,
+        &["--allow-outside", "--report", "html", "--output", "report.html"],
+    );
     assert_eq!(code(&output), 1);
     let page = fs::read_to_string(folder.join("report.html")).expect("the report is there");
     assert!(page.starts_with("<!doctype html>") && page.ends_with("</html>\n"));

@@ -59,10 +59,9 @@ fn known_differences() -> Vec<String> {
     let page = fs::read_to_string(path).expect("the page is there");
     let (_, section) = page.split_once(HEADING).expect("the section is there");
     let section = section.split("\n## ").next().unwrap_or(section);
-    let rows = section.lines().filter(|line| line.starts_with('|'));
-    rows.flat_map(|row| row.split('`').skip(1).step_by(2))
-        .map(|name| format!("{name}.txt"))
-        .collect()
+    let first_cells = section.lines().filter_map(|row| row.strip_prefix('|')?.split('|').next());
+    let names = first_cells.flat_map(|cell| cell.split('`').skip(1).step_by(2));
+    names.map(|name| format!("{name}.txt")).collect()
 }
 
 fn count(all: usize) -> usize {
