@@ -9,4 +9,5 @@ mod endpoints;
 mod existing;
 mod golden;
 mod lessons;
+mod playable;
 mod wrong_rules;
