@@ -13,6 +13,7 @@ use std::thread;
 use bollard::Docker;
 use tokio::runtime::Builder;
 use tokio::signal::unix::{Signal, SignalKind, signal};
+use tokio::sync::{RwLock, RwLockReadGuard};
 
 use super::sweep::remove_run;
 use crate::errln;
@@ -20,6 +21,8 @@ use crate::errln;
 /// The active runs of this process, each with its Docker client.
 static RUNS: Mutex<BTreeMap<String, Docker>> = Mutex::new(BTreeMap::new());
 static WATCH: Once = Once::new();
+/// Shared while a container or network is created, and exclusive from the cleanup until the exit.
+static CREATION: RwLock<()> = RwLock::const_new(());
 
 /// Whether the caller handles the first Ctrl-C itself.
 static GRACEFUL: AtomicBool = AtomicBool::new(false);
@@ -44,6 +47,12 @@ pub fn unregister(run: &str) {
     runs().remove(run);
 }
 
+/// Returns a guard to hold while creating a container or network, so that the cleanup cannot miss
+/// it. Never returns once the cleanup has begun.
+pub async fn creation_guard() -> RwLockReadGuard<'static, ()> {
+    CREATION.read().await
+}
+
 fn runs() -> MutexGuard<'static, BTreeMap<String, Docker>> {
     RUNS.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -60,6 +69,7 @@ fn watch() {
         if is_left && GRACEFUL.load(Ordering::Relaxed) {
             number = first(&mut interrupt, &mut terminate, &mut hangup).await;
         }
+        let _exclusive = CREATION.write().await;
         let all = runs().clone();
         for (run, api) in all {
             if let Err(err) = remove_run(&api, &run).await {

@@ -7,6 +7,7 @@ use bollard::Docker;
 use bollard::models::{Ipam, IpamConfig, NetworkCreateRequest};
 
 use super::engine::{error_message, status};
+use super::interrupt;
 use crate::real::{LiveError, owner};
 
 /// The first two octets of the candidate subnets, 10.201.0.0/24 to 10.201.255.0/24.
@@ -29,6 +30,7 @@ pub struct Network {
 impl Network {
     /// Creates a network on an unused subnet.
     pub async fn make(api: &Docker, run: &str) -> Result<Network, LiveError> {
+        let _guard = interrupt::creation_guard().await;
         let name = format!("hashslot-{run}");
         let start = std::process::id().wrapping_mul(7);
         let mut why = "all of them are in use".to_owned();

@@ -22,6 +22,7 @@ use hashslot_core::sim::step::Port;
 
 use super::archive::{self, FOLDER};
 use super::engine::{Docker as Engine, Reach, error_message, status};
+use super::interrupt;
 use super::network::Network;
 use crate::real::{LiveError, owner};
 
@@ -261,6 +262,7 @@ impl ContainerFactory {
 
     /// Creates a container and returns its ID. If the name is taken, appends the name of the run.
     async fn create(&self, name: &str, body: ContainerCreateBody) -> Result<String, LiveError> {
+        let _guard = interrupt::creation_guard().await;
         let named = |name: &str| Some(CreateContainerOptionsBuilder::default().name(name).build());
         let mut made = self.api.create_container(named(name), body.clone()).await;
         if made.as_ref().is_err_and(|error| status(error) == Some(409)) {
