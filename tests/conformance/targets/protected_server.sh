@@ -1,7 +1,7 @@
 #!/bin/sh
 # A stand-in for Redis 8.12: an older server with the startup check of
 # cluster-bus-port-protected-mode. The tests fill in the path of that server.
-setting=cluster-bus-port-protected-mode
+setting="cluster-bus-port-protected-mode"
 fatal() {
     printf '\n*** FATAL CONFIG FILE ERROR ***\n%s\n' "$1" >&2
     exit 1

@@ -79,7 +79,8 @@ fn an_image_that_is_missing_or_has_no_server_is_told() {
     if docker().is_none() {
         return;
     }
-    let missing = "hashslot-tests-no-such-image:1";
+    // A registry on loopback, so that the engine asks no third party.
+    let missing = "127.0.0.1:1/hashslot-tests-no-such-image:1";
     let error = Docker::find(missing).expect_err("there is none").to_string();
     assert!(error.contains(&format!("there is no image {missing}")), "{error}");
     assert!(error.contains("docker pull") && error.contains("--image"), "{error}");
