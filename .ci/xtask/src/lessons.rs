@@ -19,6 +19,12 @@ impl Lessons {
         Ok(Lessons { tables: scan::scan(&root())? })
     }
 
+    /// Drops the earlier versions, so that stored progress resumes in the current text.
+    pub fn without_released(mut self) -> Lessons {
+        self.tables[2].clear();
+        self
+    }
+
     /// The current lessons, without incidents.
     pub fn current(&self) -> &[LessonFile] {
         &self.tables[0]

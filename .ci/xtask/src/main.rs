@@ -16,6 +16,7 @@ use std::process::{Command, ExitCode};
 use anyhow::{Context, Result, bail, ensure};
 use axum::Router;
 
+use lessons::Lessons;
 use server::Options;
 use site::Site;
 use wasm::{Module, Profile};
@@ -69,7 +70,7 @@ fn run(args: &[&str]) -> Result<()> {
 }
 
 fn write_site(module: &Module) -> Result<()> {
-    Site::assemble(module)?.write(&site_dir())
+    Site::assemble(module, &Lessons::read()?)?.write(&site_dir())
 }
 
 /// Builds the CLI and runs `hashslot serve`. On Unix it replaces this process, so that it gets the

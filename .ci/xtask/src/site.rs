@@ -37,8 +37,7 @@ pub struct Site {
 
 impl Site {
     /// Assembles the site around a wasm module.
-    pub fn assemble(module: &Module) -> Result<Site> {
-        let lessons = Lessons::read()?;
+    pub fn assemble(module: &Module, lessons: &Lessons) -> Result<Site> {
         let mut assets = read_folder(&root().join("web/static"))?;
         assets.insert("lab.css".into(), format!("{}/* {BUILD_MARKER} */\n", style_sheet()?));
         let course = course_page::with_index(&assets["lessons.html"], lessons.current())?;

@@ -12,6 +12,7 @@ use anyhow::Result;
 use axum::Router;
 use axum::routing::get;
 
+use crate::lessons::Lessons;
 use crate::server::{self, Options};
 use crate::site::Site;
 use crate::wasm::{self, Profile};
@@ -49,7 +50,8 @@ pub fn run(options: &Options) -> Result<()> {
 /// Writes the site, and returns its build id.
 fn build() -> Result<String> {
     let begun = Instant::now();
-    let mut site = Site::assemble(&wasm::build(Profile::Incremental)?)?;
+    let module = wasm::build(Profile::Incremental)?;
+    let mut site = Site::assemble(&module, &Lessons::read()?.without_released())?;
     site.add_script("reload.js", include_str!("reload.js"));
     site.write(&folder())?;
     eprintln!("Built the page in {:.1} s", begun.elapsed().as_secs_f64());
