@@ -15,7 +15,6 @@ async fn axe_finds_nothing_serious_on_any_screen() {
     for (index, scene) in SCENES.iter().enumerate() {
         let screens: &[Screen] =
             if scene.is_for_projector { &[Screen::PROJECTOR] } else { &SCREENS };
-        let page = scene.open(&browser, &server.url, screens[0], Theme::Light).await;
         let looks = screens.iter().flat_map(|&it| [(it, Theme::Light), (it, Theme::Dark)]);
         let mut looks: Vec<(Screen, Theme)> = looks.collect();
         // `make test` audits each scene in one screen and theme, in rotation; `make conformance`
@@ -23,6 +22,7 @@ async fn axe_finds_nothing_serious_on_any_screen() {
         if !seeds::is_thorough() {
             looks = vec![looks[index % looks.len()]];
         }
+        let page = scene.open(&browser, &server.url, looks[0].0, looks[0].1).await;
         for (screen, theme) in looks {
             page.set_theme(theme).await;
             page.resize(screen).await;
@@ -77,9 +77,12 @@ async fn every_stop_of_the_keyboard_is_seen() {
     let server = FileServer::start().await;
     let names = ["after-the-failover", "own-runs", "beliefs", "counter-run"];
     let mut problems = Vec::new();
-    for scene in SCENES.iter().filter(|scene| names.contains(&scene.name)) {
-        let page = scene.open(&browser, &server.url, SCREENS[0], Theme::Light).await;
-        for screen in SCREENS {
+    for (index, scene) in SCENES.iter().filter(|scene| names.contains(&scene.name)).enumerate() {
+        // `make test` checks each scene on one screen, in rotation.
+        let usual = [SCREENS[index % SCREENS.len()]];
+        let screens: &[Screen] = if seeds::is_thorough() { &SCREENS } else { &usual };
+        let page = scene.open(&browser, &server.url, screens[0], Theme::Light).await;
+        for &screen in screens {
             page.resize(screen).await;
             page.wait_until_stable().await;
             let (stops, unseen) = page.tab_around().await;

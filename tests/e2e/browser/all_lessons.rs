@@ -1,65 +1,57 @@
-//! Plays each built-in lesson to its end in a real browser: all with the keyboard only, and some
-//! with the mouse and by touch on a phone. Mouse and touch each cover two lessons in `make test`, a
-//! third of them in `make conformance`, and all in `make soak`.
+//! Plays each built-in lesson once in a real browser, event by event on a manual clock.
 //!
-//! The web app is served by the binary that `make run` starts, and the browser console must stay
-//! empty.
+//! In every picture, no text covers other text or is cut off, the stage and the next action are in
+//! view, and neither output nor failure marks are ahead of the stage. The page offers the same
+//! actions as a native lab, and its wasm module reproduces the native digest.
 
-use std::ops::RangeBounds;
-use std::time::Instant;
+use hashslot_core::lab::{BUILTIN_LESSONS, Player};
+use hashslot_core::lesson::Lesson;
+use hashslot_tests::browser::{Browser, CliServer, Theme};
 
-use hashslot_core::lab::BUILTIN_LESSONS;
-use hashslot_tests::browser::{Browser, CliServer, InputDevice, Theme, play_lesson};
-use hashslot_tests::seeds;
+use super::digests::replay;
+use super::pictures::usual_screen;
 
-/// Whether the built-in lesson at `index` is played with this input method.
-fn is_played(index: usize, device: InputDevice) -> bool {
-    let every = if seeds::is_thorough() { 3 } else { 15 };
-    let is_turn = match device {
-        InputDevice::Keyboard => true,
-        InputDevice::Mouse => index.is_multiple_of(every),
-        InputDevice::Touch => index % every == 1,
+/// Defines one test for each lesson, named after its id.
+macro_rules! lesson_tests {
+    ($($name:ident,)*) => {
+        const TESTS: &[&str] = &[$(stringify!($name)),*];
+        $(
+            #[tokio::test]
+            async fn $name() {
+                play(&stringify!($name).replace('_', "-")).await;
+            }
+        )*
     };
-    is_turn || std::env::var_os("HASHSLOT_SCRIPTS").is_some()
 }
 
-async fn play_all(device: InputDevice, theme: Theme, part: impl RangeBounds<usize>) {
-    let Some(browser) = Browser::start().await else {
-        return;
-    };
-    let server = CliServer::start();
-    let played = BUILTIN_LESSONS
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| part.contains(index) && is_played(*index, device));
-    for (_, lesson) in played {
-        let start = Instant::now();
-        let address = format!("{}#lesson={}", server.url, lesson.id);
-        let page = browser.open(&address, device.screen(), theme).await;
-        if device == InputDevice::Touch {
-            page.use_touch(device.screen()).await;
-        }
-        play_lesson(&page, lesson.id, device).await;
-        println!("{} by {device:?}: {:.1} s", lesson.id, start.elapsed().as_secs_f64());
+lesson_tests! {
+    first_five_minutes, hash_slots, create_a_cluster, redirects, from_outside, replication, gossip,
+    failure_detection, a_master_dies, planned_failover, moving_slots, growing_and_shrinking,
+    split_brain, open_slots, restart_and_persistence, data_types, transactions_and_scripts,
+    pubsub_and_streams, caches, locks, memory, clients_in_production, security,
+    monitoring_and_backup, running_it_for_real, troubleshooting, client_side_caching, sentinel,
+    why_a_cluster, machines_and_zones, new_addresses, endless_resync, rolling_upgrade,
+    moving_slots_atomically,
+}
+
+#[test]
+fn every_lesson_has_a_test() {
+    for name in BUILTIN_LESSONS.iter().map(|lesson| lesson.id.replace('-', "_")) {
+        assert!(TESTS.contains(&name.as_str()), "add {name} to `lesson_tests!` in {}", file!());
     }
 }
 
-#[tokio::test]
-async fn lessons_are_played_with_the_mouse() {
-    play_all(InputDevice::Mouse, Theme::Light, ..).await;
-}
+async fn play(id: &str) {
+    let index = BUILTIN_LESSONS.iter().position(|lesson| lesson.id == id).expect("it is built in");
+    let Some(browser) = Browser::start().await else { return };
+    let server = CliServer::start();
+    let (screen, theme) = (usual_screen(index), [Theme::Light, Theme::Dark][index % 2]);
+    let page = browser.open(&server.lesson(id), screen, theme).await;
+    let faults = page.inspect_lesson(id, screen).await;
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
 
-#[tokio::test]
-async fn each_lesson_of_the_first_half_is_played_with_the_keyboard_only() {
-    play_all(InputDevice::Keyboard, Theme::Dark, ..BUILTIN_LESSONS.len() / 2).await;
-}
-
-#[tokio::test]
-async fn each_lesson_of_the_second_half_is_played_with_the_keyboard_only() {
-    play_all(InputDevice::Keyboard, Theme::Dark, BUILTIN_LESSONS.len() / 2..).await;
-}
-
-#[tokio::test]
-async fn lessons_are_played_by_touch_on_a_phone() {
-    play_all(InputDevice::Touch, Theme::Light, ..).await;
+    let lesson = &BUILTIN_LESSONS[index];
+    let player = Player::test(Lesson::parse(lesson.file, lesson.source).unwrap().into());
+    assert_eq!(replay(&page, &player.session().save().unwrap()).await, "same");
+    page.assert_clean().await;
 }

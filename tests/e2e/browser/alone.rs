@@ -1,12 +1,12 @@
 //! The web app is self-contained: no third-party requests, no foreign scripts, and no network after
 //! the first visit.
 
-use hashslot_tests::browser::{Browser, CliServer, FileServer, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Screen, Storage, Theme};
 use serde_json::json;
 
 #[tokio::test]
 async fn the_lab_works_offline_after_the_first_visit() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let server = CliServer::start();
@@ -26,7 +26,7 @@ async fn the_lab_works_offline_after_the_first_visit() {
 }
 
 /// JavaScript that attempts what injected content would: inline scripts, handlers, styles and
-/// cross-origin requests.
+/// requests to the origin `other`.
 const INJECTION: &str = "
     window.harmed = [];
     const script = document.createElement('script');
@@ -42,14 +42,14 @@ const INJECTION: &str = "
     const seen = getComputedStyle(document.body).getPropertyValue('--harmed');
     if (seen.trim() === 'yes') window.harmed.push('style');
     setTimeout('window.harmed.push(\"timer\")', 0);
-    const asked = ['https://example.org/', 'http://127.0.0.1:1/'].map((url) =>
-        fetch(url, { mode: 'no-cors' }).then(() => window.harmed.push(url), () => {}));
+    const asked = fetch(other, { mode: 'no-cors' })
+        .then(() => window.harmed.push('request'), () => {});
     window.policy = new Promise((found) => addEventListener(
         'securitypolicyviolation', (event) => found(event.effectiveDirective), { once: true }));
     const image = new Image();
-    image.src = 'https://example.org/x.png';
-    const later = new Promise((done) => setTimeout(done, 300));
-    return Promise.all([window.policy, later, ...asked]).then(([directive]) =>
+    image.src = `${other}favicon.svg`;
+    const later = new Promise((done) => setTimeout(done, 0));
+    return Promise.all([window.policy, later, asked]).then(([directive]) =>
         ({ harmed: window.harmed, directive }));";
 
 #[tokio::test]
@@ -61,7 +61,8 @@ async fn a_foreign_script_does_not_run_and_reaches_nobody() {
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
-    let found = page.evaluate(INJECTION).await;
+    let other = json!(FileServer::start().await.url);
+    let found = page.evaluate(&format!("const other = {other}; {INJECTION}")).await;
     assert_eq!(found["harmed"], json!([]), "{found}");
     assert!(found["directive"].is_string(), "the policy is seen to work: {found}");
     let cookies = page.evaluate("return document.cookie;").await;

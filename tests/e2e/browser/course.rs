@@ -8,7 +8,7 @@ use std::process::{Child, Command, Output, Stdio};
 use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON};
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::binary;
-use hashslot_tests::browser::{Browser, CliServer, Page, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, Page, Screen, Storage, Theme};
 use serde_json::json;
 
 /// Python's `http.server`, which `hashslot site` recommends, serving the site under a sub-path.
@@ -116,6 +116,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     page.click("#start").await;
     page.click("#primary").await;
     page.click(".commit[aria-disabled=false]").await;
+    page.settle().await;
     let last = format!("return localStorage.getItem('hashslot / last') === '{FIRST_LESSON}';");
     page.wait_for_value(&last).await;
     page.evaluate("history.back(); return true;").await;
@@ -133,17 +134,17 @@ async fn the_course_page_passes_the_audit_and_finds_words() {
     };
     let server = CliServer::start();
     let url = format!("{}lessons.html", server.url);
+    let page = browser.open(&url, Screen::PHONE, Theme::Dark).await;
+    page.wait_for_text("#progress", "lessons").await;
     for (screen, theme, name) in [
-        (Screen::DESKTOP, Theme::Light, "the course page"),
         (Screen::PHONE, Theme::Dark, "the course page on a phone"),
+        (Screen::DESKTOP, Theme::Light, "the course page"),
     ] {
-        let page = browser.open(&url, screen, theme).await;
-        page.wait_for_text("#progress", "lessons").await;
+        page.resize(screen).await;
+        page.set_theme(theme).await;
         page.screenshot(name).await;
         assert_eq!(page.audit(name).await, Vec::<String>::new());
     }
-    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_text("#progress", "lessons").await;
     for (query, lesson) in [
         ("CROSSSLOT", "hash-slots"),
         ("resharding", "open-slots"),
@@ -160,7 +161,7 @@ async fn the_course_page_passes_the_audit_and_finds_words() {
 
 #[tokio::test]
 async fn a_visit_to_the_course_page_is_enough_for_offline_use() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let server = CliServer::start();
@@ -189,7 +190,7 @@ async fn a_finished_variant_counts_for_its_lesson() {
     let server = PythonServer::start(&out);
     let url = format!("{}#page", server.url);
     let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_text("main.lesson", "The beginning").await;
+    page.wait_for_text("#primary", "SET a 1").await;
     let parsed = Lesson::parse("03-store.md", &source).expect("it has no mistake");
     page.drop_file("ann.md", &parsed.variant(1)).await;
     page.wait_for_text("main.lesson", "Store bar").await;
@@ -204,7 +205,7 @@ async fn a_finished_variant_counts_for_its_lesson() {
 
 #[tokio::test]
 async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let folder = course("a course");
@@ -223,7 +224,7 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.click("#start").await;
     page.wait_for_text("main.lesson", "The beginning").await;
-    page.wait_for_value("return document.querySelector('.lesson img').naturalWidth === 1;").await;
+    page.wait_for_value("return document.querySelector('.lesson img')?.naturalWidth === 1;").await;
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
     page.click(".lesson a[href^='#file=']").await;
@@ -252,7 +253,7 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
 
 #[tokio::test]
 async fn the_lessons_of_a_folder_are_shown_while_they_are_written() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let folder = course("a course being written");

@@ -43,8 +43,9 @@ async fn the_example_gets_a_cause_and_a_repair_that_plays_on_the_copy() {
     page.screenshot("diagnose").await;
     assert_eq!(page.audit("diagnose").await, Vec::<String>::new());
 
+    page.evaluate("pageClock.hold();").await;
     page.click(".play-repair").await;
-    page.find(".node[data-role=master][aria-label^='192.0.2.16']").await;
+    page.tick_until_found(".node[data-role=master][aria-label^='192.0.2.16']").await;
     page.click("#back-to-text").await;
     page.find(".node[data-role=replica][aria-label^='192.0.2.16']").await;
 

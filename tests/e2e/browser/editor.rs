@@ -6,6 +6,7 @@ use std::process::Command;
 use hashslot_core::lab::BuiltinLesson;
 use hashslot_tests::binary;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Storage, Theme};
+use hashslot_tests::seeds::is_thorough;
 use serde_json::json;
 
 /// The lesson that the first test writes. `make conformance` plays it on real nodes.
@@ -145,7 +146,8 @@ async fn shipped_lessons_and_a_file_from_windows_come_back_unchanged() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
-    for lesson in BuiltinLesson::all() {
+    // `make test` copies every tenth, which includes an incident.
+    for lesson in BuiltinLesson::all().step_by(if is_thorough() { 1 } else { 10 }) {
         let choose = format!(
             "const list = document.querySelector('#original');
              if (!list) return null;

@@ -2,7 +2,7 @@
 //! host.
 
 use hashslot_tests::browser::{
-    Browser, Build, BuildServer, CliServer, FileServer, HOST, Screen, Theme,
+    Browser, Build, BuildServer, CliServer, FileServer, HOST, Screen, Storage, Theme,
 };
 use serde_json::json;
 
@@ -15,7 +15,7 @@ fn embedder(url: &str) -> BuildServer {
 
 #[tokio::test]
 async fn the_lab_runs_in_a_sandbox_or_says_what_it_needs() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let server = CliServer::start();

@@ -11,9 +11,9 @@ async fn run_step(page: &Page, line: &str) {
     page.type_into("#terminal-line", &format!("{line}{ENTER}")).await;
     page.wait_for_text("#terminal-log", line).await;
     let play = "return (async () => {
-        await manualClock.settle();
+        await pageClock.settle();
         const play = document.querySelector('#play');
-        while (play.ariaLabel.startsWith('Pause')) await manualClock.tick();
+        while (play.ariaLabel.startsWith('Pause')) await pageClock.tick();
     })();";
     page.evaluate(play).await;
 }

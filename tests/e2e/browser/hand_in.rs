@@ -13,6 +13,7 @@ async fn one_file_has_the_name_and_every_lesson_that_was_begun() {
     for id in ids {
         page.goto(&server.lesson(id)).await;
         page.click(".give-up").await;
+        page.find("#verdict").await;
         let is_stored =
             format!("return Object.keys(localStorage).some((it) => it.endsWith('{id}'))");
         page.wait_for_value(&is_stored).await;

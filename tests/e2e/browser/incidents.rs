@@ -52,7 +52,6 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
     page.screenshot("incident").await;
     assert_eq!(page.audit("incident").await, Vec::<String>::new());
 
-    page.wait_until_stable().await;
     page.reload().await;
     page.wait_for_text(".hints", "open slot").await;
     page.wait_for_text("#terminal-log", "myself,master").await;
@@ -62,8 +61,9 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
     page.wait_for_text(".incident", "Somebody left a slot open.").await;
     page.find("#stage .node[data-port='7001'][data-truth=running]").await;
     assert_eq!(page.audit("incident-debrief").await, Vec::<String>::new());
+    page.evaluate("pageClock.hold();").await;
     page.click("#watch-incident").await;
-    page.wait_for_text("#stage", "slot 8955").await;
+    page.tick_until_text("#stage", "slot 8955").await;
     page.assert_clean().await;
 }
 

@@ -1,13 +1,13 @@
 //! Smoke test of the installed packages: `.ci/package` starts each one and passes its URL in
 //! `HASHSLOT_URL`. Without it, the freshly built binary is tested.
 
-use hashslot_tests::browser::{Browser, CliServer, InputDevice, Theme, play_lesson};
+use hashslot_tests::browser::{Browser, CliServer, InputDevice, Storage, Theme, play_lesson};
 
 const LESSON: &str = "first-five-minutes";
 
 #[tokio::test]
 async fn the_first_lesson_is_played_on_an_installed_program() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let installed = std::env::var("HASHSLOT_URL").ok();

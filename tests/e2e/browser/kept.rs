@@ -38,7 +38,7 @@ async fn assert_shows(page: &Page, build: &Build) {
 
 #[tokio::test]
 async fn a_dead_server_is_reported_and_a_newer_build_is_loaded() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let (old, new) = (Build::of_site(), Build::of_site().renamed('b'));
@@ -79,7 +79,7 @@ async fn a_dead_server_is_reported_and_a_newer_build_is_loaded() {
 
 #[tokio::test]
 async fn a_full_storage_changes_nothing_of_what_is_shown() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let build = Build::of_site();
@@ -97,7 +97,7 @@ async fn a_full_storage_changes_nothing_of_what_is_shown() {
 
 #[tokio::test]
 async fn the_first_service_worker_is_replaced_with_its_cache() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let secret = b"{\"password\": \"secret\"}";
@@ -127,7 +127,7 @@ async fn the_first_service_worker_is_replaced_with_its_cache() {
 
 #[tokio::test]
 async fn files_of_two_builds_never_run_together() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let build = Build::of_site();

@@ -11,32 +11,36 @@ const STAGE: &str = "
         pfail: node.dataset.pfail, fail: node.dataset.fail,
     }));";
 
-/// JavaScript that returns the next action once the last response has arrived: `end`, a question's
-/// kind, or the primary button's text.
-const NEXT: &str = "
-    if (document.querySelector('#the-end')) return 'end';
-    const primary = document.querySelector('#primary');
-    if (primary?.matches('.skip')) primary.click();
-    if (!primary || primary.matches('.skip')) return null;
-    const block = document.querySelector('.lesson-block:last-child').dataset.block;
-    const is_input = primary.matches('input');
-    const kind = primary.closest('.quiz') ? 'quiz' : 'predict';
-    const text = is_input ? kind : primary.innerText.trim().replace(/\\s+/g, ' ');
-    window.next = block + text;
-    return window.next === window.done ? null : text;";
+/// JavaScript that performs the lesson's actions until the next one contains `wanted`, and returns
+/// the actions seen on the way: `end`, a question's kind, or the primary button's text. It skips
+/// playback, answers with the second option, and gives up on goals.
+const PLAY_UNTIL: &str = "
+    const one = (selector) => document.querySelector(selector);
+    const click = (element) => (element.click(), pageClock.settle());
+    const asked = [];
+    for (let turn = 0; turn < 400; turn++) {
+        await pageClock.settle();
+        const [skip, primary] = [one('#primary.skip') ?? one('#to-present'), one('#primary')];
+        if (skip) { skip.click(); continue; }
+        const kind = primary?.closest('.quiz') ? 'quiz' : 'predict';
+        const text = primary?.matches('input') ? kind : primary?.innerText.replace(/\\s+/g, ' ');
+        const next = one('#the-end') ? 'end' : text;
+        if (next === undefined) return { asked, isReached: false };
+        asked.push(next);
+        if (next.includes(wanted)) return { asked, isReached: true };
+        if (next === kind) {
+            await click(primary.closest('form').querySelector('.option:nth-of-type(2) input'));
+            await click(one('button.commit'));
+        } else {
+            await click(next.includes('Type a step') ? one('.give-up') : primary);
+        }
+    }
+    return { asked, isReached: false };";
 
-/// JavaScript that marks the current action as done, so that `NEXT` does not return it again.
-const DONE: &str = "window.done = window.next; return true;";
-
-async fn next(page: &Page) -> String {
-    page.wait_for_value(NEXT).await.as_str().unwrap_or_default().to_owned()
-}
-
-/// Clicks the primary button.
+/// Clicks the primary button, and skips the playback.
 async fn press_primary(page: &Page) {
-    next(page).await;
-    page.evaluate(DONE).await;
     page.click("#primary").await;
+    to_present(page).await;
 }
 
 /// Selects and submits an option (1-based) of the last question.
@@ -44,9 +48,8 @@ async fn choose(page: &Page, option: u32) {
     let input = format!(".lesson-block:last-of-type .option:nth-of-type({option}) input");
     page.click(&input).await;
     page.click("button.commit").await;
-    let has_verdict = "document.querySelector('#primary.skip')?.click();
-        return !!document.querySelector('.lesson-block:last-of-type .verdict');";
-    page.wait_for_value(has_verdict).await;
+    to_present(page).await;
+    page.find(".lesson-block:last-of-type .verdict").await;
 }
 
 async fn node(page: &Page, port: &str) -> Value {
@@ -56,34 +59,23 @@ async fn node(page: &Page, port: &str) -> Value {
 }
 
 /// Skips playback to the present.
-async fn to_present(page: &Page) {
-    let skip = "document.querySelector('#to-present')?.click();
-        return !document.querySelector('#to-present');";
+pub async fn to_present(page: &Page) {
+    let skip = "return pageClock.settle().then(() => {
+        const skip = document.querySelector('#primary.skip, #to-present');
+        skip?.click();
+        return !skip;
+    });";
     page.wait_for_value(skip).await;
 }
 
 /// Performs the lesson's actions until the next one contains `wanted`. Returns the actions seen on
 /// the way.
 pub async fn play_until(page: &Page, wanted: &str) -> Vec<String> {
-    let mut asked = Vec::new();
-    for _ in 0..120 {
-        let next = next(page).await;
-        to_present(page).await;
-        asked.push(next.clone());
-        if next.contains(wanted) {
-            return asked;
-        }
-        match next.as_str() {
-            "predict" | "quiz" => choose(page, 2).await,
-            // Goals are covered by another test.
-            "Type a step" => {
-                page.evaluate(DONE).await;
-                page.click(".give-up").await;
-            }
-            _ => press_primary(page).await,
-        }
-    }
-    panic!("the lesson never asks for {wanted}: {asked:?}");
+    page.find("#primary, #the-end").await;
+    let script = format!("return (async (wanted) => {{ {PLAY_UNTIL} }})({});", json!(wanted));
+    let played = page.evaluate(&script).await;
+    assert_eq!(played["isReached"], true, "the lesson never asks for {wanted}: {played}");
+    serde_json::from_value(played["asked"].clone()).unwrap()
 }
 
 #[tokio::test]
@@ -94,11 +86,11 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     let server = FileServer::start().await;
     let address = format!("{}#lesson=a-master-dies", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    page.use_manual_clock().await;
 
     play_until(&page, "$ kill 7001").await;
     press_primary(&page).await;
     page.wait_for_text("#clock", "since kill 7001").await;
-    next(&page).await;
     let killed = node(&page, "7001").await;
     assert_eq!(killed["truth"], "gone", "{killed}");
     let flags = [&killed["pfail"], &killed["fail"]];
@@ -114,7 +106,6 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
 
     play_until(&page, "$ run until 7000 sees 7001 fail").await;
     press_primary(&page).await;
-    next(&page).await;
     assert!(node(&page, "7001").await["fail"].to_string().contains("7000"));
     page.click("#track [data-label=PFAIL] .reach").await;
     page.wait_for_text("#says", "marks 7001 as PFAIL").await;
@@ -123,7 +114,6 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
 
     play_until(&page, "$ run until 7004 is master").await;
     press_primary(&page).await;
-    next(&page).await;
     assert_eq!(node(&page, "7004").await["role"], "master");
     back_and_forth(&page).await;
     ask_why(&page).await;
@@ -151,7 +141,7 @@ async fn back_and_forth(page: &Page) {
     page.press(",").await;
     page.wait_for_text("#says", "$ kill 7001").await;
     page.press(" ").await;
-    page.wait_for_text("#says", "loses its connection to 7001").await;
+    page.tick_until_text("#says", "loses its connection to 7001").await;
     page.click("#play").await;
     page.find("#play[aria-label^=Play]").await;
     to_present(page).await;

@@ -19,7 +19,7 @@ async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     let browser = Browser::start().await?;
     let server = FileServer::start().await;
     let page = browser.open(&server.lesson("hash-slots"), screen, Theme::Light).await;
-    page.find("#stage .node").await;
+    page.use_manual_clock().await;
     page.drop_file("zones.md", LESSON).await;
     page.wait_for_text("#survival", "2 of 3 masters would be gone").await;
     Some((browser, server, page))
@@ -33,8 +33,8 @@ async fn the_repair_makes_the_cluster_survive_every_zone() {
     page.screenshot("machines").await;
     assert_eq!(page.audit("machines").await, Vec::<String>::new());
     page.click("#try-repair").await;
-    page.wait_for_text("#survival[data-state=safe]", "any one machine or any one zone").await;
-    page.find(".node[data-port='7004'][data-role=master]").await;
+    page.tick_until_text("#survival[data-state=safe]", "any one machine or any one zone").await;
+    page.tick_until_found(".node[data-port='7004'][data-role=master]").await;
     page.assert_clean().await;
 }
 
@@ -44,7 +44,7 @@ async fn a_fatal_loss_can_be_watched_on_a_phone() {
     page.assert_fits().await;
     page.screenshot("machines-phone").await;
     page.click("#watch-loss").await;
-    page.find(".node[data-port='7001'][data-truth=gone]").await;
-    page.wait_for_text("#survival", "does not serve all keys now").await;
+    page.tick_until_found(".node[data-port='7001'][data-truth=gone]").await;
+    page.tick_until_text("#survival", "does not serve all keys now").await;
     page.assert_clean().await;
 }

@@ -7,6 +7,7 @@ mod class;
 mod commands;
 mod course;
 mod crashes;
+mod devices;
 mod diagnosis;
 mod digests;
 mod doctor;

@@ -20,7 +20,6 @@ async fn one_press_plays_an_election_vote_by_vote_before_its_output_appears() {
     page.use_manual_clock().await;
     play_until(&page, "$ run until 7004 is master").await;
     page.click("#primary").await;
-    page.settle().await;
     let mut story = String::new();
     while !story.contains("is now master") {
         assert!(!text(&page, ".lesson-block:last-child").await.contains("\"alice\""), "{story}");
@@ -42,21 +41,23 @@ async fn a_kill_in_the_middle_of_a_lesson_forks_and_the_way_back_restores() {
     let server = FileServer::start().await;
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Dark).await;
+    page.use_manual_clock().await;
     play_until(&page, "$ kill 7001").await;
     let before = text(&page, "main").await;
     page.click(".node[data-port='7002']").await;
     let kill = "[...document.querySelectorAll('[role=menuitem]')]
         .find((it) => it.innerText.startsWith('Stop process')).click(); return true;";
+    page.find("[role=menuitem]").await;
     page.evaluate(kill).await;
     page.wait_for_text(".lanes", "kill 7002 at").await;
-    page.find(".node[data-port='7002'][data-truth=gone]").await;
+    page.tick_until_found(".node[data-port='7002'][data-truth=gone]").await;
     assert!(
         page.evaluate("return !document.querySelector('#primary');").await == Value::Bool(true)
     );
 
     // On a forked run time advances freely, and no control waits for an animation.
     page.click("#to-present, #play").await;
-    page.wait_for_text("#clock", "since kill 7002").await;
+    page.tick_until_text("#clock", "since kill 7002").await;
     for key in [",", ",", ".", "<", ">", ","] {
         page.press(key).await;
     }

@@ -1,8 +1,5 @@
-//! Every picture of every lesson, on a manual clock: no text covers other text or is cut off, the
-//! stage and the next action are in view, and no output is ahead of the stage.
-//!
-//! `make test` inspects every lesson at one size and three lessons at all sizes. `make conformance`
-//! inspects every lesson at all sizes, in Chromium and in Firefox.
+//! The picture checks of `all_lessons` at further sizes. `make test` inspects one lesson at all
+//! sizes. `make conformance` inspects every lesson at all sizes, in Chromium and in Firefox.
 
 use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_tests::browser::{Browser, CliServer, FileServer, Firefox, Screen, Theme};
@@ -10,22 +7,25 @@ use hashslot_tests::seeds;
 use serde_json::json;
 
 const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::LAPTOP, Screen::PHONE];
-const AT_ALL_SIZES: [&str; 3] = ["why-a-cluster", "a-master-dies", "moving-slots"];
+const AT_ALL_SIZES: &str = "a-master-dies";
 
-/// Inspects the lessons assigned to `SCREENS[screen]`; lessons rotate over the screens.
-async fn inspect(screen: usize) {
+/// The screen on which `all_lessons` plays the lesson at `index`.
+pub fn usual_screen(index: usize) -> Screen {
+    SCREENS[index % SCREENS.len()]
+}
+
+/// Inspects lessons on the screen that comes `shift` places after their usual one.
+async fn inspect(shift: usize) {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
     let mut faults = Vec::new();
     for (index, lesson) in BUILTIN_LESSONS.iter().enumerate() {
-        if index % SCREENS.len() == screen
-            || AT_ALL_SIZES.contains(&lesson.id)
-            || seeds::is_thorough()
-        {
-            let address = format!("{}#lesson={}", server.url, lesson.id);
-            let theme = if index % 2 == 0 { Theme::Light } else { Theme::Dark };
-            let page = browser.open(&address, SCREENS[screen], theme).await;
-            faults.extend(page.inspect_lesson(lesson.id).await);
+        if lesson.id == AT_ALL_SIZES || seeds::is_thorough() {
+            let screen = usual_screen(index + shift);
+            let theme = [Theme::Light, Theme::Dark][index % 2];
+            let page = browser.open(&server.lesson(lesson.id), screen, theme).await;
+            let found = page.inspect_lesson(lesson.id, screen).await;
+            faults.extend(found.into_iter().map(|fault| format!("{} px, {fault}", screen.width)));
             page.assert_clean().await;
         }
     }
@@ -33,17 +33,12 @@ async fn inspect(screen: usize) {
 }
 
 #[tokio::test]
-async fn pictures_are_readable_on_a_desktop() {
-    inspect(0).await;
-}
-
-#[tokio::test]
-async fn pictures_are_readable_on_a_laptop() {
+async fn pictures_are_readable_at_a_second_size() {
     inspect(1).await;
 }
 
 #[tokio::test]
-async fn pictures_are_readable_on_a_phone() {
+async fn pictures_are_readable_at_a_third_size() {
     inspect(2).await;
 }
 
@@ -71,7 +66,7 @@ async fn the_inspection_finds_covered_text_and_a_hidden_action() {
     let server = FileServer::start().await;
     let address = format!("{}#lesson=first-five-minutes", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
-    page.use_manual_clock().await;
+    page.install_inspection().await;
     assert_eq!(page.evaluate("return inspection.faults();").await, json!([]));
     let spoil = "document.querySelector('.node .role').setAttribute('x', 20);
         document.querySelector('.node .header .end').setAttribute('x', 5000);

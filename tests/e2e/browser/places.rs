@@ -17,9 +17,9 @@ async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     Some((browser, server, page))
 }
 
-/// Navigates to a URL fragment and resets the last action recorded by `play_until`.
+/// Navigates to a URL fragment.
 async fn go_to(page: &Page, hash: &str) {
-    let script = format!("window.done = null; location.hash = {}; return true;", json!(hash));
+    let script = format!("location.hash = {}; return true;", json!(hash));
     page.evaluate(&script).await;
 }
 

@@ -7,7 +7,7 @@ use std::io::Read;
 use std::path::Path;
 
 use hashslot_core::lab::own_key;
-use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Theme, Twin};
+use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage, Theme, Twin};
 use serde_json::{Value, json};
 
 use super::course::{course, lesson, publish};
@@ -137,7 +137,7 @@ async fn one_student_continues_on_a_second_computer() {
 
 #[tokio::test]
 async fn a_changed_course_keeps_finished_lessons_and_the_score() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let folder = course("a changed course");

@@ -8,7 +8,7 @@ use std::process::{Command, Output};
 
 use hashslot_core::lab::own_key;
 use hashslot_tests::binary;
-use hashslot_tests::browser::{Browser, Page, Screen, Theme, Twin, site};
+use hashslot_tests::browser::{Browser, Page, Screen, Storage, Theme, Twin, site};
 use hashslot_tests::report::skip;
 use serde_json::json;
 
@@ -165,7 +165,7 @@ async fn visit(page: &Page, url: &str) {
 
 #[tokio::test]
 async fn two_sites_on_one_origin_share_no_progress_and_no_cache() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let (server, b) = two_sites(&course("site a"), &other_course("site b").0);

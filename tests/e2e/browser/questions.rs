@@ -3,6 +3,8 @@
 
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
 
+use super::lesson::{play_until, to_present};
+
 /// A user action.
 enum Action {
     Click(&'static str),
@@ -158,6 +160,7 @@ async fn act(page: &Page, action: &Action) {
                  found?.click();
                  return found ? true : null;"
             );
+            page.settle().await;
             page.wait_for_value(&script).await;
         }
         Choose(selector, value) => {
@@ -167,22 +170,11 @@ async fn act(page: &Page, action: &Action) {
                  list.dispatchEvent(new Event('change', {{ bubbles: true }}));
                  return true;"
             );
+            page.settle().await;
             page.evaluate(&script).await;
         }
     }
 }
-
-/// JavaScript that advances the lesson by one action, always choosing the first option. Returns
-/// true at the end.
-const PLAY: &str = "
-    if (document.querySelector('#the-end')) return true;
-    document.querySelector('#to-present')?.click();
-    const primary = document.querySelector('#primary');
-    if (primary?.matches('input')) primary.click();
-    const commit = document.querySelector('button.commit:not([aria-disabled=true])');
-    const cont = document.querySelector('button.continue');
-    (commit ?? cont ?? (primary?.matches('input') ? null : primary))?.click();
-    return null;";
 
 /// JavaScript that clears the filters of the event list.
 const SHOW_ALL: &str = "
@@ -203,19 +195,19 @@ async fn twenty_questions_are_answered_in_three_actions_at_most() {
     let server = FileServer::start().await;
     let address = format!("{}#lesson=first-five-minutes", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_value(PLAY).await;
-    let skip = "document.querySelector('#to-present')?.click();
-        return !document.querySelector('#to-present');";
+    page.use_manual_clock().await;
+    play_until(&page, "end").await;
     for Question { asked, actions, answer } in &QUESTIONS {
         assert!(document.contains(asked), "the document asks: {asked}");
         assert!(actions.len() <= 3);
-        page.wait_for_value(skip).await;
+        to_present(&page).await;
         for action in *actions {
             act(&page, action).await;
         }
         page.wait_for_text(answer.0, answer.1).await;
         // Reset the UI: the lesson's run, the global view, no open panel, all events.
         act(&page, &Press("\u{e00c}")).await;
+        page.settle().await;
         page.evaluate(SHOW_ALL).await;
         act(&page, &Choose("#seen-by", "")).await;
         page.evaluate("document.querySelector('#back-to-lesson')?.click(); return true;").await;

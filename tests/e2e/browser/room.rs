@@ -16,9 +16,10 @@ async fn a_clicker_goes_through_the_whole_lesson() {
     let address = format!("{}?present#lesson=a-master-dies", server.url);
     let page = browser.open(&address, Screen::PROJECTOR, Theme::Light).await;
     page.wait_for_text("#primary", "SET user:1 alice").await;
+    page.use_manual_clock().await;
     let mut answers = 0;
-    let look = "return [!!document.querySelector('#the-end'),
-        document.querySelectorAll('.verdict').length];";
+    let look = "return pageClock.settle().then(() => [!!document.querySelector('#the-end'),
+        document.querySelectorAll('.verdict').length]);";
     for _ in 0..150 {
         let seen = page.evaluate(look).await;
         if seen[0] == json!(true) {
@@ -29,12 +30,10 @@ async fn a_clicker_goes_through_the_whole_lesson() {
             answers = now;
             // Going back keeps the revealed answers.
             page.press(PAGE_UP).await;
-            page.wait_until_stable().await;
             let again = page.evaluate(look).await;
             assert_eq!(again[1], json!(answers), "an answer that was shown stays");
         }
         page.press(PAGE_DOWN).await;
-        page.wait_until_stable().await;
     }
     page.find("#the-end").await;
     assert!(answers > 2, "there were questions: {answers}");

@@ -87,12 +87,12 @@ async fn the_terminal_continues_lines_answers_questions_and_interrupts() {
         ("yes", "Moving slot 5462 from 127.0.0.1:7001"),
     ] {
         page.type_into("#terminal-line", &format!("{typed}{}", key::ENTER)).await;
-        page.wait_for_text("#terminal-log", printed).await;
+        page.tick_until_text("#terminal-log", printed).await;
     }
     page.wait_for_text("#work", "of 5000 slots have moved").await;
     const CONTROL: &str = "\u{e009}";
     page.type_into("#terminal-line", &format!("{CONTROL}c")).await;
-    page.wait_for_text("#commands", "$ interrupt").await;
+    page.tick_until_text("#commands", "$ interrupt").await;
     page.type_into("#terminal-line", &format!("redis-cli -p 7001{}", key::ENTER)).await;
-    page.wait_for_text("label[for=terminal-line]", "127.0.0.1:7001>").await;
+    page.tick_until_text("label[for=terminal-line]", "127.0.0.1:7001>").await;
 }

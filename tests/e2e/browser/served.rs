@@ -1,7 +1,8 @@
 //! The web app attached to a served cluster on a manual clock. Tests with a running clock are in
 //! the conformance suite.
 
-use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
+use hashslot_tests::browser::{Browser, FileServer, Screen, Storage, Theme};
+use hashslot_tests::seeds::is_thorough;
 use hashslot_tests::served::Served;
 use serde_json::json;
 
@@ -33,7 +34,7 @@ async fn the_page_shows_the_redirects_and_the_failover_of_a_served_cluster() {
 
 #[tokio::test]
 async fn each_world_keeps_its_state_and_the_address_remembers_which_is_shown() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let served = stepped();
@@ -69,7 +70,12 @@ async fn a_served_cluster_fits_every_screen_and_everybody_can_use_it() {
     let served = stepped();
     let mut breaches = Vec::new();
     for (screen, name) in [(Screen::DESKTOP, "desktop"), (Screen::PHONE, "phone")] {
+        // `make test` covers two of the four combinations.
+        let usual = if screen == Screen::PHONE { Theme::Dark } else { Theme::Light };
         for theme in [Theme::Light, Theme::Dark] {
+            if theme != usual && !is_thorough() {
+                continue;
+            }
             let page = browser.open(&served.url, screen, theme).await;
             page.wait_for_text("#far-end", "connected").await;
             page.find("#stage .node").await;

@@ -1,7 +1,7 @@
 //! Startup of the web app: it starts from any server, its worker responds, it makes no third-party
 //! requests, and it fits common screens.
 
-use hashslot_tests::browser::{Browser, CliServer, FileServer, Page, Screen, Theme};
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Page, Screen, Storage, Theme};
 use serde_json::json;
 
 /// The version string that the worker reports.
@@ -16,9 +16,10 @@ async fn assert_lab_works(page: &Page) {
     page.wait_for_value(&format!("return {engine} === '{ENGINE}';")).await;
     page.wait_for_text(".lesson h2", "A master dies").await;
     page.wait_for_text("#primary", "SET user:1 alice").await;
+    page.use_manual_clock().await;
     page.click("#primary").await;
-    page.wait_for_text("#says", "sends the client to 7001").await;
-    page.wait_for_text(".transcript .output", "Redirected to slot [10778]").await;
+    page.tick_until_text("#says", "sends the client to 7001").await;
+    page.tick_until_text(".transcript .output", "Redirected to slot [10778]").await;
     page.assert_clean().await;
 }
 
@@ -35,7 +36,7 @@ async fn the_lab_starts_from_the_command_line() {
 
 #[tokio::test]
 async fn the_lab_starts_from_any_file_server_under_a_sub_path() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
     let server = FileServer::start().await;
@@ -56,6 +57,7 @@ async fn the_lab_fits_every_screen_in_light_and_dark() {
         page.wait_for_text("#primary", "SET user:1 alice").await;
         for screen in [Screen::DESKTOP, Screen::TABLET, Screen::PHONE] {
             page.resize(screen).await;
+            page.wait_until_stable().await;
             page.assert_fits().await;
             page.screenshot(&format!("lab-{}-{}", screen.width, theme.name())).await;
         }

@@ -3,8 +3,7 @@
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::browser::{
-    Browser, FileServer, InputDevice, LONG_RUN, LOSING_RUN, Page, Screen, Theme, key, open_study,
-    play_lesson,
+    Browser, FileServer, LONG_RUN, LOSING_RUN, Page, Screen, Theme, Twin, key, open_study,
 };
 use hashslot_tests::seeds::is_thorough;
 use serde_json::{Value, json};
@@ -225,13 +224,14 @@ async fn the_run_and_its_pictures_are_saved_as_files() {
 }
 
 #[tokio::test]
-async fn a_run_with_sentinels_is_played_and_drawn() {
+async fn a_run_with_sentinels_is_drawn() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
-    let page = browser
-        .open(&format!("{}#lesson=sentinel", server.url), Screen::DESKTOP, Theme::Light)
-        .await;
-    play_lesson(&page, "sentinel", InputDevice::Mouse).await;
+    let mut twin = Twin::of_lesson("sentinel");
+    let end = twin.play().present;
+    twin.seek(end);
+    let address = format!("{}#{}", server.url, twin.link());
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
     page.find("#stage [data-role=sentinel]").await;
     page.screenshot("sentinels").await;
     page.click("#study").await;

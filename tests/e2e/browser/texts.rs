@@ -132,8 +132,7 @@ async fn a_lesson_with_a_picture_and_a_link_opens_however_it_comes() {
     page.drop_file("mine.md", PICTURE).await;
     page.wait_for_value(is_drawn).await;
     page.click("#share").await;
-    page.find("#link").await;
-    let link = page.evaluate("return document.querySelector('#link').value;").await;
+    let link = page.wait_for_value("return document.querySelector('#link')?.value || null;").await;
     let shared = browser.open(link.as_str().expect("text"), Screen::DESKTOP, Theme::Light).await;
     shared.wait_for_value(is_drawn).await;
     shared.click("main.lesson a[href='#lesson=redirects']").await;

@@ -39,7 +39,9 @@ async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
     let other = format!("{}#lesson=hash-slots", server.url);
     let page = browser.open(&other, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("main.lesson", "Hash slots").await;
-    page.wait_for_value("return performance.now() > 2500;").await;
+    let has_polled_twice = "return performance.getEntriesByType('resource')
+        .filter(({ name }) => name.includes('written.json')).length >= 2;";
+    page.wait_for_value(has_polled_twice).await;
     page.wait_for_text("main.lesson", "Hash slots").await;
     save(&source.replace("title: Redirects", "title: The third"));
     page.wait_for_value("return document.title.startsWith('The third');").await;

@@ -7,7 +7,7 @@
 use serde_json::json;
 
 use super::{Goal, Measurement, median};
-use crate::browser::{Browser, CliServer, Screen, Theme};
+use crate::browser::{Browser, CliServer, Screen, Storage, Theme};
 
 const VISITS: usize = 5;
 const BYTES_PER_SECOND: u32 = 10_000_000 / 8;
@@ -30,7 +30,7 @@ const TIMING_SCRIPT: &str = "
 pub async fn measure(server: &CliServer) -> Option<[Measurement; 2]> {
     let (mut text, mut step) = (Vec::new(), Vec::new());
     for _ in 0..VISITS {
-        let browser = Browser::start().await?;
+        let browser = Browser::start_with(Storage::WithOfflineCache).await?;
         let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
         let line = json!({
             "offline": false, "latency": ROUND_TRIP_MS,

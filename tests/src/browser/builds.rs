@@ -47,12 +47,15 @@ impl Build {
     pub fn renamed(&self, letter: char) -> Build {
         let name = letter.to_string().repeat(self.name.len());
         let mut files = self.files.clone();
-        for bytes in files.values_mut() {
-            let length = name.len();
-            while let Some(at) =
-                bytes.windows(length).position(|window| window == self.name.as_bytes())
-            {
-                bytes[at..at + length].copy_from_slice(name.as_bytes());
+        let old = self.name.as_bytes();
+        // Without optimization, indexing a slice is many times faster than `windows`.
+        for bytes in files.values_mut().map(Vec::as_mut_slice) {
+            let mut at = 0;
+            while at < bytes.len() {
+                if bytes[at] == old[0] && bytes[at..].starts_with(old) {
+                    bytes[at..at + old.len()].copy_from_slice(name.as_bytes());
+                }
+                at += 1;
             }
         }
         Build { name, files }

@@ -12,12 +12,14 @@ use std::time::Duration;
 
 use serde_json::json;
 use thirtyfour::common::capabilities::chromium::ChromiumLikeCapabilities;
-use thirtyfour::{ChromeCapabilities, LoggingPrefsLogLevel, WebDriver};
+use thirtyfour::{CapabilitiesHelper, ChromeCapabilities, LoggingPrefsLogLevel, WebDriver};
 
+use super::clock::CLOCK;
 use super::page::{Page, Screen, Theme};
 use super::prerequisites::{self, Programs};
 use crate::ports;
 use crate::user::is_root;
+use crate::wait::TIMEOUT;
 
 /// A hostname that resolves to loopback but that browsers do not treat as localhost, so its HTTP
 /// pages are not a secure context.
@@ -26,7 +28,10 @@ pub const HOST: &str = "lab.test";
 /// Whether pages may use browser storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Storage {
+    /// Storage, but no service worker: its copy of the site costs as much CPU time as a short test.
     Open,
+    /// Storage and the service worker, as in a user's browser.
+    WithOfflineCache,
     /// No storage, as if all cookies were blocked.
     Blocked,
 }
@@ -69,8 +74,7 @@ impl Browser {
         Browser::start_with(Storage::Open).await
     }
 
-    /// Starts Chromium with browser storage allowed or blocked. Returns `None` if it is not
-    /// available.
+    /// Starts Chromium with this kind of storage. Returns `None` if it is not available.
     pub async fn start_with(storage: Storage) -> Option<Browser> {
         let programs = prerequisites::find_programs()?;
         let driver = Driver::start(&programs.chromedriver);
@@ -78,7 +82,18 @@ impl Browser {
         let session = WebDriver::new(url, capabilities(&programs, storage))
             .await
             .expect("chromedriver starts Chromium");
-        Some(Browser { session, driver })
+        let browser = Browser { session, driver };
+        browser.run_in_every_document(CLOCK).await;
+        if storage == Storage::Open {
+            browser.run_in_every_document("delete Navigator.prototype.serviceWorker;").await;
+        }
+        Some(browser)
+    }
+
+    async fn run_in_every_document(&self, script: &str) {
+        let (cdp, params) = (self.session.cdp(), json!({ "source": script }));
+        let sent = cdp.send_raw("Page.addScriptToEvaluateOnNewDocument", params).await;
+        sent.expect("Chromium accepts a script");
     }
 
     /// Opens a blank page with this screen size and theme.
@@ -118,8 +133,9 @@ fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
         wanted.add_experimental_option("prefs", settings).expect(reason);
     }
     // The headless shell does not support preferences.
-    let shell = programs.headless_shell.as_ref().filter(|_| storage == Storage::Open);
+    let shell = programs.headless_shell.as_ref().filter(|_| storage != Storage::Blocked);
     wanted.set_binary(&shell.unwrap_or(&programs.chromium).to_string_lossy()).expect(reason);
+    wanted.set("timeouts", json!({ "script": TIMEOUT.as_millis() })).expect(reason);
     wanted.set_browser_log_level(LoggingPrefsLogLevel::All).expect(reason);
     wanted.set_logging_prefs("performance", LoggingPrefsLogLevel::All).expect(reason);
     wanted

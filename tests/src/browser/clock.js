@@ -1,59 +1,110 @@
-// A manual clock for the page: playback advances only when a test calls `manualClock.tick()`.
-window.manualClock ??= (() => {
-  // Shorter timers are internal bookkeeping, and fire normally.
-  const HELD_MIN_MS = 300;
+// Tracks the page's timers and its requests to the simulation worker, so that a test can wait until
+// the page is idle. After `hold()`, playback and the sandbox advance only on `tick()`.
+window.pageClock ??= (() => {
+  // Shorter timers defer work, such as the rest of a render. Longer ones are pauses.
+  const PAUSE_MIN_MS = 100;
+  // The first byte of `FromWorker::Forming`, the only message that answers no request.
+  const PROGRESS = 2;
   const { setTimeout: setReal, clearTimeout: clearReal } = window;
-  const held = new Map();
-  let lastId = 0;
-  let running = 0;
-  const short = new Set();
-  window.setTimeout = (callback, ms = 0) => {
-    if (ms >= HELD_MIN_MS) {
-      held.set(--lastId, callback);
-      return lastId;
-    }
-    const id = setReal(() => short.delete(id) && callback(), ms);
-    short.add(id);
+  const pauses = new Map();
+  const deferred = new Set();
+  const requests = new Map();
+  let isHeld = false;
+  let waiters = [];
+
+  function wake() {
+    waiters.forEach((resolve) => resolve());
+    waiters = [];
+  }
+
+  window.setTimeout = (callback, ms = 0, ...args) => {
+    if (typeof callback !== "function") return setReal(callback, ms);
+    const run = () => {
+      window.clearTimeout(id);
+      callback(...args);
+    };
+    const id = setReal(run, ms);
+    if (ms < PAUSE_MIN_MS) deferred.add(id);
+    else pauses.set(id, run);
+    if (isHeld && pauses.has(id)) clearReal(id);
     return id;
   };
-  window.clearTimeout = (id) => held.delete(id) || (short.delete(id), clearReal(id));
+  window.clearTimeout = (id) => {
+    clearReal(id);
+    pauses.delete(id);
+    if (deferred.delete(id)) wake();
+  };
 
-  // Tracks the pending requests to the simulation worker.
-  const watched = new WeakSet();
-  const { postMessage } = Worker.prototype;
-  Worker.prototype.postMessage = function (message, ...rest) {
-    if (ArrayBuffer.isView(message)) {
-      running += 1;
-      if (!watched.has(this)) {
-        watched.add(this);
-        this.addEventListener("message", () => (running = Math.max(0, running - 1)));
-      }
+  // The workers of studies run in the background while the page takes input.
+  const background = new WeakSet();
+  const { postMessage, terminate } = Worker.prototype;
+  window.Worker = new Proxy(Worker, {
+    construct(RealWorker, args) {
+      const worker = new RealWorker(...args);
+      if (!String(args[0]).startsWith("worker.js")) background.add(worker);
+      return worker;
+    },
+  });
+  function setPending(worker, count) {
+    requests.set(worker, Math.max(0, count));
+    wake();
+  }
+  Worker.prototype.postMessage = function (...args) {
+    if (background.has(this)) return postMessage.apply(this, args);
+    if (!requests.has(this)) {
+      this.addEventListener("error", () => setPending(this, 0));
+      this.addEventListener("message", ({ data }) => {
+        if (data[0] !== PROGRESS) setPending(this, requests.get(this) - 1);
+      });
     }
-    return postMessage.call(this, message, ...rest);
+    setPending(this, (requests.get(this) ?? 0) + 1);
+    return postMessage.apply(this, args);
+  };
+  Worker.prototype.terminate = function () {
+    background.add(this);
+    setPending(this, 0);
+    return terminate.call(this);
   };
 
   const channel = new MessageChannel();
+  const tasks = [];
+  channel.port1.onmessage = () => tasks.shift()();
   const nextTask = () =>
     new Promise((resolve) => {
-      channel.port1.onmessage = resolve;
+      tasks.push(resolve);
       channel.port2.postMessage(null);
     });
+  const isBusy = () => deferred.size > 0 || [...requests.values()].some((count) => count > 0);
 
   return {
-    /** Resolves when the page waits for nothing but this clock or the learner. */
-    async settle() {
-      for (let calm = 0; calm < 3; ) {
-        const isBusy = running > 0 || short.size > 0;
-        await (isBusy ? new Promise((resolve) => setReal(resolve, 1)) : nextTask());
-        calm = isBusy ? 0 : calm + 1;
-      }
-      document.getAnimations().forEach((animation) => animation.finish());
+    /** Stops the clock: from now on, a pause ends only on `tick()`. */
+    hold() {
+      isHeld = true;
+      for (const id of pauses.keys()) clearReal(id);
     },
-    /** Fires the held timers, and settles. */
+    /** Resolves when the page waits for nothing but the end of a pause, or the learner. */
+    async settle() {
+      do {
+        while (isBusy()) await new Promise((resolve) => waiters.push(resolve));
+        await nextTask();
+      } while (isBusy());
+    },
+    /** Like `settle`, but also waits for resize and scroll handlers, which run with a frame. */
+    async settleLayout() {
+      let hasChanged;
+      const observer = new MutationObserver(() => (hasChanged = true));
+      const all = { subtree: true, childList: true, attributes: true, characterData: true };
+      await this.settle();
+      observer.observe(document, all);
+      do {
+        hasChanged = false;
+        await new Promise(requestAnimationFrame).then(nextTask).then(this.settle);
+      } while (hasChanged);
+      observer.disconnect();
+    },
+    /** Ends the current pauses, and settles. */
     tick() {
-      const due = [...held.values()];
-      held.clear();
-      due.forEach((callback) => callback());
+      for (const [id, run] of [...pauses]) if (pauses.has(id)) run();
       return this.settle();
     },
   };

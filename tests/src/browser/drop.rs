@@ -33,6 +33,7 @@ impl Page {
             return true;",
             json!(name)
         );
+        self.find("#engine[data-ready=true]").await;
         self.evaluate(&script).await;
     }
 }

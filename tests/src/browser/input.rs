@@ -4,8 +4,6 @@
 //! device: touch events, then pointer events, then the click, each only if the target is not
 //! covered.
 
-use std::time::Duration;
-
 use serde_json::{Value, json};
 
 use super::page::{Page, Screen};
@@ -39,7 +37,6 @@ pub type Point = (f64, f64);
 const TARGET_MIN: f64 = 24.0;
 /// The number of move events in a swipe or a drag.
 const MOVE_STEPS: u32 = 8;
-const MOVE_INTERVAL: Duration = Duration::from_millis(16);
 
 impl Page {
     /// Enables touch emulation on a mobile screen of this size.
@@ -65,10 +62,11 @@ impl Page {
 
     /// Swipes from one position to another.
     pub async fn swipe(&self, from: Point, to: Point) {
+        self.evaluate(IGNORE_LONG_PRESS).await;
         self.touch("touchStart", Some(from)).await;
         for point in interpolate(from, to) {
             self.touch("touchMove", Some(point)).await;
-            tokio::time::sleep(MOVE_INTERVAL).await;
+            self.settle().await;
         }
         self.touch("touchEnd", None).await;
     }
@@ -77,16 +75,16 @@ impl Page {
     pub async fn drag(&self, from: Point, to: Point) {
         self.mouse("mouseMoved", from, 0).await;
         self.mouse("mousePressed", from, 1).await;
+        self.settle().await;
         for point in interpolate(from, to) {
             self.mouse("mouseMoved", point, 1).await;
-            tokio::time::sleep(MOVE_INTERVAL).await;
+            self.settle().await;
         }
         self.mouse("mouseReleased", to, 0).await;
     }
 
     /// Clicks at a position.
     pub async fn click_at(&self, point: Point) {
-        self.mouse("mouseMoved", point, 0).await;
         self.mouse("mousePressed", point, 1).await;
         self.mouse("mouseReleased", point, 0).await;
     }
@@ -141,6 +139,13 @@ impl Page {
         self.cdp("Input.dispatchMouseEvent", params).await;
     }
 }
+
+/// JavaScript that keeps a touch alive if a busy machine turns its start into a long press.
+const IGNORE_LONG_PRESS: &str = "
+    for (const kind of ['contextmenu', 'selectstart']) {
+        addEventListener(kind, (event) => event.preventDefault(), true);
+    }
+    return pageClock.settle();";
 
 /// JavaScript that records whether the next touch causes a `click` or a `contextmenu` event.
 const RECORD_TAP: &str = "

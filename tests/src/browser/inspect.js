@@ -1,5 +1,6 @@
-// Plays the open lesson on the manual clock, and inspects every frame. Needs clock.js.
-/* global manualClock */
+// Plays the open lesson on the manual clock, and inspects every frame. Needs clock.js and
+// recorder.js.
+/* global pageClock, recorder */
 window.inspection ??= (() => {
   const one = (selector) => document.querySelector(selector);
   const all = (selector, root = document) => [...root.querySelectorAll(selector)];
@@ -57,18 +58,23 @@ window.inspection ??= (() => {
   // Performs the action that the lesson waits for: chooses the first option, and gives up on goals.
   async function press() {
     const primary = one("#primary");
-    if (primary.matches(".skip")) return manualClock.tick();
+    if (primary.matches(".skip")) return pageClock.tick();
+    const block = Number(one(".lesson-block:last-child").dataset.block);
+    offered.push({ block, text: primary.textContent });
+    if (primary !== document.activeElement) faults.add(`block ${block} does not focus its action`);
     if (primary.matches("input")) {
       primary.click();
-      await manualClock.settle();
+      await pageClock.settle();
       one(".commit[aria-disabled=false]").click();
     } else {
       (one(".give-up") ?? one(".continue") ?? primary).click();
     }
-    return manualClock.settle();
+    return pageClock.settle();
   }
 
   const faults = new Set();
+  // The actions that the lesson has waited for.
+  const offered = [];
   // For each frame: the number of steps whose output is shown, and the stage's time in µs.
   const revealed = [];
 
@@ -77,15 +83,18 @@ window.inspection ??= (() => {
     faults: () => [...textFaults(), ...viewFaults()],
     /** Inspects the next frames. Resolves to the findings at the lesson's end, or else to null. */
     async play(pictures) {
-      await manualClock.settle();
+      await pageClock.settle();
       for (let count = 0; count < pictures; count += 1) {
         // Scrolling is noticed in the next frame.
-        if (!one("#primary.skip")) await new Promise(requestAnimationFrame).then(manualClock.settle);
+        if (!one("#primary.skip")) await new Promise(requestAnimationFrame).then(pageClock.settle);
+        const crash = one("#crash pre");
+        if (crash) throw new Error(`the page has crashed: ${crash.textContent}`);
+        recorder.sample();
         const said = one("#says").textContent;
         this.faults().forEach((fault) => faults.add(`${fault} (${said})`));
         const outputs = all(".step.done, .predict .verdict").length;
         revealed.push([outputs, Number(one("#track").getAttribute("aria-valuenow"))]);
-        if (one("#the-end")) return { faults: [...faults], revealed };
+        if (one("#the-end")) return { faults: [...faults], offered, revealed, frames: recorder.frames() };
         await press();
       }
       return null;

@@ -24,7 +24,7 @@ const TAB_STOPS_MAX: usize = 150;
 impl Page {
     /// Presses Tab and asserts that the focus is visible.
     pub async fn tab(&self) {
-        self.press(key::TAB).await;
+        self.press_at_once(key::TAB).await;
         self.assert_focus_visible().await;
     }
 
@@ -46,7 +46,7 @@ impl Page {
         self.evaluate("document.activeElement?.blur(); return true;").await;
         let (mut stops, mut unseen) = (Vec::new(), Vec::new());
         for _ in 0..TAB_STOPS_MAX {
-            self.press(key::TAB).await;
+            self.press_at_once(key::TAB).await;
             let focus = self.evaluate(FOCUS).await;
             // The end of the page; the next Tab wraps to the first stop.
             let Some(name) = focus["name"].as_str() else { continue };
@@ -62,7 +62,8 @@ impl Page {
     }
 
     pub async fn has_focus(&self, selector: &str) -> bool {
-        let script = "return document.activeElement?.matches(SELECTOR) ?? false;";
+        let script = "return pageClock.settle()
+            .then(() => document.activeElement?.matches(SELECTOR) ?? false);";
         let script = script.replace("SELECTOR", &Value::from(selector).to_string());
         self.evaluate(&script).await == Value::Bool(true)
     }
@@ -93,7 +94,7 @@ impl Page {
             if ![OFF_SCREEN, COVERED].iter().any(|problem| focus["trouble"] == *problem) {
                 break;
             }
-            self.press(key::PAGE_DOWN).await;
+            self.press_at_once(key::PAGE_DOWN).await;
             focus = self.evaluate(&script).await;
         }
         assert_visible(&focus);

@@ -10,8 +10,11 @@
 //! Rendering is inspected on a manual clock, also in `Firefox`.
 //!
 //! A test opens a `Page`, waits for conditions on it, and ends with `assert_clean`: no console
-//! errors and no third-party requests. Nothing sleeps for a fixed time. Every process is stopped on
-//! drop, also after a panic.
+//! errors and no third-party requests. Every process is stopped on drop, also after a panic.
+//!
+//! No test may race the page's clock. Each action and each lookup first waits until the page is
+//! idle. A test may wait in real time only for a state that lasts. For one that passes during
+//! playback, it calls `use_manual_clock` and `tick_until`.
 //!
 //! If Chromium, its driver or the built site is missing, a test reports a skip and passes; with
 //! CI=true it fails.
@@ -19,6 +22,7 @@
 mod audit;
 mod builds;
 mod chromium;
+mod clock;
 mod download;
 mod drop;
 mod firefox;

@@ -5,6 +5,7 @@ use std::fs;
 use serde_json::{Value, json};
 use thirtyfour::error::WebDriverErrorInner;
 use thirtyfour::prelude::*;
+use thirtyfour::session::scriptret::ScriptRet;
 
 use super::root;
 
@@ -39,6 +40,15 @@ impl Theme {
         }
     }
 }
+
+/// JavaScript that returns the center of `element` if a click there hits it, and else `false`. Only
+/// then is WebDriver's own click needed, which takes twice the time: it scrolls, knows the position
+/// of a frame, and waits for the page that a link opens.
+const CLICK_TARGET: &str = "
+    const box = element.getClientRects()[0];
+    if (!box || window !== top || element.closest('a')) return false;
+    const center = [box.left + box.width / 2, box.top + box.height / 2];
+    return element.contains(document.elementFromPoint(...center)) && center;";
 
 /// An open browser page.
 pub struct Page {
@@ -104,12 +114,14 @@ impl Page {
 
     /// Emulates print media.
     pub async fn print(&self) {
+        self.settle().await;
         self.cdp("Emulation.setEmulatedMedia", json!({ "media": "print" })).await;
         self.evaluate("dispatchEvent(new Event('beforeprint')); return true;").await;
     }
 
-    /// Reloads the page.
+    /// Reloads the page once it is idle, and so has stored its progress.
     pub async fn reload(&self) {
+        self.settle().await;
         self.session.refresh().await.expect("somebody answers, if only the page's own worker");
     }
 
@@ -127,17 +139,37 @@ impl Page {
         self.cdp("Emulation.setDeviceMetricsOverride", params).await;
     }
 
-    /// Waits for the element that a CSS selector matches.
+    /// Waits until the page is idle and has an element that a CSS selector matches.
     pub async fn find(&self, selector: &str) -> WebElement {
-        self.poll(async || match self.session.find(By::Css(selector)).await {
-            Ok(element) => Ok(element),
-            Err(error) => Err(format!("{selector} is not on the page: {error}")),
+        let found = self.query(selector, "return element;").await;
+        found.element().expect("the script returns an element")
+    }
+
+    /// Waits like [`Page::find`], and runs a script on that `element`.
+    async fn query(&self, selector: &str, script: &str) -> ScriptRet {
+        let script = format!(
+            "return Promise.resolve(window.pageClock?.settle()).then(() => {{
+                const element = document.querySelector({});
+                if (!element) return null;
+                {script}
+            }});",
+            json!(selector)
+        );
+        // The script fails if the page navigates meanwhile.
+        self.poll(async || match self.session.execute(&script, Vec::new()).await {
+            Ok(found) if found.json().is_null() => Err(format!("{selector} is not on the page")),
+            found => found.map_err(|error| format!("{selector} cannot be looked up: {error}")),
         })
         .await
     }
 
+    /// Clicks an element with the mouse. Panics if it is covered.
     pub async fn click(&self, selector: &str) {
-        self.with_element(selector, async |element| element.click().await).await;
+        let center = self.query(selector, CLICK_TARGET).await;
+        match serde_json::from_value(center.json().clone()) {
+            Ok(point) => self.click_at(point).await,
+            Err(_) => self.with_element(selector, async |element| element.click().await).await,
+        }
     }
 
     /// Types text into an element.
@@ -160,8 +192,14 @@ impl Page {
         .await;
     }
 
-    /// Presses a key, such as `.`, on the focused element.
+    /// Presses a key, such as `.`, on the focused element, once the page is idle.
     pub async fn press(&self, key: &str) {
+        self.settle().await;
+        self.press_at_once(key).await;
+    }
+
+    /// Presses a key that the browser handles itself, such as Tab.
+    pub(super) async fn press_at_once(&self, key: &str) {
         let keys = self.session.action_chain().send_keys(key);
         keys.perform().await.unwrap_or_else(|error| panic!("{key} cannot be pressed: {error}"));
     }
@@ -170,20 +208,6 @@ impl Page {
     pub async fn evaluate(&self, script: &str) -> Value {
         let answer = self.session.execute(script, Vec::new()).await;
         answer.unwrap_or_else(|error| panic!("{script}: {error}")).json().clone()
-    }
-
-    /// Waits until two consecutive samples of the document are equal, for at most 20 samples.
-    pub async fn wait_until_stable(&self) {
-        let look = "return new Promise((found) => setTimeout(() => found(
-            document.body.innerHTML.length + document.body.textContent), 120));";
-        let mut before = self.evaluate(look).await;
-        for _ in 0..20 {
-            let now = self.evaluate(look).await;
-            if now == before {
-                return;
-            }
-            before = now;
-        }
     }
 
     /// Saves a screenshot to `target/screenshots`.
@@ -208,6 +232,7 @@ impl Page {
     /// Asserts that the console has no warnings or errors and that no request went to another
     /// origin.
     pub async fn assert_clean(&self) {
+        self.settle().await;
         let log = self.session.browser_log().await.expect("the log is switched on");
         let bad: Vec<String> = log
             .iter()
@@ -229,6 +254,7 @@ impl Page {
     async fn requested(&self) -> Vec<String> {
         let log = self.session.get_log("performance").await.expect("the log is switched on");
         log.iter()
+            .filter(|entry| entry.message.contains("Network.requestWillBeSent"))
             .filter_map(|entry| serde_json::from_str::<Value>(&entry.message).ok())
             .filter(|entry| entry["message"]["method"] == "Network.requestWillBeSent")
             .filter_map(|entry| {

@@ -12,15 +12,15 @@ use serde_json::json;
 use super::input::InputDevice;
 use super::keyboard::key;
 use super::page::Page;
-use super::twin::{self, Twin};
+use super::recorder;
+use super::twin::Twin;
 
 /// Plays the built-in lesson that is open in `page` to its end.
 pub async fn play_lesson(page: &Page, lesson: &str, device: InputDevice) {
     let twin = Twin::of_lesson(lesson);
     let mut player = Player { page, device, twin, questions: 0 };
-    page.find("#engine[data-ready=true]").await;
     page.use_manual_clock().await;
-    page.record().await;
+    page.evaluate(recorder::RECORDER).await;
     for _ in 0..400 {
         let ask = player.twin.next_action();
         if device == InputDevice::Touch {
@@ -98,16 +98,9 @@ impl Player<'_> {
     async fn finish(mut self) {
         let page = self.page;
         page.find("#the-end").await;
-        let pictures = page.recorded_frames().await;
-        assert!(pictures.len() > 3, "the stage was seen: {pictures:?}");
-        let untrue = self.twin.false_marks(&pictures);
-        assert!(untrue.is_empty(), "shown before anybody believed it: {untrue:?}");
-        if self.device == InputDevice::Mouse {
-            self.twin.request(RequestKind::Seek { elapsed: hashslot_core::base::SimDuration::MAX });
-            let believed = twin::failure_marks(self.twin.shown());
-            let seen = pictures.iter().any(|picture| !picture.marks.is_empty());
-            assert!(seen || believed.is_empty(), "beliefs are shown: {believed:?}");
-        }
+        let frames = recorder::frames(&page.evaluate("return recorder.frames();").await);
+        recorder::assert_marks_are_true(&mut self.twin, &frames);
+        recorder::assert_marks_are_shown(&mut self.twin, &frames);
         page.assert_clean().await;
     }
 
@@ -211,11 +204,11 @@ impl Player<'_> {
 
     /// Skips the playback, unless it has already ended.
     async fn skip_playback(&mut self) {
-        let is_playing =
-            "return manualClock.settle().then(() => !!document.querySelector('#primary.skip'));";
+        let is_playing = "return pageClock.settle().then(recorder.sample)
+            .then(() => !!document.querySelector('#primary.skip'));";
         if self.page.evaluate(is_playing).await == json!(true) {
             self.press("#primary.skip").await;
-            self.page.settle().await;
+            self.page.evaluate("return pageClock.settle().then(recorder.sample);").await;
         }
     }
 }

@@ -15,6 +15,7 @@ impl Page {
             "return Object.entries(localStorage).find(([key]) => key.includes({}))?.[1];",
             json!(format!("/ lesson {lesson}"))
         );
+        self.settle().await;
         let poll = async {
             loop {
                 let stored = self.wait_for_value(&read).await;

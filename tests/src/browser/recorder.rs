@@ -5,9 +5,10 @@
 
 use std::collections::BTreeSet;
 
+use hashslot_core::base::SimDuration;
 use serde_json::Value;
 
-use super::page::Page;
+use super::twin::{Twin, failure_marks};
 
 /// A failure mark on the stage: the marked node's port, the observer's port, and the flag.
 pub type Mark = (u16, u16, String);
@@ -20,40 +21,27 @@ pub struct StageFrame {
     pub marks: BTreeSet<Mark>,
 }
 
-const START: &str = "
-    window.pictures = new Map();
-    const look = () => {
-        window.isLookDue = false;
-        const track = document.querySelector('#track');
-        const stage = document.querySelector('#stage');
-        if (!track || !stage) return;
-        const marks = [...stage.querySelectorAll('.node')].flatMap((node) =>
-            ['pfail', 'fail'].flatMap((flag) => node.dataset[flag].split(' ').filter(Boolean)
-                .map((by) => [Number(node.dataset.port), Number(by), flag])));
-        const picture = { elapsed: Number(track.getAttribute('aria-valuenow')), marks };
-        window.pictures.set(JSON.stringify(picture), picture);
-    };
-    new MutationObserver(() => {
-        if (window.isLookDue) return;
-        window.isLookDue = true;
-        requestAnimationFrame(look);
-    }).observe(document.body, { subtree: true, childList: true, attributes: true });
-    look();
-    return true;";
+/// JavaScript that starts recording.
+pub(super) const RECORDER: &str = include_str!("recorder.js");
 
-impl Page {
-    /// Starts recording the stage.
-    pub(super) async fn record(&self) {
-        self.evaluate(START).await;
-    }
+/// Reads the result of `recorder.frames()`.
+pub(super) fn frames(seen: &Value) -> Vec<StageFrame> {
+    let frames: BTreeSet<StageFrame> = seen.as_array().into_iter().flatten().map(read).collect();
+    frames.into_iter().collect()
+}
 
-    /// The distinct frames recorded so far.
-    pub(super) async fn recorded_frames(&self) -> Vec<StageFrame> {
-        let seen = self.evaluate("return [...window.pictures.values()];").await;
-        let pictures: BTreeSet<StageFrame> =
-            seen.as_array().into_iter().flatten().map(read).collect();
-        pictures.into_iter().collect()
-    }
+/// Asserts that no frame marks a node as failing before another node's view says so.
+pub(super) fn assert_marks_are_true(twin: &mut Twin, frames: &[StageFrame]) {
+    assert!(frames.len() > 3, "the stage was seen: {frames:?}");
+    let untrue = twin.false_marks(frames);
+    assert!(untrue.is_empty(), "shown before anybody believed it: {untrue:?}");
+}
+
+/// Asserts that some frame has a mark if the twin's run ends with one.
+pub(super) fn assert_marks_are_shown(twin: &mut Twin, frames: &[StageFrame]) {
+    let believed = failure_marks(twin.seek(SimDuration::MAX));
+    let is_seen = frames.iter().any(|frame| !frame.marks.is_empty());
+    assert!(is_seen || believed.is_empty(), "beliefs are shown: {believed:?}");
 }
 
 fn read(picture: &Value) -> StageFrame {

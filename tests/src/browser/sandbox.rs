@@ -7,14 +7,18 @@ use super::keyboard::key;
 use super::page::{Page, Theme};
 use super::{Browser, FileServer};
 
-/// JavaScript that shortens the pause between two ticks of the sandbox's clock.
-const HURRY: &str = "const set = window.setTimeout;
-    window.setTimeout = (run, ms) => set(run, ms === 100 ? 25 : ms);
-    return true;";
+/// JavaScript that chooses the tenfold speed.
+const SPEED_UP: &str = "const list = document.querySelector('#pace');
+    list.value = '10 times';
+    list.dispatchEvent(new Event('change', { bubbles: true }));";
+/// JavaScript that presses Full speed if redis-cli is working, and tells whether the nodes agree.
+const FINISH: &str = "document.querySelector('#rush')?.click();
+    return document.querySelector('#work:is([data-state=settled], [data-state=none])');";
 const STEPS: &str =
     "return [...document.querySelectorAll('#commands .prompt')].map((it) => it.textContent);";
 
-/// A page with the sandbox, and the device that operates it.
+/// A page with the sandbox, and the device that operates it. Simulated time passes only when the
+/// test advances the manual clock.
 pub struct SandboxUser {
     pub page: Page,
     device: InputDevice,
@@ -28,10 +32,10 @@ impl SandboxUser {
         if device == InputDevice::Touch {
             page.use_touch(device.screen()).await;
         }
+        page.load_with_manual_clock().await;
         let user = SandboxUser { page, device };
         user.press("#sandbox").await;
         user.page.find("#commands").await;
-        user.page.evaluate(HURRY).await;
         user
     }
 
@@ -55,7 +59,7 @@ impl SandboxUser {
             if self.page.has_focus(selector).await {
                 return self.page.assert_focus_visible().await;
             }
-            self.page.press(next).await;
+            self.page.press_at_once(next).await;
         }
         panic!("{selector} cannot be reached by the keyboard");
     }
@@ -97,6 +101,7 @@ impl SandboxUser {
 
     /// The commands that the page has printed.
     pub async fn commands(&self) -> Vec<String> {
+        self.page.settle().await;
         serde_json::from_value(self.page.evaluate(STEPS).await).expect("a list of texts")
     }
 
@@ -105,10 +110,19 @@ impl SandboxUser {
         let count = self.commands().await.len();
         gesture.await;
         self.page.find(&format!("#commands .step:nth-child({})", count + 1)).await;
-        self.page.find("#work:is([data-state=settled], [data-state=none])").await;
+        self.page.tick().await;
+        self.page.tick_until(FINISH).await;
         let errors =
             self.page.evaluate("return document.querySelector('#commands .error')?.innerText;");
         assert_eq!(errors.await, Value::Null, "after {:#?}", self.commands().await);
+    }
+
+    /// Lets each tick pass a simulated second.
+    async fn speed_up(&self) {
+        self.page.press("?").await;
+        self.page.find("#pace").await;
+        self.page.evaluate(SPEED_UP).await;
+        self.page.escape().await;
     }
 
     async fn move_slots(&self, source: u16, target: &str, count: &str) {
@@ -132,6 +146,7 @@ impl SandboxUser {
         self.press("#new").await;
         self.fill(&[("shape", "Empty nodes"), ("nodes", "0")]).await;
         self.page.wait_for_text("#next-step", "at least three nodes").await;
+        self.speed_up().await;
         for _ in 0..6 {
             self.act(self.press("#add-node")).await;
         }
@@ -148,8 +163,8 @@ impl SandboxUser {
         self.act(self.press("#balance")).await;
         self.page.wait_for_text("#stage .node[data-port='7006']", "4096 slots").await;
         self.act(self.choose(7007, &["Fail over to this replica"])).await;
-        self.page.find("#stage .node[data-port='7007'][data-role=master]").await;
-        self.page.find("#work[data-state=settled]").await;
+        self.page.tick_until_found("#stage .node[data-port='7007'][data-role=master]").await;
+        self.page.tick_until_found("#work[data-state=settled]").await;
         match self.device {
             InputDevice::Keyboard => self.act(self.move_slots(7007, "7000", "800")).await,
             InputDevice::Mouse | InputDevice::Touch => self.act(self.drag_slots(7000)).await,

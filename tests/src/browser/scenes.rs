@@ -88,7 +88,6 @@ impl Scene {
     pub async fn open(&self, browser: &Browser, url: &str, screen: Screen, theme: Theme) -> Page {
         let address = format!("{url}#{}", (self.address)());
         let page = browser.open(&address, screen, theme).await;
-        page.find("#engine[data-ready=true]").await;
         page.find("#stage .node").await;
         for act in self.actions {
             match act {
@@ -105,6 +104,7 @@ impl Scene {
                 DropBroken => page.drop_file("mine.md", BROKEN).await,
             }
         }
+        page.wait_until_stable().await;
         page
     }
 }

@@ -125,10 +125,11 @@ impl Twin {
     pub(super) fn false_marks(&mut self, pictures: &[StageFrame]) -> Vec<(u64, Mark)> {
         let mut found = Vec::new();
         for StageFrame { elapsed, marks } in pictures.iter().filter(|it| !it.marks.is_empty()) {
-            self.seek(SimDuration::from_micros(elapsed.saturating_sub(1)));
-            let mut believed = failure_marks(&self.shown);
-            self.seek(SimDuration::from_micros(*elapsed));
-            believed.extend(super::twin::failure_marks(&self.shown));
+            let mut believed = failure_marks(self.seek(SimDuration::from_micros(*elapsed)));
+            if !marks.is_subset(&believed) {
+                let before = SimDuration::from_micros(elapsed.saturating_sub(1));
+                believed.extend(failure_marks(self.seek(before)));
+            }
             found.extend(marks.difference(&believed).map(|mark| (*elapsed, mark.clone())));
         }
         found

@@ -7,7 +7,9 @@ use serde_json::{Value, json};
 use super::page::Page;
 use crate::wait::TIMEOUT;
 
-const POLL: Duration = Duration::from_millis(25);
+/// A poll costs several milliseconds of CPU time, so the interval grows with the wait.
+const POLL_MIN: Duration = Duration::from_millis(25);
+const POLL_MAX: Duration = Duration::from_millis(250);
 /// Shorter waits skip the check for a crash, which costs a round trip.
 const CHECK_CRASH_AFTER: Duration = Duration::from_secs(1);
 
@@ -45,6 +47,7 @@ impl Page {
         self.wait_for_value(&format!(
             "return (async () => {{
                 for (let frame = 0; frame < 30; frame++) {{
+                    await pageClock.settle();
                     const value = (() => {{ {script} }})();
                     if (value) return value;
                     await new Promise(requestAnimationFrame);
@@ -71,7 +74,7 @@ impl Page {
                 let shown = self.evaluate("return document.body.innerText.slice(0, 500);").await;
                 panic!("timeout: {error}\nthe page shows {shown}");
             }
-            tokio::time::sleep(POLL).await;
+            tokio::time::sleep((begun.elapsed() / 3).clamp(POLL_MIN, POLL_MAX)).await;
         }
     }
 }

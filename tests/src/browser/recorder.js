@@ -1,0 +1,33 @@
+// Records the failure marks on the stage, once per animation frame after any change of the DOM.
+window.recorder ??= (() => {
+  const frames = new Map();
+  let isDue = false;
+
+  function sample() {
+    isDue = false;
+    const track = document.querySelector("#track");
+    if (!track) return;
+    const marks = [...document.querySelectorAll("#stage .node")].flatMap(({ dataset }) =>
+      ["pfail", "fail"].flatMap((flag) =>
+        dataset[flag].split(" ").filter(Boolean).map((by) => [Number(dataset.port), Number(by), flag]),
+      ),
+    );
+    const frame = { elapsed: Number(track.getAttribute("aria-valuenow")), marks };
+    frames.set(JSON.stringify(frame), frame);
+  }
+
+  new MutationObserver(() => {
+    if (!isDue) requestAnimationFrame(sample);
+    isDue = true;
+  }).observe(document.body, { subtree: true, childList: true, attributes: true });
+  sample();
+
+  return {
+    sample,
+    /** The distinct frames so far, with the current one. */
+    frames() {
+      sample();
+      return [...frames.values()];
+    },
+  };
+})();
