@@ -26,8 +26,24 @@ async fn a_cluster_grows_and_shrinks_by_mouse() {
 }
 
 #[tokio::test]
-async fn a_cluster_grows_and_shrinks_by_keyboard() {
+async fn slow_a_cluster_grows_and_shrinks_by_keyboard() {
     grows_and_shrinks(InputDevice::Keyboard).await;
+}
+
+#[tokio::test]
+async fn the_keyboard_operates_buttons_menus_and_forms() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let user = SandboxUser::enter(&browser, &server, InputDevice::Keyboard).await;
+    user.speed_up().await;
+    user.act(user.press("#add-node")).await;
+    user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;
+    user.act(user.move_slots(7000, "7001", "10")).await;
+    let cluster = user.cluster().await;
+    for phrase in ["7006 is a replica of 7001", "Slots 10-5460 belong to 7000"] {
+        assert!(cluster.contains(&phrase.to_owned()), "{phrase}: {cluster:#?}");
+    }
+    user.page.assert_clean().await;
 }
 
 #[tokio::test]

@@ -118,14 +118,15 @@ impl SandboxUser {
     }
 
     /// Lets each tick pass a simulated second.
-    async fn speed_up(&self) {
+    pub async fn speed_up(&self) {
         self.page.press("?").await;
         self.page.find("#pace").await;
         self.page.evaluate(SPEED_UP).await;
         self.page.escape().await;
     }
 
-    async fn move_slots(&self, source: u16, target: &str, count: &str) {
+    /// Moves slots with the form of a master's menu.
+    pub async fn move_slots(&self, source: u16, target: &str, count: &str) {
         self.choose(source, &["Move slots ..."]).await;
         self.fill(&[("to", target), ("count", count)]).await;
     }
