@@ -1,5 +1,5 @@
 //! Compares values of all sizes with the real server, byte for byte, in replies and in DUMP
-//! payloads.
+//! payloads. `make conformance` runs more rounds.
 
 use bytes::Bytes;
 use hashslot_core::base::SimRng;
@@ -7,6 +7,7 @@ use hashslot_core::store::{EncodingLimits, Protocol, Reply};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::real::generator::CommandGenerator;
 use hashslot_tests::real::pair::Pair;
+use hashslot_tests::seeds::is_thorough;
 
 use super::{Argv, parse_command};
 
@@ -120,7 +121,7 @@ fn a_stream_has_the_nodes_of_the_real_one() {
             EncodingLimits { stream_node_entries, stream_node_bytes, ..EncodingLimits::DEFAULT },
         );
         let mut calls = CommandGenerator::new(seed, &STREAM_COMMANDS);
-        for round in 0..60 {
+        for round in 0..if is_thorough() { 60 } else { 12 } {
             let name = format!("{entries} entries, {bytes} bytes, round {round}");
             let script = [calls.script(300), vec![parse_command("DUMP x").into()]].concat();
             pair.assert_same(script, &name);
@@ -159,7 +160,8 @@ fn large_sorted_sets_are_in_the_order_of_the_real_ones() {
         let mut pair = Pair::new(&server, protocol);
         pair.send_real(&parse_command("FLUSHALL"));
         let mut rng = SimRng::new(1, "sorted sets", 0);
-        for round in 0..6_000 {
+        let rounds = if protocol == Protocol::Resp2 || is_thorough() { 6_000 } else { 500 };
+        for round in 0..rounds {
             let (a, b) = (rng.range(3_000), rng.range(3_000));
             let score = |rng: &mut SimRng| (rng.range(400) as f64 / 8.0 - 20.0).to_string();
             let (x, y, n) = (score(&mut rng), score(&mut rng), rng.range(9));
@@ -202,13 +204,13 @@ const GEO_SETS: [(u64, f64, usize); 9] = [
     (150, 360.0, 15),
     (3_000, 360.0, 5),
 ];
-const SEARCHES: usize = 150;
 
 #[test]
 fn places_are_found_as_far_away_and_in_the_order_of_the_real_server() {
     let Some(server) = RealServer::start_standalone() else { return };
     let mut pair = Pair::new(&server, Protocol::Resp2);
     let mut rng = SimRng::new(1, "places", 0);
+    let searches = if is_thorough() { 150 } else { 48 };
     for (members, spread, digits) in GEO_SETS {
         assert_eq!(pair.compare(&parse_command("FLUSHALL")), None);
         let mut part = |most: f64| rng.range(1 << 40) as f64 / (1_u64 << 40) as f64 * most;
@@ -224,7 +226,7 @@ fn places_are_found_as_far_away_and_in_the_order_of_the_real_server() {
                 None
             );
         }
-        let centers: Vec<_> = (0..SEARCHES).map(|_| place()).collect();
+        let centers: Vec<_> = (0..searches).map(|_| place()).collect();
         for (number, center) in centers.into_iter().enumerate() {
             let mut length = || spread * 111.0 * (1 << rng.range(10)) as f64 / 100.0;
             let area = match number % 2 {
