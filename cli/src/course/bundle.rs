@@ -14,7 +14,7 @@ use crate::web_assets;
 pub const TEXTS: &str = "course";
 /// The name of the marker file that stops GitHub Pages from converting the lessons to HTML.
 pub const NO_JEKYLL: &str = ".nojekyll";
-/// The text in `sw.js` that precedes the space-separated paths of all lessons.
+/// The text in `sw.js` that precedes the space-separated URLs of all lessons.
 pub const LESSONS_LEAD: &str = "const LESSONS = \"";
 /// The length of a build ID, in hex digits.
 const BUILD_LENGTH: usize = 16;

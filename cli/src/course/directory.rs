@@ -54,7 +54,8 @@ fn old_site(out: &Path, files: &[File]) -> Result<BTreeSet<String>, Failure> {
     let names = files.iter().map(|(name, _)| name.as_str()).chain(RETIRED);
     let parts = names.filter(|name| worker.contains(&format!("\"{name}\"")));
     let lessons = worker.split_once(LESSONS_LEAD).and_then(|(_, rest)| rest.split('"').next());
-    let lessons = lessons.unwrap_or_default().split(' ').filter(|name| is_lesson_path(name));
+    // The URL of a built-in lesson has its checksum as a query.
+    let lessons = lessons.unwrap_or_default().split([' ', '?']).filter(|name| is_lesson_path(name));
     Ok(parts.chain(lessons).chain(UNLISTED).map(str::to_owned).collect())
 }
 

@@ -1,7 +1,7 @@
 //! The full-text index of a course: an inverted index from word stems to lessons.
 //!
 //! `web/static/lessons.js` queries it. The index carries the stemmer's parameters, so that the
-//! script stems a query by the same rule. `xtask` includes this file, to index the built-in lessons.
+//! script stems a query by the same rule. `xtask` includes this file, for the built-in lessons.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
