@@ -1,12 +1,10 @@
 # shellcheck shell=bash
 # Sourced by .ci/tests and .ci/conformance: runs the phases, and prints the report at the end.
 
-# The tests append a line to this file for each skip and each retry.
+# Each phase, skip and retry appends a line to this file, and each test its duration.
 HASHSLOT_REPORT="$(mktemp)"
 export HASHSLOT_REPORT
 trap 'rm -f "$HASHSLOT_REPORT"' EXIT
-phases=()
-failures=0
 
 # minutes SECONDS
 minutes() {
@@ -17,8 +15,8 @@ minutes() {
 phase() {
     local begun=$SECONDS result=ok
     printf '\n[%s] %s\n' "$(minutes $SECONDS)" "$1"
-    "${@:2}" || { result=FAILED; failures=$((failures + 1)); }
-    phases+=("$(printf '%-6s %6s  %s' "$result" "$(minutes $((SECONDS - begun)))" "$1")")
+    "${@:2}" || result=FAILED
+    printf 'phase %-6s %6s  %s\n' "$result" "$(minutes $((SECONDS - begun)))" "$1" >>"$HASHSLOT_REPORT"
 }
 
 # count KIND: prints the number of skips or retries, and each of them.
@@ -31,8 +29,8 @@ count() {
 report() {
     local kind
     echo
-    printf '%s\n' "${phases[@]}"
+    sed -n 's/^phase //p' "$HASHSLOT_REPORT"
     echo "total  $(printf '%6s' "$(minutes $SECONDS)")"
     for kind in "$@"; do count "$kind"; done
-    [ "$failures" = 0 ]
+    ! grep -q '^phase FAILED' "$HASHSLOT_REPORT"
 }
