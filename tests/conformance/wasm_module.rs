@@ -26,11 +26,12 @@ fn a_wasm_module_without_imports_plays_the_same_run() {
 /// Builds the script player for wasm and returns the module's path.
 fn build_module() -> PathBuf {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
+    // A folder of its own: the page has other compiler flags, and each build would undo the other.
+    let target = Path::new(env!("CARGO_TARGET_TMPDIR")).join("wasm-module");
     let build = Command::new(env!("CARGO"))
         .args(["build", "--quiet", "--package", "hashslot-digest", "--profile", "web"])
         .args(["--target", "wasm32-unknown-unknown", "--target-dir"])
-        .arg(target)
+        .arg(&target)
         .current_dir(root)
         .output()
         .unwrap();
