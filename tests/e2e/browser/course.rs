@@ -119,7 +119,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     page.settle().await;
     let last = format!("return localStorage.getItem('hashslot / last') === '{FIRST_LESSON}';");
     page.wait_for_value(&last).await;
-    page.evaluate("history.back(); return true;").await;
+    page.back().await;
     page.wait_for_text("#start", "Continue: Why a cluster?").await;
     page.wait_for_text(".course-lessons .course-state", "started").await;
     page.wait_for_text("#progress", &format!("0 of {}", BUILTIN_LESSONS.len())).await;

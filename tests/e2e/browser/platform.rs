@@ -88,7 +88,9 @@ async fn two_students_on_one_computer_keep_their_own_progress() {
     launch(&page, &computer, &new_student("bob")).await;
     page.wait_for_text("#primary", "SET a 1").await;
     let go_back = format!("history.replaceState({history}, ''); window.isOld = true;");
-    page.evaluate(&format!("{go_back} location.reload(); return true;")).await;
+    page.evaluate(&go_back).await;
+    // ChromeDriver may repeat a script that navigates, in the new document.
+    page.evaluate("if (window.isOld) location.reload();").await;
     page.wait_for_value("return !window.isOld;").await;
     page.wait_for_text("#primary", "SET a 1").await;
     finish(&page, "02-the_20end", "SET b 2").await;

@@ -89,6 +89,12 @@ impl Page {
         self.session.goto(url).await.expect("the server answers");
     }
 
+    /// Goes back by one entry. A script cannot do so: ChromeDriver repeats it if its document is
+    /// gone before it has returned.
+    pub async fn back(&self) {
+        self.session.back().await.expect("there is an earlier entry");
+    }
+
     /// Switches to the iframe that `selector` matches.
     pub async fn enter_frame(&self, selector: &str) {
         let frame = self.find(selector).await;
