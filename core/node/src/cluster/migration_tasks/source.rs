@@ -72,11 +72,13 @@ impl Cluster {
     /// slots in time after it (rule 3).
     pub(super) fn check_target(&mut self, server: &mut Server) {
         let Some(task) = &mut self.migration_tasks.current else { return };
+        let timeout_ms = pause_max_ms(server);
         let why = match task.paused_ms {
             None if server.client(task.conn).is_none() => "Main channel - Connection is closed",
-            Some(since_ms) if since_ms + pause_max_ms(server) <= server.now_ms() => {
-                "Write pause timeout"
-            }
+            Some(since_ms) if since_ms + timeout_ms <= server.now_ms() => &format!(
+                "Write pause timeout during slot handoff: destination did not take ownership \
+                 within {timeout_ms} ms."
+            ),
             None | Some(_) => return,
         };
         task.set_error(why);

@@ -91,8 +91,11 @@ impl Task {
 
     /// Records an error together with the state in which it happened.
     pub fn set_error(&mut self, why: &str) {
-        let is_copying = matches!(self.state, State::Receiving | State::Sending);
-        let channel = if is_copying { "rdbchannel-transfer" } else { "none" };
+        let channel = match self.state {
+            State::Receiving | State::Sending => "rdbchannel-transfer",
+            State::HandedOver => "completed",
+            _ => "none",
+        };
         let state = self.state.name();
         self.last_error = format!("{why} (state: {state}, rdb_channel_state: {channel})");
     }
