@@ -66,7 +66,7 @@ struct NameList(BTreeMap<String, Entry>);
 struct Entry {
     /// The release, and `(lost)` if the path is gone.
     origin: String,
-    /// What follows the path: generic arguments, or the word `trait`.
+    /// The generic arguments after the path, or the word `trait`.
     suffix: String,
     /// The members, by the release that first had them; the lost ones apart.
     members: Vec<(String, BTreeSet<String>)>,

@@ -1,4 +1,4 @@
-//! Which target can play which lesson, decided from its steps without starting a node.
+//! The lessons that each target can play, decided from their steps without starting a node.
 //!
 //! [`super::lessons`] replays every lesson that is found playable here, so a step that is missing
 //! from these rules fails there.

@@ -16,7 +16,7 @@ use hashslot_tests::live::program;
 use super::faults::{printed, run_silent, setup, start};
 
 const SCRIPT: &str = include_str!("protected_server.sh");
-/// What the image's `docker-entrypoint.sh` prints before it runs a server.
+/// The line that the test image's `docker-entrypoint.sh` prints before it runs a server.
 pub const ENTRY_POINT_LINE: &str = "started through the entry point";
 
 /// Writes the stand-in as `redis-server` into `folder`, and returns its path.

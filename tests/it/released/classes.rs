@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{assert_state, new_release, read, stored};
 
-/// What the teacher and the students find when they come back.
+/// The state of a class after its journal was replayed.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 struct ClassState {
     lead: Lead,

@@ -4,7 +4,7 @@ use hashslot_node::Service;
 use hashslot_sim::World;
 use hashslot_sim::step::{AddressStep, DiskState, Port, Step};
 
-/// What a server that is newer than the simulated ones needs. The option alone would make its bus
+/// The extra options for Redis 8.12 and newer. Without `--bind`, the second would make the bus
 /// port, which has no authentication, reachable from the network.
 const NEWER_SERVERS: &str =
     "# from Redis 8.12 on, add: --bind 127.0.0.1 --cluster-bus-port-protected-mode no";
