@@ -96,6 +96,8 @@ fn any_condition() -> impl Strategy<Value = Condition> {
         port().prop_map(Condition::ClusterFail),
         (port(), port()).prop_map(|(replica, master)| Condition::Linked { replica, master }),
         Just(Condition::Settled),
+        port().prop_map(Condition::IsLoading),
+        (port(), slot()).prop_map(|(source, slot)| Condition::Moves { source, slot }),
     ]
 }
 

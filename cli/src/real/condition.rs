@@ -1,5 +1,5 @@
-//! Evaluates conditions on a real cluster, from the ROLE, CLUSTER NODES and CLUSTER INFO replies of
-//! the nodes they name. A node that is not running has no view.
+//! Evaluates conditions on a real cluster, from the replies of the nodes they name to commands
+//! such as ROLE and CLUSTER NODES. A node that is not running has no view.
 //!
 //! Polling can miss a PFAIL that becomes FAIL within milliseconds, so a wait for PFAIL also accepts
 //! a FAIL that was not there at the start.
@@ -13,7 +13,7 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
 use super::{
-    Cluster, LiveError, LiveResult, NodeEntry, ProcessState, Topology, sentinel_view, stop,
+    Cluster, LiveError, LiveResult, NodeEntry, ProcessState, Topology, exports, sentinel_view, stop,
 };
 
 /// The interval at which a condition is polled.
@@ -130,6 +130,14 @@ fn evaluate(probe: &mut impl ClusterProbe, condition: &Condition) -> Option<bool
         Condition::Linked { replica, master } => {
             let role = role(probe, replica)?;
             role.master == Some(master) && role.is_connected
+        }
+        Condition::IsLoading(node) => {
+            text(probe, node, &["INFO", "persistence"])?.lines().any(|line| line == "loading:1")
+        }
+        Condition::Moves { source, slot } => {
+            let mark = format!("[{slot}->-");
+            peer_entry(probe, source, source)?.moving.iter().any(|open| open.starts_with(&mark))
+                || exports::includes(probe, source, slot)
         }
         Condition::Settled => is_settled(probe),
     })

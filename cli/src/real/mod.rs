@@ -43,6 +43,7 @@ pub mod diff;
 pub mod docker;
 mod endpoint;
 mod error;
+mod exports;
 pub(crate) mod external;
 mod faults;
 mod guard;

@@ -120,7 +120,7 @@ fn length(range: &SlotRange) -> u32 {
     u32::from(range.last.number() - range.first.number()) + 1
 }
 
-fn range(word: &str) -> Option<SlotRange> {
+pub(super) fn range(word: &str) -> Option<SlotRange> {
     let (first, last) = word.split_once('-').unwrap_or((word, word));
     let slot = |text: &str| Slot::new(text.parse().ok()?);
     Some(SlotRange { first: slot(first)?, last: slot(last)? })

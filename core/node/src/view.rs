@@ -96,6 +96,16 @@ impl Node {
         self.cluster.iter().flat_map(Cluster::open_slots)
     }
 
+    /// Whether the slot is MIGRATING here, or this node is the source of its atomic migration.
+    pub fn is_exporting(&self, slot: Slot) -> bool {
+        self.cluster.as_ref().is_some_and(|cluster| cluster.is_exporting(slot))
+    }
+
+    /// Whether the node loads data, and answers LOADING.
+    pub fn is_loading(&self) -> bool {
+        self.server.is_loading()
+    }
+
     /// The number of cluster nodes that this node knows, including itself (`cluster_known_nodes`);
     /// 0 outside a cluster. Takes constant time.
     pub fn known_nodes(&self) -> usize {

@@ -2,7 +2,7 @@
 //!
 //! A condition names the node whose view it tests, since a cluster has no global view. The set is
 //! closed, and every condition can also be evaluated on a real cluster, from the named node's
-//! replies to ROLE, CLUSTER NODES, CLUSTER INFO and CLUSTER SLOTS.
+//! replies to commands such as ROLE, INFO and CLUSTER NODES.
 
 use std::fmt;
 
@@ -35,6 +35,10 @@ pub enum Condition {
     Linked { replica: Port, master: Port },
     /// All running nodes agree on roles, replication topology, slot ownership and FAIL flags.
     Settled,
+    /// The node loads data, and answers LOADING.
+    IsLoading(Port),
+    /// `source` has the slot MIGRATING, or is the source of its atomic migration.
+    Moves { source: Port, slot: Slot },
 }
 
 /// The failure state or role of a node in another node's view.
@@ -75,6 +79,7 @@ const fn form(usage: &'static str, example: &'static str, about: &'static str) -
 pub const FORMS: &[Form] = &[
     form("PORT is master", "7004 is master", "its own ROLE"),
     form("PORT is replica [of PORT]", "7001 is replica of 7004", "its own ROLE"),
+    form("PORT is loading", "7004 is loading", "its INFO"),
     form("PORT knows PORT", "7000 knows 7006", "its CLUSTER NODES"),
     form(
         "PORT sees PORT ok|pfail|fail|master|replica",
@@ -88,6 +93,7 @@ pub const FORMS: &[Form] = &[
         "nobody but 7001 owns 10778",
         "the CLUSTER SLOTS of each running node, which shows whether the node itself owns the slot",
     ),
+    form("PORT moves SLOT", "7001 moves 10778", "its CLUSTER NODES, or its atomic migrations"),
     form("PORT cluster ok|fail", "7000 cluster fail", "its CLUSTER INFO"),
     form("PORT linked to PORT", "7004 linked to 7001", "the replica's ROLE: connected"),
     form("settled", "settled", "all live nodes agree"),
@@ -113,12 +119,13 @@ const CLUSTER_STATES: &[(&str, NodeCondition)] =
 type PredicateParser = fn(Port, &mut Scan) -> Result<Condition, TextError>;
 
 const PREDICATES: &[(&str, PredicateParser)] = &[
-    ("is", read_role),
+    ("is", read_is),
     ("sees", read_sees),
     ("knows", |by, scan| {
         let of = scan.port()?;
         Ok(Condition::Knows { by, of })
     }),
+    ("moves", |source, scan| Ok(Condition::Moves { source, slot: read_slot(scan)? })),
     ("cluster", |node, scan| Ok(scan.choice("state of a cluster", CLUSTER_STATES)?(node))),
     ("linked", |replica, scan| {
         scan.keyword("to")?;
@@ -157,6 +164,8 @@ impl Condition {
         match *self {
             Condition::IsMaster(node)
             | Condition::NoOtherOwner { owner: node, .. }
+            | Condition::IsLoading(node)
+            | Condition::Moves { source: node, .. }
             | Condition::ClusterOk(node)
             | Condition::ClusterFail(node)
             | Condition::IsReplica { node, of: None } => vec![node],
@@ -169,12 +178,15 @@ impl Condition {
     }
 }
 
-fn read_role(node: Port, scan: &mut Scan) -> Result<Condition, TextError> {
-    let is_master = scan.choice("role", &[("master", true), ("replica", false)])?;
-    if is_master {
-        return Ok(Condition::IsMaster(node));
-    }
-    Ok(Condition::IsReplica { node, of: scan.after("of", Scan::port)? })
+fn read_is(node: Port, scan: &mut Scan) -> Result<Condition, TextError> {
+    const STATES: &[(&str, PredicateParser)] = &[
+        ("master", |node, _| Ok(Condition::IsMaster(node))),
+        ("replica", |node, scan| {
+            Ok(Condition::IsReplica { node, of: scan.after("of", Scan::port)? })
+        }),
+        ("loading", |node, _| Ok(Condition::IsLoading(node))),
+    ];
+    scan.choice("state of a node", STATES)?(node, scan)
 }
 
 fn read_sees(by: Port, scan: &mut Scan) -> Result<Condition, TextError> {
@@ -219,6 +231,8 @@ impl fmt::Display for Condition {
             Condition::ClusterOk(node) => write!(f, "{node} cluster ok"),
             Condition::ClusterFail(node) => write!(f, "{node} cluster fail"),
             Condition::Linked { replica, master } => write!(f, "{replica} linked to {master}"),
+            Condition::IsLoading(node) => write!(f, "{node} is loading"),
+            Condition::Moves { source, slot } => write!(f, "{source} moves {slot}"),
             Condition::Settled => f.write_str("settled"),
         }
     }

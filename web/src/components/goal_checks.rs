@@ -91,6 +91,8 @@ fn target(condition: &Condition) -> (String, &'static str, String) {
         Condition::Linked { replica, master } => {
             (replica, "is replica", format!("in sync with {master}"))
         }
+        Condition::IsLoading(node) => (node, "is loading", String::new()),
+        Condition::Moves { source, slot } => (source, "", format!("is moving slot {slot}")),
         Condition::Settled => return ("All nodes".to_owned(), "agree", String::new()),
     };
     (node.to_string(), role, row)

@@ -70,6 +70,7 @@ static WAIT: Rule = rule(STATE, "WAIT asks the replicas");
 static SYNC: Rule = rule(REPLICATION, "The replica connects, sends a PING");
 static PARTIAL: Rule = rule(REPLICATION, "A master grants a partial resync");
 static FULL: Rule = rule(REPLICATION, "A full resync waits for");
+static LOADING: Rule = rule("Time and work", "A loading node answers LOADING");
 static SUBSCRIBE: Rule = rule(PUBSUB, "SUBSCRIBE, UNSUBSCRIBE, PSUBSCRIBE, PUNSUBSCRIBE");
 static PUBLISH: Rule = rule(PUBSUB, "PUBLISH delivers to local listeners");
 static SHARDED: Rule = rule(PUBSUB, "SSUBSCRIBE, SUNSUBSCRIBE, SPUBLISH");
@@ -356,6 +357,8 @@ fn of_condition(condition: &Condition) -> &'static Rule {
         Condition::SeesOwner { .. } | Condition::NoOtherOwner { .. } | Condition::Settled => &CLAIM,
         Condition::ClusterOk(_) | Condition::ClusterFail(_) => &COVERAGE,
         Condition::Linked { .. } => &SYNC,
+        Condition::IsLoading(_) => &LOADING,
+        Condition::Moves { .. } => &SETSLOT,
     }
 }
 

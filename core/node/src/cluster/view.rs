@@ -124,6 +124,13 @@ impl Cluster {
         self.open.iter().map(|(slot, open)| (slot, open.map(|peer| self.peers[peer].id)))
     }
 
+    /// Whether the slot is MIGRATING here, or this node is the source of its atomic migration.
+    pub(crate) fn is_exporting(&self, slot: Slot) -> bool {
+        self.open.iter().any(|(open, how)| open == slot && matches!(how, Open::MigratingTo(_)))
+            || self.migration_tasks.is_exporting(slot)
+            || self.slot_migrations.operation_on(slot) == Some("export")
+    }
+
     /// The number of known nodes, including this one.
     pub fn known_nodes(&self) -> usize {
         self.peers.indices().len()

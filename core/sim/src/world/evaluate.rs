@@ -44,6 +44,8 @@ impl World {
                 let node = self.running(replica)?;
                 node.master() == Some(self.id_of(master)?) && node.replication().is_connected()
             }
+            Condition::IsLoading(node) => self.running(node)?.is_loading(),
+            Condition::Moves { source, slot } => self.running(source)?.is_exporting(slot),
             Condition::Settled => self.is_settled(),
         })
     }

@@ -144,6 +144,13 @@ impl Tasks {
         self.current.is_some()
     }
 
+    /// Whether this node is the source of the current task, and the task includes the slot.
+    pub(in crate::cluster) fn is_exporting(&self, slot: Slot) -> bool {
+        let current = self.current.as_ref();
+        current
+            .is_some_and(|task| task.operation == Operation::Migrate && task.slots.contains(slot))
+    }
+
     /// Returns the error of CLUSTER SETSLOT for a slot of the current task.
     pub(in crate::cluster) fn check_not_moving(&self, slot: Slot) -> Result<(), Reply> {
         match self.current.as_ref().is_some_and(|task| task.slots.contains(slot)) {
