@@ -151,8 +151,12 @@ fn any_command_of_a_lab_block_becomes_a_prediction_in_its_place() {
 #[test]
 fn a_goal_asks_for_what_the_steps_have_changed() {
     let failover = "when: 7004 is master\n";
-    let cases: [(&[&str], &[&str]); 5] = [
+    let cases: [(&[&str], &[&str]); 6] = [
         (&["$ kill 7001"], &["tools: kill\nlimit: 2\n", failover]),
+        (
+            &["7002> MSET {a}1 x {a}2 y`z", "7002> MGET {a}1 {a}2"],
+            &["Get the answer `` 1) \"x\" 2) \"y`z\" `` to `MGET {a}1 {a}2`."],
+        ),
         (
             &["7004> CLUSTER FAILOVER", "$ run 9s", "$ run 9s"],
             &["tools: CLUSTER FAILOVER", failover],

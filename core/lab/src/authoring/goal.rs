@@ -151,9 +151,19 @@ impl Candidate {
 
     fn task(&self) -> String {
         let answer = self.answer.as_ref().map(|answer| {
-            format!("Get the answer `{}` to `{}`.", answer.reply[0], answer.command())
+            let lines: Vec<&str> = answer.reply.iter().map(|line| line.trim()).collect();
+            let (reply, command) = (code_span(&lines.join(" ")), code_span(&answer.command()));
+            format!("Get the answer {reply} to {command}.")
         });
         self.state.map(task_of).into_iter().chain(answer).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// Formats `text` as inline code, whatever backticks it has.
+fn code_span(text: &str) -> String {
+    match text.split(|sign| sign != '`').map(str::len).max().unwrap_or(0) {
+        0 => format!("`{text}`"),
+        longest => format!("{0} {text} {0}", "`".repeat(longest + 1)),
     }
 }
 
