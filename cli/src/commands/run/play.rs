@@ -34,13 +34,24 @@ pub struct Play {
     findings_seen: usize,
     /// The branch whose counter-run was shown last.
     pub(super) counters_shown: usize,
+    /// The events of the steps before a prediction. They would give its answer away.
+    pub(super) withheld: Vec<Event>,
 }
 
 impl Play {
     pub fn new(player: Player, learner: Learner, screen: Screen) -> Play {
         let lesson = Arc::clone(player.lesson());
         let lines = lesson.source.lines().map(str::to_owned).collect();
-        Play { player, lesson, learner, screen, lines, findings_seen: 0, counters_shown: 0 }
+        Play {
+            player,
+            lesson,
+            learner,
+            screen,
+            lines,
+            findings_seen: 0,
+            counters_shown: 0,
+            withheld: Vec::new(),
+        }
     }
 
     pub fn play(mut self) -> Result<(), Failure> {
@@ -144,11 +155,23 @@ impl Play {
         self.screen.show(&Item::Step { line, elapsed_us, text })?;
         let from = self.player.session().position();
         self.acknowledge()?;
-        self.show_events(from)?;
+        if self.screen.is_text() && self.leads_to_prediction(line) {
+            let events = event_text::since(self.player.session(), from);
+            self.withheld.extend(events.iter().map(Event::of));
+        } else {
+            self.show_events(from)?;
+        }
         if let Some(done) = self.player.done().last() {
             self.screen.show(&Item::Printed { lines: done.printed.clone() })?;
         }
         Ok(())
+    }
+
+    /// Whether the next live block after the step on `line` is a prediction.
+    fn leads_to_prediction(&self, line: usize) -> bool {
+        let blocks = &self.lesson.blocks;
+        let below = &blocks[blocks.partition_point(|block| block.line() < line)..];
+        matches!(below.iter().find(|block| !block.is_text()), Some(Block::Predict(_)))
     }
 
     /// Shows the notable events from trace position `from` on.

@@ -32,7 +32,18 @@ impl Play {
         let from = self.player.session().position();
         self.respond(Observation::Chosen(chosen - 1))?;
         self.player.play_to_pause();
+        self.show_withheld()?;
         self.show_events(from)
+    }
+
+    fn show_withheld(&mut self) -> Result<(), Failure> {
+        if !self.withheld.is_empty() {
+            self.screen.say("This has happened in the cluster:")?;
+        }
+        for event in std::mem::take(&mut self.withheld) {
+            self.screen.show(&Item::Event(event))?;
+        }
+        Ok(())
     }
 
     /// Returns the text of each option: without wildcards for a user, verbatim in non-interactive

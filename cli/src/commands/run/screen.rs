@@ -28,6 +28,11 @@ impl Screen {
         Screen::Text { terminal, is_in_lab: false }
     }
 
+    /// Whether the output is for a person.
+    pub fn is_text(&self) -> bool {
+        matches!(self, Screen::Text { .. })
+    }
+
     pub fn show(&mut self, item: &Item) -> io::Result<()> {
         let mut out = output::stdout();
         match self {
@@ -217,14 +222,13 @@ impl Text<'_> {
     }
 
     fn other(&self, other: &WrongOption) -> Vec<String> {
-        let first = format!("  {}  ", other.option);
+        let first = format!("  Why not {}? ", other.option);
         let mut lines = Vec::new();
         if let Some(never) = &other.never {
-            let first = format!("{first}never: ");
             lines.extend(prose::paragraph(&never.0, self.terminal, &first, "     "));
         }
         if !other.counter.is_empty() {
-            let text = format!("would be right after: {}", other.counter.join(", then "));
+            let text = format!("It would be right after: {}", other.counter.join(", then "));
             lines.extend(prose::hanging(&text, self.terminal, &first, "     "));
         }
         lines
