@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
+use hashslot_core::lab::authoring::NEW_LESSON;
 use hashslot_tests::binary;
 use hashslot_tests::wait::TIMEOUT;
 use serde_json::Value;
@@ -116,6 +117,43 @@ fn a_lesson_that_its_run_refutes_fails() {
     let output = hashslot(&folder, &["test", "two_options.md"], "");
     assert_eq!(code(&output), 1);
     assert!(text(&output.stderr).contains("this option matches the run, and so does the one"));
+}
+
+#[test]
+fn warnings_are_printed_and_fail_nothing() {
+    let folder = folder("warnings");
+    fs::create_dir(folder.join("course")).unwrap();
+    let lesson = format!("{NEW_LESSON}```quizz\nWhich?\n( ) a\n(x) b\n```\n");
+    fs::write(folder.join("course/mine.md"), lesson).unwrap();
+    let calls: [&[&str]; 3] = [
+        &["test", "course", "--strict"],
+        &["test", "course", "--seeds", "2"],
+        &["site", "course", "--out", "public"],
+    ];
+    for args in calls {
+        let output = hashslot(&folder, args, "");
+        let warnings = text(&output.stderr);
+        assert_eq!(code(&output), 0, "{warnings}");
+        assert_eq!(warnings.matches("warning: students see this block as text").count(), 1);
+        assert_eq!(warnings.matches("warning: this is still a sample text").count(), 4);
+    }
+    let rows = json_lines(&hashslot(&folder, &["test", "course", "--json"], ""));
+    assert_eq!(rows[0]["result"], "passed");
+    assert_eq!(rows[0]["warnings"][4]["text"], "```quizz");
+    assert_eq!(rows[1]["warnings"], 5);
+}
+
+#[test]
+fn the_events_before_a_prediction_come_after_its_options() {
+    let folder = folder("withheld");
+    let body = "```lab\n$ kill 7001\n$ run until 7004 is master\n```\n\nText.\n\n```predict\n\
+        ask: What is 7004?\n7004> ROLE\n( ) 1) \"master\"\n    ...\n( ) (nil)\n    never: No.\n```\n";
+    fs::write(folder.join("mine.md"), format!("{NEW_LESSON}{body}")).unwrap();
+    let printed = text(&hashslot(&folder, &["run", "mine.md"], "").stdout);
+    let (question, answer) = printed.split_once("2  (nil)").unwrap();
+    assert!(!question.contains("7004 is now master"), "{printed}");
+    assert!(answer.contains("7004 is now master"), "{printed}");
+    assert!(answer.contains("Why not 2? No."), "{printed}");
 }
 
 #[test]

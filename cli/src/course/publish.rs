@@ -5,6 +5,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
+use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
 use hashslot_core::view::counted;
 
@@ -103,7 +104,15 @@ fn read(path: &Path) -> Result<Vec<Text>, Failure> {
     Err(Failure::new("nothing was published: correct these mistakes first"))
 }
 
-/// Returns the errors of a lesson, or of its first failing variant.
+/// Prints the warnings of a lesson, and returns its errors, or those of its first failing variant.
 fn test(name: &str, source: &str) -> Vec<Diagnostic> {
-    Lesson::parse(name, source).map_or_else(|mistakes| mistakes, |lesson| lesson.mistakes(false))
+    let player = match Lesson::parse(name, source) {
+        Ok(lesson) => Player::test(lesson.into()),
+        Err(mistakes) => return mistakes,
+    };
+    for warning in player.warnings() {
+        output::to_stderr(&(warning.render_warning(Terminal::stderr().colour) + "\n"));
+    }
+    let own = player.lesson().mistakes_among(player.findings(), false);
+    if own.is_empty() { player.lesson().mistakes_of_variants(false) } else { own }
 }

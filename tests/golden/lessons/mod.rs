@@ -94,6 +94,13 @@ impl LessonFile {
     }
 }
 
+/// Panics if the run has a finding or a warning.
+pub fn assert_clean(player: &Player, run: &str) {
+    assert_no_findings(player.lesson(), player.findings(), run);
+    let warnings = player.warnings();
+    assert!(warnings.is_empty(), "{run}:\n{}", render_all(&warnings, Colour::Plain));
+}
+
 /// Panics with the diagnostics of the findings, if there are any.
 pub fn assert_no_findings(lesson: &Lesson, findings: &[Finding], run: &str) {
     let diagnostics: Vec<_> = findings.iter().map(|finding| finding.diagnostic(lesson)).collect();
@@ -103,15 +110,14 @@ pub fn assert_no_findings(lesson: &Lesson, findings: &[Finding], run: &str) {
 fn plays_as_written(file: &LessonFile) {
     let player = Player::test(file.parse().into());
     form::assert_lesson(player.lesson());
-    assert_no_findings(player.lesson(), player.findings(), "with its own seed");
+    assert_clean(&player, "with its own seed");
     digests::assert_listed(&format!("lessons/{}", file.name), player.session());
 }
 
 fn holds_under_other_seeds(file: &LessonFile) {
     let lesson = file.parse();
     for seed in 0..seeds::count_by_tier(4, 30) {
-        let player = Player::test_with_seed(&lesson, seed);
-        assert_no_findings(&lesson, player.findings(), &format!("with seed {seed}"));
+        assert_clean(&Player::test_with_seed(&lesson, seed), &format!("with seed {seed}"));
     }
 }
 

@@ -65,10 +65,13 @@ fn differing_steps(file: &LessonFile, version: Version) -> String {
     steps.join(", ")
 }
 
-/// The step that a finding is about; for a goal, its `when:`.
+/// The step that a finding is about; for a goal, its `when:`; for an assertion, its line.
 fn step_of<'a>(finding: &Finding, lines: &[&'a str]) -> &'a str {
     let line = match finding {
         Finding::Output(mismatch) => mismatch.line,
+        Finding::Assertion { line, .. } => {
+            return lines[line - 1].trim_start_matches("<!--").trim_end_matches("-->").trim();
+        }
         Finding::NoOption { line, .. }
         | Finding::Counter { line, .. }
         | Finding::CounterError { line, .. }

@@ -5,5 +5,6 @@ mod errors;
 mod forms;
 mod found;
 mod goals;
+mod intent;
 mod parser;
 mod runner;

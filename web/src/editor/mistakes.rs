@@ -27,7 +27,11 @@ pub struct Props {
 pub fn Mistakes(props: &Props) -> Html {
     let report = props.checked.as_ref().map(|checked| &checked.report);
     let mistakes = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.mistakes);
+    let warnings = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.warnings);
     let (state, summary) = match report {
+        Some(Ok(_)) if !props.is_outdated && mistakes.is_empty() && !warnings.is_empty() => {
+            ("warned", counted(warnings.len() as u64, "warning"))
+        }
         Some(Ok(_)) if !props.is_outdated && mistakes.is_empty() => {
             ("passed", "\u{2713} No mistakes".to_owned())
         }
@@ -63,7 +67,9 @@ pub fn Mistakes(props: &Props) -> Html {
                     </button>
                 }
             </div>
-            if !mistakes.is_empty() { <ul>{ for mistakes.iter().map(item) }</ul> }
+            if !mistakes.is_empty() || !warnings.is_empty() {
+                <ul>{ for mistakes.iter().chain(warnings).map(item) }</ul>
+            }
         </fieldset>
     }
 }

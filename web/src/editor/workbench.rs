@@ -71,6 +71,9 @@ pub fn Workbench(props: &Props) -> Html {
     let has_mistakes = !mistakes.is_empty();
     let warning = match report.is_some_and(|report| !report.samples.is_empty()) {
         _ if has_mistakes => Some("The lesson still has mistakes."),
+        _ if report.is_some_and(|report| !report.warnings.is_empty()) => {
+            Some("The lesson still has warnings.")
+        }
         true => Some("The lesson still has sample texts that you have not replaced."),
         false => None,
     };

@@ -1,9 +1,10 @@
 //! `hashslot test`: lessons as tests.
 //!
 //! Every step of a lesson is run and its output compared, every prediction must have exactly one
-//! right option, and every counter-run must come true. `--update` rewrites the expected output from
-//! the run. Results go to standard output, diagnostics to standard error. `--on processes` or
-//! `docker` runs lessons on real nodes instead, skipping what only the simulator can do.
+//! right option, and every counter-run and assertion must come true. `--update` rewrites the
+//! expected output from the run. Results go to standard output, diagnostics to standard error.
+//! `--on processes` or `docker` runs lessons on real nodes instead, skipping what only the
+//! simulator can do.
 
 mod diff;
 mod live;
@@ -27,7 +28,7 @@ use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version, update};
 
 use crate::errln;
 use diff::Change;
-use report::{Outcome, Report, ReportFormat};
+use report::{Outcome, Report, ReportFormat, Tested};
 
 /// Maximum number of runs that `--search` tries for each goal.
 const TRIES_MAX: usize = 20_000;
@@ -51,7 +52,7 @@ Examples:
 to change an error code without --accept. You must correct wrong predictions yourself.
 
 Exit codes:
-  0  every lesson is right
+  0  every lesson is right; warnings do not count
   1  a lesson has a mistake, or its run differs from it
   2  a file cannot be read, or the command line could not be understood";
 
@@ -137,7 +138,7 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
     let mut report = Report::new(form, lessons.len());
     for found in &lessons {
         report.begin(&found.name);
-        let outcome = match &found.path {
+        let Tested { outcome, warnings } = match &found.path {
             Some(path) if args.update => rewrite(found, path, codes)?,
             _ if args.seed.is_some() || args.seeds.is_some() => with_seeds(found, args),
             _ if args.search => with_search(found, args),
@@ -152,7 +153,7 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
             }
             other => other,
         };
-        report.add(&found.name, outcome)?;
+        report.add(&found.name, Tested { outcome, warnings })?;
     }
     report.end()?;
     args.files.iter().map(Path::new).filter(|path| path.is_dir()).for_each(check_needs);
@@ -196,29 +197,34 @@ fn read(found: &LessonSource, profile: Option<Version>) -> Result<Arc<Lesson>, V
 }
 
 /// Parses a lesson and tests it on the chosen target.
-fn check(found: &LessonSource, args: &TestArgs) -> Result<Outcome, Failure> {
+fn check(found: &LessonSource, args: &TestArgs) -> Result<Tested, Failure> {
     let lesson = match read(found, args.profile) {
-        Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
+        Err(mistakes) => return Ok(Tested::broken(mistakes)),
         Ok(lesson) => lesson,
     };
     Ok(match args.on.real() {
         None => {
-            let own = Outcome::of_test(&Player::test(Arc::clone(&lesson)), args.strict);
+            let Tested { outcome, warnings } =
+                Tested::of(&Player::test(Arc::clone(&lesson)), args.strict);
             let of_variants =
-                own.findings().is_empty().then(|| lesson.mistakes_of_variants(args.strict));
-            of_variants.filter(|found| !found.is_empty()).map_or(own, Outcome::Failed)
+                outcome.findings().is_empty().then(|| lesson.mistakes_of_variants(args.strict));
+            let failed = of_variants.filter(|found| !found.is_empty());
+            Tested { outcome: failed.map_or(outcome, Outcome::Failed), warnings }
         }
         Some(real) => {
             let found = live::play_on(real, args.image.as_deref(), args.allow_outside, &lesson)?;
-            Outcome::of(&lesson, &found, args.strict)
+            Tested {
+                outcome: Outcome::of(&lesson, &found, args.strict),
+                warnings: lesson.warnings(),
+            }
         }
     })
 }
 
 /// Parses a lesson and tests it with the seeds from `--seed` or `--seeds`.
-fn with_seeds(found: &LessonSource, args: &TestArgs) -> Outcome {
+fn with_seeds(found: &LessonSource, args: &TestArgs) -> Tested {
     let lesson = match read(found, args.profile) {
-        Err(mistakes) => return Outcome::Broken(mistakes),
+        Err(mistakes) => return Tested::broken(mistakes),
         Ok(lesson) => lesson,
     };
     let seeds = match args.seed {
@@ -229,33 +235,36 @@ fn with_seeds(found: &LessonSource, args: &TestArgs) -> Outcome {
 }
 
 /// Parses and tests a lesson, and searches for cheaper solutions to its goals.
-fn with_search(found: &LessonSource, args: &TestArgs) -> Outcome {
+fn with_search(found: &LessonSource, args: &TestArgs) -> Tested {
     let lesson = match read(found, args.profile) {
-        Err(mistakes) => return Outcome::Broken(mistakes),
+        Err(mistakes) => return Tested::broken(mistakes),
         Ok(lesson) => lesson,
     };
     let player = Player::test(Arc::clone(&lesson));
     let cheaper = Player::search(Arc::clone(&lesson), TRIES_MAX);
-    Outcome::of(&lesson, &[player.findings(), &cheaper].concat(), args.strict)
+    let outcome = Outcome::of(&lesson, &[player.findings(), &cheaper].concat(), args.strict);
+    Tested { outcome, warnings: player.warnings() }
 }
 
 /// Runs a lesson and rewrites the expected output in its file, keeping the file's encoding.
-fn rewrite(found: &LessonSource, path: &Path, codes: ErrorCodes) -> Result<Outcome, Failure> {
+fn rewrite(found: &LessonSource, path: &Path, codes: ErrorCodes) -> Result<Tested, Failure> {
     let document = match Document::read(&found.bytes) {
         Ok(document) => document,
-        Err(why) => return Ok(Outcome::Broken(vec![Diagnostic::of_file(&found.name, why)])),
+        Err(why) => return Ok(Tested::broken(vec![Diagnostic::of_file(&found.name, why)])),
     };
     let lesson = match Lesson::parse(&found.name, &document.text) {
         Ok(lesson) => Arc::new(lesson),
-        Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
+        Err(mistakes) => return Ok(Tested::broken(mistakes)),
     };
     let player = Player::test(Arc::clone(&lesson));
     let new = match update(&lesson, player.findings(), codes) {
         Ok(new) => new,
-        Err(refused) => return Ok(Outcome::Failed(refused)),
+        Err(refused) => {
+            return Ok(Tested { outcome: Outcome::Failed(refused), warnings: player.warnings() });
+        }
     };
     if new == lesson.source {
-        return Ok(Outcome::of_test(&player, true));
+        return Ok(Tested::of(&player, true));
     }
     let unchanged = |why: &str| Failure::new(format!("{} was not changed: {why}", path.display()));
     // Replace the file only if the new text still parses as a lesson.
@@ -271,9 +280,7 @@ fn rewrite(found: &LessonSource, path: &Path, codes: ErrorCodes) -> Result<Outco
     }
     file::replace(path, &bytes).map_err(|error| unchanged(&error.to_string()))?;
     let changes = Change::between(&lesson.source, &new);
-    let left = match Outcome::of_test(&Player::test(Arc::new(updated)), true) {
-        Outcome::Failed(left) => left,
-        _ => Vec::new(),
-    };
-    Ok(Outcome::Updated { changes, left })
+    let Tested { outcome, warnings } = Tested::of(&Player::test(Arc::new(updated)), true);
+    let left = outcome.findings().to_vec();
+    Ok(Tested { outcome: Outcome::Updated { changes, left }, warnings })
 }

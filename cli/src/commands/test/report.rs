@@ -27,6 +27,24 @@ pub enum Outcome {
     Updated { changes: Vec<Change>, left: Vec<Diagnostic> },
 }
 
+/// An outcome, and the warnings that come with it.
+pub struct Tested {
+    pub outcome: Outcome,
+    pub warnings: Vec<Diagnostic>,
+}
+
+impl Tested {
+    pub fn of(player: &Player, is_strict: bool) -> Tested {
+        let outcome = Outcome::of(player.lesson(), player.findings(), is_strict);
+        Tested { outcome, warnings: player.warnings() }
+    }
+
+    /// The result for a lesson that does not parse.
+    pub fn broken(mistakes: Vec<Diagnostic>) -> Tested {
+        Tested { outcome: Outcome::Broken(mistakes), warnings: Vec::new() }
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ReportFormat {
     Text,
@@ -42,6 +60,8 @@ pub struct Report {
     begun: usize,
     passed: usize,
     updated: usize,
+    /// The number of warnings in all lessons so far.
+    warnings: usize,
 }
 
 /// One line of JSON output.
@@ -53,6 +73,7 @@ enum Row<'a> {
         result: &'a str,
         findings: &'a [Diagnostic],
         notes: &'a [Diagnostic],
+        warnings: &'a [Diagnostic],
         changes: &'a [Change],
     },
     End {
@@ -60,6 +81,7 @@ enum Row<'a> {
         passed: usize,
         failed: usize,
         updated: usize,
+        warnings: usize,
     },
 }
 
@@ -76,10 +98,6 @@ impl Outcome {
         let note =
             |it: Diagnostic| Diagnostic { help: format!("{}\n{WORDING_HELP}", it.help), ..it };
         Outcome::Passed(lesson.mistakes_among(found, true).into_iter().map(note).collect())
-    }
-
-    pub fn of_test(player: &Player, is_strict: bool) -> Outcome {
-        Outcome::of(player.lesson(), player.findings(), is_strict)
     }
 
     fn notes(&self) -> &[Diagnostic] {
@@ -117,7 +135,7 @@ impl Outcome {
 impl Report {
     pub fn new(form: ReportFormat, all: usize) -> Report {
         let (out, err) = (Terminal::stdout(), Terminal::stderr());
-        Report { form, out, err, all, begun: 0, passed: 0, updated: 0 }
+        Report { form, out, err, all, begun: 0, passed: 0, updated: 0, warnings: 0 }
     }
 
     /// Shows the current lesson on the progress line.
@@ -126,7 +144,9 @@ impl Report {
         hashslot::progress::set(format!("{}/{} {name}", self.begun, self.all));
     }
 
-    pub fn add(&mut self, name: &str, outcome: Outcome) -> Result<(), Failure> {
+    pub fn add(&mut self, name: &str, tested: Tested) -> Result<(), Failure> {
+        let Tested { outcome, warnings } = tested;
+        self.warnings += warnings.len();
         self.passed += usize::from(outcome.findings().is_empty());
         self.updated += usize::from(!outcome.changes().is_empty());
         match self.form {
@@ -135,13 +155,19 @@ impl Report {
                 result: outcome.name(),
                 findings: outcome.findings(),
                 notes: outcome.notes(),
+                warnings: &warnings,
                 changes: outcome.changes(),
             }),
-            ReportFormat::Text => self.write_text(name, &outcome),
+            ReportFormat::Text => self.write_text(name, &outcome, &warnings),
         }
     }
 
-    fn write_text(&self, name: &str, outcome: &Outcome) -> Result<(), Failure> {
+    fn write_text(
+        &self,
+        name: &str,
+        outcome: &Outcome,
+        warnings: &[Diagnostic],
+    ) -> Result<(), Failure> {
         let is_right = outcome.findings().is_empty();
         let ink = if is_right { Style::Good } else { Style::Bad };
         let mut out = output::stdout();
@@ -158,6 +184,9 @@ impl Report {
         for note in outcome.notes() {
             errln!("\n{}", note.render_note(self.err.colour));
         }
+        for warning in warnings {
+            errln!("\n{}", warning.render_warning(self.err.colour));
+        }
         if !is_right {
             errln!("\n{}", render_all(outcome.findings(), self.err.colour));
         }
@@ -173,12 +202,16 @@ impl Report {
                 passed: self.passed,
                 failed,
                 updated: self.updated,
+                warnings: self.warnings,
             })?,
             ReportFormat::Text => {
                 let ink = if failed == 0 { Style::Good } else { Style::Bad };
                 let verb = if self.passed == 1 || self.all == 1 { "is" } else { "are" };
                 let all = counted(self.all as u64, "lesson");
-                let text = format!("{} of {all} {verb} right", self.passed);
+                let mut text = format!("{} of {all} {verb} right", self.passed);
+                if self.warnings > 0 {
+                    text += &format!(", with {}", counted(self.warnings as u64, "warning"));
+                }
                 writeln!(output::stdout(), "{}", self.out.paint(ink, &text))?;
             }
         }

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use hashslot::parallel;
 use hashslot_core::lab::Player;
-use hashslot_core::lesson::Lesson;
+use hashslot_core::lesson::{Diagnostic, Lesson};
 
-use super::report::Outcome;
+use super::report::{Outcome, Tested};
 
 /// Returns the lesson's own seed, followed by the `count` smallest other seeds.
 pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
@@ -17,11 +17,33 @@ pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
 
 /// Tests a lesson with each seed, in parallel. On failure, returns the errors of the lowest failing
 /// seed and lists all failing seeds.
-pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Outcome {
+pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Tested {
     let play = |&seed: &u64| (seed, test(lesson, seed, is_strict));
-    let (mut failed, passed): (Vec<_>, Vec<_>) = parallel::map(seeds, parallel::processors(), play)
-        .into_iter()
-        .partition(|(_, it)| !it.findings().is_empty());
+    let runs = parallel::map(seeds, parallel::processors(), play);
+    let warnings = distinct_warnings(&runs);
+    let outcomes = runs.into_iter().map(|(seed, tested)| (seed, tested.outcome)).collect();
+    Tested { outcome: combined(outcomes, seeds), warnings }
+}
+
+/// Returns each warning once. One that the first run lacks names its seed.
+fn distinct_warnings(runs: &[(u64, Tested)]) -> Vec<Diagnostic> {
+    let mut distinct: Vec<Diagnostic> = Vec::new();
+    for (index, (seed, tested)) in runs.iter().enumerate() {
+        for warning in &tested.warnings {
+            if index == 0 {
+                distinct.push(warning.clone());
+            } else if distinct.iter().all(|known| known.line != warning.line) {
+                let message = format!("{}, with seed {seed}", warning.message);
+                distinct.push(Diagnostic { message, ..warning.clone() });
+            }
+        }
+    }
+    distinct
+}
+
+fn combined(outcomes: Vec<(u64, Outcome)>, seeds: &[u64]) -> Outcome {
+    let (mut failed, passed): (Vec<_>, Vec<_>) =
+        outcomes.into_iter().partition(|(_, outcome)| !outcome.findings().is_empty());
     failed.sort_by_key(|(seed, _)| *seed);
     let which: Vec<String> = failed.iter().map(|(seed, _)| seed.to_string()).collect();
     let Some((first, outcome)) = failed.first() else {
@@ -40,11 +62,11 @@ pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Outcome {
 }
 
 /// Tests a lesson with one seed. The seed of an incident also selects its variant.
-fn test(lesson: &Lesson, seed: u64, is_strict: bool) -> Outcome {
+fn test(lesson: &Lesson, seed: u64, is_strict: bool) -> Tested {
     let player = match lesson.incident().map(|_| lesson.incident_with_seed(seed)) {
         None => Player::test_with_seed(lesson, seed),
         Some(Ok(variant)) => Player::test(variant.into()),
-        Some(Err(mistakes)) => return Outcome::Broken(mistakes),
+        Some(Err(mistakes)) => return Tested::broken(mistakes),
     };
-    Outcome::of_test(&player, is_strict)
+    Tested::of(&player, is_strict)
 }

@@ -17,7 +17,7 @@ mod recording;
 mod repairs;
 mod requests;
 mod runs;
-mod samples;
+pub(crate) mod samples;
 mod sandbox;
 
 use std::ops::Range;
@@ -46,6 +46,9 @@ pub struct Report {
     pub has_other_output: bool,
     /// The bytes of the sample texts that the author has yet to replace.
     pub samples: Vec<Range<usize>>,
+    /// The warnings of `hashslot test`, except for sample texts.
+    #[serde(default)]
+    pub warnings: Vec<Diagnostic>,
 }
 
 /// A change that the editor makes. The strings are recorded steps, as lines of a script.
@@ -96,6 +99,7 @@ pub fn check(text: &str) -> Report {
         mistakes,
         has_other_output: findings.iter().any(is_output),
         samples: samples::find(text),
+        warnings: [lesson.syntax_warnings(), player.unintended_answers()].concat(),
     }
 }
 

@@ -62,6 +62,11 @@ const KINDS: &[(&str, Read)] = &[
     ("incident", incident::read),
 ];
 
+/// The first words of the info strings of interactive blocks.
+pub(super) fn kind_names() -> impl Iterator<Item = &'static str> {
+    KINDS.iter().map(|(name, _)| *name)
+}
+
 /// Parses the lesson body, which starts at the 0-based line `body`.
 pub(super) fn read(body: usize, diagnostics: &mut Diagnostics, names: &mut Names) -> Vec<Block> {
     let source = markdown(diagnostics.lines().iter().skip(body).copied());

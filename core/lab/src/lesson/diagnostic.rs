@@ -53,6 +53,11 @@ impl Diagnostic {
         self.render_as("note", "1;33", colour)
     }
 
+    /// Renders the diagnostic as a warning, for a probable mistake that does not fail a test.
+    pub fn render_warning(&self, colour: Colour) -> String {
+        self.render_as("warning", "1;33", colour)
+    }
+
     fn render_as(&self, level: &str, level_code: &str, colour: Colour) -> String {
         let paint = |code: &str, text: &str| match colour {
             Colour::Plain => text.to_owned(),

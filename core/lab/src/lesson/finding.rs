@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, matches, trimmed};
-use super::{Exchange, IncidentFlaw, Lesson};
+use super::{AssertionFlaw, Exchange, IncidentFlaw, Lesson};
 
 /// A discrepancy between a lesson and its run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,6 +31,8 @@ pub enum Finding {
     CounterError { line: usize, error: String },
     /// An incident failed validation.
     Incident { line: usize, flaw: IncidentFlaw },
+    /// The claim or step on `line` of an `assert:` comment does not hold.
+    Assertion { line: usize, flaw: AssertionFlaw },
 }
 
 /// The reason why a goal failed validation.
@@ -184,6 +186,10 @@ impl Finding {
                 let (message, help) = flaw.message_and_help();
                 (*line, message, help)
             }
+            Finding::Assertion { line, flaw } => {
+                let (message, help) = flaw.message_and_help();
+                (*line, message, help)
+            }
             Finding::Goal { line, flaw } => {
                 let (message, help) = flaw.message_and_help();
                 (*line, message.to_owned(), help)
@@ -215,7 +221,7 @@ pub(crate) fn error_of(step: &Step, printed: &[String]) -> Option<String> {
 /// The maximum number of output lines quoted in a diagnostic.
 const SHOWN_LINES_MAX: usize = 12;
 
-fn quote_output(got: &[String]) -> String {
+pub(super) fn quote_output(got: &[String]) -> String {
     if got.is_empty() {
         return "it printed nothing".to_owned();
     }

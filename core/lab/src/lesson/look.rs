@@ -89,7 +89,7 @@ pub(super) fn read(
     Some(Block::Look(Look { line, sights }))
 }
 
-fn read_target(text: &str) -> Result<LookTarget, TextError> {
+pub(super) fn read_target(text: &str) -> Result<LookTarget, TextError> {
     let trimmed = text.trim();
     let indent = text.chars().take_while(|c| c.is_whitespace()).count();
     let (word, rest) = trimmed.split_once(' ').unwrap_or((trimmed, ""));

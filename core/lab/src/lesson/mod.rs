@@ -11,6 +11,7 @@
 //! The format is described in `docs/lesson-format.md`.
 
 mod answer;
+mod assertion;
 mod assets;
 mod blocks;
 mod check;
@@ -25,6 +26,7 @@ mod lab;
 mod look;
 mod markdown;
 mod names;
+mod near_miss;
 mod normalize;
 mod predict;
 mod preprocess;
@@ -35,12 +37,15 @@ mod spacing;
 mod staging;
 mod update;
 mod variant;
+mod warnings;
 
 use hashslot_base::{Document, TextError};
 use serde::{Deserialize, Serialize};
 
 pub use answer::is_answer;
 pub(crate) use answer::reply_in;
+pub use assertion::AssertionFlaw;
+pub(crate) use assertion::{Assertion, Claim};
 pub use assets::{kind_of_picture, with_links, with_pictures};
 pub use blocks::BlockTarget;
 pub(crate) use blocks::extents;

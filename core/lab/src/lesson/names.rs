@@ -14,15 +14,20 @@ use super::front_matter::Stage;
 #[derive(Clone)]
 pub(super) struct Names {
     nodes: Option<BTreeSet<Port>>,
-    clients: BTreeSet<String>,
+    clients: Option<BTreeSet<String>>,
 }
 
 impl Names {
     pub fn new(stage: Option<&Stage>) -> Names {
         Names {
             nodes: stage.map(|stage| stage.ports().into_iter().collect()),
-            clients: BTreeSet::new(),
+            clients: Some(BTreeSet::new()),
         }
+    }
+
+    /// A scope in which every node and client exists.
+    pub fn unchecked() -> Names {
+        Names { nodes: None, clients: None }
     }
 
     /// Reports undefined names in `line` and records the names that it defines.
@@ -39,7 +44,9 @@ impl Names {
         }
         match &plain {
             Line::Step(Step::Client { name, .. }) => {
-                self.clients.insert(name.as_str().to_owned());
+                if let Some(clients) = &mut self.clients {
+                    clients.insert(name.as_str().to_owned());
+                }
             }
             Line::Step(Step::Command { client: ClientName::Named(name), .. }) => {
                 self.check_client(name, row, diagnostics)
@@ -70,11 +77,11 @@ impl Names {
     }
 
     fn check_client(&self, name: &Name, row: SourceLine, diagnostics: &mut Diagnostics) {
-        if self.clients.contains(name.as_str()) {
+        let Some(clients) = self.clients.as_ref().filter(|all| !all.contains(name.as_str())) else {
             return;
-        }
+        };
         let message = format!("there is no client `{name}`");
-        let help = match nearest(name.as_str(), self.clients.iter().map(String::as_str)) {
+        let help = match nearest(name.as_str(), clients.iter().map(String::as_str)) {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("make it first: $ client {name} aware via 7000"),
         };

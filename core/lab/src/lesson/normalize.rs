@@ -106,7 +106,7 @@ fn indented(line: &str) -> String {
 }
 
 /// Normalizes an option marker such as `（ｘ）`. A full-width bracket needs no space after it.
-fn with_mark(line: String) -> String {
+pub(super) fn with_mark(line: String) -> String {
     let ascii = |sign: char| match sign {
         '【' => '[',
         '】' => ']',

@@ -7,6 +7,7 @@
 //! At a goal, the learner's steps form an attempt: also a branch, but one that does not leave the
 //! lesson.
 
+mod assertions;
 mod horizon;
 mod in_place;
 mod incident;
@@ -150,8 +151,14 @@ impl Player {
 
     /// Plays a whole lesson in test mode and returns the finished player.
     pub fn test(lesson: Arc<Lesson>) -> Player {
+        let mut assertions = lesson.assertions().0.into_iter().peekable();
         let mut player = Player::in_mode(lesson, Mode::Test);
         loop {
+            while let Some(assertion) = assertions.next_if(|next| player.has_reached(next)) {
+                if let Some(finding) = player.check(&assertion) {
+                    player.runner.add_finding(finding);
+                }
+            }
             let ask = player.next();
             if ask == RunnerRequest::Done {
                 return player;

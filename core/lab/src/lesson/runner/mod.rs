@@ -218,6 +218,11 @@ impl Runner {
         &self.progress.findings
     }
 
+    /// Adds a finding that the driver has made.
+    pub(crate) fn add_finding(&mut self, finding: Finding) {
+        self.progress.findings.push(finding);
+    }
+
     /// Returns the pending request without changing any state.
     pub fn next(&self) -> RunnerRequest {
         if let Some(finding) = self.progress.findings.get(self.progress.told) {
