@@ -53,7 +53,10 @@ fn differing_steps(file: &LessonFile, version: Version) -> String {
     let player = Player::test(lesson.into());
     let lines: Vec<&str> = file.source.lines().collect();
     let mut steps: Vec<String> = Vec::new();
-    for finding in player.findings() {
+    // A reader does not see assertions, so they are listed only if nothing else differs.
+    let (hidden, visible): (Vec<_>, Vec<_>) =
+        player.findings().iter().partition(|found| matches!(found, Finding::Assertion { .. }));
+    for finding in if visible.is_empty() { hidden } else { visible } {
         let step = format!("`{}`", step_of(finding, &lines).replace('|', "\\|"));
         if !steps.contains(&step) {
             steps.push(step);
