@@ -26,6 +26,9 @@ fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
         }
         .with("epoch", epoch),
         Fact::SlotsMoved { from, to, count, epoch, .. } => match from {
+            Some(from) if by.name(*to) == by.node => {
+                by.say("slots-claimed").with("from", by.name(*from))
+            }
             Some(from) => by.say("slots-moved").with("from", by.name(*from)),
             None => by.say("slots-taken"),
         }
@@ -173,6 +176,7 @@ const TEMPLATES: TemplateTable = &[
         "{node} ends all subscriptions to {channels}: slot {slot} left its shard.",
     ),
     ("slots-assigned", "{node} takes {slots} without an owner."),
+    ("slots-claimed", "{node} now owns {slots} of {from}, with epoch {epoch}."),
     ("slots-freed", "{node} forgets the owner of {slots}."),
     ("slots-moved", "{node} hears that {peer} now owns {slots} of {from}, with epoch {epoch}."),
     ("slots-taken", "{node} hears that {peer} owns {slots} that had no owner, with epoch {epoch}."),
