@@ -90,6 +90,16 @@ pub enum Failure {
     ReplyTimeout,
 }
 
+impl Failure {
+    /// The failure of a connect that the network has ended after `waited`.
+    pub(crate) fn of_connect(waited: SimDuration) -> Failure {
+        match waited < crate::network::handshake::CONNECT_TIMEOUT {
+            true => Failure::Refused,
+            false => Failure::ConnectTimeout,
+        }
+    }
+}
+
 /// The index of a key in the workload's key space.
 pub type KeyNumber = u32;
 

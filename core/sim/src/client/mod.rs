@@ -156,7 +156,9 @@ impl Client {
             }
             ClientInput::LinkRefused { conn } => {
                 if let Some(link) = self.links.remove(conn) {
-                    self.on_failure(link.to, Failure::Refused, now, out);
+                    let attempt = self.requests.front().and_then(|request| request.attempt);
+                    let waited = now.since(attempt.map_or(now, |attempt| attempt.since));
+                    self.on_failure(link.to, Failure::of_connect(waited), now, out);
                 }
             }
             ClientInput::LinkClosed { conn } => {

@@ -20,6 +20,8 @@ use crate::scheduler::{Due, NetDue, Queue};
 
 const SYN_RETRY: SimDuration = SimDuration::from_secs(1);
 const SYN_RETRIES_MAX: u8 = 6;
+/// The time after which an unanswered connect fails: the sum of the doubling retry intervals.
+pub(crate) const CONNECT_TIMEOUT: SimDuration = SimDuration::from_secs((2 << SYN_RETRIES_MAX) - 1);
 
 impl Network {
     /// Starts to open a connection; `opened` is the event of doing so. Returns the actor at the

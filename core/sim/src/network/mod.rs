@@ -11,7 +11,7 @@
 #[path = "../compat/network.rs"]
 mod compat;
 pub mod connection;
-mod handshake;
+pub(crate) mod handshake;
 mod listeners;
 pub mod paths;
 pub mod pipe;

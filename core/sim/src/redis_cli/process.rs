@@ -155,7 +155,7 @@ impl Process {
             ClientInput::Wake => self.on_wake(now, out),
             ClientInput::LinkUp { conn } => self.links.by_conn(conn).map(|_| Outcome::Done),
             ClientInput::LinkRefused { conn } | ClientInput::LinkClosed { conn } => {
-                self.links.remove(conn).and_then(|link| self.on_link_lost(link.to, out))
+                self.links.remove(conn).and_then(|link| self.on_link_lost(link.to, now, out))
             }
             ClientInput::Received { conn, bytes } => {
                 let Some(link) = self.links.by_conn(conn) else { return };
@@ -177,15 +177,15 @@ impl Process {
         None
     }
 
-    fn on_link_lost(&self, node: Endpoint, out: &mut Vec<ClientEffect>) -> Option<Outcome> {
+    fn on_link_lost(&self, node: Endpoint, now: Time, out: &mut Vec<ClientEffect>) -> Option<Outcome> {
         let how = match self.state {
-            State::Connecting { to, .. } if to == node => Failure::Refused,
+            State::Connecting { to, since } if to == node => Failure::of_connect(now.since(since)),
             State::Calling { to, .. } if to == node => Failure::Closed,
             _ => return None,
         };
         let (then, timing) = (Recovery::GivesUp, Timing::InTime);
         out.push(ClientEffect::Note(ClientNote::Failed { node, how, then, timing }));
-        Some(Outcome::Failed)
+        Some(if how == Failure::ConnectTimeout { Outcome::TimedOut } else { Outcome::Failed })
     }
 
     fn take_reply(&mut self, now: Time, out: &mut Vec<ClientEffect>) -> Option<Outcome> {

@@ -47,6 +47,8 @@ pub enum Outcome {
     Line(String),
     /// The connection was refused or is lost, or the input has ended.
     Failed,
+    /// Nobody has answered the attempt to connect.
+    TimedOut,
 }
 
 /// How many of the planned slots have moved.
@@ -267,13 +269,15 @@ impl Program {
         });
     }
 
-    /// Connects to the node that the output calls `name`. Fails with a message if it refuses.
+    /// Connects to the node that the output calls `name`. Fails with a message if it cannot.
     pub(super) fn connect(&mut self, to: Endpoint, name: String) {
         self.wait_for(Action::Connect(to), move |program, outcome| {
-            if outcome == Outcome::Failed {
-                program
-                    .fail_with(format!("Could not connect to Redis at {name}: Connection refused"));
-            }
+            let why = match outcome {
+                Outcome::Failed => "Connection refused",
+                Outcome::TimedOut => "Connection timed out",
+                _ => return,
+            };
+            program.fail_with(format!("Could not connect to Redis at {name}: {why}"));
         });
     }
 
