@@ -24,8 +24,10 @@ pub fn make(names: &[String], version: Version) -> io::Result<Secrets> {
     let [admin, app, replica] = [password()?, password()?, password()?];
     let made = Certificates::make(names)?;
     let migration = if version == Version::Valkey9 { SLOT_MIGRATION } else { "" };
+    // Nobody can log in as `default`. It keeps its rights, because Redis 7.0 replays the
+    // transactions of the append-only file with them.
     let users = format!(
-        "user default off resetpass -@all\n\
+        "user default off resetpass ~* &* +@all\n\
              user admin on >{admin} ~* &* +@all\n\
              user app on >{app} ~* &* +@all -@admin -@dangerous +info\n\
              user replica on >{replica} +psync +replconf +ping{migration}\n"
@@ -62,4 +64,16 @@ fn password() -> io::Result<String> {
     let mut bytes = [0; PASSWORD_BYTES];
     getrandom::fill(&mut bytes).map_err(io::Error::other)?;
     Ok(URL_SAFE_NO_PAD.encode(bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_core::node::Version;
+
+    #[test]
+    fn the_default_user_is_off_but_may_replay_the_append_only_file() {
+        let secrets = super::make(&["localhost".to_owned()], Version::default()).unwrap();
+        let (_, users) = secrets.files().find(|(name, _)| *name == super::USERS).unwrap();
+        assert_eq!(users.lines().next(), Some("user default off resetpass ~* &* +@all"));
+    }
 }
