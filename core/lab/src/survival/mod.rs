@@ -81,6 +81,9 @@ pub struct Repair {
     pub steps: Vec<String>,
     /// The losses that the cluster does not survive even then.
     pub unsolved: Vec<String>,
+    /// Whether a replica changes its master.
+    #[serde(default)]
+    pub moves_replicas: bool,
 }
 
 /// The losses that a goal asks a cluster to survive.

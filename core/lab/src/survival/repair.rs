@@ -25,7 +25,8 @@ pub fn find(baseline: &Baseline, losses: &[Loss], before: &[Verdict]) -> Option<
     let helps = pairs().any(|(before, after)| is_fatal(before) && !is_fatal(after))
         && pairs().all(|(before, after)| is_fatal(before) || !is_fatal(after));
     let unsolved = after.iter().filter(|it| is_fatal(it)).map(Verdict::subject).collect();
-    helps.then_some(Repair { steps, unsolved })
+    let moves_replicas = plan.iter().any(|change| matches!(change, Change::Replicate { .. }));
+    helps.then_some(Repair { steps, unsolved, moves_replicas })
 }
 
 /// Says what a cluster needs whose roles cannot be rearranged to survive every loss.
