@@ -140,5 +140,5 @@ const TEMPLATES: TemplateTable = &[
     ("state-fail-slot", "{node} answers CLUSTERDOWN: slot {slot} has no owner."),
     ("state-held-rejoin", "{node} waits before it serves again: it was in a minority."),
     ("state-held-writable", "{node} waits 2 s after its start before it serves."),
-    ("state-ok", "{node} serves again: every slot has an owner that has not failed."),
+    ("state-ok", "{node} serves again: its cluster state is ok."),
 ];
