@@ -1,10 +1,10 @@
 //! A reshard that ends at any of its commands is repaired by `fix`, and loses no key.
 //!
-//! That holds for Redis. With Valkey, there are two exceptions:
-//! 1. It sends SETSLOT to the replicas before it executes it. If the command ends in between, the
-//!    slot stays open on a replica alone, which `fix` of redis-cli 7.0 cannot close.
-//! 2. If the target has most of the keys, `fix` makes it the owner before it moves the rest. The
-//!    source hears of that at once, and deletes them. Real Valkey servers lose them too.
+//! That holds for Redis 7.0 and 8.0. Newer servers have two exceptions:
+//! 1. Valkey sends SETSLOT to the replicas before it executes it. If the command ends in between,
+//!    the slot stays open on a replica alone, which `fix` of redis-cli 7.0 cannot close.
+//! 2. If the target has most of the keys, `fix` makes it the owner before it moves the rest. In
+//!    Redis 8.8 and Valkey, the source hears of that at once, and deletes them, as real servers do.
 
 use hashslot_core::base::slot_of_key;
 use hashslot_core::node::Version;
@@ -17,14 +17,17 @@ use hashslot_core::sim::{Level, Setup, Trace, World};
 use super::apply;
 
 /// The versions, each with the number of replicas per master.
-const CLUSTERS: [(Version, u16); 6] = [
+const CLUSTERS: [(Version, u16); 7] = [
     (Version::Redis7, 1),
     (Version::Redis8, 1),
+    (Version::Redis8_8, 1),
     (Version::Valkey8, 0),
     (Version::Valkey9, 0),
     (Version::Valkey8, 1),
     (Version::Valkey9, 1),
 ];
+/// The versions in which `fix` can lose keys.
+const LOSING: [Version; 3] = [Version::Redis8_8, Version::Valkey8, Version::Valkey9];
 const RESHARD: &str = "$ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
                        --cluster-to <id 7001> --cluster-slots 2 --cluster-yes &";
 const CHECK: &str = "$ redis-cli --cluster check 127.0.0.1:7000";
@@ -66,22 +69,37 @@ fn closing_the_slot_by_hand_loses_keys() {
 }
 
 #[test]
-fn on_valkey_fix_loses_the_rest_of_a_slot_that_has_mostly_moved() {
-    for (version, left) in [(Version::Redis8, 3), (Version::Valkey8, 2), (Version::Valkey9, 2)] {
-        let mut world = World::formed(Setup::default().with_version(version));
-        for line in [
-            "7000> MSET bar 1 {bar}2 2 {bar}3 3",
-            "7001> CLUSTER SETSLOT 5061 IMPORTING <id 7000>",
-            "7000> CLUSTER SETSLOT 5061 MIGRATING <id 7001>",
-            "7000> MIGRATE 127.0.0.1 7001 \"\" 0 1000 KEYS bar {bar}2",
-            FIX,
-            "$ run 10s",
-        ] {
-            apply(&mut world, line);
+fn fix_loses_the_rest_of_a_mostly_moved_slot_only_on_redis_8_8_and_valkey() {
+    for version in Version::ALL {
+        for seed in 0..3 {
+            for moved in [1, 6, 9] {
+                let is_lost = LOSING.contains(&version) && moved > 5;
+                let expected = if is_lost { moved } else { 10 };
+                let setup = Setup { seed, ..Setup::default() }.with_version(version);
+                let check = check_after_fix(setup, moved);
+                let total = format!("[OK] {expected} keys in 3 masters.");
+                assert!(check.contains(&total), "{version}, seed {seed}, {moved} moved: {check}");
+            }
         }
-        let check = apply(&mut world, CHECK);
-        assert!(check.contains(&format!("[OK] {left} keys in 3 masters.")), "{version}: {check}");
     }
+}
+
+/// Moves some of a slot's ten keys, runs `fix`, and returns the output of `check`.
+fn check_after_fix(setup: Setup, moved: usize) -> String {
+    let mut world = World::formed(setup);
+    let keys: Vec<String> = (0..10).map(|number| format!("{{bar}}{number}")).collect();
+    for line in [
+        &format!("7000> MSET {} 1", keys.join(" 1 ")),
+        "7001> CLUSTER SETSLOT 5061 IMPORTING <id 7000>",
+        "7000> CLUSTER SETSLOT 5061 MIGRATING <id 7001>",
+        &format!("7000> MIGRATE 127.0.0.1 7001 \"\" 0 1000 KEYS {}", keys[..moved].join(" ")),
+        FIX,
+    ] {
+        apply(&mut world, line);
+    }
+    assert_eq!(status(&world), Status::Exited(0));
+    apply(&mut world, "$ run 10s");
+    apply(&mut world, CHECK)
 }
 
 /// Applies `faults` just after each command of the reshard is sent, and then repairs the cluster.
@@ -118,11 +136,14 @@ fn at_each_command((version, replicas): (Version, u16), faults: &[&str]) -> usiz
 fn repair(mut world: World, faults: &[&str], keys: &[String], case: &str) -> bool {
     let mut shown: Vec<String> = faults.iter().map(|line| apply(&mut world, line)).collect();
     shown.extend([FIX, "$ run 10s", CHECK].map(|line| apply(&mut world, line)));
-    let is_valkey = matches!(world.setup().profile.version, Version::Valkey8 | Version::Valkey9);
+    let version = world.setup().profile.version;
+    let is_valkey = matches!(version, Version::Valkey8 | Version::Valkey9);
     let is_excused = is_valkey && blames_only_replicas(shown.last().unwrap());
     let shown = shown.join("\n");
     assert!(status(&world) == Status::Exited(0) || is_excused, "{case}:\n{shown}");
-    if is_valkey && shown.contains("*** Configuring 127.0.0.1:7001 as the slot owner") {
+    if LOSING.contains(&version)
+        && shown.contains("*** Configuring 127.0.0.1:7001 as the slot owner")
+    {
         return true;
     }
     for key in keys {

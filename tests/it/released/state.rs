@@ -15,12 +15,18 @@ use crate::lab::page::TestLab;
 
 /// Stored runs whose digests a correction has changed, by the end of their name. They open with a
 /// note, and to the same state apart from the digest.
-const CORRECTED: [&str; 3] = [
+const CORRECTED: [&str; 8] = [
     // Process ids are above 4194304.
     "6928b8e/links/end-of-sentinel.txt",
     "hashslot lesson sentinel",
     // The profile follows the bus and election rules of its server.
     "6928b8e/sessions/recorded-valkey-9.session",
+    // Redis 8.8 broadcasts a new epoch and a new master.
+    "3bca6030/links/end-of-moving-slots-atomically.txt",
+    "3bca6030/links/end-of-rolling-upgrade.txt",
+    "3bca6030/links/sandbox.txt",
+    "3bca6030/sessions/recorded-redis-8-8.session",
+    "3bca6030/sessions/sandbox.session",
 ];
 
 pub fn is_corrected(place: &str) -> bool {

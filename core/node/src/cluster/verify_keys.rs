@@ -4,7 +4,7 @@
 //! checks each slot in which it has keys. If it owns or is importing the slot, nothing happens. If
 //! the slot is unassigned, the node claims it. If another node owns it, the slot is marked as
 //! importing from that node, so that the keys are at least reachable with ASKING; the rest is up to
-//! the operator. A replica skips the check. Valkey deletes such keys instead.
+//! the operator. A replica skips the check. Redis 8.8 and Valkey delete such keys instead.
 //!
 //! How we differ: Redis does this before it listens; we do it before the first input.
 
@@ -13,6 +13,7 @@ use hashslot_base::Slot;
 use super::Cluster;
 use super::peers::MYSELF;
 use crate::io::fact::{Fact, ImportReason};
+use crate::io::notice::Notice;
 use crate::server::Server;
 
 impl Cluster {
@@ -39,7 +40,10 @@ impl Cluster {
                     self.slots.bind(&mut self.peers, slot, MYSELF);
                     server.out().note(Fact::SlotTakenForKeys { slot });
                 }
-                Some(_) if server.profile().bus.foreign_keys_are_deleted => foreign.push(slot),
+                Some(_) if server.profile().bus.foreign_keys_are_deleted => {
+                    server.out().note(Fact::Logged(Notice::ForeignKeysDeleted { slot }));
+                    foreign.push(slot);
+                }
                 Some(owner) => {
                     self.open.importing.insert(slot, owner);
                     let (from, why) = (self.peers[owner].id, ImportReason::KeysFound);

@@ -150,6 +150,9 @@ pub enum Notice {
     // A lasting full resync, on the master.
     /// The child of a diskless sync is killed, because its replicas are gone.
     TransferAbandoned,
+    // The check of the keys against the slot configuration.
+    /// The node deletes its keys in a slot that another master owns.
+    ForeignKeysDeleted { slot: Slot },
 }
 
 /// An error with which the state of a master ends a replica's handshake.

@@ -45,7 +45,7 @@ fn redis_8_0_agrees_with_its_server_in_random_fault_scripts() {
 }
 
 #[test]
-fn redis_8_8() {
+fn redis_8_8_agrees_with_its_server_in_random_fault_scripts() {
     compare(Version::Redis8_8);
 }
 

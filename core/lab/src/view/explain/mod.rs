@@ -268,7 +268,8 @@ fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
             .or_else(|| back.promotion_of(*about))
             .into(),
         Fact::KeysDropped { .. } => {
-            back.own_fact(|fact| matches!(fact, Fact::SlotsMoved { .. })).into()
+            let loss = back.own_fact(|fact| matches!(fact, Fact::SlotsMoved { .. }));
+            loss.max(back.start_of_process(back.owner)).into()
         }
         _ => Reason::default(),
     }

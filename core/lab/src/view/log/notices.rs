@@ -32,6 +32,10 @@ pub fn of_notice(notice: &Notice, port: u16) -> Vec<Line> {
         Notice::EpochForImport { slot } => {
             WARNING.log(format!("configEpoch updated after importing slot {slot}"))
         }
+        Notice::ForeignKeysDeleted { slot } => NOTICE.log(format!(
+            "I have keys for slot {slot}, but the slot is assigned to another node. \
+             Deleting keys in the slot."
+        )),
         Notice::UpdateUnsent { to, about } => stale_claim(*to, *about),
         Notice::NotContinued(why) => psync_rejected(*why),
         Notice::BacklogMade { replid } => NOTICE.log(format!(

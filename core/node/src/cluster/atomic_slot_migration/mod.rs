@@ -120,11 +120,17 @@ impl Cluster {
         job.set_state(State::Success, server.now().seconds());
         let (slots, source): (Vec<Slot>, _) = (job.slots().collect(), job.source);
         server.execute_internal(buffered);
-        self.take_over_slots(&slots, source, server);
+        self.take_over_slots(&slots, source, Cluster::broadcast_pong, server);
     }
 
-    /// Claims the imported slots with a new config epoch, and broadcasts the claim.
-    pub(super) fn take_over_slots(&mut self, slots: &[Slot], source: NodeId, server: &mut Server) {
+    /// Claims the imported slots with a new config epoch, and lets `announce` broadcast the claim.
+    pub(super) fn take_over_slots(
+        &mut self,
+        slots: &[Slot],
+        source: NodeId,
+        announce: fn(&mut Cluster, &mut Server),
+        server: &mut Server,
+    ) {
         for &slot in slots {
             self.slots.bind(&mut self.peers, slot, MYSELF);
         }
@@ -134,7 +140,7 @@ impl Cluster {
         let moved = Fact::SlotsMoved { from, to, count, first: slots[0], epoch };
         let scope = server.out().begin(moved);
         self.todo.update_state_and_save();
-        self.broadcast_pong(server);
+        announce(self, server);
         server.out().end(scope);
     }
 

@@ -80,7 +80,7 @@ impl Cluster {
         let word = |word| if let Reply::Bulk(bytes) = word { Some(bytes) } else { None };
         let call = |call| elements(call).into_iter().filter_map(word).collect();
         server.import_keys(elements(calls).into_iter().map(call).collect());
-        self.take_over_slots(&slots, source, server);
+        self.take_over_slots(&slots, source, Cluster::announce_new_slots, server);
         self.end_task(State::Completed, server);
     }
 }

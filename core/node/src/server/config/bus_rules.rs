@@ -31,7 +31,8 @@ pub struct BusRules {
     /// Whether a config epoch that was taken without an election is broadcast at once
     /// (`clusterBumpConfigEpochWithoutConsensus`, `clusterHandleConfigEpochCollision`).
     pub new_epoch_is_broadcast: bool,
-    /// Whether a change of master is broadcast and saved whatever its reason (`clusterSetPrimary`).
+    /// Whether a change of master is broadcast and saved whatever its reason (`clusterSetPrimary`,
+    /// the callers of `clusterSetMaster`).
     pub every_new_master_is_broadcast: bool,
     /// Whether shard ids, not slot counts, tell a failover from a resharding
     /// (`clusterUpdateSlotsConfigWith`).
@@ -114,6 +115,14 @@ impl BusRules {
         new_master_closes_channels: true,
         initial_size: 0,
         ..BusRules::REDIS_7_0
+    };
+
+    /// The rules of Redis 8.8.
+    pub const REDIS_8_8: BusRules = BusRules {
+        new_epoch_is_broadcast: true,
+        every_new_master_is_broadcast: true,
+        foreign_keys_are_deleted: true,
+        ..BusRules::REDIS_8_0
     };
 
     /// The rules of Valkey 8.1.

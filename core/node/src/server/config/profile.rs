@@ -218,6 +218,7 @@ impl Profile {
         version: Version::Redis8_8,
         speech: ServerIdentity::REDIS_8_8,
         dialect: &Dialect::REDIS_8_8,
+        bus: &BusRules::REDIS_8_8,
         commands: &CommandRules::REDIS_8_8,
         imports_whole_slots: true,
         ..Profile::REDIS_8_0
