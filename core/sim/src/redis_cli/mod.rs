@@ -16,8 +16,10 @@ mod options;
 mod process;
 mod program;
 mod usage;
+mod valkey_cli;
 
 pub use filter::Filter;
 pub use options::{Address, ClusterOptions, Mode, Options, Subcommand};
 pub use process::{Process, ProcessNote, Status};
 pub use program::{Action, Outcome, Program, Progress};
+pub(crate) use valkey_cli::from_valkey_cli;

@@ -19,6 +19,9 @@ pub(super) const INVALID_ADDRESS: &str = "[ERR] Invalid arguments: you need to p
     valid address (ie. 120.0.0.1:7000) or space separated IP and port (ie. 120.0.0.1 7000)";
 
 pub(super) const NO_TLS: &str = "simulated connections have no TLS: leave out the options for it";
+const NO_IMPORT: &str =
+    "there is no server outside of the cluster; MIGRATE copies keys between nodes";
+const KEY_STATISTICS: &str = "use --scan, and MEMORY USAGE for a key";
 
 /// Each subcommand with its operands, and its options without the prefix `--cluster-`.
 pub(super) const CLUSTER_HELP: &[(&str, &str, &[&str])] = &[
@@ -77,16 +80,34 @@ const UNSUPPORTED: &[(&[&str], &str)] = &[
     ),
     (&["--stat"], "send INFO, with -r and -i to repeat it"),
     (
-        &["--bigkeys", "--memkeys", "--memkeys-samples", "--hotkeys"],
-        "use --scan, and MEMORY USAGE for a key",
+        &["--bigkeys", "--memkeys", "--memkeys-samples", "--hotkeys", "--hotkeys-count"],
+        KEY_STATISTICS,
+    ),
+    (&["--keystats", "--keystats-samples", "--cursor", "--top"], KEY_STATISTICS),
+    (
+        &["--vset-recall", "--vset-recall-count", "--vset-recall-ef", "--vset-recall-ele"],
+        "simulated nodes have no vector sets",
+    ),
+    (
+        &["--cluster-use-atomic-slot-migration"],
+        "leave it out to move the keys one by one, or send CLUSTER MIGRATESLOTS to a source that \
+         runs Valkey 9",
+    ),
+    (
+        &["--cluster-copy", "--cluster-from-user", "--cluster-from-pass", "--cluster-from-askpass"],
+        NO_IMPORT,
     ),
     (&["--replica", "--slave"], "MONITOR at a replica shows the replication stream"),
-    (&["-s"], "nodes listen on TCP only; use -p"),
+    (&["-s", "--rdma"], "nodes listen on TCP only; use -p"),
     (
         &["--csv", "--json", "--quoted-json", "--quoted-input", "--quoted-pattern", "-d", "-D"],
         "use --raw, or the default format",
     ),
-    (&["-e", "--show-pushes", "--mono"], "leave it out"),
+    (
+        &["-e", "--show-pushes", "--mono", "-t", "-4", "-6", "--mptcp", "--count", "--name"],
+        "leave it out",
+    ),
+    (&["--tls-ciphers", "--tls-ciphersuites"], NO_TLS),
     (&["--tls", "--sni", "--cacert", "--cacertdir", "--cert", "--key", "--insecure"], NO_TLS),
 ];
 
@@ -97,7 +118,7 @@ pub(super) fn unsupported_option(name: &str) -> Option<String> {
 
 pub(super) fn no_subcommand(name: &str) -> String {
     let instead = match name {
-        "import" => "there is no server outside of the cluster; MIGRATE copies keys between nodes",
+        "import" => NO_IMPORT,
         _ => "there are no files here; use `--cluster call HOST:PORT BGSAVE`",
     };
     format!("the simulated redis-cli has no --cluster {name}: {instead}")

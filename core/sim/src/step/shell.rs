@@ -11,7 +11,7 @@ use bytes::Bytes;
 use hashslot_base::{LineKind, TextError, push_quoted, split_words};
 
 use super::{CliCall, Port, ids};
-use crate::redis_cli::Filter;
+use crate::redis_cli::{Filter, from_valkey_cli};
 
 const PROGRAMS: [&str; 3] = ["redis-cli", "valkey-cli", "redis-cli.exe"];
 /// The programs that run redis-cli, or feed it.
@@ -91,6 +91,9 @@ fn read_call(text: &str) -> Result<CliCall, Mistake> {
                 None => call.args.push(token.bytes.clone()),
             },
         }
+    }
+    if stage[program].bytes.ends_with(b"valkey-cli") {
+        call.args = from_valkey_cli(&call.args);
     }
     for stage in stages {
         let words: Vec<String> = stage.iter().map(Token::text).collect();
@@ -285,6 +288,22 @@ mod tests {
             ("redis-cli set '|' '#' '{1..2}' '&'", "set \"|\" \"#\" \"{1..2}\" \"&\""),
         ] {
             assert_eq!(canonical(typed), format!("$ redis-cli {printed}"));
+        }
+    }
+
+    #[test]
+    fn valkey_cli_gets_the_option_names_of_redis_cli() {
+        for (typed, printed) in [
+            ("--cluster-replica --cluster-primary-id a", "--cluster-slave --cluster-master-id a"),
+            ("--cluster-only-primaries", "--cluster-only-masters"),
+            ("--cluster-use-empty-primaries", "--cluster-use-empty-masters"),
+            ("--cluster-fix-with-unreachable-primaries", "--cluster-fix-with-unreachable-masters"),
+            ("-u valkeys://h:7000", "-u rediss://h:7000"),
+            ("-u valkey://h GET --cluster-replica", "-u redis://h GET --cluster-replica"),
+            ("RPUSH list -u valkey://h", "RPUSH list -u valkey://h"),
+        ] {
+            let line = format!("src/valkey-cli {typed}");
+            assert_eq!(canonical(&line), format!("$ redis-cli {printed}"));
         }
     }
 
