@@ -27,6 +27,19 @@ pub fn checked_templates(player: &Player) -> BTreeSet<String> {
     checked_keys(of_events.chain(answers_in(player)))
 }
 
+/// Asserts that no event says that something has lasted for longer than the run.
+pub fn assert_spans_fit_the_run(session: &Session) {
+    let (names, trace) = (Names::of(session.world()), session.trace());
+    for event in trace.from(trace.start()) {
+        let sentence = sentence_of(event, &names);
+        let spans = sentence.fields.iter().filter_map(|(_, value)| value.strip_suffix(" s"));
+        for seconds in spans.filter_map(|number| number.parse::<f64>().ok()) {
+            let fits = seconds * 1e3 <= session.now().millis() as f64;
+            assert!(fits, "the run is shorter than this: {}", sentence.english());
+        }
+    }
+}
+
 /// Asserts that the tables are well-formed, and have no templates but those `in_scripts` and those
 /// of rare events.
 pub fn assert_all_used(in_scripts: BTreeSet<String>) {

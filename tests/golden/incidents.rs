@@ -5,6 +5,7 @@ use hashslot_core::lab::{Player, RequestKind};
 use hashslot_tests::seeds;
 use libtest_mimic::Trial;
 
+use crate::english;
 use crate::lessons::{Check, LessonFile, assert_no_findings, trials_of};
 
 const CHECKS: [Check; 3] = [
@@ -37,6 +38,7 @@ fn needs_its_solution(file: &LessonFile) {
     for seed in 0..seeds::count_by_tier(3, 20) {
         let player = Player::test(lesson.incident_with_seed(seed).unwrap().into());
         assert_no_findings(player.lesson(), player.findings(), &format!("with seed {seed}"));
+        english::assert_spans_fit_the_run(player.session());
     }
 }
 

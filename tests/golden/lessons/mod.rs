@@ -14,7 +14,7 @@ use hashslot_tests::{root, seeds};
 use libtest_mimic::Trial;
 
 use crate::page::TestLab;
-use crate::{digests, trial};
+use crate::{digests, english, trial};
 
 /// The suffix of a test's name, and the test.
 pub type Check = (&'static str, fn(&LessonFile));
@@ -111,6 +111,7 @@ fn plays_as_written(file: &LessonFile) {
     let player = Player::test(file.parse().into());
     form::assert_lesson(player.lesson());
     assert_clean(&player, "with its own seed");
+    english::assert_spans_fit_the_run(player.session());
     digests::assert_listed(&format!("lessons/{}", file.name), player.session());
 }
 

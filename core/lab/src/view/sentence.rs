@@ -51,6 +51,13 @@ pub fn format_ms(millis: u64) -> String {
     }
 }
 
+/// Returns the age of an event, or `None` if it never happened. As in Redis, its time is 0 then, so
+/// its age counts from 1970.
+pub(super) fn known_age(age_ms: u64) -> Option<u64> {
+    const NEVER_MS: u64 = 1_000_000_000_000;
+    (age_ms < NEVER_MS).then_some(age_ms)
+}
+
 /// Formats a size for display, with binary units: `256 KB`, `1.5 GB`.
 pub fn format_bytes(bytes: u64) -> String {
     let units = [("GB", 30), ("MB", 20), ("KB", 10)];

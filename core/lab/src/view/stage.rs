@@ -105,12 +105,20 @@ pub struct OpinionOnStage {
     pub by: u16,
     /// The observed node's health, as flagged by the observer.
     pub opinion: Opinion,
-    /// The milliseconds since the observer last received anything from the node.
+    /// The milliseconds since the observer last received anything from the node; since 1970 if it
+    /// has received nothing.
     pub silent_ms: u64,
     /// The node's config epoch, as known to the observer.
     pub config_epoch: u64,
     /// The node's role, as known to the observer.
     pub role: RoleOnStage,
+}
+
+impl OpinionOnStage {
+    /// The age of the node's last message in ms; `None` if the observer has received nothing.
+    pub fn heard_ago_ms(&self) -> Option<u64> {
+        super::sentence::known_age(self.silent_ms)
+    }
 }
 
 /// A contiguous range of slots with the same owner.

@@ -6,12 +6,9 @@ use hashslot_node::{ElectionImpossible, Fact, VoteIgnored, VoteRefused};
 use super::{Presenter, Reporter};
 use crate::view::log::{Line, WARNING};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, TemplateTable, counted, format_ms};
+use crate::view::sentence::{Sentence, TemplateTable, counted, format_ms, known_age};
 
 pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
-
-/// Without any link to its master, a replica counts the age of its data from 1970.
-const NEVER_LINKED_MS: u64 = 1_000_000_000_000;
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     let over = |key: &str, epoch: &u64, have: &u64, needed: &u64| {
@@ -60,7 +57,7 @@ fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
 
 fn impossible(master: NodeId, why: ElectionImpossible, by: &Reporter) -> Sentence {
     match why {
-        ElectionImpossible::DataTooOld { age_ms: NEVER_LINKED_MS.., .. } => {
+        ElectionImpossible::DataTooOld { age_ms, .. } if known_age(age_ms).is_none() => {
             by.about("data-unlinked", master)
         }
         ElectionImpossible::DataTooOld { age_ms, limit_ms } => {

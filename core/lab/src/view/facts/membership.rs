@@ -6,7 +6,7 @@ use hashslot_node::{Fact, ResetKind};
 use super::{Presenter, Reporter};
 use crate::view::log::{Line, WARNING, addr};
 use crate::view::rules;
-use crate::view::sentence::{Sentence, TemplateTable, format_ms};
+use crate::view::sentence::{Sentence, TemplateTable, format_ms, known_age};
 
 pub(super) const PRESENTER: Presenter = Presenter { sentence, templates: TEMPLATES, rule, lines };
 
@@ -50,9 +50,10 @@ fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
             by.about("address-refused", *peer).with("bus", format!("{}:{}", at.ip, at.bus_port))
         }
         Fact::LinkRestored { peer } => by.about("link-restored", *peer),
-        Fact::LinkDropped { peer, silent_ms } => {
-            by.about("link-dropped", *peer).with("silent", format_ms(*silent_ms))
-        }
+        Fact::LinkDropped { peer, silent_ms } => match known_age(*silent_ms) {
+            Some(age_ms) => by.about("link-dropped", *peer).with("silent", format_ms(age_ms)),
+            None => by.about("link-dropped-unheard", *peer),
+        },
         other => unreachable!("{other:?} is no fact about links"),
     }
 }
@@ -100,6 +101,10 @@ const TEMPLATES: TemplateTable = &[
     (
         "link-dropped",
         "{node} has heard nothing from {peer} for {silent}, and drops the connection.",
+    ),
+    (
+        "link-dropped-unheard",
+        "{node} still waits for a first message from {peer}, and drops the connection.",
     ),
     ("link-lost", "{node} loses its connection to {peer}."),
     ("link-refused", "{node} cannot connect to {peer}: nobody listens there."),
