@@ -111,8 +111,11 @@ pub fn describe(rows: &[Beliefs], by: u16, port: u16) -> String {
         Opinion::Sdown => ", SDOWN",
         Opinion::Odown => ", ODOWN",
     };
-    let heard = format_ms(belief.opinion.silent_ms);
-    format!("{by} thinks of {port}: {held}{judged}; last heard from {heard} ago.")
+    let heard = match belief.opinion.heard_ago_ms() {
+        Some(age_ms) => format!("last heard from {} ago", format_ms(age_ms)),
+        None => "no message from it yet".to_owned(),
+    };
+    format!("{by} thinks of {port}: {held}{judged}; {heard}.")
 }
 
 /// Describes the actual state of node `port` if the view of node `by` is outdated; otherwise
@@ -175,6 +178,13 @@ mod tests {
         let lead = "7000 thinks of 7001: master, epoch 2, slots 5461-10922; last heard from ";
         assert!(said.starts_with(lead), "{said}");
         assert!(describe(&rows(&[]), 7000, 7000).starts_with("7000 itself is master"));
+    }
+
+    #[test]
+    fn a_restarted_node_has_not_heard_from_a_dead_peer() {
+        let rows = rows(&["$ kill 7001", "$ kill 7000", "$ restart 7000", "$ run 1s"]);
+        let said = describe(&rows, 7000, 7001);
+        assert!(said.ends_with("; no message from it yet."), "{said}");
     }
 
     #[test]
