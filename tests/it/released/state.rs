@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::authoring::Draft;
 use hashslot_core::lab::incident::IncidentState;
-use hashslot_core::lab::{Pause, ResponseKind, ViewState};
+use hashslot_core::lab::{Pause, RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::Lesson;
 use hashslot_core::sim::session::Session;
 use hashslot_core::store::dataset_digest;
@@ -69,7 +69,13 @@ impl State {
         // An open incident hides its digest. If that had changed, there would be a note.
         let is_hidden = shown.incident.as_ref().is_some_and(|state| state.debrief.is_none());
         let digest = if is_hidden { Vec::new() } else { page.digest() };
-        State::new(id, &lesson, *shown, digest)
+        let mut state = State::new(id, &lesson, *shown, digest);
+        // Time runs on in a sandbox. After a correction, the last reply may still be on its way.
+        if is_corrected(place) && state.sandbox.is_some() {
+            let later = page.shown(RequestKind::Elapse { span: SimDuration::from_millis(1) });
+            state.sandbox = State::new(None, &lesson, later, Vec::new()).sandbox;
+        }
+        state
     }
 
     pub fn new(
