@@ -27,6 +27,7 @@ mod replay_rules;
 mod resilience;
 mod results;
 mod runs;
+mod sentences;
 mod sentinel_faults;
 #[cfg(unix)]
 mod serve;

@@ -32,12 +32,17 @@ impl Sentence {
         self
     }
 
-    /// Renders the sentence in English.
+    /// Renders the sentence in English. A value is never searched for fields, since it can be a
+    /// key such as `{node}:lock`.
     pub fn english(&self) -> String {
-        let template = english::template(&self.key).unwrap_or(&self.key);
-        let mut text = template.to_owned();
-        for (name, value) in &self.fields {
-            text = text.replace(&format!("{{{name}}}"), value);
+        let mut pieces = english::template(&self.key).unwrap_or(&self.key).split('{');
+        let mut text = pieces.next().unwrap_or_default().to_owned();
+        for piece in pieces {
+            let filled = piece.split_once('}').and_then(|(name, rest)| {
+                let (_, value) = self.fields.iter().find(|(known, _)| known == name)?;
+                Some([value.as_str(), rest])
+            });
+            text.extend(filled.unwrap_or(["{", piece]));
         }
         text
     }
