@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use super::history::{Event, Events, History};
 use super::messages::Kind::{self, *};
-use super::rule::{Alternatives, rule};
+use super::rule::{self, Alternatives, Rule, rule};
 use crate::symptoms::sighting::Sighting;
 use crate::symptoms::subject::{Subject, number_after};
 use crate::symptoms::symptom::{
-    ASK_NODES, BUS_CLOSED, CLUSTERDOWN, NO_MAJORITY, Symptom, TLS_MISMATCH, outage, warning,
+    ASK_NODES, BUS_CLOSED, CLUSTERDOWN, NO_MAJORITY, Symptom, TLS_MISMATCH, loss, outage, warning,
 };
 use crate::symptoms::template::{own, why};
 
@@ -103,6 +103,26 @@ const STRAY_KEYS: Alternatives = Alternatives {
     )],
 };
 
+const DELETIONS: &[Rule] = &[rule(
+    &[StrayKeysDeleted],
+    loss(
+        own("problem-keys-deleted", "{node} has deleted its keys in slots of other nodes."),
+        "open-slots",
+    )
+    .likely(own(
+        "cause-keys-deleted",
+        "It has started with data that does not belong to its nodes.conf, as after a restore on \
+         the wrong node or an unfinished move.",
+    ))
+    .advice(own(
+        "advice-keys-deleted",
+        "Copy its data files now, before it writes them again. If the owners of these slots lack \
+         the keys, load the copy or a backup into a server without cluster mode, and take them \
+         from there.",
+    ))
+    .ask(ASK_NODES),
+)];
+
 const MASTER_FAILED: Symptom = CLUSTERDOWN.lesson("a-master-dies").likely(own(
     "cause-master-failed",
     "{peer} is marked as FAIL, and no replica has taken its slots.",
@@ -182,6 +202,7 @@ pub fn sightings(histories: &[History]) -> Vec<Sighting> {
         found.extend(failed_nodes(history));
         found.extend(failover(history, &demotions));
         found.extend(new_id(history));
+        found.extend(rule::each(DELETIONS, history));
         let others = [BUS, MANUAL, STRAY_KEYS].map(|rules| rules.present(history));
         found.extend(others.into_iter().flatten().map(|(it, sign)| it.peer(sign.address())));
     }

@@ -66,6 +66,7 @@ pub enum Kind {
     HandshakeDone,
     BusError,
     StrayKeys,
+    StrayKeysDeleted,
 
     SaveFailed,
     SaveKilled,
@@ -211,6 +212,8 @@ const MESSAGES: &[Message] = &[
     ("successfully completed handshake", HandshakeDone, ""),
     ("error accepting cluster node conn", BusError, "Refuses a connection on the bus."),
     ("bad message length or signature", BusError, "Refuses a connection on the bus."),
+    ("i have keys for slot *Deleting keys", StrayKeysDeleted, "Deletes keys in a foreign slot."),
+    ("deleting keys in dirty slot", Other, "Deletes the keys of a slot that has a new owner."),
     ("i have keys for slot", StrayKeys, "Has keys in a slot of another node."),
 
     ("failed opening *for saving", SaveFailed, "Cannot write a snapshot: {reason}."),

@@ -202,6 +202,15 @@ fn log_messages_give_their_findings() {
 }
 
 #[test]
+fn keys_that_a_start_deletes_are_a_loss_and_no_open_slot() {
+    let stray = "I have keys for slot 7, but the slot is assigned to another node.";
+    let after = |end: &str| faults(&log('M', &[&format!("{stray} {end}")]));
+    let (deleted, kept) = ("Deleting keys in the slot.", "Setting it to importing state.");
+    assert_eq!(after(deleted), ["Loss problem-keys-deleted Likely cause-keys-deleted"]);
+    assert_eq!(after(kept), ["Warning problem-stray-keys Likely cause-stray-keys"]);
+}
+
+#[test]
 fn what_has_passed_without_harm_is_no_fault() {
     let refused = "Error condition on socket for SYNC: Connection refused";
     let logs: [&[&str]; 5] = [
