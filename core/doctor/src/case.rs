@@ -1,18 +1,21 @@
 //! A real cluster together with its simulated copy, if one can be made.
 
+use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
 use hashslot_base::SimDuration;
+use hashslot_node::Version;
+use hashslot_sim::Session;
 use hashslot_sim::step::Port;
 
 use crate::copy::compare::Weight;
 use crate::copy::layout::{Layout, port};
 use crate::copy::play::{self, Played};
-use crate::copy::snapshot::{Snapshot, is_failing};
+use crate::copy::snapshot::{DEFAULT_NODE_TIMEOUT, Snapshot, is_failing};
 use crate::copy::steps::{self, Pfail};
-use crate::nodes;
 use crate::paste::{PartKind, Paste};
 use crate::report::SimulatedCopy;
+use crate::{Release, nodes};
 
 /// The most nodes of a copy. Its trials take time in proportion to the square.
 const NODES_MAX: usize = 48;
@@ -28,16 +31,16 @@ pub struct Case<'a> {
     pub copy: Option<Played>,
     /// How the copy differs from the text, as sentences.
     differences: Vec<String>,
+    other_copies: OnceCell<Vec<(Version, Option<Session>)>>,
 }
 
 impl<'a> Case<'a> {
     /// Returns `None` if the paste has no table of nodes.
     pub fn new(paste: &'a Paste) -> Option<Case<'a>> {
-        let mut layout = Layout::new(Snapshot::new(paste)?);
+        let layout = layout_of(paste)?;
         let names = nodes::names(&layout);
-        let real = layout.timeout();
-        let timeout = real.clamp(*TIMEOUTS.start(), *TIMEOUTS.end());
-        layout.shape.node_timeout = timeout;
+        let real = layout.snapshot.node_timeout.unwrap_or(DEFAULT_NODE_TIMEOUT);
+        let timeout = layout.timeout();
         let copy = make_copy(&layout, &names);
         let mut differences = Vec::new();
         if timeout != real {
@@ -51,7 +54,7 @@ impl<'a> Case<'a> {
             let name = it.name.replacen("the", "The", 1);
             format!("{name}: {} in the text, {} in the copy.", it.real, it.copy)
         }));
-        Some(Case { layout, names, copy, differences })
+        Some(Case { layout, names, copy, differences, other_copies: OnceCell::new() })
     }
 
     /// Whether there is a copy, and it shows what the text shows.
@@ -63,6 +66,25 @@ impl<'a> Case<'a> {
     pub fn diagnosable_copy(&self) -> Option<&Played> {
         let is_whole = !self.layout.snapshot.view().is_partial;
         self.copy.as_ref().filter(|it| is_whole && it.differences(Weight::Essential).count() == 0)
+    }
+
+    /// Copies under the rules of the other servers that the cluster may run: those that the text
+    /// names, or all if it names none. They are made at the first call.
+    pub fn other_copies(&self) -> &[(Version, Option<Session>)] {
+        let Layout { snapshot, shape, .. } = &self.layout;
+        let is_possible = |version: &Version| {
+            let mut named = snapshot.releases.iter().map(Release::nearest);
+            snapshot.releases.is_empty() || named.any(|named| named == *version)
+        };
+        let copy = |version| {
+            let mut layout = layout_of(snapshot.paste)?;
+            layout.shape.version = version;
+            Some(make_copy(&layout, &self.names)?.session)
+        };
+        self.other_copies.get_or_init(|| {
+            let others = Version::ALL.into_iter().filter(|version| *version != shape.version);
+            others.filter(is_possible).map(|version| (version, copy(version))).collect()
+        })
     }
 
     /// Whether the tables are replies of running nodes, rather than files that may be old.
@@ -84,6 +106,13 @@ impl<'a> Case<'a> {
 /// The port of a node in a copy.
 pub fn port_in_copy(node: usize) -> Option<Port> {
     Port::new(u16::try_from(port(node)).ok()?)
+}
+
+fn layout_of(paste: &Paste) -> Option<Layout<'_>> {
+    let mut layout = Layout::new(Snapshot::new(paste)?);
+    layout.shape.node_timeout = layout.timeout().clamp(*TIMEOUTS.start(), *TIMEOUTS.end());
+    layout.has_sample_keys = true;
+    Some(layout)
 }
 
 fn make_copy(layout: &Layout, names: &[String]) -> Option<Played> {

@@ -27,6 +27,8 @@ pub struct Layout<'a> {
     pub observers: Vec<usize>,
     /// The replicas that have replaced a master that has not heard of it.
     pub promoted: Vec<usize>,
+    /// Whether the copy gets keys in its open slots.
+    pub has_sample_keys: bool,
     by_id: BTreeMap<NodeId, usize>,
 }
 
@@ -46,6 +48,7 @@ impl<'a> Layout<'a> {
             shape: ClusterShape::new(version, timeout, &known),
             observers: snapshot.views.iter().map(|it| index_of(&it.myself).unwrap_or(0)).collect(),
             promoted: promoted.iter().filter_map(index_of).collect(),
+            has_sample_keys: false,
             snapshot,
             members,
             by_id,
@@ -103,6 +106,22 @@ impl<'a> Layout<'a> {
             (row.has("fail") && !row.slots.is_empty()).then_some((replica, master))
         };
         candidates.into_iter().filter_map(with_master).collect()
+    }
+
+    /// For how long the running `replica` has had no answer from `master`, as far as the text
+    /// shows it.
+    pub fn outage_age(&self, replica: usize, master: usize) -> SimDuration {
+        let silence_ms = |view: &View| {
+            let row = view.row(self.row(master).id).filter(|row| is_flagged(row))?;
+            let times = [row.pong_received_ms, row.ping_sent_ms];
+            Some(view.time_ms() - times.into_iter().find(|&time| time != 0)?)
+        };
+        // A replica that was never linked reports -1, and counts as too old.
+        let down = self.snapshot.info(self.row(replica).id, "master_link_down_since_seconds");
+        let down_ms =
+            down.map(|field| field.value.parse().unwrap_or(u64::MAX).saturating_mul(1_000));
+        let age_ms = self.snapshot.views.iter().filter_map(silence_ms).chain(down_ms).max();
+        SimDuration::from_millis(age_ms.unwrap_or(0).min(u32::MAX.into()))
     }
 
     /// Whether `node` answers and reaches the others, although none of them has a link to it.
@@ -214,6 +233,17 @@ fn initial_topology(snapshot: &Snapshot, members: &[Member]) -> (Vec<KnownNode>,
         let new = slot_set(&row.slots).without(&taken);
         if !new.is_empty() {
             taken = taken.with(&new);
+            known[index].slots = slot_set(&known[index].slots).with(&new).ranges();
+        }
+    }
+    // A node that imports a slot loses its owner when the source returns as a replica.
+    let imports = members.iter().flat_map(|member| &member.row.open_slots);
+    for open in imports.filter(|open| open.is_importing) {
+        let source = known.iter().find(|node| Some(node.id) == open.peer);
+        let owner = source.and_then(|source| masters.get(&source.master?));
+        if let Some(&index) = owner.filter(|_| !taken.contains(open.slot)) {
+            taken.insert(open.slot);
+            let new = [open.slot].into_iter().collect();
             known[index].slots = slot_set(&known[index].slots).with(&new).ranges();
         }
     }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashslot_base::{NodeId, SLOT_COUNT, SimDuration, Slot, SlotRange, SlotSet};
 
 use crate::Release;
-use crate::paste::{Field, Info, PartKind, Paste, Row, Table};
+use crate::paste::{Field, Info, Log, PartKind, Paste, Row, Table};
 
 /// Redis's default `cluster-node-timeout`.
 pub const DEFAULT_NODE_TIMEOUT: SimDuration = SimDuration::from_secs(15);
@@ -50,7 +50,10 @@ pub struct Snapshot<'a> {
     pub views: Vec<View>,
     /// The views that have no node in common with the first.
     pub outsiders: Vec<View>,
+    /// The first of `releases`.
     pub release: Option<Release>,
+    /// The servers that the replies to INFO name, or else the last start in each log.
+    pub releases: Vec<Release>,
     /// `None` if the text does not state it.
     pub node_timeout: Option<SimDuration>,
     /// The copied settings that differ from their defaults.
@@ -151,16 +154,13 @@ impl<'a> Snapshot<'a> {
         let known: BTreeSet<NodeId> = all.first()?.by_id.keys().copied().collect();
         let (views, outsiders) =
             all.into_iter().partition(|view| view.rows.iter().any(|row| known.contains(&row.id)));
-        let version = |name| paste.infos.iter().find_map(|info| info.fields.get(name));
-        let release =
-            |field: &Field, is_valkey| Release { is_valkey, version: field.value.clone() };
+        let releases = releases(paste);
         let mut snapshot = Snapshot {
             paste,
             views,
             outsiders,
-            release: version("valkey_version")
-                .map(|field| release(field, true))
-                .or_else(|| version("redis_version").map(|field| release(field, false))),
+            release: releases.first().cloned(),
+            releases,
             node_timeout: None,
             settings: Vec::new(),
             unknown_settings: Vec::new(),
@@ -245,6 +245,18 @@ impl<'a> Snapshot<'a> {
         self.info(view.myself, "cluster_state").is_some_and(|state| state.value == "ok")
             && (!view.unassigned().is_empty() || view.rows.iter().any(is_failed_owner))
     }
+}
+
+fn releases(paste: &Paste) -> Vec<Release> {
+    let of_info = |info: &Info| {
+        let valkey = info.fields.get("valkey_version");
+        let version = valkey.or(info.fields.get("redis_version"))?.value.clone();
+        Some(Release { is_valkey: valkey.is_some(), version })
+    };
+    let of_log =
+        |log: &Log| log.entries.iter().rev().find_map(|entry| Release::of_banner(entry.message()));
+    let stated: Vec<Release> = paste.infos.iter().filter_map(of_info).collect();
+    if stated.is_empty() { paste.logs.iter().filter_map(of_log).collect() } else { stated }
 }
 
 /// Returns the last table of each node, among the tables of the most reliable kind.

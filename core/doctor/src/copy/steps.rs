@@ -5,23 +5,28 @@
 //!
 //! 1. Build the cluster, unless the front matter can describe it. Copy settings and open slots.
 //! 2. Stop the FAIL nodes. Restart their replicas, which then cannot start an election.
-//! 3. Make the PFAIL nodes unreachable.
+//! 3. Make the PFAIL nodes unreachable, for as long as the real ones have been.
 //! 4. Separate the running nodes that have lost each other: move them, or cut their paths.
 //! 5. Add the faults that need no node timeout: `noaddr`, closed links, forgotten nodes and slots,
 //!    and handshakes.
+
+use std::collections::BTreeMap;
 
 use hashslot_base::{SLOT_COUNT, SimDuration, SlotRange};
 use hashslot_sim::Setup;
 
 use super::layout::{Layout, port};
+use super::migrations::{self, MIGRATIONS_MAX, SampleKeys};
 use super::snapshot::{FULL_COVERAGE, VALIDITY_FACTOR, is_failing, slot_set};
-use crate::paste::Row;
+use crate::paste::{OpenSlot, Row};
 
 /// The longest wait that a step may have.
 const WAIT_MAX: SimDuration = SimDuration::from_secs(3_600);
 /// Long enough for every node to reconnect, which it attempts every 100 ms. The wait ends between
 /// two attempts, because a link counts as connected during an attempt.
 const RECONNECT: SimDuration = SimDuration::from_millis(250);
+/// The defaults of `repl-timeout` and `repl-ping-replica-period` together.
+const REPLICATION_GRACE: SimDuration = SimDuration::from_secs(70);
 
 /// How a node becomes PFAIL without becoming FAIL.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -52,8 +57,12 @@ pub fn candidates(layout: &Layout, first: Pfail) -> Vec<Vec<String>> {
         let mut script = Script { layout, steps: Vec::new() };
         script.build();
         script.configure();
+        script.open_slots();
         let suspects = script.mark_fail();
         script.mark_pfail(&suspects, pfail);
+        if pfail == Pfail::Stop {
+            script.age(&suspects);
+        }
         script.separate();
         script.finish(last_wait);
         if !lists.contains(&script.steps) {
@@ -176,14 +185,48 @@ impl Script<'_> {
             let wait = layout.timeout().clamp(SimDuration::from_secs(2), WAIT_MAX);
             self.steps.push(format!("$ run {wait}"));
         }
-        for (node, member) in layout.members.iter().enumerate() {
-            for open in &member.row.open_slots {
-                let Some(peer) = open.peer.and_then(|id| layout.index_of(id)) else { continue };
-                let state = if open.is_importing { "IMPORTING" } else { "MIGRATING" };
-                let (node, slot, peer) = (port(node), open.slot, port(peer));
-                self.steps.push(format!("{node}> CLUSTER SETSLOT {slot} {state} <id {peer}>"));
-            }
+    }
+
+    fn open_slots(&mut self) {
+        let layout = self.layout;
+        let count = if layout.has_sample_keys { MIGRATIONS_MAX } else { 0 };
+        let slots = migrations::open_slots(layout);
+        let samples: BTreeMap<_, _> =
+            slots.iter().take(count).map(|slot| (slot, SampleKeys::of(slot))).collect();
+        for (&slot, keys) in &samples {
+            let owner = migrations::owner(layout, slot);
+            self.steps.extend(owner.map(|node| format!("{}> SET {} 1", port(node), keys.left)));
         }
+        let mark = |(node, open): (usize, &OpenSlot)| {
+            let peer = layout.index_of(open.peer?)?;
+            let state = if open.is_importing { "IMPORTING" } else { "MIGRATING" };
+            let (node, slot) = (port(node), open.slot);
+            let mut steps =
+                vec![format!("{node}> CLUSTER SETSLOT {slot} {state} <id {}>", port(peer))];
+            let keys = samples.get(&slot).filter(|_| open.is_importing);
+            for key in keys.into_iter().flat_map(|keys| &keys.moved) {
+                steps.extend([format!("{node}> ASKING"), format!("{node}> SET {key} 1")]);
+            }
+            let successor = layout.shape.nodes[peer].master.filter(|_| open.is_importing);
+            Some((successor.map(|master| (peer, master)), steps))
+        };
+        let mut by_failover: BTreeMap<_, Vec<String>> = BTreeMap::new();
+        for (failover, steps) in migrations::marks(layout).filter_map(mark) {
+            by_failover.entry(failover).or_default().extend(steps);
+        }
+        // An import from a replica began while that was the master. The other marks come last,
+        // because a failover drops those of the old master.
+        for (failover, steps) in by_failover.into_iter().rev() {
+            failover.into_iter().for_each(|(old, new)| self.fail_over(old, new));
+            self.steps.extend(steps);
+            failover.into_iter().for_each(|(old, new)| self.fail_over(new, old));
+        }
+    }
+
+    fn fail_over(&mut self, replica: usize, master: usize) {
+        self.wait_until(&format!("{} linked to {}", port(replica), port(master)));
+        self.steps.push(format!("{}> CLUSTER FAILOVER", port(replica)));
+        self.wait_for_gossip();
     }
 
     /// Adds the steps that put nodes into FAIL. Returns the nodes to make PFAIL, including the FAIL
@@ -246,6 +289,26 @@ impl Script<'_> {
         to_kill.iter().for_each(|&node| self.verb("kill", node));
         if !to_kill.is_empty() {
             self.steps.push("$ drop none".to_owned());
+        }
+    }
+
+    /// Lets the outage of the `stopped` masters last as long as the real one, since a replica with
+    /// old data does not take over. Beyond the validity of that data, more time changes nothing.
+    fn age(&mut self, stopped: &[usize]) {
+        let (layout, timeout) = (self.layout, self.layout.timeout());
+        let factor = layout.snapshot.setting(VALIDITY_FACTOR).and_then(|text| text.parse().ok());
+        let limit = timeout * (u64::from(factor.unwrap_or(10_u16)) + 2) + REPLICATION_GRACE;
+        let age_of = |replica: usize| {
+            let master =
+                layout.shape.nodes[replica].master.filter(|node| stopped.contains(node))?;
+            Some(layout.outage_age(replica, master))
+        };
+        let age = layout.select(|row| !is_failing(row)).into_iter().filter_map(age_of).max();
+        // The wait for PFAIL has taken one node timeout.
+        let age_ms = age.unwrap_or(SimDuration::ZERO).min(limit).min(WAIT_MAX).millis();
+        let seconds = age_ms.saturating_sub(timeout.millis()) / 1_000;
+        if seconds > 0 && factor != Some(0) {
+            self.steps.push(format!("$ run {seconds}s"));
         }
     }
 

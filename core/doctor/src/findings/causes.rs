@@ -100,6 +100,7 @@ fn certainty(case: &Case, cause: &Sentence) -> Certainty {
         "obstacle-closed"
         | "obstacle-firewall"
         | "obstacle-gossip"
+        | "obstacle-importing"
         | "obstacle-no-answer"
         | "obstacle-no-majority"
         | "obstacle-no-node-at"

@@ -5,6 +5,7 @@ use hashslot_lab::view::Sentence;
 
 use crate::case::Case;
 use crate::copy::layout::port;
+use crate::copy::migrations::Migration;
 use crate::paste::Quote;
 use crate::report::Severity;
 
@@ -33,6 +34,8 @@ pub struct Plan {
     pub steps: Vec<String>,
     /// Whether the steps have healed the copy.
     pub is_tried: bool,
+    /// The moves that the plan consists of, if any. Their steps name only the sample keys.
+    pub migrations: Vec<Migration>,
 }
 
 /// Problems of one topic can be the same problem.

@@ -3,17 +3,19 @@
 //! `why` diagnoses the copy. `tables` reads the same problems directly from the tables, for what
 //! the copy does not cover, and `risks` adds the weaknesses of the topology. All three produce
 //! drafts, which name nodes by their ports in the copy. `causes`, `repair` and `wording` then
-//! restate a draft for the real cluster.
+//! restate a draft for the real cluster, and `trial` plays its repair under other servers' rules.
 
 mod causes;
 mod draft;
 mod evidence;
 mod merge;
+mod open_slots;
 mod plans;
 mod repair;
 mod risks;
 mod shell;
 mod tables;
+mod trial;
 mod why;
 mod wording;
 
@@ -44,6 +46,10 @@ pub fn find(case: &Case) -> (Vec<Finding>, Vec<Question>) {
         }
     }
     let mut findings: Vec<Finding> = Vec::new();
+    for draft in &mut drafts {
+        open_slots::explain(case, draft);
+        open_slots::keep_marks(case, draft);
+    }
     for draft in &drafts {
         let mut finding = finish(case, draft);
         // A repair of Why heals the whole cluster, so several findings can get the same.

@@ -1,14 +1,12 @@
 //! The repairs that do not come from Why, as steps for the copy.
 
-use hashslot_base::{SLOT_COUNT, SlotSet};
 use hashslot_lab::view::Sentence;
-use hashslot_node::Health;
 
 use super::tables::ports;
-use super::{Draft, Plan};
+use super::{Draft, Plan, trial};
 use crate::case::Case;
 use crate::copy::layout::{Layout, port};
-use crate::copy::play;
+use crate::copy::migrations;
 use crate::copy::snapshot::is_failing;
 
 pub fn restart(nodes: &[usize]) -> Plan {
@@ -58,22 +56,13 @@ pub fn forget(layout: &Layout, nodes: &[usize]) -> Plan {
     )
 }
 
-/// Closes the open slots with `redis-cli --cluster fix`.
-pub fn fix(case: &Case) -> Plan {
-    let layout = &case.layout;
-    let call = format!("$ redis-cli --cluster fix {}", layout.last_address(layout.myself()));
-    let steps = vec![call, "$ run 5s".to_owned()];
-    // The copy lacks an open slot whose other end is unknown.
-    let mut open = layout.members.iter().flat_map(|member| &member.row.open_slots);
-    let is_tried = open.all(|open| open.peer.is_some()) && heals(case, &steps);
-    Plan { actions: vec![Sentence::new("action-fix")], steps, is_tried }
-}
-
 /// Leaves the assignment of slots to `redis-cli --cluster fix`, which looks for their keys. Why
-/// knows where the keys are, but the copy has none.
-pub fn with_fix(case: &Case, mut plan: Plan) -> Plan {
+/// knows where the keys are, but the copy has none. Returns `None` if a slot is open, because `fix`
+/// would also close that, and can lose its keys.
+pub fn with_fix(case: &Case, mut plan: Plan) -> Option<Plan> {
     let is_assignment = |step: &String| step.contains("SLOTSRANGE ");
-    let Some(first) = plan.steps.iter().position(is_assignment) else { return plan };
+    let Some(first) = plan.steps.iter().position(is_assignment) else { return Some(plan) };
+    migrations::open_slots(&case.layout).is_empty().then_some(())?;
     let address = case.layout.last_address(case.layout.myself());
     plan.steps.retain(|step| !is_assignment(step));
     plan.steps.insert(first, format!("$ yes yes | redis-cli --cluster fix {address}"));
@@ -81,7 +70,7 @@ pub fn with_fix(case: &Case, mut plan: Plan) -> Plan {
     for action in plan.actions.iter_mut().filter(|action| action.key == "action-assign") {
         *action = Sentence::new("action-cover");
     }
-    Plan { is_tried: heals(case, &plan.steps), ..plan }
+    Some(Plan { is_tried: trial::heals(case, &plan.steps), ..plan })
 }
 
 /// Advises to start the failing nodes of an outage that its repair works without.
@@ -98,19 +87,6 @@ pub fn remainder(case: &Case, draft: &Draft) -> Option<Sentence> {
         .then(|| Sentence::new("advice-rest").with("node", ports(&left)))
 }
 
-/// Whether, after `steps`, the running nodes of the copy serve all slots and have none open.
-fn heals(case: &Case, steps: &[String]) -> bool {
-    let Some(mut session) = case.diagnosable_copy().map(|copy| copy.session.clone()) else {
-        return false;
-    };
-    let is_played = steps.iter().all(|step| play::step(&mut session, step).is_some());
-    let running = || session.world().servers().filter(|it| it.2.is_running()).map(|it| &it.2.node);
-    let served = running().fold(SlotSet::EMPTY, |all, node| all.with(node.own_slots()));
-    is_played
-        && served.len() == SLOT_COUNT
-        && running().all(|node| node.open_slots().count() == 0 && node.health() == Health::Ok)
-}
-
 fn untried(action: Sentence, steps: Vec<String>) -> Plan {
-    Plan { actions: vec![action], steps, is_tried: false }
+    Plan { actions: vec![action], steps, is_tried: false, migrations: Vec::new() }
 }

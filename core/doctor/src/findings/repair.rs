@@ -1,13 +1,15 @@
 //! A plan as commands for the real cluster, with what they would lose.
 //!
-//! The copy has no keys, so what a repair loses is stated by slots, and by the numbers of keys that
-//! the text has.
+//! The copy lacks the real keys, so what a repair loses is stated by slots, and by the numbers of
+//! keys that the text has.
 
 use hashslot_base::{NodeId, SimDuration};
 use hashslot_lab::view::{Sentence, counted};
+use hashslot_node::Version;
 
-use super::wording::{self, names, slot_list};
-use super::{Draft, Plan, nodes_in, shell};
+use super::trial::{self, Failures};
+use super::wording::{self, listed, names, slot_list};
+use super::{Draft, Plan, nodes_in, open_slots, shell};
 use crate::case::Case;
 use crate::copy::layout::Layout;
 use crate::copy::snapshot::slot_set;
@@ -16,19 +18,36 @@ use crate::report::Repair;
 
 /// Restates a plan; `None` if a step needs a node whose address the text does not have.
 pub fn restate(case: &Case, draft: &Draft, plan: &Plan) -> Option<Repair> {
-    let last = plan.steps.iter().rposition(|step| !step.starts_with("$ run "))?;
-    let commands = plan.steps[..=last].iter().map(|step| command(case, step));
-    let mut commands: Vec<String> = commands.collect::<Option<_>>()?;
-    commands.dedup();
-    let losses: Vec<String> =
-        plan.actions.iter().filter_map(|action| loss(case, draft, action)).collect();
+    let commands = match plan.migrations.is_empty() {
+        true => commands(case, &plan.steps)?,
+        false => open_slots::shell_lines(&case.layout, &plan.migrations)?,
+    };
+    let is_tried = plan.is_tried && case.is_faithful();
+    let failures =
+        if is_tried { trial::on_all_servers(case, &plan.steps) } else { Failures::default() };
+    let on = |key: &str, versions: &[Version]| {
+        let servers = listed(versions.iter().map(|version| version.title().to_owned()).collect());
+        let sentence = Sentence::new(key).with("servers", servers);
+        (!versions.is_empty()).then(|| wording::statement(case, &sentence).text)
+    };
+    let actions = plan.actions.iter().map(|action| wording::statement(case, action).text);
+    let losses = plan.actions.iter().filter_map(|action| loss(case, draft, action));
+    let losses: Vec<String> = losses.chain(on("remedy-loses-on", &failures.lossy)).collect();
     Some(Repair {
-        actions: plan.actions.iter().map(|it| wording::statement(case, it).text).collect(),
+        actions: actions.chain(on("remedy-fails-on", &failures.unhealed)).collect(),
         commands,
-        is_tried: plan.is_tried && case.is_faithful(),
+        is_tried: is_tried && failures.unhealed.is_empty(),
         loss: (!losses.is_empty()).then(|| losses.join(" ")),
         steps: if plan.is_tried { plan.steps.clone() } else { Vec::new() },
     })
+}
+
+fn commands(case: &Case, steps: &[String]) -> Option<Vec<String>> {
+    let last = steps.iter().rposition(|step| !step.starts_with("$ run "))?;
+    let commands = steps[..=last].iter().map(|step| command(case, step));
+    let mut commands: Vec<String> = commands.collect::<Option<_>>()?;
+    commands.dedup();
+    Some(commands)
 }
 
 /// Translates a step to a line for a shell.
@@ -52,8 +71,10 @@ fn command(case: &Case, step: &str) -> Option<String> {
             let span: SimDuration = span.parse().ok()?;
             format!("sleep {}", span.millis().div_ceil(1_000))
         }
-        ["$", "yes", "yes", "|", ref call @ ..] => {
-            format!("yes yes | {}", command(case, &format!("$ {}", call.join(" ")))?)
+        // A node whose table the text lacks can have an open slot.
+        ["$", "yes", "yes", "|", "redis-cli", "--cluster", "fix", address] => {
+            let call = |verb| command(case, &format!("$ redis-cli --cluster {verb} {address}"));
+            format!("{} | grep 'slots are open' || yes yes | {}", call("check")?, call("fix")?)
         }
         ["$", "redis-cli", "--cluster", verb, address, ref rest @ ..] => {
             let member = &layout.members[node_at(layout, address)?];
@@ -130,12 +151,26 @@ fn loss(case: &Case, draft: &Draft, action: &Sentence) -> Option<String> {
             "If no master has the keys of {}, they are gone.",
             slot_list(&draft.slots)
         )),
+        "action-finish-move" if has_several_databases(layout) => Some(
+            "These commands move only database 0. The source deletes its keys of the slot in other \
+             databases, so first move each of them with redis-cli -n and its number in MIGRATE."
+                .to_owned(),
+        ),
         "action-heal" => Some(format!(
             "The old master of {} drops the writes that it accepted after it was cut off.",
             data_of(case, &layout.promoted)?
         )),
         _ => None,
     }
+}
+
+/// Whether the text shows a cluster of Valkey 9 that has more than database 0.
+fn has_several_databases(layout: &Layout) -> bool {
+    let is_other = |name: &String| {
+        name.strip_prefix("db").and_then(|number| number.parse::<u32>().ok()) > Some(0)
+    };
+    layout.snapshot.directive("cluster-databases").is_some_and(|count| count != "1")
+        || layout.snapshot.paste.infos.iter().flat_map(|info| info.fields.keys()).any(is_other)
 }
 
 /// Names the slots of `nodes`, and their keys if the text counts them; `None` without slots.

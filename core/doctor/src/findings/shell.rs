@@ -12,8 +12,8 @@ pub fn redis_cli<'a>(member: &Member, words: impl IntoIterator<Item = &'a str>) 
         "" => String::new(),
         host => format!(" -h {}", word(host)),
     };
-    let words: Vec<String> = words.into_iter().map(word).collect();
-    Some(format!("{}{host} -p {port} {}", program(row), words.join(" ")))
+    let call = format!("{}{host} -p {port}", program(row));
+    Some(words.into_iter().fold(call, |line, next| format!("{line} {}", word(next))))
 }
 
 /// `redis-cli`, with `--tls` for a node that has no plain port.

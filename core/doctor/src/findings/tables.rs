@@ -9,7 +9,7 @@ use hashslot_base::SlotSet;
 use hashslot_lab::view::{Sentence, counted};
 
 use super::wording::listed;
-use super::{Draft, Plan, about, plans};
+use super::{Draft, Plan, about, open_slots, plans};
 use crate::case::Case;
 use crate::copy::layout::{Layout, port};
 use crate::copy::members::take_address_from_source;
@@ -273,11 +273,13 @@ pub fn open_slot(case: &Case) -> Option<Draft> {
     let [source, target] =
         if open.is_importing { [&ends[1], &ends[0]] } else { [&ends[0], &ends[1]] };
     let problem = Sentence::new("problem-slot-open").with("slot", open.slot);
+    let plan = open_slots::plan(case);
     Some(Draft {
         slots: all().map(|open| open.slot).collect(),
         quotes: all().map(|open| open.quote.clone()).collect(),
         cause: Some(Sentence::new("obstacle-slot-open")),
-        plan: Some(plans::fix(case)),
+        advice: plan.is_none().then(|| Sentence::new("advice-both-ends")),
+        plan,
         ..Draft::new(
             Warning,
             problem.with("source", source).with("target", target),

@@ -96,8 +96,8 @@ fn draft(case: &Case, found: ClusterFinding) -> Option<Draft> {
     Some(draft)
 }
 
-/// The copy has no keys, so Why does not see that a master without files would empty its replicas.
-/// A failover is safer, unless the masters keep their data or the replica has none.
+/// The copy lacks the real keys, so Why does not see that a master without files would empty its
+/// replicas. A failover is safer, unless the masters keep their data or the replica has none.
 fn choose(case: &Case, remedies: &[Remedy]) -> Option<Plan> {
     let snapshot = &case.layout.snapshot;
     let has_aof = snapshot.directive("appendonly") == Some("yes")
@@ -114,12 +114,24 @@ fn choose(case: &Case, remedies: &[Remedy]) -> Option<Plan> {
     let failover = remedies.iter().find(|it| !has_aof && it.actions.iter().any(is_safe_failover));
     let remedy = failover.or(remedies.first()).filter(|remedy| remedy.is_tried)?;
     let only_waits = remedy.steps.iter().all(|step| step.starts_with("$ run "));
-    // Without a failover, whether a replica takes over meanwhile depends on the copy's timing.
-    let is_stated = |action: &&Sentence| failover.is_some() || action.key != "remedy-promotes";
+    // Why's steps for an open slot depend on where the keys are. `open_slots` has a repair for any.
+    let ends_move =
+        |action: &Sentence| ["action-close-slot", "action-finish-move"].contains(&&*action.key);
+    if only_waits || remedy.actions.iter().any(ends_move) {
+        return None;
+    }
+    let is_stated = |action: &&Sentence| match action.key.as_str() {
+        // Without a failover, whether a replica takes over meanwhile depends on the copy's timing.
+        "remedy-promotes" => failover.is_some(),
+        // This counts sample keys.
+        "remedy-no-wait" => false,
+        _ => true,
+    };
     let plan = Plan {
         actions: remedy.actions.iter().filter(is_stated).cloned().collect(),
         steps: remedy.steps.clone(),
         is_tried: true,
+        migrations: Vec::new(),
     };
-    (!only_waits).then(|| plans::with_fix(case, plan))
+    plans::with_fix(case, plan)
 }

@@ -18,17 +18,40 @@ const LISTED_MAX: usize = 5;
 
 /// The templates that replace or add to those of Why.
 const TEMPLATES: &[(&str, &str)] = &[
-    ("action-cover", "Let redis-cli give each slot without an owner to the master with its keys."),
-    ("action-fix", "Let redis-cli finish or cancel the move. It also moves the keys."),
+    (
+        "action-cover",
+        "Let redis-cli give each slot without an owner to the master with its keys. The line stops \
+         if a slot is open, because fix can then lose keys.",
+    ),
+    (
+        "action-finish-move",
+        "Finish the move of {slots}: first move the remaining keys, then change the owner. Do not \
+         use redis-cli --cluster fix, which can lose these keys on Redis 8.8 and Valkey.",
+    ),
+    (
+        "action-migrate-errors",
+        "If MIGRATE fails, the owner stays the same. After NOAUTH, add AUTH and the password \
+         before KEYS. After BUSYKEY, both nodes have a key: compare the values. REPLACE before \
+         KEYS keeps that of the source.",
+    ),
+    ("action-more-moves", "This leaves {rest}, so diagnose again afterwards."),
     ("action-restart", "Start {node} again. If a process still runs, repair its network."),
     ("action-resume", "Start {node} again. If a process still runs, repair its network."),
+    (
+        "advice-both-ends",
+        "When all masters answer, diagnose again with CLUSTER NODES of each. Bring all keys of the \
+         slot to one master with MIGRATE before you change the owner. Do not use redis-cli \
+         --cluster fix or SETSLOT STABLE: both can lose keys.",
+    ),
     (
         "advice-create",
         "For a new cluster, use redis-cli --cluster create. It also assigns the slots.",
     ),
     (
         "advice-fix",
-        "If every master answers, redis-cli --cluster fix can give these slots an owner.",
+        "If every master answers and no slot is open, redis-cli --cluster fix can give these slots \
+         an owner. With an open slot it can lose keys: then use CLUSTER ADDSLOTS on the master \
+         that has their keys.",
     ),
     (
         "advice-forget",
@@ -42,6 +65,11 @@ const TEMPLATES: &[(&str, &str)] = &[
     (
         "advice-loopback-listed",
         "Put the machine's address first in bind, or set cluster-announce-ip.",
+    ),
+    (
+        "advice-move-first",
+        "Finish the move of the open slot before you send CLUSTER FORGET for {peer}. That command \
+         closes the slot, and clients would not find the keys that have moved.",
     ),
     ("advice-rest", "When all slots are served again, also bring back {node}."),
     (
@@ -68,6 +96,11 @@ const TEMPLATES: &[(&str, &str)] = &[
         "obstacle-gossip",
         "Some nodes still list {peer}. Their gossip makes {node} try this address again and \
          again.",
+    ),
+    (
+        "obstacle-importing",
+        "{peer} has taken over in the middle of a move. {node} is importing the slot, so it \
+         ignores the new owner. Clients do not find the keys that have moved.",
     ),
     (
         "obstacle-no-answer",
@@ -116,10 +149,13 @@ const TEMPLATES: &[(&str, &str)] = &[
         "{node} and {names} are not in one cluster: their tables have no node in common.",
     ),
     ("problem-superseded", "{node} and {peer} both claim {slots}. {peer} has the newer claim."),
+    ("remedy-fails-on", "Under the rules of {servers}, these steps did not heal the copy."),
+    ("remedy-loses-on", "Under the rules of {servers}, the copy lost keys of an open slot."),
 ];
 
 /// The lesson for each key; that of a cause goes before that of a problem.
-const LESSONS: [(&str, &str); 21] = [
+const LESSONS: [(&str, &str); 22] = [
+    ("obstacle-importing", "open-slots"),
     ("obstacle-old-address", "new-addresses"),
     ("obstacle-address-dropped", "new-addresses"),
     ("obstacle-never-linked", "troubleshooting"),

@@ -78,7 +78,8 @@ pub const UNASSIGNED: Symptom = outage(why("problem-unassigned"), "create-a-clus
     .advice(own(
         "advice-unassigned",
         "For new nodes, run redis-cli --cluster create. Otherwise start all masters, and only \
-         then run redis-cli --cluster fix.",
+         then run redis-cli --cluster fix. First finish the move of each open slot, or fix can \
+         lose its keys.",
     ))
     .ask(ASK_NODES);
 

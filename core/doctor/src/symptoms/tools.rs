@@ -26,7 +26,12 @@ pub const SUMMARIES: &[Row] = &[
                 "cause-interrupted-move",
                 "A reshard was interrupted, or is still running.",
             ))
-            .advice(own("advice-fix", "If no reshard is running, run redis-cli --cluster fix."))
+            .advice(own(
+                "advice-fix",
+                "If no reshard is running, move the remaining keys with MIGRATE, and then change \
+                 the owner. With the tables of the nodes, the report has the commands. Do not use \
+                 redis-cli --cluster fix, which can lose keys on Redis 8.8 and Valkey.",
+            ))
             .ask(ASK_NODES),
     ),
 ];
@@ -88,7 +93,8 @@ pub const ERRORS: &[Row] = &[
             .certain(own("cause-key-twice", "The target already has a key of this name."))
             .advice(own(
                 "advice-key-twice",
-                "Compare the two values. With --cluster-replace, the source's value wins.",
+                "Compare the two values. MIGRATE with REPLACE keeps that of the source, and \
+                 deletes the other.",
             )),
     ),
     (
@@ -98,7 +104,12 @@ pub const ERRORS: &[Row] = &[
                 "cause-migrate",
                 "A key is too large for the timeout, or the source cannot reach the target.",
             ))
-            .advice(own("advice-migrate", "Run redis-cli --cluster fix with --cluster-timeout."))
+            .advice(own(
+                "advice-migrate",
+                "Move the remaining keys with MIGRATE and a longer timeout, and then change the \
+                 owner. Do not use redis-cli --cluster fix, which can lose keys on Redis 8.8 and \
+                 Valkey.",
+            ))
             .ask(ASK_NODES),
     ),
     (

@@ -1,0 +1,95 @@
+//! The moves behind the open slots, and the sample keys that stand for their data in a copy.
+
+use std::collections::BTreeSet;
+
+use hashslot_base::{Slot, SlotSet, slot_of_key};
+
+use super::layout::Layout;
+use super::snapshot::slot_set;
+use crate::paste::OpenSlot;
+
+/// The most open slots that get sample keys, and that one repair closes.
+pub const MIGRATIONS_MAX: usize = 10;
+
+/// The move of a slot between two running masters.
+#[derive(Clone, Copy)]
+pub struct Migration {
+    pub slot: Slot,
+    pub source: usize,
+    pub target: usize,
+    pub stage: Stage,
+}
+
+/// How the target of a move sees the slot.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Stage {
+    /// It knows that the source is the owner.
+    Importing,
+    /// It has missed a failover of the source, because it ignores claims to a slot that it imports.
+    OwnerMissed,
+    /// It is the owner already.
+    Owned,
+}
+
+/// The keys of an open slot in a copy. Most have moved, as in the worst case of a repair.
+pub struct SampleKeys {
+    pub left: String,
+    pub moved: [String; 2],
+}
+
+impl SampleKeys {
+    pub fn of(slot: Slot) -> SampleKeys {
+        let mut tags = (0_u32..).map(|number| number.to_string());
+        let tag = tags.find(|tag| slot_of_key(tag.as_bytes()) == slot);
+        let tag = tag.expect("each slot has a number");
+        let key = |name| format!("{{{tag}}}:{name}");
+        SampleKeys { left: key("left"), moved: [key("moved:1"), key("moved:2")] }
+    }
+}
+
+/// The marks of all open slots, each with its node.
+pub fn marks<'a>(layout: &'a Layout) -> impl Iterator<Item = (usize, &'a OpenSlot)> {
+    let members = layout.members.iter().enumerate();
+    members.flat_map(|(node, member)| member.row.open_slots.iter().map(move |open| (node, open)))
+}
+
+pub fn open_slots(layout: &Layout) -> SlotSet {
+    marks(layout).map(|(_, open)| open.slot).collect()
+}
+
+pub fn owner(layout: &Layout, slot: Slot) -> Option<usize> {
+    let mut nodes = layout.shape.nodes.iter();
+    nodes.position(|node| node.slots.iter().any(|range| (range.first..=range.last).contains(&slot)))
+}
+
+/// The move of `slot`; `None` unless its marks allow just one, and both ends answer. A mark of a
+/// replica, or one that names a replica, counts for its master.
+pub fn of(layout: &Layout, slot: Slot) -> Option<Migration> {
+    let master = |node: usize| layout.shape.nodes[node].master.unwrap_or(node);
+    let owner = owner(layout, slot)?;
+    let (mut sources, mut targets, mut named) = (BTreeSet::new(), BTreeSet::new(), None);
+    for (node, open) in marks(layout).filter(|(_, open)| open.slot == slot) {
+        let peer = open.peer.and_then(|id| layout.index_of(id));
+        if open.is_importing {
+            targets.insert(master(node));
+            named = named.or(peer);
+        } else {
+            sources.insert(master(node));
+            targets.extend(peer.map(master));
+        }
+    }
+    let only = |nodes: BTreeSet<usize>| nodes.first().copied().filter(|_| nodes.len() == 1);
+    let target = only(targets)?;
+    sources.extend(if owner == target { named.map(master) } else { Some(owner) });
+    let source = only(sources).filter(|&source| source != target)?;
+    let believed = layout.view_of(target).row(layout.row(source).id);
+    let knows_owner = named.is_none_or(|named| named == source)
+        && believed.is_some_and(|row| slot_set(&row.slots).contains(slot));
+    let stage = match knows_owner {
+        _ if owner == target => Stage::Owned,
+        true => Stage::Importing,
+        false => Stage::OwnerMissed,
+    };
+    let are_up = layout.members[source].is_up() && layout.members[target].is_up();
+    are_up.then_some(Migration { slot, source, target, stage })
+}
