@@ -7,6 +7,7 @@
 
 mod cluster;
 mod faults;
+mod open_slot;
 
 use std::time::{Duration, Instant};
 use std::{fs, thread};

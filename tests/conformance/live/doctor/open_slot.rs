@@ -1,0 +1,160 @@
+//! The repairs of a half-moved slot keep every key, on every server.
+//!
+//! One repair is the doctor's output, the other the shell script of the lesson `open-slots`. Each
+//! server has one cluster, and each trial a slot of its own.
+
+use hashslot::parallel;
+use hashslot_core::base::slot_of_key;
+use hashslot_core::lab::BuiltinLesson;
+use hashslot_core::node::Version;
+use hashslot_tests::live;
+use hashslot_tests::wait::eventually;
+
+use super::cluster::{Cluster, MASTERS};
+use super::{diagnose, problems};
+
+const TRIALS: usize = 10;
+const KEYS: usize = 1_000;
+/// The end of a key that a careless script would split, expand or cut, as redis-cli quotes it.
+const AWKWARD: &str = r#" 1) a\"b'c\n\x00\xff $HOME %s *\\"#;
+
+/// A slot on its way from `source` to `target`.
+struct Move<'a> {
+    cluster: &'a Cluster,
+    slot: u16,
+    /// The hash tag of its keys.
+    tag: u32,
+    source: usize,
+    target: usize,
+}
+
+/// Returns a script that repairs the move.
+type Repair = fn(&Move) -> String;
+
+#[test]
+fn the_doctor_and_the_lesson_keep_every_key() {
+    let repairs: [(&str, Repair); 2] = [("doctor", of_doctor), ("lesson", of_lesson)];
+    let results = parallel::map(&Version::ALL, Version::ALL.len(), |&version| {
+        let cluster = Cluster::create(live::program_of(version)?);
+        let (mut slots, mut failures) = (1.., Vec::new());
+        for (name, repair) in repairs {
+            for percent in [10, 60, 90] {
+                let trial = |slot| Move::begin(&cluster, slot, percent).keeps_keys(repair).err();
+                let failed: Vec<String> = slots.by_ref().take(TRIALS).filter_map(trial).collect();
+                let case = format!("{version}, {name}, {percent}% moved");
+                println!("{case}: {} of {TRIALS} keep every key", TRIALS - failed.len());
+                failures.extend(failed.iter().map(|failure| format!("{case}: {failure}")));
+            }
+        }
+        Some(failures)
+    });
+    let failures: Vec<String> = results.into_iter().flatten().flatten().collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n\n"));
+}
+
+#[test]
+fn the_doctor_keeps_every_key_after_a_failover_of_the_source() {
+    for version in Version::ALL {
+        let Some(program) = live::program_of(version) else { continue };
+        let cluster = Cluster::create(program);
+        let begun = Move::begin(&cluster, 1, 60);
+        let (old, new) = (begun.source, begun.source + MASTERS);
+        assert_eq!(cluster.cli(new, "CLUSTER FAILOVER"), "OK");
+        let (old_id, new_id) = (cluster.id(old), cluster.id(new));
+        let is_replaced = |line: &str| line.starts_with(&old_id) && line.contains(&new_id);
+        let has_heard = |node| cluster.cli(node, "CLUSTER NODES").lines().any(is_replaced);
+        eventually("the failover", || cluster.running().all(has_heard).then_some(()));
+        let result = Move { source: new, ..begun }.keeps_keys(of_doctor);
+        result.unwrap_or_else(|failure| panic!("{version}: {failure}"));
+    }
+}
+
+/// The loss depends on a race, which the source wins in most trials.
+#[test]
+fn a_bare_fix_loses_keys_on_redis_8_8() {
+    let Some(program) = live::program_of(Version::Redis8_8) else { return };
+    let cluster = Cluster::create(program);
+    let fix: Repair = |open| format!("redis-cli --cluster fix {}", open.cluster.addresses[0]);
+    let failure = (1..=30).find_map(|slot| Move::begin(&cluster, slot, 60).keeps_keys(fix).err());
+    let failure = failure.expect("every trial has kept its keys");
+    assert!(failure.starts_with("the source has 0 keys"), "{failure}");
+}
+
+fn of_doctor(open: &Move) -> String {
+    let ask = |(node, command)| {
+        let line = open.cluster.command_line(node, command);
+        format!("$ {line}\n{}\n", open.cluster.shell(&line))
+    };
+    let questions = [
+        (open.source, "cluster nodes"),
+        (open.target, "cluster nodes"),
+        (open.target, "info server"),
+    ];
+    let report = diagnose(&questions.map(ask).concat());
+    let repair = report.findings.first().and_then(|finding| finding.repair.as_ref());
+    repair.unwrap_or_else(|| panic!("no repair:\n{}", problems(&report))).commands.join("\n")
+}
+
+/// The script of the lesson, with other values in its first line.
+fn of_lesson(open: &Move) -> String {
+    let lesson = BuiltinLesson::find("open-slots").unwrap().source;
+    let (_, script) = lesson.split_once("```sh\n").unwrap();
+    let (script, _) = script.split_once("```").unwrap();
+    let (values, commands) = script.split_once('\n').unwrap();
+    let [source, target] =
+        [open.source, open.target].map(|node| open.cluster.addresses[node].port());
+    format!("{values}\nslot={} source_port={source} target_port={target}\n{commands}", open.slot)
+}
+
+impl Move<'_> {
+    /// Fills a slot of node 0, and moves a part of its keys to node 1.
+    fn begin(cluster: &Cluster, slot: u16, percent: usize) -> Move<'_> {
+        let (source, target) = (0, 1);
+        let is_tag = |number: &u32| slot_of_key(number.to_string().as_bytes()).number() == slot;
+        let tag = (0..).find(is_tag).unwrap();
+        let keys: Vec<String> = (1..KEYS).map(|number| format!("{{{tag}}}{number}")).collect();
+        let send = |node, lines: &[String]| {
+            let input = format!("<<'END'\n{}\nEND", lines.join("\n"));
+            assert_eq!(cluster.cli(node, &input), vec!["OK"; lines.len()].join("\n"));
+        };
+        send(source, &[format!("MSET \"{{{tag}}}{AWKWARD}\" 1 {} 1", keys.join(" 1 "))]);
+        send(target, &[format!("CLUSTER SETSLOT {slot} IMPORTING {}", cluster.id(source))]);
+        let (port, moved) = (cluster.addresses[target].port(), &keys[..KEYS * percent / 100]);
+        send(
+            source,
+            &[
+                format!("CLUSTER SETSLOT {slot} MIGRATING {}", cluster.id(target)),
+                format!("MIGRATE 127.0.0.1 {port} \"\" 0 60000 KEYS {}", moved.join(" ")),
+            ],
+        );
+        Move { cluster, slot, tag, source, target }
+    }
+
+    /// Runs a repair. The slot must then be closed, and its owner must be the target with all keys.
+    fn keeps_keys(&self, repair: Repair) -> Result<(), String> {
+        let Move { cluster, slot, tag, source, target } = *self;
+        let script = repair(self);
+        let output = cluster.shell(&script);
+        let count = |node| cluster.cli(node, &format!("CLUSTER COUNTKEYSINSLOT {slot}"));
+        let (left, moved) = (count(source), count(target));
+        if left != "0" || moved != KEYS.to_string() {
+            return Err(format!(
+                "the source has {left} keys, the target {moved}:\n{script}\n{output}"
+            ));
+        }
+        let check = format!("redis-cli --cluster check {}", cluster.addresses[target]);
+        let is_sound = |report: String| {
+            report.contains("All 16384")
+                && !report.contains("[WARNING]")
+                && !report.contains("[ERR]")
+        };
+        eventually("agreement on the closed slot", || {
+            is_sound(cluster.shell(&check)).then_some(())
+        });
+        let served = cluster.cli(target, &format!("EXISTS '{{{tag}}}1'"));
+        match (served.as_str(), count(target)) {
+            ("1", now) if now == moved => Ok(()),
+            (_, now) => Err(format!("the target has {now} keys, and answers {served}")),
+        }
+    }
+}
