@@ -7,7 +7,7 @@ use bytes::Bytes;
 use hashslot_core::base::SimRng;
 use hashslot_core::lab::diagnosis::{Outlook, diagnose};
 use hashslot_core::lab::{RequestKind, ResponseKind, perform};
-use hashslot_core::node::{FailureScope, Health};
+use hashslot_core::node::{FailureScope, Health, Version};
 use hashslot_core::sim::actor::Process;
 use hashslot_core::sim::step::Line;
 use hashslot_core::{Port, Session, Setup, Slot, World};
@@ -158,6 +158,40 @@ fn a_field_case_takes_at_most_seven_lines_and_says_what_helps() {
         assert!(lines.len() <= 7, "{}", case.name);
         assert!(lines.iter().any(|line| line.contains("because: You: ")), "{}", case.name);
         assert!(lines.iter().any(|it| it.starts_with("Remedy: ") || it.starts_with("Advice: ")));
+    }
+}
+
+#[test]
+fn the_remedy_for_an_interrupted_move_keeps_every_key() {
+    let pairs: Vec<String> = (0..250).map(|number| format!("{{bar}}{number} 1")).collect();
+    let faults = ["$ run 1s", "$ kill 7000", "7003> CLUSTER FAILOVER", "7004> CLUSTER FAILOVER"];
+    for (version, fault) in
+        Version::ALL.into_iter().flat_map(|one| faults.map(|other| (one, other)))
+    {
+        let setup = Setup::default().with_setting("cluster-node-timeout", "2000").unwrap();
+        let mut session = Session::new(setup.with_version(version));
+        for line in [
+            &format!("7000> MSET {}", pairs.join(" ")),
+            "7001> CLUSTER SETSLOT 5061 IMPORTING <id 7000>",
+            "7000> CLUSTER SETSLOT 5061 MIGRATING <id 7001>",
+            "7000> MIGRATE 127.0.0.1 7001 {bar}0 0 1000",
+            "$ run 1s",
+            fault,
+            "$ run 10s",
+        ] {
+            play(&mut session, line);
+        }
+        let kept = all_keys(session.world());
+        let asked = if fault.starts_with("7004") { 7000 } else { 7001 };
+        let diagnosis = diagnose(&session, port(asked)).unwrap();
+        let case = format!("{version}, {fault}: {:#?}", diagnosis.lines());
+        let remedy = diagnosis.finding.and_then(|finding| finding.remedies.into_iter().next());
+        remedy.expect(&case).steps.iter().for_each(|line| play(&mut session, line));
+        let nodes = || session.world().servers().filter(|(.., server)| server.is_running());
+        let slot = Slot::new(5061).unwrap();
+        let (.., owner) =
+            nodes().find(|(.., server)| server.node.own_slots().contains(slot)).expect(&case);
+        assert!(owner.node.keyspace().names().cloned().collect::<BTreeSet<_>>() == kept, "{case}");
     }
 }
 

@@ -19,6 +19,7 @@ mod failover;
 mod history;
 mod loss;
 mod members;
+mod migration;
 mod obstacle;
 mod outage;
 mod overview;

@@ -11,7 +11,7 @@ use super::failover::{MASTERS_CHECKED_MAX, no_failover, no_majority};
 use super::members::{Absence, Cluster, Member};
 use super::problem::{Detected, Problem};
 use super::trial::Later;
-use super::{addresses, outage, sentinel, versions, work};
+use super::{addresses, migration, outage, sentinel, versions, work};
 use crate::view::Sentence;
 
 /// A reason, and the trace positions of its causes.
@@ -58,6 +58,9 @@ fn of_problem(
                 running.find_map(|master| barrier_to(master.port, Traffic::Heartbeats))
             })
             .or_else(|| no_failover(cluster, subject, missing.first()?, later, past)),
+        Problem::MasterLost(lost) if migration::has_missed_failover(cluster, subject, lost) => {
+            unheard_claim(cluster, subject, &lost.slots, past)
+        }
         Problem::MasterLost(master) => {
             let others = outage::lost_masters(cluster, subject);
             let explain = |it| no_failover(cluster, subject, it, later, past);

@@ -12,10 +12,10 @@ use hashslot_sim::step::{Port, Step};
 use super::Remedy;
 use super::loss::{self, Loss};
 use super::members::{Absence, Cluster, Member};
-use super::outage;
 use super::problem::{Detected, Problem, listed};
 use super::repair::{self, Action, Failover};
 use super::trial::{self, Budget, Forecast, Later, Outcome};
+use super::{migration, outage};
 use crate::view::Sentence;
 
 /// The most rounds of a plan.
@@ -59,7 +59,8 @@ pub fn plan<'a>(
     if all_lose(&found) {
         let is_handshake = matches!(detected.problem, Problem::HandshakeFailed { .. });
         let meet = is_handshake.then(|| planner.next_round(cluster.world)).flatten();
-        found.extend(planner.complete([restore.clone(), meet.unwrap_or_default()].concat()));
+        let own = meet.unwrap_or_else(|| migration::after_failover(cluster, detected));
+        found.extend(planner.complete([restore.clone(), own].concat()));
         found.extend(planner.with_failovers(|how| {
             (undo.clone(), repair::replacements(cluster, detected, how), Vec::new())
         }));

@@ -5,18 +5,14 @@
 
 use std::cmp::Reverse;
 
-use hashslot_base::{Addr, NodeId, SimDuration, Slot, SlotSet, quote_arg};
-use hashslot_node::Open;
+use hashslot_base::{NodeId, SimDuration, SlotSet, quote_arg};
 use hashslot_sim::step::{ClockOffset, Port, Step};
 
 use super::barrier::wrong_announcements;
 use super::members::{Absence, Cluster, Member};
 use super::problem::{Detected, LostMaster, Problem, slot_count};
-use super::{addresses, outage, versions, work};
+use super::{addresses, migration, outage, versions, work};
 use crate::view::Sentence;
-
-/// The most keys that a remedy moves with one MIGRATE.
-const MIGRATED_KEYS_MAX: u64 = 20;
 
 /// One thing that an operator does.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,6 +47,7 @@ impl Action {
         matches!(
             self.sentence.key.as_str(),
             "action-announce"
+                | "action-finish-move"
                 | "action-free-disk"
                 | "action-new-address"
                 | "action-rejoin"
@@ -197,8 +194,7 @@ pub fn reconfiguration(cluster: &Cluster, subject: Member, problem: &Problem) ->
             peer.and_then(|port| cluster.member(port)).map(|peer| meet(subject, peer))
         }
         Problem::SlotOpen { slot, source, target } => {
-            let ends = cluster.member(*source).zip(cluster.member(*target));
-            ends.and_then(|(source, target)| finish_migration(*slot, source, target))
+            migration::finish(cluster, *slot, *source, *target)
         }
         Problem::OldId { id, port } => {
             let rejoined = cluster.member(*port).and_then(|member| rejoin(cluster, member));
@@ -301,11 +297,7 @@ fn find_owner(cluster: &Cluster, subject: Member, slots: &SlotSet) -> Vec<Action
     if !subject.knows(owner) || !owner.knows(subject) {
         return vec![meet(subject, owner)];
     }
-    let open = subject.node().open_slots().filter(|(slot, _)| slots.contains(*slot));
-    let close = |(slot, _): (Slot, Open<NodeId>)| {
-        Action::command(subject, "action-close-slot", &format!("CLUSTER SETSLOT {slot} STABLE"))
-    };
-    open.map(close).collect()
+    migration::release(cluster, subject, slots)
 }
 
 /// Assigns slots that nobody claims, preferably to the master that has their keys.
@@ -332,29 +324,4 @@ fn assign(cluster: &Cluster, subject: Member, slots: &SlotSet) -> Option<Action>
     let steps = commands.iter().map(|it| format!("{}> CLUSTER {it}", owner.port)).collect();
     let sentence = Sentence::new("action-assign").with("slots", slot_count(slots));
     Some(Action { sentence, node: Some(owner.port), steps })
-}
-
-/// Completes the migration of a slot; `None` if it has too many keys to list.
-fn finish_migration(slot: Slot, source: Member, target: Member) -> Option<Action> {
-    let is_owner = |it: Member| it.node().own_slots().contains(slot);
-    let keys = source.node().keyspace().keys_in_slot(slot, MIGRATED_KEYS_MAX + 1);
-    if keys.len() as u64 > MIGRATED_KEYS_MAX {
-        return None;
-    }
-    let (from, to) = (source.port, target.port);
-    let set_slot = |at: Port, change: &str, of: Port| {
-        format!("{at}> CLUSTER SETSLOT {slot} {change} <id {of}>")
-    };
-    let is_open = |it: Member| it.node().open_slots().any(|(open, _)| open == slot);
-    let mut steps = Vec::new();
-    steps.extend((!is_open(target) && !is_owner(target)).then(|| set_slot(to, "IMPORTING", from)));
-    steps.extend((!is_open(source) && is_owner(source)).then(|| set_slot(from, "MIGRATING", to)));
-    if !keys.is_empty() {
-        let keys: Vec<String> = keys.iter().map(|key| quote_arg(key)).collect();
-        let Addr { ip, port, .. } = target.addr;
-        steps.push(format!("{from}> MIGRATE {ip} {port} \"\" 0 1000 KEYS {}", keys.join(" ")));
-    }
-    steps.extend([set_slot(to, "NODE", to), set_slot(from, "NODE", to)]);
-    let sentence = Sentence::new("action-finish-move").with("slot", slot);
-    Some(Action { sentence, node: None, steps })
 }
