@@ -96,7 +96,9 @@ fn actions(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
     let manage = |line: Option<String>| line.filter(|_| is_free).map(Click::Run);
     let (id, text, click) = match nodes.owners().is_empty() {
         true => ("create", "Create a cluster ...", can_create.then(|| open(Form::Create))),
-        false if has_open_slots && is_free => ("fix", "Fix the open slots", manage(nodes.fix())),
+        false if has_open_slots && is_free => {
+            ("fix", "Run fix (can lose keys)", manage(nodes.fix()))
+        }
         false => ("balance", "Balance the slots", manage(nodes.rebalance())),
     };
     html! {

@@ -191,7 +191,7 @@ fn members(
     }
     if let Some(row) = view.rows.iter().find(|row| !row.moving.is_empty()) {
         return Err(LiveError::new(format!(
-            "{} has an open slot: finish or fix the migration first (redis-cli --cluster fix {at})",
+            "{} has an open slot: finish the migration first (hashslot doctor {at} says how)",
             row.address
         )));
     }
