@@ -50,7 +50,7 @@ pub use overview::{ClusterFinding, overview};
 pub(crate) use english::TEMPLATES;
 pub(crate) use problem::listed;
 pub(crate) use text::timed;
-pub(crate) use trial::failure_timeout;
+pub(crate) use trial::{failure_timeout, longest_wait};
 pub(crate) use work::TEMPLATES as WORK_TEMPLATES;
 
 /// The explanation of one node's state at one instant.

@@ -140,7 +140,7 @@ pub fn failure_timeout(world: &World) -> SimDuration {
 
 /// The time after which a problem counts as permanent. It covers two elections, a Sentinel's
 /// second attempt, a command that still blocks its node, and two full resyncs.
-fn longest_wait(world: &World) -> SimDuration {
+pub fn longest_wait(world: &World) -> SimDuration {
     let pending = world.servers().map(|(_, _, server)| {
         let groups = server.node.monitored_masters();
         let retry_ms = groups.iter().map(|it| it.failover_timeout_ms.min(WAIT_MAX.millis())).max();
