@@ -1,8 +1,11 @@
 //! The run decides whether an incident is repaired, and at what cost.
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::lab::incident::{CheckResult, IncidentRequest, NextFailure, Verdict};
+use hashslot_core::lab::incident::{
+    CheckResult, IncidentRequest, NextFailure, SettingFlawKind, TriedFailure, Verdict,
+};
 use hashslot_core::lab::{Pause, RequestKind};
+use hashslot_core::sim::step::Port;
 
 use super::{FULL, REPAIR, ask, opened};
 use crate::lab::page::TestLab;
@@ -16,6 +19,10 @@ fn after(block: &str, lines: &[&str]) -> TestLab {
 fn verdict(block: &str, lines: &[&str]) -> Verdict {
     let state = ask(&mut after(block, lines), IncidentRequest::Declare);
     state.debrief.unwrap_or_else(|| panic!("{lines:?}: {:?}", state.checks)).verdict
+}
+
+fn given_up(block: &str, lines: &[&str]) -> Verdict {
+    ask(&mut after(block, lines), IncidentRequest::GiveUp).debrief.unwrap().verdict
 }
 
 /// The results of the checks that fail.
@@ -57,7 +64,8 @@ fn any_repair_counts() {
 #[test]
 fn a_repair_that_a_restart_would_undo_does_not_survive_the_next_failure() {
     let NextFailure::Fails(why) = verdict(FULL, &[REPAIR]).next_failure else { panic!() };
-    assert!(why.starts_with("The problem comes back if 7002 restarts."), "{why}");
+    assert!(why.starts_with("After a restart of 7000 and 7002, the check"), "{why}");
+    assert!(why.contains("(error) OOM"), "{why}");
     let harmless = [REPAIR, "7002> CONFIG REWRITE", "7002> CONFIG SET maxclients 500"];
     assert_eq!(verdict(FULL, &harmless).next_failure, NextFailure::Survives);
 }
@@ -65,13 +73,66 @@ fn a_repair_that_a_restart_would_undo_does_not_survive_the_next_failure() {
 #[test]
 fn a_replica_with_the_same_fault_does_not_survive_the_next_failure() {
     let lines = [REPAIR, "7002> CONFIG REWRITE", "7005> CONFIG SET maxmemory 1"];
-    let why = "If 7002 fails, its replica takes over, but answers OOM.".to_owned();
-    assert_eq!(verdict(FULL, &lines).next_failure, NextFailure::Fails(why));
+    let NextFailure::Fails(why) = verdict(FULL, &lines).next_failure else { panic!() };
+    assert!(why.starts_with("If 7005 takes over from 7002,") && why.contains("OOM"), "{why}");
+}
+
+#[test]
+fn the_verdict_lists_the_failures_that_it_tried() {
+    let port = |number| Port::new(number).unwrap();
+    let mut expected = vec![TriedFailure::Losses];
+    expected.extend([7000, 7002, 7001].map(port).map(TriedFailure::Failover));
+    expected.extend([7000, 7002, 7003, 7005, 7001, 7004].map(port).map(TriedFailure::Restart));
+    assert_eq!(verdict(FULL, &[REPAIR, "7002> CONFIG REWRITE"]).tried, expected);
+    assert_eq!(verdict(FULL, &[REPAIR]).tried, expected[..6]);
+}
+
+#[test]
+fn an_application_logs_in_again_and_follows_a_failover() {
+    let block = "Denied.\nfault: client shop plain via 7002\n\
+        fault: redis-cli --cluster call 127.0.0.1:7000 ACL SETUSER shop on \">pw\" ~* +@all\n\
+        fault: redis-cli --cluster call 127.0.0.1:7000 CONFIG REWRITE\n\
+        fault: shop> AUTH shop pw\nfault: close 7001\nwhen: 7001> SET user:1 1 answers OK\n\
+        when: shop> SET foo 1 answers OK\nwhen: shop> ACL WHOAMI answers \"shop\"\n\
+        solution: open 7001";
+    let verdict = verdict(block, &["$ open 7001", "$ run 20s"]);
+    assert!(verdict.is_clean(), "{verdict:?}");
+}
+
+#[test]
+fn a_setting_is_a_risk_if_it_is_off_or_unsaved_or_on_one_node() {
+    use SettingFlawKind::{Outdated, SwitchedOff, Unsaved};
+    let flaws = |lines: &[&str]| -> Vec<_> {
+        let verdict = verdict(FULL, &[&[REPAIR, "7002> CONFIG REWRITE"], lines].concat());
+        assert_eq!(verdict.is_clean(), verdict.settings.is_empty());
+        verdict.settings.iter().map(|flaw| (flaw.kind, flaw.node.number())).collect()
+    };
+    // The solution switches `maxmemory` off, too.
+    assert_eq!(flaws(&["7000> CONFIG SET slowlog-log-slower-than 0"]), []);
+    assert_eq!(flaws(&["7003> CONFIG SET appendonly no"]), [(SwitchedOff, 7003)]);
+    assert_eq!(flaws(&["7000> CONFIG SET timeout 900"]), [(Unsaved, 7000), (Outdated, 7003)]);
+    assert_eq!(flaws(&["7000> ACL SETUSER ann"]), [(Unsaved, 7000), (Outdated, 7003)]);
+    assert_eq!(flaws(&["7003> CONFIG SET replica-priority 5", "7003> CONFIG REWRITE"]), []);
+}
+
+#[test]
+fn a_repair_may_destroy_only_as_much_as_the_solution() {
+    let destroys = |block: &str, line: &str| failures(&mut after(block, &[REPAIR, line])).remove(0);
+    assert!(destroys(FULL, "7000> FLUSHALL").contains("missing: {hello}:list."));
+    let deleting = format!("{FULL}\nsolution: shop> DEL user:1");
+    assert_eq!(verdict(&deleting, &[REPAIR, "7001> FLUSHALL"]).lost_keys, ["user:1"]);
+    let both = [REPAIR, "7001> FLUSHALL", "7000> FLUSHALL"];
+    assert!(failures(&mut after(&deleting, &both))[0].contains("missing: {hello}:list."));
+    let declared = format!("{FULL}\nfault: data 7000 1gb");
+    assert!(destroys(&declared, "7000> FLUSHALL ASYNC").contains("1 GB of older data"));
+    let workload = FULL.replace("fault: run 2s", "fault: workload 20/s keys 5000\nfault: run 5s");
+    assert!(destroys(&workload, "7000> FLUSHALL").contains("writes of the users"));
 }
 
 #[test]
 fn lost_writes_are_named_and_overwritten_ones_are_not() {
-    let lost = |lines: &[&str]| verdict(FULL, &[&[REPAIR], lines].concat()).lost_keys;
+    let lost = |lines: &[&str]| given_up(FULL, &[&[REPAIR], lines].concat()).lost_keys;
+    assert_eq!(lost(&["7001> FLUSHALL", "shop> SET user:1 bob"]), ["user:1"]);
     assert_eq!(lost(&["7000> FLUSHALL", "shop> DEL user:1"]), ["user:1", "{hello}:list"]);
     assert_eq!(lost(&["shop> SET user:1 bob", "> RPUSH {hello}:list c", "> SET own 1"]), [""; 0]);
     assert_eq!(lost(&["$ kill 7000", "$ restart 7000 empty", "$ run 10s"]), ["{hello}:list"]);
@@ -94,7 +155,7 @@ fn a_key_that_must_be_kept_needs_its_own_value() {
 #[test]
 fn the_lost_writes_of_a_workload_are_counted() {
     let block = FULL.replace("fault: run 2s", "fault: workload 20/s\nfault: run 5s");
-    let lost = |lines: &[&str]| verdict(&block, lines).lost_workload_writes;
+    let lost = |lines: &[&str]| given_up(&block, lines).lost_workload_writes;
     assert_eq!(lost(&[REPAIR]), 0);
     assert!(lost(&[REPAIR, "$ kill 7000", "$ restart 7000 empty", "$ run 10s"]) > 0);
 }

@@ -36,7 +36,7 @@ pub fn view(
     let is_solved = debrief.verdict.is_solved;
     let rows = debrief.verdict.rows();
     let heading = match is_solved {
-        true if rows.iter().all(|(.., is_good)| *is_good) => "Solved",
+        true if debrief.verdict.is_clean() => "Solved",
         true => "Solved, but not perfectly",
         false => "Not solved",
     };

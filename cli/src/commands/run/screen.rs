@@ -174,7 +174,10 @@ impl Text<'_> {
         solution: &[String],
     ) -> Vec<String> {
         let mut lines = vec![match verdict.is_solved {
-            true => self.terminal.paint(Style::Good, "  The incident is solved."),
+            true if verdict.is_clean() => {
+                self.terminal.paint(Style::Good, "  The incident is solved.")
+            }
+            true => "  The incident is solved, but not perfectly.".to_owned(),
             false => "  The incident has ended unsolved.".to_owned(),
         }];
         for (question, answer, _) in verdict.rows() {

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use hashslot_base::Time;
-use hashslot_sim::session::Bookmark;
 use hashslot_sim::step::Line;
 use hashslot_sim::{Session, World};
 
 use super::checks::{self, Assessment, CheckResult};
 use super::knowledge::Knowledge;
 use super::run::{Run, prompt_of};
+use super::start::Start;
 use super::verdict::{Effort, Verdict};
 use super::{Debrief, IncidentState, Typed};
 use crate::StepRecord;
@@ -17,8 +17,6 @@ use crate::lesson::{Lesson, Recurring};
 
 /// The number of lines that the transcript keeps.
 const TRANSCRIPT_MAX: usize = 200;
-/// The name of the branch that shows the solution.
-const SOLUTION: &str = "a solution";
 
 /// An attempt at an incident.
 pub struct Attempt {
@@ -28,8 +26,7 @@ pub struct Attempt {
     /// The time at which the learner began.
     pub began: Time,
     run: Run,
-    /// The state in which the learner began.
-    start: (Bookmark, Run),
+    start: Start,
     faults: Vec<StepRecord>,
     knowledge: Knowledge,
     transcript: Vec<Typed>,
@@ -47,7 +44,7 @@ impl Attempt {
             original: Arc::clone(lesson),
             seed: 0,
             began: session.now(),
-            start: (session.bookmark(), run.clone()),
+            start: Start::new(session, &run),
             run,
             faults,
             knowledge: Knowledge::default(),
@@ -99,30 +96,24 @@ impl Attempt {
 
     /// Plays the checks, and ends the attempt if they pass.
     pub fn declare(&mut self, session: &Session) {
-        let assessment = Assessment::of(session, &self.run);
+        let assessment = Assessment::of(session, &self.run, &self.start);
         self.declarations += 1;
         if assessment.is_solved() {
-            let unsolved = Verdict::unsolved((session, &self.run), &assessment, self.effort);
+            let unsolved = Verdict::unsolved(&self.start, &assessment, self.effort);
             self.verdict = Some(Verdict { is_solved: true, ..unsolved });
         }
         self.results = assessment.results;
     }
 
     pub fn give_up(&mut self, session: &Session) {
-        let assessment = Assessment::of(session, &self.run);
-        self.verdict = Some(Verdict::unsolved((session, &self.run), &assessment, self.effort));
+        let assessment = Assessment::of(session, &self.run, &self.start);
+        self.verdict = Some(Verdict::unsolved(&self.start, &assessment, self.effort));
         self.results = assessment.results;
     }
 
     /// Plays the reference solution on a new branch that forks where the learner began.
     pub fn play_solution(&self, session: &mut Session) {
-        let mut run = self.start.1.clone();
-        session.fork_at(&self.start.0, SOLUTION);
-        for step in &self.run.incident.solution {
-            if run.refusal(session, &step.action).is_none() {
-                run.perform(session, &step.action);
-            }
-        }
+        self.start.play_solution(session);
     }
 
     /// The names of the clients that the learner knows.

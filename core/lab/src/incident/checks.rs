@@ -5,15 +5,16 @@
 
 use std::collections::BTreeMap;
 
-use bytes::Bytes;
-use hashslot_base::{SimDuration, quote_arg};
+use hashslot_base::SimDuration;
+use hashslot_sim::Session;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::session::lines_of;
 use hashslot_sim::step::{ClientKind, ClientName, Line, Step};
-use hashslot_sim::{Session, World};
 use serde::{Deserialize, Serialize};
 
 use super::run::{Run, free_name, prompt_of};
+use super::start::Start;
+use super::written::Missing;
 use crate::lesson::{ExpectedLine, Ids, Incident, RequirementKind, is_answer};
 use crate::transcript;
 
@@ -51,31 +52,29 @@ pub enum CheckResult {
 
 /// The results of all checks at one moment.
 pub struct Assessment {
-    /// A result for each `when:` line, and then one for `keep:`, if there is one.
+    /// A result for each `when:` line, and then one for the data.
     pub results: Vec<CheckResult>,
     /// Whether each `when:` line holds.
     pub serves: bool,
-    /// The keys whose acknowledged value is missing in `later`.
-    pub missing: Vec<Bytes>,
-    /// The world after it has run on by itself for a while.
-    pub later: World,
+    /// The data that is missing in `later`.
+    pub missing: Missing,
+    /// The run after it has gone on by itself for a while.
+    pub later: (Session, Run),
 }
 
 impl Assessment {
     /// Plays the checks on copies of `session`.
-    pub fn of(session: &Session, run: &Run) -> Assessment {
+    pub fn of(session: &Session, run: &Run, start: &Start) -> Assessment {
         let mut results = round(session.clone(), run.clone());
         let (mut copy, mut run) = (session.clone(), run.clone());
         run.wait(&mut copy, LASTS);
-        let later = copy.world().clone();
-        let missing = run.written.missing(&later);
-        let kept = kept_result(&run.incident, &missing);
+        let missing = run.written.missing(copy.world());
         if results.iter().all(|result| *result == CheckResult::Passed) {
-            results = round(copy, run).into_iter().map(relapsed).collect();
+            results = round(copy.clone(), run.clone()).into_iter().map(relapsed).collect();
         }
         let serves = results.iter().all(|result| *result == CheckResult::Passed);
-        results.extend(kept);
-        Assessment { results, serves, missing, later }
+        results.push(data_result(session, &run, start, &missing));
+        Assessment { results, serves, missing, later: (copy, run) }
     }
 
     pub fn is_solved(&self) -> bool {
@@ -93,7 +92,7 @@ pub fn described(incident: &Incident, results: &[CheckResult]) -> Vec<IncidentCh
         RequirementKind::Settled => ("All running nodes agree.".to_owned(), false),
     });
     let kept = ("No important data is lost.".to_owned(), false);
-    let texts = wanted.chain((!incident.kept.is_empty()).then_some(kept));
+    let texts = wanted.chain([kept]);
     let check = |(index, (text, is_command)): (usize, _)| {
         let result = results.get(index).cloned().unwrap_or(CheckResult::Untried);
         IncidentCheck { text, is_command, result }
@@ -174,14 +173,20 @@ fn relapsed(result: CheckResult) -> CheckResult {
     }
 }
 
-fn kept_result(incident: &Incident, missing: &[Bytes]) -> Option<CheckResult> {
-    let is_kept = |key: &&Bytes| incident.kept.iter().any(|kept| kept.as_bytes() == &key[..]);
-    let keys: Vec<String> = missing.iter().filter(is_kept).map(|key| quote_arg(key)).collect();
-    let failed = format!(
-        "The last acknowledged value is missing: {}. If no node has it any more, give up or start \
-         again.",
-        keys.join(", ")
-    );
-    let result = if keys.is_empty() { CheckResult::Passed } else { CheckResult::Failed(failed) };
-    (!incident.kept.is_empty()).then_some(result)
+/// Fails if a key of `keep:` is missing, or if the learner has destroyed more data than the
+/// reference solution does.
+fn data_result(session: &Session, run: &Run, start: &Start, missing: &Missing) -> CheckResult {
+    let mut wanted = run.written.destroyed(missing);
+    if !wanted.is_empty() {
+        let allowed = &start.solved(session).destroyed;
+        wanted = if wanted.exceeds(allowed) { wanted.without(allowed) } else { Missing::default() };
+    }
+    wanted.keys.extend(run.written.kept_among(missing));
+    match wanted.is_empty() {
+        true => CheckResult::Passed,
+        false => CheckResult::Failed(format!(
+            "This data is missing: {}. If no node has it any more, give up or start again.",
+            wanted.describe()
+        )),
+    }
 }

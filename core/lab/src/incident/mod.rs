@@ -7,9 +7,11 @@
 //! | module | job |
 //! |---|---|
 //! | `run` | plays the hidden steps, the recurring commands and the learner's lines |
+//! | `start` | the state in which the learner begins, and the reference solution |
 //! | `written` | the acknowledged writes, and which of them are missing |
 //! | `knowledge`, `replies` | what the replies have shown about each node |
 //! | `checks`, `next_failure` | whether it works again and will last, tried on copies of the run |
+//! | `settings` | the settings that the learner has left in a bad state |
 //! | `verdict` | the result, and its wording |
 //! | `attempt` | one learner's progress |
 //! | `requests` | what the lab answers while the incident is open |
@@ -22,6 +24,8 @@ mod next_failure;
 mod replies;
 mod requests;
 mod run;
+mod settings;
+mod start;
 mod validation;
 mod verdict;
 mod written;
@@ -34,7 +38,8 @@ use crate::lesson::Markdown;
 pub(crate) use attempt::Attempt;
 pub use checks::{CheckResult, IncidentCheck};
 pub use knowledge::{Contact, KnownNode, Seen};
-pub use next_failure::NextFailure;
+pub use next_failure::{NextFailure, TriedFailure};
+pub use settings::{SettingFlaw, SettingFlawKind};
 pub(crate) use validation::flaws;
 pub use verdict::Verdict;
 

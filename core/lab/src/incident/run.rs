@@ -11,7 +11,7 @@ use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::session::lines_of;
 use hashslot_sim::step::{
-    AddressStep, ClientName, DomainAction, Line, MachineStep, Name, Port, Query, Step,
+    AddressStep, ClientKind, ClientName, DomainAction, Line, MachineStep, Name, Port, Query, Step,
 };
 use hashslot_sim::{Session, World};
 
@@ -23,6 +23,8 @@ use crate::{StepRecord, transcript};
 const STEP_TIME: SimDuration = SimDuration::from_secs(1);
 /// The number of lines that `$ log` shows.
 const LOG_LINES_MAX: usize = 40;
+/// The commands that an application sends on each new connection.
+const HANDSHAKE: [&str; 4] = ["auth", "hello", "select", "readonly"];
 
 /// The state of an incident that its session does not have.
 #[derive(Clone)]
@@ -35,6 +37,10 @@ pub struct Run {
     restarted: BTreeMap<Name, Name>,
     /// The prompts that the operator knows: those of the checks, and those used so far.
     prompts: BTreeSet<ClientName>,
+    /// The commands of [`HANDSHAKE`] that the applications have sent.
+    handshakes: Vec<Step>,
+    /// The old and the new master of each tried failover, which have swapped their prompts.
+    failovers: Vec<(Port, Port)>,
 }
 
 impl Run {
@@ -64,8 +70,12 @@ impl Run {
             due: vec![session.now(); incident.recurring.len()],
             restarted: BTreeMap::new(),
             prompts: prompts.filter(|it| matches!(it, ClientName::Named(_))).collect(),
+            handshakes: Vec::new(),
+            failovers: Vec::new(),
         };
+        incident.faults.iter().for_each(|fault| run.record_handshake(&fault.step));
         run.wait(session, STEP_TIME);
+        run.written.begin(session.world());
         (run, records, flaws)
     }
 
@@ -98,8 +108,10 @@ impl Run {
         if let Step::Run(span) = step {
             self.wait(session, *span);
         } else {
+            let lost = self.written.missing_keys(session.world());
             lines = self.apply(session, step);
-            self.written.update(session, step, from);
+            self.written.update(session, step, from, &lost);
+            self.record_handshake(step);
             self.prompts.extend(prompt.clone());
             self.wait(session, STEP_TIME);
         }
@@ -168,8 +180,55 @@ impl Run {
             ClientName::Named(name) => {
                 ClientName::Named(self.restarted.get(name).unwrap_or(name).clone())
             }
-            ClientName::Cli | ClientName::Node(_) => prompt.clone(),
+            ClientName::Node(node) => {
+                let swap = |node: Port, &(old, new): &(Port, Port)| match node {
+                    _ if node == old => new,
+                    _ if node == new => old,
+                    _ => node,
+                };
+                ClientName::Node(self.failovers.iter().fold(*node, swap))
+            }
+            ClientName::Cli => ClientName::Cli,
         }
+    }
+
+    fn record_handshake(&mut self, step: &Step) {
+        let Step::Command { client: ClientName::Named(_), args, .. } = step else { return };
+        let is_sent =
+            |name: &&str| args.first().is_some_and(|arg| arg.eq_ignore_ascii_case(name.as_bytes()));
+        if HANDSHAKE.iter().any(is_sent) {
+            self.handshakes.push(step.clone());
+        }
+    }
+
+    /// Repeats the handshakes of the applications, whose connections a failure has closed.
+    pub fn reconnect(&self, session: &mut Session) {
+        for step in &self.handshakes {
+            session.apply(&self.redirected(step));
+        }
+    }
+
+    /// After a failover, moves the prompt and the plain clients of the `old` master to the `new`
+    /// one, as a service address does in production.
+    pub fn follow_failover(&mut self, session: &mut Session, old: Port, new: Port) {
+        let recurring = self.incident.recurring.iter().filter_map(|every| prompt_of(&every.step));
+        let prompts: BTreeSet<ClientName> = recurring.chain(self.prompts.clone()).collect();
+        for prompt in prompts {
+            let world = session.world();
+            let is_bound = world.client(&self.client_of(&prompt)).is_some_and(|(_, client)| {
+                client.kind() == ClientKind::Plain && world.node_at(client.at()) == Some(old)
+            });
+            if let (true, ClientName::Named(name)) = (is_bound, prompt) {
+                self.apply(session, &Step::Client { name, kind: ClientKind::Plain, via: new });
+            }
+        }
+        self.failovers.push((old, new));
+    }
+
+    /// Whether a hidden step names `node`, or the operator has used its prompt.
+    pub fn involves(&self, node: Port) -> bool {
+        self.prompts.contains(&ClientName::Node(node))
+            || self.incident.faults.iter().any(|fault| fault.step.ports().contains(&node))
     }
 
     /// Lets `span` pass, and sends the recurring commands that become due.

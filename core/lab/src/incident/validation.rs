@@ -9,6 +9,7 @@ use hashslot_sim::step::{DiskState, Line, Port, Step};
 
 use super::checks::{Assessment, CheckResult};
 use super::run::{Run, refusal_in};
+use super::start::Start;
 use crate::lesson::{Finding, Incident, IncidentFlaw};
 
 const WAIT: SimDuration = SimDuration::from_secs(120);
@@ -20,8 +21,9 @@ pub fn flaws(session: &mut Session, incident: &Incident) -> Vec<Finding> {
     let of_block = |flaw| Finding::Incident { line: incident.line, flaw };
     found.extend(flaws_of_start(session, &run).into_iter().map(of_block));
     if found.is_empty() {
-        found.extend(needless_repair(session, &run).map(of_block));
-        found.extend(flaws_of_solution(session.clone(), run));
+        let start = Start::new(session, &run);
+        found.extend(needless_repair(session, &run, &start).map(of_block));
+        found.extend(flaws_of_solution(session.clone(), run, &start));
     }
     found
 }
@@ -38,7 +40,7 @@ fn flaws_of_start(session: &Session, run: &Run) -> Vec<IncidentFlaw> {
 }
 
 /// Returns a flaw if the incident can be solved without finding its cause.
-fn needless_repair(session: &Session, run: &Run) -> Option<IncidentFlaw> {
+fn needless_repair(session: &Session, run: &Run, start: &Start) -> Option<IncidentFlaw> {
     type Play = fn(&mut Session, &mut Run);
     let tries: [(IncidentFlaw, Play); 3] = [
         (IncidentFlaw::NoSymptom, |_, _| {}),
@@ -48,7 +50,7 @@ fn needless_repair(session: &Session, run: &Run) -> Option<IncidentFlaw> {
     tries.into_iter().find_map(|(flaw, play)| {
         let (mut session, mut run) = (session.clone(), run.clone());
         play(&mut session, &mut run);
-        Assessment::of(&session, &run).is_solved().then_some(flaw)
+        Assessment::of(&session, &run, start).is_solved().then_some(flaw)
     })
 }
 
@@ -68,7 +70,7 @@ fn restart_everything(session: &mut Session, run: &mut Run) {
     run.wait(session, WAIT_AFTER_RESTART);
 }
 
-fn flaws_of_solution(mut session: Session, mut run: Run) -> Vec<Finding> {
+fn flaws_of_solution(mut session: Session, mut run: Run, start: &Start) -> Vec<Finding> {
     let incident = run.incident.clone();
     for step in &incident.solution {
         if let Some(hint) = refusal_of(&mut session, &mut run, &step.action) {
@@ -82,7 +84,7 @@ fn flaws_of_solution(mut session: Session, mut run: Run) -> Vec<Finding> {
         }
         CheckResult::Passed | CheckResult::Untried => None,
     };
-    lines.zip(Assessment::of(&session, &run).results).filter_map(flaw).collect()
+    lines.zip(Assessment::of(&session, &run, start).results).filter_map(flaw).collect()
 }
 
 /// Performs a line as a learner would, and returns the reason if it is rejected.

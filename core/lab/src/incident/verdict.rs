@@ -1,16 +1,14 @@
 //! The verdict on an incident that has ended, and its wording.
 
-use hashslot_base::{SimDuration, quote_arg};
-use hashslot_sim::Session;
+use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use super::checks::Assessment;
-use super::next_failure::NextFailure;
-use super::run::Run;
+use super::next_failure::{self, NextFailure, TriedFailure};
+use super::settings::{self, SettingFlaw};
+use super::start::Start;
+use super::written::describe_loss;
 use crate::view::counted;
-
-/// The most lost keys that the wording names.
-const NAMED_KEYS_MAX: usize = 5;
 
 /// How an incident went.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,8 +28,14 @@ pub struct Verdict {
     pub steps: u32,
     /// The number of hints used.
     pub hints: u32,
-    /// What the loss of one more node or machine would do.
+    /// The result of the failures in `tried`.
     pub next_failure: NextFailure,
+    /// The failures that were played, in order. They end with the first that it does not survive.
+    pub tried: Vec<TriedFailure>,
+    /// The size of the data of `$ data` that is lost.
+    pub lost_bytes: u64,
+    /// The settings that the learner has left in a bad state.
+    pub settings: Vec<SettingFlaw>,
 }
 
 /// What a learner has spent on an incident.
@@ -44,30 +48,46 @@ pub struct Effort {
 
 impl Verdict {
     /// Returns the verdict on a learner who gives up at this point.
-    pub(super) fn unsolved(
-        (session, run): (&Session, &Run),
-        assessment: &Assessment,
-        effort: Effort,
-    ) -> Verdict {
+    pub(super) fn unsolved(start: &Start, assessment: &Assessment, effort: Effort) -> Verdict {
         let Effort { took, steps, hints } = effort;
+        let Assessment { serves, missing, later: (session, run), .. } = assessment;
+        let (next_failure, tried) = match serves {
+            true => next_failure::try_all(session, run),
+            false => (NextFailure::Unknown, Vec::new()),
+        };
+        // The hazards do not have the writes that a command has deleted.
+        let lost_writes = session.world().hazards().lost().count().max(missing.workload_keys.len());
         Verdict {
             is_solved: false,
-            serves: assessment.serves,
-            lost_keys: assessment.missing.iter().map(|key| quote_arg(key)).collect(),
-            lost_workload_writes: assessment.later.hazards().lost().count() as u64,
+            serves: *serves,
+            lost_keys: missing.quoted_keys(),
+            lost_workload_writes: lost_writes as u64,
             took,
             steps,
             hints,
-            next_failure: NextFailure::of(session, run, assessment),
+            next_failure,
+            tried,
+            lost_bytes: missing.declared_bytes,
+            settings: settings::flaws(session, start),
         }
     }
 
-    /// Returns the four questions in English, each with its answer and whether that is good.
+    /// Whether it is solved, and each answer of [`Verdict::rows`] is good.
+    pub fn is_clean(&self) -> bool {
+        self.is_solved && self.rows().iter().all(|(.., is_good)| *is_good)
+    }
+
+    /// Returns the questions in English, each with its answer and whether that is good.
     pub fn rows(&self) -> Vec<(&'static str, String, bool)> {
-        let losses = self.losses();
+        let losses = describe_loss(&self.lost_keys, self.lost_workload_writes, self.lost_bytes);
+        let tried = next_failure::describe(&self.tried);
         let next = match &self.next_failure {
-            NextFailure::Survives => "Yes.".to_owned(),
-            NextFailure::Fails(why) => format!("No. {why}"),
+            NextFailure::Survives => format!("Yes. {tried}"),
+            NextFailure::Fails(why) => format!("No. {why} {tried}"),
+            NextFailure::Unknown if self.serves => {
+                "This was not tried: the cluster is too large, or does not serve all keys."
+                    .to_owned()
+            }
             NextFailure::Unknown => "This is tried only when it works again.".to_owned(),
         };
         let effort = format!(
@@ -76,24 +96,17 @@ impl Verdict {
             counted(self.steps.into(), "step"),
             counted(self.hints.into(), "hint")
         );
-        let lost = if losses.is_empty() { "None.".into() } else { losses.join(", ") + "." };
+        let lost = if losses.is_empty() { "None.".to_owned() } else { format!("{losses}.") };
+        let settings = match self.settings.is_empty() {
+            true => "None.".to_owned(),
+            false => settings::sentences(&self.settings).join(" "),
+        };
         vec![
             ("Does it work again?", if self.serves { "Yes." } else { "No." }.into(), self.serves),
             ("Which acknowledged writes are missing?", lost, losses.is_empty()),
             ("How long did it take?", effort, self.is_solved),
             ("Does it survive the next failure?", next, self.next_failure == NextFailure::Survives),
+            ("Which of your settings are a risk?", settings, self.settings.is_empty()),
         ]
-    }
-
-    fn losses(&self) -> Vec<String> {
-        let mut losses: Vec<String> = self.lost_keys.iter().take(NAMED_KEYS_MAX).cloned().collect();
-        let others = self.lost_keys.len() - losses.len();
-        if others > 0 {
-            losses.push(counted(others as u64, "more key"));
-        }
-        if self.lost_workload_writes > 0 {
-            losses.push(counted(self.lost_workload_writes, "write") + " of the users");
-        }
-        losses
     }
 }

@@ -1,22 +1,28 @@
 //! The writes that were acknowledged before an incident, and which of them are missing.
 //!
 //! A key is compared with the keyspace of the node that acknowledged its last write, as it was
-//! right after that write. So this works for every data type and command.
+//! right after that write. So this works for every data type and command. Declared data has no
+//! keys, so only its size is compared. A workload overwrites its keys, so they only have to exist.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use bytes::Bytes;
-use hashslot_base::{NodeId, slot_of_key};
+use hashslot_base::{NodeId, Slot, quote_arg, slot_of_key};
 use hashslot_node::{Node, spec_of};
 use hashslot_sim::actor::Process;
+use hashslot_sim::checker::ledger::key_name;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::EventKind;
-use hashslot_sim::step::{Port, Step};
+use hashslot_sim::step::{Port, Step, WorkStep};
 use hashslot_sim::{Session, World};
 use hashslot_store::{Flags, Keyspace, Reply, Value};
 
 use crate::lesson::Incident;
-use crate::view::preview;
+use crate::view::{counted, format_bytes, preview};
+
+/// The most keys that a description names.
+const NAMED_KEYS_MAX: usize = 5;
 
 /// The acknowledged values of the keys that the hidden steps have written.
 #[derive(Clone, Default)]
@@ -28,6 +34,68 @@ pub struct Written {
     kept: BTreeSet<Bytes>,
     /// The keys of the writes in an open transaction.
     queued: Vec<Bytes>,
+    /// The keys that the workload had written when the learner began.
+    workload_keys: Arc<[Bytes]>,
+    /// The size of the declared data that belongs to no key.
+    declared_bytes: u64,
+    /// The keys that have a declared size.
+    big_keys: BTreeSet<Bytes>,
+    /// The keys that their master lacked when the learner began.
+    lost_at_start: Missing,
+}
+
+/// Data that was acknowledged, and that its master lacks.
+#[derive(Clone, Debug, Default)]
+pub struct Missing {
+    /// The keys of the hidden commands.
+    pub keys: BTreeSet<Bytes>,
+    pub workload_keys: BTreeSet<Bytes>,
+    pub declared_bytes: u64,
+}
+
+impl Missing {
+    pub fn is_empty(&self) -> bool {
+        !self.exceeds(&Missing::default())
+    }
+
+    /// Whether more is missing than in `other`, of any kind of data.
+    pub fn exceeds(&self, other: &Missing) -> bool {
+        self.keys.len() > other.keys.len()
+            || self.workload_keys.len() > other.workload_keys.len()
+            || self.declared_bytes > other.declared_bytes
+    }
+
+    pub fn without(&self, other: &Missing) -> Missing {
+        Missing {
+            keys: &self.keys - &other.keys,
+            workload_keys: &self.workload_keys - &other.workload_keys,
+            declared_bytes: self.declared_bytes.saturating_sub(other.declared_bytes),
+        }
+    }
+
+    pub fn quoted_keys(&self) -> Vec<String> {
+        self.keys.iter().map(|key| quote_arg(key)).collect()
+    }
+
+    pub fn describe(&self) -> String {
+        describe_loss(&self.quoted_keys(), self.workload_keys.len() as u64, self.declared_bytes)
+    }
+}
+
+/// Lists lost data, as in `order:1, 3 writes of the users, 2 GB of older data`.
+pub fn describe_loss(keys: &[String], workload_writes: u64, declared_bytes: u64) -> String {
+    let mut parts: Vec<String> = keys.iter().take(NAMED_KEYS_MAX).cloned().collect();
+    let others = keys.len() - parts.len();
+    if others > 0 {
+        parts.push(counted(others as u64, "more key"));
+    }
+    if workload_writes > 0 {
+        parts.push(counted(workload_writes, "write") + " of the users");
+    }
+    if declared_bytes > 0 {
+        parts.push(format_bytes(declared_bytes) + " of older data");
+    }
+    parts.join(", ")
 }
 
 impl Written {
@@ -48,13 +116,29 @@ impl Written {
                 false => self.values.remove(&key),
             };
         }
+        if let Step::Work(WorkStep::Data { key, .. }) = step {
+            self.big_keys.extend(key.clone());
+            self.declared_bytes = self.declared_in(session.world());
+        }
     }
 
-    /// Records the writes of a learner's step. They replace a value, but not one of `keep:`; and a
-    /// deleted key stays missing.
-    pub fn update(&mut self, session: &Session, step: &Step, from: usize) {
+    /// Records the state in which the learner begins. A key whose master is down is not lost yet.
+    pub fn begin(&mut self, world: &World) {
+        let ledger =
+            world.workload().into_iter().flat_map(|(_, workload)| workload.ledger().iter());
+        self.workload_keys = ledger.map(|(number, _)| key_name(number)).collect();
+        let Missing { mut keys, mut workload_keys, .. } = self.missing(world);
+        keys.retain(|key| owner(world, slot_of_key(key)).is_some());
+        workload_keys.retain(|key| owner(world, slot_of_key(key)).is_some());
+        self.lost_at_start = Missing { keys, workload_keys, declared_bytes: 0 };
+    }
+
+    /// Records the writes of a learner's step. They replace a value, but not one of `keep:` or one
+    /// that was `lost` before the step; and a deleted key stays missing.
+    pub fn update(&mut self, session: &Session, step: &Step, from: usize, lost: &BTreeSet<Bytes>) {
         for (key, keyspace) in self.acknowledged(session, step, from) {
-            if keyspace.get_stored(&key).is_some() && !self.kept.contains(&key) {
+            let is_replaceable = !self.kept.contains(&key) && !lost.contains(&key);
+            if is_replaceable && keyspace.get_stored(&key).is_some() {
                 self.values.entry(key).and_modify(|value| *value = keyspace);
             }
         }
@@ -70,7 +154,9 @@ impl Written {
         let world = session.world();
         let Step::Command { client, args, .. } = step else {
             // The replies to redis-cli are not in the trace.
-            let at_owner = |key: Bytes| Some((key.clone(), owner(world, &key)?.keyspace().clone()));
+            let at_owner = |key: Bytes| {
+                Some((key.clone(), owner(world, slot_of_key(&key))?.keyspace().clone()))
+            };
             return keys_written(step).into_iter().filter_map(at_owner).collect();
         };
         let actor = world.client(client).map(|(actor, _)| actor);
@@ -101,12 +187,53 @@ impl Written {
         self.values.contains_key(key.as_bytes())
     }
 
-    /// Returns the keys whose acknowledged value is missing.
-    pub fn missing(&self, world: &World) -> Vec<Bytes> {
+    /// Returns the keys of the hidden commands whose acknowledged value is missing.
+    pub fn missing_keys(&self, world: &World) -> BTreeSet<Bytes> {
         let is_missing = |(key, expected): &(&Bytes, &Keyspace)| {
             !holders(world, key).iter().any(|node| is_same(expected, node.keyspace(), key))
         };
         self.values.iter().filter(is_missing).map(|(key, _)| key.clone()).collect()
+    }
+
+    pub fn missing(&self, world: &World) -> Missing {
+        let is_absent = |key: &&Bytes| {
+            holders(world, key).iter().all(|node| node.keyspace().get_stored(key).is_none())
+        };
+        Missing {
+            keys: self.missing_keys(world),
+            workload_keys: self.workload_keys.iter().filter(is_absent).cloned().collect(),
+            declared_bytes: self.declared_bytes.saturating_sub(self.declared_in(world)),
+        }
+    }
+
+    /// Returns the part of `missing` that was not lost when the learner began.
+    pub fn destroyed(&self, missing: &Missing) -> Missing {
+        missing.without(&self.lost_at_start)
+    }
+
+    /// Returns the keys of `keep:` among `missing`.
+    pub fn kept_among(&self, missing: &Missing) -> BTreeSet<Bytes> {
+        &self.kept & &missing.keys
+    }
+
+    /// Returns the size of the declared data without a key: at each master that serves, and at the
+    /// best replica of each master that is down.
+    fn declared_in(&self, world: &World) -> u64 {
+        let mut shards: BTreeMap<NodeId, u64> = BTreeMap::new();
+        for (_, node) in alive(world) {
+            let is_up = |master| alive(world).any(|(_, other)| other.known_as() == master);
+            let shard = match node.master() {
+                Some(master) if !is_up(master) => master,
+                None if serves(world, node) => node.known_as(),
+                Some(_) | None => continue,
+            };
+            let keyspace = node.keyspace();
+            let of_keys: u64 =
+                self.big_keys.iter().map(|key| keyspace.declared_bytes_of(key)).sum();
+            let bytes = shards.entry(shard).or_default();
+            *bytes = (*bytes).max(keyspace.declared_bytes() - of_keys);
+        }
+        shards.values().sum()
     }
 }
 
@@ -123,28 +250,40 @@ fn keys_written(step: &Step) -> Vec<Bytes> {
 /// Returns the nodes at which a key counts as kept: its owner and a node that imports its slot, or
 /// else every node that has a process.
 fn holders<'a>(world: &'a World, key: &[u8]) -> Vec<&'a Node> {
-    let Some(owner) = owner(world, key) else { return alive(world).collect() };
-    let is_open = |node: &&Node| node.open_slots().any(|(slot, _)| slot == slot_of_key(key));
-    alive(world).filter(is_open).chain([owner]).collect()
+    let (slot, nodes) = (slot_of_key(key), alive(world).map(|(_, node)| node));
+    let Some(owner) = owner(world, slot) else { return nodes.collect() };
+    let is_open = |node: &&Node| node.open_slots().any(|(open, _)| open == slot);
+    nodes.filter(is_open).chain([owner]).collect()
 }
 
-/// Returns the master that serves a key: the one with the best claim to its slot, the one that a
+/// Returns the master that serves a slot: the one with the best claim to it, the one that a
 /// Sentinel names, or the only one.
-fn owner<'a>(world: &'a World, key: &[u8]) -> Option<&'a Node> {
-    let named = alive(world).flat_map(Node::monitored_masters).next();
+fn owner(world: &World, slot: Slot) -> Option<&Node> {
+    let nodes = || alive(world).map(|(_, node)| node);
+    let named = nodes().flat_map(Node::monitored_masters).next();
     let named = named.map(|master| NodeId::at(master.addr));
-    let masters = alive(world).filter(|node| node.is_master() && !node.is_sentinel());
+    let masters = nodes().filter(|node| node.is_master() && !node.is_sentinel());
     let (servers, members): (Vec<&Node>, Vec<&Node>) = masters.partition(|it| it.is_standalone());
-    let claimants = members.into_iter().filter(|node| node.own_slots().contains(slot_of_key(key)));
+    let claimants = members.into_iter().filter(|node| node.own_slots().contains(slot));
     claimants.max_by_key(|node| node.config_epoch()).or_else(|| match servers[..] {
         [only] => Some(only),
         _ => servers.iter().copied().find(|node| Some(node.known_as()) == named),
     })
 }
 
-fn alive(world: &World) -> impl Iterator<Item = &Node> {
-    let servers = world.servers().filter(|(.., it)| !matches!(it.process, Process::Ended));
-    servers.map(|(.., server)| &server.node)
+/// Whether `node` is the owner of any data.
+pub fn serves(world: &World, node: &Node) -> bool {
+    let is_owner = |slot| owner(world, slot).is_some_and(|owner| std::ptr::eq(owner, node));
+    match node.is_standalone() {
+        true => is_owner(slot_of_key(b"")),
+        false => node.own_slots().iter().any(is_owner),
+    }
+}
+
+/// Returns the nodes that have a process.
+pub fn alive(world: &World) -> impl Iterator<Item = (Port, &Node)> {
+    let servers = world.servers().filter(|(.., server)| !matches!(server.process, Process::Ended));
+    servers.map(|(_, port, server)| (port, &server.node))
 }
 
 /// Whether two keyspaces have the same value for `key`. A collection may differ in its encoding.

@@ -1,0 +1,60 @@
+//! The state in which a learner begins, and the outcome of the reference solution from there.
+//!
+//! The solution defines what a repair may cost: a learner may lose as much data, and switch off the
+//! same safeguards. It is played only if a learner's repair has such a cost.
+
+use std::sync::OnceLock;
+
+use hashslot_sim::session::Bookmark;
+use hashslot_sim::{Session, World};
+
+use super::checks::LASTS;
+use super::run::Run;
+use super::written::Missing;
+
+/// The name of the branch that shows the solution.
+const SOLUTION: &str = "a solution";
+
+/// The run after the hidden steps.
+pub struct Start {
+    pub world: World,
+    bookmark: Bookmark,
+    run: Run,
+    solved: OnceLock<Solved>,
+}
+
+/// The outcome of the reference solution.
+pub struct Solved {
+    pub world: World,
+    pub destroyed: Missing,
+}
+
+impl Start {
+    pub fn new(session: &Session, run: &Run) -> Start {
+        let (world, bookmark) = (session.world().clone(), session.bookmark());
+        Start { world, bookmark, run: run.clone(), solved: OnceLock::new() }
+    }
+
+    /// Plays the reference solution on a new branch that forks where the learner began.
+    pub fn play_solution(&self, session: &mut Session) -> Run {
+        let mut run = self.run.clone();
+        session.fork_at(&self.bookmark, SOLUTION);
+        for step in &self.run.incident.solution {
+            if run.refusal(session, &step.action).is_none() {
+                run.perform(session, &step.action);
+            }
+        }
+        run
+    }
+
+    /// Plays the reference solution once, on a copy of `session`.
+    pub fn solved(&self, session: &Session) -> &Solved {
+        self.solved.get_or_init(|| {
+            let mut copy = session.clone();
+            let mut run = self.play_solution(&mut copy);
+            run.wait(&mut copy, LASTS);
+            let destroyed = run.written.destroyed(&run.written.missing(copy.world()));
+            Solved { world: copy.world().clone(), destroyed }
+        })
+    }
+}
