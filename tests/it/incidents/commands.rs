@@ -29,6 +29,28 @@ fn run_plays_the_solution_without_a_person() {
 }
 
 #[test]
+fn run_plays_piped_lines_in_place_of_the_solution() {
+    let folder = with_incident("incident-piped");
+    let run = |flags: &[&str], input: &str| {
+        let output = hashslot(&folder, &[&["run", "t.md"], flags].concat(), input);
+        assert_eq!(code(&output), 0);
+        text(&output.stdout)
+    };
+    let open = run(&[], "# a comment\n\nhint\n7001> ECHO mine\n");
+    for part in ["Read the error.", "\"mine\"", "fails  shop> SET", "The input has ended"] {
+        assert!(open.contains(part), "{part}: {open}");
+    }
+    assert!(!open.contains("maxmemory 0") && !open.contains("The secret cause."), "{open}");
+    let repair = format!("{REPAIR}\n7002> CONFIG REWRITE\n");
+    assert!(run(&[], &repair).contains("The incident is solved.\n"));
+    let later = run(&[], "give up\n7001> ECHO later\n");
+    assert_eq!(later.matches("has ended unsolved").count(), 1);
+    assert!(later.contains("\"later\""), "{later}");
+    assert!(run(&["--json"], "give up\n").contains("\"is_solved\":false"));
+    assert!(run(&["--no-input"], "give up\n").contains("The incident is solved"));
+}
+
+#[test]
 fn commands_for_real_nodes_refuse_an_incident() {
     let folder = with_incident("incident-refused");
     for args in [

@@ -1,6 +1,6 @@
 //! Incidents in the terminal: the user types lines until it is repaired, or gives up.
 //!
-//! In non-interactive mode, the solution is played.
+//! Piped lines are played like typed ones. Without any input, the solution is played.
 
 use hashslot::failure::Failure;
 use hashslot_core::lab::incident::{IncidentRequest, IncidentState, TOOLS};
@@ -13,6 +13,8 @@ use crate::typed;
 
 const HOW: &str = "Type commands, as in 7000> CLUSTER NODES. `help` lists your tools, `hint` \
     gives a hint, `done` says that it is repaired, and `give up` shows the cause.";
+const STILL_OPEN: &str = "The input has ended, and the incident is not solved. The line `give up` \
+    shows the cause, and --no-input plays a solution.";
 
 impl Play {
     /// Plays the incident from its first prose to its debrief.
@@ -25,9 +27,10 @@ impl Play {
         }
         let IncidentState { seed, symptom, checks, .. } = self.incident_state();
         self.screen.show(&Item::Incident { seed, symptom: Prose(symptom), checks })?;
-        match self.learner.is_interactive() {
-            true => self.work_on_incident()?,
-            false => self.play_solution()?,
+        match self.learner.read_piped()? {
+            Some(first) => return self.play_piped(first),
+            None if self.learner.is_interactive() => self.work_on_incident()?,
+            None => self.play_solution()?,
         }
         self.debrief()
     }
@@ -37,21 +40,56 @@ impl Play {
         while self.incident_state().is_open() {
             let seconds = self.incident_state().took.millis() / 1_000;
             self.screen.prompt(&format!("+{seconds} s:"))?;
-            let input = self.read_input()?;
-            // `done` is also an answer to a question of `redis-cli --cluster reshard`.
-            let is_asked = self.player.session().world().is_asked_by_redis_cli();
-            match input {
-                UserInput::Text(text) => match text.as_str() {
-                    "hint" => self.request(IncidentRequest::Hint)?,
-                    "help" => self.list_tools()?,
-                    "done" if !is_asked => self.request(IncidentRequest::Declare)?,
-                    "give up" => self.request(IncidentRequest::GiveUp)?,
-                    line => self.operate(line)?,
-                },
+            match self.read_input()? {
+                UserInput::Text(text) => self.handle_line(&text)?,
                 UserInput::Enter | UserInput::Numbers(_) => self.screen.say(HOW)?,
             }
         }
         Ok(())
+    }
+
+    /// Plays the piped lines. The end of the input counts as `done`; lines after the end of the
+    /// incident run as they do in a finished lesson.
+    fn play_piped(&mut self, first: (usize, String)) -> Result<(), Failure> {
+        let (mut next, mut is_declared) = (Some(first), false);
+        while let Some((number, text)) = next {
+            self.show_step(number, &text)?;
+            let before = self.incident_state();
+            if before.is_open() {
+                self.handle_line(&text)?;
+                is_declared = self.incident_state().declarations > before.declarations;
+                self.debrief()?;
+            } else {
+                self.do_line(&text)?;
+            }
+            next = self.learner.read_piped()?;
+        }
+        if self.incident_state().is_open() && !is_declared {
+            self.request(IncidentRequest::Declare)?;
+            self.debrief()?;
+        }
+        if self.incident_state().is_open() {
+            self.screen.say(STILL_OPEN)?;
+            return Err(Failure::Left);
+        }
+        Ok(())
+    }
+
+    fn handle_line(&mut self, text: &str) -> Result<(), Failure> {
+        // `done` is also an answer to a question of `redis-cli --cluster reshard`.
+        let is_asked = self.player.session().world().is_asked_by_redis_cli();
+        match text {
+            "hint" => self.request(IncidentRequest::Hint),
+            "help" => self.list_tools(),
+            "done" if !is_asked => self.request(IncidentRequest::Declare),
+            "give up" => self.request(IncidentRequest::GiveUp),
+            line => self.operate(line),
+        }
+    }
+
+    fn show_step(&mut self, line: usize, text: &str) -> Result<(), Failure> {
+        let elapsed_us = self.player.session().world().elapsed().micros();
+        Ok(self.screen.show(&Item::Step { line, elapsed_us, text: text.to_owned() })?)
     }
 
     fn list_tools(&mut self) -> Result<(), Failure> {
@@ -63,9 +101,8 @@ impl Play {
     fn play_solution(&mut self) -> Result<(), Failure> {
         let solution = self.lesson.incident().map(|incident| incident.solution.clone());
         for step in solution.into_iter().flatten() {
-            let elapsed_us = self.player.session().world().elapsed().micros();
             let text = step.action.to_string();
-            self.screen.show(&Item::Step { line: step.line, elapsed_us, text: text.clone() })?;
+            self.show_step(step.line, &text)?;
             self.operate(&text)?;
         }
         self.request(IncidentRequest::Declare)?;
@@ -98,6 +135,7 @@ impl Play {
         Ok(self.screen.show(&item)?)
     }
 
+    /// Shows the debrief, if the incident has ended.
     fn debrief(&mut self) -> Result<(), Failure> {
         let Some(debrief) = self.incident_state().debrief else { return Ok(()) };
         let faults = debrief.faults.into_iter().map(|fault| fault.step).chain(debrief.recurring);

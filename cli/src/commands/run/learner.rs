@@ -6,10 +6,22 @@ use hashslot::failure::Failure;
 
 use crate::typed;
 
+/// The number of empty lines in a row that end piped input, because `yes ""` never does.
+const EMPTY_LINES_MAX: usize = 1_000;
+
 /// The source of answers: a user's input stream, or none in non-interactive mode.
 pub enum Learner {
     NonInteractive,
     Interactive(Box<dyn BufRead>),
+    /// Input from a pipe or a file. It answers no question; only an incident reads it.
+    Piped(PipedLines),
+}
+
+/// The lines of a pipe or a file.
+pub struct PipedLines {
+    input: Box<dyn BufRead>,
+    /// The number of lines that were read.
+    count: usize,
 }
 
 /// A parsed line of user input.
@@ -26,6 +38,29 @@ impl Learner {
         Learner::Interactive(Box::new(io::stdin().lock()))
     }
 
+    pub fn piped() -> Learner {
+        Learner::Piped(PipedLines { input: Box::new(io::stdin().lock()), count: 0 })
+    }
+
+    /// Reads the next piped line that is neither empty nor a comment, with its number. Returns
+    /// `None` at the end, and `Failure::Left` on `q`.
+    pub fn read_piped(&mut self) -> Result<Option<(usize, String)>, Failure> {
+        let Learner::Piped(PipedLines { input, count }) = self else { return Ok(None) };
+        for _ in 0..EMPTY_LINES_MAX {
+            let number = *count + 1;
+            let line = match read_continued(input, count) {
+                Err(Failure::Left) => break,
+                line => line?,
+            };
+            match line.trim() {
+                text if is_quit(text) => return Err(Failure::Left),
+                text if text.is_empty() || text.starts_with('#') => {}
+                text => return Ok(Some((number, text.to_owned()))),
+            }
+        }
+        Ok(None)
+    }
+
     pub fn is_interactive(&self) -> bool {
         matches!(self, Learner::Interactive(_))
     }
@@ -33,16 +68,27 @@ impl Learner {
     /// Reads one line of input. Returns `Failure::Left` on end of input or `q`.
     pub fn read(&mut self) -> Result<UserInput, Failure> {
         let Learner::Interactive(input) = self else { return Ok(UserInput::Enter) };
-        let mut line = read_line(input)?;
-        while typed::is_continued(&line) {
-            line = typed::joined(&line, &read_line(input)?);
-        }
-        match line.trim() {
+        match read_continued(input, &mut 0)?.trim() {
             "" => Ok(UserInput::Enter),
-            "q" | "quit" | "exit" => Err(Failure::Left),
+            text if is_quit(text) => Err(Failure::Left),
             text => Ok(parse_input(text)),
         }
     }
+}
+
+fn is_quit(text: &str) -> bool {
+    matches!(text, "q" | "quit" | "exit")
+}
+
+/// Reads a line and those that continue it, and adds their number to `count`.
+fn read_continued(input: &mut dyn BufRead, count: &mut usize) -> Result<String, Failure> {
+    let mut line = read_line(input)?;
+    *count += 1;
+    while typed::is_continued(&line) {
+        line = typed::joined(&line, &read_line(input)?);
+        *count += 1;
+    }
+    Ok(line)
 }
 
 fn read_line(input: &mut dyn BufRead) -> Result<String, Failure> {

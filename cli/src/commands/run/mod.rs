@@ -39,6 +39,7 @@ Examples:
   hashslot run 8 --profile valkey-9  with the rules of another server
   hashslot run 8 --json              for programs, one JSON object per line
   hashslot run my-old-name --seed 2  an incident, with its fault at other nodes
+  hashslot run my-old-name < steps   an incident, with your lines in place of its solution
   hashslot run record.session        a run that was saved or recorded, to its end
 
 During the lesson, Enter continues and q quits. When it waits, you can type lines of your own:
@@ -62,7 +63,7 @@ pub struct RunArgs {
     /// For an incident: another number moves the fault to other nodes
     #[arg(long, value_name = "SEED")]
     seed: Option<u32>,
-    /// Play to the end without asking, as when standard input is not a terminal
+    /// Play to the end without reading standard input; an incident plays its solution
     #[arg(long)]
     no_input: bool,
     /// Print one JSON object per line, without asking
@@ -97,8 +98,11 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
         true => Screen::Json,
         false => Screen::text(Terminal::stdout()),
     };
-    let is_alone = args.no_input || args.json || !io::stdin().is_terminal();
-    let learner = if is_alone { Learner::NonInteractive } else { Learner::at_terminal() };
+    let learner = match io::stdin().is_terminal() {
+        false if !args.no_input => Learner::piped(),
+        true if !args.no_input && !args.json => Learner::at_terminal(),
+        _ => Learner::NonInteractive,
+    };
     let lesson = Arc::new(lesson);
     let player = match args.seed {
         None => Player::new(lesson),
