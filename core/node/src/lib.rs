@@ -33,6 +33,7 @@ pub use cluster::{
     CorruptNodesConf, Exchanged, GossipPick, Linked, NodesConf, Open, Opinion, PeerIdx, PeerView,
     Role, Round, sample_gossip_entries, sample_ping_target,
 };
+pub use cluster::{MigrationPhase, MigrationStatus, migration_statuses};
 pub use io::alert::{Alert, Figure, Signal};
 pub use io::bus_message::{
     Announced, Body, Gossip, Header, Health, Kind, Manual, Message, Publication, SharedMessage,

@@ -35,6 +35,7 @@ mod world;
 
 pub use bootstrap::Setup;
 pub use client::Client;
+pub use client::pending::pending_endpoint;
 pub use client::workload::Workload;
 pub use error::Error;
 pub use event::{Event, EventKind};

@@ -18,6 +18,7 @@
 
 pub(crate) mod io;
 pub(crate) mod links;
+pub(crate) mod pending;
 mod push;
 mod redirect;
 mod request;

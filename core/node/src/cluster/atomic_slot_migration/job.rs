@@ -1,10 +1,11 @@
 //! Slot migration jobs, on the source or the target.
 
 use bytes::Bytes;
-use hashslot_base::{ConnId, NodeId, Slot, slot_of_key};
+use hashslot_base::{ConnId, NodeId, Slot, SlotRange, slot_of_key};
 use hashslot_store::Reply;
 
 use super::SYNCSLOTS;
+use crate::cluster::{MigrationPhase, MigrationStatus};
 
 /// The number of jobs kept in the history (`cluster-slot-migration-log-max-len`).
 const LOG_MAX_LEN: usize = 1_000;
@@ -188,6 +189,27 @@ impl Jobs {
             return Some("import");
         }
         under_way.next().map(|_| "export")
+    }
+
+    /// The status of each job, newest first.
+    pub(in crate::cluster) fn statuses(&self) -> impl Iterator<Item = MigrationStatus> + '_ {
+        self.list.iter().map(|job| MigrationStatus {
+            slots: job.ranges.iter().map(|&(first, last)| SlotRange { first, last }).collect(),
+            source: job.source,
+            target: job.target,
+            phase: match job.state {
+                State::Connecting | State::Authenticating | State::Establishing => {
+                    MigrationPhase::Starting
+                }
+                State::Receiving => MigrationPhase::Copying,
+                State::FailoverGranted => MigrationPhase::Handover,
+                State::Success => MigrationPhase::Done,
+                State::Cancelled => MigrationPhase::Cancelled,
+                State::Failed => MigrationPhase::Failed,
+            },
+            retries: 0,
+            ended_ms: job.state.is_finished().then_some(job.updated_s * 1_000),
+        })
     }
 
     pub(super) fn add(&mut self, job: Job) {

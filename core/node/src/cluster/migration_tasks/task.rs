@@ -3,6 +3,8 @@
 use hashslot_base::{ConnId, NodeId, Slot, SlotSet};
 use hashslot_store::Reply;
 
+use crate::cluster::{MigrationPhase, MigrationStatus};
+
 #[derive(Clone, Debug)]
 pub(super) struct Task {
     pub id: NodeId,
@@ -166,6 +168,27 @@ impl Tasks {
     /// The current task, then the finished ones.
     pub(super) fn all(&self) -> impl Iterator<Item = &Task> {
         self.current.as_ref().into_iter().chain(&self.archived)
+    }
+
+    /// The status of each task, newest first.
+    pub(in crate::cluster) fn statuses(&self) -> impl Iterator<Item = MigrationStatus> + '_ {
+        self.all().map(|task| MigrationStatus {
+            slots: task.slots.ranges(),
+            source: task.source,
+            target: task.target,
+            phase: match task.state {
+                State::Connecting | State::Authenticating | State::Greeting | State::Announcing => {
+                    MigrationPhase::Starting
+                }
+                State::Receiving | State::Sending => MigrationPhase::Copying,
+                State::HandedOver => MigrationPhase::Handover,
+                State::Completed => MigrationPhase::Done,
+                State::Cancelled => MigrationPhase::Cancelled,
+                State::Failed => MigrationPhase::Failed,
+            },
+            retries: task.retries,
+            ended_ms: task.ended_ms,
+        })
     }
 
     /// The current task, if it has this operation and runs on this connection.
