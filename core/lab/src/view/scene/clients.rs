@@ -1,15 +1,18 @@
 //! The clients layer: each client's state, derived from its own commands and replies.
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, SimDuration, Time, quote_arg, slot_of_key};
+use hashslot_base::{ActorId, SimDuration, SlotRange, Time, quote_arg, slot_of_key};
 use hashslot_sim::client::{Client, ClientNote};
 use hashslot_sim::event::EventKind;
+use hashslot_sim::pending_endpoint;
 use hashslot_sim::step::{ClientKind, ClientName, Port};
 use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
+use super::addresses::{self, Reach};
 use super::history::{Outcome, SentCommand};
 use super::messages::command_text;
+use super::slot_cache::{self, MapEntry};
 use super::{Context, Subject};
 use crate::view::preview::quoted;
 use crate::view::{SlotArc, owner_in};
@@ -45,6 +48,14 @@ pub struct ClientCard {
     pub lock: Option<HeldLock>,
     /// The ACL user that the client authenticated as.
     pub user: Option<String>,
+    /// Whether the client is in the outer network, which reaches only published ports.
+    pub is_outside: bool,
+    /// The address or the node that the client uses and cannot reach.
+    pub unreachable: Option<String>,
+    /// The ranges for which `map` does not lead to the owner.
+    pub stale_slots: Vec<SlotRange>,
+    /// The entry of `map` that the client has used last.
+    pub map_entry: Option<MapEntry>,
 }
 
 /// The kind of client that a card represents.
@@ -95,6 +106,8 @@ pub struct Access {
     pub clients_max: Option<u64>,
     /// The announced hostname, IP address or port.
     pub announces: Option<String>,
+    /// The hosts that reach the node at the announced address, or else at its own.
+    pub reach: Reach,
 }
 
 /// The name of the card of [`ClientRole::Prompt`].
@@ -115,6 +128,7 @@ pub(super) fn access(context: &Context, node: &Subject) -> Access {
         users: node.gauges.users.iter().map(|user| quote_arg(user)).collect(),
         clients_max: Some(config.clients_max)
             .filter(|&max| max != hashslot_node::Config::default().clients_max),
+        reach: addresses::announced_reach(context, node),
         announces: match (host, port) {
             (Some(host), Some(port)) => Some(format!("{host}:{port}")),
             (Some(host), None) => Some(host.clone()),
@@ -185,15 +199,24 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
     let last = calls.last();
     let pending = last.filter(|call| matches!(call.outcome, Outcome::Pending));
     let waits_for = pending.map(|it| (command_text(it.args), context.world.now().since(it.at)));
+    let is_aware = client.kind() == ClientKind::Aware;
+    let endpoint = pending_endpoint(client).or((!is_aware).then(|| client.at()));
+    let stale_slots = slot_cache::stale_ranges(context, client);
     let mut card = ClientCard {
         name: card_name(context, actor),
         role,
-        node: match (client.kind(), last) {
-            (ClientKind::Aware, Some(call)) => Some(call.node),
-            _ => Some(context.port_at(client.at(), Time::MAX)),
+        node: match last.filter(|_| is_aware) {
+            Some(call) => Some(call.node),
+            None => addresses::listener(context, actor, client.at())
+                .and_then(|node| context.port_of(node)),
         },
         last_call: last.map_or(0, |call| call.position),
-        is_map_stale: !map.is_empty() && map.iter().chain(&context.stage.ring).any(differs),
+        is_map_stale: !stale_slots.is_empty()
+            || !map.is_empty() && map.iter().chain(&context.stage.ring).any(differs),
+        is_outside: addresses::is_outside(context, actor),
+        unreachable: endpoint.and_then(|to| addresses::unreachable(context, actor, to)),
+        stale_slots,
+        map_entry: slot_cache::entry(context, actor, client),
         waits_for: waits_for.filter(|&(_, waited)| waited >= WAIT_MIN),
         map,
         ..ClientCard::default()

@@ -1,7 +1,7 @@
 //! An index of the events that a scene reads, so that no frame scans the whole trace.
 
 use hashslot_base::{ActorId, NodeId};
-use hashslot_node::{Fact, Reassignment};
+use hashslot_node::{Fact, Reassignment, Work};
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::Step;
@@ -86,6 +86,8 @@ fn is_indexed(fact: &Fact) -> bool {
             | Fact::FailoverTimedOut { .. }
             | Fact::BecameMaster { .. }
             | Fact::BecameReplica { .. }
+            | Fact::FullSyncStarted { .. }
+            | Fact::Work(Work::ReplicaOverflowed { .. })
             | Fact::FullSyncDone { .. }
             | Fact::PartialSyncDone { .. }
             | Fact::PeerForgotten { .. }

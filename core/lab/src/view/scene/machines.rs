@@ -1,5 +1,10 @@
 //! The machines layer: the address, the machine and the zone of each node.
 
+use std::net::Ipv4Addr;
+
+use hashslot_base::{ActorId, Time};
+use hashslot_sim::event::{EventKind, Lifecycle};
+use hashslot_sim::step::Port;
 use serde::{Deserialize, Serialize};
 
 use super::{Context, DETAILED_NODES_MAX};
@@ -15,6 +20,10 @@ pub struct Location {
     pub machine: Option<String>,
     /// The name of the machine's zone, if it has one.
     pub zone: Option<String>,
+    /// The IP address and port of the outer network that lead to the node, if it is published.
+    pub published: Option<(Ipv4Addr, u16)>,
+    /// The IP address before the node's last restart, and the present one, if they differ.
+    pub moved: Option<(Ipv4Addr, Ipv4Addr)>,
 }
 
 pub(super) fn of(context: &Context) -> Vec<Location> {
@@ -29,7 +38,19 @@ pub(super) fn of(context: &Context) -> Vec<Location> {
             address: format!("{}:{}", addr.ip, addr.port),
             machine: placement.machine_of(port).map(ToString::to_string),
             zone: placement.zone_of(port).map(ToString::to_string),
+            published: world.network().paths().published(actor),
+            moved: former_ip(context, actor, port).filter(|&ip| ip != addr.ip).zip(Some(addr.ip)),
         })
     });
     locations.collect()
+}
+
+/// Returns the IP address that a node had before its process last started.
+fn former_ip(context: &Context, actor: ActorId, node: Port) -> Option<Ipv4Addr> {
+    let directory = Some(context.world.directory()).filter(|directory| !directory.is_plain())?;
+    let (_, started) = context.history.facts.iter().rfind(|(_, event)| {
+        event.id.owner == actor && matches!(event.kind, EventKind::Life(Lifecycle::Started))
+    })?;
+    let ip = directory.ip_at(node, Time::from_micros(started.at.micros().checked_sub(1)?));
+    directory.history().any(|(holder, had)| holder == node && *had.ip() == ip).then_some(ip)
 }

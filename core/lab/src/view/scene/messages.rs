@@ -2,16 +2,17 @@
 
 use bytes::Bytes;
 use hashslot_base::{ActorId, NodeId, SimDuration, quote_arg};
-use hashslot_node::{Fact, Kind, Signal};
+use hashslot_node::{Fact, Kind, Signal, Work};
 use hashslot_sim::client::{ClientNote, Endpoint, Failure, Redirect};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::event::{Event, EventKind, PacketSummary, ReplicationPart};
+use hashslot_sim::pending_endpoint;
 use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
-use super::Context;
 use super::clients::card_name;
 use super::replies::reply_text;
+use super::{Context, addresses};
 use crate::view::events::shortened;
 use crate::view::preview::texts;
 
@@ -64,6 +65,8 @@ pub enum MessageKind {
     Vote,
     /// A message on the replication link.
     Replication,
+    /// A connection from the outer network to an address that is not published.
+    Unreachable,
 }
 
 const MESSAGES_MAX: usize = 4;
@@ -116,9 +119,11 @@ fn of_exchange(context: &Context) -> Vec<Message> {
                 messages.push(Message { position, from: client, to, kind, text });
                 continue;
             }
-            ClientNote::Redirected { kind, slot, to, .. } => {
+            ClientNote::Redirected { kind, slot, to, host, .. } => {
                 let Some((node, _)) = asked else { continue };
                 let word = if *kind == Redirect::Moved { "MOVED" } else { "ASK" };
+                let named = host.as_ref().map(|host| format!("{host}:{}", to.port()));
+                let to = named.unwrap_or_else(|| to.to_string());
                 (node, MessageKind::Redirect, format!("{word} {slot} {to}"))
             }
             ClientNote::Answered { node, reply, .. } => {
@@ -132,6 +137,11 @@ fn of_exchange(context: &Context) -> Vec<Message> {
             ClientNote::CacheRefreshed { from, .. } => {
                 (port(from), MessageKind::Reply, "map of the slots".to_owned())
             }
+            ClientNote::Failed { node, .. } if !is_routable(context, event.id.owner, *node) => {
+                messages.retain(|message| message.kind != MessageKind::Unreachable);
+                messages.push(unreachable(context, position, event.id.owner, *node));
+                continue;
+            }
             ClientNote::Failed { node, how, .. } => {
                 (port(node), MessageKind::Error, failure_text(*how).to_owned())
             }
@@ -142,7 +152,29 @@ fn of_exchange(context: &Context) -> Vec<Message> {
         messages.retain(|it| (it.kind, &it.from, &it.text) != (MessageKind::Error, &from, &text));
         messages.push(Message { position, from, to: client, kind, text });
     }
+    let blocked = exchange.last().and_then(|&(position, event)| {
+        let (name, actor) = context.world.clients().iter().find(|(_, id)| *id == event.id.owner)?;
+        let to = pending_endpoint(context.world.client(name)?.1)?;
+        let position = messages.last().map_or(position, |last| last.position);
+        (!is_routable(context, *actor, to)).then(|| unreachable(context, position, *actor, to))
+    });
+    messages.extend(blocked);
     messages
+}
+
+/// Whether a connection to `to` gets into the inner network.
+fn is_routable(context: &Context, client: ActorId, to: Endpoint) -> bool {
+    addresses::listener(context, client, to).is_some() || !addresses::is_outside(context, client)
+}
+
+fn unreachable(context: &Context, position: usize, client: ActorId, to: Endpoint) -> Message {
+    Message {
+        position,
+        from: Party::Client(card_name(context, client)),
+        to: Party::Node(context.port_at(to, context.world.now())),
+        kind: MessageKind::Unreachable,
+        text: format!("no way to {}", to.ip()),
+    }
 }
 
 /// Formats a command with ports in place of node ids.
@@ -208,6 +240,12 @@ fn of_shown_fact(context: &Context) -> Vec<Message> {
             let (kind, text) = (MessageKind::Vote, "vote".to_owned());
             let pair = from.zip(to).filter(|(from, to)| from != to);
             Vec::from_iter(pair.map(|(from, to)| Message { position, from, to, kind, text }))
+        }
+        Fact::Work(Work::ReplicaOverflowed { replica, .. }) => {
+            let to = Party::Node(context.port_at(endpoint_of(*replica), event.at));
+            let (kind, text) = (MessageKind::Replication, "buffer full: start again".to_owned());
+            let from = context.port_of(event.id.owner).map(Party::Node);
+            Vec::from_iter(from.map(|from| Message { position, from, to, kind, text }))
         }
         fact => Vec::from_iter(causing_message(context, position, event, Some(fact))),
     }

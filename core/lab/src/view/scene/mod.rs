@@ -3,6 +3,7 @@
 //! [`Stage`] has the nodes, their roles and their slots. The scene adds one view per layer. Each
 //! reads the world at the shown moment and the recent events before it; none changes anything.
 
+mod addresses;
 mod channels;
 mod clients;
 mod disk;
@@ -12,31 +13,38 @@ mod keys;
 mod machines;
 mod memory;
 mod messages;
+mod moves;
 mod opinions;
 mod replication;
 mod replies;
 mod shards;
+mod slot_cache;
 #[cfg(test)]
 mod tests;
 
 use serde::{Deserialize, Serialize};
 
+pub use addresses::{Reach, WrongAddress};
 pub use channels::{Channels, ConsumerGroup};
 pub use clients::{Access, ClientCard, ClientRole, HeldLock, LocalCopy};
 pub use disk::{Disk, File};
+pub use hashslot_node::MigrationPhase;
 pub(super) use journal::Journal;
 pub use keys::{KeyChip, KeyFocus, KeyState, Keys, OpenSlot};
 pub use machines::Location;
 pub use memory::Memory;
 pub use messages::{Message, MessageKind, Party};
+pub use moves::AtomicMove;
 pub use opinions::{Candidacy, Opinions, Vote};
 pub use replication::{Link, Replication, Resync};
+pub use slot_cache::MapEntry;
 
-use hashslot_base::Time;
+use hashslot_base::{ActorId, Time};
 use hashslot_node::{Gauges, WorkStatus};
 use hashslot_sim::World;
 use hashslot_sim::actor::Server;
 use hashslot_sim::client::Endpoint;
+use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
 
 use super::stage::Ports;
@@ -62,6 +70,8 @@ pub struct Scene {
     pub lost_writes: Vec<usize>,
     /// Where each node runs. Empty above [`DETAILED_NODES_MAX`] nodes if none has been placed.
     pub locations: Vec<Location>,
+    /// The atomic slot migrations that are running, or have just ended.
+    pub moves: Vec<AtomicMove>,
 }
 
 /// The layers of one node.
@@ -85,6 +95,8 @@ pub struct NodeScene {
     pub work: WorkStatus,
     /// The channels layer: Pub/Sub and consumer groups.
     pub channels: Channels,
+    /// The peers for which the node has an address that does not lead to them.
+    pub wrong_addresses: Vec<WrongAddress>,
 }
 
 /// The largest cluster for which per-node layers are computed; larger ones have no room to display
@@ -101,6 +113,7 @@ struct Context<'a> {
 
 /// The node that a layer describes.
 struct Subject<'a> {
+    actor: ActorId,
     port: u16,
     server: &'a Server,
     gauges: Gauges,
@@ -137,6 +150,7 @@ pub fn scene(
         focus: keys::focus(&context),
         messages: messages::of(&context),
         locations: machines::of(&context),
+        moves: moves::of(&context),
         lost_writes: followed.lost.iter().map(|write| write.position).collect(),
     }
 }
@@ -147,8 +161,8 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
     }
     let is_seen = |port: u16| context.stage.seen_by.is_none_or(|viewer| viewer == port);
     let servers = context.world.servers().filter(|(_, port, _)| is_seen(port.number()));
-    let node = |(_, port, server): (_, hashslot_sim::step::Port, &Server)| {
-        let subject = Subject { port: port.number(), server, gauges: server.node.gauges() };
+    let node = |(actor, port, server): (_, Port, &Server)| {
+        let subject = Subject { actor, port: port.number(), server, gauges: server.node.gauges() };
         let keys = keys::of(context, followed, &subject);
         NodeScene {
             port: subject.port,
@@ -159,6 +173,7 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
             memory: memory::of(&subject),
             work: context.with_names(context.world.work_status(server)),
             channels: channels::of(followed, &subject),
+            wrong_addresses: addresses::wrong(context, &subject),
             keys,
         }
     };
@@ -184,7 +199,7 @@ impl<'a> Context<'a> {
         status
     }
 
-    fn port_of(&self, actor: hashslot_base::ActorId) -> Option<u16> {
+    fn port_of(&self, actor: ActorId) -> Option<u16> {
         self.world.servers().find(|(known, ..)| *known == actor).map(|(_, port, _)| port.number())
     }
 }

@@ -1,7 +1,9 @@
 //! The replication layer: offsets, lag, the backlog, and the kind of the last resync.
 
 use hashslot_base::SimDuration;
-use hashslot_node::{Fact, LinkPhase};
+use hashslot_node::{Fact, LinkPhase, Work};
+use hashslot_sim::directory::endpoint_of;
+use hashslot_sim::event::{EventKind, Lifecycle};
 use serde::{Deserialize, Serialize};
 
 use super::{Context, Subject};
@@ -19,6 +21,10 @@ pub struct Replication {
     pub link: Option<Link>,
     /// A resync that has just ended.
     pub resync: Option<Resync>,
+    /// The full resyncs that this replica has begun since one last succeeded.
+    pub sync_attempts: u32,
+    /// How often its master has dropped it in that time, because the output buffer was full.
+    pub overflows: u32,
 }
 
 /// The state of a replica's link to its master.
@@ -59,8 +65,7 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Replication {
         Some(LinkPhase::Sync) => Link::Syncing,
         _ => Link::Down,
     });
-    let actor = context.world.servers().find(|(_, port, _)| port.number() == subject.port);
-    let facts = actor.map(|(actor, ..)| context.history.facts_of(actor)).unwrap_or_default();
+    let facts = context.history.facts_of(subject.actor);
     let recent = facts.iter().rev().take_while(|(event, _)| {
         event.at > context.world.origin() && context.world.now().since(event.at) < RESYNC_SHOWN
     });
@@ -69,11 +74,46 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Replication {
         Fact::PartialSyncDone { .. } => Some(Resync::Partial),
         _ => None,
     });
+    let (sync_attempts, overflows) = link.map_or((0, 0), |_| attempts(context, subject));
     Replication {
+        sync_attempts,
+        overflows,
         offset,
         backlog: (subject.gauges.backlog_bytes, node.config().repl_backlog_bytes),
         are_writes_paused: subject.gauges.are_writes_paused,
         link,
         resync,
     }
+}
+
+/// Counts a replica's full resyncs and the overflows of its buffer, since its last good resync.
+fn attempts(context: &Context, replica: &Subject) -> (u32, u32) {
+    let (mut attempts, mut overflows, mut is_dropped) = (0, 0, false);
+    for (_, event) in &context.history.facts {
+        let is_own = event.id.owner == replica.actor;
+        let is_about = |addr| context.port_at(endpoint_of(addr), event.at) == replica.port;
+        match &event.kind {
+            EventKind::Life(Lifecycle::Started) if is_own => (attempts, overflows) = (0, 0),
+            EventKind::Fact(fact) => match **fact {
+                Fact::FullSyncStarted { replica, .. } if is_about(replica) => {
+                    (attempts, is_dropped) = (attempts + 1, false);
+                }
+                Fact::Work(Work::ReplicaOverflowed { replica, .. }) if is_about(replica) => {
+                    (overflows, is_dropped) = (overflows + 1, true);
+                }
+                // A replica that is dropped while it loads finishes the load, and must start again.
+                Fact::FullSyncDone { .. } if is_dropped => {}
+                Fact::FullSyncDone { .. }
+                | Fact::PartialSyncDone { .. }
+                | Fact::BecameReplica { .. }
+                    if is_own =>
+                {
+                    (attempts, overflows) = (0, 0);
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+    (attempts, overflows)
 }

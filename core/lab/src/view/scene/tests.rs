@@ -1,16 +1,27 @@
 //! Tests of the scene's layers after short runs.
 
+use hashslot_node::Version;
 use hashslot_sim::bootstrap::Setup;
+use hashslot_sim::client::Redirect;
 use hashslot_sim::session::Session;
 use hashslot_sim::step::Step;
 
 use super::*;
-use crate::view::stage;
+use crate::view::{owner_in, stage};
 
 /// Returns the scene after the steps `lines`, in a cluster of three masters with one replica each.
 fn after(lines: &[&str]) -> Scene {
     let mut setup = Setup::default();
     setup.config.node_timeout_ms = 2_000;
+    after_in(setup, lines)
+}
+
+/// Like [`after`], with each node at an address of its own, from 192.0.2.11.
+fn after_in_pods(lines: &[&str]) -> Scene {
+    after_in(Setup { address: "192.0.2.11:6379".parse().ok(), ..Setup::default() }, lines)
+}
+
+fn after_in(setup: Setup, lines: &[&str]) -> Scene {
     let mut session = Session::new(setup);
     for line in ["$ run until 7005 linked to 7002"].iter().chain(lines) {
         session.apply(&Step::parse(line).unwrap());
@@ -130,7 +141,156 @@ fn the_map_of_an_aware_client_is_stale_after_a_failover() {
     let before = ["$ client app aware via 7000", "app> GET foo"];
     assert!(!client(&after(&before), "app").is_map_stale);
     let lines = [&before[..], &["7005> CLUSTER FAILOVER", "$ run 1s"]].concat();
-    assert!(client(&after(&lines), "app").is_map_stale);
+    let scene = after(&lines);
+    assert!(client(&scene, "app").is_map_stale);
+    assert_eq!(stale_slots(&scene), ["10923-16383"]);
+}
+
+fn stale_slots(scene: &Scene) -> Vec<String> {
+    client(scene, "app").stale_slots.iter().map(ToString::to_string).collect()
+}
+
+#[test]
+fn ask_leaves_the_map_of_a_client_and_moved_corrects_it() {
+    let lines = [
+        "$ client app aware via 7000",
+        "7000> CLUSTER SETSLOT 12182 IMPORTING <id 7002>",
+        "7002> CLUSTER SETSLOT 12182 MIGRATING <id 7000>",
+        "app> GET foo",
+        "7000> CLUSTER SETSLOT 12182 NODE <id 7000>",
+        "$ run until 7002 sees 7000 own 12182",
+        "app> GET foo",
+    ];
+    let entry = |count: usize| {
+        let scene = after(&lines[..count]);
+        let (app, entry) = (client(&scene, "app"), client(&scene, "app").map_entry.unwrap());
+        (entry.redirect, owner_in(&app.map, entry.slot), stale_slots(&scene))
+    };
+    assert_eq!(entry(4), (Some(Redirect::Ask), Some(7002), vec![]));
+    assert_eq!(entry(6), (None, Some(7002), vec!["12182".to_owned()]));
+    assert_eq!(entry(7), (Some(Redirect::Moved), Some(7000), vec![]));
+}
+
+#[test]
+fn a_map_with_the_old_address_of_an_owner_is_stale() {
+    let scene = after_in_pods(&[
+        "$ client app aware via 7000",
+        "app> GET foo",
+        "$ kill 7002",
+        "$ restart 7002 at 192.0.2.50",
+    ]);
+    assert!(client(&scene, "app").is_map_stale);
+    assert_eq!(stale_slots(&scene), ["10923-16383"]);
+}
+
+#[test]
+fn a_client_outside_is_not_connected_to_an_inner_address() {
+    let lines = [
+        "$ publish 7000 at 203.0.113.1:7000",
+        "$ client laptop follow via 7000 outside",
+        "laptop> GET foo",
+    ];
+    let before = after_in_pods(&lines[..2]);
+    let laptop = client(&before, "laptop");
+    assert_eq!((laptop.is_outside, laptop.node, &laptop.unreachable), (true, Some(7000), &None));
+    assert_eq!(before.location(7000).unwrap().published, Some(([203, 0, 113, 1].into(), 7000)));
+
+    let scene = after_in_pods(&lines);
+    let laptop = client(&scene, "laptop");
+    assert_eq!((laptop.node, laptop.unreachable.as_deref()), (None, Some("192.0.2.13:6379")));
+    let last = scene.messages.last().unwrap();
+    assert_eq!((last.kind, &*last.text), (MessageKind::Unreachable, "no way to 192.0.2.13"));
+}
+
+#[test]
+fn a_client_cannot_reach_a_closed_port() {
+    let scene = after(&["$ client app plain via 7002", "app> PING", "$ close 7002 client"]);
+    let app = client(&scene, "app");
+    assert_eq!((app.is_outside, app.unreachable.as_deref()), (false, Some("7002")));
+}
+
+#[test]
+fn an_announced_address_is_published_or_leads_nowhere() {
+    let reach = |ip: &str| {
+        let announce = format!("7000> CONFIG SET cluster-announce-ip {ip}");
+        let scene = after_in_pods(&["$ publish 7000 at 203.0.113.1:6379", &announce]);
+        scene.node(7000).unwrap().access.reach
+    };
+    let reaches = ["203.0.113.1", "192.0.2.11", "203.0.113.7"].map(reach);
+    assert_eq!(reaches, [Reach::Published, Reach::Inner, Reach::Nobody]);
+}
+
+#[test]
+fn peers_keep_the_old_address_of_a_node_until_it_pings_them() {
+    let lines = ["$ kill 7001", "$ restart 7001 at 192.0.2.50", "$ run 3s"];
+    let scene = after_in_pods(&lines[..2]);
+    let moved = ([192, 0, 2, 12].into(), [192, 0, 2, 50].into());
+    assert_eq!(scene.location(7001).unwrap().moved, Some(moved));
+    assert_eq!(scene.location(7000).unwrap().moved, None);
+    let old = WrongAddress { peer: 7001, address: Some("192.0.2.12".to_owned()), is_old: true };
+    assert_eq!(scene.node(7000).unwrap().wrong_addresses, [old]);
+    assert!(after_in_pods(&lines).nodes.iter().all(|node| node.wrong_addresses.is_empty()));
+}
+
+fn moves_after(version: Version, lines: &[&str]) -> Vec<(u16, u16, MigrationPhase, u64)> {
+    let moves = after_in(Setup::default().with_version(version), lines).moves;
+    moves.iter().map(|found| (found.source, found.target, found.phase, found.attempt)).collect()
+}
+
+#[test]
+fn an_atomic_move_lasts_until_the_source_has_heard_of_the_new_owner() {
+    let starts = [
+        (Version::Redis8_8, "7001> CLUSTER MIGRATION IMPORT 5 5"),
+        (Version::Valkey9, "7000> CLUSTER MIGRATESLOTS SLOTSRANGE 5 5 NODE <id 7001>"),
+    ];
+    for (version, start) in starts {
+        let lines = [
+            "$ slow 7000 <-> 7001 300ms",
+            start,
+            "$ run until 7001 sees 7001 own 5",
+            "$ run 500ms",
+            "$ run 5s",
+        ];
+        let moves = |count: usize| moves_after(version, &lines[..count]);
+        assert_eq!(moves(2), [(7000, 7001, MigrationPhase::Starting, 1)]);
+        assert_eq!(moves(3), [(7000, 7001, MigrationPhase::Handover, 1)]);
+        assert_eq!(moves(4), [(7000, 7001, MigrationPhase::Done, 1)]);
+        assert_eq!(moves(5), []);
+    }
+}
+
+#[test]
+fn a_failed_import_stays_and_counts_its_attempts() {
+    let lines = [
+        "7000> CLUSTER SETSLOT 9 MIGRATING <id 7002>",
+        "7001> CLUSTER MIGRATION IMPORT 5 5",
+        "$ run 5500ms",
+    ];
+    let moves = moves_after(Version::Redis8_8, &lines);
+    assert!(matches!(moves[..], [(7000, 7001, MigrationPhase::Failed, 6..=7)]), "{moves:?}");
+}
+
+#[test]
+fn a_resync_counts_its_attempts_and_overflows_until_one_succeeds() {
+    let large = format!("7002> SET foo {}", "x".repeat(20_000));
+    let lines = [
+        "$ data 7002 2gb",
+        "7002> CONFIG SET repl-backlog-size 16kb client-output-buffer-limit \"replica 16kb 0 0\"",
+        "$ kill 7005",
+        "$ restart 7005 empty",
+        "$ run 8s",
+        &large,
+        "$ run 8s",
+        &large,
+        "$ run 8s",
+        "$ run until 7005 linked to 7002",
+    ];
+    let counts = |count: usize| {
+        let scene = after(&lines[..count]);
+        let replication = &scene.node(7005).unwrap().replication;
+        (replication.sync_attempts, replication.overflows)
+    };
+    assert_eq!([5, 6, 9, 10].map(counts), [(1, 0), (1, 1), (3, 2), (0, 0)]);
 }
 
 #[test]

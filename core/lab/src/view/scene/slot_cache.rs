@@ -1,0 +1,58 @@
+//! A cluster-aware client's slot map, compared with the current owners of the slots.
+
+use hashslot_base::{ActorId, Slot, SlotRange, slot_of_key};
+use hashslot_node::Service;
+use hashslot_sim::client::slot_cache::CachedRange;
+use hashslot_sim::client::{Client, ClientNote, Redirect};
+use hashslot_sim::event::EventKind;
+use hashslot_sim::network::paths::AddrLookup;
+use serde::{Deserialize, Serialize};
+
+use super::Context;
+
+/// The entry of a client's slot map that its last command with a key has used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MapEntry {
+    /// The slot of the key.
+    pub slot: Slot,
+    /// The last redirect of that command, while the command is displayed.
+    pub redirect: Option<Redirect>,
+}
+
+/// Returns the ranges for which the map does not lead to the owner. An empty map has none.
+pub(super) fn stale_ranges(context: &Context, client: &Client) -> Vec<SlotRange> {
+    let runs = client.cache().runs();
+    let mut stale: Vec<SlotRange> = Vec::new();
+    let paths = context.world.network().paths();
+    let node_of = |run: &CachedRange| match paths.find(*run.by.ip(), run.by.port(), Service::Client)
+    {
+        AddrLookup::Listener(node) => context.port_of(node),
+        _ => None,
+    };
+    for arc in context.stage.ring.iter().filter(|_| !runs.is_empty()) {
+        let overlaps = |run: &&CachedRange| {
+            run.slots.first <= arc.slots.last && arc.slots.first <= run.slots.last
+        };
+        let is_wrong = |run: &&CachedRange| arc.owner.is_none() || node_of(run) != arc.owner;
+        stale.extend(runs.iter().filter(overlaps).filter(is_wrong).map(|run| SlotRange {
+            first: run.slots.first.max(arc.slots.first),
+            last: run.slots.last.min(arc.slots.last),
+        }));
+    }
+    stale
+}
+
+pub(super) fn entry(context: &Context, actor: ActorId, client: &Client) -> Option<MapEntry> {
+    let calls = context.history.calls.iter().rev().filter(|call| call.client == actor);
+    let slot = calls.filter_map(|call| call.keys.first()).map(|key| slot_of_key(key)).next()?;
+    client.cache().owner(slot)?;
+    let own = context.history.exchange().iter().filter(|(_, event)| event.id.owner == actor);
+    let redirect = own.rev().find_map(|(_, event)| match &event.kind {
+        EventKind::Client(note) => match **note {
+            ClientNote::Redirected { kind, .. } => Some(kind),
+            _ => None,
+        },
+        _ => None,
+    });
+    Some(MapEntry { slot, redirect })
+}
