@@ -1,14 +1,14 @@
 //! The bar of 16,384 slots, the funnels that join it to the masters, and the pins of keys.
 
 use hashslot_core::base::{Layer, Slot};
-use hashslot_core::view::scene::{KeyFocus, MessageKind};
+use hashslot_core::view::scene::{KeyFocus, MessageKind, MigrationPhase};
 use hashslot_core::view::{ProcessStatus, SlotArc};
 use yew::prelude::*;
 
 use super::columns::hue_class;
 use super::geometry::{Point, Rect, px};
 use super::labels::{Labels, rect, text};
-use super::layers::Sources;
+use super::layers::{Sources, slots_name};
 use super::layout::Layout;
 use super::text::Font;
 
@@ -17,18 +17,24 @@ const RANGE_WIDTH_MIN: f64 = 4.0;
 const FUNNELS_MAX: usize = 24;
 const PINS_MAX: usize = 3;
 
-pub fn bar(sources: &Sources, layout: &Layout) -> Html {
+pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Html {
     let ring = &sources.stage.ring;
     let has_funnels = layout.is_one_band && !layout.has_zones && ring.len() <= FUNNELS_MAX;
     let width = |arc: &&SlotArc| arc.slots.last.number() - arc.slots.first.number();
     let mut arcs: Vec<&SlotArc> = ring.iter().collect();
     // Narrow ranges are drawn last, on top of their neighbours.
     arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
-    let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, arc, has_funnels));
+    let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, labels, arc, has_funnels));
     html! { <g class="slots" aria-hidden="true">{ for runs }</g> }
 }
 
-fn slot_range(sources: &Sources, layout: &Layout, arc: &SlotArc, has_funnel: bool) -> Html {
+fn slot_range(
+    sources: &Sources,
+    layout: &Layout,
+    labels: &Labels,
+    arc: &SlotArc,
+    has_funnel: bool,
+) -> Html {
     let (first, last) = (arc.slots.first.number(), arc.slots.last.number());
     let (left, right) = (layout.slot_x(first.into()), layout.slot_x(u32::from(last) + 1));
     let area = Rect::around(
@@ -44,8 +50,22 @@ fn slot_range(sources: &Sources, layout: &Layout, arc: &SlotArc, has_funnel: boo
         Some(_) => (None, ""),
     };
     let (range, size) = (format!("{first}\u{2013}{last}"), layout.metrics.font - 0.5);
-    let wordings = [&format!("slots {range}{state}"), &format!("{range}{state}"), &range[..], ""];
-    let label = Font::Bold.choose(&wordings, size, area.width() - 8.0);
+    let wordings = [format!("slots {range}{state}"), format!("{range}{state}"), range];
+    let fitting = || {
+        let widths = wordings.iter().map(|words| (words, Font::Bold.width(words, size) + 8.0));
+        widths.filter(|&(_, width)| width <= area.width())
+    };
+    let clear = fitting().find_map(|(words, width)| {
+        let mut places = [0.0, -0.2, 0.2, -0.4, 0.4, -0.7, 0.7, -1.0, 1.0]
+            .into_iter()
+            .map(|shift| area.centre().plus(shift * (area.width() - width) / 2.0, 0.0));
+        let place =
+            places.find(|&place| !labels.is_crossed(Rect::around(place, width, size), None));
+        Some((words, place?))
+    });
+    // A label that an arrow would cross is left out, unless it warns.
+    let label =
+        clear.or_else(|| class.and(fitting().next()).map(|(words, _)| (words, area.centre())));
     let funnel =
         arc.owner.and_then(|owner| layout.spots.get(&owner)).filter(|it| has_funnel && it.row == 0);
     let funnel = funnel.map(|spot| {
@@ -62,7 +82,7 @@ fn slot_range(sources: &Sources, layout: &Layout, arc: &SlotArc, has_funnel: boo
         <g class={classes!("slots-run", hue_class(arc.owner.and_then(|it| layout.hue(it))), class)}>
             if let Some(d) = funnel { <path class="funnel" {d} /> }
             { rect("run", area, 5.0_f64.min(area.width() / 2.0)) }
-            { text(&label, Font::Bold, size, area.centre(), "middle") }
+            { for label.map(|(words, place)| text(words, Font::Bold, size, place, "middle")) }
         </g>
     }
 }
@@ -82,6 +102,14 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
             ],
         ))
     });
+    let atomic = sources.scene.moves.iter().filter(|found| found.phase > MigrationPhase::Done);
+    let moving = moving.chain(atomic.filter_map(|found| {
+        let name = slots_name(&found.slots);
+        Some((
+            found.slots.first()?.first,
+            [format!("{name}: on the way to {}", found.target), name],
+        ))
+    }));
     let is_exchange = sources.scene.messages.iter().any(|it| it.kind == MessageKind::Command);
     let keys =
         sources.scene.focus.iter().filter(|_| is_exchange && sources.layers.has(Layer::Keys));
@@ -96,13 +124,20 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
     let pin = |(slot, wordings): &(Slot, [String; 2])| {
         let head = head(slot);
         let choices = wordings.iter().skip(usize::from(layout.is_narrow()));
-        let label = choices.into_iter().find_map(|wording| {
+        // A shorter wording is better than one that an arrow crosses.
+        let mut tries = [true, false]
+            .into_iter()
+            .flat_map(|clear| choices.clone().map(move |wording| (clear, wording)));
+        let label = tries.find_map(|(is_clear, wording)| {
             let wording = Font::Bold.fit(wording, size, layout.bar.width() * 0.7);
             let width = Font::Bold.width(&wording, size);
             let beside = [1.0, -1.0].map(|side| head.plus(side * (width / 2.0 + 9.0), -1.0));
             let fits = |it: &Point| (width / 2.0..layout.size.width - width / 2.0).contains(&it.x);
             let places = beside.into_iter().filter(fits).chain([head.plus(0.0, -size - 6.0)]);
-            let area = labels.place((width, size + 4.0), places)?;
+            let area = match is_clear {
+                true => labels.place_clear((width, size + 4.0), places, None),
+                false => labels.place((width, size + 4.0), places),
+            }?;
             Some(text(&wording, Font::Bold, size, area.centre(), "middle"))
         });
         html! {

@@ -8,7 +8,8 @@ use hashslot_core::view::{RoleOnStage, owner_in};
 
 use crate::lab::ViewState;
 
-/// The information to hide while a prediction is open. Lost writes are always hidden.
+/// The information to hide while a prediction is open. Lost writes and wrong addresses are
+/// always hidden.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cover {
     /// The nodes whose keys are hidden: the one that will answer, and its replicas.
@@ -19,6 +20,10 @@ pub struct Cover {
     pub hides_health: bool,
     /// Whether waiting is among the options.
     pub hides_pause: bool,
+    /// Whether LOADING or MISCONF is among the options.
+    pub hides_refusal: bool,
+    /// Whether the question is about WAIT, which counts the replicas that are in sync.
+    pub hides_links: bool,
 }
 
 impl Cover {
@@ -26,7 +31,15 @@ impl Cover {
         let lines = || predict.options.iter().flat_map(|option| &option.output);
         let offers = |word: &str| lines().any(|line| line.text.contains(word));
         let (ports, keys) = read(&predict.step, shown).unwrap_or_default();
-        Cover { ports, keys, hides_health: offers("CLUSTERDOWN"), hides_pause: offers("(waiting)") }
+        Cover {
+            ports,
+            keys,
+            hides_health: offers("CLUSTERDOWN"),
+            hides_pause: offers("(waiting)"),
+            hides_refusal: offers("LOADING") || offers("MISCONF"),
+            hides_links: matches!(&predict.step, Step::Command { args, .. }
+                if spec_of(args).is_some_and(|spec| spec.name == "wait")),
+        }
     }
 }
 

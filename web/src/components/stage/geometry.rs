@@ -143,6 +143,22 @@ impl Route {
         self
     }
 
+    /// The route without its last `length` pixels, for a line that is broader than its tip.
+    pub fn shortened(&self, length: f64) -> Route {
+        let (mut points, tip) = (self.0.clone(), self.end());
+        let before = *self.0.iter().rev().find(|point| point.distance(tip) > 0.5).unwrap_or(&tip);
+        points.pop();
+        points.push(tip.lerp(before, (length / before.distance(tip).max(0.5)).min(1.0)));
+        Route(points)
+    }
+
+    /// Small rectangles that together cover the route.
+    pub fn boxes(&self) -> Vec<Rect> {
+        let count = 24 * (self.0.len() / 3) as u32;
+        let dot = |index: u32| Rect::around(self.at(f64::from(index) / f64::from(count)), 2.0, 2.0);
+        (0..count).map(|index| dot(index).union(dot(index + 1))).collect()
+    }
+
     /// The point at a fraction of the route. Each segment takes an equal share.
     pub fn at(&self, part: f64) -> Point {
         let segments = self.0.len() / 3;

@@ -11,7 +11,7 @@ use hashslot_core::view::scene::DETAILED_NODES_MAX;
 
 use super::columns::{ColumnEntry, Columns};
 use super::geometry::{Point, Rect, Size};
-use super::{survival, zones};
+use super::{network, survival, zones};
 
 /// The elements besides the nodes that need space.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,6 +24,8 @@ pub struct LayoutOptions {
     pub has_zones: bool,
     /// Whether the verdict on losses is shown below the nodes.
     pub has_survival: bool,
+    /// Whether the nodes are in an inner network, with the band of the clients outside of it.
+    pub has_network: bool,
 }
 
 /// The level of detail at which nodes are drawn.
@@ -79,6 +81,10 @@ pub struct Layout {
     pub spots: BTreeMap<u16, Placement>,
     /// The band of the client cards.
     pub clients: Rect,
+    /// The frame of the inner network, if it is drawn.
+    pub network: Option<Rect>,
+    /// The band of the clients in the inner network.
+    pub inner_clients: Rect,
     pub bar: Rect,
     /// The band for the selected shard's cards, used with [`Density::Cells`].
     pub detail: Rect,
@@ -133,26 +139,38 @@ impl Layout {
         let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
 
         let top = if is_narrow { 6.0 } else { eased(40.0, 48.0) };
-        let client_rows =
-            if needs.has_client_rows { 1 + usize::from(size.height > 420.0) } else { 0 };
+        let is_tall = size.height > 420.0 && !needs.has_network;
+        let client_rows = if needs.has_client_rows { 1 + usize::from(is_tall) } else { 0 };
         let mut clients =
             band(top, if needs.has_clients { metrics.height(client_rows) } else { 0.0 });
         if is_narrow {
             // Leave space for the layers button in the corner.
             (clients.left, clients.right) = (left, right - 40.0);
         }
+        let wall = clients.bottom + eased(if is_narrow { 44.0 } else { 62.0 }, 124.0);
+        let inner_clients = band(wall + eased(16.0, 28.0), metrics.header);
+        let above = if needs.has_network { inner_clients } else { clients };
         let lane = match (needs.has_clients, needs.has_bar) {
+            _ if needs.has_network => eased(if is_narrow { 22.0 } else { 32.0 }, 56.0),
             (true, true) => eased(58.0, 140.0),
             (true, false) => eased(44.0, 90.0),
             (false, _) => eased(if is_narrow { 42.0 } else { 24.0 }, 44.0),
         };
-        let bar = band(clients.bottom + lane, if needs.has_bar { metrics.font + 9.0 } else { 0.0 });
-        let funnel = eased(if is_narrow { 12.0 } else { 26.0 }, 48.0);
+        let bar = band(above.bottom + lane, if needs.has_bar { metrics.font + 9.0 } else { 0.0 });
+        let funnel = match needs.has_network {
+            true => 10.0,
+            false => eased(if is_narrow { 12.0 } else { 26.0 }, 48.0),
+        };
         let mut room = Rect { left, right, top: bar.bottom + funnel, bottom: height - 8.0 };
         if needs.has_zones {
             let (above, inset) = if is_narrow { (12.0, 3.0) } else { (eased(24.0, 52.0), 12.0) };
             room = room.grown(-inset);
             room.top = bar.bottom + above + zones::TITLE_HEIGHT;
+        }
+        if needs.has_network {
+            let inset = if is_narrow { 8.0 } else { 34.0 };
+            (room.left, room.right) = (left + inset, right - inset);
+            room.bottom -= network::title_height(metrics);
         }
         let mut layout = Layout {
             size,
@@ -160,6 +178,8 @@ impl Layout {
             metrics,
             spots: BTreeMap::new(),
             clients,
+            network: None,
+            inner_clients,
             bar,
             detail: Rect::default(),
             gutter: 0.0,
@@ -169,6 +189,7 @@ impl Layout {
         };
         let gap = match needs.has_zones {
             true => eased(6.0, 24.0),
+            false if needs.has_network => eased(if is_narrow { 12.0 } else { 24.0 }, 40.0),
             false => eased(if is_narrow { 16.0 } else { 28.0 }, 64.0),
         };
         if columns.entries().count() > DETAILED_NODES_MAX || !layout.place_cards(columns, room, gap)
@@ -176,6 +197,8 @@ impl Layout {
             layout.place_tiles(columns, room);
         }
         layout.floor = layout.spots.values().map(|spot| spot.area.bottom).fold(0.0, f64::max);
+        let bottom = layout.floor + network::title_height(metrics);
+        layout.network = needs.has_network.then_some(Rect { left, top: wall, right, bottom });
         layout
     }
 
@@ -309,6 +332,7 @@ mod tests {
         has_client_rows: true,
         has_zones: false,
         has_survival: false,
+        has_network: false,
     };
     const SIZES: [(f64, f64); 4] =
         [(1020.0, 726.0), (946.0, 480.0), (390.0, 340.0), (683.0, 240.0)];

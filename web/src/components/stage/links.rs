@@ -18,32 +18,53 @@ use super::text::Font;
 /// Further faults are only in the description of the stage.
 const FAULTS_MAX: usize = 6;
 
-/// Draws an arrow from each master to its replicas, with the state of the link.
-pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
+/// Draws an arrow from each master to its replicas, with the state of the link. Returns the arrows
+/// and the labels separately.
+pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html, Html) {
     let link = |node: &NodeOnStage| {
         let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
         let (from, to) = (*layout.spots.get(&master)?, *layout.spots.get(&node.port)?);
         let route = routes::replication(layout, from, to);
         let (state, tone) = link_state(sources, node).unwrap_or((String::new(), Tone::Plain));
         let size = layout.metrics.font - 0.5;
-        let width = Font::Sans.width(&state, size);
-        let left =
-            if to.row == from.row + 1 { to.area.x_at(0.5) + 9.0 } else { to.area.left + 4.0 };
-        let place = Point::new(left + width / 2.0, to.area.top - size - 2.0);
-        let has_label = !layout.is_narrow() && !state.is_empty();
-        let label = has_label.then(|| labels.place((width, size + 3.0), [place])).flatten();
-        Some(html! {
-            <g class={classes!("follows", hue_class(to.hue), tone.class())}>
+        let mut place = |words: &str, must_be_clear: bool| {
+            let (width, y) = (Font::Sans.width(words, size), to.area.top - size - 2.0);
+            let places = match to.row == from.row + 1 {
+                true => [1.0, -1.0].map(|side| to.area.x_at(0.5) + side * (9.0 + width / 2.0)),
+                false => [to.area.left + 4.0 + width / 2.0, to.area.right - 4.0 - width / 2.0],
+            };
+            let (places, extent) = (places.map(|x| Point::new(x, y)), (width, size + 3.0));
+            let area = match must_be_clear {
+                true => labels.place_clear(extent, places, None),
+                false => labels.place(extent, places),
+            };
+            Some(text(words, Font::Sans, size, area?.centre(), "middle"))
+        };
+        // `cut, 3 writes behind` becomes `cut` to make way for a message, and `in sync` disappears.
+        let short = state.split(',').next().unwrap_or_default();
+        let label = (!layout.is_narrow() && !state.is_empty()).then(|| {
+            let clear = place(&state, true).or_else(|| place(short, true));
+            clear.or_else(|| (tone != Tone::Plain).then(|| place(short, false)).flatten())
+        });
+        labels.avoid(&route);
+        let class = classes!("follows", hue_class(to.hue), tone.class());
+        let label = label.flatten().map(|label| html! { <g class={class.clone()}>{ label }</g> });
+        let arrow = html! {
+            <g {class}>
                 <path class="line" d={route.path()} />
                 <path class="tip" d={route.head(8.0)} />
-                { for label.map(|area| text(&state, Font::Sans, size, area.centre(), "middle")) }
             </g>
-        })
+        };
+        Some((arrow, label))
     };
     // Between zones the arrows would cross other cards; each replica names its master.
     let has_arrows = layout.density == Density::Cards && !layout.has_zones;
     let nodes = sources.stage.nodes.iter().filter(|_| has_arrows);
-    html! { <g aria-hidden="true">{ for nodes.filter_map(link) }</g> }
+    let (arrows, words): (Vec<Html>, Vec<Option<Html>>) = nodes.filter_map(link).unzip();
+    (
+        html! { <g aria-hidden="true">{ for arrows }</g> },
+        html! { <g aria-hidden="true">{ for words.into_iter().flatten() }</g> },
+    )
 }
 
 /// Draws the network faults and the links that the lesson highlights. Returns the lines and the

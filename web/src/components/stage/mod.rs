@@ -18,6 +18,8 @@ mod menu;
 mod menu_items;
 mod menus;
 mod messages;
+mod moves;
+mod network;
 mod picture;
 mod repairs;
 mod role_items;
@@ -39,8 +41,8 @@ use std::sync::Arc;
 use gloo::utils::window;
 use hashslot_core::base::{Layer, Layers};
 use hashslot_core::lesson::{Block, LookTarget, Predict};
-use hashslot_core::sim::step::{Line, Step};
-use hashslot_core::view::scene::{ClientRole, Message};
+use hashslot_core::sim::step::{AddressStep, ClientPlace, Line, Step};
+use hashslot_core::view::scene::{ClientRole, DETAILED_NODES_MAX, Message};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
@@ -101,6 +103,8 @@ pub fn StagePanel(props: &Props) -> Html {
             .map(|it| (it.layers(), has_client_state(it), it.source.contains("CLIENT TRACKING")))
             .unwrap_or_default()
     });
+    let will_publish =
+        *use_memo(identity, |_| props.lesson.as_deref().is_some_and(has_outer_network));
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
@@ -110,10 +114,16 @@ pub fn StagePanel(props: &Props) -> Html {
         let has_state = |role| !matches!(role, ClientRole::Prompt | ClientRole::Outside);
         let shards = Columns::of(shown, &lesson.front.cluster);
         let zones = has_machines.then(|| zones::columns(&shards, &shown.scene)).flatten();
+        let has_network = (will_publish || network::exists(&shown.scene))
+            && layers.has(Layer::Clients)
+            && zones.is_none()
+            && shown.stage.nodes.len() <= DETAILED_NODES_MAX;
         let needs = LayoutOptions {
+            has_network,
             has_zones: zones.is_some(),
             has_survival: has_machines,
-            has_bar: !shown.stage.ring.is_empty(),
+            // The ports take the place of the bar, except where slots are dragged from it.
+            has_bar: !shown.stage.ring.is_empty() && (!has_network || shown.sandbox.is_some()),
             has_clients: layers.has(Layer::Clients),
             has_client_rows: has_client_rows
                 || shown.scene.clients.iter().any(|it| has_state(it.role)),
@@ -154,6 +164,7 @@ pub fn StagePanel(props: &Props) -> Html {
         cover: cover.as_ref(),
         sights: &props.ringed,
         is_narrow: layout.is_narrow(),
+        has_network: layout.network.is_some(),
         has_caches,
         alarmed: &alarmed,
         aliases: &props.aliases,
@@ -217,14 +228,38 @@ fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {
     }
 }
 
-/// Whether any client of the lesson will have rows, so that space is reserved from the start.
-fn has_client_state(lesson: &Lesson) -> bool {
+fn lab_steps(lesson: &Lesson) -> impl Iterator<Item = &Step> {
     let labs = lesson.blocks.iter().filter_map(|block| match block {
         Block::Lab(lab) => Some(&lab.exchanges),
         _ => None,
     });
-    labs.flatten()
-        .any(|it| matches!(it.action, Line::Step(Step::Client { .. } | Step::Workload { .. })))
+    labs.flatten().filter_map(|exchange| match &exchange.action {
+        Line::Step(step) => Some(step),
+        Line::Ask(_) => None,
+    })
+}
+
+/// Whether any client of the lesson will have rows, so that space is reserved from the start.
+fn has_client_state(lesson: &Lesson) -> bool {
+    lab_steps(lesson).any(|step| {
+        matches!(
+            step,
+            Step::Client { .. } | Step::Workload { .. } | Step::Address(AddressStep::Client { .. })
+        )
+    })
+}
+
+/// Whether the lesson will use the outer network, so that it is drawn from the start.
+fn has_outer_network(lesson: &Lesson) -> bool {
+    lab_steps(lesson).any(|step| {
+        matches!(
+            step,
+            Step::Address(
+                AddressStep::Publish { .. }
+                    | AddressStep::Client { place: ClientPlace::Outside, .. }
+            )
+        )
+    })
 }
 
 /// Starts the sprites for a newly shown state during playback; clears them if paused or if the user
@@ -289,6 +324,10 @@ fn describe(shown: &ViewState, messages: &[Message]) -> String {
     parts.extend(shown.scene.locations.iter().take(LISTED_MAX).filter_map(|it| {
         let zone = it.zone.as_ref().map_or(String::new(), |zone| format!(", in zone {zone}"));
         Some(format!("{} runs on {}{zone}.", it.port, it.machine.as_ref()?))
+    }));
+    parts.extend(shown.scene.locations.iter().take(LISTED_MAX).filter_map(|location| {
+        let (ip, port) = location.published?;
+        Some(format!("From outside the container network, {ip}:{port} leads to {}.", location.port))
     }));
     let cuts = stage.faults.iter().filter(|fault| fault.is_cut && stage.seen_by.is_none());
     parts.extend(

@@ -25,6 +25,80 @@ pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -
     route.turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
 }
 
+/// The x coordinate of a node's published port: above its card, or else above a gutter.
+pub fn port_x(layout: &Layout, node: Placement) -> f64 {
+    match node.row {
+        0 => node.area.x_at(0.5),
+        row => beside(layout, node.area, if row == 1 { 1.0 } else { -1.0 }).0,
+    }
+}
+
+/// The route from a published port in the frame of the inner network to its node.
+pub fn from_port(layout: &Layout, frame: Rect, node: Placement) -> Route {
+    let x = port_x(layout, node);
+    let route = Route::from(Point::new(x, frame.top));
+    match node.row {
+        0 => route.descend(Point::new(x, node.area.top)),
+        _ => route.turn(Point::new(
+            x.clamp(node.area.left, node.area.right),
+            node.area.top + layout.metrics.header / 2.0,
+        )),
+    }
+}
+
+/// The route from a client outside to a node's published port.
+pub fn to_port(
+    layout: &Layout,
+    frame: Rect,
+    client: Rect,
+    node: Placement,
+    is_reply: bool,
+) -> Route {
+    let side = if is_reply { 1.0 } else { -1.0 };
+    let x = port_x(layout, node) + side * (node.area.width() * 0.14).min(40.0);
+    to_frame(layout, frame, client, x, side)
+}
+
+/// The route from a client outside to the frame, where it ends beside the port of `node`.
+pub fn to_wall(layout: &Layout, frame: Rect, client: Rect, node: Option<Placement>) -> Route {
+    let x = node.map_or(frame.x_at(0.97), |node| node.area.x_at(0.95));
+    to_frame(layout, frame, client, x, 0.0)
+}
+
+/// The route from a client outside to the frame at `x`. `side` keeps a request and its reply apart.
+fn to_frame(layout: &Layout, frame: Rect, client: Rect, x: f64, side: f64) -> Route {
+    let lean = ((x - client.x_at(0.5)) / frame.width()).clamp(-0.3, 0.3);
+    let start = Point::new(client.x_at(0.5 + lean + 0.14 * side), client.bottom + CLEARANCE);
+    // The route leaves the band of the clients first, so that it passes below a taller card.
+    let from = Point::new(start.x, layout.clients.bottom + CLEARANCE);
+    let end = Point::new(x, frame.top - layout.metrics.font - 1.0);
+    // Of two routes that lean the same way, the outer one bends first.
+    let y = from.lerp(end, 0.5 - 0.3 * side * lean.signum()).y;
+    let route = Route::from(start);
+    let route = if from.y > start.y { route.descend(from) } else { route };
+    route.curve(Point::new(from.x, y), Point::new(x, y), end)
+}
+
+/// The route between two cards that runs below all cards; `None` if there is no room for it.
+pub fn below(layout: &Layout, from: Placement, to: Placement) -> Option<Route> {
+    let (a, b) = (from.area, to.area);
+    let span = Rect { top: 0.0, bottom: layout.size.height, ..a.union(b) };
+    let mut passed = layout.spots.values().filter(|spot| spot.area.overlaps(span));
+    let lowest =
+        passed.try_fold(0.0_f64, |y, spot| (spot.row == 0).then(|| y.max(spot.area.bottom)))?;
+    let y = (lowest + 2.0 * layout.metrics.pitch).min(layout.size.height - layout.metrics.pitch);
+    if y - lowest < layout.metrics.pitch || !layout.is_one_band {
+        return None;
+    }
+    let start = Point::new(a.x_at(0.5), a.bottom + CLEARANCE);
+    let end = Point::new(b.x_at(0.5), b.bottom + CLEARANCE);
+    let bend = (end.x - start.x).signum() * layout.metrics.pitch;
+    let (down, up) = (Point::new(start.x, y), Point::new(end.x, y));
+    let (first, second) = (down.plus(bend, 0.0), up.plus(-bend, 0.0));
+    let level = Route::from(start).curve(down, down, first).curve(first, second, second);
+    Some(level.curve(up, up, end))
+}
+
 /// The x coordinates of the gutter on one side of a card, and of that edge.
 fn beside(layout: &Layout, area: Rect, side: f64) -> (f64, f64) {
     let edge = if side < 0.0 { area.left } else { area.right };
@@ -55,7 +129,11 @@ fn down(layout: &Layout, upper: Placement, lower: Placement, toward: f64, side: 
     }
     let (out, into) = match toward {
         0.0 => (-0.3 + 0.08 * side, -0.3 + 0.08 * side),
-        _ => (0.36 * toward, -0.36 * toward),
+        _ => {
+            // Routes to several columns leave the lower card side by side.
+            let columns = (upper.area.left - lower.area.left).abs() / lower.area.width().max(1.0);
+            (0.36 * toward, -(0.2 + 0.07 * columns).min(0.45) * toward)
+        }
     };
     let start = Point::new(upper.area.x_at(0.5 + out), upper.area.bottom + CLEARANCE);
     Route::from(start).descend(Point::new(lower.area.x_at(0.5 + into), lower.area.top - CLEARANCE))

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::columns::hue_class;
 use super::geometry::{Point, Rect};
-use super::labels::{rect, text};
+use super::labels::{cross, rect, text};
 use super::layout::Metrics;
 use super::text::Font;
 
@@ -30,8 +30,43 @@ pub enum Kind {
     Key(&'static str),
     /// A name and a value above a bar that is filled to this percentage.
     Gauge(u8),
-    /// A slot map: each range's start and end as fractions, and its colour.
-    Map(Vec<(f64, f64, Option<u16>)>),
+    /// A name and a client's slot map.
+    Map(SlotStrip),
+    /// A name, and one cross for each of this many failures.
+    Crosses(u32),
+}
+
+/// A slot map. Each range is its start and its end, as fractions of all slots.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SlotStrip {
+    /// The ranges, with the colours of their owners.
+    pub runs: Vec<((f64, f64), Option<u16>)>,
+    /// The ranges whose owner is wrong.
+    pub stale: Vec<(f64, f64)>,
+}
+
+impl SlotStrip {
+    /// The width of a short range, so that a single slot is visible.
+    const WIDTH_MIN: f64 = 6.0;
+
+    fn draw(&self, strip: Rect) -> Html {
+        let area = |(from, to): (f64, f64), least: f64| {
+            let exact = Rect { left: strip.x_at(from), right: strip.x_at(to) - 1.5, ..strip };
+            Rect::around(exact.centre(), exact.width().max(least), strip.height())
+        };
+        let mut runs = self.runs.clone();
+        // Short ranges are drawn last, on top of their neighbours.
+        runs.sort_by(|(one, _), (other, _)| (other.1 - other.0).total_cmp(&(one.1 - one.0)));
+        let runs = runs.into_iter().map(|(range, hue)| {
+            let run = rect("run", area(range, Self::WIDTH_MIN), 3.0);
+            html! { <g class={hue_class(hue)}>{ run }</g> }
+        });
+        let stale = self.stale.iter().map(|&range| {
+            let area = area(range, strip.height());
+            html! { <>{ rect("gap", area, 3.0) }{ cross(area.centre(), strip.height() * 0.7) }</> }
+        });
+        runs.chain(stale).collect()
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,7 +126,7 @@ impl Row {
     fn fonts(&self) -> (Font, Font) {
         match self.kind {
             Kind::Key(_) => (Font::Mono, Font::Mono),
-            Kind::Tag => (Font::Bold, Font::Bold),
+            Kind::Tag | Kind::Crosses(_) => (Font::Bold, Font::Bold),
             _ if self.tone == Tone::Plain => (Font::Sans, Font::Sans),
             _ => (Font::Sans, Font::Bold),
         }
@@ -132,7 +167,13 @@ impl Row {
         let size = metrics.font;
         let is_boxed = matches!(self.kind, Kind::Tag | Kind::Key(_));
         let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
-        let (left, right) = self.fitted(size, area.width() - 2.0 * inner);
+        let (radius, pitch) = (size * 0.55, size * 1.25);
+        let crosses = match self.kind {
+            Kind::Crosses(count) => count.min((area.width() * 0.5 / pitch) as u32),
+            _ => 0,
+        };
+        let room = area.width() - 2.0 * inner - f64::from(crosses) * pitch;
+        let (left, right) = self.fitted(size, room);
         let mut y = area.centre().y;
         let (class, ground) = match &self.kind {
             Kind::Pair => (classes!("pair"), Html::default()),
@@ -147,16 +188,17 @@ impl Row {
                     html! { <>{ rect("rail", rail, 2.0) }{ rect("level", level, 2.0) }</> },
                 )
             }
-            Kind::Map(runs) => {
+            Kind::Map(map) => {
                 let taken = self.fonts().0.width(&left, size) + size / 2.0;
-                let strip = Rect { left: area.left + taken, top: y - 4.0, bottom: y + 4.0, ..area };
-                let run = |&(from, to, hue): &(f64, f64, Option<u16>)| {
-                    let left = strip.x_at(from);
-                    let area =
-                        Rect { left, right: (strip.x_at(to) - 1.5).max(left + 2.0), ..strip };
-                    html! { <g class={hue_class(hue)}>{ rect("run", area, 3.0) }</g> }
-                };
-                (classes!("map"), runs.iter().map(run).collect())
+                let strip = Rect { left: area.left + taken, top: y - 5.0, bottom: y + 5.0, ..area };
+                (classes!("map"), map.draw(strip))
+            }
+            Kind::Crosses(_) => {
+                let centre = |index| Point::new(area.right - radius - f64::from(index) * pitch, y);
+                (
+                    classes!("crosses"),
+                    (0..crosses).map(|index| cross(centre(index), radius)).collect(),
+                )
             }
         };
         let reference = matches!(self.kind, Kind::Key(_)).then(|| format!("key {}", self.left));

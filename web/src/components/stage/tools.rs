@@ -289,6 +289,7 @@ mod tests {
             has_client_rows: false,
             has_zones: false,
             has_survival: false,
+            has_network: false,
         };
         let layout = Layout::of(&Columns::of(&shown, &founding), needs, size);
         let x = layout.area(7000).unwrap().right + 5.0;

@@ -1,35 +1,30 @@
 //! The clients layer: a card for each client, and the access rules of each node.
 
-use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::view::ProcessStatus;
 use hashslot_core::view::scene::{ClientCard, ClientRole, NodeScene};
 use yew::prelude::*;
 
-use super::{Sources, counted, duration};
+use super::{Sources, addresses, counted, duration, slot_map};
 use crate::components::stage::geometry::{Point, Rect, px};
 use crate::components::stage::labels::{rect, text};
 use crate::components::stage::layout::{Layout, Metrics, side_by_side};
+use crate::components::stage::network;
 use crate::components::stage::rows::{self, Kind, Row, Tone};
 use crate::components::stage::text::Font;
 
 /// The minimum width of a client card on a narrow and on a wide stage. The least recently used
 /// clients are left out to keep it.
 const WIDTH_MIN: [f64; 2] = [104.0, 170.0];
-/// The maximum number of ranges drawn of a client's slot map.
-const RUNS_MAX: usize = 48;
 
-pub(super) fn access(scene: &NodeScene) -> Vec<Row> {
+pub(super) fn access(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
     let access = &scene.access;
     let password =
         access.has_password.then(|| Row::tag(9, Tone::Own, "password required").or("password"));
     let users = (!access.users.is_empty()).then(|| Row::pair(9, "users", access.users.join(", ")));
     let limit =
         access.clients_max.map(|max| Row::pair(9, "maxclients", max.to_string()).toned(Tone::Warn));
-    let address = access
-        .announces
-        .as_ref()
-        .map(|it| Row::pair(3, "announces", it).or("as").toned(Tone::Warn));
-    [password, users, limit, address].into_iter().flatten().collect()
+    let address = addresses::announced(sources, scene);
+    [password, users, limit].into_iter().flatten().chain(address).collect()
 }
 
 /// The card of a client.
@@ -38,6 +33,8 @@ pub struct Client {
     /// The name by which messages refer to the client.
     pub id: String,
     pub area: Rect,
+    pub is_outside: bool,
+    is_map_stale: bool,
     title: String,
     note: [String; 2],
     rows: Vec<Row>,
@@ -54,16 +51,14 @@ pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Cl
     if shown.is_empty() {
         shown.push(if outside.is_some() { &real } else { &prompt });
     }
+    let (inner, mut outer): (Vec<&ClientCard>, Vec<&ClientCard>) =
+        shown.into_iter().partition(|client| layout.network.is_some() && !client.is_outside);
     let room = (layout.clients.width() / WIDTH_MIN[usize::from(!layout.is_narrow())]).max(1.0);
-    while shown.len() > room as usize {
-        // A client that was just created has not sent a command yet.
-        let age = |index: &usize| {
-            (*index + 1 == shown.len() && shown[*index].last_call == 0, shown[*index].last_call)
-        };
-        let oldest = (0..shown.len()).min_by_key(age).unwrap_or_default();
-        shown.remove(oldest);
-    }
-    let card = |(client, area): (&&ClientCard, Rect)| {
+    outer = most_recent(outer, room as usize);
+    let outer_areas = side_by_side(layout.clients, outer.len());
+    let inner_areas = network::client_areas(layout);
+    let inner = most_recent(inner, inner_areas.len());
+    let card = |(client, area): (&ClientCard, Rect)| {
         let all = rows_of(sources, client, layout);
         let rows = rows::most_important(&all, layout.metrics.rows(area.height()));
         let (title, note) = heading(sources, client, outside, rows.is_empty().then(|| &all[..]));
@@ -71,13 +66,30 @@ pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Cl
         Client {
             id: client.name.clone(),
             area: Rect { bottom: area.top + layout.metrics.height(rows.len()), ..area },
+            is_outside: client.is_outside,
+            is_map_stale: client.is_map_stale,
             description: all.iter().fold(lead, |text, row| format!("{text} {}", row.aria_text())),
             title,
             note,
             rows,
         }
     };
-    shown.iter().zip(side_by_side(layout.clients, shown.len())).map(card).collect()
+    let outer = outer.into_iter().zip(outer_areas);
+    outer.chain(inner.into_iter().zip(inner_areas)).map(card).collect()
+}
+
+/// The `count` most recently used clients, in their original order.
+fn most_recent(mut clients: Vec<&ClientCard>, count: usize) -> Vec<&ClientCard> {
+    while clients.len() > count {
+        // A client that was just created has not sent a command yet.
+        let age = |index: &usize| {
+            let last_call = clients[*index].last_call;
+            (*index + 1 == clients.len() && last_call == 0, last_call)
+        };
+        let oldest = (0..clients.len()).min_by_key(age).unwrap_or_default();
+        clients.remove(oldest);
+    }
+    clients
 }
 
 /// The title and the note of a client card. If no row fits, the note shows the most important of
@@ -99,13 +111,22 @@ fn heading(
             );
         }
         (.., Some(row)) => [&row.left, &row.short].map(|it| format!("{it} {}", row.right)),
-        (_, Some(node), _) if client.map.is_empty() && is_cut_off(sources, client) => {
-            [format!("cannot reach {node}"), "no node".to_owned()]
+        _ if !client.map.is_empty() => slot_map::note(client).map(str::to_owned),
+        _ if client.is_outside && client.unreachable.is_some() => {
+            ["outside, not connected", "outside"].map(str::to_owned)
         }
-        (_, Some(node), _) if client.map.is_empty() => {
-            [format!("connected to {node}"), format!("at {node}")]
+        _ if client.unreachable.is_some() || is_cut_off(sources, client) => {
+            let node = client.node.map(|node| node.to_string());
+            let target = client.unreachable.clone().or(node).unwrap_or_default();
+            [format!("cannot reach {target}"), "no node".to_owned()]
         }
-        (_, Some(_), _) => ["knows the cluster", "cluster-aware"].map(str::to_owned),
+        (_, Some(node), _) if client.is_outside => {
+            [format!("outside, connected to {node}"), "outside".to_owned()]
+        }
+        (_, Some(node), _) if sources.has_network => {
+            [format!("inside, at {node}"), "inside".to_owned()]
+        }
+        (_, Some(node), _) => [format!("connected to {node}"), format!("at {node}")],
         _ => Default::default(),
     };
     (title, note)
@@ -126,16 +147,13 @@ fn rows_of(sources: &Sources, client: &ClientCard, layout: &Layout) -> Vec<Row> 
                 .toned(Tone::Warn),
         );
     }
-    if !client.map.is_empty() {
-        let part = |slot: u16| f64::from(slot) / f64::from(SLOT_COUNT);
-        let runs = client.map.iter().take(RUNS_MAX).map(|arc| {
-            let hue = arc.owner.and_then(|owner| layout.hue(owner));
-            (part(arc.slots.first.number()), part(arc.slots.last.number() + 1), hue)
-        });
-        let (name, tone) =
-            if client.is_map_stale { ("old map", Tone::Warn) } else { ("its map", Tone::Plain) };
-        rows.push(Row::new(Kind::Map(runs.collect()), 3, name, "").toned(tone));
+    // Without a map, the header names a node that the client cannot reach.
+    if let Some(target) = &client.unreachable
+        && (client.is_outside || !client.map.is_empty())
+    {
+        rows.push(Row::tag(0, Tone::Bad, format!("cannot reach {target}")).or("no way in"));
     }
+    rows.extend(slot_map::rows(sources, client, layout));
     if let Some(queue) = &client.queue {
         let count = format!("MULTI: {} queued", queue.len());
         rows.push(Row::tag(1, Tone::Own, count).or(format!("MULTI: {}", queue.len())));
@@ -187,8 +205,9 @@ impl Client {
             width - metrics.padding - x,
         );
         let transform = format!("translate({} {})", px(self.area.left), px(self.area.top));
+        let class = classes!("client", self.is_map_stale.then_some("outdated"));
         html! {
-            <g class="client" key={self.id.clone()} {transform} role="img"
+            <g {class} key={self.id.clone()} {transform} role="img"
                 aria-label={self.description.clone()} data-client={self.id.clone()}>
                 { rect("frame", Rect::at(0.0, 0.0, width, self.area.height()), metrics.padding) }
                 { text(&title, Font::Bold, size + 2.0, Point::new(metrics.padding, y), "") }

@@ -75,9 +75,12 @@ fn chip(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> Row 
         KeyState::Evicted => ("absent", Tone::Warn, "evicted".to_owned()),
         KeyState::Lost => ("absent lost", Tone::Bad, format!("{} lost", chip.value)),
     };
+    let mut moving = sources.scene.moves.iter().flat_map(|found| &found.slots);
+    let is_moving = moving.any(|slots| (slots.first..=slots.last).contains(&chip.slot));
     let rank = match chip.state {
         KeyState::Lost | KeyState::Stranded | KeyState::Evicted => 5,
         _ if is_used => 4,
+        _ if is_moving => 9,
         _ => 10 + 2 * place,
     };
     Row::new(Kind::Key(class), rank, chip.name.clone(), value).toned(tone)

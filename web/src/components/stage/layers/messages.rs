@@ -10,7 +10,9 @@ use crate::components::stage::rows::{Row, Tone};
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let all = &sources.stage.nodes;
     // If the lesson is about membership, show a complete node table too.
-    let is_subject = !sources.layers.has(Layer::Opinions) && !sources.layers.has(Layer::Channels);
+    let is_subject = !sources.layers.has(Layer::Opinions)
+        && !sources.layers.has(Layer::Channels)
+        && !sources.has_network;
     let is_complete = scene.opinions.knows.len() + 1 >= all.len();
     if sources.stage.ring.is_empty()
         || node.truth == ProcessStatus::Gone

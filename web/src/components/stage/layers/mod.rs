@@ -3,6 +3,7 @@
 //! A layer shows nothing for normal state. Ranks decide which rows stay on a full card: 0 to 9 for
 //! current activity, 10 to 19 for the keys and gauges of the lesson, 20 and above for the rest.
 
+mod addresses;
 mod channels;
 pub mod clients;
 mod disk;
@@ -10,9 +11,11 @@ mod keys;
 mod machines;
 mod memory;
 mod messages;
+mod moves;
 mod opinions;
 mod real_node;
 mod replication;
+mod slot_map;
 mod work;
 
 use hashslot_core::base::{Layer, Layers, SimDuration};
@@ -23,6 +26,7 @@ use hashslot_core::view::{NodeOnStage, ProcessStatus, Stage};
 use super::cover::Cover;
 use super::rows::Row;
 use crate::doctor::Aliases;
+pub use moves::slots_name;
 pub use opinions::flag_name;
 pub use replication::link_state;
 
@@ -37,6 +41,8 @@ pub struct Sources<'a> {
     pub sights: &'a [LookTarget],
     /// Whether replication links have no room for a label.
     pub is_narrow: bool,
+    /// Whether the frame of the inner network is drawn.
+    pub has_network: bool,
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
     /// The machines and zones whose loss the cluster does not survive.
@@ -60,7 +66,9 @@ impl Sources<'_> {
             }
             return rows;
         };
-        rows.extend(machines::address(self, node));
+        rows.extend(addresses::own(self, node));
+        rows.extend(addresses::wrong(self, node, scene));
+        rows.extend(moves::rows(self, node));
         rows.extend(keys::open_slots(scene));
         rows.extend(replication::state(self, node, scene));
         rows.extend(work::state(self, node, scene));
@@ -71,7 +79,7 @@ impl Sources<'_> {
         for layer in ORDER.into_iter().filter(|&layer| self.layers.has(layer)) {
             rows.extend(match layer {
                 Layer::Keys => keys::rows(self, node, scene),
-                Layer::Clients => clients::access(scene),
+                Layer::Clients => clients::access(self, scene),
                 Layer::Messages => messages::rows(self, node, scene),
                 Layer::Opinions => opinions::rows(self, node, scene),
                 Layer::Replication => replication::rows(self, node, scene),

@@ -120,8 +120,13 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
                 .toned(tone)
         })),
     }
+    // The node timeout does not run for a peer without an address.
+    let is_lost = |port: u16| {
+        scene.wrong_addresses.iter().any(|wrong| wrong.peer == port && wrong.address.is_none())
+    };
     if let Some((port, waited)) =
-        opinions.awaits.filter(|it| matters(it.0) && !sources.stage.ring.is_empty())
+        opinions.awaits.filter(|&(port, _)| matters(port) && !is_lost(port))
+        && !sources.stage.ring.is_empty()
     {
         let timeout = hashslot_core::base::SimDuration::from_millis(opinions.timeout_ms);
         let times = match sources.is_narrow {

@@ -14,8 +14,9 @@ pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone
     let is_cut =
         sources.stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == (master, node.port));
     let is_cut = is_cut && sources.stage.seen_by.is_none();
-    // The lag would give away the value of the hidden key.
-    let is_covered = sources.cover_of(node.port).is_some();
+    // The lag would give away the value of the hidden key, or the reply to WAIT.
+    let is_covered = sources.cover_of(node.port).is_some()
+        || sources.cover.is_some_and(|cover| cover.hides_links);
     let (text, tone) = match (replication.link?, replication.resync) {
         _ if node.truth == ProcessStatus::Gone => ("link down".to_owned(), Tone::Bad),
         _ if is_covered => ("hidden".to_owned(), Tone::Plain),

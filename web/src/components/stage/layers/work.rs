@@ -5,13 +5,14 @@ use hashslot_core::view::scene::NodeScene;
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage, format_bytes};
 
 use super::{Sources, duration};
-use crate::components::stage::rows::{Row, Tone};
+use crate::components::stage::rows::{Kind, Row, Tone};
 
 /// The rows shown regardless of the active layers, because they explain why a node fails to serve.
 pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let work = &scene.work;
     let is_alive = node.truth != ProcessStatus::Gone;
-    let disk = match (work.is_disk_full, work.disk_error.filter(|_| is_alive)) {
+    let hides_error = sources.cover.is_some_and(|cover| cover.hides_refusal);
+    let disk = match (work.is_disk_full, work.disk_error.filter(|_| is_alive && !hides_error)) {
         (true, Some(_)) => Some(Row::tag(1, Tone::Bad, "disk is full: MISCONF").or("MISCONF")),
         (false, Some(_)) => Some(Row::tag(1, Tone::Bad, "answers MISCONF").or("MISCONF")),
         (true, None) => Some(Row::tag(2, Tone::Warn, "disk is full").or("disk full")),
@@ -31,14 +32,22 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
             .or(name)
             .toned(Tone::Bad)
     });
-    let loading = work.loading.map(|it| progress(1, "LOADING", it));
-    let copy = buffer_of(sources, node).and_then(|buffer| buffer.transfer);
+    let name = if hides_error { "loads" } else { "LOADING" };
+    let loading = work.loading.map(|load| progress(1, name, load));
+    // The state of a resync tells whether the replica has the hidden keys.
+    let is_shown = sources.cover_of(node.port).is_none();
+    let attempts = scene.replication.sync_attempts;
+    let attempt = (attempts > 1 && is_shown).then(|| {
+        Row::tag(1, Tone::Bad, format!("resync starts again: attempt {attempts}"))
+            .or(format!("attempt {attempts}"))
+    });
+    let copy = buffer_of(sources, node).and_then(|buffer| buffer.transfer).filter(|_| is_shown);
     let copy =
         copy.map(|it| progress(2, format!("copies {}", format_bytes(it.bytes)), it).or("copy"));
-    [blocked, loading, copy, disk].into_iter().flatten().collect()
+    [blocked, attempt, loading, copy, disk].into_iter().flatten().collect()
 }
 
-/// A master's output buffers, for the replication layer.
+/// A master's output buffers and their overflows, for the replication layer.
 pub fn buffers(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
     let row = |buffer: &ReplicaBuffer| {
         let (name, used) = (format!("buffer for {}", buffer.port), format_bytes(buffer.bytes));
@@ -50,7 +59,27 @@ pub fn buffers(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
         let tone = if buffer.bytes >= limit - limit / 4 { Tone::Bad } else { Tone::Warn };
         Row::gauge(3, name, amounts, (buffer.bytes, limit)).or("buffer").toned(tone)
     };
-    scene.work.replicas.iter().map(row).collect()
+    scene.work.replicas.iter().map(row).chain(overflows(sources, scene.port)).collect()
+}
+
+/// A cross for each time that `master` has dropped a replica that is still without its copy.
+fn overflows(sources: &Sources, master: u16) -> Option<Row> {
+    let replicas = sources.stage.nodes.iter().filter(|node| {
+        node.role == RoleOnStage::Replica { of: Some(master) }
+            && sources.cover_of(node.port).is_none()
+    });
+    let replicas = replicas.filter_map(|node| sources.scene.node(node.port));
+    let count: u32 = replicas.map(|replica| replica.replication.overflows).sum();
+    let text = match count {
+        0 => return None,
+        1 => "buffer was full once".to_owned(),
+        _ => format!("buffer was full {count} times"),
+    };
+    Some(
+        Row::new(Kind::Crosses(count), 3, text, "")
+            .or(format!("{count}\u{d7} full"))
+            .toned(Tone::Bad),
+    )
 }
 
 /// A background save, for the disk layer.
