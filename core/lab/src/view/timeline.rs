@@ -310,8 +310,8 @@ impl Milestones {
         }
     }
 
-    /// Whether `event` is the first fact of its kind since the last fault. Steps, client events and
-    /// votes always count as new.
+    /// Whether `event` is the first fact of its kind since the last fault. Steps, client events,
+    /// votes, and the start and the failure of a slow resync always count as new.
     fn is_new(&mut self, event: &Event) -> bool {
         let EventKind::Fact(fact) = &event.kind else { return true };
         let signal = fact.alert().map(|alert| alert.signal);
@@ -323,6 +323,10 @@ impl Milestones {
         }
         !is_seen
             || signal == Some(Signal::Vote)
+            || matches!(
+                fact.work(),
+                Some(Work::TransferStarted { .. } | Work::ReplicaOverflowed { .. })
+            )
             || matches!(
                 **fact,
                 Fact::VoteGranted { .. } | Fact::VoteReceived { .. } | Fact::Reassigned { .. }
