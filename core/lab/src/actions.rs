@@ -50,6 +50,8 @@ pub enum Action {
     /// A hint, a declaration or another request about an incident.
     #[serde(rename = "k")]
     Incident(IncidentRequest),
+    #[serde(rename = "r")]
+    ContinueWithResult,
 }
 
 /// A log of actions, oldest first.
@@ -69,6 +71,7 @@ impl ActionLog {
     pub fn record(&mut self, request: &RequestKind, past: Option<SimDuration>) {
         let action = match request {
             RequestKind::Continue => Action::Continue(1),
+            RequestKind::ContinueWithResult => Action::ContinueWithResult,
             RequestKind::Choose { option } => Action::Choose(*option),
             RequestKind::ChooseAll { options } => Action::ChooseAll(options.clone()),
             RequestKind::WhatIf { option } => Action::WhatIf(*option),
@@ -130,6 +133,7 @@ fn requests_of(action: &Action) -> Vec<RequestKind> {
     };
     match action {
         Action::Continue(times) => vec![RequestKind::Continue; *times as usize],
+        Action::ContinueWithResult => vec![RequestKind::ContinueWithResult],
         Action::Choose(option) => vec![RequestKind::Choose { option: *option }],
         Action::ChooseAll(options) => vec![RequestKind::ChooseAll { options: options.clone() }],
         Action::WhatIf(option) => vec![RequestKind::WhatIf { option: *option }],

@@ -18,7 +18,7 @@ use hashslot_sim::session::{Branch, Session};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::{ConditionKind, Goal, GoalCondition};
+use crate::lesson::{ConditionKind, Goal, GoalCondition, StepUse, error_of};
 use crate::lines_of;
 
 /// The interval at which conditions are polled.
@@ -40,6 +40,7 @@ pub enum Check {
 /// An executed step of an attempt, with its output.
 struct ExecutedStep<'a> {
     step: &'a Step,
+    at: Time,
     printed: Vec<String>,
     /// The node that gave the final reply.
     answered_by: Option<Port>,
@@ -102,7 +103,8 @@ impl<'a> Attempt<'a> {
         let mut steps: Vec<ExecutedStep> = Vec::new();
         for event in session.trace().from(begins).take(count) {
             if let EventKind::Step(step) = &event.kind {
-                steps.push(ExecutedStep { step, printed: Vec::new(), answered_by: None });
+                let (at, printed) = (event.at, Vec::new());
+                steps.push(ExecutedStep { step, at, printed, answered_by: None });
             } else if let Some(done) = steps.last_mut() {
                 done.printed.extend(lines_of(session.world(), event));
                 if let EventKind::Client(note) = &event.kind
@@ -121,6 +123,45 @@ impl<'a> Attempt<'a> {
         self.steps().iter().map(|done| self.goal.cost(done.step, &done.printed)).sum()
     }
 
+    /// Whether the last step has used a tool, without an error.
+    pub fn ends_with_tool(&self) -> bool {
+        self.steps().last().is_some_and(|done| {
+            self.goal.cost(done.step, &done.printed) > 0
+                && error_of(done.step, &done.printed).is_none()
+        })
+    }
+
+    /// Returns the steps that have used a tool, and the time since which none has.
+    pub fn tools_used(&self) -> (Vec<&'a Step>, Time) {
+        let steps = self.steps();
+        let is_tool = |done: &ExecutedStep| self.goal.cost(done.step, &done.printed) > 0;
+        let since = match steps.iter().rposition(is_tool) {
+            Some(last) => steps.get(last + 1).map_or(self.session.now(), |next| next.at),
+            None => self.before.ends_at(),
+        };
+        (steps.iter().filter(|done| is_tool(done)).map(|done| done.step).collect(), since)
+    }
+
+    /// Whether the budget is spent at the end of the run, and one of the open `checks` cannot be
+    /// met by a free command.
+    pub fn is_out_of_steps(&self, checks: &[Check]) -> bool {
+        let is_free = |wanted: &GoalCondition| {
+            let ConditionKind::Answer { words, .. } = &wanted.what else { return false };
+            let args = words.iter().map(|word| word.clone().into()).collect();
+            let step = Step::Command { client: ClientName::Cli, args, ids: Default::default() };
+            self.goal.use_of(&step) == StepUse::Free
+        };
+        let mut conditions = self.goal.wanted.iter().zip(checks);
+        self.session.is_at_end()
+            && conditions.any(|(wanted, check)| *check == Check::Open && !is_free(wanted))
+            && self.spent() >= self.goal.budget.most
+    }
+
+    /// Whether all conditions have held together at some instant.
+    pub fn is_reached(&self) -> bool {
+        self.missing(self.before.ends_at()).is_empty()
+    }
+
     /// Returns an error message and help text if the goal does not allow `line` now.
     pub fn refusal(&self, line: &Line) -> Option<(String, String)> {
         self.goal.refusal(line, self.spent())
@@ -135,7 +176,8 @@ impl<'a> Attempt<'a> {
             is_answer && !steps.iter().any(|done| done.answers(it))
         };
         let answers = self.goal.wanted.iter().filter(is_missing);
-        let mut missing: Vec<&GoalCondition> = answers.chain(self.unmet_states(since)).collect();
+        let states = self.states_hold_at(since).err().unwrap_or_default();
+        let mut missing: Vec<&GoalCondition> = answers.chain(states).collect();
         let world = self.session.world();
         missing.extend(self.goal.wanted.iter().filter(
             |it| matches!(&it.what, ConditionKind::Survives(losses) if !losses.is_met(world)),
@@ -189,18 +231,20 @@ impl<'a> Attempt<'a> {
         check
     }
 
-    /// Returns the state conditions that are unmet, in the sense of [`Attempt::missing`].
-    fn unmet_states(&self, since: Time) -> Vec<&'a GoalCondition> {
+    /// Returns the first instant from `since` on at which all state conditions hold, or else those
+    /// that are unmet at the end of the run.
+    pub fn states_hold_at(&self, since: Time) -> Result<Time, Vec<&'a GoalCondition>> {
         let mut states: Vec<StateTracker> =
             self.goal.wanted.iter().filter_map(StateTracker::of).collect();
-        let Some(longest) = states.iter().map(|state| state.held).max() else { return Vec::new() };
+        let Some(longest) = states.iter().map(|state| state.held).max() else { return Ok(since) };
         let start = self.before.ends_at();
         let passed = since.since(start).micros().saturating_sub(longest.micros());
-        let mut untrue = Vec::new();
+        let (mut untrue, mut at) = (Vec::new(), since);
         self.session.sample_history(
             start + SimDuration::from_micros(passed),
             POLL_INTERVAL,
             |world| {
+                at = world.now();
                 let states = states.iter_mut();
                 untrue = states.filter_map(|it| (!it.holds(world)).then_some(it.wanted)).collect();
                 match untrue.is_empty() && world.now() >= since {
@@ -209,7 +253,7 @@ impl<'a> Attempt<'a> {
                 }
             },
         );
-        untrue
+        if untrue.is_empty() { Ok(at) } else { Err(untrue) }
     }
 }
 

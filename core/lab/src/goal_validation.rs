@@ -22,7 +22,7 @@ use crate::player::{LESSON, Player};
 use crate::transcript;
 
 /// How long to wait for a goal's state to come about.
-const GOAL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
+pub(super) const GOAL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
 /// The optional wait between two steps of a search.
 const PAUSE: SimDuration = SimDuration::from_secs(10);
 
@@ -51,7 +51,7 @@ fn reaches_goal(session: &mut Session, goal: &Goal, since: Time) -> bool {
 }
 
 /// The longest duration for which a state must hold; `None` if the goal has no state conditions.
-fn longest(goal: &Goal) -> Option<SimDuration> {
+pub(super) fn longest(goal: &Goal) -> Option<SimDuration> {
     let held = goal.wanted.iter().filter_map(|it| match it.what {
         ConditionKind::State { held, .. } => Some(held),
         ConditionKind::Survives(_) => Some(SimDuration::ZERO),

@@ -30,6 +30,7 @@ mod course;
 pub mod diagnosis;
 mod goal_attempt;
 mod goal_validation;
+mod goal_wait;
 pub mod hand_in;
 pub mod incident;
 mod inspect;
@@ -143,7 +144,15 @@ impl Lab {
             RequestKind::OpenRewritten { file, source } => self.open_rewritten(&file, &source),
             RequestKind::Author(request) => self.on_author(request),
             other => {
-                self.workspace.as_mut().ok_or(NOTHING_OPEN)?.handle(other, &mut self.viewpoint)
+                let workspace = self.workspace.as_mut().ok_or(NOTHING_OPEN)?;
+                // These add steps of their own, which are recorded. So a replay calls `handle`.
+                if workspace.sandbox().is_some() {
+                    workspace.handle_in_sandbox(other, &mut self.viewpoint)
+                } else if workspace.player.is_at_goal() {
+                    workspace.handle_at_goal(other, &mut self.viewpoint)
+                } else {
+                    workspace.handle(other, &mut self.viewpoint)
+                }
             }
         }
     }
@@ -188,6 +197,10 @@ impl Workspace {
         }
         match ask {
             RequestKind::Continue => self.feed_runner(Observation::Seen)?,
+            RequestKind::ContinueWithResult => {
+                self.player.continue_with_result()?;
+                self.show_present();
+            }
             RequestKind::Choose { option } => self.feed_runner(Observation::Chosen(*option))?,
             RequestKind::ChooseAll { options } => {
                 self.feed_runner(Observation::ChosenAll(options.clone()))?

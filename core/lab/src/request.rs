@@ -45,7 +45,7 @@ pub enum RequestKind {
     /// Plays the counter-run of an option.
     WhatIf { option: usize },
     /// Executes a line typed by the learner, in `lab` block syntax. A step forks from the lesson's
-    /// main run at the displayed time.
+    /// main run at the displayed time. After a step towards a goal, time passes if that is of use.
     Do { line: String },
     /// Returns to the lesson's main run.
     BackToLesson,
@@ -126,4 +126,8 @@ pub enum RequestKind {
     Incident(IncidentRequest),
     /// Shows or records for the editor.
     Author(AuthorRequest),
+    /// Like [`RequestKind::Continue`] after the verdict on a goal, but an attempt that has reached
+    /// the goal stays on display. At the next block that needs the lesson's main run, the lesson
+    /// waits for [`RequestKind::BackToLesson`].
+    ContinueWithResult,
 }

@@ -270,6 +270,15 @@ pub struct LessonState {
     pub checks: Vec<Check>,
     /// The trace position of the first event that would give away the open prediction.
     pub horizon: Option<usize>,
+    /// Whether the attempt at the current goal needs another step, and has none left.
+    #[serde(default)]
+    pub is_out_of_steps: bool,
+    /// Whether the displayed branch is the attempt that has reached the last goal.
+    #[serde(default)]
+    pub shows_result: bool,
+    /// For each option of the open prediction, the node to which it redirects the client.
+    #[serde(default)]
+    pub redirect_targets: Vec<Option<u16>>,
 }
 
 impl LessonState {
@@ -278,6 +287,13 @@ impl LessonState {
     pub fn can_read_on(&self) -> bool {
         let is_text = matches!(self.ask, RunnerRequest::Show { .. } | RunnerRequest::Look { .. });
         is_text && self.pause == Pause::Waiting
+    }
+
+    /// The only option of the open prediction that redirects the client to `node`.
+    pub fn option_naming(&self, node: u16) -> Option<usize> {
+        let targets = self.redirect_targets.iter().enumerate();
+        let mut options = targets.filter(|(_, target)| **target == Some(node));
+        options.next().filter(|_| options.next().is_none()).map(|(option, _)| option)
     }
 }
 

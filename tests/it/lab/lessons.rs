@@ -386,3 +386,17 @@ fn a_lesson_that_was_rewritten_opens_where_it_was_left() {
     };
     assert_eq!(page.show().lesson.done, before.lesson.done, "what was open stays");
 }
+
+#[test]
+fn a_node_stands_for_the_option_with_its_address() {
+    let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
+        misconception: M\ncluster: { masters: 3, address: \"198.51.100.11:6379\" }\n---\n\n\
+        ```lab\n$ publish 7001 at 192.0.2.10:7002\n```\n\n```predict\nask: Where?\n7000> GET foo\n\
+        ( ) (error) MOVED 12182 192.0.2.10:7002\n    never: No.\n\
+        ( ) (error) MOVED 12182 127.0.0.1:7000\n    never: No.\n\
+        ( ) (error) MOVED 12182 198.51.100.13:6379\n```\n";
+    let mut page = TestLab::new();
+    page.open("t.md", source);
+    let state = page.shown(RequestKind::Continue).lesson;
+    assert_eq!([7000, 7001, 7002].map(|node| state.option_naming(node)), [None, Some(0), Some(2)]);
+}

@@ -2,6 +2,7 @@
 
 mod authoring;
 mod faults;
+mod goals;
 mod hostile;
 mod lessons;
 pub mod links;

@@ -151,3 +151,45 @@ fn the_sandbox_is_idle_once_every_two_minutes_after_the_last_step() {
     let idle = [119_000, 2_000, 2_000].map(|millis| elapse(&mut page, millis).is_idle);
     assert_eq!(idle, [false, true, false]);
 }
+
+#[test]
+fn empty_nodes_have_nothing_to_agree_on() {
+    assert!(elapse(&mut open(Shape::Empty { nodes: 6 }), 100).sandbox.unwrap().is_settled);
+}
+
+#[test]
+fn the_create_line_of_a_docker_guide_gives_the_nodes_its_addresses() {
+    for (nodes, addresses, one) in [
+        (6, "172.38.0.1{1..6}:6379", "-h 172.38.0.13"),
+        (6, "redis-node-{1..6}:6379", "-h redis-node-3"),
+        (0, "redis_{1..6}:7000", "-h redis_3 -p 7000"),
+        (4, "a:637{1..3} b:637{1..3}", "-h b -p 6372"),
+    ] {
+        let mut page = open(Shape::Empty { nodes });
+        page.print(&format!(
+            "docker exec -it one redis-cli --cluster create {addresses} --cluster-replicas 1"
+        ));
+        assert!(elapse(&mut page, 1_000).redis_cli.is_asking, "{addresses}");
+        page.print("$ answer yes");
+        let shown = elapse(&mut page, 20_000);
+        assert!(shown.strangers.is_empty() && shown.ports.len() == 6, "{addresses}");
+        assert!(shown.sandbox.unwrap().is_settled, "{addresses}");
+        assert_eq!(page.print(&format!("redis-cli -c {one} SET a 1")).last().unwrap(), "OK");
+        assert_eq!(page.print("> GET a").last().unwrap(), "\"1\"");
+        let mut other = TestLab::new();
+        assert_eq!(other.open("link", &page.link()).note, None);
+    }
+}
+
+#[test]
+fn a_line_of_a_docker_guide_that_cannot_work_says_what_to_do() {
+    let line = |line: &str| RequestKind::Do { line: line.to_owned() };
+    let create = line("redis-cli --cluster create redis-{1..6}:6379");
+    assert!(cluster().hint(create.clone()).contains("Empty nodes"));
+    let mut page = open(Shape::Empty { nodes: 6 });
+    let wrong = line("redis-cli --cluster create 0.0.0.{1..6}:6379");
+    assert!(page.hint(wrong).contains("is not an address"));
+    assert_eq!(steps(&page.show()), [""; 0]);
+    page.shown(create);
+    assert!(page.hint(line("redis-cli CLUSTER INFO")).contains("-h 198.51.100.11"));
+}

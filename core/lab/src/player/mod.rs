@@ -8,9 +8,11 @@
 //! lesson.
 
 mod assertions;
+mod goal;
 mod horizon;
 mod in_place;
 mod incident;
+mod redirect_options;
 mod remedies;
 
 use std::collections::BTreeMap;
@@ -21,17 +23,14 @@ use hashslot_sim::session::{Bookmark, Session};
 use hashslot_sim::step::{Line, Query};
 use serde::{Deserialize, Serialize};
 
-use crate::goal_attempt::Attempt;
 use crate::lesson::{
-    Block, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerRequest, Stage, Target,
+    Block, Finding, Lesson, Mode, Observation, Runner, RunnerRequest, Stage, Target,
 };
 use crate::response::{LessonState, StepRecord};
 use crate::{goal_validation, transcript};
 
 /// The index of the branch that holds the lesson's main run.
 pub(super) const LESSON: usize = 0;
-/// The name of a branch that shows a goal's solution. It does not count as an attempt.
-const SOLUTION: &str = "a solution";
 
 /// The reason why a lesson is not advancing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,6 +56,8 @@ pub struct Player {
     mark: Option<Bookmark>,
     /// The learner's attempt, if the lesson is an incident.
     incident: Option<crate::incident::Attempt>,
+    /// Whether the current branch is the attempt that has reached the last goal.
+    shows_result: bool,
 }
 
 impl Player {
@@ -87,6 +88,7 @@ impl Player {
             verdicts: BTreeMap::default(),
             mark: None,
             incident: None,
+            shows_result: false,
         };
         if mode == Mode::Learn {
             player.begin_incident();
@@ -270,7 +272,9 @@ impl Player {
         if self.is_away() {
             return Err("you have left the lesson's run: go back to the lesson first".to_owned());
         }
-        self.back_to_lesson();
+        if !self.shows_result {
+            self.back_to_lesson();
+        }
         let ask = self.next();
         if matches!(
             (&ask, &observation),
@@ -285,65 +289,6 @@ impl Player {
         }
         note_verdict(&mut self.verdicts, &ask);
         self.runner.answer(observation).map_err(|error| error.to_string())
-    }
-
-    /// The current block, if it is a goal.
-    fn goal(&self) -> Option<&Goal> {
-        match self.lesson().blocks.get(self.runner.block()) {
-            Some(Block::Goal(goal)) => Some(goal),
-            _ => None,
-        }
-    }
-
-    /// The learner's attempt at the current goal.
-    fn attempt(&self) -> Option<Attempt<'_>> {
-        let goal = self.goal().filter(|_| !self.is_shown_solution())?;
-        Attempt::of(&self.session, goal, LESSON)
-    }
-
-    /// Whether the current branch is, or descends from, a displayed solution.
-    fn is_shown_solution(&self) -> bool {
-        let branches = self.session.branches();
-        let mut branch = self.session.branch();
-        while let (false, Some((from, _))) = (branch.name() == SOLUTION, branch.from()) {
-            branch = &branches[from];
-        }
-        branch.name() == SOLUTION
-    }
-
-    /// Whether the current branch is an attempt that has begun.
-    fn is_at_attempt(&self) -> bool {
-        self.session.current() != LESSON && self.attempt().is_some()
-    }
-
-    /// Whether the current block is a goal and the learner has not left the lesson.
-    pub(super) fn is_at_goal(&self) -> bool {
-        self.goal().is_some() && !self.is_away()
-    }
-
-    /// Whether the current block is a goal and the lesson's main run is still the current branch.
-    pub(super) fn is_before_attempt(&self) -> bool {
-        self.session.current() == LESSON && self.goal().is_some()
-    }
-
-    /// Plays the goal's solution on a new branch.
-    fn show_solution(&mut self) {
-        let solution = self.goal().map(|goal| goal.solution.clone());
-        self.session.fork(SOLUTION);
-        for counter in solution.into_iter().flatten() {
-            transcript::perform(&mut self.session, &Line::Step(counter.step));
-        }
-    }
-
-    /// Checks whether the attempt has reached the goal within budget since `since`, and if so
-    /// notifies the runner.
-    pub fn check_goal(&mut self, since: Time) {
-        let Some(attempt) = self.attempt().filter(|_| self.is_at_attempt()) else { return };
-        let spent = attempt.spent();
-        let is_within = self.goal().is_some_and(|goal| spent <= goal.budget.most);
-        if is_within && attempt.missing(since).is_empty() {
-            self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a goal");
-        }
     }
 
     /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
@@ -396,14 +341,17 @@ impl Player {
 
     /// Switches to the end of `branch`; fails if there is no such branch.
     pub fn switch(&mut self, branch: usize) -> Result<(), String> {
-        match self.session.switch(branch) {
-            true => Ok(()),
-            false => Err(format!("there is no run {branch}")),
+        let before = self.session.current();
+        if !self.session.switch(branch) {
+            return Err(format!("there is no run {branch}"));
         }
+        self.shows_result &= branch == before;
+        Ok(())
     }
 
     /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
     pub fn drop_branch(&mut self, branch: usize) -> Result<(), String> {
+        self.shows_result &= branch != self.session.current();
         match branch {
             LESSON => Err("the lesson's own run stays".to_owned()),
             other if self.session.drop_branch(other) => Ok(()),
@@ -413,6 +361,7 @@ impl Player {
 
     /// Returns to the end of the lesson's main run.
     pub fn back_to_lesson(&mut self) {
+        self.shows_result = false;
         self.session.switch(LESSON);
         self.seek_present();
     }
@@ -445,9 +394,10 @@ impl Player {
         self.is_away().then(|| self.session.branch().name().to_owned())
     }
 
-    /// Whether the learner has left the lesson. A goal attempt does not count as leaving.
+    /// Whether the learner has left the lesson. A goal attempt does not count as leaving, nor
+    /// does its result until the lesson needs its main run.
     fn is_away(&self) -> bool {
-        self.session.current() != LESSON && !self.is_at_attempt()
+        self.session.current() != LESSON && !self.is_at_attempt() && !self.is_reading_about_result()
     }
 
     /// Returns the lesson's progress, for display.
@@ -460,11 +410,21 @@ impl Player {
         };
         let mut verdicts = self.verdicts.clone();
         note_verdict(&mut verdicts, &ask);
-        let spent = self.attempt().map_or(0, |attempt| attempt.spent());
-        let (block, done) = (self.runner.block(), self.done.clone());
-        let checks = self.attempt().map(|attempt| attempt.checks()).unwrap_or_default();
-        let horizon = self.horizon().map(|horizon| horizon.position);
-        LessonState { block, ask, pause, done, verdicts, spent, checks, horizon }
+        let attempt = self.attempt();
+        let checks = attempt.as_ref().map(|attempt| attempt.checks()).unwrap_or_default();
+        LessonState {
+            block: self.runner.block(),
+            ask,
+            pause,
+            done: self.done.clone(),
+            verdicts,
+            spent: attempt.as_ref().map_or(0, |attempt| attempt.spent()),
+            is_out_of_steps: attempt.is_some_and(|attempt| attempt.is_out_of_steps(&checks)),
+            checks,
+            horizon: self.horizon().map(|horizon| horizon.position),
+            shows_result: self.shows_result,
+            redirect_targets: self.redirect_targets(),
+        }
     }
 
     /// The index of the current block.

@@ -4,6 +4,7 @@
 //! in small requests. A step does not wait for `redis-cli --cluster`, so the user can watch the
 //! tool, and disturb it.
 
+mod containers;
 mod log;
 mod real_command;
 mod state;

@@ -18,7 +18,8 @@ pub struct SandboxState {
     pub log: Vec<LogEntry>,
     /// Whether the workload is running.
     pub has_traffic: bool,
-    /// Whether the members of the cluster agree, and its replicas are connected.
+    /// Whether the members of the cluster agree, and its replicas are connected. It is also
+    /// true while there are no members.
     pub is_settled: bool,
     /// The port for a new node.
     pub free_port: u16,
@@ -66,11 +67,13 @@ impl Workspace {
         let world = self.player.session().world();
         let is_waiting = |node: &Node| !node.is_master() && !node.replication().is_connected();
         let mut running = world.servers().filter(|(.., server)| server.is_running());
+        let has_members =
+            world.servers().any(|(.., server)| server.is_running() && !is_stranger(&server.node));
         shown.sandbox = Some(SandboxState {
             start,
             log,
             has_traffic: world.workload().is_some_and(|(_, workload)| workload.is_running()),
-            is_settled: world.nodes_agree(|node| !is_stranger(node))
+            is_settled: (!has_members || world.nodes_agree(|node| !is_stranger(node)))
                 && !running.any(|(.., server)| is_waiting(&server.node)),
             free_port: shown.ports.last().map_or(start.first_port, |last| last + 1),
         });

@@ -186,9 +186,9 @@ pub(super) fn name(scan: &mut Scan) -> Result<Line, TextError> {
     let host = scan.text("host name")?.to_ascii_lowercase();
     let is_name = host.starts_with(|it: char| it.is_ascii_alphabetic())
         && host.len() <= 255
-        && host.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'-' || it == b'.');
+        && host.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.".contains(&it));
     if !is_name {
-        let help = "use letters, digits, - and ., and a letter first";
+        let help = "use letters, digits, -, _ and ., and a letter first";
         return Err(scan.error_at_last(format!("`{host}` is not a host name"), help));
     }
     scan.keyword("for")?;
