@@ -156,7 +156,7 @@ async function sandbox(browser, origin) {
   await page.click("#add-node");
   await page.click(".node[data-port='7006']");
   await page.getByRole("menuitem", { name: "Join as a master" }).click();
-  await page.locator("#commands").getByText("New node added correctly").waitFor();
+  await page.locator("#terminal-log").getByText("New node added correctly").waitFor();
   await page.waitForSelector("#work[data-state=settled]");
   await page.click("#balance");
   await page.locator("#work").getByText(/\d{3} of 4096/).waitFor();

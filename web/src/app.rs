@@ -84,6 +84,8 @@ pub fn App(props: &Props) -> Html {
         "lab",
         model.tab().map(|_| "with-dock"),
         model.is_investigating().then_some("investigating"),
+        model.is_sandbox().then_some("in-sandbox"),
+        model.panels.is_terminal_open.then_some("with-terminal"),
         model.panels.is_presenting.then_some("presenting"),
         (worlds.shown == World::Served).then_some("served"),
         model.editor.as_ref().map(Editor::class),
@@ -96,6 +98,7 @@ pub fn App(props: &Props) -> Html {
         html! {
             <ContextProvider<LabClient> context={client.clone()}>
                 <Terminal key={model.previews} {is_open} shown={model.shown.clone()}
+                    is_docked={model.is_sandbox() && worlds.shown == world}
                     lesson={model.key.clone()} motion={model.motion}
                     output={model.output.clone()} input={model.input.clone()} />
             </ContextProvider<LabClient>>

@@ -5,9 +5,9 @@
 
 use std::sync::Arc;
 
-use hashslot_core::lesson::Block;
+use hashslot_core::lesson::{Block, Node};
 
-use crate::lab::{Lesson, LessonState, Pause, StepRecord, ViewState};
+use crate::lab::{Lesson, LessonState, Pause, RunnerRequest, StepRecord, ViewState};
 use crate::navigation::has_progress;
 
 /// Holds the lesson column at a block until playback has caught up.
@@ -24,6 +24,10 @@ pub struct Revealed {
     pub state: Arc<LessonState>,
     /// Whether playback has yet to show the outcome of the current block.
     pub is_held: bool,
+    /// Whether the stage is playing the learner's step towards the current goal.
+    pub is_trying: bool,
+    /// Whether the stage shows another run than the lesson's own.
+    pub is_on_branch: bool,
 }
 
 impl Hold {
@@ -53,10 +57,16 @@ fn hidden_steps(state: &LessonState) -> usize {
 }
 
 impl Revealed {
-    pub fn of(state: &Arc<LessonState>, hold: Option<Hold>) -> Revealed {
+    pub fn of(shown: &ViewState, hold: Option<Hold>) -> Revealed {
+        let (state, is_on_branch) = (&shown.lesson, shown.branch().is_some());
         let steps = state.done.len() - hidden_steps(state);
         if hold.is_none() && steps == state.done.len() {
-            return Revealed { state: state.clone(), is_held: false };
+            return Revealed {
+                state: state.clone(),
+                is_held: false,
+                is_trying: false,
+                is_on_branch,
+            };
         }
         let mut state = LessonState::clone(state);
         state.done.truncate(hold.map_or(steps, |hold| hold.steps.min(steps)));
@@ -64,7 +74,23 @@ impl Revealed {
             (state.block, state.pause) = (hold.block, Pause::Waiting);
             state.verdicts.retain(|&block, _| block < hold.block);
         }
-        Revealed { state: state.into(), is_held: hold.is_some() }
+        Revealed { state: state.into(), is_held: hold.is_some(), is_trying: false, is_on_branch }
+    }
+
+    /// Withholds the verdict on the current goal, while the stage plays the steps that lead to it.
+    pub fn during_playback(mut self) -> Revealed {
+        let (RunnerRequest::Goal { block } | RunnerRequest::GoalVerdict { block, .. }) =
+            self.state.ask
+        else {
+            return self;
+        };
+        if !self.is_held && self.state.pause == Pause::Waiting {
+            let state = Arc::make_mut(&mut self.state);
+            state.ask = RunnerRequest::Goal { block };
+            state.verdicts.remove(&block);
+            self.is_trying = true;
+        }
+        self
     }
 }
 
@@ -99,4 +125,17 @@ fn is_after_setup(lesson: &Lesson, shown: &ViewState) -> bool {
 
 pub fn is_setup(block: &Block) -> bool {
     matches!(block, Block::Lab(lab) if lab.is_setup())
+}
+
+/// The end of the blocks that speak of the result of the goal at index `goal`: the next block that
+/// needs the lesson's own run. There are none if a new section begins after the goal.
+pub fn end_of_result(lesson: &Lesson, goal: usize) -> usize {
+    let after = lesson.blocks.get(goal + 1..).unwrap_or_default();
+    if let Some(Block::Prose(prose)) = after.first()
+        && matches!(prose.text.nodes.first(), Some(Node::Heading { .. }))
+    {
+        return goal + 1;
+    }
+    let is_text = |block: &&Block| block.is_text() || matches!(block, Block::Quiz(_));
+    goal + 1 + after.iter().take_while(is_text).count()
 }

@@ -122,7 +122,10 @@ async fn vote_and_reveal(teacher: &Page, [ann, bob, cy]: [&Page; 3]) {
     ann.wait_for_text(".verdict", "Right.").await;
     bob.wait_for_text(".verdict", "No.").await;
     cy.find(".verdict").await;
-    assert_eq!(texts(cy, ".verdict > p:first-child").await, ["Redis answered:"]);
+    assert_eq!(
+        texts(cy, ".verdict > p:first-child").await,
+        ["Redis gave the reply with the \u{2713}."]
+    );
     teacher.click("#primary.continue").await;
     for page in [ann, bob, cy] {
         page.wait_for_text(".ballot", "Which nodes have a copy").await;

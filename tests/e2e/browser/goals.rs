@@ -1,5 +1,6 @@
-//! Reaches a goal with the keyboard in a real browser, and watches its solution.
+//! Reaches goals with the keyboard and with the mouse in a real browser.
 
+use hashslot_core::lab::RequestKind;
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, Twin};
 
@@ -32,7 +33,7 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
     page.use_manual_clock().await;
 
     // The button that opens the terminal has the focus.
-    page.wait_for_text(".goal .spent", "0 of 2 faults used").await;
+    page.wait_for_text(".goal .spent", "0 of 2 steps used").await;
     page.find(".goal #primary:focus").await;
     page.press(ENTER).await;
     page.find("#terminal-line:focus").await;
@@ -40,26 +41,24 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
     page.wait_for_text("#terminal .mistake", "this goal does not allow that").await;
     page.type_into("#terminal-line", CLEAR).await;
     run_step(&page, "$ cut 7000 <-> 7002").await;
-    page.wait_for_text(".goal .spent", "1 of 2 faults used").await;
+    page.wait_for_text(".goal .spent", "1 of 2 steps used").await;
     page.type_into(".goal .hint", ENTER).await;
     page.wait_for_text(".goal .hints", "which nodes can vote").await;
     page.screenshot("goal").await;
     let (goal, terminal) = (page.bounding_box(".goal").await, page.bounding_box("#terminal").await);
     assert!(goal[0] + goal[2] <= terminal[0], "the terminal leaves the goal in view");
 
-    // This partition does not prevent the election.
+    // This partition does not prevent the election, so time waits for a second step.
+    run_step(&page, "$ run 100ms").await;
+    page.wait_for_text(".goal .lasted", "of 30 s").await;
     run_step(&page, "$ run 5s").await;
     page.wait_for_text(".goal .setback", "did not last").await;
 
     page.type_into(".goal .again", ENTER).await;
-    page.wait_for_text(".goal .spent", "0 of 2 faults used").await;
+    page.wait_for_text(".goal .spent", "0 of 2 steps used").await;
 
     run_step(&page, "$ cut 7002 <-> 7004").await;
-    page.wait_for_text(".goal .spent", "1 of 2 faults used").await;
-    run_step(&page, "$ run 12s").await;
-    page.wait_for_text(".goal .lasted", "12 s of 30 s").await;
-    run_step(&page, "$ run 18s").await;
-    page.wait_for_text(".goal .verdict", "Goal reached with 1 fault").await;
+    page.wait_for_text(".goal .verdict", "Goal reached in 1 step").await;
     page.find(".goal [aria-label='3 of 3 stars']").await;
 
     page.type_into(".goal .watch", ENTER).await;
@@ -69,5 +68,56 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
     page.screenshot("goal-reached").await;
     page.type_into(".goal .continue", ENTER).await;
     page.wait_for_text("#primary", "$ run until 7004 is master").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn one_click_wins_the_first_goal_and_its_result_stays() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let mut twin = Twin::of_lesson("why-a-cluster");
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
+    twin.request(RequestKind::CatchUp);
+    let address = format!("{}#{}", server.url, twin.link());
+    let page = browser.open(&address, Screen::LAPTOP, Theme::Light).await;
+    page.use_manual_clock().await;
+    page.click(".node[data-port='7000']").await;
+    page.find("[role=menuitem]").await;
+    let stop = "[...document.querySelectorAll('[role=menuitem]')]
+        .find((item) => item.innerText.startsWith('Stop process')).click();";
+    page.evaluate(stop).await;
+    page.find(".goal .skip").await;
+    let is_won = "const card = document.querySelector('.goal');
+        if (card.querySelector('.setback, .type') || /fault/.test(card.innerText)) {
+            throw new Error(card.innerText);
+        }
+        return card.querySelector('.verdict');";
+    page.tick_until(is_won).await;
+    page.click(".goal .continue").await;
+    page.find("#the-end").await;
+    page.find(".node[data-port='7000'][data-truth=gone]").await;
+    page.reload().await;
+    page.find("body:has(#the-end) .node[data-port='7000'][data-truth=gone]").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn the_lesson_returns_to_its_own_run_when_the_next_step_needs_it() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let mut twin = Twin::of_lesson("a-master-dies");
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
+    twin.run_line("$ cut 7000 <-> 7004");
+    twin.request(RequestKind::CatchUp);
+    let address = format!("{}#{}", server.url, twin.link());
+    let page = browser.open(&address, Screen::LAPTOP, Theme::Light).await;
+    page.use_manual_clock().await;
+    page.click(".goal .continue").await;
+    page.wait_for_text(".next-action", "The picture shows your result").await;
+    page.wait_for_text("#clock", "since cut").await;
+    page.click("#primary.return").await;
+    page.wait_for_text(".returned", "without your steps").await;
+    page.wait_for_text("#clock", "since kill 7001").await;
+    page.find("#primary.run").await;
     page.assert_clean().await;
 }

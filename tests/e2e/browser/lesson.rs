@@ -32,7 +32,7 @@ const PLAY_UNTIL: &str = "
             await click(primary.closest('form').querySelector('.option:nth-of-type(2) input'));
             await click(one('button.commit'));
         } else {
-            await click(next.includes('Type a step') ? one('.give-up') : primary);
+            await click(primary.matches('.type') ? one('.give-up') : primary);
         }
     }
     return { asked, isReached: false };";
@@ -99,10 +99,10 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     // A wrong prediction, and the run in which it would have been right.
     play_until(&page, "predict").await;
     choose(&page, 3).await;
-    page.wait_for_text(".verdict", "No. Redis answered:").await;
+    page.wait_for_text(".verdict", "No. Redis gave the reply with").await;
     page.click("button.what-if").await;
     page.wait_for_text(".counter", "run until 7000 sees 7001 fail").await;
-    page.wait_for_text(".counter", "Then your answer is right:").await;
+    page.wait_for_text(".counter", "Then your answer is right").await;
 
     play_until(&page, "$ run until 7000 sees 7001 fail").await;
     press_primary(&page).await;

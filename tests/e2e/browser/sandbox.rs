@@ -1,6 +1,8 @@
 //! The sandbox by mouse, keyboard and touch, and redis-cli in its terminal.
 
+use hashslot_core::lab::BUILTIN_INCIDENTS;
 use hashslot_tests::browser::{Browser, FileServer, InputDevice, SandboxUser, key};
+use serde_json::json;
 
 async fn grows_and_shrinks(device: InputDevice) {
     let Some(browser) = Browser::start().await else { return };
@@ -78,11 +80,11 @@ async fn the_sandbox_is_accessible_and_survives_a_reload_and_a_new_visit() {
     let link = user.page.wait_for_value(link).await;
 
     user.page.reload().await;
-    user.page.wait_for_text("#commands", "OK").await;
+    user.page.wait_for_text("#terminal-log", "OK").await;
     for address in [format!("{}#sandbox", server.url), link.as_str().unwrap().to_owned()] {
         user.page.goto("about:blank").await;
         user.page.goto(&address).await;
-        user.page.wait_for_text("#commands", "OK").await;
+        user.page.wait_for_text("#terminal-log", "OK").await;
         assert_eq!(user.commands().await, commands);
     }
 }
@@ -93,7 +95,6 @@ async fn the_terminal_continues_lines_answers_questions_and_interrupts() {
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
     let page = &user.page;
-    user.press("#terminal-button").await;
     for (typed, printed) in [
         ("$ docker exec -it node1 redis-cli --cluster reshard \\", "reshard"),
         ("  localhost:7000", "How many slots"),
@@ -108,7 +109,51 @@ async fn the_terminal_continues_lines_answers_questions_and_interrupts() {
     page.wait_for_text("#work", "of 5000 slots have moved").await;
     const CONTROL: &str = "\u{e009}";
     page.type_into("#terminal-line", &format!("{CONTROL}c")).await;
-    page.tick_until_text("#commands", "$ interrupt").await;
+    page.tick_until_found("#work:not([data-state=working])").await;
     page.type_into("#terminal-line", &format!("redis-cli -p 7001{}", key::ENTER)).await;
     page.tick_until_text("label[for=terminal-line]", "127.0.0.1:7001>").await;
+}
+
+#[tokio::test]
+async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_guide() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
+    let page = &user.page;
+    page.evaluate(&format!("location.hash = 'lesson={}';", BUILTIN_INCIDENTS[0].id)).await;
+    page.click(".ask button").await;
+    page.find("#terminal-log .entered").await;
+    page.evaluate("location.hash = 'sandbox';").await;
+    page.find(".sandbox").await;
+    assert_eq!(user.commands().await, [""; 0]);
+    user.press("#new").await;
+    user.fill(&[("shape", "Empty nodes")]).await;
+    page.wait_for_text("#next-step", "do not know each other").await;
+    page.click("#terminal-log").await;
+    assert!(page.has_focus("#terminal-line").await);
+
+    // The clock stands still, so the `yes` is typed before redis-cli asks.
+    let lines = "docker exec -it redis-1 redis-cli --cluster create \\\n\
+        redis-1:6379 redis-2:6379 redis-3:6379 \\\n\
+        redis-4:6379 redis-5:6379 redis-6:6379 --cluster-replicas 1\n";
+    let paste = format!(
+        "const clipboardData = new DataTransfer();
+        clipboardData.setData('text', {});
+        document.activeElement
+            .dispatchEvent(new ClipboardEvent('paste', {{ clipboardData, bubbles: true }}));",
+        json!(lines)
+    );
+    page.evaluate(&paste).await;
+    page.wait_for_text("#terminal-log", "--cluster-replicas 1").await;
+    page.type_into("#terminal-line", &format!("yes{}", key::ENTER)).await;
+    page.wait_for_text(".queued", "yes").await;
+    page.tick_until_text("#terminal-log", "All 16384 slots covered").await;
+
+    user.speed_up().await;
+    page.tick_until_found("#work[data-state=settled]").await;
+    user.act(user.press("#add-node")).await;
+    user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;
+    user.act(user.choose(7006, &["Fail over to this replica"])).await;
+    page.tick_until_found("#stage .node[data-port='7006'][data-role=master]").await;
+    page.assert_clean().await;
 }

@@ -57,7 +57,7 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
     page.wait_for_text(".option:has(:checked)", "(nil)").await;
     page.type_into(".typed input", key::ENTER).await;
     page.click("#primary.skip").await;
-    page.wait_for_text(".verdict", "No. Redis answered:").await;
+    page.wait_for_text(".verdict", "No. Redis gave the reply with").await;
     page.assert_clean().await;
 }
 

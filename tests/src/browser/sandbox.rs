@@ -15,7 +15,7 @@ const SPEED_UP: &str = "const list = document.querySelector('#pace');
 const FINISH: &str = "document.querySelector('#rush')?.click();
     return document.querySelector('#work:is([data-state=settled], [data-state=none])');";
 const STEPS: &str =
-    "return [...document.querySelectorAll('#commands .prompt')].map((it) => it.textContent);";
+    "return [...document.querySelectorAll('#terminal-log .entered')].map((it) => it.textContent);";
 
 /// A page with the sandbox, and the device that operates it. Simulated time passes only when the
 /// test advances the manual clock.
@@ -35,7 +35,7 @@ impl SandboxUser {
         page.load_with_manual_clock().await;
         let user = SandboxUser { page, device };
         user.press("#sandbox").await;
-        user.page.find("#commands").await;
+        user.page.find("#terminal-log").await;
         user
     }
 
@@ -109,11 +109,12 @@ impl SandboxUser {
     pub async fn act(&self, gesture: impl Future<Output = ()>) {
         let count = self.commands().await.len();
         gesture.await;
-        self.page.find(&format!("#commands .step:nth-child({})", count + 1)).await;
+        self.page.find(&format!("#terminal-log > :nth-child({} of .entered)", count + 1)).await;
         self.page.tick().await;
         self.page.tick_until(FINISH).await;
-        let errors =
-            self.page.evaluate("return document.querySelector('#commands .error')?.innerText;");
+        let errors = self
+            .page
+            .evaluate("return document.querySelector('#terminal-log .error')?.textContent;");
         assert_eq!(errors.await, Value::Null, "after {:#?}", self.commands().await);
     }
 

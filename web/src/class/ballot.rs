@@ -56,7 +56,7 @@ pub fn Ballot(props: &Props) -> Html {
         <div class="card ballot">
             <fieldset>
                 { legend(&props.block) }
-                { for options(&props.block).into_iter().enumerate().map(option) }
+                { for options(props).into_iter().enumerate().map(option) }
             </fieldset>
             <p class="receipt" role="status">{ receipt }</p>
         </div>

@@ -11,9 +11,8 @@ use yew::prelude::*;
 use super::question::{Props, legend, letter, options};
 use super::{Class, use_class};
 use crate::components::lesson::{element, scroll_to};
-use crate::components::prediction::counter_run;
+use crate::components::prediction::{counter_run, lead, rest_of_reply};
 use crate::components::prose::{inline_md, prose};
-use crate::components::transcript::output;
 use crate::lab::{RequestKind, RunnerRequest};
 
 #[component]
@@ -48,7 +47,7 @@ pub fn Poll(props: &Props) -> Html {
         <div class="card poll" ref={card}>
             <fieldset>
                 { legend(&props.block) }
-                { for options(&props.block).into_iter().enumerate().map(option) }
+                { for options(props).into_iter().enumerate().map(option) }
             </fieldset>
             if props.verdict.is_some() {
                 { verdict(props, &tally) }
@@ -131,10 +130,10 @@ fn verdict(props: &Props, tally: &Tally) -> Html {
     let wrong = tally.counts.iter().enumerate().rev().filter(|it| !is_right(props, it.0));
     let popular = wrong.max_by_key(|it| it.1).filter(|it| *it.1 > 0).map(|it| it.0);
     let body = match (&props.verdict, &props.block) {
-        (Some(RunnerRequest::Verdict { got, .. }), Block::Predict(predict)) => html! {
+        (Some(RunnerRequest::Verdict { got, right, .. }), Block::Predict(predict)) => html! {
             <>
-                <p>{ "Redis answered:" }</p>
-                { output(got) }
+                <p>{ lead(*right, None) }</p>
+                { rest_of_reply(predict, *right, got) }
                 { for popular.map(|option| wrong_prediction(props, predict, option)) }
             </>
         },

@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::ballot::Ballot;
 use super::poll::Poll;
 use super::{Mode, use_mode};
+use crate::components::prediction::option_text;
 use crate::components::prose::inline_md;
 use crate::lab::{RequestKind, RunnerRequest};
 
@@ -45,11 +46,12 @@ pub fn legend(block: &Block) -> Html {
     }
 }
 
-/// Renders the text of each option, as it is shown while the question is open.
-pub fn options(block: &Block) -> Vec<Html> {
-    match block {
+/// Renders the text of each option, with the real reply once that is revealed.
+pub fn options(props: &Props) -> Vec<Html> {
+    match &props.block {
         Block::Predict(predict) => (0..predict.options.len())
-            .map(|index| html! { <code>{ predict.shown(index).join("\n") }</code> })
+            .map(|index| option_text(predict, index, props.verdict.as_ref()))
+            .map(|text| html! { <code>{ text }</code> })
             .collect(),
         Block::Quiz(quiz) => {
             quiz.options.iter().map(|it| html! { <span>{ inline_md(&it.text) }</span> }).collect()

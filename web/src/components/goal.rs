@@ -4,77 +4,102 @@
 //! decides when the goal is reached.
 
 use hashslot_core::lab::Check;
-use hashslot_core::lesson::Goal;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
+use hashslot_core::lesson::{ConditionKind, Goal, Tool, Unit};
+use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::goal_checks::checks;
+use super::lesson::{element, scroll_to};
 use super::prediction::show_answer;
 use super::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::Action;
 
+/// The verbs that the menu of a node offers.
+const MENU_VERBS: [&str; 5] = ["kill", "crash", "pause", "resume", "restart"];
+
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub goal: Goal,
     /// The result; `None` while the goal is open.
     pub verdict: Option<RunnerRequest>,
-    /// Whether this is the lesson's current block.
-    pub is_current: bool,
-    /// The budget that the learner's steps have used so far.
-    pub spent: u32,
-    /// The state of each condition at the shown time; empty unless this is the current block.
-    pub checks: Vec<Check>,
+    /// The state of the attempt; `None` unless this is the lesson's current block.
+    pub attempt: Option<Attempt>,
+    /// Whether the text after the goal speaks of its result.
+    pub has_result_text: bool,
     /// Whether presenter mode is on, in which the answer can be shown without an attempt.
     pub is_for_room: bool,
     pub on_do: Callback<RequestKind>,
 }
 
+/// The learner's attempt at the shown time.
+#[derive(Clone, PartialEq)]
+pub struct Attempt {
+    /// The budget that the steps have used.
+    pub spent: u32,
+    pub checks: Vec<Check>,
+    /// Whether the learner has taken a step, or has let time pass.
+    pub has_begun: bool,
+    pub is_out_of_steps: bool,
+    /// Whether the stage is playing the last step.
+    pub is_playing: bool,
+}
+
 #[component]
 pub fn GoalBlock(props: &Props) -> Html {
     let client = use_lab_client();
-    let hints = use_state(|| 0);
-    let Goal { task, tools, budget, wanted, .. } = &props.goal;
-    let is_open = props.is_current && props.verdict.is_none();
-    let tool = |(index, tool): (usize, &hashslot_core::lesson::Tool)| {
-        html! { <>{ if index > 0 { ", " } else { "" } }<code>{ tool.to_string() }</code></> }
-    };
+    let (hints, card) = (use_state(|| 0), use_node_ref());
+    let Goal { task, budget, wanted, .. } = &props.goal;
+    let attempt = props.attempt.as_ref();
+    let open = attempt.filter(|_| props.verdict.is_none());
+    let setback = open.and_then(setback);
+    use_effect_with((*hints, setback), {
+        let card = card.clone();
+        move |&(hints, setback)| {
+            let card = card.cast::<HtmlElement>().filter(|_| hints > 0 || setback.is_some());
+            card.inspect(|card| scroll_to(card, ScrollLogicalPosition::End));
+        }
+    });
     let is_reached =
         matches!(props.verdict, Some(RunnerRequest::GoalVerdict { spent: Some(_), .. }));
     // A learner who has reached the goal may begin again, to need fewer steps.
     let is_retrying = is_reached
-        && props.is_current
-        && props.checks.iter().any(|it| *it != Check::Met)
-        && props.spent == 0;
-    let states = if is_reached && !is_retrying {
-        vec![Check::Met; wanted.len()]
-    } else {
-        props.checks.clone()
+        && attempt.is_some_and(|attempt| {
+            attempt.spent == 0 && attempt.checks.iter().any(|check| *check != Check::Met)
+        });
+    let states = match is_reached && !is_retrying {
+        true => vec![Check::Met; wanted.len()],
+        false => attempt.map(|attempt| attempt.checks.clone()).unwrap_or_default(),
     };
+    let is_won = is_reached && !is_retrying;
     html! {
-        <section class="card goal" aria-label="Goal">
+        <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label="Goal"
+            ref={card}>
             <div class="task"><span class="kind">{ "Your turn" }</span>{ prose(task) }</div>
             { checks(wanted, &states) }
-            <p>{ "You can use " }{ for tools.iter().enumerate().map(tool) }{ "." }</p>
-            if props.is_current {
-                <p class="spent" role="status">
-                    { format!("{} of {} used", props.spent, budget.unit.counted(budget.most)) }
+            if !is_won {
+                <p>
+                    { tools(&props.goal) }
+                    if let Some(attempt) = attempt.filter(|_| budget.most > 1) {
+                        <span class="spent" role="status">
+                            { format!(" {} of {} steps used.", attempt.spent, budget.most) }
+                        </span>
+                    }
                 </p>
             }
-            if *hints > 0 {
+            if *hints > 0 && !is_won {
                 <ol class="hints" role="status">
-                    { for props.goal.hints.iter().take(*hints).map(|it| html! {
-                        <li>{ inline_md(it) }</li>
+                    { for props.goal.hints.iter().take(*hints).map(|hint| html! {
+                        <li>{ inline_md(hint) }</li>
                     }) }
                 </ol>
             }
-            if let Some(setback) = setback(props).filter(|_| is_open) {
+            if let Some(setback) = setback {
                 <p class="setback" role="status">{ setback }</p>
             }
-            if is_open {
-                { buttons(props, &hints, &client) }
+            if let Some(attempt) = open {
+                { buttons(props, attempt, &hints, &client) }
             } else if let Some(RunnerRequest::GoalVerdict { spent, .. }) = &props.verdict {
                 { verdict(props, *spent, is_retrying) }
             }
@@ -82,29 +107,53 @@ pub fn GoalBlock(props: &Props) -> Html {
     }
 }
 
-/// A message for an attempt that has failed or has used up its budget; otherwise `None`.
-fn setback(props: &Props) -> Option<&'static str> {
-    let is_open = props.checks.contains(&Check::Open);
-    match () {
-        () if props.checks.iter().any(|check| matches!(check, Check::Broken(_))) => {
-            Some("It did not last long enough. Begin again, and act earlier or differently.")
-        }
-        () if is_open && props.spent >= props.goal.budget.most => {
-            Some("You have no step left. Let time pass, or begin again.")
-        }
-        () => None,
+/// Whether the menus of the nodes are enough to reach the goal.
+fn needs_no_typing(goal: &Goal) -> bool {
+    let is_in_menu =
+        |tool: &Tool| matches!(tool, Tool::Verb(verb) if MENU_VERBS.contains(&&**verb));
+    goal.tools.iter().all(is_in_menu)
+        && !goal.wanted.iter().any(|wanted| matches!(wanted.what, ConditionKind::Answer { .. }))
+}
+
+fn tools(goal: &Goal) -> Html {
+    let tool = |(index, tool): (usize, &Tool)| {
+        html! { <>{ if index > 0 { ", " } else { "" } }<code>{ tool.to_string() }</code></> }
+    };
+    let lead = if needs_no_typing(goal) { "Click a node, or type " } else { "You can use " };
+    html! { <>{ lead }{ for goal.tools.iter().enumerate().map(tool) }{ "." }</> }
+}
+
+/// A message for an attempt that cannot reach the goal any more; otherwise `None`.
+fn setback(attempt: &Attempt) -> Option<&'static str> {
+    if attempt.is_playing {
+        None
+    } else if attempt.checks.iter().any(|check| matches!(check, Check::Broken(_))) {
+        Some("It did not last long enough. Begin again, and act earlier or differently.")
+    } else {
+        attempt.is_out_of_steps.then_some("This did not reach the goal. Try another way.")
     }
 }
 
-/// Renders the buttons of an open goal.
-fn buttons(props: &Props, hints: &UseStateHandle<usize>, client: &LabClient) -> Html {
+/// Renders the buttons of an open goal. The first one keeps the focus when its purpose changes.
+fn buttons(
+    props: &Props,
+    attempt: &Attempt,
+    hints: &UseStateHandle<usize>,
+    client: &LabClient,
+) -> Html {
     let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
     if props.is_for_room {
         return show_answer(ask(RequestKind::Continue));
     }
-    let on_type = {
-        let client = client.clone();
-        move |_: MouseEvent| focus_terminal(&client)
+    let (client, has_failed) = (client.clone(), setback(attempt).is_some());
+    let (class, words, onclick) = if attempt.is_playing {
+        let skip = Callback::from(move |_| client.look(RequestKind::CatchUp));
+        ("skip", "Skip ahead \u{2192}", skip)
+    } else if has_failed {
+        ("primary again", "Begin again", ask(RequestKind::BackToLesson))
+    } else {
+        let class = if needs_no_typing(&props.goal) { "type" } else { "primary type" };
+        (class, "Use the terminal", Callback::from(move |_| focus_terminal(&client)))
     };
     let on_hint = {
         let hints = hints.clone();
@@ -112,19 +161,19 @@ fn buttons(props: &Props, hints: &UseStateHandle<usize>, client: &LabClient) -> 
     };
     html! {
         <p class="buttons">
-            <button id="primary" class="primary type" type="button" onclick={on_type}>
-                { "Type a step" }
-            </button>
-            <button class="pass" type="button" onclick={ask(RequestKind::PlayOn)}>
-                { "Let time pass" }
-            </button>
+            <button id="primary" {class} type="button" {onclick}>{ words }</button>
             if **hints < props.goal.hints.len() {
                 <button class="hint" type="button" onclick={on_hint}>{ "Hint" }</button>
             }
-            { begin_again(props) }
-            <button class="give-up" type="button" onclick={ask(RequestKind::Continue)}>
-                { "Give up" }
-            </button>
+            if !attempt.is_playing {
+                <button class="pass" type="button" onclick={ask(RequestKind::PlayOn)}>
+                    { "Let time pass" }
+                </button>
+                if attempt.has_begun && !has_failed { { begin_again(props) } }
+                <button class="give-up" type="button" onclick={ask(RequestKind::Continue)}>
+                    { "Give up" }
+                </button>
+            }
         </p>
     }
 }
@@ -136,8 +185,7 @@ fn begin_again(props: &Props) -> Html {
 
 /// Focuses the terminal's input, or opens the terminal if it is closed.
 fn focus_terminal(client: &LabClient) {
-    let line = gloo::utils::document().get_element_by_id("terminal-line");
-    match line.and_then(|line| line.dyn_into::<HtmlElement>().ok()) {
+    match element("#terminal-line") {
         // Focusing an element in the document does not fail.
         Some(line) => drop(line.focus()),
         None => client.dispatch(Action::ToggleTerminal),
@@ -149,6 +197,10 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     let goal = &props.goal;
     let stars = spent.map(|spent| goal.stars(spent));
     let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
+    let go_on = match props.has_result_text && spent.is_some() {
+        true => RequestKind::ContinueWithResult,
+        false => RequestKind::Continue,
+    };
     let steps = goal.solution.iter().map(|counter| {
         html! { <code class="prompt">{ counter.step.to_string() }</code> }
     });
@@ -162,16 +214,16 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
                     <strong>
                         { if is_retrying { " Best so far: reached" } else { " Goal reached" } }
                     </strong>
-                    { format!(" with {}.", goal.budget.unit.counted(spent)) }
+                    { format!(" in {}.", Unit::Steps.counted(spent)) }
                 </p>
             } else {
                 <p>{ "This is a solution:" }</p>
                 { for steps }
             }
-            if props.is_current {
+            if props.attempt.is_some() {
                 <p class="buttons">
                     <button id="primary" class="primary continue" type="button"
-                        onclick={ask(RequestKind::Continue)}>{ "Continue" }</button>
+                        onclick={ask(go_on)}>{ "Continue" }</button>
                     <button class="watch" type="button"
                         onclick={ask(RequestKind::WhatIf { option: 0 })}>
                         { "Watch a solution" }

@@ -1,16 +1,16 @@
 //! The branches of a run as parallel timelines: the lesson's own and those that the learner forked.
+//!
+//! They are in a menu, so that a new branch takes no room from the stage.
 
 use std::rc::Rc;
 
 use hashslot_core::base::SimDuration;
 use yew::prelude::*;
 
+use super::header::close_menu;
 use super::track::tone;
 use crate::lab::{Lane, ViewState};
 use crate::playback::Control;
-
-/// The number of lanes shown; the rest are in a collapsed list.
-const LANES_MAX: usize = 3;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -27,20 +27,21 @@ pub fn Lanes(props: &Props) -> Html {
         (None, Some(_)) => "the first run",
         (None, None) => "the lesson",
     };
-    let row = |lane: &Lane| lane_row(lane, own, longest, &props.on_move);
-    // The lesson's own run, and the newest of the others.
-    let (first, others) = lanes.split_at(1);
-    let (older, newest) = others.split_at(others.len().saturating_sub(LANES_MAX - 1));
+    let on_move = props.on_move.reform(|control| {
+        if !matches!(control, Control::Drop(_)) {
+            close_menu();
+        }
+        control
+    });
+    let name =
+        props.shown.branch().map_or(format!("{} runs", lanes.len()), |lane| lane.name.clone());
     html! {
-        <div class="lanes" role="group" aria-label="Runs">
-            { for first.iter().chain(newest).map(row) }
-            if !older.is_empty() {
-                <details class="older">
-                    <summary>{ format!("{} more", older.len()) }</summary>
-                    { for older.iter().map(row) }
-                </details>
-            }
-        </div>
+        <details class="lanes menu">
+            <summary title="Choose a run">{ name }</summary>
+            <div class="panel" role="group" aria-label="Runs">
+                { for lanes.iter().map(|lane| lane_row(lane, own, longest, &on_move)) }
+            </div>
+        </details>
     }
 }
 

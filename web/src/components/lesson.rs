@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::arrival::{arrival, start_again_button};
 use super::ending::ending;
-use super::goal::GoalBlock;
+use super::goal::{Attempt, GoalBlock};
 use super::look::LookBlock;
 use super::next_action::{Next, NextAction};
 use super::prediction::Prediction;
@@ -26,11 +26,11 @@ use crate::class::{self, Mode, Question, use_mode};
 use crate::course::{self, Entry};
 use crate::editor;
 use crate::hooks::use_is_printing;
-use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest};
+use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival, Tab, UiError};
 use crate::navigation::has_progress;
-use crate::reveal::Revealed;
+use crate::reveal::{Revealed, end_of_result};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -66,12 +66,14 @@ pub fn LessonColumn(props: &Props) -> Html {
     let open = props.lesson.as_ref().zip(props.revealed.as_ref());
     let next = open.and_then(|(lesson, revealed)| next_action(lesson, revealed));
     let is_begun = open.is_some_and(|(lesson, it)| has_progress(lesson, &it.state));
-    use_focus_on_primary(open.map(|(_, it)| it.state.block).zip(next.clone()), is_begun);
-    let is_away = open.is_some_and(|(_, it)| it.state.pause == Pause::Away);
+    use_focus_on_primary(open.map(|(_, it)| last_block(&it.state)).zip(next.clone()), is_begun);
+    let is_away =
+        open.is_some_and(|(_, it)| it.state.pause == Pause::Away && !it.state.shows_result);
+    let (column, content) = (use_node_ref(), use_node_ref());
     use_scroll_to_notice(is_away, props.trouble.clone());
     let Some((lesson, revealed)) = open else {
         return html! {
-            <main class="lesson" aria-label="Lesson" tabindex="-1">
+            <main class="lesson" aria-label="Lesson" tabindex="-1" ref={column}>
                 if let Some(error) = &props.trouble {
                     { open_error(error, &props.course) }
                 } else {
@@ -82,24 +84,36 @@ pub fn LessonColumn(props: &Props) -> Html {
         };
     };
     let state = &revealed.state;
-    let count = if is_printing { usize::MAX } else { state.block + 1 };
+    let count = if is_printing { usize::MAX } else { last_block(state) + 1 };
     let place = props.place.as_deref();
+    let is_reached = |verdict: &RunnerRequest| {
+        matches!(verdict, RunnerRequest::GoalVerdict { spent: Some(_), .. })
+    };
+    let reached = state.verdicts.iter().filter(|(_, verdict)| is_reached(verdict));
+    let returns: Vec<usize> = reached.map(|(&goal, _)| end_of_result(lesson, goal)).collect();
     let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, it)| {
-        let content = block(index, it, revealed, props, mode, on_do);
+        let content = block(index, it, (lesson, revealed), props, mode, on_do);
         html! {
-            <div class="lesson-block" data-block={index.to_string()} key={index}>{ content }</div>
+            <div class="lesson-block" data-block={index.to_string()} key={index}>
+                if returns.contains(&index) {
+                    <p class="returned">{ "The lesson goes on without your steps." }</p>
+                }
+                { content }
+            </div>
         }
     });
     let is_following = mode == Some(Mode::Following);
     let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
     html! {
         <main class={classes!("lesson", is_following.then_some("following"))} aria-label="Lesson"
-            tabindex="-1">
+            tabindex="-1" ref={column.clone()}>
             if let Some(UiError::InvalidLesson(texts)) = &props.trouble {
                 <div class="mistakes" role="alert">{ lesson_errors(texts) }</div>
             }
             { arrival(&props.arrival, place, has_progress(lesson, state), &client) }
-            <div class="blocks" lang={lesson.front.lang.clone()}>{ for blocks }</div>
+            <div class="blocks" lang={lesson.front.lang.clone()} ref={content.clone()}>
+                { for blocks }
+            </div>
             if is_away { { branch_notice(&client) } }
             if state.ask == RunnerRequest::Done && !revealed.is_held {
                 { ending(
@@ -109,9 +123,19 @@ pub fn LessonColumn(props: &Props) -> Html {
                 ) }
             }
             { for mode.map(|mode| class::foot(mode, revealed)) }
-            if let Some(next) = next { <NextAction {next} /> }
+            if let Some(next) = next { <NextAction {next} {column} {content} /> }
         </main>
     }
+}
+
+/// Whether the stage shows the result of a goal, and the next block needs the lesson's own run.
+fn must_return(state: &LessonState) -> bool {
+    state.shows_result && state.pause == Pause::Away
+}
+
+/// The index of the last block to show.
+fn last_block(state: &LessonState) -> usize {
+    state.block.saturating_sub(must_return(state).into())
 }
 
 /// The action for the bottom bar; `None` while the lesson advances automatically, or the learner is
@@ -120,6 +144,7 @@ fn next_action(lesson: &Lesson, revealed: &Revealed) -> Option<Next> {
     let (state, block) = (&revealed.state, revealed.state.block);
     match lesson.blocks.get(block) {
         _ if revealed.is_held => Some(Next::Skip),
+        _ if must_return(state) => Some(Next::Return),
         _ if state.pause == Pause::Away || state.can_read_on() => None,
         Some(Block::Lab(lab)) if lab.is_setup() => None,
         Some(Block::Lab(lab)) => {
@@ -141,7 +166,7 @@ fn next_action(lesson: &Lesson, revealed: &Revealed) -> Option<Next> {
 fn block(
     index: usize,
     block: &Block,
-    revealed: &Revealed,
+    (lesson, revealed): (&Lesson, &Revealed),
     props: &Props,
     mode: Option<Mode>,
     on_do: &Callback<RequestKind>,
@@ -161,23 +186,37 @@ fn block(
         Block::Lab(lab) => transcript(lab, &state.done, is_here && revealed.is_held),
         Block::Predict(predict) => html! {
             <Prediction {index} predict={predict.clone()} {verdict} {is_current}
+                has_node_options={is_current && has_node_options(state)}
                 picked={props.picked.filter(|_| is_current)} is_covered={is_for_room} {on_do} />
         },
         Block::Quiz(quiz) => html! {
             <QuizBlock {index} quiz={quiz.clone()} {verdict} {is_current} {is_for_room} {on_do} />
         },
         Block::Goal(goal) => {
-            let (spent, checks) =
-                if is_current { (state.spent, state.checks.clone()) } else { (0, Vec::new()) };
+            let attempt = is_current.then(|| Attempt {
+                spent: state.spent,
+                checks: state.checks.clone(),
+                has_begun: revealed.is_on_branch,
+                is_out_of_steps: state.is_out_of_steps,
+                is_playing: revealed.is_trying,
+            });
+            let has_result_text =
+                end_of_result(lesson, index) > index + 1 || index + 1 == lesson.blocks.len();
             html! {
-                <GoalBlock goal={goal.clone()} {verdict} {is_current} {spent} {checks}
-                    {is_for_room} {on_do} />
+                <GoalBlock goal={goal.clone()} {verdict} {attempt} {has_result_text} {is_for_room}
+                    {on_do} />
             }
         }
         Block::Look(look) => html! { <LookBlock look={look.clone()} /> },
         // An incident has a column of its own.
         Block::Incident(_) => Html::default(),
     }
+}
+
+/// Whether clicks on nodes choose between the options of the open prediction.
+fn has_node_options(state: &LessonState) -> bool {
+    state.redirect_targets.iter().flatten().filter_map(|&node| state.option_naming(node)).count()
+        > 1
 }
 
 /// Renders the notice shown below the blocks while the learner is on another branch.
@@ -263,9 +302,12 @@ const LAST_TOP_BLOCK: usize = 1;
 fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
     let seen = use_mut_ref(BTreeSet::<usize>::new);
     use_effect_with(step, move |step| {
-        let Some((block, _)) = step.as_ref().filter(|_| !editor::has_focus()) else { return };
+        let Some((block, next)) = step.as_ref().filter(|_| !editor::has_focus()) else { return };
         let primary = element("#primary");
-        if let Some(primary) = &primary {
+        // A learner who tries a goal again goes on typing.
+        let is_at_goal = matches!(next, Next::Below(_, RunnerRequest::Goal { .. }));
+        let is_typing = is_at_goal && element("#terminal-line:focus").is_some();
+        if let Some(primary) = primary.as_ref().filter(|_| !is_typing) {
             let options = FocusOptions::new();
             options.set_prevent_scroll(true);
             // Ignore the error: the element is in the document and may already have the focus.

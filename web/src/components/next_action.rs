@@ -1,10 +1,11 @@
 //! The bar at the foot of the lesson. It stays in view, so there is always a visible next action.
 
 use gloo::events::EventListener;
-use web_sys::ScrollLogicalPosition;
+use web_sys::Element;
 use yew::prelude::*;
 
-use super::lesson::{element, scroll_to};
+use super::lesson::element;
+use super::stage::use_size;
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::lab_client::use_lab_client;
 
@@ -15,13 +16,19 @@ pub enum Next {
     Run { block: usize, steps: Vec<String> },
     /// Skips the rest of the playback.
     Skip,
-    /// The primary control is in the current block. The bar scrolls to it if it is out of view.
+    /// Leaves the result of a goal for the lesson's own run.
+    Return,
+    /// The primary control is in the current block. The bar scrolls to its end.
     Below(usize, RunnerRequest),
 }
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub next: Next,
+    /// The element that scrolls.
+    pub column: NodeRef,
+    /// The element with the lesson's blocks.
+    pub content: NodeRef,
 }
 
 #[component]
@@ -29,11 +36,14 @@ pub fn NextAction(props: &Props) -> Html {
     let client = use_lab_client();
     let is_below = use_state_eq(|| false);
     let setter = is_below.setter();
-    use_effect_with(props.next.clone(), move |_| {
-        let check = move || setter.set(is_primary_below().unwrap_or(false));
-        check();
-        let listener =
-            element("main.lesson").map(|it| EventListener::new(&it, "scroll", move |_| check()));
+    let column = props.column.clone();
+    let sizes = (use_size(&props.column), use_size(&props.content));
+    use_effect_with((props.next.clone(), sizes), move |_| {
+        let listener = column.cast::<Element>().map(|column| {
+            let check = move |column: &Element| setter.set(hidden_px(column) > 1.0);
+            check(&column);
+            EventListener::new(&column.clone(), "scroll", move |_| check(&column))
+        });
         move || drop(listener)
     });
     let (id, class, words, ask) = match &props.next {
@@ -49,30 +59,50 @@ pub fn NextAction(props: &Props) -> Html {
         Next::Skip => {
             ("primary", "skip", "Skip ahead \u{2192}".to_owned(), Some(RequestKind::CatchUp))
         }
+        Next::Return => (
+            "primary",
+            "primary return",
+            "Continue \u{2192}".to_owned(),
+            Some(RequestKind::BackToLesson),
+        ),
         Next::Below(..) if *is_below => ("read-on", "read-on", "Read on \u{2193}".to_owned(), None),
         Next::Below(..) => return Html::default(),
     };
+    let column = props.column.clone();
     let onclick = move |_: MouseEvent| match &ask {
-        Some(RequestKind::CatchUp) => client.look(RequestKind::CatchUp),
+        Some(ask @ (RequestKind::CatchUp | RequestKind::BackToLesson)) => client.look(ask.clone()),
         Some(ask) => client.act_in_lesson(ask.clone()),
-        None => {
-            element("#primary").iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Center))
-        }
+        None => column.cast::<Element>().iter().for_each(read_on),
     };
-    // The keyboard focus stays on the primary control, so the floating button is not a tab stop.
+    // The keyboard focus stays on the primary control, so "Read on" is not a tab stop.
     let tabindex = (id != "primary").then_some("-1");
     html! {
-        <p class={classes!("next-action", (id != "primary").then_some("floating"))}>
+        <p class={classes!("next-action", (id != "primary").then_some("more"))}>
             <button {id} {class} {tabindex} type="button" {onclick}>{ words }
                 if let Next::Run { steps, .. } = &props.next {
                     <span class="unseen">{ " " }{ steps.join("; ") }</span>
                 }
             </button>
+            if props.next == Next::Return {
+                <span class="dim">{ "The picture shows your result, until you continue." }</span>
+            }
         </p>
     }
 }
 
-fn is_primary_below() -> Option<bool> {
-    let bottom = |selector| Some(element(selector)?.get_bounding_client_rect().bottom());
-    Some(bottom("#primary")? > bottom("main.lesson")? + 1.0)
+/// How far the question or the goal with the primary control reaches below the column.
+fn hidden_px(column: &Element) -> f64 {
+    let Some(primary) = element("#primary") else { return 0.0 };
+    let card = primary.closest(".predict, .quiz, .goal").ok().flatten();
+    let bottom = |element: &Element| element.get_bounding_client_rect().bottom();
+    bottom(card.as_ref().unwrap_or(&primary)) - bottom(column)
+}
+
+/// Scrolls towards the end of the current block, but not past text that was never in view.
+fn read_on(column: &Element) {
+    /// The height of the bar, and of a line that stays in view.
+    const OVERLAP_PX: f64 = 76.0;
+    const MARGIN_PX: f64 = 8.0;
+    let page = (f64::from(column.client_height()) - OVERLAP_PX).max(OVERLAP_PX);
+    column.scroll_by_with_x_and_y(0.0, page.min(hidden_px(column) + MARGIN_PX));
 }

@@ -20,6 +20,8 @@ pub struct Props {
     pub is_current: bool,
     /// The option that was chosen by a click on a node.
     pub picked: Option<usize>,
+    /// Whether a click on a node chooses an option.
+    pub has_node_options: bool,
     /// Whether the answer stays hidden until the presenter reveals it.
     pub is_covered: bool,
     pub on_do: Callback<RequestKind>,
@@ -74,8 +76,7 @@ pub fn Prediction(props: &Props) -> Html {
         Some(RunnerRequest::Verdict { right, .. }) => *right,
         _ => None,
     };
-    let shown = |index| props.predict.shown(index).join("\n");
-    let option = |(index, option): (usize, &Choice)| {
+    let option = |index: usize| {
         let setter = chosen.setter();
         let is_chosen = committed.or(*chosen) == Some(index);
         let is_judged = has_verdict && !is_hidden;
@@ -86,6 +87,7 @@ pub fn Prediction(props: &Props) -> Html {
         );
         // The first one takes the focus: the arrow keys choose, Enter commits.
         let is_first = index == 0 && props.is_current && chosen.is_none() && !has_verdict;
+        let text = option_text(&props.predict, index, props.verdict.as_ref().filter(|_| is_judged));
         let id = (is_first && !props.is_covered).then_some("primary");
         html! {
             <label {class}>
@@ -94,7 +96,7 @@ pub fn Prediction(props: &Props) -> Html {
                     disabled={has_verdict || !props.is_current}
                     onchange={move |_: Event| setter.set(Some(index))} />
                 <code>
-                    { if is_judged { text_of(&option.output) } else { shown(index) } }
+                    { text }
                 </code>
                 if is_judged { { sign(committed, right, index) } }
             </label>
@@ -108,12 +110,12 @@ pub fn Prediction(props: &Props) -> Html {
                     { inline_md(&props.predict.ask) }
                 </legend>
                 <code class="prompt question">{ props.predict.step.to_string() }</code>
-                { for props.predict.options.iter().enumerate().map(option) }
+                { for (0..props.predict.options.len()).map(option) }
             </fieldset>
             if props.is_current && !has_verdict && !props.is_covered {
                 <details class="typed">
                     <summary>
-                        if names_nodes(&props.predict) {
+                        if props.has_node_options {
                             { "Or click a node, or type the reply" }
                         } else {
                             { "Or type the reply" }
@@ -136,21 +138,6 @@ pub fn Prediction(props: &Props) -> Html {
             }
         </form>
     }
-}
-
-/// The only option whose reply sends the client to this node.
-pub fn option_naming(predict: &Predict, port: u16) -> Option<usize> {
-    only(predict, |reply| reply.ends_with(&format!(":{port}")))
-}
-
-fn names_nodes(predict: &Predict) -> bool {
-    (0..predict.options.len())
-        .filter_map(|index| {
-            let port = predict.shown(index).last()?.rsplit_once(':')?.1.parse().ok()?;
-            option_naming(predict, port)
-        })
-        .count()
-        > 1
 }
 
 /// The option that matches a typed reply: the one with exactly these words, or else the only one
@@ -184,13 +171,13 @@ pub fn show_answer(on_click: Callback<MouseEvent>) -> Html {
 /// Renders the text label of a correct or chosen option, so that colour is not the only cue.
 fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
     match committed {
-        _ if right == Some(index) => html! { <span class="sign">{ "Redis" }</span> },
+        _ if right == Some(index) => html! { <span class="sign">{ "\u{2713} Redis" }</span> },
         Some(chosen) if chosen == index => html! { <span class="sign">{ "Your answer" }</span> },
         _ => Html::default(),
     }
 }
 
-/// Renders the actual reply and, if the learner committed to an option, whether it was right.
+/// Renders the verdict, and the reason against a wrong answer.
 fn verdict(props: &Props, committed: Option<usize>) -> Html {
     let Some(RunnerRequest::Verdict { chosen, right, got, counter, .. }) = &props.verdict else {
         return Html::default();
@@ -209,11 +196,11 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
                 if committed.is_some() {
                     <strong>{ if is_wrong { "No. " } else { "Right. " } }</strong>
                 }
-                { "Redis answered:" }
+                { lead(*right, committed) }
             </p>
-            { output(got) }
+            { rest_of_reply(&props.predict, *right, got) }
             if let (true, Some(never)) = (is_wrong, choice.and_then(|it| it.never.as_ref())) {
-                <div class="never">{ prose(never) }</div>
+                <div class="never">{ why_not(&props.predict.shown(*chosen)) }{ prose(never) }</div>
             }
             if let (Some(choice), Some(run)) = (committed.and(choice), counter) {
                 { counter_run(choice, run, "your answer") }
@@ -236,13 +223,60 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
     }
 }
 
+/// The sentence that leads to the reply.
+pub fn lead(right: Option<usize>, committed: Option<usize>) -> &'static str {
+    match right {
+        None => "Redis answered:",
+        Some(_) if right == committed => "Redis gave this reply.",
+        Some(_) => "Redis gave the reply with the \u{2713}.",
+    }
+}
+
+/// Whether the right option can show the reply in its own place, line for line.
+fn is_whole_reply(choice: &Choice, got: &[String]) -> bool {
+    choice.output.len() == got.len()
+}
+
+/// The text of an option. After the verdict, the right one has the real values for its wildcards.
+pub fn option_text(predict: &Predict, option: usize, verdict: Option<&RunnerRequest>) -> String {
+    match verdict {
+        Some(RunnerRequest::Verdict { right, got, .. }) if *right == Some(option) => {
+            let choice = &predict.options[option];
+            if is_whole_reply(choice, got) { got.join("\n") } else { text_of(&choice.output) }
+        }
+        _ => predict.shown(option).join("\n"),
+    }
+}
+
+/// Renders the reply, unless the right option shows all of it.
+pub fn rest_of_reply(predict: &Predict, right: Option<usize>, got: &[String]) -> Html {
+    match right.and_then(|option| predict.options.get(option)) {
+        Some(choice) if is_whole_reply(choice, got) => Html::default(),
+        Some(_) => html! { <><p class="dim">{ "The whole reply:" }</p>{ output(got) }</> },
+        None => output(got),
+    }
+}
+
+/// Renders the question that a reason against an option answers, so that the reason is not taken
+/// for a statement about the real reply.
+fn why_not(option: &[String]) -> Html {
+    const QUOTED_MAX: usize = 40;
+    let subject = match option {
+        [line] if line.len() <= QUOTED_MAX => html! { <code>{ line }</code> },
+        _ => html! { { "your answer" } },
+    };
+    html! { <p class="why-not">{ "Why not " }{ subject }{ "?" }</p> }
+}
+
 /// Renders the counterfactual run, forked at the same time, in which the answer would have been
 /// right. `name` is what the text calls that answer.
 pub fn counter_run(choice: &Choice, run: &CounterRun, name: &str) -> Html {
     let steps = choice.counters.iter().map(|counter| {
         html! { <code class="prompt">{ counter.step.to_string() }</code> }
     });
+    let is_repeat = run.came_true && is_whole_reply(choice, &run.got);
     let outcome = match run.came_true {
+        true if is_repeat => format!("Then {name} is right."),
         true => format!("Then {name} is right:"),
         false => "Even then it prints:".to_owned(),
     };
@@ -251,7 +285,7 @@ pub fn counter_run(choice: &Choice, run: &CounterRun, name: &str) -> Html {
             <p>{ "From the same moment, in a separate run, after these steps:" }</p>
             { for steps }
             <p>{ outcome }</p>
-            { output(&run.got) }
+            if !is_repeat { { output(&run.got) } }
         </div>
     }
 }
@@ -267,7 +301,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_typed_reply_or_a_node_chooses_the_only_option_that_fits() {
+    fn a_typed_reply_chooses_the_only_option_that_fits() {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
             misconception: M\ncluster: { masters: 3 }\n---\n\n```predict\nask: What?\n7000> GET a\n\
             ( ) \"alice\"\n    never: No.\n( ) (nil)\n    never: No.\n\
@@ -278,6 +312,5 @@ mod tests {
         let typed =
             ["Alice", "nil", "moved 7002", "moved", "bob", ""].map(|it| option_typed(predict, it));
         assert_eq!(typed, [Some(0), Some(1), Some(3), None, None, None]);
-        assert_eq!([7000, 7001].map(|port| option_naming(predict, port)), [None, Some(2)]);
     }
 }

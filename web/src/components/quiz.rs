@@ -72,6 +72,11 @@ pub fn QuizBlock(props: &Props) -> Html {
                         <span class="feedback">{ inline_md(feedback) }</span>
                     }
                 </span>
+                if committed.is_some() && option.is_right {
+                    <span class="sign">{ "\u{2713}" }<span class="unseen">{ " Right" }</span></span>
+                } else if is_chosen {
+                    <span class="sign">{ "Your answer" }</span>
+                }
             </label>
         }
     };
@@ -96,7 +101,11 @@ pub fn QuizBlock(props: &Props) -> Html {
             if let Some((chosen, is_right)) = committed {
                 <div class="verdict" role="status">
                     if !is_neutral && !chosen.is_empty() {
-                        <p><strong>{ if is_right { "Right." } else { "No." } }</strong></p>
+                        if is_right {
+                            <p><strong>{ "Right." }</strong></p>
+                        } else {
+                            { correction(&props.quiz, chosen) }
+                        }
                     }
                     { prose(&props.quiz.explanation) }
                     if props.is_current {
@@ -110,6 +119,34 @@ pub fn QuizBlock(props: &Props) -> Html {
                 </div>
             }
         </form>
+    }
+}
+
+/// Renders what is wrong with an answer, and the right options that it lacks.
+fn correction(quiz: &Quiz, chosen: &[usize]) -> Html {
+    let is_missing =
+        |(index, option): &(usize, &QuizOption)| option.is_right && !chosen.contains(index);
+    let missing: Vec<_> = quiz.options.iter().enumerate().filter(is_missing).collect();
+    let has_right = chosen.iter().any(|&index| quiz.options[index].is_right);
+    let lead = match (has_right, missing.len()) {
+        (_, 0) => "Only the answers with a \u{2713} are right.",
+        (true, 1) => "This answer is right, too:",
+        (true, _) => "These answers are right, too:",
+        (false, 1) => "The right answer is:",
+        (false, _) => "The right answers are:",
+    };
+    html! {
+        <>
+            <p><strong>{ if has_right { "Not quite. " } else { "No. " } }</strong>{ lead }</p>
+            for (_, option) in missing {
+                <p class="correct">
+                    { inline_md(&option.text) }
+                    if let Some(feedback) = &option.feedback {
+                        <span class="feedback">{ inline_md(feedback) }</span>
+                    }
+                </p>
+            }
+        </>
     }
 }
 

@@ -90,6 +90,9 @@ pub fn Timeline(props: &Props) -> Html {
                         { control("back-to-lesson", "Back to the lesson (Home)",
                             words("Back to the lesson"), false, Control::Back, on_move) }
                     }
+                    if shown.lanes.len() > 1 {
+                        <Lanes shown={shown.clone()} {on_move} />
+                    }
                     if let Some(served) = served {
                         <SpeedList speed_percent={served.speed_percent} />
                     }
@@ -97,9 +100,6 @@ pub fn Timeline(props: &Props) -> Html {
             </div>
             if let Some(shown) = shown {
                 <Track shown={shown.clone()} {on_move} />
-                if shown.lanes.len() > 1 {
-                    <Lanes shown={shown.clone()} {on_move} />
-                }
             }
         </section>
     }

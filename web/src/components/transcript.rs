@@ -4,6 +4,11 @@ use hashslot_core::lesson::{Exchange, Lab};
 use yew::prelude::*;
 
 use crate::lab::StepRecord;
+use crate::lab_client::use_lab_client;
+use crate::model::Action;
+
+/// The longest line that is easy to read when it wraps in the lesson column, in characters.
+const NARROW_MAX: usize = 90;
 
 /// Renders a `lab` block. If `is_playing`, the first step that is not done is marked as playing.
 pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
@@ -19,6 +24,9 @@ pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
             <div {class}>
                 <code class="prompt">{ exchange.action.to_string() }</code>
                 { output(printed) }
+                if is_wide(printed) {
+                    <WideButton step={exchange.action.to_string()} lines={printed.to_vec()} />
+                }
             </div>
         }
     };
@@ -39,5 +47,27 @@ pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
 pub fn output(lines: &[String]) -> Html {
     let Some(last) = lines.last() else { return Html::default() };
     let class = classes!("output", last.starts_with("(error)").then_some("error"));
-    html! { <pre {class}>{ lines.join("\n") }</pre> }
+    // Each line is a block, so that its continuation can be indented.
+    html! { <div {class}>for line in lines { <pre>{ line }</pre> }</div> }
+}
+
+fn is_wide(lines: &[String]) -> bool {
+    lines.len() > 1 && lines.iter().any(|line| line.len() > NARROW_MAX)
+}
+
+#[derive(Properties, PartialEq)]
+struct WideProps {
+    step: String,
+    lines: Vec<String>,
+}
+
+/// The button that shows a reply in the terminal, which is as wide as the stage.
+#[component]
+fn WideButton(props: &WideProps) -> Html {
+    let client = use_lab_client();
+    let lines = [std::slice::from_ref(&props.step), &props.lines].concat();
+    let onclick = move |_: MouseEvent| client.dispatch(Action::Print(lines.clone()));
+    html! {
+        <button class="wide-reply" type="button" {onclick}>{ "Show in full width" }</button>
+    }
 }

@@ -16,7 +16,7 @@ use crate::lab::{Lesson, LessonInfo, ViewState};
 use crate::lab_client::use_lab_client;
 use crate::model::{Action, Arrival};
 
-/// Wider screens show the terminal beside the column, not over it.
+/// On these screens, the terminal takes room from the column, so it starts closed.
 const PHONE: &str = "(max-width: 760px)";
 
 #[derive(Properties, PartialEq)]
@@ -49,6 +49,11 @@ pub fn IncidentColumn(props: &Props) -> Html {
     use_effect_with(hints, |_| {
         let last = element(".incident .hints > li:last-child");
         last.inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+    });
+    let declarations = props.shown.incident.as_ref().map(|it| it.declarations);
+    use_effect_with(declarations, |_| {
+        let failed = element(".incident .goal .broken");
+        failed.inspect(|check| scroll_to(check, ScrollLogicalPosition::Nearest));
     });
     let Some(incident) = &props.shown.incident else { return Html::default() };
     let introduction = props.lesson.blocks.iter().filter_map(|block| match block {

@@ -27,18 +27,6 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
                         { format!("Check {}: it does not work yet.", incident.declarations) }
                     </p>
                 }
-                <p class="buttons">
-                    <button id="declare" class="primary" type="button"
-                        onclick={ask(IncidentRequest::Declare)}>{ "Check my repair" }</button>
-                    if incident.hints_left > 0 {
-                        <button class="hint" type="button" onclick={ask(IncidentRequest::Hint)}>
-                            { format!("Hint ({})", incident.hints_left) }
-                        </button>
-                    }
-                    <button class="give-up" type="button" onclick={ask(IncidentRequest::GiveUp)}>
-                        { "Give up" }
-                    </button>
-                </p>
                 <div role="status">
                     if !incident.hints.is_empty() {
                         <ol class="hints">
@@ -55,6 +43,18 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
                     }) }
                 </dl>
             </details>
+            <p class="buttons next-action">
+                <button id="declare" class="primary" type="button"
+                    onclick={ask(IncidentRequest::Declare)}>{ "Check my repair" }</button>
+                if incident.hints_left > 0 {
+                    <button class="hint" type="button" onclick={ask(IncidentRequest::Hint)}>
+                        { format!("Hint ({})", incident.hints_left) }
+                    </button>
+                }
+                <button class="give-up" type="button" onclick={ask(IncidentRequest::GiveUp)}>
+                    { "Give up" }
+                </button>
+            </p>
         </>
     }
 }

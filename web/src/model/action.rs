@@ -41,6 +41,8 @@ pub enum Action {
     ShowTerminal(bool),
     /// Runs a script line in the terminal, as if it had been typed.
     Enter(String),
+    /// Opens the terminal, and prints these lines there.
+    Print(Vec<String>),
     TogglePresent,
     Busy(bool),
     /// A lesson was opened: how it was entered, and the lab's response.

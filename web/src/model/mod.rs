@@ -44,7 +44,7 @@ pub struct Model {
     pub hold: Option<Hold>,
     /// Whether the sandbox runs as fast as it can, until redis-cli has finished.
     pub is_rushing: bool,
-    /// What was last printed while time passed in the sandbox.
+    /// The lines that were last printed while time passed in the sandbox, or by a button.
     pub output: Rc<Output>,
     /// The lines that a button last asked the terminal to run.
     pub input: Rc<Output>,
@@ -215,6 +215,10 @@ impl Reducible for Model {
             Action::ShowTerminal(is_open) => model.panels.is_terminal_open = is_open,
             Action::Enter(line) => {
                 model.input = Rc::new(Output { serial: model.input.serial + 1, lines: vec![line] });
+                model.panels.is_terminal_open = true;
+            }
+            Action::Print(lines) => {
+                model.output = Rc::new(Output { serial: model.output.serial + 1, lines });
                 model.panels.is_terminal_open = true;
             }
             Action::TogglePresent => model.panels.is_presenting = !model.panels.is_presenting,
@@ -398,7 +402,9 @@ impl Model {
 
     /// The part of the lesson that the column shows.
     pub fn revealed(&self) -> Option<Revealed> {
-        self.shown.as_ref().map(|shown| Revealed::of(&shown.lesson, self.hold))
+        let revealed = Revealed::of(self.shown.as_ref()?, self.hold);
+        let is_playing = self.is_following && self.motion != Playback::Paused;
+        Some(if is_playing { revealed.during_playback() } else { revealed })
     }
 
     /// The block index of the unanswered prediction, if any.

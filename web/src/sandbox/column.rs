@@ -1,5 +1,5 @@
-//! The column beside the stage: the actions on the whole cluster, the work of redis-cli, and the
-//! commands so far.
+//! The column beside the stage: the actions on the whole cluster, and the work of redis-cli. The
+//! terminal is below it.
 
 use std::rc::Rc;
 
@@ -8,7 +8,6 @@ use hashslot_core::view::scene::ClientRole;
 use yew::prelude::*;
 
 use super::gestures::Nodes;
-use super::log::Log;
 use super::{Form, perform};
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
@@ -48,7 +47,6 @@ pub fn SandboxColumn(props: &Props) -> Html {
             <p class="dim" id="next-step">{ advice(Nodes(shown)) }</p>
             <div class="actions">{ actions(shown, sandbox, &client) }</div>
             { status(shown, sandbox, &client) }
-            <Log entries={sandbox.log.clone()} />
         </main>
     }
 }
@@ -90,7 +88,7 @@ fn actions(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
     let is_free = shown.redis_cli.work.is_none();
     let has_servers = !nodes.members().is_empty() || !nodes.strangers().is_empty();
     let with_servers = |form| has_servers.then(|| open(form));
-    let add = Click::Run(format!("$ add node {}", sandbox.free_port));
+    let add = Click::Run(nodes.add(sandbox.free_port));
     let can_create = is_free && nodes.strangers().len() >= CREATE_MIN;
     let has_open_slots = shown.scene.nodes.iter().any(|node| !node.keys.open.is_empty());
     let manage = |line: Option<String>| line.filter(|_| is_free).map(Click::Run);

@@ -7,7 +7,6 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::gestures::Nodes;
-use super::log::words;
 use super::perform;
 use super::questions::{Answers, Field, FieldKind, Form};
 use crate::components::selected_value;
@@ -92,4 +91,9 @@ fn control(field: &Field, autofocus: bool, answers: &UseStateHandle<Answers>) ->
         }
     };
     html! { <label key={name}><span>{ field.label }</span>{ control }</label> }
+}
+
+/// Renders a command so that it wraps between words, and not at the hyphens of its options.
+fn words(command: &str) -> Html {
+    html! { for word in command.split_inclusive(' ') { <span class="word">{ word }</span> } }
 }

@@ -1,5 +1,7 @@
 //! The commands that the gestures stand for, given the displayed cluster.
 
+use std::net::{Ipv4Addr, SocketAddrV4};
+
 use hashslot_core::base::{SlotRange, push_quoted};
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
@@ -49,26 +51,61 @@ impl<'a> Nodes<'a> {
         self.ports(|node| !node.slots.is_empty())
     }
 
+    /// The address at which a node listens.
+    fn address(self, node: u16) -> SocketAddrV4 {
+        let known = self.0.scene.location(node).and_then(|location| location.address.parse().ok());
+        known.unwrap_or(SocketAddrV4::new(Ipv4Addr::LOCALHOST, node))
+    }
+
+    /// The options with which redis-cli connects to a node.
+    fn server(self, node: u16) -> String {
+        match self.address(node) {
+            address if *address.ip() == Ipv4Addr::LOCALHOST => format!("-p {}", address.port()),
+            address => format!("-h {} -p {}", address.ip(), address.port()),
+        }
+    }
+
+    /// The line that sends `command` to one node.
+    pub fn send(self, node: u16, command: &str) -> String {
+        format!("$ redis-cli {} {command}", self.server(node))
+    }
+
+    /// Starts an empty node. If the nodes have IP addresses of their own, it gets the next one.
+    pub fn add(self, node: u16) -> String {
+        let addresses = self.0.ports.iter().map(|&port| self.address(port));
+        match addresses.filter(|address| !address.ip().is_loopback()).max() {
+            Some(last) => {
+                let ip = Ipv4Addr::from_bits(last.ip().to_bits() + 1);
+                format!("$ add node {node} at {ip}:{}", last.port())
+            }
+            None => format!("$ add node {node}"),
+        }
+    }
+
     /// The address of a member other than `except`, through which redis-cli finds the cluster.
-    fn seed(self, except: Option<u16>) -> Option<String> {
+    fn seed(self, except: Option<u16>) -> Option<SocketAddrV4> {
         let mut candidates = self.owners().into_iter().chain(self.members());
-        candidates.find(|&port| Some(port) != except).map(address)
+        candidates.find(|&port| Some(port) != except).map(|port| self.address(port))
     }
 
     pub fn create(self, replicas: &str) -> String {
-        let nodes: Vec<String> = self.strangers().into_iter().map(address).collect();
+        let nodes: Vec<String> =
+            self.strangers().into_iter().map(|port| self.address(port).to_string()).collect();
         manage(&format!("create {} --cluster-replicas {replicas} --cluster-yes", nodes.join(" ")))
     }
 
     pub fn join(self, node: u16) -> Option<String> {
-        Some(manage(&format!("add-node {} {}", address(node), self.seed(None)?)))
+        Some(manage(&format!("add-node {} {}", self.address(node), self.seed(None)?)))
     }
 
     /// Makes `node` a replica of `master`, in whatever way its state needs.
     pub fn replicate(self, node: u16, master: u16) -> Option<String> {
         Some(match (self.is_cluster(), self.is_stranger(node)) {
-            (false, _) => send(node, &format!("REPLICAOF 127.0.0.1 {master}")),
-            (true, false) => send(node, &format!("CLUSTER REPLICATE <id {master}>")),
+            (false, _) => {
+                let master = self.address(master);
+                self.send(node, &format!("REPLICAOF {} {}", master.ip(), master.port()))
+            }
+            (true, false) => self.send(node, &format!("CLUSTER REPLICATE <id {master}>")),
             (true, true) => {
                 format!("{} --cluster-slave --cluster-master-id <id {master}>", self.join(node)?)
             }
@@ -111,30 +148,26 @@ impl<'a> Nodes<'a> {
         let node = masters.iter().copied().find(replicated).or(masters.first().copied());
         let node = node.or(self.strangers().first().copied())?;
         let follow = if self.is_cluster() { " -c" } else { "" };
-        Some(format!("$ redis-cli{follow} -p {node} SET {} {}", quoted(key), quoted(value)))
+        Some(format!(
+            "$ redis-cli{follow} {} SET {} {}",
+            self.server(node),
+            quoted(key),
+            quoted(value)
+        ))
     }
 
     /// Changes a setting of `node`, or else of every member of the cluster.
     pub fn configure(self, node: Option<u16>, name: &str, value: &str) -> Option<String> {
         let command = format!("CONFIG SET {} {}", quoted(name), quoted(value));
         match node {
-            Some(node) => Some(send(node, &command)),
+            Some(node) => Some(self.send(node, &command)),
             None => Some(manage(&format!("call {} {command}", self.seed(None)?))),
         }
     }
 }
 
-/// The line that sends `command` to one node.
-pub fn send(node: u16, command: &str) -> String {
-    format!("$ redis-cli -p {node} {command}")
-}
-
 fn manage(arguments: &str) -> String {
     format!("$ redis-cli --cluster {arguments}")
-}
-
-fn address(port: u16) -> String {
-    format!("127.0.0.1:{port}")
 }
 
 /// Quotes the user's text, so that no part of it is syntax.

@@ -4,7 +4,6 @@ mod clock;
 mod column;
 mod form;
 pub mod gestures;
-mod log;
 mod questions;
 
 pub use clock::use_sandbox_clock;

@@ -46,7 +46,6 @@ use hashslot_core::view::scene::{ClientRole, DETAILED_NODES_MAX, Message};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use crate::components::prediction::option_naming;
 use crate::doctor::Aliases;
 use crate::lab::{Lesson, Redirected, ViewState};
 use crate::lab_client::use_lab_client;
@@ -135,11 +134,11 @@ pub fn StagePanel(props: &Props) -> Html {
     });
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
-    let on_node = use_callback(question.cloned(), {
+    let on_node = use_callback(question.and(found).map(|(shown, _)| shown.lesson.clone()), {
         let (client, open, chosen) = (client.clone(), open.setter(), chosen.setter());
         move |port: u16, question| {
             chosen.set(Some(port));
-            match question.as_ref().and_then(|predict| option_naming(predict, port)) {
+            match question.as_ref().and_then(|state| state.option_naming(port)) {
                 Some(option) => client.dispatch(Action::Pick(option)),
                 None => open.set(Some(MenuKind::Node(port))),
             }

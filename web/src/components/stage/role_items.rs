@@ -5,7 +5,7 @@ use hashslot_core::view::{ProcessStatus, RoleOnStage};
 use super::menu_items::{Item, MenuAction, MenuKind, item, line};
 use crate::lab::ViewState;
 use crate::sandbox::Form;
-use crate::sandbox::gestures::{Nodes, send};
+use crate::sandbox::gestures::Nodes;
 
 /// The items for the node at `port`. A lesson offers only those that let a new node join.
 pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
@@ -14,7 +14,7 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     let node = nodes.find(port).filter(|_| is_sandbox || nodes.is_stranger(port));
     let Some(node) = node.filter(|_| shown.stage.seen_by.is_none()) else { return Vec::new() };
     let offer = |text: &'static str, step: Option<String>| step.map(|step| line(text, step));
-    let command = |text, command| offer(text, Some(send(port, command)));
+    let command = |text, command| offer(text, Some(nodes.send(port, command)));
     let form = |text, form| is_sandbox.then(|| item(text, MenuAction::Form(form)));
     let follow = |text| {
         let has_choice = !of_masters(shown, port).is_empty();
@@ -64,7 +64,7 @@ pub fn rare_faults(shown: &ViewState, port: u16) -> Vec<Item> {
     let node = shown.stage.nodes.iter().find(|node| node.port == port);
     match node.filter(|_| shown.sandbox.is_some()).map(|node| node.truth) {
         Some(ProcessStatus::Running) => vec![
-            line("Block for 10 s", format!("{} &", send(port, "DEBUG SLEEP 10"))),
+            line("Block for 10 s", format!("{} &", Nodes(shown).send(port, "DEBUG SLEEP 10"))),
             line("Set its clock 10 s ahead", format!("$ clock {port} +10s")),
         ],
         Some(ProcessStatus::Gone) => {

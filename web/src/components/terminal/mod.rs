@@ -1,9 +1,11 @@
 //! The terminal: a drawer for sending commands to the cluster, as with redis-cli.
 //!
 //! A line is parsed here first, so that a syntax error can be shown at its column. Output comes
-//! from the lab and is printed as it arrives.
+//! from the lab and is printed as it arrives. In the sandbox, the terminal is always there, and
+//! also shows the commands of buttons and menus.
 
 mod history;
+mod log;
 mod screen;
 mod sender;
 
@@ -14,24 +16,34 @@ use gloo::utils::document;
 use hashslot_core::lab::sandbox::RedisCliState;
 use hashslot_core::sim::step::{Line, Party};
 use wasm_bindgen::JsCast;
-use web_sys::{ClipboardEvent, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
+use web_sys::{
+    ClipboardEvent, HtmlElement, HtmlInputElement, KeyboardEvent, ScrollLogicalPosition,
+};
 use yew::prelude::*;
 
+use super::lesson::{element, scroll_to};
 use super::{format_time, selected_value};
+use crate::hooks::use_is_narrow;
 use crate::incident;
 use crate::lab::{Pause, RequestKind, ResponseKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Output, Playback};
 use crate::polling::live_status;
-use screen::{InputError, Row, Screen, ScreenAction, syntax_error};
+use log::Log;
+use screen::{InputError, Screen, ScreenAction, syntax_error};
 use sender::Sender;
+
+const SANDBOX_PLACEHOLDER: &str =
+    "Type a command here. The real commands for all that you click appear here, too.";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub is_open: bool,
+    /// Whether the terminal is a fixed part of the page. `is_open` then only moves the focus.
+    pub is_docked: bool,
     pub shown: Option<Rc<ViewState>>,
-    /// The key of the open lesson. Another lesson has another cluster, so a change drops the pasted
-    /// lines.
+    /// The key of the open lesson. Another lesson has another cluster, so a change empties the
+    /// terminal.
     pub lesson: Option<AttrValue>,
     pub motion: Playback,
     pub output: Rc<Output>,
@@ -56,7 +68,8 @@ pub fn Terminal(props: &Props) -> Html {
     }
     use_input(&props.input, &screen, &client);
     use_incident_transcript(props, &screen);
-    let Some(shown) = props.shown.as_ref().filter(|_| props.is_open) else {
+    use_sandbox_log(props, &screen);
+    let Some(shown) = props.shown.as_ref().filter(|_| props.is_open || props.is_docked) else {
         return Html::default();
     };
     let ports = Rc::new(shown.ports.clone());
@@ -86,7 +99,8 @@ pub fn Terminal(props: &Props) -> Html {
                 <button class="close" type="button" aria-label="Close the terminal"
                     onclick={on_close}>{ "\u{d7}" }</button>
             </header>
-            <Log rows={screen.rows.clone()} />
+            <Log rows={screen.rows.clone()} field={field.clone()}
+                placeholder={props.is_docked.then_some(SANDBOX_PLACEHOLDER)} />
             <Prompt screen={screen.clone()} {ports} {field} usual={screen.sender.prompt(shown)}
                 is_settling={shown.sandbox.as_ref().is_some_and(|it| !it.is_settled)}
                 redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
@@ -121,6 +135,18 @@ fn use_incident_transcript(props: &Props, screen: &UseReducerHandle<Screen>) {
         for typed in &incident.transcript {
             screen.dispatch(ScreenAction::Echo(typed.line.clone()));
             screen.dispatch(ScreenAction::Print(typed.printed.clone()));
+        }
+    });
+}
+
+/// Hook: keeps the scrollback in step with the log of a sandbox.
+#[hook]
+fn use_sandbox_log(props: &Props, screen: &UseReducerHandle<Screen>) {
+    let (shown, screen) = (props.shown.clone(), screen.dispatcher());
+    let last_step = shown.as_deref().and_then(screen::last_step);
+    use_effect_with((props.lesson.clone(), last_step), move |_| {
+        if let Some(sandbox) = shown.as_ref().and_then(|shown| shown.sandbox.as_ref()) {
+            screen.dispatch(ScreenAction::Follow(sandbox.log.clone()));
         }
     });
 }
@@ -166,7 +192,7 @@ fn is_at_goal(shown: &ViewState) -> bool {
 /// Hook: focuses the input when the terminal opens, and restores the previous focus when it closes.
 #[hook]
 fn use_focus(is_open: bool, field: &NodeRef) {
-    let field = field.clone();
+    let (field, is_narrow) = (field.clone(), use_is_narrow());
     let before = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with(is_open, move |&is_open| {
         if crate::editor::has_focus() {
@@ -175,6 +201,10 @@ fn use_focus(is_open: bool, field: &NodeRef) {
             let active = document().active_element();
             *before.borrow_mut() = active.and_then(|it| it.dyn_into().ok());
             focus(&field);
+            // On a phone, the terminal takes room from the column. The task stays in view.
+            let task = element(".lesson-block:last-child .goal .task, .incident .goal .checks");
+            task.filter(|_| is_narrow)
+                .inspect(|task| scroll_to(task, ScrollLogicalPosition::Start));
         } else if let Some(element) = before.borrow_mut().take() {
             // Ignore the error: a removed element needs no focus.
             let _ = element.focus();
@@ -209,37 +239,6 @@ fn sender_options(shown: &ViewState, current: &Sender) -> Vec<Html> {
 }
 
 #[derive(Properties, PartialEq)]
-struct LogProps {
-    rows: Vec<Row>,
-}
-
-/// The scrollback of input and output, kept scrolled to the end.
-#[component]
-fn Log(props: &LogProps) -> Html {
-    let node = use_node_ref();
-    {
-        let node = node.clone();
-        use_effect_with(props.rows.last().map(|row| row.number), move |_| {
-            if let Some(element) = node.cast::<Element>() {
-                element.set_scroll_top(element.scroll_height());
-            }
-        });
-    }
-    let row = |row: &Row| match &row.prompt {
-        Some(prompt) => html! {
-            <p key={row.number} class="entered"><b>{ prompt }</b>{ " " }{ &row.text }</p>
-        },
-        None => html! { <p key={row.number}>{ &row.text }</p> },
-    };
-    html! {
-        <div class="log" id="terminal-log" role="log" aria-live="polite" aria-label="Output"
-            tabindex="0" ref={node}>
-            { for props.rows.iter().map(row) }
-        </div>
-    }
-}
-
-#[derive(Properties, PartialEq)]
 struct PromptProps {
     screen: UseReducerHandle<Screen>,
     ports: Rc<Vec<u16>>,
@@ -265,10 +264,10 @@ fn Prompt(props: &PromptProps) -> Html {
         (true, true) => "answer:".to_owned(),
         (true, false) => props.usual.clone(),
     };
+    let is_ready = !screen.is_waiting && work.is_none();
+    let must_wait = props.is_settling && !is_asking && screen.continued.is_empty();
     {
         let (screen, prompt, client) = (screen.clone(), prompt.clone(), client.clone());
-        let is_ready = !screen.is_waiting && work.is_none();
-        let must_wait = props.is_settling && !is_asking && screen.continued.is_empty();
         use_effect_with((screen.pasted.len(), is_ready, must_wait), move |_| {
             let line = screen.pasted.front().filter(|_| is_ready).cloned();
             let timeout = line.map(|line| {
@@ -321,7 +320,14 @@ fn Prompt(props: &PromptProps) -> Html {
                     event.prevent_default();
                     return client.dispatch(Action::ToggleTerminal);
                 }
-                ("Enter", _) if !event.is_composing() => {
+                ("Enter", _) if event.is_composing() => return,
+                // As in a shell, a line that is typed ahead waits for its turn.
+                ("Enter", _)
+                    if !screen.pasted.is_empty() || !is_ready && screen.typed.trim() == "yes" =>
+                {
+                    ScreenAction::Paste(String::new())
+                }
+                ("Enter", _) => {
                     event.prevent_default();
                     return enter(&screen, &screen.typed, (&prompt, is_asking), &client);
                 }
@@ -335,6 +341,13 @@ fn Prompt(props: &PromptProps) -> Html {
     html! {
         <>
             if let Some(mistake) = &screen.mistake { { error_view(mistake) } }
+            if let Some(line) = screen.pasted.front().filter(|_| must_wait || work.is_some()) {
+                <p class="queued" role="status">
+                    { "Waits until " }
+                    { if work.is_some() { "redis-cli is ready: " } else { "the nodes agree: " } }
+                    <code>{ line }</code>
+                </p>
+            }
             <div class="entry">
                 <label for="terminal-line">{ &prompt }</label>
                 <div class="field">

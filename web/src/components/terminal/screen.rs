@@ -3,13 +3,15 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::sandbox::LogEntry;
 use hashslot_core::node::Config;
 use hashslot_core::sim::step::Line;
 use yew::prelude::*;
 
 use super::history::History;
 use super::sender::{Completion, Sender, help};
-use crate::lab::ResponseKind;
+use crate::lab::{ResponseKind, ViewState};
 
 /// The maximum number of scrollback lines.
 const LINES_MAX: usize = 1_000;
@@ -45,6 +47,10 @@ pub struct Screen {
     pub is_waiting: bool,
     /// The start of a call of redis-cli whose lines have ended with a backslash.
     pub continued: String,
+    /// The user's own unfinished line, while a pasted one is in the field.
+    draft: AttrValue,
+    /// The time of the last step of a sandbox that the scrollback has.
+    last_step: Option<SimDuration>,
     count: usize,
     history: History,
     completion: Option<Completion>,
@@ -79,7 +85,9 @@ pub enum ScreenAction {
     Response(ResponseKind),
     /// Lines were printed while time passed.
     Print(Vec<String>),
-    /// Another lesson was opened: drops the pasted lines.
+    /// The log of the sandbox has changed: prints its new steps, or all of them after a rewind.
+    Follow(Vec<LogEntry>),
+    /// Another lesson was opened: drops all but the history of the input.
     Reset,
 }
 
@@ -120,7 +128,8 @@ impl Reducible for Screen {
                 screen.pasted.extend(lines.map(str::to_owned));
             }
             ScreenAction::TakePasted => {
-                screen.typed = screen.pasted.pop_front().unwrap_or_default().into()
+                let line = screen.pasted.pop_front().unwrap_or_default();
+                screen.draft = std::mem::replace(&mut screen.typed, line.into());
             }
             ScreenAction::Cancel(prompt) => {
                 screen.pasted.clear();
@@ -138,10 +147,7 @@ impl Reducible for Screen {
                 screen.enter(prompt);
                 screen.is_waiting = true;
             }
-            ScreenAction::Echo(line) => {
-                let (prompt, rest) = line.split_once(' ').unwrap_or((&line, ""));
-                screen.push(Some(prompt.to_owned()), rest.to_owned());
-            }
+            ScreenAction::Echo(line) => screen.echo(&line),
             ScreenAction::Help(prompt, name) => {
                 screen.enter(prompt);
                 help(&name).into_iter().for_each(|line| screen.push(None, line));
@@ -159,7 +165,11 @@ impl Reducible for Screen {
                 lines.into_iter().skip(shown).for_each(|line| screen.push(None, line));
             }
             ScreenAction::Response(answer) => screen.on_response(answer),
-            ScreenAction::Reset => screen.pasted.clear(),
+            ScreenAction::Follow(log) => screen.follow(&log),
+            ScreenAction::Reset => {
+                screen =
+                    Screen { count: screen.count, history: screen.history, ..Screen::default() }
+            }
         }
         Rc::new(screen)
     }
@@ -173,8 +183,29 @@ impl Screen {
         self.rows.drain(..surplus);
     }
 
+    fn echo(&mut self, line: &str) {
+        let (prompt, rest) = line.split_once(' ').unwrap_or((line, ""));
+        self.push(Some(prompt.to_owned()), rest.to_owned());
+    }
+
+    fn follow(&mut self, log: &[LogEntry]) {
+        let known = log.iter().position(|entry| Some(entry.elapsed) == self.last_step);
+        if known.is_none() && self.last_step.is_some() {
+            self.rows.clear();
+        }
+        for entry in &log[known.map_or(0, |last| last + 1)..] {
+            self.echo(&entry.step);
+            let command = entry.real_command.iter().map(|command| format!("# {command}"));
+            let gap = (entry.omitted > 0).then(|| "\u{2026}".to_owned());
+            for line in command.chain(gap).chain(entry.printed.iter().cloned()) {
+                self.push(None, line);
+            }
+        }
+        self.last_step = log.last().map(|entry| entry.elapsed);
+    }
+
     fn enter(&mut self, prompt: String) {
-        let line = std::mem::take(&mut self.typed);
+        let line = std::mem::replace(&mut self.typed, std::mem::take(&mut self.draft));
         self.history.add(line.trim());
         match line.split_once("> ").filter(|_| Line::has_prompt(&line) && !line.starts_with('$')) {
             // The line's own prompt says who sends it.
@@ -206,7 +237,8 @@ impl Screen {
     fn on_response(&mut self, answer: ResponseKind) {
         self.is_waiting = false;
         match answer {
-            ResponseKind::Did { printed, .. } => {
+            ResponseKind::Did { printed, shown, .. } => {
+                self.last_step = last_step(&shown);
                 // One output entry may span several lines.
                 let lines = printed.iter().flat_map(|text| text.split('\n'));
                 lines.for_each(|line| self.push(None, line.to_owned()));
@@ -224,6 +256,11 @@ impl Screen {
             _ => {}
         }
     }
+}
+
+/// The time of the last step in the log, if a sandbox is shown.
+pub fn last_step(shown: &ViewState) -> Option<SimDuration> {
+    Some(shown.sandbox.as_ref()?.log.last()?.elapsed)
 }
 
 /// Parses a script line and returns its syntax error, if any.
@@ -295,6 +332,18 @@ mod tests {
         let screen = after(screen, ScreenAction::Response(refused));
         assert_eq!(texts(&screen), ["GET a", "(not run) GET b"]);
         assert!(screen.typed.is_empty() && screen.pasted.is_empty());
+    }
+
+    #[test]
+    fn a_pasted_line_leaves_what_the_user_is_typing() {
+        let actions = [
+            ScreenAction::Paste("GET a\nGET b".to_owned()),
+            ScreenAction::Type("ye".to_owned()),
+            ScreenAction::TakePasted,
+            ScreenAction::Enter(">".to_owned()),
+        ];
+        let screen = actions.into_iter().fold(Rc::default(), after);
+        assert_eq!((texts(&screen), screen.typed.as_str()), (vec!["GET a"], "ye"));
     }
 
     #[test]

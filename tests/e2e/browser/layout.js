@@ -1,0 +1,113 @@
+// Finds what covers the text, the task or the next action. Needs clock.js.
+/* global pageClock */
+window.layout ??= (() => {
+  // Five lines of text.
+  const READING_MIN_PX = 120;
+  const one = (selector) => document.querySelector(selector);
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const box = (element) => element.getBoundingClientRect();
+  const overlaps = (a, b) =>
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+  const faults = new Set();
+  let place = "";
+  const check = (isFine, fault) => isFine || faults.add(`${place}: ${fault}`);
+
+  // Whether a click near the top and near the bottom of an element would hit it.
+  function isInView(element) {
+    const { left, width, top, bottom } = box(element);
+    const hits = (y) => element.contains(document.elementFromPoint(left + width / 2, y));
+    return hits(top + 4) && hits(bottom - 4);
+  }
+
+  async function click(element) {
+    element.click();
+    await pageClock.settleLayout();
+  }
+
+  function checkColumn() {
+    const [column, bar] = [one("main.lesson"), one(".next-action")];
+    for (const part of all(".lab > :is(.terminal, .stage, .says, .timeline)")) {
+      check(!overlaps(box(part), box(column)), `.${part.classList[0]} covers the text`);
+    }
+    const barHeight = bar?.checkVisibility() ? box(bar).height : 0;
+    check(column.clientHeight - barHeight >= READING_MIN_PX, "the text has no room");
+    if (!bar?.checkVisibility()) return;
+    const holds = (button) => box(button).top >= box(bar).top - 1;
+    const isEdge = box(bar).width >= column.clientWidth - 1 && [...bar.children].every(holds);
+    check(isEdge, `"${bar.innerText}" lies on the text`);
+  }
+
+  async function readOn() {
+    for (let count = 0; count < 40 && one("#read-on")?.checkVisibility(); count += 1) {
+      checkColumn();
+      await click(one("#read-on"));
+    }
+    checkColumn();
+  }
+
+  const checkInView = (selector, name) =>
+    check(all(selector).length > 0 && all(selector).every(isInView), `${name} is not in view`);
+
+  async function tryGoal(card) {
+    checkInView(`${card} button`, "a button of the goal");
+    if (one(`${card} .hint`)) {
+      await click(one(`${card} .hint`));
+      await readOn();
+      checkInView(`${card} .hints li, ${card} button`, "the hint or a button");
+    }
+    await click(one(`${card} .type`));
+    checkColumn();
+    checkInView("#terminal-line", "the prompt");
+    check(overlaps(box(one(`${card} .task`)), box(one("main.lesson"))), "the task is not in view");
+    await click(one("#terminal .close"));
+    await click(one(`${card} .give-up`));
+  }
+
+  async function answer(card) {
+    checkInView(`${card} .option, ${card} .commit`, "an option or its button");
+    await click(one(`${card} .option input`));
+    await click(one(`${card} .commit`));
+  }
+
+  return {
+    /** Takes the lesson's next actions. Resolves to the findings at its end, or else to null. */
+    async lesson(actions) {
+      await pageClock.settleLayout();
+      for (let count = 0; count < actions; count += 1) {
+        const card = ".lesson-block:last-child .card";
+        place = `block ${one(".lesson-block:last-child").dataset.block}`;
+        await readOn();
+        checkInView("#primary", "the next action");
+        if (one("#the-end")) return [...faults];
+        const stage = box(one(".stage")).height;
+        if (one(`${card} .give-up`)) await tryGoal(card);
+        else if (one(`${card} .commit`)) await answer(card);
+        else if (one("#primary.what-if")) {
+          await click(one("#primary"));
+          check(box(one(".stage")).height >= stage, "a what-if flattens the stage");
+        } else await click(one("#primary"));
+      }
+      return null;
+    },
+    /** Reads the open incident, sends a command, and asks for a hint. Resolves to the findings. */
+    async incident() {
+      const step = async (name, selector) => {
+        place = name;
+        if (selector) await click(one(selector));
+        checkColumn();
+        checkInView("#declare", "the check");
+      };
+      await pageClock.settleLayout();
+      await step("at the start");
+      await step("with the terminal", ".ask button");
+      checkInView("#terminal-line", "the prompt");
+      if (innerWidth <= 760) checkInView(".checks li:first-child", "the task");
+      await step("after a check", "#declare");
+      check(overlaps(box(one(".checks .broken")), box(one("main.lesson"))), "no result is in view");
+      await step("after a hint", ".hint");
+      check(overlaps(box(one(".hints li")), box(one("main.lesson"))), "the hint is not in view");
+      return [...faults];
+    },
+  };
+})();

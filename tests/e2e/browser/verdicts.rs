@@ -1,0 +1,58 @@
+//! The words after an answer, and replies that are wider than the lesson.
+
+use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
+use serde_json::json;
+
+use super::lesson::to_present;
+
+const LESSON: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Verdicts\nabout: A.\nminutes: 1
+misconception: M\ncluster: { masters: 3, address: \"198.51.100.11:6379\" }\n---
+
+```predict
+ask: Where is it?
+7000> GET foo
+( ) (error) MOVED 12182 198.51.100.12:6379
+    never: That node has other slots.
+( ) (error) MOVED 12182 198.51.100.13:6379
+```
+
+```quiz
+How many slots are there?
+( ) 1024
+(x) 16384
+```
+
+```lab
+7000> CLUSTER NODES
+...
+```
+";
+
+#[tokio::test]
+async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let page = browser.open(&server.lesson("hash-slots"), Screen::LAPTOP, Theme::Light).await;
+    page.use_manual_clock().await;
+    page.drop_file("verdicts.md", LESSON).await;
+    page.wait_for_text(".predict", "Or click a node").await;
+    page.click(".node[data-port='7001']").await;
+    page.wait_for_text(".option:has(:checked)", "198.51.100.12:6379").await;
+    page.click(".commit").await;
+    to_present(&page).await;
+    page.wait_for_text(".never", "Why not your answer?\nThat node has other slots.").await;
+    let count = "return document.querySelector('.predict').innerText.split('.13:6379').length - 1;";
+    assert_eq!(page.evaluate(count).await, json!(1));
+
+    page.click(".continue").await;
+    page.click(".quiz .option input").await;
+    page.click(".commit").await;
+    page.wait_for_text(".quiz .verdict", "No. The right answer is:\n16384").await;
+
+    page.click(".continue").await;
+    page.click("#primary.run").await;
+    to_present(&page).await;
+    page.click(".wide-reply").await;
+    page.wait_for_text("#terminal-log", "myself,master").await;
+    page.assert_clean().await;
+}
