@@ -105,10 +105,13 @@ impl Repair {
 
     /// Names the losses that the repair does not help against, and its risk.
     pub fn caveat(&self) -> Option<String> {
-        const RISK: &str = "If a master fails before its new replica has a copy, its keys can be lost.";
+        const RISK: &str =
+            "If a master fails before its new replica has a copy, its keys can be lost.";
         let names = self.unsolved.join(", ");
-        let unsolved = (!names.is_empty()).then(|| format!("Even then, it does not survive: {names}."));
-        let parts: Vec<&str> = unsolved.as_deref().into_iter().chain(self.moves_replicas.then_some(RISK)).collect();
+        let unsolved =
+            (!names.is_empty()).then(|| format!("Even then, it does not survive: {names}."));
+        let parts: Vec<&str> =
+            unsolved.as_deref().into_iter().chain(self.moves_replicas.then_some(RISK)).collect();
         (!parts.is_empty()).then(|| parts.join(" "))
     }
 }

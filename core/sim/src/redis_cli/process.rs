@@ -177,7 +177,12 @@ impl Process {
         None
     }
 
-    fn on_link_lost(&self, node: Endpoint, now: Time, out: &mut Vec<ClientEffect>) -> Option<Outcome> {
+    fn on_link_lost(
+        &self,
+        node: Endpoint,
+        now: Time,
+        out: &mut Vec<ClientEffect>,
+    ) -> Option<Outcome> {
         let how = match self.state {
             State::Connecting { to, since } if to == node => Failure::of_connect(now.since(since)),
             State::Calling { to, .. } if to == node => Failure::Closed,
