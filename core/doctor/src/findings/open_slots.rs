@@ -23,7 +23,7 @@ enum Command {
     /// `CLUSTER SETSLOT` with this subcommand, at the first node and with the id of the second.
     SetSlot(&'static str, usize, usize),
     MoveKeys,
-    /// Makes the target the owner, if the source has no keys left.
+    /// Makes the target the owner, if the source still owns the slot and has no keys left.
     HandOver,
 }
 
@@ -135,10 +135,18 @@ fn shell_line(layout: &Layout, (migration, command): (Migration, Command)) -> Op
     let from = cli(source)?;
     match command {
         Command::SetSlot(change, node, peer) => set_slot(change, node, peer),
-        Command::HandOver => Some(format!(
-            "[ \"$({from} CLUSTER COUNTKEYSINSLOT {slot})\" = 0 ] && {}",
-            set_slot("NODE", target, target)?
-        )),
+        // The slot may have moved on since the text was taken, and its present owner would delete
+        // its keys. Only the owner accepts MIGRATING.
+        Command::HandOver => {
+            let is_owner = match migration.stage {
+                Stage::Owned => String::new(),
+                _ => format!("[ \"$({})\" = OK ] && ", set_slot("MIGRATING", source, target)?),
+            };
+            Some(format!(
+                "{is_owner}[ \"$({from} CLUSTER COUNTKEYSINSLOT {slot})\" = 0 ] && {}",
+                set_slot("NODE", target, target)?
+            ))
+        }
         // `--no-raw` quotes the keys as redis-cli reads them again, whatever their bytes.
         Command::MoveKeys => {
             let member = &layout.members[target];

@@ -204,7 +204,8 @@ fn the_keys_of_an_open_slot_move_before_its_owner_changes() {
              | {source} | grep -vx -e OK -e NOKEY && break; done"
         ),
         format!(
-            "[ \"$({source} CLUSTER COUNTKEYSINSLOT 10778)\" = 0 ] && \
+            "[ \"$({source} CLUSTER SETSLOT 10778 MIGRATING {target_id})\" = OK ] && \
+             [ \"$({source} CLUSTER COUNTKEYSINSLOT 10778)\" = 0 ] && \
              {target} CLUSTER SETSLOT 10778 NODE {target_id}"
         ),
         format!("{source} CLUSTER SETSLOT 10778 NODE {target_id}"),

@@ -69,6 +69,27 @@ fn the_doctor_keeps_every_key_after_a_failover_of_the_source() {
     }
 }
 
+/// The source named by an old repair has no keys, but the slot's present owner has.
+#[test]
+fn a_repair_that_is_out_of_date_leaves_the_owner_alone() {
+    for version in Version::ALL {
+        let Some(program) = live::program_of(version) else { continue };
+        let cluster = Cluster::create(program);
+        for (slot, repair) in [(1, of_doctor as Repair), (2, of_lesson)] {
+            let begun = Move::begin(&cluster, slot, 60);
+            let script = repair(&begun);
+            let onward = Move { source: begun.target, target: 2, ..begun };
+            for open in [&begun, &onward] {
+                open.keeps_keys(of_lesson).unwrap_or_else(|failure| panic!("{version}: {failure}"));
+            }
+            cluster.shell(&script);
+            let reply = cluster.cli(begun.target, &format!("GET '{{{}}}1'", begun.tag));
+            let moved = format!("MOVED {slot} {}", cluster.addresses[onward.target]);
+            assert!(reply.contains(&moved), "{version}: {reply}\n{script}");
+        }
+    }
+}
+
 /// The loss depends on a race, which the source wins in most trials.
 #[test]
 fn a_bare_fix_loses_keys_on_redis_8_8() {
