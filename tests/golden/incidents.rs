@@ -9,7 +9,7 @@ use hashslot_tests::{root, seeds};
 use libtest_mimic::Trial;
 
 use crate::english;
-use crate::lessons::{Check, LessonFile, assert_no_findings, trials_of};
+use crate::lessons::{Check, LessonFile, assert_clean, trials_of};
 
 const CHECKS: [Check; 4] = [
     ("::has_no_cheap_way_out", has_no_cheap_way_out),
@@ -91,7 +91,7 @@ fn needs_its_solution(file: &LessonFile) {
     let lesson = file.parse();
     for seed in 0..seeds::count_by_tier(3, 20) {
         let player = Player::test(lesson.incident_with_seed(seed).unwrap().into());
-        assert_no_findings(player.lesson(), player.findings(), &format!("with seed {seed}"));
+        assert_clean(&player, &format!("with seed {seed}"));
         english::assert_spans_fit_the_run(player.session());
     }
 }

@@ -29,10 +29,11 @@ fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
             Some(from) if by.name(*to) == by.node => {
                 by.say("slots-claimed").with("from", by.name(*from))
             }
-            Some(from) => by.say("slots-moved").with("from", by.name(*from)),
-            None => by.say("slots-taken"),
+            Some(from) => {
+                by.say("slots-moved").with("from", by.name(*from)).with("peer", by.name(*to))
+            }
+            None => by.say("slots-taken").with("peer", by.name(*to)),
         }
-        .with("peer", by.name(*to))
         .with("slots", counted(u64::from(*count), "slot"))
         .with("epoch", epoch),
         Fact::SlotsAssigned { count, .. } => {
