@@ -65,7 +65,8 @@ impl Cluster {
         }
         let (size, reachable) = self.count_masters();
         self.state.size = size;
-        let mut verdict = self.check_coverage(server);
+        let needs_coverage = server.config().require_full_coverage.is_on();
+        let mut verdict = if needs_coverage { self.check_coverage() } else { Ok(()) };
         if reachable < self.majority() {
             verdict = Err(StateReason::Minority { reachable, size });
             self.state.among_minority_ms = now_ms;
@@ -80,11 +81,8 @@ impl Cluster {
         }
     }
 
-    /// Checks slot coverage if `cluster-require-full-coverage` is on (rule 2).
-    fn check_coverage(&self, server: &Server) -> Result<(), StateReason> {
-        if !server.config().require_full_coverage.is_on() {
-            return Ok(());
-        }
+    /// Checks that every slot has an owner that is not flagged FAIL (rule 2).
+    fn check_coverage(&self) -> Result<(), StateReason> {
         if let Some(slot) = self.slots.first_unassigned() {
             return Err(StateReason::SlotUnassigned(slot));
         }
@@ -118,7 +116,11 @@ impl Cluster {
         }
         self.state.health = Health::Ok;
         self.state.delay_reason = None;
-        server.out().note(Fact::StateChanged { to: Health::Ok, why: StateReason::AllCovered });
+        let why = match self.check_coverage() {
+            Ok(()) => StateReason::AllCovered,
+            Err(_) => StateReason::PartlyCovered,
+        };
+        server.out().note(Fact::StateChanged { to: Health::Ok, why });
     }
 
     /// Emits `StateHeld`, once per delay.

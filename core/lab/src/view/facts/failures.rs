@@ -48,6 +48,7 @@ fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
 
 fn state(to: Health, why: StateReason, by: &Reporter) -> Sentence {
     match (to, why) {
+        (_, StateReason::PartlyCovered) => by.say("state-ok-partly"),
         (Health::Ok, _) | (Health::Fail, StateReason::AllCovered) => by.say("state-ok"),
         (Health::Fail, StateReason::SlotUnassigned(slot)) => {
             by.say("state-fail-slot").with("slot", slot)
@@ -140,5 +141,6 @@ const TEMPLATES: TemplateTable = &[
     ("state-fail-slot", "{node} answers CLUSTERDOWN: slot {slot} has no owner."),
     ("state-held-rejoin", "{node} waits before it serves again: it was in a minority."),
     ("state-held-writable", "{node} waits 2 s after its start before it serves."),
-    ("state-ok", "{node} serves again: its cluster state is ok."),
+    ("state-ok", "{node} serves again: every slot has an owner that has not failed."),
+    ("state-ok-partly", "{node} serves again, although some slots have no working owner."),
 ];

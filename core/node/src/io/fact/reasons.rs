@@ -89,7 +89,7 @@ pub enum UpdateIgnored {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum StateReason {
-    /// Slot coverage is sufficient and a majority of masters is reachable.
+    /// All slots are covered and a majority of masters is reachable.
     AllCovered,
     /// This slot has no owner.
     SlotUnassigned(Slot),
@@ -97,6 +97,8 @@ pub enum StateReason {
     OwnerFailed(NodeId),
     /// Only `reachable` of the `size` masters with slots are reachable, which is no majority.
     Minority { reachable: u64, size: u64 },
+    /// A majority of masters is reachable, and `cluster-require-full-coverage no` permits the gaps.
+    PartlyCovered,
 }
 
 /// Why a master delays the change to cluster state ok.
