@@ -147,7 +147,8 @@ fn warnings_are_printed_and_fail_nothing() {
 fn the_events_before_a_prediction_come_after_its_options() {
     let folder = folder("withheld");
     let body = "```lab\n$ kill 7001\n$ run until 7004 is master\n```\n\nText.\n\n```predict\n\
-        ask: What is 7004?\n7004> ROLE\n( ) 1) \"master\"\n    ...\n( ) (nil)\n    never: No.\n```\n";
+        ask: What is 7004?\n7004> ROLE\n( ) 1) \"master\"\n    ...\n\
+        ( ) (nil)\n    never: No.\n```\n";
     fs::write(folder.join("mine.md"), format!("{NEW_LESSON}{body}")).unwrap();
     let printed = text(&hashslot(&folder, &["run", "mine.md"], "").stdout);
     let (question, answer) = printed.split_once("2  (nil)").unwrap();

@@ -94,7 +94,8 @@ fn a_comment_that_cannot_be_checked_is_only_a_warning() {
 fn an_answer_that_the_author_did_not_expect_is_a_warning() {
     let question = |other: &str| {
         format!(
-            "```predict\nask: Q\n7000> DBSIZE\n( ) (integer) 0\n    counter: run 1s\n( ) (integer) 1\n{other}```\n"
+            "```predict\nask: Q\n7000> DBSIZE\n( ) (integer) 0\n    counter: run 1s\n\
+             ( ) (integer) 1\n{other}```\n"
         )
     };
     assert_only(warnings(&question("")), 14, "you seem to expect the option in line 16");
