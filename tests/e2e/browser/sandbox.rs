@@ -129,6 +129,7 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
     user.press("#new").await;
     user.fill(&[("shape", "Empty nodes")]).await;
     page.wait_for_text("#next-step", "do not know each other").await;
+    user.speed_up().await;
     page.click("#terminal-log").await;
     assert!(page.has_focus("#terminal-line").await);
 
@@ -149,7 +150,6 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
     page.wait_for_text(".queued", "yes").await;
     page.tick_until_text("#terminal-log", "All 16384 slots covered").await;
 
-    user.speed_up().await;
     page.tick_until_found("#work[data-state=settled]").await;
     user.act(user.press("#add-node")).await;
     user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;

@@ -40,7 +40,8 @@ async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
     page.wait_for_text(".option:has(:checked)", "198.51.100.12:6379").await;
     page.click(".commit").await;
     to_present(&page).await;
-    page.wait_for_text(".never", "Why not your answer?\nThat node has other slots.").await;
+    let reason = "Why not (error) MOVED 12182 198.51.100.12:6379?\nThat node has other slots.";
+    page.wait_for_text(".never", reason).await;
     let count = "return document.querySelector('.predict').innerText.split('.13:6379').length - 1;";
     assert_eq!(page.evaluate(count).await, json!(1));
 
