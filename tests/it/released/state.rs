@@ -15,7 +15,7 @@ use crate::lab::page::TestLab;
 
 /// Stored runs whose digests a correction has changed, by the end of their name. They open with a
 /// note, and to the same state apart from the digest.
-const CORRECTED: [&str; 8] = [
+const CORRECTED: [&str; 9] = [
     // Process ids are above 4194304.
     "6928b8e/links/end-of-sentinel.txt",
     "hashslot lesson sentinel",
@@ -27,6 +27,8 @@ const CORRECTED: [&str; 8] = [
     "3bca6030/links/sandbox.txt",
     "3bca6030/sessions/recorded-redis-8-8.session",
     "3bca6030/sessions/sandbox.session",
+    // A node that serves without full coverage no longer reports that all slots are covered.
+    "links/end-of-failure-detection.txt",
 ];
 
 pub fn is_corrected(place: &str) -> bool {
