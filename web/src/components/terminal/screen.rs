@@ -28,6 +28,12 @@ pub struct Row {
     pub text: AttrValue,
 }
 
+impl Row {
+    fn is_output(&self) -> bool {
+        self.prompt.is_none()
+    }
+}
+
 /// An error in an entered line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InputError {
@@ -179,8 +185,11 @@ impl Screen {
     fn push(&mut self, prompt: Option<String>, text: impl Into<AttrValue>) {
         self.rows.push(Row { number: self.count, prompt, text: text.into() });
         self.count += 1;
-        let surplus = self.rows.len().saturating_sub(LINES_MAX);
-        self.rows.drain(..surplus);
+        if self.rows.len() > LINES_MAX {
+            // Output goes first, so that a long reshard does not erase the commands before it.
+            let oldest_output = self.rows[..LINES_MAX / 2].iter().position(Row::is_output);
+            self.rows.remove(oldest_output.unwrap_or(0));
+        }
     }
 
     fn echo(&mut self, line: &str) {
@@ -347,9 +356,12 @@ mod tests {
     }
 
     #[test]
-    fn old_lines_are_forgotten() {
+    fn old_output_is_dropped_before_old_commands() {
         let mut screen = Screen::default();
+        screen.echo("$ first");
         (0..LINES_MAX + 5).for_each(|number| screen.push(None, number.to_string()));
-        assert_eq!((screen.rows.len(), screen.rows[0].number), (LINES_MAX, 5));
+        assert_eq!((screen.rows.len(), &texts(&screen)[..2]), (LINES_MAX, &["first", "6"][..]));
+        (0..LINES_MAX).for_each(|_| screen.echo("$ later"));
+        assert_eq!((screen.rows.len(), texts(&screen)[0]), (LINES_MAX, "later"));
     }
 }
