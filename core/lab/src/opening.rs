@@ -137,8 +137,9 @@ impl Lab {
         };
         let Some(workspace) = &mut fresh.workspace else { return Ok(opened) };
         let refused = workspace.replay(&asks, &mut fresh.viewpoint).ok_or(LinkError::Endless)?;
-        workspace.restore_cursor(saved.elapsed, saved.position);
         let note = workspace.difference(&saved, refused);
+        // In a run that has changed, the trace position is that of another event.
+        workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
         let answer = workspace.opened(&fresh.viewpoint, note);
         *self = fresh;
         Ok(answer)
