@@ -65,10 +65,10 @@ pub const ITEMS: &[Item] = &[
         },
     },
     Item {
-        title: "The user default has only a few rights, or is off.",
+        title: "Nobody can do everything as the user default.",
         remedy: "create users for yourself and the replicas; then \
-            ACL SETUSER default off resetpass. Leave its rights: without them, \
-            Redis 7.0 loses transactions at a restart",
+            ACL SETUSER default off resetpass. Leave its rights (in a file, add ~* &* +@all): \
+            without them, Redis 7.0 and 8.0 and Valkey 8.1 lose transactions at a restart",
         open: |node| {
             let is_free = |user: &User| user.name == "default" && user.is_unrestricted;
             open_if(node.users.as_ref()?.iter().any(is_free), "default may do everything")

@@ -24,8 +24,8 @@ pub fn make(names: &[String], version: Version) -> io::Result<Secrets> {
     let [admin, app, replica] = [password()?, password()?, password()?];
     let made = Certificates::make(names)?;
     let migration = if version == Version::Valkey9 { SLOT_MIGRATION } else { "" };
-    // Nobody can log in as `default`. It keeps its rights, because Redis 7.0 replays the
-    // transactions of the append-only file with them.
+    // Nobody can log in as `default`. It keeps its rights, because Redis 7.0 and 8.0 and
+    // Valkey 8.1 replay the transactions of the append-only file with them.
     let users = format!(
         "user default off resetpass ~* &* +@all\n\
              user admin on >{admin} ~* &* +@all\n\
