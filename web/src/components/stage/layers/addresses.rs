@@ -14,7 +14,7 @@ pub fn own(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     let location = sources.scene.location(node.port).filter(|_| !is_copy)?;
     sources.truth_of(node)?;
     if let Some((old, new)) = location.moved {
-        let row = Row::pair(5, format!("moved: {old} \u{2192}"), new.to_string());
+        let row = Row::pair(5, format!("was {old}, now"), new.to_string());
         return Some(
             row.or(if sources.is_narrow { "\u{2192}" } else { "new address" }).toned(Tone::Own),
         );
