@@ -86,6 +86,7 @@ fn a_repair_that_is_out_of_date_leaves_the_owner_alone() {
             let reply = cluster.cli(begun.target, &format!("GET '{{{}}}1'", begun.tag));
             let moved = format!("MOVED {slot} {}", cluster.addresses[onward.target]);
             assert!(reply.contains(&moved), "{version}: {reply}\n{script}");
+            assert_eq!(cluster.cli(begun.target, &format!("CLUSTER SETSLOT {slot} STABLE")), "OK");
         }
     }
 }
