@@ -130,8 +130,17 @@ fn of_lesson(open: &Move) -> String {
 
 impl Move<'_> {
     /// Fills a slot of node 0, and moves a part of its keys to node 1.
+    ///
+    /// Node 2 gets the greatest config epoch first. The target then has to take a new one, and
+    /// Redis 8.8 broadcasts it at once, which is the condition in which the source deletes keys.
     fn begin(cluster: &Cluster, slot: u16, percent: usize) -> Move<'_> {
         let (source, target) = (0, 1);
+        let bumped = cluster.cli(2, "CLUSTER BUMPEPOCH");
+        let (_, epoch) = bumped.split_once(' ').unwrap();
+        let (id, epoch) = (cluster.id(2), format!(" {epoch} connected"));
+        let is_current = |line: &str| line.starts_with(&id) && line.contains(&epoch);
+        let has_heard = |node| cluster.cli(node, "CLUSTER NODES").lines().any(is_current);
+        eventually("the new epoch", || (has_heard(source) && has_heard(target)).then_some(()));
         let is_tag = |number: &u32| slot_of_key(number.to_string().as_bytes()).number() == slot;
         let tag = (0..).find(is_tag).unwrap();
         let keys: Vec<String> = (1..KEYS).map(|number| format!("{{{tag}}}{number}")).collect();
