@@ -185,8 +185,8 @@ pub mod lab {
         FIRST_LESSON, Fetch, LINK_LEAD, Lab, Lane, LessonInfo, LessonState, Live, Mark, ONE_HOUR,
         Pause, Player, Reason, Request, RequestKind, Response, ResponseKind, ServedStatus,
         StepRecord, ViewState, WatchMode, authoring, class, course_order, diagnosis, hand_in,
-        incident, inspect, lesson, lines_of, mended_address, own_key, paste_link, perform, printed,
-        sandbox, setup_of, survival, view,
+        incident, inspect, lesson, level, lines_of, mended_address, own_key, paste_link, perform,
+        printed, sandbox, setup_of, survival, view,
     };
 
     #[doc(hidden)]

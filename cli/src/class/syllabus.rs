@@ -78,8 +78,11 @@ pub fn options_of(block: &Block) -> Option<(usize, Marks)> {
     match block {
         Block::Predict(predict) => Some((predict.options.len(), Marks::One)),
         Block::Quiz(quiz) => Some((quiz.options.len(), quiz.marks)),
-        Block::Prose(_) | Block::Lab(_) | Block::Goal(_) | Block::Look(_) | Block::Incident(_) => {
-            None
-        }
+        Block::Prose(_)
+        | Block::Lab(_)
+        | Block::Goal(_)
+        | Block::Look(_)
+        | Block::Incident(_)
+        | Block::Task(_) => None,
     }
 }

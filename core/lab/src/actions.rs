@@ -10,6 +10,7 @@ use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::incident::IncidentRequest;
+use crate::level::LevelRequest;
 use crate::request::RequestKind;
 
 /// A recorded state-changing request.
@@ -52,6 +53,9 @@ pub enum Action {
     Incident(IncidentRequest),
     #[serde(rename = "r")]
     ContinueWithResult,
+    /// A gesture in a level, or its undo.
+    #[serde(rename = "l")]
+    Level(LevelRequest),
 }
 
 /// A log of actions, oldest first.
@@ -85,6 +89,7 @@ impl ActionLog {
             RequestKind::Try { lines } => Action::Try(past, lines.clone()),
             RequestKind::Elapse { span } => Action::Elapse(*span),
             RequestKind::Incident(request) => Action::Incident(*request),
+            RequestKind::Level(request) => Action::Level(request.clone()),
             _ => return,
         };
         match (self.0.last_mut(), action) {
@@ -108,6 +113,7 @@ impl ActionLog {
             Action::Continue(times) => *times as usize,
             Action::Try(_, lines) => 2 * lines.len(),
             Action::Incident(_) => INCIDENT_WEIGHT,
+            Action::Level(LevelRequest::Act(lines)) => 2 * lines.len().max(1),
             _ => 2,
         };
         let total = self.0.iter().map(times).try_fold(0_usize, usize::checked_add)?;
@@ -143,6 +149,7 @@ fn requests_of(action: &Action) -> Vec<RequestKind> {
         Action::Try(past, lines) => at(past, RequestKind::Try { lines: lines.clone() }),
         Action::Elapse(span) => vec![RequestKind::Elapse { span: *span }],
         Action::Incident(request) => vec![RequestKind::Incident(*request)],
+        Action::Level(request) => vec![RequestKind::Level(request.clone())],
         Action::BackToLesson => vec![RequestKind::BackToLesson],
         Action::Switch(branch) => vec![RequestKind::Switch { branch: *branch }],
         Action::Drop(branch) => vec![RequestKind::Drop { branch: *branch }],

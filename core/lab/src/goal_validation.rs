@@ -212,7 +212,9 @@ fn steps_of(block: &Block) -> Vec<Step> {
             counters.map(|it| it.step.clone()).chain([predict.step.clone()]).collect()
         }
         Block::Goal(goal) => goal.solution.iter().map(|counter| counter.step.clone()).collect(),
-        Block::Prose(_) | Block::Quiz(_) | Block::Look(_) | Block::Incident(_) => Vec::new(),
+        Block::Prose(_) | Block::Quiz(_) | Block::Look(_) | Block::Incident(_) | Block::Task(_) => {
+            Vec::new()
+        }
     }
 }
 

@@ -12,6 +12,7 @@
 //! - saving and restoring a lab as text, and watching a cluster served to external clients;
 //! - evaluation of goal attempts, and validation of the goals themselves;
 //! - [`incident`]s, during which the lab shows only what the learner has found out;
+//! - [`level`]s, in which the learner does tasks in order;
 //! - the [`sandbox`], which has no lesson and in which time runs;
 //! - [`authoring`]: the preview, the recording and the generated blocks of the editor;
 //! - the [`diagnosis`] of a node's state, and the [`survival`] of losses;
@@ -35,6 +36,7 @@ pub mod hand_in;
 pub mod incident;
 mod inspect;
 pub mod lesson;
+pub mod level;
 mod navigation;
 mod opening;
 pub mod paste_link;
@@ -183,7 +185,10 @@ impl Workspace {
             self.actions.record_in_incident(&ask);
             return Ok(answer);
         }
-        let answer = self.execute(&ask, viewpoint)?;
+        let answer = match self.player.lesson().is_level() {
+            true => self.execute_in_level(&ask, viewpoint)?,
+            false => self.execute(&ask, viewpoint)?,
+        };
         if self.watch.is_none() {
             self.actions.record(&ask, past);
         }
@@ -361,6 +366,7 @@ impl Workspace {
         shown.cli_at = self.cli_at();
         shown.is_caught_up = shown.is_present || self.is_at_horizon();
         self.add_sandbox(&mut shown);
+        self.add_level(&mut shown);
         if shown.live.is_some() || shown.sandbox.is_some() {
             // A cluster that runs for long has too many milestones to display.
             keep_last(&mut shown.marks, WATCHED_MARKS_MAX);

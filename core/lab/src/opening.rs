@@ -105,6 +105,9 @@ impl Lab {
         let mut workspace = Workspace::new(opened, player, at, None);
         workspace.player.play_to_pause();
         workspace.player.seek(at);
+        if workspace.player.lesson().is_level() {
+            workspace.play_to_task();
+        }
         self.set_workspace(workspace, note)
     }
 
@@ -140,6 +143,9 @@ impl Lab {
         let note = workspace.difference(&saved, refused);
         // In a run that has changed, the trace position is that of another event.
         workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
+        if workspace.player.lesson().is_level() {
+            workspace.show_present();
+        }
         let answer = workspace.opened(&fresh.viewpoint, note);
         *self = fresh;
         Ok(answer)

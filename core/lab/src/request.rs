@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::authoring::AuthorRequest;
 use crate::incident::IncidentRequest;
+use crate::level::LevelRequest;
 use crate::sandbox::Sandbox;
 use crate::view::{Direction, EventKinds, Filter, Traffic};
 
@@ -130,4 +131,6 @@ pub enum RequestKind {
     /// the goal stays on display. At the next block that needs the lesson's main run, the lesson
     /// waits for [`RequestKind::BackToLesson`].
     ContinueWithResult,
+    /// Acts in a level, or takes an action back.
+    Level(LevelRequest),
 }

@@ -12,6 +12,7 @@ use crate::diagnosis::Diagnosis;
 use crate::goal_attempt::Check;
 use crate::incident::IncidentState;
 use crate::lesson::{Lesson, RunnerRequest};
+use crate::level::LevelState;
 use crate::player::Pause;
 use crate::sandbox::{RedisCliState, SandboxState};
 use crate::served::Live;
@@ -199,6 +200,9 @@ pub struct ViewState {
     /// The state of the incident, if the lesson is one. While it is open, the stage, the scene and
     /// the timeline are empty.
     pub incident: Option<IncidentState>,
+    /// The state of the level, if the lesson is one.
+    #[serde(default)]
+    pub level: Option<LevelState>,
 }
 
 impl ViewState {

@@ -58,6 +58,7 @@ pub fn build(
         strangers: sandbox::strangers(world),
         redis_cli: RedisCliState::of(session),
         sandbox: None,
+        level: None,
         incident: player.incident(),
         violation: world.violations().first().map(ToString::to_string),
         elapsed,

@@ -159,7 +159,7 @@ fn reject_unused_options(args: &ReplayArgs) -> Result<(), Failure> {
 
 fn read(found: &LessonSource) -> Result<Arc<Lesson>, Failure> {
     let lesson = Lesson::parse_bytes(&found.name, &found.bytes);
-    lesson.map(Arc::new).map_err(|mistakes| {
+    lesson.map(|lesson| Arc::new(lesson.solved())).map_err(|mistakes| {
         hashslot::output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));
         Failure::usage(format!("{} has mistakes: correct them, then replay it", found.name))
     })

@@ -47,6 +47,7 @@ pub fn of_block(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> 
         Block::Predict(predict) => (&predict.ask, false),
         Block::Quiz(quiz) => (&quiz.question, false),
         Block::Goal(goal) => (&goal.task, true),
+        Block::Task(task) => (&task.text, true),
         Block::Incident(incident) => (&incident.symptom, true),
         Block::Prose(_) | Block::Lab(_) | Block::Look(_) => return None,
     };
@@ -63,6 +64,8 @@ pub fn of_block(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> 
         (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
             (Some(spent.is_some()), spent.map_or(0, |spent| goal.stars(spent)), Vec::new())
         }
+        // A task has no par: any way to finish it is worth the same.
+        (Some(RunnerRequest::GoalVerdict { .. }), Block::Task(_)) => (Some(true), 3, Vec::new()),
         _ => (None, 0, Vec::new()),
     };
     Some(Task { line: block.line(), text: text.plain_text(), is_goal, is_right, stars, chosen })

@@ -9,12 +9,30 @@ use serde::{Serialize, Serializer};
 #[derive(Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Item {
-    Lesson { file: String, title: String, about: String, minutes: u32 },
-    Prose { line: usize, text: Prose },
-    Step { line: usize, elapsed_us: u64, text: String },
-    Printed { lines: Vec<String> },
+    Lesson {
+        file: String,
+        title: String,
+        about: String,
+        minutes: u32,
+    },
+    Prose {
+        line: usize,
+        text: Prose,
+    },
+    Step {
+        line: usize,
+        elapsed_us: u64,
+        text: String,
+    },
+    Printed {
+        lines: Vec<String>,
+    },
     Event(Event),
-    Look { line: usize, sight: String, lines: Vec<String> },
+    Look {
+        line: usize,
+        sight: String,
+        lines: Vec<String>,
+    },
     Prediction(Prediction),
     Verdict(Verdict),
     CounterRun(CounterRun),
@@ -22,12 +40,37 @@ pub enum Item {
     QuizVerdict(QuizVerdict),
     Goal(Task),
     GoalVerdict(GoalVerdict),
-    Incident { seed: u32, symptom: Prose, checks: Vec<IncidentCheck> },
-    Hint { text: Prose },
-    Checks { checks: Vec<IncidentCheck> },
-    IncidentVerdict { verdict: incident::Verdict, faults: Vec<String>, solution: Vec<String> },
+    /// A task of a level.
+    Task {
+        line: usize,
+        task: Prose,
+    },
+    /// A step of a task's solution, before its output.
+    Solution {
+        step: String,
+    },
+    Incident {
+        seed: u32,
+        symptom: Prose,
+        checks: Vec<IncidentCheck>,
+    },
+    Hint {
+        text: Prose,
+    },
+    Checks {
+        checks: Vec<IncidentCheck>,
+    },
+    IncidentVerdict {
+        verdict: incident::Verdict,
+        faults: Vec<String>,
+        solution: Vec<String>,
+    },
     Finding(Diagnostic),
-    End { elapsed_us: u64, digest: String, findings: usize },
+    End {
+        elapsed_us: u64,
+        digest: String,
+        findings: usize,
+    },
 }
 
 impl Item {

@@ -11,6 +11,7 @@ mod play;
 mod questions;
 mod recorded;
 mod screen;
+mod tasks;
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal};

@@ -102,12 +102,14 @@ impl Play {
             | RunnerRequest::Look { block }
             | RunnerRequest::Predict { block }
             | RunnerRequest::Goal { block }
+            | RunnerRequest::Task { block }
             | RunnerRequest::Quiz { block } => match &lesson.blocks[block] {
                 Block::Prose(prose) => self.prose(prose, lesson.blocks.get(block + 1)),
                 Block::Look(look) => self.look(look),
                 Block::Predict(predict) => self.predict(predict),
                 Block::Quiz(quiz) => self.quiz(quiz),
                 Block::Goal(goal) => self.goal(goal),
+                Block::Task(task) => self.task(task),
                 Block::Lab(_) | Block::Incident(_) => self.acknowledge(),
             },
             RunnerRequest::Mark
@@ -212,7 +214,9 @@ impl Play {
     pub(super) fn read_input(&mut self) -> Result<UserInput, Failure> {
         let is_in_goal = matches!(
             self.player.next(),
-            RunnerRequest::Goal { .. } | RunnerRequest::Incident { .. }
+            RunnerRequest::Goal { .. }
+                | RunnerRequest::Incident { .. }
+                | RunnerRequest::Task { .. }
         );
         let is_own_run = is_in_goal || self.player.branch().is_some();
         let is_asked = is_own_run && self.player.session().world().is_asked_by_redis_cli();

@@ -94,6 +94,10 @@ impl Text<'_> {
             Item::Goal(task) => self.goal(task),
             Item::GoalVerdict(verdict) => self.goal_verdict(verdict),
             Item::Incident { symptom, checks, .. } => self.incident(symptom, checks),
+            Item::Task { task, .. } => {
+                with_blank_line(prose::paragraph(&task.0, self.terminal, "Your task: ", "  "))
+            }
+            Item::Solution { step } => vec![format!("  {step}")],
             Item::Hint { text } => {
                 with_blank_line(prose::paragraph(&text.0, self.terminal, "  Hint: ", "  "))
             }

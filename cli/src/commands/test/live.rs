@@ -22,6 +22,7 @@ pub fn play_on(
     let cannot = |trouble: hashslot::real::LiveError| Failure::usage(trouble.to_string());
     hashslot::lessons::refuse_incident(lesson)?;
     hashslot::lessons::refuse_config(lesson)?;
+    let lesson = &Arc::new(lesson.solved());
     let version = lesson.front.version;
     let target = match target.parse().map_err(cannot)? {
         TargetKind::Processes => Target::Processes(ServerBinary::find(version).map_err(cannot)?),

@@ -117,7 +117,7 @@ impl Workspace {
         match (blocks.get(index)?, self.player.next()) {
             (Block::Prose(_) | Block::Look(_), _) => Some(go_on),
             (Block::Lab(lab), _) => (lab.line <= line || lab.is_setup()).then_some(go_on),
-            (Block::Incident(_), _) => None,
+            (Block::Incident(_) | Block::Task(_), _) => None,
             _ if !is_passed => None,
             (Block::Predict(predict), RunnerRequest::Predict { .. }) => {
                 let mut options = predict.options.iter();

@@ -99,6 +99,7 @@ impl Workspace {
             faults: Vec::new(),
         };
         ViewState {
+            level: None,
             elapsed,
             present: elapsed,
             begins,

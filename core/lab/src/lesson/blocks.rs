@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::diagnostic::Diagnostics;
 use super::markdown::{Markdown, extensions};
 use super::names::Names;
-use super::{Block, Prose, goal, incident, lab, look, normalize, predict, quiz};
+use super::{Block, Prose, goal, incident, lab, look, normalize, predict, quiz, task};
 
 /// A fenced interactive block: its attributes and its lines.
 pub(super) struct Fence<'a> {
@@ -60,6 +60,7 @@ const KINDS: &[(&str, Read)] = &[
     ("look", look::read),
     ("goal", goal::read),
     ("incident", incident::read),
+    ("task", task::read),
 ];
 
 /// The first words of the info strings of interactive blocks.

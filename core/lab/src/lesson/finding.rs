@@ -33,6 +33,18 @@ pub enum Finding {
     Incident { line: usize, flaw: IncidentFlaw },
     /// The claim or step on `line` of an `assert:` comment does not hold.
     Assertion { line: usize, flaw: AssertionFlaw },
+    /// The task on `line` failed validation.
+    Task { line: usize, flaw: TaskFlaw },
+}
+
+/// The reason why a task failed validation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum TaskFlaw {
+    /// Its conditions hold without any action.
+    Idle,
+    /// A condition is false after the solution has run.
+    Missed,
 }
 
 /// The reason why a goal failed validation.
@@ -189,6 +201,14 @@ impl Finding {
             Finding::Assertion { line, flaw } => {
                 let (message, help) = flaw.message_and_help();
                 (*line, message, help)
+            }
+            Finding::Task { line, flaw: TaskFlaw::Idle } => {
+                let help = "add a condition that is not true by itself";
+                (*line, "this task is done by waiting".to_owned(), help.to_owned())
+            }
+            Finding::Task { line, flaw: TaskFlaw::Missed } => {
+                let help = "all conditions must be true after one step; `hashslot run` plays it";
+                (*line, "the solution does not finish this task".to_owned(), help.to_owned())
             }
             Finding::Goal { line, flaw } => {
                 let (message, help) = flaw.message_and_help();

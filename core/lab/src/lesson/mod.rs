@@ -1,7 +1,8 @@
 //! Lessons: Markdown files that are read, played and tested.
 //!
 //! A lesson is readable in any Markdown viewer. Its front matter defines the stage; its fenced
-//! `lab`, `predict`, `quiz`, `goal`, `incident` and `look` blocks are live; the rest is prose.
+//! `lab`, `predict`, `quiz`, `goal`, `task`, `incident` and `look` blocks are live; the rest is
+//! prose.
 //! [`Lesson::parse`] returns a [`Lesson`], or all diagnostics with their positions. A [`Runner`]
 //! plays the lesson as a sans-IO state machine: the driver calls [`Runner::next`] for the next
 //! action and reports the result, so the same runner works with a simulated world, a terminal or a
@@ -35,6 +36,7 @@ mod runner;
 mod settings;
 mod spacing;
 mod staging;
+mod task;
 mod update;
 mod variant;
 mod warnings;
@@ -53,7 +55,7 @@ pub use diagnostic::{Colour, Diagnostic, render_all};
 pub(crate) use expected::trimmed;
 pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
 pub(crate) use finding::error_of;
-pub use finding::{Finding, Flaw, Mismatch};
+pub use finding::{Finding, Flaw, Mismatch, TaskFlaw};
 pub use front_matter::{FrontMatter, Stage};
 pub(crate) use goal::is_free_step;
 pub use goal::{Budget, ConditionKind, Goal, GoalCondition, StepUse, Tool, Unit};
@@ -67,6 +69,7 @@ pub use predict::{Choice, LessonStep, Predict};
 pub use quiz::{Marks, Quiz, QuizOption};
 pub use runner::{CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected};
 pub use staging::Staging;
+pub use task::{Comparison, Control, Gesture, GestureTool, Measure, Task, TaskCondition};
 pub use update::{ErrorCodes, update};
 
 /// A parsed lesson.
@@ -99,6 +102,8 @@ pub enum Block {
     Look(Look),
     /// An `incident` block: a symptom with a hidden cause. It is the last block.
     Incident(Box<Incident>),
+    /// A `task` block: one item of a level.
+    Task(Box<Task>),
 }
 
 impl Block {
@@ -117,6 +122,7 @@ impl Block {
             Block::Goal(goal) => goal.line,
             Block::Look(look) => look.line,
             Block::Incident(incident) => incident.line,
+            Block::Task(task) => task.line,
         }
     }
 }
@@ -211,5 +217,6 @@ fn read(diagnostics: &mut diagnostic::Diagnostics) -> (Option<FrontMatter>, Vec<
     let mut names = names::Names::new(front.as_ref().map(|front| &front.cluster));
     let mut blocks = blocks::read(body, diagnostics, &mut names);
     incident::take_debrief(&mut blocks, diagnostics);
+    task::check_blocks(&blocks, diagnostics);
     (front, blocks)
 }

@@ -106,6 +106,7 @@ fn steps_of(block: &Block) -> Vec<&Step> {
             .collect(),
         Block::Predict(predict) => vec![&predict.step],
         Block::Goal(goal) => goal.solution.iter().map(|counter| &counter.step).collect(),
+        Block::Task(task) => task.solution.iter().map(|written| &written.step).collect(),
         Block::Incident(incident) => incident.faults.iter().map(|fault| &fault.step).collect(),
         Block::Prose(_) | Block::Quiz(_) | Block::Look(_) => Vec::new(),
     }

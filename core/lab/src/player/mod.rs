@@ -12,6 +12,7 @@ mod goal;
 mod horizon;
 mod in_place;
 mod incident;
+mod level;
 mod redirect_options;
 mod remedies;
 
@@ -58,6 +59,10 @@ pub struct Player {
     incident: Option<crate::incident::Attempt>,
     /// Whether the current branch is the attempt that has reached the last goal.
     shows_result: bool,
+    /// The learner's actions, if the lesson is a level.
+    actions: Vec<crate::level::Action>,
+    /// The state before each of the last actions.
+    snapshots: Vec<level::Snapshot>,
 }
 
 impl Player {
@@ -89,6 +94,8 @@ impl Player {
             mark: None,
             incident: None,
             shows_result: false,
+            actions: Vec::new(),
+            snapshots: Vec::new(),
         };
         if mode == Mode::Learn {
             player.begin_incident();
@@ -174,6 +181,9 @@ impl Player {
         if self.play_one(ask) {
             return;
         }
+        if self.task().is_some() {
+            return self.test_task();
+        }
         let flaws = match self.runner.lesson().incident() {
             Some(incident) => Some(crate::incident::flaws(&mut self.session, incident)),
             None => self.goal().map(|goal| goal_validation::flaws(&self.session, goal)),
@@ -226,6 +236,7 @@ impl Player {
             RunnerRequest::Finding(_) => Observation::Seen,
             RunnerRequest::Goal { .. }
             | RunnerRequest::Incident { .. }
+            | RunnerRequest::Task { .. }
             | RunnerRequest::GoalVerdict { .. }
             | RunnerRequest::Show { .. }
             | RunnerRequest::Look { .. }
@@ -298,6 +309,10 @@ impl Player {
         if let Some(attempt) = self.incident.as_mut().filter(|attempt| attempt.is_open()) {
             let done = attempt.perform(&mut self.session, &line);
             return done.map_err(|(message, help)| TextError::new(1, length, message, help));
+        }
+        if let (Line::Step(step), true) = (&line, self.lesson().is_level()) {
+            let done = self.act(std::slice::from_ref(step));
+            return done.map_err(|help| TextError::new(1, length, "this step cannot run", help));
         }
         let refusal = self.attempt().and_then(|attempt| attempt.refusal(&line));
         if let Some((message, help)) = refusal {

@@ -21,7 +21,7 @@ use super::expected::{ExpectedLine, Ids};
 use super::markdown::Markdown;
 use super::predict::LessonStep;
 use crate::survival::Demand;
-pub(super) use read::read;
+pub(super) use read::{parse_condition, read};
 pub use tool::Tool;
 pub(crate) use tool::is_free_step;
 

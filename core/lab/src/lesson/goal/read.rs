@@ -161,6 +161,12 @@ fn read_condition<'a>(
     row: SourceLine<'a>,
     text: &'a str,
 ) -> Result<(), TextError> {
+    draft.wanted.push((row, parse_condition(row, text)?));
+    Ok(())
+}
+
+/// Parses the value of a `when:` line.
+pub fn parse_condition(row: SourceLine, text: &str) -> Result<GoalCondition, TextError> {
     if let Some(error) = joined_conditions(text) {
         return Err(error);
     }
@@ -168,8 +174,7 @@ fn read_condition<'a>(
         Some((asked, answer)) => read_answer(row, asked, answer)?,
         None => read_state(text)?,
     };
-    draft.wanted.push((row, GoalCondition { line: row.number, text: text.to_owned(), what }));
-    Ok(())
+    Ok(GoalCondition { line: row.number, text: text.to_owned(), what })
 }
 
 /// Returns an error for joined conditions such as `A and B`. A reply may contain these words too,

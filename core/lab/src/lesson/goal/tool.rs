@@ -59,7 +59,7 @@ impl Tool {
         Some(Tool::Command(spec_of(&args)?.name.split('|').map(str::to_ascii_uppercase).collect()))
     }
 
-    pub(super) fn covers(&self, step: &Step) -> bool {
+    pub(crate) fn covers(&self, step: &Step) -> bool {
         match (self, step.sent_command()) {
             (Tool::Command(words), Some(args)) => begins_with(&args, words),
             (Tool::Command(_), None) => false,

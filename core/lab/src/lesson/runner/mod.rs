@@ -95,6 +95,8 @@ pub enum RunnerRequest {
     Done,
     /// Play the incident of `block`. Expects `Seen` when it has ended; in a test, `Tried`.
     Incident { block: usize },
+    /// Show the task of `block`. Expects `Reached`; in a test, also `Tried`.
+    Task { block: usize },
 }
 
 /// The result of a counter-run.
@@ -248,6 +250,7 @@ impl Runner {
             }
             (Block::Goal(_), _) => RunnerRequest::Goal { block },
             (Block::Incident(_), _) => RunnerRequest::Incident { block },
+            (Block::Task(_), _) => RunnerRequest::Task { block },
             (Block::Look(_), _) => RunnerRequest::Look { block },
             (Block::Prose(_), _) => RunnerRequest::Show { block },
             _ => RunnerRequest::Done,
@@ -292,7 +295,11 @@ impl Runner {
             {
                 self.progress.position = Position::QuizVerdict(chosen.clone());
             }
-            (Block::Goal(_) | Block::Incident(_), Position::Whole, Observation::Tried(found)) => {
+            (
+                Block::Goal(_) | Block::Incident(_) | Block::Task(_),
+                Position::Whole,
+                Observation::Tried(found),
+            ) => {
                 self.progress.findings.extend(found.iter().cloned());
                 self.enter_next();
             }
@@ -309,6 +316,7 @@ impl Runner {
                 self.progress.position = Position::GoalVerdict(Some(least));
             }
             (Block::Goal(_) | Block::Incident(_), _, Observation::Seen)
+            | (Block::Task(_), _, Observation::Reached(_))
             | (Block::Quiz(_), Position::QuizVerdict(_), Observation::Seen)
             | (Block::Prose(_) | Block::Look(_), _, Observation::Seen) => self.enter_next(),
             (_, position, _) => {
@@ -373,8 +381,9 @@ impl Runner {
                 (!is_left_out && !is_empty).then_some(Position::Exchange(0))
             }
             Block::Predict(_) => Some(Position::Question(Question::new(progress.mode))),
-            // A real cluster cannot rewind to the start of the goal.
-            Block::Goal(_) | Block::Incident(_) => {
+            // A real cluster cannot rewind to the start of the goal, and plays a level as
+            // `Lesson::solved`.
+            Block::Goal(_) | Block::Incident(_) | Block::Task(_) => {
                 (progress.target == Target::Simulator).then_some(Position::Whole)
             }
             Block::Prose(_) | Block::Quiz(_) | Block::Look(_) => {
@@ -394,6 +403,7 @@ impl Runner {
             }
             (Some(Block::Quiz(_)), Position::QuizVerdict(_) | Position::Whole)
             | (Some(Block::Goal(_)), Position::GoalVerdict(_) | Position::Whole)
+            | (Some(Block::Task(_)), Position::Whole)
             | (Some(Block::Prose(_) | Block::Look(_) | Block::Incident(_)), Position::Whole) => {
                 true
             }

@@ -1,0 +1,130 @@
+//! The lab's requests in a level, and the playback of an action.
+
+use hashslot_base::SimDuration;
+use hashslot_sim::event::EventKind;
+use hashslot_sim::step::{Line, MachineStep, Step};
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::{Observation, RunnerRequest};
+use crate::response::{LabResult, ResponseKind};
+use crate::view::Milestone;
+use crate::viewpoint::Viewpoint;
+use crate::{RequestKind, Workspace};
+
+/// The number of frames in which a reshard is shown.
+const FRAMES: u64 = 12;
+
+/// A request about a level.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum LevelRequest {
+    /// Runs the script lines of one gesture.
+    Act(Vec<String>),
+    /// Takes the last action back.
+    Undo,
+}
+
+impl Workspace {
+    /// Handles a request while a level is open.
+    pub(crate) fn execute_in_level(
+        &mut self,
+        ask: &RequestKind,
+        viewpoint: &mut Viewpoint,
+    ) -> LabResult {
+        match ask {
+            RequestKind::Level(LevelRequest::Act(lines)) => return self.act(lines, viewpoint),
+            RequestKind::Do { line } if matches!(Line::parse(line), Ok(Line::Step(_))) => {
+                return self.act(std::slice::from_ref(line), viewpoint);
+            }
+            RequestKind::Level(LevelRequest::Undo) => {
+                self.player.undo()?;
+                self.milestones.clear();
+                self.play_to_task();
+            }
+            RequestKind::ChooseAll { options } => {
+                self.player.observe(Observation::ChosenAll(options.clone()))?;
+                self.play_to_task();
+            }
+            RequestKind::Advance => self.advance_in_level(),
+            RequestKind::Continue | RequestKind::RunBlock { .. } => {}
+            RequestKind::PlayOn | RequestKind::Try { .. } => {
+                return Err("in a level, time passes after each of your actions".to_owned());
+            }
+            _ => return self.execute(ask, viewpoint),
+        }
+        self.previous = None;
+        Ok(ResponseKind::Shown(Box::new(self.view_state(viewpoint))))
+    }
+
+    /// Passes everything that needs no action of the learner, and shows the present.
+    pub(crate) fn play_to_task(&mut self) {
+        self.player.seek_present();
+        while !matches!(
+            self.player.next(),
+            RunnerRequest::Task { .. } | RunnerRequest::Quiz { .. } | RunnerRequest::Done
+        ) {
+            self.player.observe(Observation::Seen).expect("a level has no other questions");
+        }
+        self.show_present();
+    }
+
+    /// Runs an action. The cursor stays before it: the front end catches up at its own pace.
+    fn act(&mut self, lines: &[String], viewpoint: &Viewpoint) -> LabResult {
+        let step = |line: &String| match Line::parse(line) {
+            Ok(Line::Step(step)) => Ok(step),
+            Ok(Line::Ask(_)) => Err(format!("`{line}` is not a step")),
+            Err(error) => Err(format!("{}; {}", error.message, error.help)),
+        };
+        let steps = lines.iter().map(step).collect::<Result<Vec<Step>, String>>()?;
+        self.show_present();
+        let before = self.cursor;
+        let printed = self.player.act(&steps)?;
+        self.play_to_task();
+        self.move_cursor(before);
+        self.advance_in_level();
+        Ok(self.did(printed, viewpoint))
+    }
+
+    /// Shows the next frame of a reshard, or else the next command, reply or milestone.
+    fn advance_in_level(&mut self) {
+        self.index_milestones();
+        let Some(action) = self.player.actions().last() else { return self.show_present() };
+        let (began, ended) = action.span;
+        if action.moved_keys.is_some() {
+            let frame = SimDuration::from_micros(ended.since(began).micros() / FRAMES + 1);
+            let next = self.cursor.at.max(began) + frame;
+            return match next < ended {
+                true => self.seek(next.since(self.origin())),
+                false => self.show_present(),
+            };
+        }
+        if action.steps.iter().any(|(step, _)| matches!(step, Step::AddNode(_))) {
+            return self.show_present();
+        }
+        let session = self.player.session();
+        let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
+        let has_commands = action.has_commands();
+        let is_beat = |&position: &usize| {
+            let moment = moments.all().iter().find(|&&(at, _)| at == position);
+            match (moment, trace.get(position).map(|event| &event.kind)) {
+                (_, Some(EventKind::Step(step))) => matches!(
+                    **step,
+                    Step::Kill(_) | Step::Machine(MachineStep::Act { .. }) | Step::Partition(_)
+                ),
+                (Some(&(_, moment)), _) => !matches!(
+                    moment,
+                    Milestone::Scheduled | Milestone::Stale | Milestone::Refused | Milestone::Step
+                ),
+                (None, Some(EventKind::Client(_))) => has_commands && moments.is_story(position),
+                (None, _) => false,
+            }
+        };
+        // The present shows the last beat, too.
+        let mut beats = (self.until()..action.until).filter(is_beat);
+        match beats.next().filter(|_| beats.next().is_some()) {
+            Some(position) => self.show_event(position),
+            None => self.show_present(),
+        }
+    }
+}
