@@ -33,6 +33,7 @@ use crate::hooks::{use_busy_indicator, use_keys, use_playback, use_title};
 use crate::incident::{IncidentColumn, KnownNodes};
 use crate::lab::{Pause, RequestKind};
 use crate::lab_client::LabClient;
+use crate::level::LevelColumn;
 use crate::live_reload::use_live_reload;
 use crate::model::{Action, Model, Sheet, UiError};
 use crate::navigation::{use_address, use_progress};
@@ -85,6 +86,7 @@ pub fn App(props: &Props) -> Html {
         model.tab().map(|_| "with-dock"),
         model.is_investigating().then_some("investigating"),
         model.is_sandbox().then_some("in-sandbox"),
+        model.is_level().then_some("in-level"),
         model.panels.is_terminal_open.then_some("with-terminal"),
         model.panels.is_presenting.then_some("presenting"),
         (worlds.shown == World::Served).then_some("served"),
@@ -154,6 +156,13 @@ fn panels(
             <IncidentColumn lesson={lesson.clone()} shown={shown.clone()} place={model.key.clone()}
                 lessons={model.lessons.clone()} arrival={model.arrival.clone()} />
         },
+        (World::Page, ..) if model.is_level() => html! {
+            if let Some((lesson, shown)) = model.lesson.clone().zip(shown.cloned()) {
+                <LevelColumn key={model.key.as_deref().unwrap_or_default()} {lesson} {shown}
+                    place={model.key.clone()} course={course.clone()}
+                    arrival={model.arrival.clone()} />
+            }
+        },
         (World::Page, ..) => html! {
             <LessonColumn lesson={model.lesson.clone()} place={model.key.clone()}
                 course={course.clone()} revealed={revealed.clone()} picked={model.picked}
@@ -190,8 +199,10 @@ fn panels(
             <StatusLine shown={model.shown.clone()} {aliases}
                 note={model.note.clone()} trouble={status_error(model)}
                 is_busy={model.is_busy} forming={model.forming.clone()} />
-            <Timeline shown={model.shown.clone()} motion={model.motion}
-                far_end={model.connection} />
+            if !model.is_level() {
+                <Timeline shown={model.shown.clone()} motion={model.motion}
+                    far_end={model.connection} />
+            }
             if model.panels.sheet == Some(Sheet::Share) && model.editor.is_none() {
                 if let Some(doctor) = &model.doctor {
                     <ShareDiagnosis examination={doctor.examination.clone()} />

@@ -20,6 +20,8 @@ use crate::playback::Control;
 const COMMAND_MS: u32 = 600;
 const EVENT_MS: u32 = 900;
 const DECISION_MS: u32 = 1_500;
+/// For how long a frame of a reshard in a level is shown, in ms.
+const FRAME_MS: u32 = 100;
 /// The update interval of constant-speed playback, in ms.
 const TICK_MS: u32 = 100;
 
@@ -58,7 +60,7 @@ pub fn use_busy_indicator(client: &LabClient) {
 /// Hook: drives playback by requesting the next event or time interval after a delay.
 #[hook]
 pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
-    let pace = model.pace;
+    let pace = if model.is_level() { Pace::Story } else { model.pace };
     // The sandbox has its own clock.
     let motion = if model.is_sandbox() { Playback::Paused } else { model.motion };
     client.set_playing(motion != Playback::Paused);
@@ -91,6 +93,7 @@ pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
 fn dwell_ms(shown: &ViewState) -> u32 {
     let position = shown.now.as_ref().map(|entry| entry.position);
     match shown.scene.messages.last().map(|message| message.kind) {
+        _ if shown.level.as_ref().is_some_and(|level| level.moved_keys.is_some()) => FRAME_MS,
         Some(MessageKind::Vote | MessageKind::Redirect | MessageKind::Error) => DECISION_MS,
         _ if shown.marks.iter().any(|mark| Some(mark.position) == position) => DECISION_MS,
         Some(MessageKind::Command) => COMMAND_MS,

@@ -1,6 +1,8 @@
 //! The hooks that connect the lab to the class: they report what happens in it, and move a
 //! follower's lab to the teacher's place.
 
+use std::rc::Rc;
+
 use gloo::timers::callback::Timeout;
 use hashslot_core::lab::class::{Place, Request, Vote, step_towards};
 use hashslot_core::lesson::Block;
@@ -10,7 +12,7 @@ use yew::prelude::*;
 use super::{Class, Mode};
 use crate::components::lesson::{element, scroll_to};
 use crate::course::Entry;
-use crate::lab::{Lesson, RequestKind, RunnerRequest};
+use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
 use crate::lab_client::LabClient;
 use crate::model::Model;
 use crate::navigation::navigate;
@@ -88,7 +90,9 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     });
 
     let target = target.filter(|it| class.lesson.as_deref() == Some(&it.lesson));
-    let open = target.zip(model.shown.as_ref().filter(|it| it.incident.is_none()));
+    // Each student plays an incident or a level at their own pace.
+    let is_led = |shown: &&Rc<ViewState>| shown.incident.is_none() && shown.level.is_none();
+    let open = target.zip(model.shown.as_ref().filter(is_led));
     let step = open.and_then(|(target, shown)| {
         let vote = state.vote(&target.lesson, shown.lesson.block);
         let step = match model.hold {

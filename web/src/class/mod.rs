@@ -23,6 +23,7 @@ use hashslot_core::lab::class::Request;
 use yew::prelude::*;
 
 pub use foot::foot;
+pub use hand_in::HandInButton;
 pub use question::Question;
 pub use root::ClassRoot;
 pub use tools::ClassTools;

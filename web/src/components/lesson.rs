@@ -209,7 +209,7 @@ fn block(
         }
         Block::Look(look) => html! { <LookBlock look={look.clone()} /> },
         // An incident has a column of its own.
-        Block::Incident(_) => Html::default(),
+        Block::Incident(_) | Block::Task(_) => Html::default(),
     }
 }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use hashslot_core::sim::step;
 use hashslot_core::view::EventDescription;
-use hashslot_core::view::scene::{MessageKind, Party};
+use hashslot_core::view::scene::{Message, MessageKind, Party};
 use yew::prelude::*;
 
 use super::stage::duration;
@@ -32,7 +32,10 @@ pub struct Props {
 pub fn StatusLine(props: &Props) -> Html {
     let client = use_lab_client();
     let entry = props.shown.as_deref().and_then(sentence).map(|it| props.aliases.rename(&it));
+    let level = props.shown.as_deref().and_then(|shown| Some((shown, shown.level.as_ref()?)));
     let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, entry) {
+        // In a level, red is for the trouble of the cluster only.
+        (Some(error), ..) if level.is_some() => ("note", error.clone()),
         (Some(error), ..) => ("alarm", error.clone()),
         (None, Some(how_far), ..) => ("note", how_far.clone()),
         (None, None, Some(note), _) => ("note", note.clone()),
@@ -43,6 +46,9 @@ pub fn StatusLine(props: &Props) -> Html {
         (None, None, None, None) => ("quiet", "Nothing has happened yet.".into()),
     };
     let position = props.shown.as_ref().and_then(|it| Some(it.now.as_ref()?.position));
+    let position = position.filter(|_| level.is_none());
+    let level = level.filter(|_| tone != "note");
+    let tone = if level.is_some() { "of-level" } else { tone };
     let why = client.clone();
     let on_click = move |_: MouseEvent| {
         if let Some(position) = position {
@@ -54,8 +60,13 @@ pub fn StatusLine(props: &Props) -> Html {
     let on_terminal = move |_: MouseEvent| client.dispatch(Action::ToggleTerminal);
     html! {
         <div class={classes!("says", tone)}>
-            <p id="says" role="status" aria-live="polite" title={sentence.clone()}>
-                { sentence }
+            <p id="says" role="status" aria-live="polite"
+                title={level.is_none().then(|| sentence.clone())}>
+                if let Some((shown, level)) = level {
+                    { crate::level::says(shown, level) }
+                } else {
+                    { sentence }
+                }
             </p>
             if props.is_busy || props.forming.is_some() {
                 if props.forming.is_none() {
@@ -79,26 +90,8 @@ fn sentence(shown: &ViewState) -> Option<String> {
         return Some(format!("{since} since the call. Each command takes one second."));
     }
     let entry = shown.now.as_ref()?;
-    let redirect = shown
-        .scene
-        .messages
-        .last()
-        .filter(|it| it.kind == MessageKind::Redirect && it.position == entry.position);
-    let explained = redirect.and_then(|message| {
-        let Party::Node(node) = message.from else { return None };
-        let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else {
-            return None;
-        };
-        let target = address.strip_prefix("127.0.0.1:").unwrap_or(address);
-        Some(match word {
-            "ASK" => format!(
-                "Slot {slot} is moving, and {node} does not have this key. \
-                 It says: ask {target}, this once."
-            ),
-            _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
-        })
-    });
-    let explained = explained.or_else(|| summary(shown, entry));
+    let redirect = shown.scene.messages.last().filter(|last| last.position == entry.position);
+    let explained = redirect.and_then(explain_redirect).or_else(|| summary(shown, entry));
     // The stage shows the unnamed clients of all prompts as one.
     let is_unnamed = entry.node == "cli" || entry.node.starts_with("client of ");
     let rest = entry
@@ -107,6 +100,29 @@ fn sentence(shown: &ViewState) -> Option<String> {
         .filter(|_| is_unnamed || entry.node == step::Party::OUTSIDE);
     explained.or_else(|| {
         Some(rest.map_or_else(|| entry.text.clone(), |rest| format!("The client{rest}")))
+    })
+}
+
+/// Explains the last message on the stage, if it is a redirect.
+pub fn redirect_sentence(shown: &ViewState) -> Option<String> {
+    shown.scene.messages.last().and_then(explain_redirect)
+}
+
+fn explain_redirect(message: &Message) -> Option<String> {
+    if message.kind != MessageKind::Redirect {
+        return None;
+    }
+    let Party::Node(node) = message.from else { return None };
+    let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else {
+        return None;
+    };
+    let target = address.strip_prefix("127.0.0.1:").unwrap_or(address);
+    Some(match word {
+        "ASK" => format!(
+            "Slot {slot} is moving, and {node} does not have this key. \
+                 It says: ask {target}, this once."
+        ),
+        _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
     })
 }
 

@@ -189,6 +189,10 @@ impl Reducible for Model {
                 model.apply_response(answer);
                 model.follow();
                 model.run_sandbox();
+                // The response to an action in a level shows its first moment already.
+                if model.is_level() && model.motion == Playback::Starting {
+                    model.motion = Playback::Playing;
+                }
             }
             Action::Polled(answer) => model.apply_poll(answer),
             Action::Play if model.hold.is_some() => model.follow(),
@@ -418,7 +422,7 @@ impl Model {
 
     fn hold_for(&self, answer: &ResponseKind) -> Option<Hold> {
         let ResponseKind::Shown(after) = answer else { return None };
-        Hold::begin(&self.shown.as_ref()?.lesson, &after.lesson)
+        Hold::begin(&self.shown.as_ref().filter(|_| !self.is_level())?.lesson, &after.lesson)
     }
 
     /// Starts playing the outcome of the learner's last action.
@@ -447,6 +451,10 @@ impl Model {
 
     pub fn is_sandbox(&self) -> bool {
         self.shown.as_ref().is_some_and(|shown| shown.sandbox.is_some())
+    }
+
+    pub fn is_level(&self) -> bool {
+        self.shown.as_ref().is_some_and(|shown| shown.level.is_some())
     }
 
     /// Lets the time of the sandbox run, if one is open.

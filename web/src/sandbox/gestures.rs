@@ -1,8 +1,9 @@
 //! The commands that the gestures stand for, given the displayed cluster.
 
+use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use hashslot_core::base::{SlotRange, push_quoted};
+use hashslot_core::base::{Slot, SlotRange, push_quoted};
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use crate::lab::ViewState;
@@ -98,6 +99,75 @@ impl<'a> Nodes<'a> {
         Some(manage(&format!("add-node {} {}", self.address(node), self.seed(None)?)))
     }
 
+    fn free_port(self) -> Option<u16> {
+        self.0.ports.last()?.checked_add(1)
+    }
+
+    /// Starts a node, and lets it join without slots.
+    pub fn add_master(self) -> Option<Vec<String>> {
+        let node = self.free_port()?;
+        Some(vec![self.add(node), self.join(node)?])
+    }
+
+    /// Starts a node, and lets it join as a replica of `master`.
+    pub fn add_replica(self, master: u16) -> Option<Vec<String>> {
+        let node = self.free_port()?;
+        Some(vec![self.add(node), self.join_as_replica(node, master)?])
+    }
+
+    fn join_as_replica(self, node: u16, master: u16) -> Option<String> {
+        Some(format!("{} --cluster-slave --cluster-master-id <id {master}>", self.join(node)?))
+    }
+
+    /// Sets a slot to IMPORTING and MIGRATING.
+    pub fn open_slot(self, slot: Slot, source: u16, target: u16) -> Vec<String> {
+        vec![
+            format!("{target}> CLUSTER SETSLOT {slot} IMPORTING <id {source}>"),
+            format!("{source}> CLUSTER SETSLOT {slot} MIGRATING <id {target}>"),
+        ]
+    }
+
+    /// Migrates one key. `key` is quoted already.
+    pub fn move_key(self, key: &str, source: u16, target: u16) -> String {
+        let target = self.address(target);
+        format!("{source}> MIGRATE {} {} {key} 0 5000", target.ip(), target.port())
+    }
+
+    /// Assigns an open slot to its target, which must learn it first.
+    pub fn hand_over(self, slot: Slot, source: u16, target: u16) -> Vec<String> {
+        [target, source]
+            .map(|node| format!("{node}> CLUSTER SETSLOT {slot} NODE <id {target}>"))
+            .into()
+    }
+
+    /// The names of the machines, sorted.
+    pub fn machines(self) -> BTreeSet<&'a String> {
+        self.0.scene.locations.iter().filter_map(|location| location.machine.as_ref()).collect()
+    }
+
+    pub fn new_machine(self) -> String {
+        let (known, mut names) = (self.machines(), (1..).map(|number| format!("m{number}")));
+        names.find(|name| !known.contains(name)).unwrap_or_default()
+    }
+
+    /// Puts a node on a machine. One that runs on another is shut down, and started there.
+    pub fn place(self, node: u16, machine: &str) -> Vec<String> {
+        let place = format!("$ place {node} on {machine}");
+        let is_placed = self.0.scene.location(node).is_some_and(|at| at.machine.is_some());
+        match is_placed && self.find(node).is_some() {
+            true => {
+                let (stop, start) = (format!("$ terminate {node}"), format!("$ restart {node}"));
+                vec![stop, "$ run 200ms".to_owned(), place, start]
+            }
+            false => vec![place],
+        }
+    }
+
+    /// Reads a key from one node, without following a redirect.
+    pub fn ask(self, node: u16, key: &str) -> String {
+        self.send(node, &format!("GET {}", quoted(key)))
+    }
+
     /// Makes `node` a replica of `master`, in whatever way its state needs.
     pub fn replicate(self, node: u16, master: u16) -> Option<String> {
         Some(match (self.is_cluster(), self.is_stranger(node)) {
@@ -106,9 +176,7 @@ impl<'a> Nodes<'a> {
                 self.send(node, &format!("REPLICAOF {} {}", master.ip(), master.port()))
             }
             (true, false) => self.send(node, &format!("CLUSTER REPLICATE <id {master}>")),
-            (true, true) => {
-                format!("{} --cluster-slave --cluster-master-id <id {master}>", self.join(node)?)
-            }
+            (true, true) => self.join_as_replica(node, master)?,
         })
     }
 

@@ -10,9 +10,10 @@ pub use clock::use_sandbox_clock;
 pub use column::SandboxColumn;
 pub use form::FormSheet;
 use gloo::timers::callback::Timeout;
+use hashslot_core::lab::level::LevelRequest;
 pub use questions::Form;
 
-use crate::lab::{RequestKind, ResponseKind};
+use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::LabClient;
 use crate::model::Action;
 
@@ -25,6 +26,14 @@ pub fn perform(client: &LabClient, line: String) {
             Timeout::new(0, move || handle.dispatch(Action::Status(why.into()))).forget();
         }
     });
+}
+
+/// Runs the script lines of one gesture. A level takes them as one action.
+pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
+    match shown.level {
+        Some(_) => client.act(RequestKind::Level(LevelRequest::Act(lines))),
+        None => lines.into_iter().for_each(|line| perform(client, line)),
+    }
 }
 
 /// The reason why a script line was rejected; `None` if it ran.

@@ -19,6 +19,8 @@ pub enum Form {
         count: Option<u32>,
     },
     Write,
+    /// Reads a key from this node.
+    Ask(u16),
     /// Changes a setting, initially of this node.
     Setting(Option<u16>),
 }
@@ -53,6 +55,7 @@ impl Form {
             }
             Form::Move { .. } => ["Move slots", "Move", "redis-cli moves the lowest slots first."],
             Form::Write => ["Write a key", "Write", "The client finds the master of the key."],
+            Form::Ask(_) => ["Ask for a key", "Ask", "Only this node is asked."],
             Form::Setting(_) => {
                 ["Change a setting", "Change", "The names are those of redis.conf."]
             }
@@ -114,6 +117,7 @@ impl Form {
                 ]
             }
             Form::Write => vec![text("key", "Key", "user:1"), text("value", "Value", "alice")],
+            Form::Ask(_) => vec![text("key", "Key", "user:1")],
             Form::Setting(node) => {
                 let all = (nodes.is_cluster() && !nodes.members().is_empty()).then_some(ALL_NODES);
                 let each = ports([nodes.members(), nodes.strangers()].concat());
@@ -170,6 +174,7 @@ impl Form {
             Form::Move { .. } => {
                 nodes.reshard(value("from"), value("to"), &number("count").to_string())
             }
+            Form::Ask(node) => Some(nodes.ask(node, value("key"))),
             Form::Write => nodes.write(value("key"), value("value")),
             Form::Setting(_) => {
                 nodes.configure(value("node").parse().ok(), value("name").trim(), value("value"))

@@ -2,7 +2,7 @@
 
 use hashslot_core::base::{Layer, Slot};
 use hashslot_core::view::scene::{KeyFocus, MessageKind, MigrationPhase};
-use hashslot_core::view::{ProcessStatus, SlotArc};
+use hashslot_core::view::{ProcessStatus, SlotArc, owner_in};
 use yew::prelude::*;
 
 use super::columns::hue_class;
@@ -19,13 +19,31 @@ const PINS_MAX: usize = 3;
 
 pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Html {
     let ring = &sources.stage.ring;
+    if sources.offers.is_some_and(|offers| offers.hides_slots) {
+        let (size, centre) = (layout.metrics.font - 0.5, layout.bar.centre());
+        let words = "who owns which slots?";
+        let width = Font::Bold.width(words, size);
+        let is_clear = !labels.is_crossed(Rect::around(centre, width, size), None);
+        return html! {
+            <g class="hidden-slots" aria-hidden="true">
+                { rect("run", layout.bar, 5.0) }
+                if is_clear { { text(words, Font::Bold, size, centre, "middle") } }
+            </g>
+        };
+    }
     let has_funnels = layout.is_one_band && !layout.has_zones && ring.len() <= FUNNELS_MAX;
     let width = |arc: &&SlotArc| arc.slots.last.number() - arc.slots.first.number();
     let mut arcs: Vec<&SlotArc> = ring.iter().collect();
     // Narrow ranges are drawn last, on top of their neighbours.
     arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
     let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, labels, arc, has_funnels));
-    html! { <g class="slots" aria-hidden="true">{ for runs }</g> }
+    let dot = |slot: &Slot| {
+        let hue = owner_in(ring, *slot).and_then(|owner| layout.hue(owner));
+        let (x, y) = (px(layout.slot_x(slot.number().into())), px(layout.bar.top - 10.0));
+        html! { <circle class={classes!("dot", hue_class(hue))} cx={x} cy={y} r="4.5" /> }
+    };
+    let dots = sources.offers.iter().flat_map(|offers| &offers.key_slots).map(dot);
+    html! { <g class="slots" aria-hidden="true">{ for runs }{ for dots }</g> }
 }
 
 fn slot_range(
@@ -111,8 +129,8 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
         ))
     }));
     let is_exchange = sources.scene.messages.iter().any(|it| it.kind == MessageKind::Command);
-    let keys =
-        sources.scene.focus.iter().filter(|_| is_exchange && sources.layers.has(Layer::Keys));
+    let has_keys = sources.offers.is_some() || is_exchange && sources.layers.has(Layer::Keys);
+    let keys = sources.scene.focus.iter().filter(|_| has_keys);
     for pin in moving.chain(keys.map(|key| (key.slot, wordings(key, &sources.scene.focus)))) {
         if pins.len() < PINS_MAX && pins.iter().all(|known| known.0 != pin.0) {
             pins.push(pin);

@@ -83,6 +83,10 @@ impl Rect {
         Rect::at(self.left + x, self.top + y, self.width(), self.height())
     }
 
+    pub fn contains(self, at: Point) -> bool {
+        (self.left..=self.right).contains(&at.x) && (self.top..=self.bottom).contains(&at.y)
+    }
+
     pub fn is_inside(self, other: Rect) -> bool {
         self.left >= other.left
             && self.right <= other.right

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{Element, FocusOptions, HtmlElement, ResizeObserver};
 use yew::prelude::*;
 
-use super::geometry::Size;
+use super::geometry::{Point, Size};
 
 /// Hook: the size of an element, updated on resize; `None` until it has been measured.
 #[hook]
@@ -48,4 +48,11 @@ pub fn focus(inside: Option<Element>, selector: &str) {
         // Ignore the error: a removed element needs no focus.
         found.focus_with_options(&how).ok();
     }
+}
+
+/// The position of a pointer, relative to the element `root`.
+pub fn pointer_in(root: &NodeRef, event: &PointerEvent) -> Point {
+    let area = root.cast::<Element>().map(|root| root.get_bounding_client_rect());
+    let (left, top) = area.map_or((0.0, 0.0), |area| (area.left(), area.top()));
+    Point::new(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
 }

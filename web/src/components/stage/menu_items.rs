@@ -25,12 +25,16 @@ pub enum MenuKind {
     Link(u16, u16),
     /// The list of masters that a node can replicate.
     Masters(u16),
+    /// The list of machines to which a node can move.
+    Machines(u16),
 }
 
 /// The action of a menu item.
 #[derive(Clone, Debug, PartialEq)]
 pub enum MenuAction {
     Line(String),
+    /// The lines of one gesture.
+    Lines(Vec<String>),
     See(Option<u16>),
     Why(u16),
     Open(MenuKind),
@@ -51,6 +55,10 @@ pub fn item(text: impl Into<AttrValue>, action: MenuAction) -> Item {
 
 pub fn line(text: impl Into<AttrValue>, line: String) -> Item {
     item(text, MenuAction::Line(line))
+}
+
+pub fn lines(text: impl Into<AttrValue>, lines: Vec<String>) -> Item {
+    item(text, MenuAction::Lines(lines))
 }
 
 fn section(mut part: Vec<Item>) -> Vec<Item> {
@@ -100,9 +108,8 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
         network.push(line(format!("Add a node, {free}"), format!("$ add node {free}")));
     }
     let process = process.chain(role_items::rare_faults(shown, port)).collect();
-    [role_items::of_node(shown, port), views, process, of_location(shown, port), network]
-        .map(section)
-        .concat()
+    let (roles, keys) = (role_items::of_node(shown, port), role_items::of_keys(shown, port));
+    [roles, keys, views, process, of_location(shown, port), network].map(section).concat()
 }
 
 /// The faults of a node's machine and zone. The node's own "Power off" takes its machine.
@@ -111,7 +118,10 @@ fn of_location(shown: &ViewState, port: u16) -> Vec<Item> {
     let stage = &shown.stage;
     let is_gone = stage.nodes.iter().any(|it| it.port == port && it.truth == ProcessStatus::Gone);
     let is_cut = stage.faults.iter().any(|it| it.is_cut && it.from == port);
-    let mut items = Vec::new();
+    let title = "Move to a machine ...";
+    let places =
+        shown.sandbox.as_ref().map(|_| item(title, MenuAction::Open(MenuKind::Machines(port))));
+    let mut items = Vec::from_iter(places);
     for (kind, name) in [("machine", &location.machine), ("zone", &location.zone)] {
         let offered: &[(&str, &str)] = match kind {
             _ if is_gone || is_cut => &[("Restore", "restore")],

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::layout::Layout;
 use super::measure::focus;
 use super::menu::Menu;
-use super::menu_items::{self, MenuAction, MenuKind};
+use super::menu_items::{self, Item, MenuAction, MenuKind};
 use super::role_items;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
@@ -22,6 +22,8 @@ pub struct Props {
     pub which: MenuKind,
     pub shown: Rc<ViewState>,
     pub layout: Rc<Layout>,
+    /// The items that a level offers on the node, in place of its usual menu.
+    pub offered: Option<Vec<Item>>,
     pub on_open: Callback<Option<MenuKind>>,
 }
 
@@ -29,10 +31,16 @@ pub struct Props {
 #[component]
 pub fn OpenMenu(props: &Props) -> Html {
     let client = use_lab_client();
-    let Props { which, shown, layout, on_open } = props;
+    let Props { which, shown, layout, offered, on_open } = props;
     let (stage, ports) = (&shown.stage, &shown.ports);
     let node = |port: u16| stage.nodes.iter().find(|node| node.port == port);
     let (title, facts, items, back) = match *which {
+        MenuKind::Node(port) if offered.is_some() => {
+            (port.to_string(), Vec::new(), offered.clone().unwrap_or_default(), port)
+        }
+        MenuKind::Machines(port) => {
+            (format!("Machine of {port}"), Vec::new(), role_items::places(shown, port), port)
+        }
         MenuKind::Node(port) => {
             let facts = node(port).map_or_else(Vec::new, |node| menu_items::facts(stage, node));
             (port.to_string(), facts, menu_items::of_node(shown, port), port)
@@ -62,12 +70,12 @@ pub fn OpenMenu(props: &Props) -> Html {
         Callback::from(move |()| close())
     };
     let on_pick = {
-        let on_open = on_open.clone();
+        let (on_open, shown) = (on_open.clone(), shown.clone());
         Callback::from(move |action: MenuAction| match action {
             MenuAction::Open(which) => on_open.emit(Some(which)),
             action => {
                 close();
-                perform(&client, action);
+                perform(&client, &shown, action);
             }
         })
     };
@@ -75,9 +83,10 @@ pub fn OpenMenu(props: &Props) -> Html {
 }
 
 /// Performs a menu action. A rejection is shown in the status line.
-fn perform(client: &LabClient, action: MenuAction) {
+pub fn perform(client: &LabClient, shown: &ViewState, action: MenuAction) {
     match action {
         MenuAction::Line(line) => sandbox::perform(client, line),
+        MenuAction::Lines(lines) => sandbox::perform_all(client, shown, lines),
         MenuAction::Form(form) => client.dispatch(Action::OpenSheet(Some(Sheet::Sandbox(form)))),
         MenuAction::See(by) => client.look(RequestKind::See { by }),
         MenuAction::Why(node) => client.look(RequestKind::Diagnose { node }),

@@ -20,12 +20,15 @@ mod menus;
 mod messages;
 mod moves;
 mod network;
+mod node_drag;
+mod offers;
 mod picture;
 mod repairs;
 mod role_items;
 mod routes;
 mod rows;
 mod slot_drag;
+mod slot_selection;
 mod sprites;
 mod survival;
 #[cfg(test)]
@@ -39,7 +42,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use gloo::utils::window;
-use hashslot_core::base::{Layer, Layers};
+use hashslot_core::base::{Layer, Layers, Slot};
 use hashslot_core::lesson::{Block, LookTarget, Predict};
 use hashslot_core::sim::step::{AddressStep, ClientPlace, Line, Step};
 use hashslot_core::view::scene::{ClientRole, DETAILED_NODES_MAX, Message};
@@ -47,8 +50,8 @@ use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use crate::doctor::Aliases;
-use crate::lab::{Lesson, Redirected, ViewState};
-use crate::lab_client::use_lab_client;
+use crate::lab::{Lesson, Redirected, RequestKind, ViewState};
+use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Pace, Playback};
 use crate::polling::live_status;
 use canvas::{Animator, Canvas};
@@ -61,6 +64,8 @@ use layout::{Density, Layout, LayoutOptions};
 pub use measure::use_size;
 use menu_items::MenuKind;
 use menus::{OpenMenu, focus_node};
+use node_drag::use_node_drag;
+use offers::Offers;
 use picture::Picture;
 use slot_drag::SlotDrag;
 use survival::{SurvivalPanel, use_survival};
@@ -107,8 +112,16 @@ pub fn StagePanel(props: &Props) -> Html {
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
-    let is_judged = has_machines && props.question.is_none();
-    let survival = use_survival(props.shown.as_deref().filter(|_| is_judged), props.motion);
+    let has_verdict =
+        has_machines || found.is_some_and(|(shown, lesson)| survival::is_asked_for(lesson, shown));
+    let is_judged = has_verdict && props.question.is_none();
+    let is_due = |shown: &&ViewState| is_judged && (shown.level.is_none() || shown.is_caught_up);
+    let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);
+    // The last slot that the learner has selected, and the number of actions at that time.
+    let selected = use_state_eq(|| None::<(Slot, usize)>);
+    let actions = found.and_then(|(shown, _)| Some(shown.level.as_ref()?.actions));
+    let last_slot = selected.filter(|&(_, at)| Some(at) == actions).map(|(slot, _)| slot);
+    let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, last_slot));
     let inputs = found.zip(size).map(|((shown, lesson), size)| {
         let has_state = |role| !matches!(role, ClientRole::Prompt | ClientRole::Outside);
         let shards = Columns::of(shown, &lesson.front.cluster);
@@ -120,7 +133,7 @@ pub fn StagePanel(props: &Props) -> Html {
         let needs = LayoutOptions {
             has_network,
             has_zones: zones.is_some(),
-            has_survival: has_machines,
+            has_survival: has_verdict,
             // The ports take the place of the bar, except where slots are dragged from it.
             has_bar: !shown.stage.ring.is_empty() && (!has_network || shown.sandbox.is_some()),
             has_clients: layers.has(Layer::Clients),
@@ -144,6 +157,12 @@ pub fn StagePanel(props: &Props) -> Html {
             }
         }
     });
+    let can_place = |shown: &Rc<ViewState>| match &offers {
+        Some(offers) => offers.can_place,
+        None => has_machines && shown.sandbox.is_some(),
+    };
+    let node_drag =
+        use_node_drag(&root, props.shown.clone().filter(can_place).zip((*layout).clone()));
     let on_split = use_callback((), {
         let is_splitting = is_splitting.setter();
         move |(), ()| is_splitting.set(true)
@@ -153,6 +172,12 @@ pub fn StagePanel(props: &Props) -> Html {
     let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
         return html! { <section class="stage" aria-label="Stage" ref={root} /> };
     };
+    let on_node = match offers.clone() {
+        Some(offers) => on_offered_node(offers, shown, &client, open.setter()),
+        None => on_node,
+    };
+    let on_select = Callback::from(move |slot| selected.set(Some(slot).zip(actions)));
+    let last_slot = offers.as_ref().and_then(|offers| offers.last_slot);
     let cover = question.map(|predict| Cover::of(predict, shown));
     let alarmed = survival::alarmed(survival.as_deref());
     let sources = Sources {
@@ -167,6 +192,7 @@ pub fn StagePanel(props: &Props) -> Html {
         has_caches,
         alarmed: &alarmed,
         aliases: &props.aliases,
+        offers: offers.as_ref(),
     };
     let outside = shown.live.map(|live| live.served.clients);
     let speaker = shown.now.as_ref().and_then(|entry| entry.node.parse().ok());
@@ -187,37 +213,66 @@ pub fn StagePanel(props: &Props) -> Html {
     let Size { width, height } = layout.size;
     // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
+    let offered = |which| match (which, &offers) {
+        (MenuKind::Node(port), Some(offers)) => Some(offers.of_node(port).to_vec()),
+        _ => None,
+    };
+    let placing = node_drag.on_down.is_some().then_some("placing");
     let is_large = layout.density != Density::Cards;
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
             aria-label="Stage" ref={root}>
-            <svg id="stage" class={classes!("picture", is_large.then_some("large"))}
+            <svg id="stage" class={classes!("picture", is_large.then_some("large"), placing)}
+                onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
+                onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel.clone()}
+                onpointerleave={node_drag.on_cancel}
                 viewBox={format!("0 0 {width} {height}")} role="group"
                 aria-label={describe(shown, &messages)} onkeydown={on_arrow_key(layout)}>
                 { picture.draw(&sources, &messages, &on_node) }
             </svg>
             <Canvas sky={(*sky).clone()} size={layout.size} />
-            if shown.sandbox.is_some() && !shown.stage.ring.is_empty() {
-                <SlotDrag shown={shown.clone()} layout={layout.clone()} />
+            if last_slot.is_some() || shown.sandbox.is_some() && !shown.stage.ring.is_empty() {
+                <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
+                    {on_select} />
             }
-            if has_machines {
+            { node_drag.feedback }
+            if has_verdict {
                 <SurvivalPanel answer={survival} is_covered={!is_judged}
-                    is_placed={layout.has_zones} />
+                    is_placed={layout.has_zones} is_brief={offers.is_some()} />
             }
-            <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
-                ports={Rc::new(shown.ports.clone())} {on_split}>
-                { for repairs(layout.is_narrow()) }
-            </Toolbar>
-            <Tools layout={layout.clone()} ports={shown.ports.clone()} is_cutting={is_splitting}
-                seen_by={shown.stage.seen_by}>
-                { for repairs(!layout.is_narrow()) }
-            </Tools>
+            if offers.is_none() {
+                <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
+                    ports={Rc::new(shown.ports.clone())} {on_split}>
+                    { for repairs(layout.is_narrow()) }
+                </Toolbar>
+                <Tools layout={layout.clone()} ports={shown.ports.clone()} is_cutting={is_splitting}
+                    seen_by={shown.stage.seen_by}>
+                    { for repairs(!layout.is_narrow()) }
+                </Tools>
+            }
             if let Some(which) = *open {
                 <OpenMenu {which} shown={shown.clone()} layout={layout.clone()}
+                    offered={offered(which)}
                     on_open={Callback::from(move |which| open.set(which))} />
             }
         </section>
     }
+}
+
+/// The handler of a click on a node in a level.
+fn on_offered_node(
+    offers: Offers,
+    shown: &Rc<ViewState>,
+    client: &LabClient,
+    open: UseStateSetter<Option<MenuKind>>,
+) -> Callback<u16> {
+    let (shown, client) = (shown.clone(), client.clone());
+    Callback::from(move |port| match offers.of_node(port) {
+        [] if !shown.is_caught_up => client.look(RequestKind::CatchUp),
+        [] => {}
+        [item] if !offers.can_place => menus::perform(&client, &shown, item.action.clone()),
+        _ => open.set(Some(MenuKind::Node(port))),
+    })
 }
 
 fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {
@@ -271,7 +326,7 @@ fn start_sprites(
     pace: Pace,
 ) {
     let is_live = live_status(shown).is_some();
-    if motion == Playback::Paused && !is_live || prefers_reduced_motion() {
+    if motion == Playback::Paused && !is_live || shown.level.is_some() || prefers_reduced_motion() {
         return sky.clear();
     }
     let is_steady = is_live || shown.sandbox.is_some() || matches!(pace, Pace::Steady(_));

@@ -192,6 +192,7 @@ mod tests {
             has_caches: false,
             alarmed: &[],
             aliases: &Aliases::default(),
+            offers: None,
         };
         Picture::of(&sources, &layout, None, None)
     }

@@ -1,8 +1,9 @@
 //! The items of a node's menu that change its place in the cluster.
 
+use hashslot_core::view::scene::{KeyChip, KeyState, OpenSlot};
 use hashslot_core::view::{ProcessStatus, RoleOnStage};
 
-use super::menu_items::{Item, MenuAction, MenuKind, item, line};
+use super::menu_items::{Item, MenuAction, MenuKind, item, line, lines};
 use crate::lab::ViewState;
 use crate::sandbox::Form;
 use crate::sandbox::gestures::Nodes;
@@ -57,6 +58,71 @@ pub fn of_masters(shown: &ViewState, port: u16) -> Vec<Item> {
         |&master: &u16| master != port && role != Some(RoleOnStage::Replica { of: Some(master) });
     let follow = |master: u16| Some(line(master.to_string(), nodes.replicate(port, master)?));
     nodes.masters().into_iter().filter(is_new).filter_map(follow).collect()
+}
+
+/// The sandbox's items about single keys: ask for one, or move its slot by hand.
+pub fn of_keys(shown: &ViewState, port: u16) -> Vec<Item> {
+    let nodes = Nodes(shown);
+    let node = nodes.find(port).filter(|node| node.role != RoleOnStage::Sentinel);
+    let Some(node) = node.filter(|_| shown.sandbox.is_some() && shown.stage.seen_by.is_none())
+    else {
+        return Vec::new();
+    };
+    let target = nodes.masters().into_iter().find(|&other| other != port);
+    let key = stored_keys(shown, port).next().filter(|_| !node.slots.is_empty());
+    let open = key.zip(target).filter(|_| migrating(shown, port).is_none()).map(|(key, target)| {
+        let text = format!("Begin to move the slot of {} to {target}", key.name);
+        lines(text, nodes.open_slot(key.slot, port, target))
+    });
+    let ask = item("Ask for a key ...", MenuAction::Form(Form::Ask(port)));
+    [ask]
+        .into_iter()
+        .chain(open)
+        .chain(move_keys(shown, port))
+        .chain(hand_over(shown, port))
+        .collect()
+}
+
+fn stored_keys(shown: &ViewState, port: u16) -> impl Iterator<Item = &KeyChip> {
+    let chips = shown.scene.node(port).into_iter().flat_map(|node| &node.keys.chips);
+    chips.filter(|chip| chip.state == KeyState::Present)
+}
+
+fn migrating(shown: &ViewState, port: u16) -> Option<(OpenSlot, u16)> {
+    let open = shown.scene.node(port)?.keys.open.iter().find(|open| !open.is_importing)?;
+    Some((*open, open.peer?))
+}
+
+/// One item for each displayed key of the slot that the node is giving away, in the card's order.
+pub fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
+    let Some((open, target)) = migrating(shown, port) else { return Vec::new() };
+    let mut keys: Vec<_> = stored_keys(shown, port).filter(|key| key.slot == open.slot).collect();
+    keys.sort_by_key(|key| key.order);
+    let migrate = |key: &KeyChip| {
+        line(format!("Move {}", key.name), Nodes(shown).move_key(&key.name, port, target))
+    };
+    keys.into_iter().map(migrate).collect()
+}
+
+/// The item that ends a migration, once the node has no key of the slot. It is not offered
+/// while the card cannot show all keys, since a key that is left would be lost.
+pub fn hand_over(shown: &ViewState, port: u16) -> Option<Item> {
+    let (open, target) = migrating(shown, port).filter(|_| move_keys(shown, port).is_empty())?;
+    let has_hidden_keys =
+        shown.scene.node(port)?.keys.count > stored_keys(shown, port).count() as u64;
+    (!has_hidden_keys)
+        .then(|| lines("Hand the slot over", Nodes(shown).hand_over(open.slot, port, target)))
+}
+
+/// The machines to which the node at `port` can move. The sandbox also offers a new one.
+pub fn places(shown: &ViewState, port: u16) -> Vec<Item> {
+    let nodes = Nodes(shown);
+    let own = shown.scene.location(port).and_then(|location| location.machine.as_ref());
+    let others = nodes.machines().into_iter().filter(|&machine| Some(machine) != own).cloned();
+    let new = shown.sandbox.as_ref().map(|_| nodes.new_machine());
+    let place =
+        |machine: String| lines(format!("Move to machine {machine}"), nodes.place(port, &machine));
+    others.chain(new).map(place).collect()
 }
 
 /// The faults that only the sandbox offers.

@@ -77,6 +77,8 @@ pub enum Tone {
     Good,
     Warn,
     Bad,
+    /// An invitation to click.
+    Call,
 }
 
 impl Tone {
@@ -87,6 +89,7 @@ impl Tone {
             Tone::Good => "tone-good",
             Tone::Warn => "tone-warn",
             Tone::Bad => "tone-bad",
+            Tone::Call => "tone-call",
         }
     }
 }

@@ -1,7 +1,8 @@
-//! Dragging slots from the bar to another master, in the sandbox.
+//! Dragging slots from the bar to another master.
 //!
-//! redis-cli moves the lowest slots of a master, so the range reaches from its first slot to the
-//! one under the pointer. A click without a drag opens the form, as the node's menu does.
+//! The press chooses the last slot, and sliding along the bar changes it. In a level, some slots
+//! are selected all the time, and a press on them keeps them. In the sandbox, a click without a drag
+//! opens the form, as the node's menu does.
 
 use std::rc::Rc;
 
@@ -13,6 +14,8 @@ use yew::prelude::*;
 use super::geometry::{Point, Rect};
 use super::labels::{rect, text};
 use super::layout::Layout;
+use super::measure::pointer_in;
+use super::slot_selection::Selection;
 use super::text::Font;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
@@ -21,86 +24,124 @@ use crate::sandbox::gestures::{Nodes, slot_count};
 use crate::sandbox::{Form, perform};
 
 /// A shorter drag is a click. In pixels.
-const DRAG_MIN: f64 = 8.0;
+pub const DRAG_MIN: f64 = 8.0;
 /// The least height of the area in which a drag can start, for a finger. In pixels.
 const HANDLE_HEIGHT: f64 = 36.0;
+/// The width of the grip at the end of the selection. In pixels.
+const GRIP_WIDTH: f64 = 28.0;
+/// The slots that one arrow key adds or removes.
+const KEY_STEP: u16 = 256;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub shown: Rc<ViewState>,
     pub layout: Rc<Layout>,
+    /// The last selected slot, in a level.
+    pub selected: Option<Slot>,
+    pub on_select: Callback<Slot>,
 }
 
-/// The lowest slots of a master.
-struct Selection {
-    source: u16,
-    ranges: Vec<SlotRange>,
+#[derive(Clone, Copy, PartialEq)]
+struct Drag {
+    start: Point,
+    at: Point,
+    last: Slot,
+    /// Whether sliding along the bar changes `last`.
+    is_resizing: bool,
 }
 
-/// Where the pointer is, and where it was pressed if it is down.
-type Pointer = Option<(Point, Option<Point>)>;
+impl Drag {
+    fn begin(props: &Props, at: Point) -> Option<Drag> {
+        let pressed = slot_at(&props.layout, at.x)?;
+        let is_on_grip =
+            |last: &Slot| (at.x - end_x(&props.layout, *last)).abs() < GRIP_WIDTH / 2.0;
+        let is_inside = |last: &Slot| {
+            Selection::up_to(&props.shown, *last).is_some_and(|slots| slots.contains(pressed))
+        };
+        let kept = props.selected.filter(|last| is_on_grip(last) || is_inside(last));
+        let is_resizing = kept.as_ref().is_none_or(is_on_grip);
+        Some(Drag { start: at, at, last: kept.unwrap_or(pressed), is_resizing })
+    }
+
+    fn moved(self, shown: &ViewState, layout: &Layout, at: Point) -> Drag {
+        let owner = |slot| owner_in(&shown.stage.ring, slot);
+        let is_sliding =
+            self.is_resizing && (at.y - self.start.y).abs() < layout.bar.height() / 2.0;
+        let last =
+            slot_at(layout, at.x).filter(|&slot| is_sliding && owner(slot) == owner(self.last));
+        Drag { at, last: last.unwrap_or(self.last), ..self }
+    }
+}
 
 #[component]
 pub fn SlotDrag(props: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
-    let pointer = use_state_eq(|| Pointer::None);
-    let Props { shown, layout } = props;
-    let place_of = {
-        let root = root.clone();
-        move |event: &PointerEvent| {
-            let area = root.cast::<Element>().map(|root| root.get_bounding_client_rect());
-            let (left, top) = area.map_or((0.0, 0.0), |area| (area.left(), area.top()));
-            Point::new(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
-        }
+    let (drag, hover) = (use_state_eq(|| None::<Drag>), use_state_eq(|| None::<Point>));
+    let Props { shown, layout, selected, on_select } = props;
+    let copy = || Props {
+        shown: shown.clone(),
+        layout: layout.clone(),
+        selected: *selected,
+        on_select: on_select.clone(),
     };
-    let start = pointer.and_then(|(_, start)| start);
     let onpointerdown = {
-        let (pointer, place_of) = (pointer.setter(), place_of.clone());
+        let (drag, root, props) = (drag.setter(), root.clone(), copy());
         move |event: PointerEvent| {
             event.prevent_default();
             // Without the capture, the drag would end where the pointer leaves the bar.
-            event.target_dyn_into::<Element>().map(|it| it.set_pointer_capture(event.pointer_id()));
-            pointer.set(Some((place_of(&event), Some(place_of(&event)))));
+            event
+                .target_dyn_into::<Element>()
+                .map(|bar| bar.set_pointer_capture(event.pointer_id()));
+            drag.set(Drag::begin(&props, pointer_in(&root, &event)));
         }
     };
     let onpointermove = {
-        let (pointer, place_of) = (pointer.setter(), place_of.clone());
-        move |event: PointerEvent| pointer.set(Some((place_of(&event), start)))
+        let (drag, hover, root, props) = (drag.clone(), hover.setter(), root.clone(), copy());
+        move |event: PointerEvent| match (*drag, pointer_in(&root, &event)) {
+            (Some(begun), at) => drag.set(Some(begun.moved(&props.shown, &props.layout, at))),
+            (None, at) => hover.set(Some(at)),
+        }
     };
     let onpointerup = {
-        let (pointer, shown, layout) = (pointer.setter(), shown.clone(), layout.clone());
+        let (drag, root, props) = (drag.clone(), root.clone(), copy());
         move |event: PointerEvent| {
-            pointer.set(None);
-            let Some((start, chosen)) =
-                start.and_then(|it| Some((it, select(&shown, &layout, it)?)))
-            else {
-                return;
-            };
-            let (end, source, count) =
-                (place_of(&event), chosen.source, slot_count(&chosen.ranges));
+            drag.set(None);
+            let Props { shown, layout, selected, on_select } = &props;
+            let Some(Drag { start, last, .. }) = *drag else { return };
+            let Some(Selection { source, ranges }) = Selection::up_to(shown, last) else { return };
+            let (end, count) = (pointer_in(&root, &event), slot_count(&ranges));
             let reshard = |target: u16| {
-                Nodes(&shown).reshard(&source.to_string(), &target.to_string(), &count.to_string())
+                Nodes(shown).reshard(&source.to_string(), &target.to_string(), &count.to_string())
             };
-            if start.distance(end) < DRAG_MIN {
-                let form = Form::Move { source, count: Some(count) };
-                client.dispatch(Action::OpenSheet(Some(Sheet::Sandbox(form))));
-            } else if let Some(line) = target(&shown, &layout, source, end).and_then(reshard) {
-                perform(&client, line);
+            let is_click = start.distance(end) < DRAG_MIN;
+            match target(shown, layout, source, end).filter(|_| !is_click).and_then(reshard) {
+                Some(line) => perform(&client, line),
+                None if selected.is_some() => on_select.emit(last),
+                None if is_click => {
+                    let form = Form::Move { source, count: Some(count) };
+                    client.dispatch(Action::OpenSheet(Some(Sheet::Sandbox(form))));
+                }
+                None => {}
             }
         }
     };
     let forget = {
-        let pointer = pointer.setter();
-        Callback::from(move |_: PointerEvent| pointer.set(None))
+        let (drag, hover) = (drag.setter(), hover.setter());
+        Callback::from(move |_: PointerEvent| {
+            drag.set(None);
+            hover.set(None);
+        })
     };
-    let bar = layout.bar;
+    let (bar, size) = (layout.bar, layout.size);
     let handle = Rect::around(bar.centre(), bar.width(), bar.height().max(HANDLE_HEIGHT));
-    let size = layout.size;
+    let last = drag.map(|drag| drag.last).or(*selected).or_else(|| slot_at(layout, (*hover)?.x));
+    let pointer = drag.map(|drag| drag.at).or(hover.filter(|_| selected.is_none()));
     html! {
-        <svg class="slot-drag" ref={root} aria-hidden="true"
+        <svg class="slot-drag" ref={root} aria-hidden={selected.is_none().to_string()}
             viewBox={format!("0 0 {} {}", size.width, size.height)}>
-            { for pointer.and_then(|(at, start)| feedback(shown, layout, at, start)) }
+            { for last.and_then(|last| feedback(props, last, pointer, drag.is_some())) }
+            { for last.filter(|_| selected.is_some()).map(|last| grip(props, last)) }
             <g id="slot-handle" {onpointerdown} {onpointermove} {onpointerup}
                 onpointerleave={forget.clone()} onpointercancel={forget}>
                 { rect("handle", handle, 0.0) }
@@ -109,27 +150,33 @@ pub fn SlotDrag(props: &Props) -> Html {
     }
 }
 
-/// Draws the selected slots, their number at the pointer, and the master that would get them.
-fn feedback(shown: &ViewState, layout: &Layout, at: Point, start: Option<Point>) -> Option<Html> {
-    let Selection { source, ranges } = select(shown, layout, start.unwrap_or(at))?;
-    let target = start.and_then(|_| target(shown, layout, source, at));
+/// Draws the selected slots, their number, and the master that would get them.
+fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool) -> Option<Html> {
+    let Props { shown, layout, .. } = props;
+    let Selection { source, ranges } = Selection::up_to(shown, last)?;
+    let target = pointer.filter(|_| is_dragged).and_then(|at| target(shown, layout, source, at));
     let count = slot_count(&ranges);
-    let label = match target {
-        Some(target) => format!("{count} slots to {target}"),
-        None => format!("{count} slots of {source}"),
+    let label = match (target, pointer) {
+        (Some(target), _) => format!("{count} slots to {target}"),
+        (None, Some(_)) => format!("{count} slots of {source}"),
+        (None, None) if layout.is_narrow() => "Drag me".to_owned(),
+        (None, None) => format!("Drag these {count} slots"),
+    };
+    let area = |range: &SlotRange| {
+        let left = layout.slot_x(range.first.number().into());
+        Rect { left, right: end_x(layout, range.last), ..layout.bar }
+    };
+    let centre = match pointer {
+        Some(at) => Point::new(at.x, if is_dragged { at.y } else { layout.bar.top } - 22.0),
+        None => area(ranges.last()?).centre(),
     };
     let font = layout.metrics.font;
     let width = Font::Bold.width(&label, font) + 16.0;
-    let x = at.x.max(width / 2.0).min(layout.size.width - width / 2.0);
-    let centre = Point::new(x, if start.is_some() { at.y } else { layout.bar.top } - 22.0);
-    let selected = |range: &SlotRange| {
-        let left = layout.slot_x(range.first.number().into());
-        let right = layout.slot_x(u32::from(range.last.number()) + 1);
-        rect("selected", Rect { left, right, ..layout.bar }, 4.0)
-    };
+    let centre =
+        Point { x: centre.x.max(width / 2.0).min(layout.size.width - width / 2.0), ..centre };
     Some(html! {
-        <g>
-            { for ranges.iter().map(selected) }
+        <g aria-hidden="true">
+            { for ranges.iter().map(|range| rect("selected", area(range), 4.0)) }
             { for target.and_then(|port| layout.area(port)).map(|area| rect("target", area, 10.0)) }
             { rect("chip", Rect::around(centre, width, font + 10.0), 6.0) }
             { text(&label, Font::Bold, font, centre, "middle") }
@@ -137,26 +184,44 @@ fn feedback(shown: &ViewState, layout: &Layout, at: Point, start: Option<Point>)
     })
 }
 
+/// Renders the end of the selection as a slider, which the arrow keys move.
+fn grip(props: &Props, last: Slot) -> Html {
+    let on_select = props.on_select.clone();
+    let onkeydown = move |event: KeyboardEvent| {
+        let number = match event.key().as_str() {
+            "ArrowLeft" | "ArrowDown" => last.number().saturating_sub(KEY_STEP),
+            "ArrowRight" | "ArrowUp" => (last.number() + KEY_STEP).min(SLOT_COUNT - 1),
+            _ => return,
+        };
+        event.prevent_default();
+        Slot::new(number.into()).into_iter().for_each(|slot| on_select.emit(slot));
+    };
+    let bar = props.layout.bar;
+    let centre = Point::new(end_x(&props.layout, last), bar.centre().y);
+    html! {
+        <g id="slot-grip" role="slider" tabindex="0" aria-label="Last slot to move" {onkeydown}
+            aria-valuemin="0" aria-valuemax={(SLOT_COUNT - 1).to_string()}
+            aria-valuenow={last.to_string()}>
+            { rect("grip", Rect::around(centre, 10.0, bar.height() + 12.0), 5.0) }
+        </g>
+    }
+}
+
+fn end_x(layout: &Layout, slot: Slot) -> f64 {
+    layout.slot_x(u32::from(slot.number()) + 1)
+}
+
 fn slot_at(layout: &Layout, x: f64) -> Option<Slot> {
     let share = ((x - layout.bar.left) / layout.bar.width()).max(0.0);
     Slot::new(((share * f64::from(SLOT_COUNT)) as u64).min(u64::from(SLOT_COUNT) - 1))
 }
 
-fn select(shown: &ViewState, layout: &Layout, at: Point) -> Option<Selection> {
-    let slot = slot_at(layout, at.x)?;
-    let source = Nodes(shown).find(owner_in(&shown.stage.ring, slot)?)?;
-    let ranges = source.slots.iter().filter(|range| range.first <= slot);
-    let ranges = ranges.map(|range| SlotRange { last: range.last.min(slot), ..*range }).collect();
-    Some(Selection { source: source.port, ranges })
-}
-
 /// Returns the other master whose card, or whose part of the bar, is at `at`.
 fn target(shown: &ViewState, layout: &Layout, source: u16, at: Point) -> Option<u16> {
-    let contains = |area: Rect| {
-        (area.left..=area.right).contains(&at.x) && (area.top..=area.bottom).contains(&at.y)
-    };
-    let on_bar = slot_at(layout, at.x).filter(|_| contains(layout.bar));
+    let on_bar = slot_at(layout, at.x).filter(|_| layout.bar.contains(at));
     let owner = on_bar.and_then(|slot| owner_in(&shown.stage.ring, slot));
-    let is_hit = |&port: &u16| owner == Some(port) || layout.area(port).is_some_and(contains);
+    let is_hit = |&port: &u16| {
+        owner == Some(port) || layout.area(port).is_some_and(|area| area.contains(at))
+    };
     Nodes(shown).masters().into_iter().filter(|&port| port != source).find(is_hit)
 }

@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use hashslot_core::lab::survival::{Outcome, Survival, Verdict};
+use hashslot_core::lesson::{ConditionKind, TaskCondition};
 use yew::prelude::*;
 
-use crate::lab::{RequestKind, ResponseKind, ViewState};
+use crate::lab::{Lesson, RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
 use crate::model::Playback;
 
@@ -20,6 +21,8 @@ pub struct Props {
     /// Whether a prediction is open, whose answer the verdict might give away.
     pub is_covered: bool,
     pub is_placed: bool,
+    /// Whether only the verdict is shown, since finding the repair is the task.
+    pub is_brief: bool,
 }
 
 /// Hook: the verdicts for the shown state, if `shown` is given. They are asked for again when a
@@ -39,6 +42,16 @@ pub fn use_survival(shown: Option<&ViewState>, motion: Playback) -> Option<Rc<Re
     use_response(shown.map(|_| RequestKind::Survival), moment).filter(|_| shown.is_some())
 }
 
+/// Whether a level has come to a task about losses, from which on it shows the verdict.
+pub fn is_asked_for(lesson: &Lesson, shown: &ViewState) -> bool {
+    let blocks = shown.level.iter().flat_map(|level| 0..=level.block);
+    let mut conditions =
+        blocks.filter_map(|block| lesson.task(block)).flat_map(|task| &task.wanted);
+    conditions.any(|wanted| {
+        matches!(wanted, TaskCondition::Goal(wanted) if matches!(wanted.what, ConditionKind::Survives(_)))
+    })
+}
+
 /// The machines and zones whose loss the cluster does not survive.
 pub fn alarmed(answer: Option<&ResponseKind>) -> Vec<String> {
     let Some(ResponseKind::Survival(found)) = answer else { return Vec::new() };
@@ -54,7 +67,10 @@ pub fn SurvivalPanel(props: &Props) -> Html {
         _ if props.is_covered => note("What does this cluster survive? Answer the question first."),
         Some(ResponseKind::Survival(found)) => {
             let state = if found.worst().is_some() { "fatal" } else { "safe" };
-            (state, summary(found, props.is_placed, &client))
+            match props.is_brief {
+                true => (state, verdict(found)),
+                false => (state, summary(found, props.is_placed, &client)),
+            }
         }
         Some(ResponseKind::Refused { hint }) => note(hint),
         _ => note("Trying each loss ..."),
@@ -66,6 +82,15 @@ pub fn SurvivalPanel(props: &Props) -> Html {
     }
 }
 
+fn verdict(found: &Survival) -> Html {
+    html! {
+        <p role="status">
+            <strong>{ found.headline().english() }</strong>
+            { " " }{ found.worst().map(|worst| worst.reason.english()) }
+        </p>
+    }
+}
+
 fn summary(found: &Survival, is_placed: bool, client: &LabClient) -> Html {
     let worst = found.worst();
     let survived = Some(found.survived()).filter(|it| worst.is_some() && !it.is_empty());
@@ -73,10 +98,7 @@ fn summary(found: &Survival, is_placed: bool, client: &LabClient) -> Html {
     let command = |it: &&str| html! { <><code>{ (*it).to_owned() }</code>{ " " }</> };
     html! {
         <>
-            <p role="status">
-                <strong>{ found.headline().english() }</strong>
-                { " " }{ worst.map(|it| it.reason.english()) }
-            </p>
+            { verdict(found) }
             <div class="rest">
                 <p class="dim">
                     { survived.map(|it| format!("It survives: {}. ", it.join(", "))) }

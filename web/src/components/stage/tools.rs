@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use super::geometry::{Point, px};
 use super::layout::Layout;
-use super::measure::focus;
+use super::measure::{focus, pointer_in};
 use super::menu_items::partition;
 use crate::hooks::is_for_text;
 use crate::lab::RequestKind;
@@ -195,11 +195,7 @@ fn Drawing(props: &DrawingProps) -> Html {
     let ground = use_node_ref();
     let place_of = {
         let ground = ground.clone();
-        move |event: &PointerEvent| {
-            let area = ground.cast::<Element>().map(|ground| ground.get_bounding_client_rect());
-            let (left, top) = area.map_or((0.0, 0.0), |area| (area.left(), area.top()));
-            Point::new(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
-        }
+        move |event: &PointerEvent| pointer_in(&ground, event)
     };
     let onpointerdown = {
         let (place_of, ground, on_drag) = (place_of.clone(), ground.clone(), props.on_drag.clone());

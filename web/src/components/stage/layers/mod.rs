@@ -24,7 +24,8 @@ use hashslot_core::view::scene::Scene;
 use hashslot_core::view::{NodeOnStage, ProcessStatus, Stage};
 
 use super::cover::Cover;
-use super::rows::Row;
+use super::offers::Offers;
+use super::rows::{Row, Tone};
 use crate::doctor::Aliases;
 pub use moves::slots_name;
 pub use opinions::flag_name;
@@ -49,12 +50,20 @@ pub struct Sources<'a> {
     pub alarmed: &'a [String],
     /// The real names of the nodes, if the cluster is a copy.
     pub aliases: &'a Aliases,
+    /// What the level adds, if the lesson is one.
+    pub offers: Option<&'a Offers>,
 }
 
 impl Sources<'_> {
     /// The rows of a node, from all layers that are on.
     pub fn rows_of(&self, node: &NodeOnStage) -> Vec<Row> {
-        real_node::rows(self.aliases, node.port, self.simulated_rows(node))
+        let mut rows = real_node::rows(self.aliases, node.port, self.simulated_rows(node));
+        let call = self.offers.and_then(|offers| offers.call(node.port));
+        rows.extend(call.map(|call| {
+            let verb = call.split(' ').next().unwrap_or_default();
+            Row::tag(0, Tone::Call, call).or(verb)
+        }));
+        rows
     }
 
     fn simulated_rows(&self, node: &NodeOnStage) -> Vec<Row> {

@@ -1,0 +1,207 @@
+//! The column of a level: its introduction, the checklist, and the win.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use gloo::utils::document;
+use hashslot_core::lab::level::{LevelRequest, LevelState};
+use hashslot_core::lesson::{Block, Quiz, Task};
+use web_sys::ScrollLogicalPosition;
+use yew::prelude::*;
+
+use super::controls::Controls;
+use crate::class::{HandInButton, Mode, use_mode};
+use crate::components::arrival::arrival;
+use crate::components::lesson::{element, scroll_to};
+use crate::components::prose::{inline_md, prose};
+use crate::course::{self, Entry};
+use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
+use crate::lab_client::{LabClient, use_lab_client};
+use crate::model::Arrival;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub lesson: Arc<Lesson>,
+    pub shown: Rc<ViewState>,
+    /// The storage key of the level's progress.
+    pub place: Option<AttrValue>,
+    pub course: Rc<Vec<Entry>>,
+    pub arrival: Arrival,
+}
+
+#[component]
+pub fn LevelColumn(props: &Props) -> Html {
+    let client = use_lab_client();
+    let is_student = matches!(use_mode(), Some(Mode::Following | Mode::OwnPace));
+    let Props { lesson, shown, .. } = props;
+    let block = shown.level.as_ref().map_or(0, |level| level.block);
+    // The number of hints that are shown, and the block that they belong to.
+    let revealed = use_state(|| (0, 0));
+    let hints = if revealed.1 == block { revealed.0 } else { 0 };
+    let has_begun = !shown.lesson.verdicts.is_empty();
+    use_current_in_view(
+        (block, hints, shown.level.as_ref().and_then(|level| level.note)),
+        has_begun,
+    );
+    let Some(level) = &shown.level else { return Html::default() };
+
+    let is_item = |block: &Block| matches!(block, Block::Task(_) | Block::Quiz(_));
+    let first = lesson.blocks.iter().position(is_item).unwrap_or(0);
+    let end = lesson.blocks.iter().rposition(is_item).map_or(0, |last| last + 1);
+    // What follows an open guess could give its answer away.
+    let is_guess = |index: &usize| matches!(lesson.blocks[*index], Block::Quiz(_));
+    let visible = (block..end).find(is_guess).map_or(end, |guess| guess.max(block + 1));
+    let items = (first..visible).filter_map(|index| match &lesson.blocks[index] {
+        Block::Task(task) => Some(task_item(index, task, (shown, level), hints)),
+        Block::Quiz(quiz) => Some(guess_item(index, quiz, props, &client)),
+        Block::Prose(remark) if index < block && !remark.text.nodes.is_empty() => {
+            Some(html! { <li key={index} class="remark">{ prose(&remark.text) }</li> })
+        }
+        _ => None,
+    });
+    let has_hint = lesson.task(block).is_some_and(|task| hints < task.hints.len());
+    let on_hint = move |_: MouseEvent| revealed.set((hints + 1, block));
+    let place = props.place.as_deref();
+    html! {
+        <main class="lesson level" aria-label="Level" tabindex="-1" data-block={block.to_string()}
+            data-actions={level.actions.to_string()} data-playing={(!shown.is_caught_up).to_string()}>
+            { arrival(&props.arrival, place, has_begun, &client) }
+            <div lang={lesson.front.lang.clone()}>
+                <div class="lesson-block">{ texts(&lesson.blocks[..first]) }</div>
+                <ol class="tasks card">{ for items }</ol>
+                if block >= end {
+                    <section class="card won" id="the-end" aria-label="Result">
+                        <h3>{ "Level won" }</h3>
+                        { texts(&lesson.blocks[end..]) }
+                        { next(course::next(&props.course, place.unwrap_or_default(), &lesson.front.title)) }
+                        if is_student { <p><HandInButton /></p> }
+                    </section>
+                }
+            </div>
+            <p class="buttons">
+                if has_hint { <button id="hint" type="button" onclick={on_hint}>{ "Hint" }</button> }
+                if level.actions > 0 {
+                    { button(&client, "undo", "Undo", RequestKind::Level(LevelRequest::Undo)) }
+                }
+                if !shown.is_caught_up {
+                    { button(&client, "skip", "Skip ahead \u{2192}", RequestKind::CatchUp) }
+                }
+            </p>
+        </main>
+    }
+}
+
+/// Hook: scrolls to the current item when it changes. If the control that had the focus is gone,
+/// the next thing to touch gets it.
+#[hook]
+fn use_current_in_view(state: (usize, usize, Option<usize>), has_begun: bool) {
+    use_effect_with(state, move |&(_, hints, note)| {
+        if !has_begun && hints == 0 && note.is_none() {
+            return;
+        }
+        if document().active_element().is_none_or(|active| active.tag_name() == "BODY") {
+            let next = element(".level #primary").or_else(|| element("main.level"));
+            // An element of the document can take the focus.
+            next.map(|next| next.focus());
+        }
+        let current = element(".level :is(.current, .won)");
+        current.inspect(|current| scroll_to(current, ScrollLogicalPosition::Nearest));
+    });
+}
+
+fn button(client: &LabClient, id: &'static str, text: &'static str, ask: RequestKind) -> Html {
+    let client = client.clone();
+    let onclick = move |_: MouseEvent| client.look(ask.clone());
+    html! { <button {id} type="button" {onclick}>{ text }</button> }
+}
+
+fn texts(blocks: &[Block]) -> Html {
+    let text = |block: &Block| match block {
+        Block::Prose(text) => Some(prose(&text.text)),
+        _ => None,
+    };
+    blocks.iter().filter_map(text).collect()
+}
+
+fn next(entry: Option<&Entry>) -> Html {
+    let (address, words) = match entry {
+        Some(next) => (format!("#{}", next.address), format!("Next: {} \u{2192}", next.title)),
+        None => ("lessons.html".to_owned(), "Back to the course".to_owned()),
+    };
+    html! { <p><a id="primary" class="primary next" href={address}>{ words }</a></p> }
+}
+
+/// Renders an item of the checklist, with its box.
+fn item(index: usize, current: usize, content: Html) -> Html {
+    let (class, sign, spoken) = match index.cmp(&current) {
+        std::cmp::Ordering::Less => ("done", "\u{2713}", "Done: "),
+        std::cmp::Ordering::Equal => ("current", "", "Now: "),
+        std::cmp::Ordering::Greater => ("later", "", "Later: "),
+    };
+    html! {
+        <li key={index} {class}>
+            <span class="box" aria-hidden="true">{ sign }</span>
+            <div><span class="unseen">{ spoken }</span>{ content }</div>
+        </li>
+    }
+}
+
+fn task_item(
+    index: usize,
+    task: &Task,
+    (shown, level): (&Rc<ViewState>, &LevelState),
+    hints: usize,
+) -> Html {
+    let note = level.note.and_then(|note| task.notes.get(note)).map(|(_, text)| text);
+    let advice = task.hints.iter().take(hints).chain(note);
+    let content = html! {
+        <>
+            <p class="what">{ inline_md(&task.text) }</p>
+            if index == level.block {
+                <Controls task={task.clone()} shown={shown.clone()} />
+                <div class="advice" role="status">
+                    { for advice.map(|text| html! { <p>{ inline_md(text) }</p> }) }
+                </div>
+            }
+        </>
+    };
+    item(index, level.block, content)
+}
+
+/// Renders a quiz as a guess. Its answer is told only after the next task has shown it.
+fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> Html {
+    let current = props.shown.level.as_ref().map_or(0, |level| level.block);
+    let option = |(option, written): (usize, &hashslot_core::lesson::QuizOption)| {
+        let client = client.clone();
+        let onclick =
+            move |_: MouseEvent| client.look(RequestKind::ChooseAll { options: vec![option] });
+        html! { <button type="button" class="guess" {onclick}>{ inline_md(&written.text) }</button> }
+    };
+    let chosen = match props.shown.lesson.verdicts.get(&index) {
+        Some(RunnerRequest::QuizVerdict { chosen, .. }) => {
+            chosen.first().and_then(|&option| quiz.options.get(option))
+        }
+        _ => None,
+    };
+    let is_shown = (index..current).any(|block| props.lesson.task(block).is_some());
+    let right = quiz.options.iter().find(|option| option.is_right).filter(|_| is_shown);
+    let content = html! {
+        <>
+            <p class="what">{ "Guess: " }{ inline_md(&quiz.question) }</p>
+            if index == current {
+                <p class="controls">{ for quiz.options.iter().enumerate().map(option) }</p>
+            } else if let Some(chosen) = chosen {
+                <p class="said">
+                    { "You said: " }{ inline_md(&chosen.text) }{ ". " }
+                    if right == Some(chosen) {
+                        <strong>{ "Right!" }</strong>
+                    } else if let Some(right) = right {
+                        <strong>{ "In fact: " }{ inline_md(&right.text) }{ "." }</strong>
+                    }
+                    if is_shown { { " " }{ inline_md(&quiz.explanation) } }
+                </p>
+            }
+        </>
+    };
+    item(index, current, content)
+}
