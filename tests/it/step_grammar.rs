@@ -158,9 +158,10 @@ fn any_machine_step() -> impl Strategy<Value = MachineStep> {
 
 fn any_workload() -> impl Strategy<Value = Step> {
     let size = prop::option::of((0..300u64).prop_map(|bytes| ByteSize::new(bytes).unwrap()));
-    (1..=Step::WORKLOAD_RATE_MAX, 1..=Step::WORKLOAD_KEYS_MAX, size).prop_map(
-        |(rate_per_second, keys, value_size)| Step::Workload { rate_per_second, keys, value_size },
-    )
+    (1..=Step::WORKLOAD_RATE_MAX, 1..=Step::WORKLOAD_KEYS_MAX, size, 0..=100u32, any::<bool>())
+        .prop_map(|(rate_per_second, keys, value_size, hot_percent, from_replicas)| {
+            Step::Workload { rate_per_second, keys, value_size, hot_percent, from_replicas }
+        })
 }
 
 fn any_work_step() -> impl Strategy<Value = WorkStep> {

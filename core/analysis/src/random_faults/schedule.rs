@@ -155,7 +155,13 @@ impl Fault {
 /// Generates the schedule of a seed: the workload, a minute of faults alongside the operator and
 /// the lock clients, and the final repairs.
 pub fn schedule(setup: &Setup) -> Vec<TimedStep> {
-    let workload = Step::Workload { rate_per_second: 20, keys: operator::KEYS, value_size: None };
+    let workload = Step::Workload {
+        rate_per_second: 20,
+        keys: operator::KEYS,
+        value_size: None,
+        hot_percent: 0,
+        from_replicas: false,
+    };
     let mut steps = vec![TimedStep { at: SimDuration::ZERO, step: workload, deed: None }];
     let mut faults = FaultGenerator::new(setup);
     let mut at = SimDuration::ZERO;

@@ -42,7 +42,16 @@ pub fn measure(
     const KEYS: u32 = 100;
     let mut world = World::try_formed(setup.clone()).ok_or("no cluster forms")?;
     let mut trace = Trace::new(Level::Full);
-    world.apply(&Step::Workload { rate_per_second, keys: KEYS, value_size: None }, &mut trace);
+    world.apply(
+        &Step::Workload {
+            rate_per_second,
+            keys: KEYS,
+            value_size: None,
+            hot_percent: 0,
+            from_replicas: false,
+        },
+        &mut trace,
+    );
     world.run_for(WARM_UP, &mut trace);
     let (begun, counted) = (world.now(), trace.len());
     let mut measurement = Measurement { world, trace, begun, counted, cost: Cost::default() };

@@ -2,7 +2,7 @@
 
 use bytes::{Bytes, BytesMut};
 use hashslot_base::ConnId;
-use hashslot_store::{Reply, decode_reply};
+use hashslot_store::{Reply, decode_reply, encode_command};
 
 use super::io::{ClientEffect, Endpoint};
 use super::push::Subscriptions;
@@ -19,8 +19,10 @@ pub(crate) struct Link {
     pub read_buf: BytesMut,
     /// Whether the current AUTH command was sent.
     has_sent_auth: bool,
-    /// The number of replies to AUTH that are still to be dropped.
-    auth_replies: u32,
+    /// Whether READONLY was sent, and no READWRITE after it.
+    is_read_only: bool,
+    /// The number of replies to AUTH, READONLY and READWRITE that are still to be dropped.
+    setup_replies: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,10 +48,16 @@ impl Links {
     pub fn open(&mut self, to: Endpoint, out: &mut Vec<ClientEffect>) {
         let conn = ConnId(self.opened);
         self.opened += 1;
-        let (state, subscriptions) = (LinkState::Opening, Subscriptions::default());
-        let (read_buf, has_sent_auth, auth_replies) = (BytesMut::new(), false, 0);
-        let link = Link { conn, to, state, subscriptions, read_buf, has_sent_auth, auth_replies };
-        self.list.push(link);
+        self.list.push(Link {
+            conn,
+            to,
+            state: LinkState::Opening,
+            subscriptions: Subscriptions::default(),
+            read_buf: BytesMut::new(),
+            has_sent_auth: false,
+            is_read_only: false,
+            setup_replies: 0,
+        });
         out.push(ClientEffect::Connect { conn, to });
     }
 
@@ -64,8 +72,18 @@ impl Links {
         let Some(bytes) = self.auth.clone() else { return };
         if let Some(link) = self.by_conn(conn).filter(|link| !link.has_sent_auth) {
             link.has_sent_auth = true;
-            link.auth_replies += 1;
+            link.setup_replies += 1;
             out.push(ClientEffect::Send { conn, bytes });
+        }
+    }
+
+    /// Sends READONLY or READWRITE on a connection that is in the other mode. Its reply is dropped.
+    pub fn set_read_only(&mut self, conn: ConnId, is_read_only: bool, out: &mut Vec<ClientEffect>) {
+        if let Some(link) = self.by_conn(conn).filter(|link| link.is_read_only != is_read_only) {
+            link.is_read_only = is_read_only;
+            link.setup_replies += 1;
+            let name = Bytes::from(if is_read_only { "READONLY" } else { "READWRITE" });
+            out.push(ClientEffect::Send { conn, bytes: encode_command(&[name]) });
         }
     }
 
@@ -110,8 +128,8 @@ impl Links {
                 link.read_buf.clear();
                 None
             })?;
-            match link.auth_replies.checked_sub(1) {
-                Some(left) => link.auth_replies = left,
+            match link.setup_replies.checked_sub(1) {
+                Some(left) => link.setup_replies = left,
                 None => return Some(reply),
             }
         }

@@ -20,6 +20,7 @@ pub(crate) mod io;
 pub(crate) mod links;
 pub(crate) mod pending;
 mod push;
+mod read_balancer;
 mod redirect;
 mod request;
 pub mod slot_cache;
@@ -39,6 +40,7 @@ pub use io::{
     Recovery, Redirect, Timing, WorkloadError,
 };
 use links::{Link, LinkState, Links};
+use read_balancer::ReadBalancer;
 pub use redirect::resolve;
 pub(super) use redirect::{ParsedRedirect, parse_redirect};
 pub use request::WAITING_AFTER;
@@ -72,6 +74,8 @@ pub struct Client {
     /// The default node; for a following client, the target of the last redirect.
     at: Endpoint,
     cache: SlotCache,
+    /// Present while the client reads from replicas.
+    balancer: Option<ReadBalancer>,
     links: Links,
     hosts: Hosts,
     /// Pending requests in FIFO order; only the first is in flight.
@@ -86,6 +90,7 @@ impl Client {
             waiting_after: WAITING_AFTER,
             at: via,
             cache: SlotCache::default(),
+            balancer: None,
             links: Links::default(),
             hosts: Hosts::default(),
             requests: VecDeque::new(),
@@ -114,6 +119,11 @@ impl Client {
 
     pub(crate) fn set_hosts(&mut self, hosts: Hosts) {
         self.hosts = hosts;
+    }
+
+    /// Sets whether an aware client spreads its reads over the master and the replicas of a slot.
+    fn set_replica_reads(&mut self, is_on: bool) {
+        self.balancer = is_on.then(|| self.balancer.take().unwrap_or_default());
     }
 
     /// Sets the AUTH command that is sent on each connection, as `redis-cli -a` does.
@@ -216,14 +226,17 @@ impl Client {
         self.on_failure(attempt.node, how, now, out);
     }
 
-    /// Routes the first request to its slot's owner. An aware client with an empty cache fetches
-    /// the slot map first.
+    /// Routes the first request to its slot's owner. An aware client fetches the slot map first
+    /// if it has none, or if a periodic refresh is due.
     fn dispatch(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(request) = self.requests.front() else { return };
         let owner = self.owner_of(request);
         let lacks_map = self.kind == ClientKind::Aware && self.cache.is_empty();
-        let phase = if lacks_map { RequestPhase::Refresh } else { RequestPhase::Command };
-        self.route_to(owner, phase, now, out);
+        if lacks_map || self.balancer.as_ref().is_some_and(|balancer| balancer.is_outdated(now)) {
+            return self.route_to(owner, RequestPhase::Refresh, now, out);
+        }
+        let node = self.balancer.as_mut().map_or(owner, |balancer| balancer.pick(owner, request));
+        self.route_to(node, RequestPhase::Command, now, out);
     }
 
     /// Directs the first request to `node`: sends it if connected, and connects otherwise.
@@ -260,6 +273,7 @@ impl Client {
         };
         let bytes = encode_command(&args);
         self.links.authenticate(conn, out);
+        self.links.set_read_only(conn, self.balancer.is_some(), out);
         out.push(note(ClientNote::Asked { node, args }));
         out.push(ClientEffect::Send { conn, bytes });
     }
@@ -327,6 +341,9 @@ impl Client {
             return self.route_to(node, RequestPhase::Command, now, out);
         }
         self.cache = found;
+        if let Some(balancer) = &mut self.balancer {
+            balancer.refresh(&reply, node, &self.hosts, now);
+        }
         match self.failure_of_owner() {
             Some((owner, how)) => self.give_up(owner, how, now, out),
             None => self.dispatch(now, out),

@@ -128,7 +128,7 @@ fn join(runs: Vec<CachedRange>) -> Vec<CachedRange> {
     joined
 }
 
-fn elements(reply: &Reply) -> Option<&[Reply]> {
+pub(super) fn elements(reply: &Reply) -> Option<&[Reply]> {
     match reply {
         Reply::Array(elements) => Some(elements),
         _ => None,
@@ -142,7 +142,7 @@ fn slot(reply: &Reply) -> Option<Slot> {
     }
 }
 
-fn endpoint(reply: &Reply, asked: Endpoint, hosts: &Hosts) -> Option<Endpoint> {
+pub(super) fn endpoint(reply: &Reply, asked: Endpoint, hosts: &Hosts) -> Option<Endpoint> {
     let [host, Reply::Integer(port), ..] = elements(reply)? else {
         return None;
     };

@@ -4,6 +4,7 @@
 //! that each key has one writer and its values increase in write order, and an unresponsive node
 //! blocks only the clients that use it. Commands start at a steady rate with a jitter of half an
 //! interval. A command whose client is still busy is skipped, as with a bounded connection pool.
+//! Reads of the hot key are the exception to the partition: any idle client sends them.
 //!
 //! Each command ends in one note (acknowledged, answered, or failed), and the clients' notes on
 //! redirects and failures are passed on. Individual round trips are not: at hundreds a second they
@@ -14,12 +15,15 @@ use hashslot_base::{SimDuration, SimRng, Time};
 use hashslot_store::Reply;
 
 use super::{
-    Args, Client, ClientEffect, ClientInput, ClientNote, Endpoint, KeyNumber, WorkloadError,
+    Args, CacheChange, Client, ClientEffect, ClientInput, ClientNote, Endpoint, KeyNumber,
+    WorkloadError,
 };
 use crate::checker::ledger::{Ledger, PADDING, key_name, read_value};
 use crate::directory::Hosts;
 use crate::step::ClientKind;
 
+/// The key that the hot share of a workload reads.
+pub const HOT_KEY: KeyNumber = 0;
 /// The number of clients, and so of concurrent commands.
 const USERS: u32 = 4;
 /// The bit position of the client's index within a connection ID.
@@ -36,6 +40,11 @@ pub struct WorkloadPlan {
     pub writes_percent: u32,
     /// The length to which values are padded, in bytes.
     pub value_bytes: usize,
+    /// The share of all commands that read [`HOT_KEY`], in percent. `writes_percent` applies to
+    /// the rest.
+    pub hot_percent: u32,
+    /// Whether reads are spread over the master and the replicas of a slot.
+    pub from_replicas: bool,
 }
 
 /// The load generator: its clients, their pending commands, and the ledger of acknowledged writes.
@@ -93,15 +102,17 @@ impl Workload {
         let users = (0..USERS as usize)
             .map(|number| Worker { client: client(number), pending: None })
             .collect();
-        Workload {
+        let mut workload = Workload {
             plan,
             rng,
             users,
-            next_at: Some(now),
+            next_at: None,
             next_value: 1,
             skipped: 0,
             ledger: Ledger::default(),
-        }
+        };
+        workload.change(plan, now);
+        workload
     }
 
     /// The current parameters.
@@ -113,6 +124,9 @@ impl Workload {
     pub fn change(&mut self, plan: WorkloadPlan, now: Time) {
         self.plan = plan;
         self.next_at = Some(now);
+        for worker in &mut self.users {
+            worker.client.set_replica_reads(plan.from_replicas);
+        }
     }
 
     /// Stops issuing commands; pending ones still complete.
@@ -174,11 +188,26 @@ impl Workload {
         }
     }
 
-    /// Starts a random command, unless the client for its key is busy.
+    /// Draws a command: its key, whether it writes, and the index of its client.
+    fn draw(&mut self) -> (KeyNumber, bool, usize) {
+        let writer = |key: KeyNumber| (key % USERS) as usize;
+        let hot_percent = u64::from(self.plan.hot_percent);
+        // Without a hot key no sample is drawn for it, so that saved runs keep their digests.
+        if hot_percent == 0 || self.rng.range(100) >= hot_percent {
+            let key = self.rng.range(u64::from(self.plan.keys)) as KeyNumber;
+            let is_write = self.rng.range(100) < u64::from(self.plan.writes_percent);
+            return (key, is_write, writer(key));
+        }
+        if self.ledger.get(HOT_KEY).is_none() {
+            return (HOT_KEY, true, writer(HOT_KEY));
+        }
+        let idle = self.users.iter().rposition(|worker| worker.pending.is_none());
+        (HOT_KEY, false, idle.unwrap_or(writer(HOT_KEY)))
+    }
+
+    /// Starts a random command, unless its client is busy.
     fn begin(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
-        let key = self.rng.range(u64::from(self.plan.keys)) as KeyNumber;
-        let is_write = self.rng.range(100) < u64::from(self.plan.writes_percent);
-        let user = (key % USERS) as usize;
+        let (key, is_write, user) = self.draw();
         if self.users[user].pending.is_some() {
             self.skipped += 1;
             return;
@@ -227,6 +256,12 @@ impl Workload {
                 Some(op.failed(WorkloadError::Failed(*how), now))
             }
             (_, ClientNote::Asked { .. } | ClientNote::Waiting { .. }) => return,
+            // Most periodic refreshes find the same owners.
+            (_, ClientNote::CacheRefreshed { changed: CacheChange::Known, .. })
+                if self.plan.from_replicas =>
+            {
+                return;
+            }
             _ => None,
         };
         out.extend([note].into_iter().chain(refused).map(ClientEffect::Note));
@@ -277,8 +312,14 @@ mod tests {
 
     use super::*;
 
-    const PLAN: WorkloadPlan =
-        WorkloadPlan { rate_per_second: 100, keys: 20, writes_percent: 50, value_bytes: 0 };
+    const PLAN: WorkloadPlan = WorkloadPlan {
+        rate_per_second: 100,
+        keys: 20,
+        writes_percent: 50,
+        value_bytes: 0,
+        hot_percent: 0,
+        from_replicas: false,
+    };
 
     fn node() -> Endpoint {
         Endpoint::new(std::net::Ipv4Addr::LOCALHOST, 7000)
@@ -286,8 +327,12 @@ mod tests {
 
     /// Runs a workload against one mock server that owns all slots and replies immediately.
     fn run(seed: u64, until: Time) -> (Workload, Vec<ClientNote>) {
+        run_plan(PLAN, seed, until)
+    }
+
+    fn run_plan(plan: WorkloadPlan, seed: u64, until: Time) -> (Workload, Vec<ClientNote>) {
         let rng = SimRng::new(seed, "workload", 0);
-        let mut workload = Workload::new(PLAN, &[node()], rng, Time::ZERO);
+        let mut workload = Workload::new(plan, &[node()], rng, Time::ZERO);
         let mut keys: BTreeMap<Bytes, Bytes> = BTreeMap::new();
         let mut notes = Vec::new();
         while let Some(now) = workload.wakes_at().filter(|&at| at < until) {
@@ -342,6 +387,17 @@ mod tests {
         assert!((430..570).contains(&writes), "{writes}");
         assert!((950..1_050).contains(&notes.len()), "{}", notes.len());
         assert_eq!(workload.skipped(), 0);
+    }
+
+    #[test]
+    fn the_hot_key_is_written_and_then_gets_its_share() {
+        let plan = WorkloadPlan { hot_percent: 75, keys: 100_000, ..PLAN };
+        let (_, notes) = run_plan(plan, 1, Time::from_millis(10_000));
+        let is_hot = |note: &&ClientNote| {
+            matches!(note, ClientNote::ReadAnswered { key: HOT_KEY, value: Some(_), .. })
+        };
+        let reads = notes.iter().filter(is_hot).count();
+        assert!((700..800).contains(&reads), "{reads}");
     }
 
     #[test]

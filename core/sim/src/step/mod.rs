@@ -88,8 +88,14 @@ pub enum Step {
     /// Changes how a node is reached, or creates a client at a place.
     Address(AddressStep),
     /// Starts or changes the workload, which writes and reads `keys` keys at this rate. Its
-    /// values are padded to `value_size`.
-    Workload { rate_per_second: u32, keys: u32, value_size: Option<ByteSize> },
+    /// values are padded to `value_size`, and `hot_percent` of its commands read one hot key.
+    Workload {
+        rate_per_second: u32,
+        keys: u32,
+        value_size: Option<ByteSize>,
+        hot_percent: u32,
+        from_replicas: bool,
+    },
     /// Stops the workload.
     WorkloadOff,
     /// Declares data, or changes a disk or the rate of a link.

@@ -54,9 +54,13 @@ impl Step {
             Step::AddNode(node) => write!(f, "$ add node {node}"),
             Step::AddSentinel(node) => write!(f, "$ add sentinel {node}"),
             Step::Address(step) => write!(f, "{step}"),
-            Step::Workload { rate_per_second, keys, value_size } => {
+            Step::Workload { rate_per_second, keys, value_size, hot_percent, from_replicas } => {
                 write!(f, "$ workload {rate_per_second}/s keys {keys}")?;
-                value_size.map_or(Ok(()), |size| write!(f, " values {size}"))
+                value_size.map_or(Ok(()), |size| write!(f, " values {size}"))?;
+                if *hot_percent > 0 {
+                    write!(f, " hot {hot_percent}%")?;
+                }
+                f.write_str(if *from_replicas { " from replicas" } else { "" })
             }
             Step::Work(step) => step.write(f, quote),
             Step::WorkloadOff => f.write_str("$ workload off"),

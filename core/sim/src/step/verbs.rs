@@ -98,7 +98,8 @@ pub const VERBS: &[Verb] = verbs![
         "starts an empty node that knows no other node, or a new Sentinel", add;
     "client", "$ client NAME plain|follow|aware via PORT [outside | beside PORT]",
         "$ client app aware via 7000", "makes a client, used as NAME> COMMAND", client;
-    "workload", "$ workload RATE/s [keys N] [values SIZE], or: $ workload off",
+    "workload", "$ workload RATE/s [keys N] [values SIZE] [hot PERCENT%] [from replicas], \
+        or: $ workload off",
         "$ workload 50/s keys 100",
         "clients write and read by themselves", workload;
     "redis-cli", "$ redis-cli ARGUMENTS [&]", "$ redis-cli --cluster fix 127.0.0.1:7000",
@@ -379,7 +380,17 @@ fn workload(scan: &mut Scan) -> Result<Line, TextError> {
         return Err(scan.error_at_last("these are too many keys", "write at most 100000"));
     }
     let value_size = scan.after("values", |scan| work::value_size(scan, rate_per_second, keys))?;
-    Ok(Line::Step(Step::Workload { rate_per_second, keys, value_size }))
+    let hot_percent = scan.after("hot", percent)?.unwrap_or(0);
+    let from_replicas = scan.after("from", |scan| scan.keyword("replicas"))?.is_some();
+    Ok(Line::Step(Step::Workload { rate_per_second, keys, value_size, hot_percent, from_replicas }))
+}
+
+fn percent(scan: &mut Scan) -> Result<u32, TextError> {
+    let found = scan.text("percentage")?;
+    let percent = found.strip_suffix('%').and_then(whole_number);
+    percent.filter(|percent: &u32| (1..=100).contains(percent)).ok_or_else(|| {
+        scan.error_at_last(format!("`{found}` is not a percentage"), "write 1% to 100%, as in 75%")
+    })
 }
 
 /// Parses a call whose name was not typed in ASCII. All others are found by `shell`.
@@ -427,6 +438,8 @@ mod tests {
             ("$ kill 7001 now", 13, 3, "write: $ kill PORT"),
             ("$ drop fial 7000 -> 7001", 8, 4, "did you mean `fail`?"),
             ("$ cut 7000 -> 7000", 15, 4, "name another node"),
+            ("$ workload 5/s hot 75", 20, 2, "write 1% to 100%, as in 75%"),
+            ("$ workload 5/s hot 101%", 20, 4, "write 1% to 100%, as in 75%"),
             ("7000>", 7, 0, "write a Redis command, as in `7000> GET k`"),
         ];
         for (text, column, length, help) in cases {

@@ -21,8 +21,8 @@ use crate::network::paths::{Delay, HostState};
 use crate::redis_cli::Status;
 use crate::scheduler::Due;
 use crate::step::{
-    ByteSize, CliCall, ClientKind, ClientName, DiskState, ForcedSample, NodeAddress, PathDirection,
-    Port, Step,
+    CliCall, ClientKind, ClientName, DiskState, ForcedSample, NodeAddress, PathDirection, Port,
+    Step,
 };
 use crate::{PendingStep, StepWait, Trace, World};
 
@@ -153,8 +153,15 @@ impl World {
             Step::AddNode(port) => self.add_node(*port, None, cause, trace)?,
             Step::AddSentinel(port) => self.add_sentinel(*port, cause, trace)?,
             Step::Address(step) => self.execute_address_step(step, cause, trace)?,
-            Step::Workload { rate_per_second, keys, value_size } => {
-                self.set_workload(*rate_per_second, *keys, *value_size)?
+            Step::Workload { rate_per_second, keys, value_size, hot_percent, from_replicas } => {
+                self.set_workload(WorkloadPlan {
+                    rate_per_second: *rate_per_second,
+                    keys: *keys,
+                    writes_percent: WRITES_PERCENT,
+                    value_bytes: value_size.map_or(0, |size| size.bytes() as usize),
+                    hot_percent: *hot_percent,
+                    from_replicas: *from_replicas,
+                })?
             }
             Step::Work(step) => self.apply_work(step)?,
             Step::WorkloadOff => self.stop_workload()?,
@@ -354,12 +361,7 @@ impl World {
         actor
     }
 
-    fn set_workload(
-        &mut self,
-        rate_per_second: u32,
-        keys: u32,
-        size: Option<ByteSize>,
-    ) -> StepResult {
+    fn set_workload(&mut self, plan: WorkloadPlan) -> StepResult {
         if self.setup.sentinels > 0 {
             return Err("a workload needs a cluster: send commands yourself".to_owned());
         }
@@ -367,9 +369,6 @@ impl World {
             return Err("there is no node to talk to: add one first".to_owned());
         }
         let now = self.now();
-        let value_bytes = size.map_or(0, |size| size.bytes() as usize);
-        let plan =
-            WorkloadPlan { rate_per_second, keys, writes_percent: WRITES_PERCENT, value_bytes };
         let known = self.workload.and_then(|actor| self.user_mut(actor));
         if let Some(User { who: UserKind::Workload(workload), .. }) = known {
             workload.change(plan, now);
