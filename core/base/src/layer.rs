@@ -23,11 +23,15 @@ pub enum Layer {
     Channels,
     /// Machines and zones, and which losses the cluster survives.
     Machines,
+    /// Each node's share of the workload's requests.
+    Requests,
+    /// The keys placed by modulo, by consistent hashing and by slots.
+    Placement,
 }
 
 impl Layer {
     /// All layers, in declaration order.
-    pub const ALL: [Layer; 9] = [
+    pub const ALL: [Layer; 11] = [
         Layer::Keys,
         Layer::Clients,
         Layer::Messages,
@@ -37,6 +41,8 @@ impl Layer {
         Layer::Memory,
         Layer::Channels,
         Layer::Machines,
+        Layer::Requests,
+        Layer::Placement,
     ];
 
     /// The name in a lesson's front matter.
@@ -51,6 +57,8 @@ impl Layer {
             Layer::Memory => "memory",
             Layer::Channels => "channels",
             Layer::Machines => "machines",
+            Layer::Requests => "requests",
+            Layer::Placement => "placement",
         }
     }
 

@@ -1,6 +1,8 @@
 //! An index of the events that a scene reads, so that no frame scans the whole trace.
 
-use hashslot_base::{ActorId, NodeId};
+use std::collections::{BTreeMap, BTreeSet};
+
+use hashslot_base::{ActorId, NodeId, Slot};
 use hashslot_node::{Fact, Reassignment, Work};
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{Event, EventKind};
@@ -16,6 +18,13 @@ pub struct Journal {
     pub(super) facts: Vec<usize>,
     /// Every change of a node's master. Kept when the trace is trimmed.
     pub(super) master_changes: Vec<MasterChange>,
+    /// The position at which each node was first learned by another. Kept like `master_changes`,
+    /// as are the next two fields.
+    pub(super) joins: BTreeMap<NodeId, usize>,
+    /// The nodes that took unassigned slots, as the masters of a new cluster do.
+    pub(super) founders: BTreeSet<ActorId>,
+    /// The former owners of each slot, with the position at which SETSLOT NODE replaced them.
+    pub(super) former_owners: BTreeMap<Slot, Vec<(usize, NodeId)>>,
 }
 
 /// A record of a node becoming the replica of `master`.
@@ -42,6 +51,22 @@ impl Journal {
                 let adoption =
                     new_master(fact).map(|master| MasterChange { position, replica, master });
                 self.master_changes.extend(adoption);
+                self.add_ownership(position, event.id.owner, fact);
+            }
+            _ => {}
+        }
+    }
+
+    fn add_ownership(&mut self, position: usize, node: ActorId, fact: &Fact) {
+        match *fact {
+            Fact::PeerLearned { peer, .. } => _ = self.joins.entry(peer).or_insert(position),
+            Fact::SlotsAssigned { .. } => _ = self.founders.insert(node),
+            Fact::SlotGiven { slot, from: Some(from), to } if from != to => {
+                // Every master is told of the same move.
+                let owners = self.former_owners.entry(slot).or_default();
+                if owners.last().is_none_or(|&(_, last)| last != from) {
+                    owners.push((position, from));
+                }
             }
             _ => {}
         }

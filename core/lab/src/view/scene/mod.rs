@@ -15,8 +15,10 @@ mod memory;
 mod messages;
 mod moves;
 mod opinions;
+mod placement;
 mod replication;
 mod replies;
+mod requests;
 mod shards;
 mod slot_cache;
 #[cfg(test)]
@@ -36,10 +38,13 @@ pub use memory::Memory;
 pub use messages::{Message, MessageKind, Party};
 pub use moves::AtomicMove;
 pub use opinions::{Candidacy, Opinions, Vote};
+pub use placement::{HashRing, KeyPlacement, PlacedKey};
 pub use replication::{Link, Replication, Resync};
+pub use requests::Requests;
+pub(crate) use requests::request_counts;
 pub use slot_cache::MapEntry;
 
-use hashslot_base::{ActorId, Time};
+use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_node::{Gauges, WorkStatus};
 use hashslot_sim::World;
 use hashslot_sim::actor::Server;
@@ -72,6 +77,9 @@ pub struct Scene {
     pub locations: Vec<Location>,
     /// The atomic slot migrations that are running, or have just ended.
     pub moves: Vec<AtomicMove>,
+    /// The placement layer. `None` outside a cluster, in a single node's view, above
+    /// [`DETAILED_NODES_MAX`] nodes, without keys, and above [`KeyPlacement::KEYS_MAX`] keys.
+    pub placement: Option<KeyPlacement>,
 }
 
 /// The layers of one node.
@@ -97,11 +105,16 @@ pub struct NodeScene {
     pub channels: Channels,
     /// The peers for which the node has an address that does not lead to them.
     pub wrong_addresses: Vec<WrongAddress>,
+    /// The requests layer.
+    pub requests: Requests,
 }
 
 /// The largest cluster for which per-node layers are computed; larger ones have no room to display
 /// them.
 pub const DETAILED_NODES_MAX: usize = 12;
+
+/// The simulated time over which the workload's requests are counted.
+pub(crate) const REQUEST_WINDOW: SimDuration = SimDuration::from_secs(3);
 
 /// The inputs shared by all layers.
 struct Context<'a> {
@@ -143,8 +156,10 @@ pub fn scene(
     let history = History::of(world, trace, moments.journal(), until);
     let context = Context { world, stage, ports: Ports::of(world), history };
     let followed = keys::Followed::of(&context, follow);
+    let shards = shards::of(&context, moments.journal());
     Scene {
-        shards: shards::of(&context, moments.journal()),
+        placement: placement::of(&context, moments.journal(), &shards),
+        shards,
         nodes: nodes(&context, &followed),
         clients: clients::of(&context),
         focus: keys::focus(&context),
@@ -161,6 +176,8 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
     }
     let is_seen = |port: u16| context.stage.seen_by.is_none_or(|viewer| viewer == port);
     let servers = context.world.servers().filter(|(_, port, _)| is_seen(port.number()));
+    let counts = request_counts(context.world, context.history.trace, context.history.until);
+    let hot_ports = requests::hot_key_servers(context);
     let node = |(actor, port, server): (_, Port, &Server)| {
         let subject = Subject { actor, port: port.number(), server, gauges: server.node.gauges() };
         let keys = keys::of(context, followed, &subject);
@@ -174,6 +191,7 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
             work: context.with_names(context.world.work_status(server)),
             channels: channels::of(followed, &subject),
             wrong_addresses: addresses::wrong(context, &subject),
+            requests: requests::of(subject.port, &counts, &hot_ports),
             keys,
         }
     };

@@ -311,3 +311,109 @@ fn disk_memory_and_channels_show_what_the_server_has() {
     assert_eq!(node.channels.subscribed, [("news".to_owned(), 1)]);
     assert_eq!(node.channels.groups[0].pending, [("1-0".to_owned(), "ann".to_owned())]);
 }
+
+/// Returns the share of the requests, in percent, of each node that serves the hot key.
+fn hot_shares(scene: &Scene) -> Vec<(u16, u64)> {
+    let hot = scene.nodes.iter().filter(|node| node.requests.hot_key.is_some());
+    hot.map(|node| (node.port, node.requests.answered * 100 / node.requests.total)).collect()
+}
+
+const HOT: &str = "$ workload 200/s hot 75%";
+const HOT_FROM_REPLICAS: &str = "$ workload 200/s hot 75% from replicas";
+
+#[test]
+fn requests_are_counted_for_three_seconds() {
+    let scene = after(&["$ workload 200/s", "$ run 5s"]);
+    assert!((560..640).contains(&scene.node(7000).unwrap().requests.total));
+    assert_eq!((scene.node(7003).unwrap().requests.answered, hot_shares(&scene)), (0, vec![]));
+    let stopped = after(&[HOT, "$ run 1s", "$ workload off", "$ run 4s"]);
+    assert_eq!(stopped.node(7000).unwrap().requests.total, 0);
+}
+
+#[test]
+fn replicas_share_a_hot_key_only_while_the_workload_reads_from_them() {
+    let shares = hot_shares(&after(&[HOT, "$ run 2s", HOT_FROM_REPLICAS, "$ run 4s"]));
+    assert!(matches!(shares[..], [(7000, 40..=48), (7003, 36..=43)]), "{shares:?}");
+    let shares = hot_shares(&after(&[HOT_FROM_REPLICAS, "$ run 3s", HOT, "$ run 4s"]));
+    assert!(matches!(shares[..], [(7000, 78..=88)]), "{shares:?}");
+}
+
+#[test]
+fn a_new_replica_gets_reads_and_a_dead_one_costs_none() {
+    let shares = hot_shares(&after(&[
+        HOT_FROM_REPLICAS,
+        "$ add node 7006",
+        "$ redis-cli --cluster add-node 127.0.0.1:7006 127.0.0.1:7000 --cluster-slave \
+         --cluster-master-id <id 7000>",
+        "$ run until 7006 linked to 7000",
+        "$ run 5s",
+    ]));
+    assert!(
+        matches!(shares[..], [(7000, 27..=35), (7003, 23..=30), (7006, 23..=30)]),
+        "{shares:?}"
+    );
+    let scene = after(&[HOT_FROM_REPLICAS, "$ run 3s", "$ kill 7003", "$ run 1s"]);
+    assert!(scene.node(7000).unwrap().requests.total > 570);
+}
+
+/// Returns the placement of the keys `user:1` to `user:24` after `lines`.
+fn placement_after(lines: &[&str]) -> KeyPlacement {
+    let writes: Vec<String> = (1..=24).map(|number| format!("> SET user:{number} x")).collect();
+    let lines: Vec<&str> = writes.iter().map(String::as_str).chain(lines.iter().copied()).collect();
+    after(&lines).placement.unwrap()
+}
+
+/// Returns the number of moved keys by modulo, on the two rings, and by slots.
+fn moved(placement: &KeyPlacement) -> [usize; 4] {
+    [&placement.modulo, &placement.ring.keys, &placement.virtual_ring.keys, &placement.slots]
+        .map(|keys| keys.iter().filter(|key| key.has_moved).count())
+}
+
+#[test]
+fn a_key_has_moved_if_its_master_differs_from_the_one_before_the_join() {
+    let lines = [
+        "$ add node 7006",
+        "$ redis-cli --cluster add-node 127.0.0.1:7006 127.0.0.1:7000",
+        "$ run 3s",
+        "$ redis-cli --cluster rebalance 127.0.0.1:7000 --cluster-use-empty-masters",
+    ];
+    let [before, joined, balanced] = [1, 3, 4].map(|count| placement_after(&lines[..count]));
+    assert_eq!((before.masters.len(), before.newest, moved(&before)), (3, None, [0; 4]));
+    assert_eq!((joined.newest, moved(&joined)[3]), (Some(7006), 0));
+    assert_eq!(moved(&balanced), [17, 3, 6, 5]);
+    for (old, new) in [
+        (&before.modulo, &balanced.modulo),
+        (&before.ring.keys, &balanced.ring.keys),
+        (&before.virtual_ring.keys, &balanced.virtual_ring.keys),
+        (&before.slots, &balanced.slots),
+    ] {
+        for (old, new) in old.iter().zip(new) {
+            assert_eq!((&new.name, new.has_moved), (&old.name, old.master != new.master));
+        }
+    }
+    let is_even = |ring: &HashRing| ring.shares.iter().all(|(_, share)| (20..=30).contains(share));
+    assert!(!is_even(&joined.ring) && is_even(&joined.virtual_ring), "{joined:?}");
+}
+
+#[test]
+fn a_reshard_between_old_masters_moves_keys_and_a_failover_moves_none() {
+    let join = [
+        "$ add node 7006",
+        "$ redis-cli --cluster add-node 127.0.0.1:7006 127.0.0.1:7000",
+        "$ run 3s",
+    ];
+    let reshard = "$ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
+                   --cluster-to <id 7001> --cluster-slots 1000 --cluster-yes";
+    let failover = ["$ run 1s", "$ kill 7001", "$ run until 7004 is master"];
+    let placement = placement_after(&[&join[..], &[reshard], &failover].concat());
+    assert_eq!(placement.masters, [7000, 7004, 7002, 7006]);
+    let is_resharded = |name: &str| hashslot_base::slot_of_key(name.as_bytes()).number() < 1_000;
+    assert!(placement.slots.iter().all(|key| key.has_moved == is_resharded(&key.name)));
+    assert!(moved(&placement)[3] > 0);
+    assert_eq!(moved(&placement_after(&[reshard, join[0], join[1], join[2]]))[3], 0);
+}
+
+#[test]
+fn many_keys_have_no_placement() {
+    assert_eq!(after(&["$ workload 500/s keys 1000", "$ run 1s"]).placement, None);
+}
