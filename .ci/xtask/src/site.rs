@@ -20,10 +20,28 @@ const BUILD_MARKER: &str = "BUILD_OF_THE_SITE";
 /// Replaced by the URLs of the lessons.
 const LESSONS_MARKER: &str = "LESSONS_OF_THE_SITE";
 /// The parts of `lab.css`, in cascade order.
-const STYLE_SHEETS: [&str; 20] = [
-    "tokens", "base", "layout", "lesson", "stage", "picture", "timeline", "says", "dock",
-    "terminal", "sheet", "sandbox", "level", "doctor", "incident", "editor", "class", "course",
-    "print", "study",
+const STYLE_SHEETS: [&str; 21] = [
+    "tokens",
+    "base",
+    "layout",
+    "lesson",
+    "stage",
+    "picture",
+    "timeline",
+    "says",
+    "dock",
+    "terminal",
+    "sheet",
+    "sandbox",
+    "level",
+    "doctor",
+    "incident",
+    "editor",
+    "class",
+    "course",
+    "print",
+    "study",
+    "placement",
 ];
 
 /// Text files by name.

@@ -132,7 +132,10 @@ fn step_layers(step: &Step) -> Vec<Layer> {
         Step::Work(WorkStep::Bandwidth { .. }) => vec![Layer::Replication],
         Step::Work(_) => vec![Layer::Disk],
         Step::Client { .. } => vec![Layer::Clients],
-        Step::Workload { .. } => vec![Layer::Clients, Layer::Keys],
+        Step::Workload { hot_percent: 0, from_replicas: false, .. } => {
+            vec![Layer::Clients, Layer::Keys]
+        }
+        Step::Workload { .. } => vec![Layer::Clients, Layer::Keys, Layer::Requests],
         Step::RunUntil { condition: Condition::Knows { .. }, .. } => vec![Layer::Messages],
         Step::Kill(_)
         | Step::Terminate(_)
@@ -182,6 +185,7 @@ mod tests {
     #[test]
     fn layers_are_inferred_from_the_steps() {
         assert_eq!(layers("", "> SET memory save"), ["keys", "clients"]);
+        assert_eq!(layers("", "$ workload 5/s hot 50%"), ["keys", "clients", "requests"]);
         assert_eq!(layers("", "$ kill 7001"), ["messages", "opinions"]);
         assert_eq!(layers("", "$ config 7000 maxmemory 1mb"), ["memory"]);
         assert_eq!(layers("", "7000> config set APPENDONLY no"), ["clients", "disk"]);

@@ -23,6 +23,7 @@ mod network;
 mod node_drag;
 mod offers;
 mod picture;
+mod placement;
 mod repairs;
 mod role_items;
 mod routes;
@@ -67,6 +68,7 @@ use menus::{OpenMenu, focus_node};
 use node_drag::use_node_drag;
 use offers::Offers;
 use picture::Picture;
+use placement::PlacementPanel;
 use slot_drag::SlotDrag;
 use survival::{SurvivalPanel, use_survival};
 pub use text::Font;
@@ -249,6 +251,9 @@ pub fn StagePanel(props: &Props) -> Html {
                     seen_by={shown.stage.seen_by}>
                     { for repairs(!layout.is_narrow()) }
                 </Tools>
+            }
+            if layers.has(Layer::Placement) {
+                <PlacementPanel shown={shown.clone()} lesson={lesson.clone()} />
             }
             if let Some(which) = *open {
                 <OpenMenu {which} shown={shown.clone()} layout={layout.clone()}

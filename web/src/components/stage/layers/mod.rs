@@ -15,6 +15,7 @@ mod moves;
 mod opinions;
 mod real_node;
 mod replication;
+mod requests;
 mod slot_map;
 mod work;
 
@@ -81,9 +82,20 @@ impl Sources<'_> {
         rows.extend(keys::open_slots(scene));
         rows.extend(replication::state(self, node, scene));
         rows.extend(work::state(self, node, scene));
-        const ORDER: [Layer; 9] = {
+        const ORDER: [Layer; 10] = {
             use Layer::*;
-            [Machines, Opinions, Messages, Clients, Memory, Keys, Channels, Replication, Disk]
+            [
+                Machines,
+                Opinions,
+                Messages,
+                Requests,
+                Clients,
+                Memory,
+                Keys,
+                Channels,
+                Replication,
+                Disk,
+            ]
         };
         for layer in ORDER.into_iter().filter(|&layer| self.layers.has(layer)) {
             rows.extend(match layer {
@@ -96,6 +108,8 @@ impl Sources<'_> {
                 Layer::Memory => memory::rows(self, node, scene),
                 Layer::Machines => machines::rows(self, node),
                 Layer::Channels => channels::rows(node, scene),
+                Layer::Requests => requests::rows(scene),
+                Layer::Placement => Vec::new(),
             });
         }
         rows
