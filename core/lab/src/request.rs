@@ -25,7 +25,7 @@ pub struct Request {
 pub enum RequestKind {
     /// Returns the hashslot version.
     Version,
-    /// Lists the built-in lessons, and then the built-in incidents.
+    /// Lists the built-in lessons, levels and incidents, in this order.
     Lessons,
     /// Opens a built-in lesson by id.
     Open { lesson: String },

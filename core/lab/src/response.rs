@@ -111,6 +111,9 @@ pub struct LessonInfo {
     /// Whether it is an incident, and so in no chapter of the course.
     #[serde(default)]
     pub is_incident: bool,
+    /// Whether it is a level, and so in no chapter of the course.
+    #[serde(default)]
+    pub is_level: bool,
 }
 
 /// One link of a causal chain, described for display.
