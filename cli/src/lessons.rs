@@ -27,7 +27,7 @@ pub struct LessonSource {
     pub path: Option<PathBuf>,
 }
 
-/// Returns all built-in lessons and incidents.
+/// Returns all built-in lessons, levels and incidents.
 pub fn built_in() -> Vec<LessonSource> {
     BuiltinLesson::all().map(from_built_in).collect()
 }

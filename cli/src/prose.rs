@@ -204,11 +204,7 @@ fn add_inlines(inlines: &[Inline], style: Style, terminal: &Terminal, words: &mu
                 add_inlines(inlines, style, terminal, words);
                 match BuiltinLesson::linked(to) {
                     Some(lesson) => {
-                        let name = match lesson.is_incident() {
-                            true => lesson.id.to_owned(),
-                            false => lesson.number().to_string(),
-                        };
-                        add_text(&format!(" (hashslot run {name})"), Style::Dim, words);
+                        add_text(&format!(" (hashslot run {})", lesson.id), Style::Dim, words);
                     }
                     None if to.is_empty() => {}
                     None => add_text(&format!(" <{to}>"), Style::Dim, words),

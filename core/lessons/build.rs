@@ -1,5 +1,5 @@
-//! Generates the tables of lesson texts: `current.rs`, `incidents.rs` and `released.rs` in
-//! `OUT_DIR`.
+//! Generates the tables of lesson texts: `current.rs`, `levels.rs`, `incidents.rs` and
+//! `released.rs` in `OUT_DIR`.
 //!
 //! In the repository the lessons are in `docs/lessons` and `tests/released`. A packaged crate
 //! can hold only its own folder, so `texts` has symlinks to them, unless git creates none.
@@ -21,14 +21,15 @@ fn main() -> io::Result<()> {
     let tables = if is_empty { Default::default() } else { read_tables()? };
 
     let out = PathBuf::from(variable("OUT_DIR"));
-    for (name, lessons) in ["current.rs", "incidents.rs", "released.rs"].into_iter().zip(tables) {
+    let names = ["current.rs", "levels.rs", "incidents.rs", "released.rs"];
+    for (name, lessons) in names.into_iter().zip(tables) {
         let row = |lesson: &LessonFile| row(lesson, if is_wasm { "" } else { &lesson.source });
         fs::write(out.join(name), format!("&[{}]", lessons.iter().map(row).collect::<String>()))?;
     }
     Ok(())
 }
 
-fn read_tables() -> io::Result<[Vec<LessonFile>; 3]> {
+fn read_tables() -> io::Result<[Vec<LessonFile>; 4]> {
     let here = PathBuf::from(variable("CARGO_MANIFEST_DIR"));
     let packaged = here.join("texts");
     let root = if packaged.join("docs/lessons").is_dir() { packaged } else { here.join("../..") };

@@ -7,7 +7,8 @@ use std::{fs, io};
 use hashslot_base::Digest;
 
 /// The folders below the root that hold lessons, current or released.
-pub const FOLDERS: [&str; 3] = ["docs/lessons/en", "docs/lessons/incidents", "tests/released"];
+pub const FOLDERS: [&str; 4] =
+    ["docs/lessons/en", "docs/lessons/levels", "docs/lessons/incidents", "tests/released"];
 
 /// One version of a lesson.
 pub struct LessonFile {
@@ -18,27 +19,28 @@ pub struct LessonFile {
     pub source: String,
 }
 
-/// The current lessons, the current incidents, and the released texts that differ from them.
-pub fn scan(root: &Path) -> io::Result<[Vec<LessonFile>; 3]> {
-    let [lessons, incidents, releases] = FOLDERS.map(|folder| root.join(folder));
+/// The current lessons, levels and incidents, and the released texts that differ from them.
+pub fn scan(root: &Path) -> io::Result<[Vec<LessonFile>; 4]> {
+    let [lessons, levels, incidents, releases] = FOLDERS.map(|folder| root.join(folder));
     let lessons = read_folder(&lessons, "")?;
+    let levels = read_folder(&levels, "level-")?;
     let incidents = read_folder(&incidents, "incident-")?;
     let mut released: Vec<LessonFile> = Vec::new();
     for release in entries(&releases)? {
-        for (folder, kind) in [("lessons", ""), ("incidents", "incident-")] {
+        for (folder, kind) in [("lessons", ""), ("levels", "level-"), ("incidents", "incident-")] {
             let folder = release.join(folder);
             if !folder.is_dir() {
                 continue;
             }
             for lesson in read_folder(&folder, &format!("{}-{kind}", name_of(&release)))? {
-                let mut known = lessons.iter().chain(&incidents).chain(&released);
+                let mut known = lessons.iter().chain(&levels).chain(&incidents).chain(&released);
                 if !known.any(|known| known.source == lesson.source) {
                     released.push(lesson);
                 }
             }
         }
     }
-    Ok([lessons, incidents, released])
+    Ok([lessons, levels, incidents, released])
 }
 
 impl LessonFile {

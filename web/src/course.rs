@@ -1,8 +1,9 @@
-//! The course's lesson list: the built-in lessons, or those of a teacher's folder.
+//! The course's lesson list: the built-in levels, lessons and incidents, or the lessons of a
+//! teacher's folder.
 
 use std::rc::Rc;
 
-use hashslot_core::lab::course_order;
+use hashslot_core::lab::{BuiltinLesson, course_order};
 use serde::Deserialize;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -10,7 +11,16 @@ use yew::prelude::*;
 use crate::lab::LessonInfo;
 use crate::texts;
 
-/// A lesson of the course.
+/// The part of the course that an entry belongs to. A teacher's course has only lessons.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Part {
+    Level,
+    #[default]
+    Lesson,
+    Incident,
+}
+
+/// A level, lesson or incident of the course.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Entry {
     /// The storage key of the lesson's progress.
@@ -23,6 +33,8 @@ pub struct Entry {
     pub title: String,
     pub about: String,
     pub minutes: u32,
+    #[serde(skip)]
+    pub part: Part,
 }
 
 #[derive(Deserialize)]
@@ -46,22 +58,72 @@ pub fn use_course(built_in: &Rc<Vec<LessonInfo>>) -> Rc<Vec<Entry>> {
     use_effect_with((), move |()| {
         spawn_local(async move { setter.set(Rc::new(load().await)) });
     });
-    let built_in = use_memo(built_in.clone(), |lessons| {
-        let entry = |lesson: &LessonInfo| Entry {
-            key: lesson.id.clone(),
-            former_key: None,
-            address: format!("lesson={}", lesson.id),
-            title: lesson.title.clone(),
-            about: lesson.about.clone(),
-            minutes: lesson.minutes,
-        };
-        course_order().filter_map(|id| lessons.iter().find(|it| it.id == id)).map(entry).collect()
-    });
+    let built_in = use_memo(built_in.clone(), |all| entries(all));
     if own.is_empty() { built_in } else { (*own).clone() }
 }
 
-/// The lesson after the open one. A variant has a key of its own, so the title counts too.
+/// The built-in course: the levels, the lessons by chapter, and the incidents.
+fn entries(all: &[LessonInfo]) -> Vec<Entry> {
+    let entry = |lesson: &LessonInfo, part: Part| Entry {
+        key: lesson.id.clone(),
+        former_key: None,
+        address: format!("lesson={}", lesson.id),
+        title: lesson.title.clone(),
+        about: lesson.about.clone(),
+        minutes: lesson.minutes,
+        part,
+    };
+    let levels = all.iter().filter(|info| info.is_level).map(|info| entry(info, Part::Level));
+    let lessons = course_order().filter_map(|id| all.iter().find(|info| info.id == id));
+    let incidents = all.iter().filter(|info| info.is_incident);
+    levels
+        .chain(lessons.map(|info| entry(info, Part::Lesson)))
+        .chain(incidents.map(|info| entry(info, Part::Incident)))
+        .collect()
+}
+
+/// The entries of one part, in order.
+pub fn part(course: &[Entry], part: Part) -> impl Iterator<Item = &Entry> {
+    course.iter().filter(move |entry| entry.part == part)
+}
+
+/// The id of level 1, with which a newcomer starts.
+pub fn first_level() -> &'static str {
+    BuiltinLesson::all().find(|builtin| builtin.is_level()).expect("levels are built in").id
+}
+
+/// The entry after the open one; the last level leads to the first incident. A variant has a key
+/// of its own, so the title counts too.
 pub fn next<'a>(course: &'a [Entry], key: &str, title: &str) -> Option<&'a Entry> {
     let by_key = course.iter().position(|entry| entry.key == key);
-    course.get(by_key.or_else(|| course.iter().position(|entry| entry.title == title))? + 1)
+    let at = by_key.or_else(|| course.iter().position(|entry| entry.title == title))?;
+    let open = course[at].part;
+    let later = &course[at + 1..];
+    part(later, open).next().or_else(|| part(later, Part::Incident).find(|_| open == Part::Level))
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LEVELS};
+
+    use super::*;
+
+    fn after(key: &str) -> Option<String> {
+        let all: Vec<_> = BuiltinLesson::all().map(BuiltinLesson::describe).collect();
+        next(&entries(&all), key, "").map(|entry| entry.key.clone())
+    }
+
+    #[test]
+    fn next_follows_the_levels_to_the_first_incident() {
+        let followers = BUILTIN_LEVELS[1..].iter().chain(BUILTIN_INCIDENTS);
+        for (level, follower) in BUILTIN_LEVELS.iter().zip(followers) {
+            assert_eq!(after(level.id).as_deref(), Some(follower.id));
+        }
+    }
+
+    #[test]
+    fn next_follows_the_chapters_to_their_end() {
+        assert_eq!(after("from-outside").as_deref(), Some("replication"));
+        assert_eq!(after(course_order().last().unwrap()), None);
+    }
 }

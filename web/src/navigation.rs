@@ -8,7 +8,6 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use hashslot_core::lab::FIRST_LESSON;
 use hashslot_core::lab::sandbox::{SANDBOX_KEY, Sandbox};
 use hashslot_core::lesson::Block;
 use wasm_bindgen_futures::spawn_local;
@@ -73,7 +72,7 @@ fn open_request(fragment: &str) -> RequestKind {
         return RequestKind::OpenSandbox(Sandbox::default());
     }
     RequestKind::Open {
-        lesson: fragment.strip_prefix("lesson=").unwrap_or(FIRST_LESSON).to_owned(),
+        lesson: fragment.strip_prefix("lesson=").unwrap_or(course::first_level()).to_owned(),
     }
 }
 
@@ -118,7 +117,7 @@ fn open_fragment(fragment: &str, client: &LabClient) {
             }
         },
         _ if fragment.is_empty() => {
-            let last = storage::last_lesson().unwrap_or_else(|| FIRST_LESSON.to_owned());
+            let last = storage::last_lesson().unwrap_or_else(|| course::first_level().to_owned());
             open_lesson(&last, client);
         }
         _ => {

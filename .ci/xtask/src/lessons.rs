@@ -10,8 +10,8 @@ pub use scan::LessonFile;
 
 /// All versions of the built-in lessons.
 pub struct Lessons {
-    /// The current lessons, the current incidents, and earlier versions.
-    tables: [Vec<LessonFile>; 3],
+    /// The current lessons, levels and incidents, and earlier versions.
+    tables: [Vec<LessonFile>; 4],
 }
 
 impl Lessons {
@@ -21,13 +21,18 @@ impl Lessons {
 
     /// Drops the earlier versions, so that stored progress resumes in the current text.
     pub fn without_released(mut self) -> Lessons {
-        self.tables[2].clear();
+        self.tables[3].clear();
         self
     }
 
-    /// The current lessons, without incidents.
+    /// The current lessons, without levels and incidents.
     pub fn current(&self) -> &[LessonFile] {
         &self.tables[0]
+    }
+
+    /// The current levels, in order.
+    pub fn levels(&self) -> &[LessonFile] {
+        &self.tables[1]
     }
 
     pub fn all(&self) -> impl Iterator<Item = &LessonFile> {

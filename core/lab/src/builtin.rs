@@ -11,7 +11,7 @@ use std::borrow::Cow;
 use std::sync::LazyLock;
 
 use hashslot_base::Digest;
-use hashslot_lessons::{CURRENT, Catalogue, INCIDENTS, Text};
+use hashslot_lessons::{CURRENT, Catalogue, INCIDENTS, LEVELS, Text};
 
 use crate::lesson::FrontMatter;
 use crate::response::LessonInfo;
@@ -38,18 +38,27 @@ pub type Fetch = fn(&str) -> Option<String>;
 /// The current built-in lessons, sorted by number.
 pub const BUILTIN_LESSONS: &[BuiltinLesson] = &index::<{ CURRENT.len() }>(CURRENT);
 
+/// The built-in levels, in the order of play. They are opened like lessons, but are in no chapter.
+pub const BUILTIN_LEVELS: &[BuiltinLesson] = &index::<{ LEVELS.len() }>(LEVELS);
+
 /// The built-in incidents, easiest first. They are opened like lessons, but are in no chapter.
 pub const BUILTIN_INCIDENTS: &[BuiltinLesson] = &index::<{ INCIDENTS.len() }>(INCIDENTS);
 
 /// The catalogue in use. The web app installs its own, and has none in the constants above.
 static INDEX: LazyLock<Index> = LazyLock::new(|| {
-    let Catalogue { lessons, incidents, released } = Catalogue::get();
+    let Catalogue { lessons, levels, incidents, released } = Catalogue::get();
     let convert = |texts: &[Text]| texts.iter().map(from_text).collect();
-    Index { lessons: convert(lessons), incidents: convert(incidents), released: convert(released) }
+    Index {
+        lessons: convert(lessons),
+        levels: convert(levels),
+        incidents: convert(incidents),
+        released: convert(released),
+    }
 });
 
 struct Index {
     lessons: Vec<BuiltinLesson>,
+    levels: Vec<BuiltinLesson>,
     incidents: Vec<BuiltinLesson>,
     /// Previously released versions that differ from the current ones.
     released: Vec<BuiltinLesson>,
@@ -73,7 +82,7 @@ const fn from_text(text: &Text) -> BuiltinLesson {
     BuiltinLesson { id, file, source, front, sum, path }
 }
 
-/// The ids of the current lessons, without incidents.
+/// The ids of the current lessons, without levels and incidents.
 pub(super) fn lesson_ids() -> Vec<&'static str> {
     INDEX.lessons.iter().map(|builtin| builtin.id).collect()
 }
@@ -93,15 +102,20 @@ fn checksum(text: &str) -> String {
 }
 
 impl BuiltinLesson {
-    /// Iterates over the current lessons, and then the incidents.
+    /// Iterates over the current lessons, then the levels, and then the incidents.
     pub fn all() -> impl Iterator<Item = &'static BuiltinLesson> {
-        INDEX.lessons.iter().chain(&INDEX.incidents)
+        INDEX.lessons.iter().chain(&INDEX.levels).chain(&INDEX.incidents)
     }
 
-    /// Finds a lesson by id, file name or number (`8`, `08`), or an incident by id or file name.
+    /// Finds a lesson by id, file name or number (`8`, `08`), a level by id, file name or
+    /// `level-1`, or an incident by id or file name.
     pub fn find(name: &str) -> Option<&'static BuiltinLesson> {
         BuiltinLesson::all().find(|builtin| {
-            let number = name.parse::<u16>().ok().filter(|_| !builtin.is_incident());
+            let digits = match builtin.is_level() {
+                true => name.strip_prefix("level-"),
+                false => Some(name).filter(|_| !builtin.is_incident()),
+            };
+            let number = digits.and_then(|digits| digits.parse::<u16>().ok());
             builtin.id == name || builtin.file == name || number == Some(builtin.number())
         })
     }
@@ -114,6 +128,11 @@ impl BuiltinLesson {
         let file = path.rsplit('/').next().filter(|_| !is_elsewhere)?;
         BuiltinLesson::all()
             .find(|builtin| builtin.file == file || file.strip_suffix(".md") == Some(builtin.id))
+    }
+
+    /// Whether this is one of the built-in levels.
+    pub fn is_level(&self) -> bool {
+        INDEX.levels.iter().any(|level| level.id == self.id)
     }
 
     /// Whether this is one of the built-in incidents.
@@ -150,6 +169,7 @@ impl BuiltinLesson {
             about: front.about,
             minutes: front.minutes,
             is_incident: self.is_incident(),
+            is_level: self.is_level(),
         }
     }
 }
@@ -169,6 +189,21 @@ mod tests {
             assert_eq!(found(builtin.file), Some(builtin.id));
         }
         assert!(BuiltinLesson::find("").is_none());
+    }
+
+    #[test]
+    fn a_level_is_found_by_id_file_and_prefixed_number() {
+        assert!(!BUILTIN_LEVELS.is_empty());
+        for (level, number) in BUILTIN_LEVELS.iter().zip(1..) {
+            for name in [level.id, level.file, &format!("level-{number}")] {
+                assert_eq!(BuiltinLesson::find(name).map(|found| found.id), Some(level.id));
+            }
+            let linked = BuiltinLesson::linked(&format!("../levels/{}", level.file));
+            assert_eq!(linked.map(|found| found.id), Some(level.id));
+            assert!(level.describe().is_level && !level.is_incident());
+            assert!(!BuiltinLesson::find(&number.to_string()).unwrap().is_level());
+        }
+        assert!(BuiltinLesson::find("level-0").is_none());
     }
 
     #[test]

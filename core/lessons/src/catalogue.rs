@@ -5,7 +5,7 @@
 
 use std::sync::OnceLock;
 
-use crate::{CURRENT, INCIDENTS, RELEASED, Text};
+use crate::{CURRENT, INCIDENTS, LEVELS, RELEASED, Text};
 
 /// Terminators of the encoding: the ASCII group, record and unit separators.
 const TABLE_END: char = '\x1d';
@@ -19,6 +19,8 @@ static IN_USE: OnceLock<Catalogue> = OnceLock::new();
 pub struct Catalogue {
     /// The current lessons, sorted by number.
     pub lessons: &'static [Text],
+    /// The current levels, sorted by number.
+    pub levels: &'static [Text],
     /// The current incidents, sorted by number.
     pub incidents: &'static [Text],
     /// The released versions that differ from the current ones.
@@ -30,6 +32,7 @@ impl Catalogue {
     pub fn get() -> Catalogue {
         *IN_USE.get_or_init(|| Catalogue {
             lessons: CURRENT,
+            levels: LEVELS,
             incidents: INCIDENTS,
             released: RELEASED,
         })
@@ -40,12 +43,17 @@ impl Catalogue {
         assert!(IN_USE.set(self).is_ok(), "the catalogue is installed before its first use");
     }
 
-    /// Decodes three tables of rows with the fields id, file, front, sum and path; `None` if the
+    /// Decodes four tables of rows with the fields id, file, front, sum and path; `None` if the
     /// text has another shape. The tables are leaked.
     pub fn decode(encoded: &'static str) -> Option<Catalogue> {
         let tables: Vec<_> = encoded.split_terminator(TABLE_END).map(decode_table).collect();
-        let [lessons, incidents, released] = tables.try_into().ok()?;
-        Some(Catalogue { lessons: lessons?, incidents: incidents?, released: released? })
+        let [lessons, levels, incidents, released] = tables.try_into().ok()?;
+        Some(Catalogue {
+            lessons: lessons?,
+            levels: levels?,
+            incidents: incidents?,
+            released: released?,
+        })
     }
 }
 
@@ -64,13 +72,14 @@ mod tests {
 
     #[test]
     fn tables_may_be_empty_but_not_missing() {
-        let encoded = "a\x1f01-a.md\x1f---\n\x1f1234\x1f01-a.md?1234\x1f\x1e\x1d\x1d\x1d";
+        let encoded = "a\x1f01-a.md\x1f---\n\x1f1234\x1f01-a.md?1234\x1f\x1e\x1d\x1d\x1d\x1d";
         let catalogue = Catalogue::decode(encoded).unwrap();
         let [lesson] = catalogue.lessons else { panic!("{catalogue:?}") };
         assert_eq!((lesson.id, lesson.front, lesson.path), ("a", "---\n", "01-a.md?1234"));
+        assert!(catalogue.levels.is_empty());
         assert!(catalogue.incidents.is_empty() && catalogue.released.is_empty());
 
-        assert!(Catalogue::decode("\x1d\x1d").is_none());
-        assert!(Catalogue::decode("a\x1f\x1e\x1d\x1d\x1d").is_none());
+        assert!(Catalogue::decode("\x1d\x1d\x1d").is_none());
+        assert!(Catalogue::decode("a\x1f\x1e\x1d\x1d\x1d\x1d").is_none());
     }
 }

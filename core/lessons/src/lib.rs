@@ -30,6 +30,9 @@ pub struct Text {
 /// The current lessons, sorted by number.
 pub const CURRENT: &[Text] = include!(concat!(env!("OUT_DIR"), "/current.rs"));
 
+/// The current levels, sorted by number.
+pub const LEVELS: &[Text] = include!(concat!(env!("OUT_DIR"), "/levels.rs"));
+
 /// The current incidents, sorted by number.
 pub const INCIDENTS: &[Text] = include!(concat!(env!("OUT_DIR"), "/incidents.rs"));
 

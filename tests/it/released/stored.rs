@@ -69,7 +69,8 @@ fn a_link_from_the_middle_of_a_block_opens_there_and_one_press_finishes_the_bloc
 /// Plays each text once, and not those that are still built in: other tests play these.
 #[test]
 fn a_stored_lesson_is_still_right() {
-    let lessons = ["lessons", "incidents", "findings"].map(|kind| stored(kind, "md")).concat();
+    let lessons =
+        ["lessons", "levels", "incidents", "findings"].map(|kind| stored(kind, "md")).concat();
     assert!(lessons.len() >= 87, "{} lessons", lessons.len());
     let mut played: BTreeSet<String> =
         BuiltinLesson::all().map(|builtin| builtin.source.to_owned()).collect();

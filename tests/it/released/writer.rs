@@ -9,8 +9,8 @@ use hashslot_core::lab::hand_in::HandIn;
 use hashslot_core::lab::incident::IncidentRequest;
 use hashslot_core::lab::sandbox::{Sandbox, Shape};
 use hashslot_core::lab::{
-    BUILTIN_INCIDENTS, BUILTIN_LESSONS, BuiltinLesson, LINK_LEAD, Pause, RequestKind, ResponseKind,
-    paste_link,
+    BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, LINK_LEAD, Pause,
+    RequestKind, ResponseKind, paste_link,
 };
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_core::{SimDuration, Version};
@@ -36,6 +36,9 @@ fn what_this_version_stores_opens_again() {
     labs.truncate(2);
     let incidents = BUILTIN_INCIDENTS.iter().take(count).map(|builtin| writer.incident(builtin));
     labs.push(incidents.collect::<Vec<_>>().remove(0));
+    for level in BUILTIN_LEVELS.iter().take(count) {
+        writer.store("levels", level.file, level.source);
+    }
     writer.store("results", "bob.lab", &format!("{}\n", labs[0]));
     writer.store("results", "course.lab", &HandIn { student: "Zo\u{eb}".into(), labs }.write());
     writer.own_labs();

@@ -27,7 +27,7 @@ pub fn Course(props: &Props) -> Html {
         move |_: MouseEvent| {
             let known = storage::clear_progress(lessons.iter().map(|lesson| lesson.id.as_str()));
             forgotten.set(Some(Rc::new(known)));
-            if let Some(first) = lessons.first() {
+            if let Some(first) = lessons.iter().find(|lesson| lesson.is_level) {
                 navigate(&format!("lesson={}", first.id), &client);
             }
         }
@@ -45,8 +45,8 @@ pub fn Course(props: &Props) -> Html {
         <SheetPanel id="course-sheet" title="Start the course again">
             if forgotten.is_none() {
                 <p>
-                    { "This forgets your place in every lesson of the course. Lessons of your own \
-                       stay as they are." }
+                    { "This forgets your place in every level and lesson of the course. Lessons \
+                       of your own stay as they are." }
                 </p>
                 <p class="buttons">
                     <button id="begin-course" class="primary" type="button" onclick={on_begin}>
@@ -55,7 +55,7 @@ pub fn Course(props: &Props) -> Html {
                     <button type="button" onclick={on_close}>{ "Change nothing" }</button>
                 </p>
             } else {
-                <p role="status">{ "The course starts again with its first lesson." }</p>
+                <p role="status">{ "The course starts again with level 1." }</p>
                 <p class="buttons">
                     <button class="primary" type="button" onclick={on_close}>{ "Start" }</button>
                     <button id="undo-course" type="button" onclick={on_undo}>{ "Undo" }</button>

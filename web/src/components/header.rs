@@ -4,7 +4,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::lab::FIRST_LESSON;
 use hashslot_core::lab::sandbox::SANDBOX_KEY;
 use hashslot_core::lesson::{Block, Node};
 use hashslot_core::node::Version;
@@ -17,7 +16,7 @@ use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::class::{ClassTools, use_mode};
 use crate::cluster_switch::{ServerMode, World, Worlds};
-use crate::course::Entry;
+use crate::course::{self, Entry, Part};
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival, Sheet, Tab};
@@ -52,27 +51,38 @@ pub fn Header(props: &Props) -> Html {
     let lesson = props.lesson.as_ref().filter(|_| props.worlds.shown == World::Page);
     let title = lesson.map(|lesson| lesson.front.title.clone());
     let title = title.or(props.tool.map(str::to_owned));
+    let levels: Vec<&Entry> = course::part(&props.course, Part::Level).collect();
+    let is_open = |level: &&Entry| props.open.as_deref() == Some(&level.key);
+    let level = lesson.and_then(|_| levels.iter().position(is_open));
+    let place = match level {
+        Some(at) => format!("Level {} of {}", at + 1, levels.len()),
+        None => "Course".to_owned(),
+    };
+    let bar = lesson.zip(props.block).map(|(lesson, block)| match level {
+        Some(at) => level_progress(&levels, at, block >= lesson.blocks.len()),
+        None => progress(lesson, block),
+    });
+    let is_sandbox =
+        props.open.as_deref() == Some(SANDBOX_KEY) && props.worlds.shown == World::Page;
     html! {
-        <header class="top">
+        <header class={classes!("top", level.map(|_| "of-level"))}>
             <h1 class="brand logo"><i /><i /><i /><span>{ "hashslot" }</span></h1>
             if props.worlds.offer == ServerMode::Cluster {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
             <p class="title">
-                <a class="to-course" href="lessons.html">{ "Course" }</a>
+                <a class="to-course" href="lessons.html">{ place }</a>
                 <span class="lesson-title">{ title }</span>
             </p>
-            <div class="progress-bar">
-                { for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }
-            </div>
+            <div class="progress-bar">{ for bar }</div>
             if is_in_class { <ClassTools /> }
             if props.is_writing { <a class="to-drafts" href="#write">{ "Your drafts" }</a> }
             <div class="tools" hidden={is_in_class}>
-                if props.open.as_deref() != Some(SANDBOX_KEY) || props.worlds.shown != World::Page {
+                if level.is_none() && !is_sandbox {
                     <a class="to-sandbox" href="#sandbox">{ "Sandbox" }</a>
                 }
-                // Experiments use terms that the first lesson has yet to introduce.
-                if lesson.is_none() || props.open.as_deref() != Some(FIRST_LESSON) {
+                // Experiments use terms that the levels have yet to introduce.
+                if level.is_none() {
                     { study_button(&client, props.elapsed.unwrap_or(SimDuration::ZERO)) }
                 }
                 { tool(&client, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
@@ -83,6 +93,25 @@ pub fn Header(props: &Props) -> Html {
                 worlds={props.worlds.clone()} is_in_tool={props.tool.is_some()}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
+    }
+}
+
+fn is_finished(key: &str) -> bool {
+    Progress::of(key).is_some_and(|progress| progress.is_done) || is_finished_on_platform(key)
+}
+
+/// Renders one segment per level. `is_over` covers the open level until its win is stored.
+fn level_progress(levels: &[&Entry], open: usize, is_over: bool) -> Html {
+    let is_won = |(at, level): (usize, &&Entry)| (at == open && is_over) || is_finished(&level.key);
+    let wins: Vec<bool> = levels.iter().enumerate().map(is_won).collect();
+    let won = wins.iter().filter(|is_won| **is_won).count();
+    let segment = |(at, is_won): (usize, &bool)| {
+        html! { <i class={classes!(is_won.then_some("done"), (at == open).then_some("here"))} /> }
+    };
+    html! {
+        <span class="part" role="img" aria-label={format!("{won} of {} levels won", wins.len())}>
+            { for wins.iter().enumerate().map(segment) }
+        </span>
     }
 }
 
@@ -143,10 +172,8 @@ fn Menu(props: &MenuProps) -> Html {
     let on_toggle = move |_: Event| look.force_update();
     let entry = |key: &str, address: &str, title: &str, minutes: Option<u32>, about: &str| {
         let is_open = (Some(key) == props.open.as_deref()).then_some("page");
-        let progress = Progress::of(key);
-        let is_done = progress.as_ref().is_some_and(|it| it.is_done);
-        let state = match (progress, minutes) {
-            _ if is_done || is_finished_on_platform(key) => "done \u{2713}".to_owned(),
+        let state = match (Progress::of(key), minutes) {
+            _ if is_finished(key) => "done \u{2713}".to_owned(),
             (None, Some(minutes)) => format!("{minutes} min"),
             (Some(_), _) | (None, None) => "started".to_owned(),
         };
@@ -155,14 +182,16 @@ fn Menu(props: &MenuProps) -> Html {
                 <a href={format!("#{address}")} aria-current={is_open}>
                     <strong>{ title }</strong>
                     <span class="minutes">{ state }</span>
-                    <span class="about">{ about }</span>
+                    if !about.is_empty() { <span class="about">{ about }</span> }
                 </a>
             </li>
         }
     };
-    let builtin = props
-        .course
-        .iter()
+    let levels = course::part(&props.course, Part::Level).zip(1..).map(|(level, number)| {
+        let title = format!("{number}. {}", level.title);
+        entry(&level.key, &level.address, &title, Some(level.minutes), "")
+    });
+    let builtin = course::part(&props.course, Part::Lesson)
         .map(|it| entry(&it.key, &it.address, &it.title, Some(it.minutes), &it.about));
     let own = own_lessons();
     let own = own.iter().filter(|(key, _)| props.course.iter().all(|it| it.key != *key));
@@ -176,6 +205,7 @@ fn Menu(props: &MenuProps) -> Html {
         <details class="menu" id="lessons" ontoggle={on_toggle}>
             <summary aria-label="Menu" title="Menu">{ "\u{22ef}" }</summary>
             <ul class="panel">
+                { for levels }
                 <li class="beginnings">
                     { tool(&client, "details", "Details", Action::OpenTab(Some(Tab::Events))) }
                     { tool(&client, "keys", "Settings and keys",
@@ -201,12 +231,6 @@ fn Menu(props: &MenuProps) -> Html {
                         <span class="about">{ "Paste the output of a real cluster" }</span>
                     </a>
                 </li>
-                <li>
-                    <a href="#write" onclick={|_| { close_menu(); }}>
-                        <strong>{ "Write a lesson" }</strong>
-                        <span class="about">{ "For teachers: the editor and your drafts" }</span>
-                    </a>
-                </li>
                 { for builtin }
                 { for own }
                 <li>
@@ -217,6 +241,12 @@ fn Menu(props: &MenuProps) -> Html {
                     </label>
                 </li>
                 if is_lesson { { restart_items(props) } }
+                <li>
+                    <a href="#write" onclick={|_| { close_menu(); }}>
+                        <strong>{ "Write a lesson" }</strong>
+                        <span class="about">{ "For teachers: the editor and your drafts" }</span>
+                    </a>
+                </li>
                 <li class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
                     { props.engine.as_ref()
                         .map_or("starting ...".to_owned(), |it| format!("engine {it}")) }

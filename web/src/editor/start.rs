@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::hooks::use_dropped_lessons;
 use super::{address_of, button, complain, copy_open_lesson, create, drafts, open_file};
 use crate::components::selected_value;
-use crate::course::use_course;
+use crate::course::{Part, use_course};
 use crate::lab::{LessonInfo, RequestKind, ResponseKind};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::navigation::file_of_fragment;
@@ -21,7 +21,7 @@ const NOT_LOADED: &str = "This could not be loaded. Reload the page, and try aga
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The built-in lessons and incidents.
+    /// The built-in lessons, levels and incidents.
     pub lessons: Rc<Vec<LessonInfo>>,
 }
 
@@ -55,7 +55,8 @@ pub fn StartPage(props: &Props) -> Html {
     };
     let incidents = props.lessons.iter().filter(|it| it.is_incident);
     let incidents = incidents.map(|it| (format!("lesson={}", it.id), &it.title));
-    let lessons = course.iter().map(|it| (it.address.clone(), &it.title));
+    let lessons = course.iter().filter(|entry| entry.part != Part::Incident);
+    let lessons = lessons.map(|it| (it.address.clone(), &it.title));
     html! {
         <main class="lesson editor-start" aria-label="Write a lesson">
             <h2>{ "Write a lesson" }</h2>
