@@ -20,7 +20,8 @@ use crate::playback::Control;
 const COMMAND_MS: u32 = 600;
 const EVENT_MS: u32 = 900;
 const DECISION_MS: u32 = 1_500;
-/// For how long a frame of a reshard in a level is shown, in ms.
+/// For how long a level shows an event, and a frame of a reshard, in ms.
+const LEVEL_EVENT_MS: u32 = 1_150;
 const FRAME_MS: u32 = 100;
 /// The update interval of constant-speed playback, in ms.
 const TICK_MS: u32 = 100;
@@ -94,6 +95,7 @@ fn dwell_ms(shown: &ViewState) -> u32 {
     let position = shown.now.as_ref().map(|entry| entry.position);
     match shown.scene.messages.last().map(|message| message.kind) {
         _ if shown.level.as_ref().is_some_and(|level| level.moved_keys.is_some()) => FRAME_MS,
+        kind if shown.level.is_some() && kind != Some(MessageKind::Command) => LEVEL_EVENT_MS,
         Some(MessageKind::Vote | MessageKind::Redirect | MessageKind::Error) => DECISION_MS,
         _ if shown.marks.iter().any(|mark| Some(mark.position) == position) => DECISION_MS,
         Some(MessageKind::Command) => COMMAND_MS,

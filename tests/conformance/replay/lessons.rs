@@ -14,7 +14,7 @@ use std::time::Instant;
 use hashslot::parallel;
 use hashslot::real::{ServerBinary, TargetKind};
 use hashslot_core::Version;
-use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson};
+use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson};
 use hashslot_core::lesson::FrontMatter;
 use hashslot_tests::binary;
 use hashslot_tests::live::engine::{docker, image};
@@ -99,6 +99,18 @@ fn shipped_lessons_are_equal_on_processes() {
 fn shipped_lessons_are_equal_in_containers() {
     let Some(_) = docker() else { return };
     assert_all_equal(&shipped_lessons(TargetKind::Docker), TargetKind::Docker);
+}
+
+/// Level 9 has a client beside a node, and level 11 a workload: real nodes have neither.
+#[test]
+fn the_solutions_of_levels_are_equal_on_processes() {
+    let Some(_) = program() else { return };
+    let wanted = std::env::var("SCRIPT").unwrap_or_default();
+    let levels = BUILTIN_LEVELS.iter().filter(|level| {
+        ![9, 11].contains(&level.number())
+            && wanted.split(',').any(|part| level.file.contains(part))
+    });
+    assert_all_equal(&levels.map(|level| level.id).collect::<Vec<_>>(), TargetKind::Processes);
 }
 
 /// These texts have no addresses of their own, unlike today's.

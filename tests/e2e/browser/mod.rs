@@ -21,6 +21,7 @@ mod installed;
 mod kept;
 mod layout;
 mod lesson;
+mod levels;
 mod machines;
 mod newcomer;
 mod pictures;

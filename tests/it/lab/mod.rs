@@ -5,6 +5,7 @@ mod faults;
 mod goals;
 mod hostile;
 mod lessons;
+mod levels;
 pub mod links;
 pub mod page;
 mod sandbox;

@@ -32,17 +32,16 @@ pub struct Props {
 #[component]
 pub fn LevelColumn(props: &Props) -> Html {
     let client = use_lab_client();
-    let is_student = matches!(use_mode(), Some(Mode::Following | Mode::OwnPace));
+    let mode = use_mode();
+    let is_student = matches!(mode, Some(Mode::Following | Mode::OwnPace));
     let Props { lesson, shown, .. } = props;
     let block = shown.level.as_ref().map_or(0, |level| level.block);
     // The number of hints that are shown, and the block that they belong to.
     let revealed = use_state(|| (0, 0));
     let hints = if revealed.1 == block { revealed.0 } else { 0 };
     let has_begun = !shown.lesson.verdicts.is_empty();
-    use_current_in_view(
-        (block, hints, shown.level.as_ref().and_then(|level| level.note)),
-        has_begun,
-    );
+    let note = shown.level.as_ref().and_then(|level| level.note);
+    use_current_in_view((block, hints, note), has_begun);
     let Some(level) = &shown.level else { return Html::default() };
 
     let is_item = |block: &Block| matches!(block, Block::Task(_) | Block::Quiz(_));
@@ -189,7 +188,7 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
         <>
             <p class="what">{ "Guess: " }{ inline_md(&quiz.question) }</p>
             if index == current {
-                <p class="controls">{ for quiz.options.iter().enumerate().map(option) }</p>
+                <p class="choices">{ for quiz.options.iter().enumerate().map(option) }</p>
             } else if let Some(chosen) = chosen {
                 <p class="said">
                     { "You said: " }{ inline_md(&chosen.text) }{ ". " }

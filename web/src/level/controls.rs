@@ -59,7 +59,7 @@ pub fn Controls(props: &Props) -> Html {
     html! {
         <>
             if !buttons.is_empty() {
-                <p class="controls">{ for buttons.into_iter().enumerate().map(button) }</p>
+                <p class="choices">{ for buttons.into_iter().enumerate().map(button) }</p>
             }
             { for fields.map(|field| html! { <Field control={field.clone()} run={run.clone()} /> }) }
         </>
@@ -90,7 +90,7 @@ fn Field(props: &FieldProps) -> Html {
     };
     let label = props.control.label.clone();
     html! {
-        <form class="controls" {onsubmit}>
+        <form class="choices" {onsubmit}>
             <input id="primary" type="text" ref={input} required=true maxlength={TEXT_MAX}
                 aria-label={label.clone()} placeholder={label} autocapitalize="off"
                 autocomplete="off" spellcheck="false" />

@@ -2,7 +2,7 @@
 //! It uses no term that the levels do not teach.
 
 use hashslot_core::lab::level::LevelState;
-use hashslot_core::view::{Milestone, counted};
+use hashslot_core::view::{Milestone, counted, owner_in};
 use yew::prelude::*;
 
 use crate::components::status_line::redirect_sentence;
@@ -32,16 +32,29 @@ fn outcome(shown: &ViewState, level: &LevelState) -> String {
     let reply = level.ran.iter().rev().find_map(|ran| ran.reply.as_ref());
     match (shown.is_caught_up, level.moved_keys) {
         (false, Some(_)) => "The slots are moving, each with its keys.".to_owned(),
-        (true, Some(count)) => format!("The slots have moved, and {}.", counted(count, "key")),
+        (true, Some(count)) => {
+            format!("The slots have moved, and took {} along.", counted(count, "key"))
+        }
         (false, None) => {
             let entry = shown.now.as_ref();
             entry.and_then(|entry| milestone(entry.moment?, &entry.node)).unwrap_or_default()
         }
         (true, None) => (redirect_sentence(shown))
+            .or_else(|| hashing(shown))
             .or_else(|| reply.map(|reply| format!("The answer: {reply}")))
             .or_else(|| result(shown).map(str::to_owned))
             .unwrap_or_default(),
     }
+}
+
+/// Explains the slot of a key whose name the learner has typed.
+fn hashing(shown: &ViewState) -> Option<String> {
+    let [key] = &shown.scene.focus[..] else { return None };
+    let owner = owner_in(&shown.stage.ring, key.slot).filter(|_| key.is_asked)?;
+    let (hashed, crc, slot) = (key.tag.as_ref().unwrap_or(&key.name), key.crc, key.slot);
+    Some(format!(
+        "The hash of \u{201c}{hashed}\u{201d} is {crc}. That gives slot {slot}, on {owner}."
+    ))
 }
 
 fn milestone(moment: Milestone, node: &str) -> Option<String> {

@@ -99,7 +99,8 @@ impl Workspace {
                 false => self.show_present(),
             };
         }
-        if action.steps.iter().any(|(step, _)| matches!(step, Step::AddNode(_))) {
+        let adds_node = action.steps.iter().any(|(step, _)| matches!(step, Step::AddNode(_)));
+        if adds_node || action.follows_redirects() {
             return self.show_present();
         }
         let session = self.player.session();

@@ -1,18 +1,19 @@
 //! The part of the view state about a level.
 
 use hashslot_base::{Slot, quote_arg, slot_of_key};
-use hashslot_sim::step::Step;
+use hashslot_sim::step::{ClientName, Step};
 use serde::{Deserialize, Serialize};
 
 use super::Action;
 use crate::lesson::{Gesture, Task, reply_in};
-use crate::view::scene::{KeyFocus, Party};
+use crate::view::scene::{KeyFocus, MessageKind, Party};
 use crate::view::{hashing, shortened};
 use crate::{ViewState, Workspace};
 
 /// The most keys whose slots the state lists.
 const KEYS_MAX: usize = 48;
-/// The longest reply that the state has in full, in characters.
+/// The most lines of a reply that the state has, and the most characters.
+const REPLY_LINES_MAX: usize = 4;
 const REPLY_MAX: usize = 90;
 
 /// The state of a level at the displayed time.
@@ -41,7 +42,7 @@ pub struct LevelState {
 pub struct Ran {
     /// The step as one would type it.
     pub step: String,
-    /// The reply to a command, on one line, once the stage has shown it.
+    /// A short reply to a command, on one line, once the stage has shown it.
     pub reply: Option<String>,
 }
 
@@ -51,9 +52,17 @@ impl Action {
         self.steps.iter().any(|(step, _)| step.sent_command().is_some())
     }
 
+    /// Whether the action has used the prompt `>`. The stage then shows only the request that was
+    /// served, so that a level can use keys before it has explained redirects.
+    pub fn follows_redirects(&self) -> bool {
+        let is_cli = |step: &Step| matches!(step, Step::Command { client: ClientName::Cli, .. });
+        self.steps.iter().any(|(step, _)| is_cli(step))
+    }
+
     fn ran(&self, is_over: bool) -> Vec<Ran> {
         let ran = |(step, printed): &(Step, Vec<String>)| {
             let reply = (is_over && step.sent_command().is_some()).then(|| reply_in(printed));
+            let reply = reply.filter(|lines| lines.len() <= REPLY_LINES_MAX);
             let words = reply.map(|lines| lines.join(" "));
             let reply = words.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
             Ran { step: step.to_string(), reply: reply.map(|text| shortened(&text, REPLY_MAX)) }
@@ -87,6 +96,11 @@ impl Workspace {
             let is_client = |party: &Party| matches!(party, Party::Client(_));
             shown.scene.messages.retain(|sent| !is_client(&sent.from) && !is_client(&sent.to));
             shown.scene.focus.clear();
+        }
+        if actions.last().is_some_and(Action::follows_redirects) {
+            let messages = &mut shown.scene.messages;
+            let last = messages.iter().rposition(|sent| sent.kind == MessageKind::Redirect);
+            messages.drain(..last.map_or(0, |redirect| redirect + 1));
         }
         let has_field = |task: &Task| task.controls.iter().any(|control| control.is_field);
         if actions.last().and_then(|action| lesson.task(action.block)).is_some_and(has_field) {

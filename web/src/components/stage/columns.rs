@@ -63,10 +63,23 @@ impl Columns {
                 .collect()
         };
         let mut columns = Columns(nodes.chunk_by(|a, b| a.0 == b.0).map(column).collect());
+        if shown.level.as_ref().is_some_and(|level| !level.key_slots.is_empty()) {
+            columns.sort_by_slots(shown);
+        }
         if stage.nodes.len() > UNWRAPPED_MAX {
             columns.fill_second_row(owns);
         }
         columns
+    }
+
+    /// Puts each column below its slots. Columns without slots stand before the last owner, whose
+    /// lowest slots they will get.
+    fn sort_by_slots(&mut self, shown: &ViewState) {
+        let ring = &shown.stage.ring;
+        self.0.sort_by_key(|column| {
+            let first = ring.iter().position(|arc| arc.owner == Some(column[0].port));
+            first.map_or((ring.len().saturating_sub(1), false), |arc| (arc, true))
+        });
     }
 
     /// Moves single nodes without slots from the right into free places of the second row, which

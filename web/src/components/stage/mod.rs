@@ -226,8 +226,7 @@ pub fn StagePanel(props: &Props) -> Html {
             aria-label="Stage" ref={root}>
             <svg id="stage" class={classes!("picture", is_large.then_some("large"), placing)}
                 onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
-                onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel.clone()}
-                onpointerleave={node_drag.on_cancel}
+                onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
                 viewBox={format!("0 0 {width} {height}")} role="group"
                 aria-label={describe(shown, &messages)} onkeydown={on_arrow_key(layout)}>
                 { picture.draw(&sources, &messages, &on_node) }

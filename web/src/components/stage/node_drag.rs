@@ -52,7 +52,9 @@ pub fn use_node_drag(root: &NodeRef, inputs: Option<(Rc<ViewState>, Rc<Layout>)>
     let on_move = {
         let (drag, root) = (drag.clone(), root.clone());
         move |event: PointerEvent| {
-            drag.set(drag.map(|begun| Drag { at: pointer_in(&root, &event), ..begun }));
+            // The button may have been released outside the stage.
+            let begun = drag.filter(|_| event.buttons() != 0);
+            drag.set(begun.map(|begun| Drag { at: pointer_in(&root, &event), ..begun }));
         }
     };
     let on_up = {

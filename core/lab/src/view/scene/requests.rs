@@ -64,6 +64,8 @@ fn recent_notes<'a>(
     trace: &'a Trace,
     until: usize,
 ) -> impl Iterator<Item = (Time, &'a ClientNote)> + use<'a> {
+    // `until` ends at the displayed event, which can be older than the window.
+    let until = until.max(trace.at(world.now()));
     let since = Time::from_micros(world.now().micros().saturating_sub(REQUEST_WINDOW.micros()));
     let start = world.workload().map_or(until, |_| trace.at(since));
     trace.from(start).take(until.saturating_sub(start)).filter_map(|event| match &event.kind {

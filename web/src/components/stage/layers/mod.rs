@@ -101,6 +101,7 @@ impl Sources<'_> {
             rows.extend(match layer {
                 Layer::Keys => keys::rows(self, node, scene),
                 Layer::Clients => clients::access(self, scene),
+                Layer::Messages if self.offers.is_some() => Vec::new(),
                 Layer::Messages => messages::rows(self, node, scene),
                 Layer::Opinions => opinions::rows(self, node, scene),
                 Layer::Replication => replication::rows(self, node, scene),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use hashslot_core::base::Layer;
 use hashslot_core::node::{Health, Opinion};
 use hashslot_core::view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage, owner_in};
@@ -31,7 +32,9 @@ fn tone(opinion: Opinion) -> Option<Tone> {
 /// The rows shown regardless of the active layers: how other nodes flag this one, and whether it
 /// serves keys.
 pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
-    let mut rows = Vec::from_iter(verdict(sources, node));
+    // A level shows PFAIL and FAIL only if it asks for this layer.
+    let has_flags = sources.offers.is_none() || sources.layers.has(Layer::Opinions);
+    let mut rows = Vec::from_iter(verdict(sources, node).filter(|_| has_flags));
     if sources.truth_of(node) != Some(ProcessStatus::Running) {
         return rows;
     }
