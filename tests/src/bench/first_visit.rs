@@ -13,21 +13,36 @@ const VISITS: usize = 5;
 const BYTES_PER_SECOND: u32 = 10_000_000 / 8;
 const ROUND_TRIP_MS: u32 = 40;
 
-/// JavaScript that records when the text appears, clicks the first step as soon as possible, and
-/// records when its output appears.
+/// JavaScript that records when the text appears, with the picture of a level, clicks the first
+/// step as soon as possible, and records when its result appears.
 const TIMING_SCRIPT: &str = "
+    const isLevel = location.hash.includes('one-server');
     let textAt, isPressed;
     const watch = () => {
-        if (document.querySelector('.lesson-block p')) textAt ??= performance.now();
+        const hasPicture = !isLevel || document.querySelector('.intro-picture svg, #stage');
+        if (hasPicture && document.querySelector('.lesson-block p')) textAt ??= performance.now();
         const step = document.querySelector('#primary');
         if (step && !isPressed) { isPressed = true; step.click(); }
-        if (!document.querySelector('.transcript .output')) return requestAnimationFrame(watch);
+        const result = document.querySelector(isLevel ? '#undo' : '.transcript .output');
+        if (!result) return requestAnimationFrame(watch);
         window.times = [textAt, performance.now()];
     };
     requestAnimationFrame(watch);";
 
 /// Runs the first-visit benchmarks; `None` if no browser is available.
-pub async fn measure(server: &CliServer) -> Option<[Measurement; 2]> {
+pub async fn measure(server: &CliServer) -> Option<[Measurement; 4]> {
+    let (text, step) = visit(server, "first-five-minutes").await?;
+    let (picture, action) = visit(server, "one-server-is-too-small").await?;
+    Some([
+        Measurement::new("first visit at 10 Mbit/s: text", text, "ms", Goal::Under(1000.0)),
+        Measurement::new("first visit at 10 Mbit/s: first step", step, "ms", Goal::Under(3000.0)),
+        Measurement::new("level 1: text and picture", picture, "ms", Goal::Under(1000.0)),
+        Measurement::new("level 1: first action / lesson", action / step, "x", Goal::Under(1.0)),
+    ])
+}
+
+/// Returns the median times to the text and to the first result.
+async fn visit(server: &CliServer, lesson: &str) -> Option<(f64, f64)> {
     let (mut text, mut step) = (Vec::new(), Vec::new());
     for _ in 0..VISITS {
         let browser = Browser::start_with(Storage::WithOfflineCache).await?;
@@ -38,18 +53,10 @@ pub async fn measure(server: &CliServer) -> Option<[Measurement; 2]> {
         });
         page.cdp("Network.emulateNetworkConditions", line).await;
         page.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": TIMING_SCRIPT })).await;
-        page.goto(&format!("{}#lesson=first-five-minutes", server.url)).await;
+        page.goto(&format!("{}#lesson={lesson}", server.url)).await;
         let times = page.wait_for_value("return window.times ?? null;").await;
         text.extend(times[0].as_f64());
         step.extend(times[1].as_f64());
     }
-    Some([
-        Measurement::new("first visit at 10 Mbit/s: text", median(text), "ms", Goal::Under(1000.0)),
-        Measurement::new(
-            "first visit at 10 Mbit/s: first step",
-            median(step),
-            "ms",
-            Goal::Under(3000.0),
-        ),
-    ])
+    Some((median(text), median(step)))
 }

@@ -61,11 +61,11 @@ pub fn use_node_drag(root: &NodeRef, inputs: Option<(Rc<ViewState>, Rc<Layout>)>
         let (drag, root, shown, layout) =
             (drag.clone(), root.clone(), shown.clone(), layout.clone());
         move |event: PointerEvent| {
-            drag.set(None);
             let Some(ended) = drag.map(|begun| Drag { at: pointer_in(&root, &event), ..begun })
             else {
                 return;
             };
+            drag.set(None);
             if let Some(machine) = ended.machine(&shown, &layout) {
                 perform_all(&client, &shown, Nodes(&shown).place(ended.node, &machine));
             }

@@ -106,9 +106,9 @@ pub fn SlotDrag(props: &Props) -> Html {
     let onpointerup = {
         let (drag, root, props) = (drag.clone(), root.clone(), copy());
         move |event: PointerEvent| {
-            drag.set(None);
             let Props { shown, layout, selected, on_select } = &props;
             let Some(Drag { start, last, .. }) = *drag else { return };
+            drag.set(None);
             let Some(Selection { source, ranges }) = Selection::up_to(shown, last) else { return };
             let (end, count) = (pointer_in(&root, &event), slot_count(&ranges));
             let reshard = |target: u16| {
