@@ -13,6 +13,7 @@ async fn one_file_has_the_name_and_every_lesson_that_was_begun() {
     for id in ids {
         page.goto(&server.lesson(id)).await;
         page.click(".give-up").await;
+        page.click("#pass-cause").await;
         page.find("#verdict").await;
         let is_stored =
             format!("return Object.keys(localStorage).some((it) => it.endsWith('{id}'))");

@@ -17,6 +17,9 @@ fault: 7001> CLUSTER SETSLOT 8955 MIGRATING <id 7000>
 when: shop> SET {bob}:2 x answers OK
 hint: Look for an open slot.
 solution: 7001> CLUSTER SETSLOT 8955 STABLE
+cause: A move was not finished.
+not: A disk was full.
+not: A master was dead.
 ```
 
 Somebody left a slot open.
@@ -38,7 +41,8 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
     let unasked = "return document.querySelectorAll('.known.unasked').length";
     assert_eq!(page.evaluate(unasked).await, json!(6));
     let html = page.evaluate("return document.body.innerHTML").await.to_string();
-    for secret in ["8955", "MIGRATING", "Look for an open", "left a slot"] {
+    for secret in ["8955", "MIGRATING", "Look for an open", "left a slot", "not finished", "A disk"]
+    {
         assert!(!html.contains(secret), "{secret}");
     }
 
@@ -48,7 +52,11 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
     page.wait_for_text(".hints", "open slot").await;
     page.click(".known[data-port='7001']").await;
     page.click(".ask button").await;
-    page.wait_for_text(".known[data-port='7001']", "8955").await;
+    page.wait_for_text(".known[data-port='7001'] .surprise", "8955").await;
+    assert_eq!(
+        page.evaluate("return document.querySelectorAll('.surprise').length").await,
+        json!(1)
+    );
     page.screenshot("incident").await;
     assert_eq!(page.audit("incident").await, Vec::<String>::new());
 
@@ -57,6 +65,16 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
     page.wait_for_text("#terminal-log", "myself,master").await;
     enter(&page, "7001> CLUSTER SETSLOT 8955 STABLE").await;
     page.click("#declare").await;
+    page.wait_for_text("#cause-question", "A disk was full.").await;
+    let revealed = "return document.querySelectorAll('#verdict, #stage .node').length";
+    assert_eq!(page.evaluate(revealed).await, json!(0));
+    page.screenshot("incident-cause").await;
+    assert_eq!(page.audit("incident-cause").await, Vec::<String>::new());
+    let choose = "[...document.querySelectorAll('#cause-question .cause')]
+        .find((option) => option.textContent.includes('disk')).id = 'wrong-cause';";
+    page.evaluate(choose).await;
+    page.click("#wrong-cause").await;
+    page.wait_for_text("#named-cause[data-right=false]", "A move was not finished.").await;
     page.find("#verdict[data-solved=true]").await;
     page.wait_for_text(".incident", "Somebody left a slot open.").await;
     page.find("#stage .node[data-port='7001'][data-truth=running]").await;
@@ -79,6 +97,10 @@ async fn giving_up_on_a_phone_does_not_count_as_done() {
     page.assert_fits().await;
     page.screenshot("incident-phone").await;
     page.click(".give-up").await;
+    page.find("#cause-question").await;
+    page.assert_fits().await;
+    page.screenshot("incident-cause-phone").await;
+    page.click("#pass-cause").await;
     page.find("#verdict[data-solved=false]").await;
     page.wait_for_value("return Object.keys(localStorage).some((key) => key.includes('lesson '))")
         .await;

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use hashslot_core::lab::incident::IncidentRequest;
 use serde_json::Value;
 
-use super::{FULL, REPAIR, ask, opened, text_of};
+use super::{CAUSES, FULL, REPAIR, ask, opened, text_of};
 use crate::cli::{assert_golden, code, folder, hashslot, text};
 
 fn with_incident(name: &str) -> PathBuf {
@@ -48,6 +48,38 @@ fn run_plays_piped_lines_in_place_of_the_solution() {
     assert!(later.contains("\"later\""), "{later}");
     assert!(run(&["--json"], "give up\n").contains("\"is_solved\":false"));
     assert!(run(&["--no-input"], "give up\n").contains("The incident is solved"));
+}
+
+#[test]
+fn run_asks_for_no_cause_without_a_terminal() {
+    let (plain, with_causes) = (with_incident("incident-plain"), folder("incident-causes"));
+    fs::write(with_causes.join("t.md"), text_of(&format!("{FULL}\n{CAUSES}"))).unwrap();
+    for input in ["", "give up\n7001> ECHO later\n", REPAIR] {
+        let run = |folder| text(&hashslot(folder, &["run", "t.md"], input).stdout);
+        let output = run(&with_causes);
+        assert!(output.contains("The secret cause."), "{output}");
+        assert_eq!(output, run(&plain));
+    }
+}
+
+#[test]
+fn results_have_the_named_cause_and_give_the_same_marks_for_each() {
+    let folder = folder("incident-named");
+    for (student, option) in [("ann", Some(0)), ("bob", Some(1)), ("cy", Some(2)), ("dee", None)] {
+        let mut page = opened(&format!("{FULL}\n{CAUSES}"));
+        page.print(REPAIR);
+        ask(&mut page, IncidentRequest::DeclareThenAsk);
+        if option.is_some() {
+            ask(&mut page, IncidentRequest::NameCause { option });
+        }
+        fs::write(folder.join(format!("{student}.lab")), page.link()).unwrap();
+    }
+    let table = text(&hashslot(&folder, &["results", ".", "--csv"], "").stdout);
+    assert_eq!(table.matches(",T,0,0,0,1,1,3,").count(), 4, "{table}");
+    let json = text(&hashslot(&folder, &["results", ".", "--json"], "").stdout).replace(": ", ":");
+    for chosen in ["No memory left.", "A full disk.", "A dead master."] {
+        assert_eq!(json.matches(&format!("\"chosen\":\"{chosen}\"")).count(), 1, "{json}");
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::Lesson;
 
-use super::{FULL, text_of};
+use super::{CAUSES, FULL, text_of};
 
 /// Each mistake of a text, as its line and its message.
 fn mistakes(text: &str) -> Vec<String> {
@@ -82,6 +82,33 @@ fn a_flaw_of_the_whole_is_reported_at_the_block() {
     ] {
         assert_eq!(mistakes(&text_of(&block)), [format!("13: {message}")]);
     }
+}
+
+#[test]
+fn a_cause_needs_two_wrong_ones_that_differ() {
+    for (lines, expected) in [
+        ("cause: A\nnot: B", "29: a cause needs at least two wrong ones"),
+        ("not: A\nnot: B", "29: this incident has only wrong causes"),
+        ("cause: A\nnot: B\ncause: C", "31: an incident has only one true cause"),
+        ("cause: A\nnot: B\nnot: `A`", "31: line 29 has the same cause"),
+        ("cause: A\nnot:\nnot: B", "30: this cause has no text"),
+        ("cuase: A\nnot: B\nnot: C", "29: unknown key `cuase`"),
+    ] {
+        assert_eq!(mistakes(&text_of(&format!("{FULL}\n{lines}"))), [expected]);
+    }
+}
+
+#[test]
+fn causes_may_follow_the_symptom_and_a_symptom_may_look_like_one() {
+    let parsed = |lines: &str| {
+        let block = FULL.replace("write.\n", &format!("write.\n{lines}\n"));
+        Lesson::parse("t.md", &text_of(&block)).unwrap().incident().unwrap().clone()
+    };
+    let incident = parsed(CAUSES);
+    assert_eq!(incident.symptom.source, "Nobody can write.");
+    assert_eq!(incident.causes.unwrap().wrong.len(), 2);
+    let incident = parsed("cause: unknown\nbecause: since Monday");
+    assert!(incident.causes.is_none() && incident.symptom.source.ends_with("since Monday"));
 }
 
 #[test]

@@ -13,7 +13,8 @@ use crate::lab::page::TestLab;
 fn with_fault(fault: &str) -> String {
     let block = format!(
         "Broken.\nfault: client shop aware via 7000\nfault: {fault}\nfault: run 20s\n\
-         when: shop> GET foo answers \"{fault}\"\nhint: {fault}\nsolution: 7000> ECHO \"{fault}\""
+         when: shop> GET foo answers \"{fault}\"\nhint: {fault}\nsolution: 7000> ECHO \"{fault}\"\n\
+         cause: {fault}\nnot: Not {fault}\nnot: Never {fault}"
     );
     text_of(&block).replace("Secret.", &format!("Not {fault}")).replace("secret cause", fault)
 }
@@ -54,6 +55,7 @@ fn requests() -> Vec<RequestKind> {
         RequestKind::Drop { branch: 1 },
         RequestKind::BackToLesson,
         RequestKind::Incident(IncidentRequest::PlaySolution),
+        RequestKind::Incident(IncidentRequest::NameCause { option: Some(9) }),
     ];
     let lines = [
         "why 7000",
@@ -102,6 +104,20 @@ fn no_request_tells_two_causes_apart() {
             assert_eq!(found, expected, "{fault}");
         }
     }
+}
+
+#[test]
+fn no_request_tells_two_causes_apart_while_the_learner_chooses() {
+    let responses = |right: &str, wrong: &str| {
+        let block = format!(
+            "Broken.\nfault: {right}\nfault: run 20s\nwhen: 7000> PING answers OK\n\
+             solution: run 1s\ncause: {right}\nnot: {wrong}\nnot: close 7000"
+        );
+        let mut page = opened(&block);
+        assert!(ask(&mut page, IncidentRequest::GiveUpThenAsk).question.is_some());
+        requests().into_iter().map(|request| page.request(request)).collect::<Vec<_>>()
+    };
+    assert_eq!(responses("kill 7001", "pause 7002"), responses("pause 7002", "kill 7001"));
 }
 
 #[test]

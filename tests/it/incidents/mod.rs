@@ -1,10 +1,12 @@
 //! Incidents: their format, what they hide, their verdicts, the built-in ones, and the commands.
 
+mod cause;
 mod commands;
 mod format;
 mod hidden;
 mod knowledge;
 mod shipped;
+mod surprises;
 mod verdicts;
 
 use hashslot_core::lab::incident::{IncidentRequest, IncidentState};
@@ -28,6 +30,8 @@ hint: Look at
   `maxmemory`.
 solution: log 7002
 solution: 7002> CONFIG SET maxmemory 0"#;
+
+const CAUSES: &str = "cause: No `memory`\n  left.\nnot: A full disk.\nnot: A dead master.";
 
 const REPAIR: &str = "7002> CONFIG SET maxmemory 0";
 

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use gloo::utils::window;
 use hashslot_core::lesson::Block;
-use web_sys::{Element, ScrollLogicalPosition};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
-use super::{debrief, is_begun, task};
+use super::{cause, debrief, is_begun, task};
 use crate::components::arrival::arrival;
 use crate::components::lesson::{element, scroll_to};
 use crate::components::prose::Prose;
@@ -34,15 +35,21 @@ pub struct Props {
 pub fn IncidentColumn(props: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
-    let phase = props.shown.incident.as_ref().map(|it| (it.seed, it.is_open()));
+    let phase = props.shown.incident.as_ref().map(|it| (it.seed, it.is_open(), it.has_ended()));
     use_effect_with((props.place.clone(), phase), {
         let (client, root) = (client.clone(), root.clone());
         move |(_, phase)| {
             let is_phone =
                 window().match_media(PHONE).ok().flatten().is_some_and(|it| it.matches());
-            let is_open = phase.is_some_and(|(_, is_open)| is_open);
+            let is_open = phase.is_some_and(|(_, is_open, _)| is_open);
             client.dispatch(Action::ShowTerminal(is_open && !is_phone));
             root.cast::<Element>().inspect(|root| root.set_scroll_top(0));
+            // The button that ended the incident is gone, and the focus with it.
+            let question = element("#cause-question");
+            if let Some(question) = question.and_then(|found| found.dyn_into::<HtmlElement>().ok())
+            {
+                question.focus().ok();
+            }
         }
     });
     let hints = props.shown.incident.as_ref().map(|it| it.hints.len());
@@ -70,6 +77,8 @@ pub fn IncidentColumn(props: &Props) -> Html {
             { arrival(&props.arrival, place, is_begun(incident), &client) }
             if let Some(found) = &incident.debrief {
                 { debrief::view(incident, found, next, &client) }
+            } else if let Some(question) = &incident.question {
+                { cause::question(question, &client) }
             } else {
                 <div class="blocks" lang={props.lesson.front.lang.clone()}>
                     { for introduction }

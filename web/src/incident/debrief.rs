@@ -4,6 +4,7 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{Debrief, IncidentRequest, IncidentState};
 use yew::prelude::*;
 
+use super::cause;
 use crate::components::prose::Prose;
 use crate::lab::{LessonInfo, RequestKind};
 use crate::lab_client::LabClient;
@@ -43,6 +44,7 @@ pub fn view(
     let faults = debrief.faults.iter().map(|it| &it.step).chain(&debrief.recurring);
     html! {
         <>
+            { for debrief.verdict.cause.iter().map(cause::answer) }
             <section id="verdict" class="card" data-solved={is_solved.to_string()} role="status">
                 <h2>{ heading }</h2>
                 <ul class="checks">{ for rows.into_iter().map(row) }</ul>

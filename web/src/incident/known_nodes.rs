@@ -1,11 +1,11 @@
 //! The stage of an open incident: a card for each node, with only what replies have shown.
+//! Surprising observations come first, with a mark.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::lab::incident::{Contact, KnownNode};
-use hashslot_core::node::Opinion;
+use hashslot_core::lab::incident::{KnownNode, Seen, Surprise};
 use hashslot_core::view::RoleOnStage;
 use yew::prelude::*;
 
@@ -45,7 +45,7 @@ pub fn KnownNodes(props: &Props) -> Html {
     html! {
         <section class="stage known-nodes" aria-label="What you have found out">
             <div class="known-cards" tabindex="-1">{ for cards }</div>
-            if let Some(port) = asked {
+            if let Some(port) = asked.filter(|_| !incident.has_ended()) {
                 <p class="ask">
                     <span>{ "Ask " }<b>{ port }</b></span>
                     { for commands.iter().map(|it| button(it, format!("{port}> {it}"))) }
@@ -58,30 +58,43 @@ pub fn KnownNodes(props: &Props) -> Html {
 }
 
 fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<MouseEvent>) -> Html {
-    let lines = node.lines();
+    let age = |seen_at: SimDuration| {
+        let age = now.saturating_sub(seen_at);
+        html! { if age >= STALE_AFTER { <small>{ format!("{} ago", duration(age)) }</small> } }
+    };
+    let surprise = |seen: &Seen<Surprise>| {
+        let source = (seen.by != node.port).then(|| format!(", says {}", seen.by));
+        html! {
+            <span class="seen surprise">
+                <span class="sign-of-surprise" role="img" aria-label="Surprising:">{ "!" }</span>
+                <span>{ seen.value.text() }<span class="source">{ source }</span></span>
+                { age(seen.elapsed) }
+            </span>
+        }
+    };
+    let lines = node.ordinary_lines();
     let line = |(text, seen_at): &(String, SimDuration)| {
-        let age = now.saturating_sub(*seen_at);
         let (fact, source) = text.split_at(text.rfind(", says ").unwrap_or(text.len()));
         html! {
             <span class="seen" title={text.clone()}>
                 <span>{ fact }<span class="source">{ source }</span></span>
-                if age >= STALE_AFTER { <small>{ format!("{} ago", duration(age)) }</small> }
+                { age(*seen_at) }
             </span>
         }
     };
-    let is_troubled = node.contact.as_ref().is_some_and(|it| it.value != Contact::Answers)
-        || node.opinion.as_ref().is_some_and(|it| it.value == Opinion::Fail);
+    let is_unasked = lines.is_empty() && node.surprises.is_empty();
     let class = classes!(
         "known",
-        lines.is_empty().then_some("unasked"),
+        is_unasked.then_some("unasked"),
         node.role.as_ref().filter(|it| it.value == RoleOnStage::Master).map(|_| "master"),
-        is_troubled.then_some("troubled"),
+        (!node.surprises.is_empty()).then_some("surprising"),
     );
     html! {
         <button {class} type="button" data-port={node.port.to_string()} {onclick}
             aria-pressed={is_asked.to_string()}>
             <b>{ node.port }</b>
-            if lines.is_empty() { <span class="seen">{ "not asked yet" }</span> }
+            if is_unasked { <span class="seen">{ "not asked yet" }</span> }
+            { for node.surprises.iter().map(surprise) }
             { for lines.iter().map(line) }
         </button>
     }

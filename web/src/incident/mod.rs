@@ -1,8 +1,9 @@
 //! Incidents: lessons in which the learner finds a hidden fault with the tools of real life.
 //!
 //! The lab withholds the cause while an incident is open, so these components only show what they
-//! get: the task, the nodes as far as they are known, and afterwards the debrief.
+//! get: the task, the nodes as far as they are known, the question for the cause, and the debrief.
 
+mod cause;
 mod column;
 mod debrief;
 mod known_nodes;
@@ -17,7 +18,7 @@ use crate::lab::ViewState;
 use crate::lab_client::LabClient;
 use crate::model::Action;
 
-/// The incident of `shown`, unless it has ended.
+/// The incident of `shown`, until its debrief.
 pub fn open_in(shown: &ViewState) -> Option<&IncidentState> {
     shown.incident.as_ref().filter(|incident| incident.is_open())
 }
@@ -25,7 +26,7 @@ pub fn open_in(shown: &ViewState) -> Option<&IncidentState> {
 /// Whether the learner has done anything in the incident.
 pub fn is_begun(incident: &IncidentState) -> bool {
     let actions = incident.steps + incident.declarations + incident.hints.len() as u32;
-    actions > 0 || incident.seed > 0 || !incident.is_open()
+    actions > 0 || incident.seed > 0 || incident.has_ended()
 }
 
 /// A click handler that enters `line` in the terminal.

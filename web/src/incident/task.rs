@@ -45,13 +45,14 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
             </details>
             <p class="buttons next-action">
                 <button id="declare" class="primary" type="button"
-                    onclick={ask(IncidentRequest::Declare)}>{ "Check my repair" }</button>
+                    onclick={ask(IncidentRequest::DeclareThenAsk)}>{ "Check my repair" }</button>
                 if incident.hints_left > 0 {
                     <button class="hint" type="button" onclick={ask(IncidentRequest::Hint)}>
                         { format!("Hint ({})", incident.hints_left) }
                     </button>
                 }
-                <button class="give-up" type="button" onclick={ask(IncidentRequest::GiveUp)}>
+                <button class="give-up" type="button"
+                    onclick={ask(IncidentRequest::GiveUpThenAsk)}>
                     { "Give up" }
                 </button>
             </p>

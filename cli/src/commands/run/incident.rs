@@ -1,12 +1,13 @@
 //! Incidents in the terminal: the user types lines until it is repaired, or gives up.
 //!
-//! Piped lines are played like typed ones. Without any input, the solution is played.
+//! Piped lines are played like typed ones. Without any input, the solution is played. Only a user
+//! at a terminal is asked for the cause.
 
 use hashslot::failure::Failure;
-use hashslot_core::lab::incident::{IncidentRequest, IncidentState, TOOLS};
-use hashslot_core::lesson::Block;
+use hashslot_core::lab::incident::{CauseQuestion, IncidentRequest, IncidentState, TOOLS};
+use hashslot_core::lesson::{Block, Markdown};
 
-use super::item::{Item, Prose};
+use super::item::{Item, Prose, Question};
 use super::learner::UserInput;
 use super::play::Play;
 use crate::typed;
@@ -37,7 +38,7 @@ impl Play {
 
     fn work_on_incident(&mut self) -> Result<(), Failure> {
         self.screen.say(HOW)?;
-        while self.incident_state().is_open() {
+        while !self.incident_state().has_ended() {
             let seconds = self.incident_state().took.millis() / 1_000;
             self.screen.prompt(&format!("+{seconds} s:"))?;
             match self.read_input()? {
@@ -45,7 +46,29 @@ impl Play {
                 UserInput::Enter | UserInput::Numbers(_) => self.screen.say(HOW)?,
             }
         }
-        Ok(())
+        self.incident_state().question.map_or(Ok(()), |question| self.ask_for_cause(question))
+    }
+
+    fn ask_for_cause(&mut self, question: CauseQuestion) -> Result<(), Failure> {
+        let count = question.options.len();
+        self.screen.show(&Item::Cause(Question {
+            line: self.lesson.blocks.last().map_or(0, Block::line),
+            question: Prose(Markdown::parse(CauseQuestion::TEXT)),
+            several: false,
+            options: question.options.into_iter().map(Prose).collect(),
+        }))?;
+        let option = loop {
+            self.screen.prompt(&format!("Choose 1 to {count}, or press Enter to pass:"))?;
+            match self.learner.read()? {
+                UserInput::Enter => break None,
+                UserInput::Numbers(numbers) => match numbers[..] {
+                    [number] if (1..=count).contains(&number) => break Some(number - 1),
+                    _ => continue,
+                },
+                UserInput::Text(_) => continue,
+            }
+        };
+        self.player.on_incident(IncidentRequest::NameCause { option }).map_err(Failure::new)
     }
 
     /// Plays the piped lines. The end of the input counts as `done`; lines after the end of the
@@ -78,11 +101,15 @@ impl Play {
     fn handle_line(&mut self, text: &str) -> Result<(), Failure> {
         // `done` is also an answer to a question of `redis-cli --cluster reshard`.
         let is_asked = self.player.session().world().is_asked_by_redis_cli();
+        let (declare, give_up) = match self.learner.is_interactive() {
+            true => (IncidentRequest::DeclareThenAsk, IncidentRequest::GiveUpThenAsk),
+            false => (IncidentRequest::Declare, IncidentRequest::GiveUp),
+        };
         match text {
             "hint" => self.request(IncidentRequest::Hint),
             "help" => self.list_tools(),
-            "done" if !is_asked => self.request(IncidentRequest::Declare),
-            "give up" => self.request(IncidentRequest::GiveUp),
+            "done" if !is_asked => self.request(declare),
+            "give up" => self.request(give_up),
             line => self.operate(line),
         }
     }
@@ -181,5 +208,21 @@ mod tests {
         let state = play.incident_state();
         assert!(state.is_solved());
         assert_eq!((state.declarations, state.hints.len(), state.steps), (2, 1, 8));
+    }
+
+    #[test]
+    fn a_user_is_asked_for_the_cause_until_the_answer_is_an_option_or_a_pass() {
+        let text = INCIDENT.replace("hint:", "cause: Closed.\nnot: Dead.\nnot: Full.\nhint:");
+        let chosen = |answers: &str| {
+            let player = Player::new(Lesson::parse("t.md", &text).unwrap().into());
+            let typed = Cursor::new(format!("give up\n{answers}\n\n"));
+            let mut play = Play::new(player, Learner::Interactive(Box::new(typed)), Screen::Json);
+            assert!(play.incident().is_ok());
+            play.incident_state().debrief.unwrap().verdict.cause.unwrap().chosen
+        };
+        let mut all = ["1", "2", "0\n4\n1 2\nwhy 7001\n3"].map(|typed| chosen(typed).unwrap());
+        all.sort();
+        assert_eq!(all, ["Closed.", "Dead.", "Full."]);
+        assert_eq!(chosen(""), None);
     }
 }

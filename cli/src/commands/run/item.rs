@@ -60,6 +60,7 @@ pub enum Item {
     Checks {
         checks: Vec<IncidentCheck>,
     },
+    Cause(Question),
     IncidentVerdict {
         verdict: incident::Verdict,
         faults: Vec<String>,

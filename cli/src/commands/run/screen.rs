@@ -89,7 +89,7 @@ impl Text<'_> {
             Item::Prediction(prediction) => self.prediction(prediction),
             Item::Verdict(verdict) => self.verdict(verdict),
             Item::CounterRun(counter) => self.counter(counter),
-            Item::Quiz(question) => self.quiz(question),
+            Item::Quiz(question) | Item::Cause(question) => self.quiz(question),
             Item::QuizVerdict(verdict) => self.quiz_verdict(verdict),
             Item::Goal(task) => self.goal(task),
             Item::GoalVerdict(verdict) => self.goal_verdict(verdict),
@@ -177,13 +177,25 @@ impl Text<'_> {
         faults: &[String],
         solution: &[String],
     ) -> Vec<String> {
-        let mut lines = vec![match verdict.is_solved {
+        let mut lines = Vec::new();
+        if let Some(cause) = &verdict.cause {
+            for (label, text) in cause.rows() {
+                lines.extend(prose::hanging(
+                    &format!("{label} {text}"),
+                    self.terminal,
+                    "  ",
+                    "    ",
+                ));
+            }
+            lines.push(String::new());
+        }
+        lines.push(match verdict.is_solved {
             true if verdict.is_clean() => {
                 self.terminal.paint(Style::Good, "  The incident is solved.")
             }
             true => "  The incident is solved, but not perfectly.".to_owned(),
             false => "  The incident has ended unsolved.".to_owned(),
-        }];
+        });
         for (question, answer, _) in verdict.rows() {
             let row = format!("{question} {answer}");
             lines.extend(prose::hanging(&row, self.terminal, "    ", "      "));

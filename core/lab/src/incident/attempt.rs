@@ -6,6 +6,7 @@ use hashslot_base::Time;
 use hashslot_sim::step::Line;
 use hashslot_sim::{Session, World};
 
+use super::cause::CauseQuestion;
 use super::checks::{self, Assessment, CheckResult};
 use super::knowledge::Knowledge;
 use super::run::{Run, prompt_of};
@@ -17,6 +18,8 @@ use crate::lesson::{Lesson, Recurring};
 
 /// The number of lines that the transcript keeps.
 const TRANSCRIPT_MAX: usize = 200;
+/// The advice for a request that comes while the question for the cause waits.
+pub const NAME_THE_CAUSE: &str = "choose a cause first, or pass";
 
 /// An attempt at an incident.
 pub struct Attempt {
@@ -34,6 +37,8 @@ pub struct Attempt {
     declarations: u32,
     results: Vec<CheckResult>,
     verdict: Option<Verdict>,
+    /// The unanswered question for the cause, which holds back the verdict.
+    question: Option<CauseQuestion>,
 }
 
 impl Attempt {
@@ -53,11 +58,18 @@ impl Attempt {
             declarations: 0,
             results: Vec::new(),
             verdict: None,
+            question: None,
         })
     }
 
+    /// Whether the cause is still hidden.
     pub fn is_open(&self) -> bool {
-        self.verdict.is_none()
+        self.verdict.is_none() || self.is_asking()
+    }
+
+    /// Whether the question for the cause waits for an answer.
+    pub fn is_asking(&self) -> bool {
+        self.question.is_some()
     }
 
     /// Executes a line of the learner and returns its output, or else a message and a help text.
@@ -66,6 +78,9 @@ impl Attempt {
         session: &mut Session,
         line: &Line,
     ) -> Result<Vec<String>, (String, String)> {
+        if self.is_asking() {
+            return Err(("the incident has ended".to_owned(), NAME_THE_CAUSE.to_owned()));
+        }
         if let Some(refusal) = self.run.refusal(session, line) {
             return Err(refusal);
         }
@@ -111,6 +126,25 @@ impl Attempt {
         self.results = assessment.results;
     }
 
+    /// If the attempt has ended and the incident has a `cause:`, asks for it.
+    pub fn ask_for_cause(&mut self) {
+        if let (Some(verdict), Some(causes)) = (&self.verdict, &self.run.incident.causes) {
+            self.question = Some(CauseQuestion::new(causes, self.seed, verdict.is_solved));
+        }
+    }
+
+    /// Answers the question for the cause; fails if there is none, or no such option.
+    pub fn name_cause(&mut self, option: Option<usize>) -> Result<(), String> {
+        let (Some(question), Some(causes), Some(verdict)) =
+            (&self.question, &self.run.incident.causes, &mut self.verdict)
+        else {
+            return Err("you name the cause at the end: declare it repaired, or give up".into());
+        };
+        verdict.cause = Some(question.answer(causes, option)?);
+        self.question = None;
+        Ok(())
+    }
+
     /// Plays the reference solution on a new branch that forks where the learner began.
     pub fn play_solution(&self, session: &mut Session) {
         self.start.play_solution(session);
@@ -126,7 +160,7 @@ impl Attempt {
         let incident = &self.run.incident;
         let (shown, left) = incident.hints.split_at(self.effort.hints as usize);
         let every = |it: &Recurring| format!("every {}: {}", it.period, it.step);
-        let debrief = self.verdict.clone().map(|verdict| Debrief {
+        let debrief = self.verdict.clone().filter(|_| !self.is_asking()).map(|verdict| Debrief {
             verdict,
             faults: self.faults.clone(),
             recurring: incident.recurring.iter().map(every).collect(),
@@ -148,6 +182,7 @@ impl Attempt {
             transcript: self.transcript.clone(),
             nodes: self.knowledge.nodes(world),
             debrief,
+            question: self.question.clone(),
         }
     }
 }

@@ -15,11 +15,17 @@ use hashslot_sim::redis_cli::{Mode, Options, ProcessNote, Subcommand};
 use hashslot_sim::step::{ClientKind, ClientName, Query, Step};
 use serde::{Deserialize, Serialize};
 
-use super::replies::Reader;
+use super::replies::{Reader, Source};
+use super::signs::Table;
+use super::surprise::Surprise;
 use crate::view::RoleOnStage;
 
 /// The most slot ranges that a card lists.
 const RANGES_MAX: usize = 3;
+/// The commands between which two tables are compared. After any other step, a difference may be
+/// a change that the learner has made or waited for.
+const LOOKS: [&str; 7] =
+    ["ping", "role", "info", "dbsize", "keys", "cluster|info", "cluster|nodes"];
 
 /// Something that a reply showed, as of that moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +60,8 @@ pub struct KnownNode {
     pub open_slots: Option<Seen<Vec<u16>>>,
     /// The message of the last line of its log.
     pub log: Option<Seen<String>>,
+    /// The observations that a healthy cluster would not show.
+    pub surprises: Vec<Seen<Surprise>>,
 }
 
 /// The result of an attempt to talk to a node.
@@ -113,7 +121,7 @@ impl KnownNode {
     }
 }
 
-fn listed(label: &str, items: &[impl ToString]) -> Option<String> {
+pub(super) fn listed(label: &str, items: &[impl ToString]) -> Option<String> {
     let first: Vec<String> = items.iter().take(RANGES_MAX).map(ToString::to_string).collect();
     let more = if items.len() > RANGES_MAX { " and more" } else { "" };
     (!items.is_empty()).then(|| format!("{label} {}{more}", first.join(" ")))
@@ -127,6 +135,8 @@ pub struct Knowledge {
     commands: BTreeMap<ActorId, Vec<Bytes>>,
     /// The options of each redis-cli that the learner has started.
     calls: BTreeMap<ActorId, Options>,
+    /// The table of each node that has shown it since the last step that is not in [`LOOKS`].
+    tables: BTreeMap<u16, Table>,
 }
 
 impl Knowledge {
@@ -135,12 +145,17 @@ impl Knowledge {
         let known = |port| {
             self.nodes.get(&port).cloned().unwrap_or(KnownNode { port, ..KnownNode::default() })
         };
-        crate::view_state::ports(world).into_iter().map(known).collect()
+        crate::view_state::ports(world)
+            .into_iter()
+            .map(known)
+            .map(KnownNode::with_surprising_facts)
+            .collect()
     }
 
     /// Reads the output of `$ log` or `$ nodes.conf`.
     pub fn read_file(&mut self, world: &World, query: &Query, lines: &[String]) {
-        let mut reader = Reader { world, at: world.now(), nodes: &mut self.nodes };
+        let Knowledge { nodes, tables, .. } = self;
+        let mut reader = Reader { world, at: world.now(), source: Source::File, nodes, tables };
         match query {
             Query::Log(node) => reader.log(node.number(), lines),
             Query::NodesConf(node) => reader.cluster_nodes(node.number(), lines),
@@ -150,6 +165,9 @@ impl Knowledge {
 
     /// Reads the output among the events that the learner has seen during `step`.
     pub fn read_events(&mut self, world: &World, step: &Step, events: &[&Event]) {
+        if !is_look(step) {
+            self.tables.clear();
+        }
         let mut printed: BTreeMap<ActorId, (&Event, Vec<String>)> = BTreeMap::new();
         for &event in events {
             let (EventKind::Client(note), actor) = (&event.kind, event.id.owner) else { continue };
@@ -173,7 +191,8 @@ impl Knowledge {
     fn read_note(&mut self, world: &World, event: &Event, note: &ClientNote) {
         let actor = event.id.owner;
         let Some((name, _)) = world.clients().iter().find(|it| it.1 == actor) else { return };
-        let mut reader = Reader { world, at: event.at, nodes: &mut self.nodes };
+        let (nodes, tables) = (&mut self.nodes, &mut self.tables);
+        let mut reader = Reader { world, at: event.at, source: Source::Prompt, nodes, tables };
         let unprefixed = |line: String| line.strip_prefix("< ").map_or(line.clone(), String::from);
         let lines: Vec<_> = note.lines("", ClientKind::Plain).into_iter().map(unprefixed).collect();
         reader.connection_errors(&lines);
@@ -194,7 +213,8 @@ impl Knowledge {
 
     /// Reads what a redis-cli has printed, from `event` on.
     fn read_call(&mut self, world: &World, event: &Event, lines: &[String]) {
-        let mut reader = Reader { world, at: event.at, nodes: &mut self.nodes };
+        let (nodes, tables) = (&mut self.nodes, &mut self.tables);
+        let mut reader = Reader { world, at: event.at, source: Source::RedisCli, nodes, tables };
         let Some(options) = self.calls.get(&event.id.owner) else { return };
         let node = reader.node_at(&format!("{}:{}", options.server.host, options.server.port));
         match (&options.mode, node) {
@@ -206,6 +226,11 @@ impl Knowledge {
         }
         reader.connection_errors(lines);
     }
+}
+
+fn is_look(step: &Step) -> bool {
+    let Step::Command { args, .. } = step else { return false };
+    spec_of(args).is_some_and(|spec| LOOKS.contains(&spec.name))
 }
 
 fn has_key(args: &[Bytes]) -> bool {

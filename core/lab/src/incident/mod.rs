@@ -10,14 +10,17 @@
 //! | `start` | the state in which the learner begins, and the reference solution |
 //! | `written` | the acknowledged writes, and which of them are missing |
 //! | `knowledge`, `replies` | what the replies have shown about each node |
+//! | `surprise`, `signs` | which of that a healthy cluster would not show |
 //! | `checks`, `next_failure` | whether it works again and will last, tried on copies of the run |
 //! | `settings` | the settings that the learner has left in a bad state |
 //! | `verdict` | the result, and its wording |
+//! | `cause` | the question for the cause, before the debrief |
 //! | `attempt` | one learner's progress |
 //! | `requests` | what the lab answers while the incident is open |
 //! | `validation` | the test of an incident |
 
 mod attempt;
+mod cause;
 mod checks;
 mod knowledge;
 mod next_failure;
@@ -25,7 +28,9 @@ mod replies;
 mod requests;
 mod run;
 mod settings;
+mod signs;
 mod start;
+mod surprise;
 mod validation;
 mod verdict;
 mod written;
@@ -35,11 +40,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::StepRecord;
 use crate::lesson::Markdown;
-pub(crate) use attempt::Attempt;
+pub(crate) use attempt::{Attempt, NAME_THE_CAUSE};
+pub use cause::{CauseQuestion, NamedCause};
 pub use checks::{CheckResult, IncidentCheck};
 pub use knowledge::{Contact, KnownNode, Seen};
 pub use next_failure::{NextFailure, TriedFailure};
 pub use settings::{SettingFlaw, SettingFlawKind};
+pub use surprise::Surprise;
 pub(crate) use validation::flaws;
 pub use verdict::Verdict;
 
@@ -75,6 +82,12 @@ pub enum IncidentRequest {
     Start { seed: u32 },
     /// After the end, plays the reference solution on a new branch.
     PlaySolution,
+    /// Like `Declare`, but if the incident has a `cause:`, its debrief waits for `NameCause`.
+    DeclareThenAsk,
+    /// Like `GiveUp`, but if the incident has a `cause:`, its debrief waits for `NameCause`.
+    GiveUpThenAsk,
+    /// Answers the question for the cause with the 0-based `option`, or passes.
+    NameCause { option: Option<usize> },
 }
 
 /// The state of an incident, for display.
@@ -103,6 +116,8 @@ pub struct IncidentState {
     pub nodes: Vec<KnownNode>,
     /// What is revealed at the end; `None` while the incident is open.
     pub debrief: Option<Debrief>,
+    /// The question that the learner must answer or pass before the debrief.
+    pub question: Option<CauseQuestion>,
 }
 
 /// A line of the learner, and its output.
@@ -137,13 +152,19 @@ pub struct Debrief {
 }
 
 impl IncidentState {
-    /// Whether the learner is still at work.
+    /// Whether the cause is still hidden: the learner is at work, or has yet to name it.
     pub fn is_open(&self) -> bool {
         self.debrief.is_none()
+    }
+
+    /// Whether the learner has repaired it or given up.
+    pub fn has_ended(&self) -> bool {
+        self.debrief.is_some() || self.question.is_some()
     }
 
     /// Whether it has ended with a repair.
     pub fn is_solved(&self) -> bool {
         self.debrief.as_ref().is_some_and(|debrief| debrief.verdict.is_solved)
+            || self.question.as_ref().is_some_and(|question| question.is_solved)
     }
 }

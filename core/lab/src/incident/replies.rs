@@ -9,18 +9,34 @@ use hashslot_node::{Health, Opinion, spec_of};
 use hashslot_sim::World;
 
 use super::knowledge::{Contact, KnownNode, Seen};
+use super::signs::Table;
+use super::surprise::Surprise;
 use crate::view::RoleOnStage;
 
 /// The flags of CLUSTER NODES that say more than "ok".
 const OPINIONS: [(&str, Opinion); 3] =
     [("fail", Opinion::Fail), ("fail?", Opinion::Pfail), ("handshake", Opinion::Handshake)];
 
+/// The origin of printed text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Source {
+    /// A prompt, which prints the whole reply.
+    Prompt,
+    /// A call of redis-cli, whose output may be filtered.
+    RedisCli,
+    /// A log or nodes.conf.
+    File,
+}
+
 /// Adds what was printed at one time to the known nodes.
 pub struct Reader<'a> {
     /// Only the addresses and ids of its nodes are read.
     pub world: &'a World,
     pub at: Time,
+    pub source: Source,
     pub nodes: &'a mut BTreeMap<u16, KnownNode>,
+    /// The tables with which a new one is compared.
+    pub tables: &'a mut BTreeMap<u16, Table>,
 }
 
 impl Reader<'_> {
@@ -36,6 +52,8 @@ impl Reader<'_> {
             Some(code) => Contact::Error(code.to_owned()),
         };
         self.node(node).contact = self.seen(contact, node);
+        let is_full = last.contains("ERR max number of clients") && code.is_some();
+        self.mark(node, Surprise::TooManyClients, is_full);
         match spec_of(command).map(|spec| spec.name) {
             Some("role") => self.role(node, &lines),
             Some("info" | "cluster|info") => self.info(node, &lines),
@@ -91,6 +109,7 @@ impl Reader<'_> {
             let health = if state == "ok" { Health::Ok } else { Health::Fail };
             self.node(node).health = self.seen(health, node);
         }
+        self.signs_in_info(node, &fields);
     }
 
     /// Reads the CLUSTER NODES or the nodes.conf of the node `by`.
@@ -123,6 +142,7 @@ impl Reader<'_> {
                 self.set_role(node, RoleOnStage::Replica { of }, by);
             }
         }
+        self.signs_in_table(by, &rows);
     }
 
     /// Reads the output of `redis-cli --cluster check`, which asks each node about itself.
@@ -147,6 +167,10 @@ impl Reader<'_> {
                 }
                 (&[slots, .., "master"], Some(node)) if slots.starts_with("slots:") => {
                     self.node(node).slots = self.seen(ranges(slots.split(['[', ']'])), node);
+                }
+                (&[">>>", "Performing", .., address], _) => {
+                    let Some(node) = self.node_at(address.trim_end_matches(')')) else { continue };
+                    self.signs_in_check(node, lines);
                 }
                 (&["replicates", id], Some(node)) => {
                     let of = address_of(id).and_then(|address| self.node_at(address));
@@ -202,17 +226,17 @@ impl Reader<'_> {
         }
     }
 
-    fn node(&mut self, port: u16) -> &mut KnownNode {
+    pub fn node(&mut self, port: u16) -> &mut KnownNode {
         self.nodes.entry(port).or_insert_with(|| KnownNode { port, ..KnownNode::default() })
     }
 
-    fn seen<T>(&self, value: T, by: u16) -> Option<Seen<T>> {
+    pub fn seen<T>(&self, value: T, by: u16) -> Option<Seen<T>> {
         Some(Seen { value, by, elapsed: self.at.since(self.world.origin()) })
     }
 }
 
 /// Parses the words that are slots or ranges of slots.
-fn ranges<'a>(words: impl Iterator<Item = &'a str>) -> Vec<SlotRange> {
+pub fn ranges<'a>(words: impl Iterator<Item = &'a str>) -> Vec<SlotRange> {
     let slot = |text: &str| Slot::new(text.parse().ok()?);
     let range = |word: &str| {
         let (first, last) = word.split_once('-').unwrap_or((word, word));

@@ -5,7 +5,7 @@
 
 use hashslot_base::SimDuration;
 
-use super::{Attempt, IncidentRequest};
+use super::{Attempt, IncidentRequest, NAME_THE_CAUSE};
 use crate::response::LabResult;
 use crate::sandbox::RedisCliState;
 use crate::view::Stage;
@@ -41,6 +41,9 @@ impl Workspace {
             | RequestKind::CatchUp
             | RequestKind::BackToLesson
             | RequestKind::See { by: None } => {}
+            _ if self.player.incident_attempt().is_some_and(Attempt::is_asking) => {
+                return Err(NAME_THE_CAUSE.to_owned());
+            }
             RequestKind::PlayOn | RequestKind::Elapse { .. } => {
                 return Err("during an incident, let time pass with `$ run 10s`".to_owned());
             }

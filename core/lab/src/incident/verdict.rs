@@ -3,6 +3,7 @@
 use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
+use super::cause::NamedCause;
 use super::checks::Assessment;
 use super::next_failure::{self, NextFailure, TriedFailure};
 use super::settings::{self, SettingFlaw};
@@ -36,6 +37,8 @@ pub struct Verdict {
     pub lost_bytes: u64,
     /// The settings that the learner has left in a bad state.
     pub settings: Vec<SettingFlaw>,
+    /// The cause that the learner has named; `None` if the question was not asked.
+    pub cause: Option<NamedCause>,
 }
 
 /// What a learner has spent on an incident.
@@ -69,6 +72,7 @@ impl Verdict {
             tried,
             lost_bytes: missing.declared_bytes,
             settings: settings::flaws(session, start),
+            cause: None,
         }
     }
 

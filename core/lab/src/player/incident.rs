@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Player;
-use crate::incident::{Attempt, IncidentRequest, IncidentState};
+use crate::incident::{Attempt, IncidentRequest, IncidentState, NAME_THE_CAUSE};
 use crate::lesson::{Lesson, Observation, RunnerRequest};
 
 impl Player {
@@ -48,6 +48,8 @@ impl Player {
                 *self = Player::of_incident(Arc::clone(&attempt.original), seed)?;
                 return Ok(());
             }
+            (IncidentRequest::NameCause { option }, true) => attempt.name_cause(option)?,
+            _ if attempt.is_asking() => return Err(NAME_THE_CAUSE.into()),
             (IncidentRequest::PlaySolution, false) => {
                 attempt.play_solution(&mut self.session);
                 return Ok(());
@@ -59,6 +61,14 @@ impl Player {
             (IncidentRequest::Hint, true) => attempt.hint()?,
             (IncidentRequest::Declare, true) => attempt.declare(&self.session),
             (IncidentRequest::GiveUp, true) => attempt.give_up(&self.session),
+            (IncidentRequest::DeclareThenAsk, true) => {
+                attempt.declare(&self.session);
+                attempt.ask_for_cause();
+            }
+            (IncidentRequest::GiveUpThenAsk, true) => {
+                attempt.give_up(&self.session);
+                attempt.ask_for_cause();
+            }
         }
         if !attempt.is_open() {
             self.runner.answer(Observation::Seen).expect("the lesson stands at its incident");
@@ -70,7 +80,7 @@ impl Player {
         self.incident.as_ref()
     }
 
-    /// The attempt at the incident, until it has ended.
+    /// The attempt at the incident, until its debrief.
     pub(crate) fn open_incident(&self) -> Option<&Attempt> {
         self.incident.as_ref().filter(|attempt| attempt.is_open())
     }

@@ -4,6 +4,7 @@
 //! debrief. A seed selects one of the lesson's variants, which moves the fault to other nodes.
 //! [`crate::incident`] plays it.
 
+mod causes;
 mod flaw;
 mod read;
 mod tools;
@@ -15,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::diagnostic::Diagnostics;
 use super::{Block, Diagnostic, ExpectedLine, Lesson, LessonStep, Markdown, Staging};
 use crate::survival::Demand;
+pub use causes::Causes;
 pub use flaw::IncidentFlaw;
 pub(super) use read::{KEY_NAMES, read};
 pub(crate) use tools::refusal;
@@ -43,6 +45,8 @@ pub struct Incident {
     pub solution: Vec<SolutionLine>,
     /// The prose after the block.
     pub debrief: Markdown,
+    /// The causes among which the learner chooses before the debrief.
+    pub causes: Option<Causes>,
 }
 
 /// An `every:` line: a command that a named client repeats.

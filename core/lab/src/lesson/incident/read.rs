@@ -3,6 +3,7 @@
 use hashslot_base::{SimDuration, TextError, nearest};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 
+use super::causes::{self, CauseLine};
 use super::{Incident, Recurring, Requirement, RequirementKind, SolutionLine, tools};
 use crate::lesson::Block;
 use crate::lesson::blocks::{Fence, SourceLine};
@@ -21,6 +22,9 @@ struct Draft<'a> {
     incident: Incident,
     symptom: Vec<&'a str>,
     hints: Vec<String>,
+    causes: Vec<CauseLine>,
+    /// Whether the block has both a `cause:` and a `not:` line.
+    has_causes: bool,
     /// The most recent key; indented lines continue its value.
     key: Option<&'static str>,
     /// The lines whose nodes and clients must exist after the hidden steps.
@@ -32,15 +36,29 @@ struct Draft<'a> {
 type Read = for<'a> fn(&mut Draft<'a>, SourceLine<'a>, &str) -> Result<(), TextError>;
 
 /// The keys of an incident.
-pub const KEY_NAMES: [&str; 7] = ["fault", "every", "gone", "when", "keep", "hint", "solution"];
+pub const KEY_NAMES: [&str; 9] =
+    ["fault", "every", "gone", "when", "keep", "hint", "solution", "cause", "not"];
+/// The keys at the end of [`KEY_NAMES`]. They are younger than the format, so a symptom may have
+/// lines that look like them.
+const CAUSE_KEYS: [&str; 2] = ["cause", "not"];
 /// The parser of each key's value. Error columns are relative to the value.
-const READERS: [Read; 7] =
-    [read_fault, read_every, read_gone, read_when, read_keep, read_hint, read_solution];
+const READERS: [Read; 9] = [
+    read_fault,
+    read_every,
+    read_gone,
+    read_when,
+    read_keep,
+    read_hint,
+    read_solution,
+    read_cause,
+    read_not,
+];
 
 const PERIOD_MIN: SimDuration = SimDuration::from_secs(1);
 
 pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
-    let mut draft = Draft::default();
+    let has_key = |key| fence.rows().any(|row| key_and_value(row.text).0 == key);
+    let mut draft = Draft { has_causes: CAUSE_KEYS.into_iter().all(has_key), ..Draft::default() };
     for row in fence.rows() {
         read_row(&mut draft, row, diagnostics);
     }
@@ -54,18 +72,25 @@ pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> 
     Some(Block::Incident(Box::new(finish(draft, fence.line, diagnostics))))
 }
 
+/// Splits a line at its first colon. The key of a line without one is empty.
+fn key_and_value(text: &str) -> (&str, &str) {
+    text.split_once(':').unwrap_or(("", text))
+}
+
 fn read_row<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, diagnostics: &mut Diagnostics) {
     let SourceLine { number, text } = row;
-    let (word, value) = text.split_once(':').unwrap_or(("", text));
+    let (word, value) = key_and_value(text);
+    let is_keyed = draft.key.is_some() || draft.has_causes;
+    let keys = KEY_NAMES.into_iter().filter(|key| is_keyed || !CAUSE_KEYS.contains(key));
     let is_key = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase());
-    if let Some((key, read)) = KEY_NAMES.into_iter().zip(READERS).find(|(key, _)| *key == word) {
+    if let Some((key, read)) = keys.clone().zip(READERS).find(|(key, _)| *key == word) {
         draft.key = Some(key);
         let column = text.chars().count() - value.trim_start().chars().count();
         if let Err(error) = read(draft, row, value.trim()) {
             draft.has_errors = true;
             diagnostics.add(number, error.shifted(column));
         }
-    } else if let Some(near) = nearest(word, KEY_NAMES).filter(|_| is_key) {
+    } else if let Some(near) = nearest(word, keys).filter(|_| is_key) {
         draft.has_errors = true;
         let (message, help) = (format!("unknown key `{word}`"), format!("did you mean `{near}`?"));
         diagnostics.add(number, TextError::new(1, word.len(), message, help));
@@ -78,8 +103,8 @@ fn read_row<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, diagnostics: &mut Di
     }
 }
 
-/// Appends an indented continuation line to the last hint or expected reply. Returns `false` if
-/// `row` is not one.
+/// Appends an indented continuation line to the last hint, cause or expected reply. Returns
+/// `false` if `row` is not one.
 fn read_continuation(draft: &mut Draft, row: SourceLine) -> bool {
     let SourceLine { number, text } = row;
     let indent = text.len() - text.trim_start_matches(' ').len();
@@ -87,6 +112,10 @@ fn read_continuation(draft: &mut Draft, row: SourceLine) -> bool {
     match (draft.key, draft.hints.last_mut(), wanted) {
         _ if indent < 2 => return false,
         (Some("hint"), Some(hint), _) => push_line(hint, text.trim()),
+        (Some("cause" | "not"), ..) => {
+            let cause = draft.causes.last_mut().expect("each of these keys adds a cause");
+            push_line(&mut cause.text, text.trim());
+        }
         (Some("when"), _, Some(RequirementKind::Answer { output, .. })) => {
             output.push(ExpectedLine::parse(number, &text[indent.min(4)..]));
         }
@@ -175,6 +204,16 @@ fn read_hint<'a>(draft: &mut Draft<'a>, _: SourceLine<'a>, text: &str) -> Result
     Ok(())
 }
 
+fn read_cause<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, text: &str) -> Result<(), TextError> {
+    draft.causes.push(CauseLine { line: row.number, is_right: true, text: text.to_owned() });
+    Ok(())
+}
+
+fn read_not<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, text: &str) -> Result<(), TextError> {
+    draft.causes.push(CauseLine { line: row.number, is_right: false, text: text.to_owned() });
+    Ok(())
+}
+
 fn read_solution<'a>(
     draft: &mut Draft<'a>,
     row: SourceLine<'a>,
@@ -207,5 +246,7 @@ fn finish(draft: Draft, line: usize, diagnostics: &mut Diagnostics) -> Incident 
         }
     }
     let hints = draft.hints.iter().map(|hint| Markdown::parse(hint)).collect();
-    Incident { line, symptom: Markdown::parse(symptom.trim()), hints, ..incident }
+    // A misspelled key would also be reported as a missing cause.
+    let causes = if draft.has_errors { None } else { causes::check(&draft.causes, diagnostics) };
+    Incident { line, symptom: Markdown::parse(symptom.trim()), hints, causes, ..incident }
 }

@@ -1,0 +1,132 @@
+//! Reads the surprises that are not ordinary fields of a card from the text of a reply.
+//!
+//! A reply removes a surprise only if it shows the opposite: a line that is missing may have been
+//! removed by a filter.
+
+use std::collections::BTreeMap;
+use std::mem::discriminant;
+
+use hashslot_base::{SLOT_COUNT, SlotRange};
+use hashslot_node::Opinion;
+
+use super::replies::{Reader, Source, ranges};
+use super::surprise::Surprise;
+
+/// The CLUSTER NODES of one node: the slots of each master, and `None` for each replica.
+pub type Table = BTreeMap<u16, Option<Vec<SlotRange>>>;
+
+impl Reader<'_> {
+    /// Reads the fields of INFO or CLUSTER INFO.
+    pub(super) fn signs_in_info(&mut self, node: u16, fields: &BTreeMap<&str, &str>) {
+        let number = |name: &str| fields.get(name)?.parse::<u64>().ok();
+        if let Some(assigned) = number("cluster_slots_assigned") {
+            self.mark(node, Surprise::UnownedSlots, assigned < u64::from(SLOT_COUNT));
+        }
+        if let (Some(used), Some(limit)) = (number("used_memory"), number("maxmemory")) {
+            let evicts = fields.get("maxmemory_policy").is_some_and(|name| *name != "noeviction");
+            self.mark(node, Surprise::MemoryFull, limit > 0 && used > limit && !evicts);
+        }
+        let writes = ["aof_last_write_status", "rdb_last_bgsave_status"];
+        let writes = writes.map(|name| fields.get(name).copied());
+        if writes.contains(&Some("err")) || !writes.contains(&None) {
+            self.mark(node, Surprise::DiskError, writes.contains(&Some("err")));
+        }
+        let states = numbered(fields, "slave").filter_map(|replica| value_in(replica, "state"));
+        let states: Vec<&str> = states.collect();
+        let is_waiting = states.iter().any(|state| *state != "online");
+        if is_waiting || number("connected_slaves") == Some(states.len() as u64) {
+            self.mark(node, Surprise::ReplicaNotReady, is_waiting);
+        }
+        numbered(fields, "master").for_each(|master| self.monitored_master(node, master));
+    }
+
+    /// Reads the value of `master0` in the INFO of the Sentinel `by`.
+    fn monitored_master(&mut self, by: u16, master: &str) {
+        let opinion = match value_in(master, "status") {
+            Some("odown") => Opinion::Odown,
+            Some("sdown") => Opinion::Sdown,
+            _ => Opinion::Ok,
+        };
+        if let Some(node) = value_in(master, "address").and_then(|address| self.node_at(address)) {
+            self.node(node).opinion = self.seen(opinion, by);
+        }
+    }
+
+    /// Reads the rows of the CLUSTER NODES of the node `by`, each with the node that it describes.
+    pub(super) fn signs_in_table(&mut self, by: u16, rows: &[(u16, Vec<&str>)]) {
+        let mut table = Table::new();
+        for (node, row) in rows {
+            let has_flag = |flag: &str| row[2].split(',').any(|name| name == flag);
+            self.mark_for(*node, by, Surprise::NoAddress, has_flag("noaddr"));
+            // nodes.conf has the state of the links at the time when it was last written.
+            if self.source != Source::File {
+                let is_flagged = ["fail", "fail?", "handshake", "noaddr"].into_iter().any(has_flag);
+                let is_down = row[7] == "disconnected" && !is_flagged;
+                self.mark_for(*node, by, Surprise::Disconnected, is_down);
+            }
+            if has_flag("master") || has_flag("slave") {
+                table.insert(*node, has_flag("master").then(|| ranges(row[8..].iter().copied())));
+            }
+        }
+        if self.source == Source::Prompt && !table.is_empty() {
+            let size = |range: &SlotRange| range.last.index() - range.first.index() + 1;
+            let owned: usize = table.values().flatten().flatten().map(size).sum();
+            self.mark(by, Surprise::UnownedSlots, owned < usize::from(SLOT_COUNT));
+        }
+        if self.source != Source::File {
+            self.compare(by, table);
+        }
+    }
+
+    /// Marks the nodes that the table of `by` describes differently than another table does.
+    fn compare(&mut self, by: u16, table: Table) {
+        self.tables.remove(&by);
+        for (&node, entry) in &table {
+            let differs = |other: &Table| other.get(&node).is_some_and(|theirs| theirs != entry);
+            let other = self.tables.iter().find(|(_, other)| differs(other)).map(|(&port, _)| port);
+            self.mark(node, Surprise::Disputed(other.unwrap_or(by), by), other.is_some());
+        }
+        self.tables.insert(by, table);
+    }
+
+    /// Reads the conclusions of a `redis-cli --cluster check` that was started at `node`.
+    pub(super) fn signs_in_check(&mut self, node: u16, lines: &[String]) {
+        let conclusions = [
+            ("[ERR] Not all 16384 slots", Surprise::UnownedSlots, true),
+            ("[OK] All 16384 slots", Surprise::UnownedSlots, false),
+            ("[ERR] Nodes don't agree", Surprise::TablesDiffer, true),
+            ("[OK] All nodes agree", Surprise::TablesDiffer, false),
+        ];
+        for (start, surprise, is_shown) in conclusions {
+            if lines.iter().any(|line| line.starts_with(start)) {
+                self.mark(node, surprise, is_shown);
+            }
+        }
+    }
+
+    /// Replaces the surprise of this kind on `node`, or removes it unless it `is_shown`.
+    pub(super) fn mark(&mut self, node: u16, surprise: Surprise, is_shown: bool) {
+        self.mark_for(node, node, surprise, is_shown);
+    }
+
+    /// Like [`Reader::mark`], for the view of the node `by`. The views of other nodes stay.
+    fn mark_for(&mut self, node: u16, by: u16, surprise: Surprise, is_shown: bool) {
+        let kind = discriminant(&surprise);
+        let seen = self.seen(surprise, by).filter(|_| is_shown);
+        let surprises = &mut self.node(node).surprises;
+        surprises.retain(|known| known.by != by || discriminant(&known.value) != kind);
+        surprises.extend(seen);
+    }
+}
+
+/// Iterates over the values of the fields `STEM0`, `STEM1` and so on.
+fn numbered<'a>(fields: &'a BTreeMap<&str, &str>, stem: &'a str) -> impl Iterator<Item = &'a str> {
+    fields.iter().filter_map(move |(name, value)| {
+        name.strip_prefix(stem)?.parse::<u32>().is_ok().then_some(*value)
+    })
+}
+
+/// Returns the value of `name` in a list such as `port=7003,state=online`.
+fn value_in<'a>(list: &'a str, name: &str) -> Option<&'a str> {
+    list.split(',').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+}
