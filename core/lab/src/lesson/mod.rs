@@ -60,6 +60,7 @@ pub use front_matter::{FrontMatter, Stage};
 pub(crate) use goal::is_free_step;
 pub use goal::{Budget, ConditionKind, Goal, GoalCondition, StepUse, Tool, Unit};
 pub use hashslot_node::Version;
+pub use incident::Causes;
 pub(crate) use incident::refusal as incident_refusal;
 pub use incident::{Incident, IncidentFlaw, Recurring, Requirement, RequirementKind, SolutionLine};
 pub use lab::{Exchange, Lab};
