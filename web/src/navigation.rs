@@ -271,7 +271,7 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
         (
             is_done,
             position,
-            incident.map(|it| (it.seed, it.steps, it.hints.len(), it.declarations)),
+            incident.map(|it| (it.seed, it.steps, it.hints.len(), it.declarations, it.has_ended())),
             shown.lanes.len(),
             saved_times(model, shown),
             model.hold.is_some(),

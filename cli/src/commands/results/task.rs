@@ -35,7 +35,7 @@ pub fn of_incident(block: &Block, incident: &IncidentState) -> Task {
         line: block.line(),
         text: incident.symptom.plain_text(),
         is_goal: true,
-        is_right: (!incident.is_open()).then_some(is_solved),
+        is_right: incident.has_ended().then_some(is_solved),
         stars: if is_solved { 3 - incident.hints.len().min(2) } else { 0 },
         chosen: Vec::new(),
     }
