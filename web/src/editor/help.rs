@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 /// Syntax examples with their meanings.
-const ROWS: [(&str, &str); 17] = [
+const ROWS: [(&str, &str); 18] = [
     ("## Heading, **bold**, `code`", "Markdown for your text"),
     ("<!-- a note -->", "for teachers; the lesson does not show it"),
     ("7000> GET user:1", "asks the node 7000"),
@@ -20,6 +20,7 @@ const ROWS: [(&str, &str); 17] = [
     ("solution: STEP", "your solution, which the test plays"),
     ("fault: STEP", "in an incident: what happened before, hidden from students"),
     ("gone: 7001, keep: KEY", "a node that cannot be restarted; a key that must survive"),
+    ("cause: TEXT, not: TEXT", "in an incident: the true cause, and two or more wrong ones"),
     ("hint: TEXT", "in a goal or an incident: students can ask for it"),
 ];
 

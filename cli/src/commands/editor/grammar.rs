@@ -10,7 +10,8 @@ pub const MARKDOWN: &str = "text.html.markdown";
 pub fn grammar() -> Value {
     let verbs: Vec<String> = VERBS.iter().map(|verb| verb.name.replace('.', "\\.")).collect();
     let verbs = verbs.join("|");
-    let keys = "ask|never|counter|tools|faults|limit|when|hint|solution|fault|every|gone|keep";
+    let keys =
+        "ask|never|counter|tools|faults|limit|when|hint|solution|fault|every|gone|keep|cause|not";
     json!({
         "name": "Live blocks of hashslot",
         "scopeName": SCOPE,
