@@ -157,3 +157,25 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
     page.tick_until_found("#stage .node[data-port='7006'][data-role=master]").await;
     page.assert_clean().await;
 }
+
+#[tokio::test]
+async fn a_key_is_asked_for_and_moved_by_hand_and_a_node_gets_a_machine() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start().await;
+    let user = SandboxUser::enter(&browser, &server, InputDevice::Keyboard).await;
+    user.speed_up().await;
+    user.press("#write").await;
+    user.act(user.fill(&[])).await;
+    for item in ["Begin to move the slot of user:1 to 7000", "Move user:1", "Hand the slot over"] {
+        user.act(user.choose(7001, &[item])).await;
+    }
+    user.choose(7000, &["Ask for a key ..."]).await;
+    user.act(user.fill(&[])).await;
+    user.page.tick_until_text("#terminal-log", "\"alice\"").await;
+    user.act(user.choose(7003, &["Move to a machine ...", "Move to machine m1"])).await;
+    let cluster = user.cluster().await;
+    for phrase in ["Slots 10778 belong to 7000", "7003 runs on m1"] {
+        assert!(cluster.iter().any(|said| said.contains(phrase)), "{phrase}: {cluster:#?}");
+    }
+    user.page.assert_clean().await;
+}
