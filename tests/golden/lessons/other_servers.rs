@@ -82,6 +82,7 @@ fn step_of<'a>(finding: &Finding, lines: &[&'a str]) -> &'a str {
         | Finding::TwoOptions { first: line, .. }
         | Finding::Forbidden { option: line, .. }
         | Finding::Incident { line, .. }
+        | Finding::Task { line, .. }
         | Finding::OtherSlot { option: line, .. } => *line,
     };
     let is_step = |text: &&&str| Line::has_prompt(text) || text.starts_with("when:");
