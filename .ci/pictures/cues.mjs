@@ -2,6 +2,9 @@
 
 /** @typedef {import("./lab.mjs").Cue} Cue */
 
+/** The level whose stage is shown while the wasm module loads. */
+export const FIRST_LEVEL = "one-server-is-too-small";
+
 export const HERO_LESSON = "first-five-minutes";
 
 /**

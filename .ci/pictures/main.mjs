@@ -15,7 +15,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-import { CHAPTERS, ELECTION, FAILOVER, HERO, HERO_LESSON } from "./cues.mjs";
+import { CHAPTERS, ELECTION, FAILOVER, FIRST_LEVEL, HERO, HERO_LESSON } from "./cues.mjs";
 import { newPage, openLesson, playUntil, seekAnimations, settle, stageSvg } from "./lab.mjs";
 
 /** @typedef {import("playwright-core").Browser} Browser */
@@ -103,6 +103,21 @@ async function chapterPictures(browser, origin) {
     await page.close();
   }
   return pictures;
+}
+
+/**
+ * @param {Browser} browser
+ * @param {string} origin
+ * @returns {Promise<string>} An SVG of level 1 before its first action.
+ */
+async function levelPicture(browser, origin) {
+  const page = await newPage(browser, { viewport: LAPTOP });
+  await page.goto(`${origin}/index.html#lesson=${FIRST_LEVEL}`);
+  await page.locator("#stage").getByText(/photo:/).first().waitFor();
+  await page.waitForLoadState("networkidle");
+  const picture = await stageSvg(page);
+  await page.close();
+  return picture;
 }
 
 /**
@@ -252,6 +267,7 @@ try {
   const served = await realClient(browser, program);
   const built = await sandbox(browser, origin);
   const written = await editor(browser, origin);
+  const level = await levelPicture(browser, origin);
   const [{ gif, hero }, chapters, why, diagram] = await Promise.all([
     animation(browser, origin),
     chapterPictures(browser, origin),
@@ -260,7 +276,7 @@ try {
   ]);
   await save({
     "docs/images/first-five-minutes.gif": gif,
-    "web/static/stages.json": `${JSON.stringify({ hero, chapters }, null, 1)}\n`,
+    "web/static/stages.json": `${JSON.stringify({ hero, chapters, level }, null, 1)}\n`,
     ...why,
     ...diagram,
     ...served,

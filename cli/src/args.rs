@@ -34,7 +34,7 @@ use crate::commands::variant::VariantArgs;
 const EXAMPLES: &str = "\
 Examples:
   hashslot                          open the lab in the browser
-  hashslot run 8                    play a lesson in the terminal
+  hashslot run level-1              play a level or a lesson in the terminal
   hashslot new my-lesson.md         begin a lesson of your own
   hashslot serve my-lesson.md       look at your own lesson while you write it
   hashslot serve --redis            a cluster for real clients, on ports 7000 to 7005

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use hashslot_core::base::{Document, nearest};
-use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BuiltinLesson};
+use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS};
 use hashslot_core::lesson::Lesson;
 
 use crate::errln;
@@ -37,7 +37,7 @@ fn from_built_in(builtin: &BuiltinLesson) -> LessonSource {
     LessonSource { name: builtin.file.to_owned(), bytes, path: None }
 }
 
-/// Finds a lesson by built-in ID, course number or file path.
+/// Finds a lesson by built-in ID, number or file path.
 pub fn find(name: &OsStr) -> Result<LessonSource, Failure> {
     // An edited copy of a built-in lesson has the same file name.
     let is_own = looks_like_path(Path::new(name)) && Path::new(name).is_file();
@@ -166,20 +166,23 @@ fn unknown(name: &str) -> String {
     format!("there is no lesson and no file `{name}`{hint}\n\n{}", list())
 }
 
-/// Formats the list of built-in lessons and incidents, one per line.
+/// Formats the list of built-in levels, lessons by chapter, and incidents, one per line.
 pub fn list() -> String {
-    let mut text = String::from("Lessons:");
-    let width = BUILTIN_LESSONS.iter().map(|builtin| builtin.id.len()).max().unwrap_or(0);
-    for builtin in BUILTIN_LESSONS {
-        let number = builtin.number();
-        let title = builtin.describe().title;
-        text.push_str(&format!("\n  {number:>2}  {:<width$}  {title}", builtin.id));
+    let width = BuiltinLesson::all().map(|builtin| builtin.id.len()).max().unwrap_or(0);
+    let row = |name: &str, builtin: &BuiltinLesson| {
+        format!("\n  {name:<width$}  {}", builtin.describe().title)
+    };
+    let mut text = String::from("Levels:");
+    text.extend(
+        BUILTIN_LEVELS.iter().map(|level| row(&format!("level-{}", level.number()), level)),
+    );
+    for (chapter, number) in CHAPTERS.iter().zip(1..) {
+        text.push_str(&format!("\n\nLessons, chapter {number}: {}", chapter.title));
+        let lessons = chapter.lessons.iter().copied().filter_map(BuiltinLesson::find);
+        text.extend(lessons.map(|lesson| row(lesson.id, lesson)));
     }
     text.push_str("\n\nIncidents:");
-    let width = BUILTIN_INCIDENTS.iter().map(|builtin| builtin.id.len()).max().unwrap_or(0);
-    for builtin in BUILTIN_INCIDENTS {
-        text.push_str(&format!("\n      {:<width$}  {}", builtin.id, builtin.describe().title));
-    }
+    text.extend(BUILTIN_INCIDENTS.iter().map(|incident| row(incident.id, incident)));
     text
 }
 
@@ -209,6 +212,17 @@ impl TypedValueParser for LessonParser {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_list_is_in_the_order_of_the_course_and_each_name_opens() {
+        let list = list();
+        let rows = list.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+        let ids: Vec<&str> = rows.map(|name| BuiltinLesson::find(name).unwrap().id).collect();
+        let levels = BUILTIN_LEVELS.iter().map(|level| level.id);
+        let incidents = BUILTIN_INCIDENTS.iter().map(|incident| incident.id);
+        let course = levels.chain(hashslot_core::lab::course_order()).chain(incidents);
+        assert_eq!(ids, course.collect::<Vec<_>>());
+    }
 
     #[test]
     fn a_lesson_is_known_by_its_header() {

@@ -182,11 +182,11 @@ pub mod lab {
     #[doc(inline)]
     pub use hashslot_lab::{
         Arrow, BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS,
-        Chapter, Check, Clock, FIRST_LESSON, Fetch, LINK_LEAD, Lab, Lane, LessonInfo, LessonState,
-        Live, Mark, ONE_HOUR, Pause, Player, Reason, Request, RequestKind, Response, ResponseKind,
-        ServedStatus, StepRecord, ViewState, WatchMode, authoring, class, course_order, diagnosis,
-        hand_in, incident, inspect, lesson, level, lines_of, mended_address, own_key, paste_link,
-        perform, printed, sandbox, setup_of, survival, view,
+        Chapter, Check, Clock, Fetch, LINK_LEAD, Lab, Lane, LessonInfo, LessonState, Live, Mark,
+        Pause, Player, Reason, Request, RequestKind, Response, ResponseKind, ServedStatus,
+        StepRecord, ViewState, WatchMode, authoring, class, course_order, diagnosis, hand_in,
+        incident, inspect, lesson, level, lines_of, mended_address, own_key, paste_link, perform,
+        printed, sandbox, setup_of, survival, view,
     };
 
     #[doc(hidden)]

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BuiltinLesson};
+use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS};
 use hashslot_core::lesson::FrontMatter;
 
 fn root() -> PathBuf {
@@ -118,26 +118,37 @@ fn links_between_pages_lead_somewhere() {
     }
 }
 
-/// Compares the lesson table in `docs/README.md` with each lesson's front matter.
+/// Compares the chapters in `docs/README.md` with the course and each lesson's front matter.
 #[test]
 fn the_list_of_lessons_says_what_the_lessons_say() {
     let text = read(&root().join("docs/README.md"));
-    let rows: Vec<Vec<&str>> = text
-        .lines()
-        .filter(|line| line.contains("](lessons/en/"))
-        .map(|row| row.split('|').map(str::trim).collect())
-        .collect();
-    assert_eq!(rows.len(), BUILTIN_LESSONS.len());
-    for (row, builtin) in rows.iter().zip(BUILTIN_LESSONS) {
-        let front = FrontMatter::parse(builtin.source).unwrap();
-        let number =
-            |name: &String| BuiltinLesson::find(name).unwrap().file[..2].parse::<u32>().unwrap();
-        let needs: Vec<String> = front.needs.iter().map(|it| number(it).to_string()).collect();
-        let needs = if needs.is_empty() { "nothing".to_owned() } else { needs.join(", ") };
-        let link = format!("[{}](lessons/en/{})", front.title, builtin.file);
-        assert_eq!((row[2], row[3]), (link.as_str(), front.minutes.to_string().as_str()));
-        assert_eq!(row[5], needs, "{}", builtin.file);
+    let is_listed = |line: &&str| line.contains("](lessons/en/") || line.starts_with("### Chapter");
+    let mut lines = text.lines().filter(is_listed);
+    let find = |id: &str| BuiltinLesson::find(id).unwrap();
+    for (chapter, number) in CHAPTERS.iter().zip(1..) {
+        assert_eq!(lines.next().unwrap(), format!("### Chapter {number}: {}", chapter.title));
+        for id in chapter.lessons {
+            let row: Vec<&str> = lines.next().unwrap().split('|').map(str::trim).collect();
+            let front = FrontMatter::parse(find(id).source).unwrap();
+            let needs: Vec<_> = front.needs.iter().map(|id| find(id).describe().title).collect();
+            let needs = if needs.is_empty() { "nothing".to_owned() } else { needs.join("; ") };
+            let link = format!("[{}](lessons/en/{})", front.title, find(id).file);
+            assert_eq!(row[1..4], [link, format!("`{id}`"), front.minutes.to_string()]);
+            assert_eq!(row[5], needs, "{id}");
+        }
     }
+    assert_eq!(lines.next(), None);
+}
+
+#[test]
+fn the_list_of_levels_says_what_the_levels_say() {
+    let text = read(&root().join("docs/README.md"));
+    let rows: Vec<&str> = text.lines().filter(|line| line.contains("](lessons/levels/")).collect();
+    let row = |level: &BuiltinLesson| {
+        let (info, number, file) = (level.describe(), level.number(), level.file);
+        format!("| {number} | [{}](lessons/levels/{file}) | {} |", info.title, info.minutes)
+    };
+    assert_eq!(rows, BUILTIN_LEVELS.iter().map(row).collect::<Vec<_>>());
 }
 
 #[test]

@@ -96,7 +96,11 @@ pub fn first_level() -> &'static str {
 /// of its own, so the title counts too.
 pub fn next<'a>(course: &'a [Entry], key: &str, title: &str) -> Option<&'a Entry> {
     let by_key = course.iter().position(|entry| entry.key == key);
-    let at = by_key.or_else(|| course.iter().position(|entry| entry.title == title))?;
+    let Some(at) = by_key.or_else(|| course.iter().position(|entry| entry.title == title)) else {
+        // A built-in lesson that is in no chapter leads to the first chapter.
+        let first = BuiltinLesson::find(key).and(course_order().next())?;
+        return course.iter().find(|entry| entry.key == first);
+    };
     let open = course[at].part;
     let later = &course[at + 1..];
     part(later, open).next().or_else(|| part(later, Part::Incident).find(|_| open == Part::Level))
@@ -125,5 +129,12 @@ mod tests {
     fn next_follows_the_chapters_to_their_end() {
         assert_eq!(after("from-outside").as_deref(), Some("replication"));
         assert_eq!(after(course_order().last().unwrap()), None);
+    }
+
+    #[test]
+    fn a_lesson_in_no_chapter_leads_to_the_first_chapter_if_it_is_built_in() {
+        assert_eq!(after("first-five-minutes").as_deref(), Some("hash-slots"));
+        assert_eq!(after("why-a-cluster").as_deref(), Some("hash-slots"));
+        assert_eq!(after("own-1234"), None);
     }
 }

@@ -9,8 +9,9 @@ const isBuiltIn = document.body.dataset.course === "built-in";
 const items = [...document.querySelectorAll(".course-lessons > li")];
 const find = document.querySelector("#find");
 const start = document.querySelector("#start");
-const firstAddress = start.href;
+const beginning = { words: start.textContent, href: start.href };
 
+const levels = [...document.querySelectorAll("#levels li")];
 const incidents = [...document.querySelectorAll("#incidents li")];
 
 const itemOf = (key) => items.find((item) => item.dataset.key === key);
@@ -30,8 +31,8 @@ function bestState(item, others) {
   return Object.keys(STATES).find((state) => states.includes(state));
 }
 
-// The title and address of the lesson that was open last. A teacher's course ignores lessons that
-// are not its own, because `hashslot serve` shows every folder at the same address.
+// The title and address of the lesson that was open last, unless it is a level. A teacher's course
+// ignores lessons that are not its own, because `hashslot serve` shows every folder at one address.
 function lastLesson(others) {
   const key = read("last");
   const link = itemOf(key)?.querySelector(".course-title a");
@@ -39,9 +40,36 @@ function lastLesson(others) {
   if (link) return { title: link.textContent, href: isBuiltIn ? href : link.href };
   const incident = incidents.find((item) => item.dataset.key === key);
   if (incident) return { title: incident.querySelector("b").textContent, href };
+  const unlisted = new Map(JSON.parse(start.dataset.unlisted ?? "[]"));
+  if (unlisted.has(key)) return { title: unlisted.get(key), href };
   const other = others.find((lesson) => lesson.key === key);
   const belongs = other && (isBuiltIn || items.some((item) => isVariant(other, item)));
   return belongs ? { title: other.title, href } : undefined;
+}
+
+const isOpen = (row) => row.dataset.state !== "done";
+
+// The words and address of the primary button. After the last level come the incidents.
+function nextStep(others) {
+  const last = lastLesson(others);
+  if (last) return { words: `Continue: ${last.title}`, href: last.href };
+  const next = [...levels, ...incidents].find(isOpen);
+  if (!next || !levels.some((level) => level.dataset.state)) return beginning;
+  const number = levels.indexOf(next) + 1;
+  const words = number ? `Continue with level ${number}` : "Continue with an incident";
+  return { words, href: next.querySelector("a").href };
+}
+
+// The text in the header: the progress in each begun part, or else the size of the course.
+function summary() {
+  const parts = [
+    { rows: levels, all: `${levels.length} levels`, verb: "won" },
+    { rows: items, all: counted(items.length), verb: "done" },
+  ].filter(({ rows }) => rows.length);
+  const begun = parts.filter(({ rows }) => rows.some((row) => row.dataset.state));
+  const done = ({ rows, all, verb }) =>
+    `${rows.filter((row) => !isOpen(row)).length} of ${all} ${verb}`;
+  return (begun.length ? begun.map(done) : parts.map(({ all }) => all)).join(", ");
 }
 
 function showProgress() {
@@ -50,22 +78,18 @@ function showProgress() {
   else delete document.documentElement.dataset.theme;
 
   const others = otherLessons();
-  const states = items.map((item) => bestState(item, others));
   for (const row of document.querySelectorAll("li[data-key]")) {
-    const item = itemOf(row.dataset.key);
-    const state = item ? states[items.indexOf(item)] : stateOf(row.dataset.key);
+    const state = items.includes(row) ? bestState(row, others) : stateOf(row.dataset.key);
     row.dataset.state = state ?? "";
     row.querySelector(".course-state").textContent = STATES[state] ?? "";
   }
-  const done = states.filter((state) => state === "done").length;
-  const all = counted(items.length);
-  document.querySelector("#progress").textContent = states.some(Boolean)
-    ? `${done} of ${all} done`
-    : all;
+  const nextLevel = levels.find(isOpen);
+  for (const level of levels) level.classList.toggle("course-next", level === nextLevel);
+  document.querySelector("#progress").textContent = summary();
 
-  const last = lastLesson(others);
-  start.textContent = last ? `Continue: ${last.title}` : "Start";
-  start.href = last?.href ?? firstAddress;
+  const { words, href } = nextStep(others);
+  start.textContent = words;
+  start.href = href;
 }
 
 const counted = (count) => (count === 1 ? "1 lesson" : `${count || "no"} lessons`);
@@ -97,7 +121,7 @@ function search() {
   for (const chapter of document.querySelectorAll(".course-chapter")) {
     chapter.hidden = !chapter.querySelector(".course-lessons > li:not([hidden])");
   }
-  document.querySelector("#incidents")?.toggleAttribute("hidden", words.length > 0);
+  for (const cards of document.querySelectorAll(".course-cards")) cards.hidden = words.length > 0;
   const found = items.filter((item) => !item.hidden).length;
   document.querySelector("#found").textContent = words.length ? counted(found) : "";
 }
@@ -121,7 +145,7 @@ function playHero(frames) {
   const schedule = () => {
     clearInterval(timer);
     pause.hidden = reducedMotion.matches || frames.length < 2;
-    pause.textContent = isPaused ? "Play" : "Pause";
+    pause.textContent = isPaused ? "Resume" : "Pause";
     if (!pause.hidden && !isPaused) timer = setInterval(() => show(current + 1), FRAME_MS);
   };
   pause.addEventListener("click", () => {

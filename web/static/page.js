@@ -55,6 +55,8 @@ async function wantsCoursePage(worlds) {
   // its server is down, the lab shows a notice.
   if (kept !== undefined) return performance.getEntriesByType("navigation")[0]?.type !== "reload";
   const { served, written, course, class: id } = await worlds;
+  // The built-in course has its page at the root URL, and the lab at index.html.
+  if (!course && location.pathname.endsWith("/index.html")) return false;
   return !served && !id && (!written || course !== undefined);
 }
 

@@ -60,7 +60,7 @@ impl Site {
         assets.insert("lab.css".into(), format!("{}/* {BUILD_MARKER} */\n", style_sheet()?));
         let course = course_page::with_index(&assets["lessons.html"], lessons.current())?;
         assets.insert("lessons.html".into(), course);
-        assets.insert("intros.json".into(), intros(lessons));
+        assets.insert("intros.json".into(), intros(lessons, &assets["stages.json"])?);
         assets.insert("hashslot.js".into(), module.bindings.clone() + &build_check());
         let texts = lessons.all().map(|lesson| (lesson.site_name.clone(), lesson.source.clone()));
         let texts: Texts = texts.collect();
@@ -118,12 +118,17 @@ fn style_sheet() -> Result<String> {
         .collect()
 }
 
-/// `{"build": ID, "first": id, "lessons": [[id, html], ...]}`; `first` is the id of level 1.
-fn intros(lessons: &Lessons) -> String {
+/// `{"build": ID, "first": id, "picture": svg, "lessons": [[id, html], ...]}`. `first` is level 1,
+/// and `picture` its stage from `stages.json`, or null.
+fn intros(lessons: &Lessons, stages: &str) -> Result<String> {
     let all = lessons.levels().iter().chain(lessons.current());
     let intros: Vec<_> = all.map(|lesson| (&lesson.id, intro::render(&lesson.source))).collect();
     let first = lessons.levels().first().map(|level| &level.id);
-    serde_json::json!({ "build": BUILD_MARKER, "first": first, "lessons": intros }).to_string()
+    let stages: serde_json::Value = serde_json::from_str(stages)?;
+    let intros = serde_json::json!({
+        "build": BUILD_MARKER, "first": first, "picture": stages["level"], "lessons": intros,
+    });
+    Ok(intros.to_string())
 }
 
 /// Exports `isOfBuild`, which checks that the bindings and the module belong to a build.

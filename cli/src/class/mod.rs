@@ -41,8 +41,9 @@ pub use voters::{Voter, read as read_voters};
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot class 8                  try it on this computer, with the built-in lesson 8
-  hashslot class 8 --bind 0.0.0.0   for the phones and laptops in this network
+  hashslot class a-master-dies      try it on this computer, with a built-in lesson
+  hashslot class a-master-dies --bind 0.0.0.0
+                                    for the phones and laptops in this network
   hashslot class my-lessons --bind 0.0.0.0 --out monday
                                     your own lessons; keep the class in the folder monday
   hashslot results monday           afterwards: what the students have handed in

@@ -14,9 +14,10 @@ use crate::analysis_runner::played;
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot events 8                                 what happened in lesson 8
-  hashslot events 8 --from 5s --to 12s --as mermaid > failover.mmd
-  hashslot events 8 --as shiviz > log.txt           for https://bestchai.bitbucket.io/shiviz/
+  hashslot events a-master-dies                     what happened in a lesson
+  hashslot events a-master-dies --from 5s --to 12s --as mermaid > failover.mmd
+  hashslot events a-master-dies --as shiviz > log.txt
+                                                    for https://bestchai.bitbucket.io/shiviz/
   hashslot events my-lesson.md --as json --all      every message, one JSON object per line
 
 GitHub, GitLab and many editors show Mermaid diagrams, in a block that begins with ```mermaid.

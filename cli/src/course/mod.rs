@@ -19,7 +19,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use hashslot_core::base::nearest;
-use hashslot_core::lab::{BuiltinLesson, FIRST_LESSON, course_order, own_key};
+use hashslot_core::lab::{BuiltinLesson, course_order, own_key};
 use hashslot_core::lesson::{FrontMatter, Lesson};
 use serde_json::{Value, json};
 
@@ -33,7 +33,7 @@ pub use texts::{Folder, Text, address};
 pub struct Course {
     title: String,
     entries: Vec<Entry>,
-    /// Only the built-in course has chapters, pictures and a one-hour track.
+    /// Only the built-in course has levels, chapters, pictures and incidents.
     is_built_in: bool,
 }
 
@@ -49,7 +49,7 @@ struct Entry {
     title: String,
     about: String,
     minutes: u32,
-    /// The number in the list; the built-in first lesson has none.
+    /// The number in the list; built-in lessons have none.
     number: Option<usize>,
     /// The lesson's title in each variant. A student's variant has its own key, so the web app
     /// recognizes it by title.
@@ -68,8 +68,7 @@ impl Course {
         let entries = course_order().map(|id| {
             let shelved =
                 BuiltinLesson::find(id).expect("a test finds every lesson of the chapters");
-            let number = (id != FIRST_LESSON).then_some(usize::from(shelved.number()));
-            read(shelved.file, shelved.source, format!("lesson={id}"), id.to_owned(), number)
+            read(shelved.file, shelved.source, format!("lesson={id}"), id.to_owned(), None)
         });
         let entries = resolve_prerequisites(entries.collect())
             .expect("a test reads the course of the program");

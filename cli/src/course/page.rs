@@ -5,7 +5,9 @@
 //! `web/static/lessons.html`; a test writes it. In place of the search index it has the ids of the
 //! lessons, which `cargo xtask site` indexes, so that it does not change with their prose.
 
-use hashslot_core::lab::{BUILTIN_INCIDENTS, BuiltinLesson, CHAPTERS, Chapter, ONE_HOUR};
+use hashslot_core::lab::{
+    BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS, Chapter,
+};
 use serde_json::json;
 
 use super::{Course, Entry, search};
@@ -13,6 +15,22 @@ use crate::serve::POLICY;
 
 const SUMMARY: &str = "A simulated Redis Cluster runs in your browser: you send commands, stop \
     servers, and see what happens.";
+
+const INVITATION: &str = "Run the servers of a shop that grows: play twelve short levels on a \
+    simulated cluster, in about an hour.";
+
+/// The end of the page: the links for people who need no course, and for teachers.
+const TOOLS: &str = r#"<section class="course-cards" id="tools">
+<h2>On your own</h2>
+<ul>
+<li><a id="sandbox" href="index.html#sandbox"><strong>Sandbox</strong>
+Build a cluster of your own, and break it.</a></li>
+<li><a id="to-diagnose" href="index.html#diagnose"><strong>Diagnose</strong>
+Paste the output of a real cluster, and get the cause of its problem.</a></li>
+</ul>
+</section>
+<p class="for-teachers">For teachers: <a href="index.html#write">Write a lesson</a></p>
+"#;
 
 /// The frame that the script fills from `stages.json`.
 const HERO_FIGURE: &str = r#"<div class="course-live">
@@ -30,11 +48,14 @@ impl Course {
 
     fn render(&self, build: &str, index: &str) -> String {
         let title = escaped(&self.title);
-        let start = self.entries.first().map_or("index.html#page".to_owned(), href);
         let count = self.entries.len();
-        let (figure, path, lessons) = match self.is_built_in {
-            true => (HERO_FIGURE, self.one_hour(), self.chapters() + &incidents()),
+        let (figure, levels, lessons) = match self.is_built_in {
+            true => (HERO_FIGURE, levels(), self.chapters() + &incidents()),
             false => ("", String::new(), self.list(0..count, "h3")),
+        };
+        let (summary, start, heading) = match self.is_built_in {
+            true => (INVITATION, self.play_button(), "Lessons that go deeper"),
+            false => (SUMMARY, self.start_button(), "All lessons"),
         };
         let kind = if self.is_built_in { "built-in" } else { "folder" };
         format!(
@@ -61,19 +82,16 @@ impl Course {
 <div class="course-hero">
 <div>
 <h1>{title}</h1>
-<p class="course-summary">{SUMMARY}</p>
-<a id="start" href="{start}">Start</a>
-<a id="sandbox" href="index.html#sandbox">Sandbox</a>
-<a id="to-diagnose" href="index.html#diagnose">Diagnose</a>
-<p class="for-teachers">For teachers: <a href="index.html#write">Write a lesson</a></p>
+<p class="course-summary">{summary}</p>
+{start}
 </div>
 {figure}</div>
-{path}<div class="course-heading">
-<h2>All lessons</h2>
+{levels}<div class="course-heading">
+<h2>{heading}</h2>
 <p class="course-find"><span id="found" role="status"></span>
 <label>Find a lesson <input id="find" type="search"></label></p>
 </div>
-{lessons}</main>
+{lessons}{TOOLS}</main>
 <script type="application/json" id="index">{index}</script>
 </body>
 </html>
@@ -87,21 +105,23 @@ impl Course {
         ids.iter().filter_map(position).collect()
     }
 
-    fn one_hour(&self) -> String {
-        let step = |position: usize| {
-            let entry = &self.entries[position];
-            format!(
-                "<li data-key=\"{}\"><a href=\"{}\"><b>{}</b> {}</a></li>\n",
-                escaped(&entry.key),
-                href(entry),
-                escaped(&entry.title),
-                status(entry.minutes),
-            )
-        };
-        let steps: String = self.positions(ONE_HOUR).into_iter().map(step).collect();
+    /// The primary button of a teacher's course.
+    fn start_button(&self) -> String {
+        let first = self.entries.first().map_or("index.html#page".to_owned(), href);
+        format!("<a id=\"start\" href=\"{first}\">Start</a>")
+    }
+
+    /// The primary button of the built-in course. It carries the ids and titles of the lessons that
+    /// are in no chapter, so that the script can offer to continue them.
+    fn play_button(&self) -> String {
+        let unlisted =
+            BUILTIN_LESSONS.iter().filter(|lesson| self.positions(&[lesson.id]).is_empty());
+        let unlisted: Vec<_> =
+            unlisted.map(|lesson| (lesson.id, lesson.describe().title)).collect();
         format!(
-            "<section class=\"course-hour\">\n<h2>If you have one hour</h2>\n\
-             <ol>\n{steps}</ol>\n</section>\n"
+            "<a id=\"start\" href=\"index.html#lesson={}\" data-unlisted=\"{}\">Play</a>",
+            BUILTIN_LEVELS[0].id,
+            escaped(&json!(unlisted).to_string()),
         )
     }
 
@@ -132,18 +152,37 @@ impl Course {
             true => String::new(),
             false => format!("<p class=\"course-needs\">First you need: {}</p>", needs.join(", ")),
         };
+        let badge = |number: usize| format!("<span class=\"course-number\">{number}</span>\n");
         format!(
-            "<li data-key=\"{}\" data-titles=\"{}\">\n<span class=\"course-number\">{}</span>\n\
+            "<li data-key=\"{}\" data-titles=\"{}\">\n{}\
              <{heading} class=\"course-title\">{}</{heading}> {}\n\
              <p class=\"course-about\">{}</p>{needs}</li>\n",
             escaped(&entry.key),
             escaped(&json!(entry.variant_titles).to_string()),
-            entry.number.map_or("Start".to_owned(), |number| number.to_string()),
+            entry.number.map(badge).unwrap_or_default(),
             link(entry),
             status(entry.minutes),
             escaped(&entry.about),
         )
     }
+}
+
+/// The section that lists the built-in levels.
+fn levels() -> String {
+    let item = |level: &BuiltinLesson| {
+        let info = level.describe();
+        format!(
+            "<li data-key=\"{0}\"><a href=\"index.html#lesson={0}\"><b>{1}</b> {2}</a></li>\n",
+            escaped(&info.id),
+            escaped(&info.title),
+            status(info.minutes),
+        )
+    };
+    format!(
+        "<section class=\"course-levels\" id=\"levels\">\n<h2>Levels</h2>\n\
+         <ol>\n{}</ol>\n</section>\n",
+        BUILTIN_LEVELS.iter().map(item).collect::<String>()
+    )
 }
 
 /// The section that lists the built-in incidents.
@@ -159,7 +198,7 @@ fn incidents() -> String {
         )
     };
     format!(
-        "<section class=\"course-incidents\" id=\"incidents\">\n<h2>Incidents</h2>\n\
+        "<section class=\"course-cards\" id=\"incidents\">\n<h2>Incidents</h2>\n\
          <p>Somebody calls, and the cause is hidden. Find it with the tools of real life, and \
          repair it.</p>\n<ol>\n{}</ol>\n</section>\n",
         BUILTIN_INCIDENTS.iter().map(item).collect::<String>()
@@ -203,7 +242,7 @@ mod tests {
     use std::path::Path;
     use std::{env, fs};
 
-    use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON, course_order};
+    use hashslot_core::lab::course_order;
 
     use super::*;
     use crate::course::Text;
@@ -224,13 +263,17 @@ mod tests {
     }
 
     #[test]
-    fn the_built_in_course_starts_with_the_first_lesson() {
+    fn the_built_in_course_starts_with_level_1_and_shows_no_file_numbers() {
         let page = Course::built_in().page(BUILD);
-        assert!(page.contains(&format!("id=\"start\" href=\"index.html#lesson={FIRST_LESSON}\"")));
-        assert_eq!(page.matches("class=\"course-number\"").count(), BUILTIN_LESSONS.len());
-        let intro = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/intro.js");
-        let constant = format!("FIRST_LESSON = \"{FIRST_LESSON}\"");
-        assert!(fs::read_to_string(intro).unwrap().contains(&constant));
+        assert!(page.contains("id=\"start\" href=\"index.html#lesson=one-server-is-too-small\""));
+        let at = |id: &str| page.find(&format!("<li data-key=\"{id}\""));
+        let levels = BUILTIN_LEVELS.iter().map(|level| level.id);
+        let incidents = BUILTIN_INCIDENTS.iter().map(|incident| incident.id);
+        assert!(
+            levels.chain(course_order()).chain(incidents).map(|id| at(id).unwrap()).is_sorted()
+        );
+        assert_eq!((at("first-five-minutes"), at("why-a-cluster")), (None, None));
+        assert!(!page.contains("course-number"));
     }
 
     #[test]
@@ -253,7 +296,8 @@ mod tests {
     fn a_folder_is_one_list_without_pictures() {
         let text = Text { file: "a.md".to_owned(), source: "Zebras".to_owned() };
         let page = Course::of_folder("Mine".to_owned(), &[text]).unwrap().page(BUILD);
-        assert!(!page.contains("<section") && !page.contains("course-picture"));
+        assert!(!page.contains("course-chapter") && !page.contains("course-levels"));
+        assert!(!page.contains("course-picture"));
         assert!(page.contains("\"zebra\":[0]"));
     }
 

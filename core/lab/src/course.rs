@@ -1,4 +1,4 @@
-//! The course: the built-in lessons by chapter, and a one-hour selection.
+//! The course: the built-in lessons by chapter.
 
 /// A chapter of the course.
 pub struct Chapter {
@@ -8,22 +8,12 @@ pub struct Chapter {
     pub lessons: &'static [&'static str],
 }
 
-/// The id of the first lesson for newcomers. Its file has a high number, because the numbers of
-/// released lessons are stable.
-pub const FIRST_LESSON: &str = "why-a-cluster";
-
-/// The chapters of the course, in order.
+/// The chapters of the course, in order. Two lessons that the levels replace are in none; they
+/// still open by name, number and link.
 pub const CHAPTERS: &[Chapter] = &[
     Chapter {
         title: "Where a key lives",
-        lessons: &[
-            FIRST_LESSON,
-            "first-five-minutes",
-            "hash-slots",
-            "create-a-cluster",
-            "redirects",
-            "from-outside",
-        ],
+        lessons: &["hash-slots", "create-a-cluster", "redirects", "from-outside"],
     },
     Chapter {
         title: "When a node fails",
@@ -75,11 +65,7 @@ pub const CHAPTERS: &[Chapter] = &[
     },
 ];
 
-/// The lessons for a learner who has one hour.
-pub const ONE_HOUR: &[&str] =
-    &[FIRST_LESSON, "hash-slots", "redirects", "a-master-dies", "moving-slots"];
-
-/// The ids of all lessons, in the order of the course.
+/// The ids of the chapters' lessons, in the order of the course.
 pub fn course_order() -> impl Iterator<Item = &'static str> {
     CHAPTERS.iter().flat_map(|chapter| chapter.lessons.iter().copied())
 }
@@ -87,11 +73,13 @@ pub fn course_order() -> impl Iterator<Item = &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::lesson::FrontMatter;
     use crate::{BUILTIN_LESSONS, BuiltinLesson};
 
     #[test]
-    fn every_lesson_is_in_exactly_one_chapter() {
-        let mut listed: Vec<&str> = course_order().collect();
+    fn every_lesson_is_in_exactly_one_chapter_or_replaced_by_the_levels() {
+        let mut listed: Vec<&str> =
+            course_order().chain(["first-five-minutes", "why-a-cluster"]).collect();
         let mut shipped: Vec<&str> = BUILTIN_LESSONS.iter().map(|lesson| lesson.id).collect();
         listed.sort();
         shipped.sort();
@@ -99,8 +87,19 @@ mod tests {
     }
 
     #[test]
-    fn the_short_path_takes_about_an_hour() {
-        let minutes = |id: &&str| BuiltinLesson::find(id).unwrap().describe().minutes;
-        assert!((55..=65).contains(&ONE_HOUR.iter().map(minutes).sum::<u32>()));
+    fn a_lesson_needs_only_lessons_that_come_before_it() {
+        for (at, id) in course_order().enumerate() {
+            let front = FrontMatter::parse(BuiltinLesson::find(id).unwrap().source).unwrap();
+            for needed in front.needs {
+                assert!(course_order().take(at).any(|earlier| earlier == needed), "{id}: {needed}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_lessons_that_the_levels_replace_keep_their_numbers() {
+        for (number, id) in [("0", "first-five-minutes"), ("28", "why-a-cluster")] {
+            assert_eq!(BuiltinLesson::find(number).map(|lesson| lesson.id), Some(id));
+        }
     }
 }

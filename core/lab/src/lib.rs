@@ -54,7 +54,7 @@ mod view_state;
 mod viewpoint;
 
 pub use builtin::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, Fetch};
-pub use course::{CHAPTERS, Chapter, FIRST_LESSON, ONE_HOUR, course_order};
+pub use course::{CHAPTERS, Chapter, course_order};
 pub use goal_attempt::Check;
 pub use hashslot_sim::session::{lines_of, printed};
 pub use inspect::inspect;

@@ -5,6 +5,12 @@ pub use hashslot_lab::{
     BUILTIN_LESSONS as SHELF, RequestKind as Ask, ResponseKind as Answer, WatchMode as Watched,
 };
 
+#[deprecated(note = "newcomers start with the first of `BUILTIN_LEVELS`")]
+pub const FIRST_LESSON: &str = "why-a-cluster";
+#[deprecated(note = "replaced by `BUILTIN_LEVELS`")]
+pub const ONE_HOUR: &[&str] =
+    &["why-a-cluster", "hash-slots", "redirects", "a-master-dies", "moving-slots"];
+
 #[deprecated(note = "renamed to `StepRecord`")]
 pub type Exchanged = hashslot_lab::StepRecord;
 #[deprecated(note = "renamed to `ServedStatus`")]

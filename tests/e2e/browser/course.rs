@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use hashslot_core::lab::{BUILTIN_LESSONS, FIRST_LESSON};
+use hashslot_core::lab::{BUILTIN_LESSONS, course_order};
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::binary;
 use hashslot_tests::browser::{Browser, CliServer, Page, Screen, Storage, Theme};
@@ -112,19 +112,16 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     };
     let server = CliServer::start();
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_text("#start", "Start").await;
-    page.click("#start").await;
+    page.wait_for_text("#start", "Play").await;
+    page.click(".course-lessons a[href$='=redirects']").await;
     page.click("#primary").await;
-    page.click(".commit[aria-disabled=false]").await;
-    page.settle().await;
-    let last = format!("return localStorage.getItem('hashslot / last') === '{FIRST_LESSON}';");
-    page.wait_for_value(&last).await;
+    page.wait_for_value("return localStorage.getItem('hashslot / last') === 'redirects';").await;
     page.back().await;
-    page.wait_for_text("#start", "Continue: Why a cluster?").await;
-    page.wait_for_text(".course-lessons .course-state", "started").await;
-    page.wait_for_text("#progress", &format!("0 of {}", BUILTIN_LESSONS.len())).await;
+    page.wait_for_text("#start", "Continue: Redirects").await;
+    page.wait_for_text("[data-key=redirects] .course-state", "started").await;
+    page.wait_for_text("#progress", &format!("0 of {} lessons", course_order().count())).await;
     page.click("#start").await;
-    page.wait_for_text("main.lesson", "One server is too small").await;
+    page.wait_for_text(".transcript .output", "OK").await;
 }
 
 #[tokio::test]
@@ -172,7 +169,7 @@ async fn a_visit_to_the_course_page_is_enough_for_offline_use() {
     page.goto(&root).await;
     page.wait_for_text(".course-offline", "The server does not answer").await;
     page.click("#start").await;
-    page.wait_for_text("main.lesson", "One server is too small").await;
+    page.wait_for_text(".top .lesson-title", "One server is too small").await;
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use hashslot_core::lab::BuiltinLesson;
+use hashslot_core::lab::{BuiltinLesson, course_order};
 use hashslot_tests::binary;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Storage, Theme};
 use hashslot_tests::seeds::is_thorough;
@@ -146,8 +146,12 @@ async fn shipped_lessons_and_a_file_from_windows_come_back_unchanged() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
-    // `make test` copies every tenth, which includes an incident.
-    for lesson in BuiltinLesson::all().step_by(if is_thorough() { 1 } else { 10 }) {
+    // `make test` copies every tenth, which includes a level and an incident.
+    let is_listed = |lesson: &&BuiltinLesson| {
+        lesson.is_level() || lesson.is_incident() || course_order().any(|id| id == lesson.id)
+    };
+    for lesson in BuiltinLesson::all().filter(is_listed).step_by(if is_thorough() { 1 } else { 10 })
+    {
         let choose = format!(
             "const list = document.querySelector('#original');
              if (!list) return null;

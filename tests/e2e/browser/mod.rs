@@ -11,6 +11,7 @@ mod devices;
 mod diagnosis;
 mod digests;
 mod doctor;
+mod door;
 mod editor;
 mod forming;
 mod frames;

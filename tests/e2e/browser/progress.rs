@@ -140,7 +140,7 @@ async fn a_lesson_and_the_course_begin_again_and_that_can_be_undone() {
 
     page.click("#lessons summary").await;
     page.click("#course").await;
-    page.wait_for_text("#course-sheet", "forgets your place in every lesson").await;
+    page.wait_for_text("#course-sheet", "forgets your place in every level and lesson").await;
     page.click("#begin-course").await;
     page.wait_for_text("#course-sheet [role=status]", "The course starts again").await;
     let kept = "return Object.keys(localStorage).filter((it) => it.includes('/ lesson '));";

@@ -46,8 +46,8 @@ async fn escape_closes_the_menu_before_all_else() {
         return;
     };
     let server = FileServer::start().await;
-    let page =
-        browser.open(&format!("{}?present", server.url), Screen::PROJECTOR, Theme::Light).await;
+    let address = format!("{}?present#lesson=redirects", server.url);
+    let page = browser.open(&address, Screen::PROJECTOR, Theme::Light).await;
     page.find(".presenting").await;
     page.find("#primary").await;
     page.click("#lessons summary").await;

@@ -1,6 +1,5 @@
 //! A learner's interactions with the stage and the terminal.
 
-use hashslot_core::lab::FIRST_LESSON;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, key, lesson_of};
 use serde_json::json;
 
@@ -25,7 +24,7 @@ async fn the_first_screen_has_one_action_and_no_more_controls_than_the_design() 
     // Four in the header, three layers, Why and Terminal, three playback buttons, the timeline, the
     // course link, the next action, and three options.
     const IN_THE_DESIGN: u64 = 18;
-    let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
+    let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
     let count = |selector: &str| {
         format!(
             "return [...document.querySelectorAll('{selector}')]
@@ -63,7 +62,7 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
 
 #[tokio::test]
 async fn a_layer_is_switched_off_and_on() {
-    let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
+    let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
     page.click(".layers > .chips [data-layer=keys]").await;
     page.wait_for_value("return !document.querySelector('#stage .key');").await;
     page.click("#view summary").await;
@@ -105,7 +104,7 @@ async fn the_terminal_is_true_wide_and_forgiving() {
 
 #[tokio::test]
 async fn large_clusters_are_tiles_and_then_cells_with_the_chosen_shard() {
-    let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
+    let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
     for (masters, details) in [(15, 0), (35, 2)] {
         let source = lesson_of("$ run 1s").replace("masters: 3", &format!("masters: {masters}"));
         page.drop_file("large.md", &source).await;

@@ -21,19 +21,20 @@ type Table = BTreeMap<(String, &'static str), String>;
 
 pub fn differs_as_listed(file: &LessonFile) {
     let (listed, name) = (listed(), &file.name);
+    let id = name.trim_end_matches(".md").split_once('-').unwrap().1;
     let advice = |version: Version| {
         let (server, steps) = (version.title(), differing_steps(file, version));
         let row = listed.get(&(name.clone(), server));
         match steps.is_empty() {
             true => row.map(|_| format!("{name} passes on {server}: remove its row")),
             false => (row != Some(&steps))
-                .then(|| format!("| [{}](en/{name}) | {server} | {steps} | ... |", &name[..2])),
+                .then(|| format!("| [{id}](en/{name}) | {server} | {steps} | ... |")),
         }
     };
     let wrong: Vec<String> = NEWEST.into_iter().filter_map(advice).collect();
     assert!(
         wrong.is_empty(),
-        "{PAGE} needs these rows; `hashslot test NUMBER --profile SERVER` shows the output:\n{}",
+        "{PAGE} needs these rows; `hashslot test NAME --profile SERVER` shows the output:\n{}",
         wrong.join("\n")
     );
 }

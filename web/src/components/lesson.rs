@@ -246,7 +246,8 @@ fn open_error(error: &UiError, course: &[Entry]) -> Html {
                 href={format!("#{}", entry.address)}>{ "Lesson: " }{ &entry.title }</a></p>
         }
     };
-    html! { <div role="alert">{ message }{ for course.iter().map(link) }</div> }
+    let lessons = course::part(course, course::Part::Lesson);
+    html! { <div role="alert">{ message }{ for lessons.map(link) }</div> }
 }
 
 fn lesson_errors(texts: &[AttrValue]) -> Html {

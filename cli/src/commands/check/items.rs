@@ -1,4 +1,4 @@
-//! The security checklist of lesson 22.
+//! The security checklist of the lesson "Security".
 
 use std::net::IpAddr;
 

@@ -28,7 +28,7 @@ Examples:
   hashslot check rediss://admin@redis.example:7000
   hashslot check 127.0.0.1:7000 --json       for programs
 
-Lesson 22 explains the items: `hashslot run 22`
+A lesson explains the items: `hashslot run security`
 
 Environment:
   HASHSLOT_USER      the user to log in as; it must be allowed to read settings and users

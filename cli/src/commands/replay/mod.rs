@@ -27,13 +27,13 @@ pub use target::ReplayTarget;
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot replay 8                                  on redis-server processes of its own
-  hashslot replay 8 --fast                           with a node-timeout of two seconds
-  hashslot replay 8 --on docker                      in containers of a Docker engine
+  hashslot replay a-master-dies                      on redis-server processes of its own
+  hashslot replay a-master-dies --fast               with a node-timeout of two seconds
+  hashslot replay a-master-dies --on docker          in containers of a Docker engine
   hashslot replay my-lesson.md --report json
   hashslot replay docs/lessons/en --fast --report html --output report.html
-  hashslot replay 3 --on redis.example:6379          on a cluster that exists
-  hashslot replay 9 --on redis.example:6379 --allow-faults failover
+  hashslot replay redirects --on redis.example:6379  on a cluster that exists
+  hashslot replay planned-failover --on redis.example:6379 --allow-faults failover
 
 The lesson runs once on a real cluster, and with many seeds on simulated ones. If the real cluster
 does something that no simulated one does, this is a difference. The report shows the first one from

@@ -33,12 +33,14 @@ use screen::Screen;
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot run 8                     by its number in the course
-  hashslot run a-master-dies         by its name
+  hashslot run                       list the levels, lessons and incidents
+  hashslot run level-1               the first level
+  hashslot run a-master-dies         a lesson, by its name
   hashslot run my-lesson.md          from a file
-  hashslot run 8 --no-input | less   all of it, with the right answers
-  hashslot run 8 --profile valkey-9  with the rules of another server
-  hashslot run 8 --json              for programs, one JSON object per line
+  hashslot run gossip --no-input     all of it, with the right answers
+  hashslot run gossip --profile valkey-9
+                                     with the rules of another server
+  hashslot run gossip --json         for programs, one JSON object per line
   hashslot run my-old-name --seed 2  an incident, with its fault at other nodes
   hashslot run my-old-name < steps   an incident, with your lines in place of its solution
   hashslot run record.session        a run that was saved or recorded, to its end
@@ -74,7 +76,8 @@ pub struct RunArgs {
 
 pub fn run(args: &RunArgs) -> Result<(), Failure> {
     let Some(lesson) = &args.lesson else {
-        return Err(Failure::usage(format!("name a lesson, as in `hashslot run 0`\n\n{}", list())));
+        let advice = "name a level or a lesson, as in `hashslot run level-1`";
+        return Err(Failure::usage(format!("{advice}\n\n{}", list())));
     };
     let found = lessons::find(lesson)?;
     let name = &found.name;

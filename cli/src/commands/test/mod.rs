@@ -42,11 +42,13 @@ Examples:
   hashslot test my-lesson.md --strict      compare $ why, $ events and $ facts exactly, too
   hashslot test my-lesson.md --seeds 30    with 30 other seeds, too: is it true by chance?
   hashslot test my-lesson.md --seed 12     with this seed instead of its own
-  hashslot test 8 --profile valkey-9       with the rules of another server: what differs?
+  hashslot test a-master-dies --profile valkey-9
+                                           with the rules of another server: what differs?
   hashslot test my-lesson.md --search      look for cheaper solutions of its goals: takes minutes
   hashslot test --json                     for programs, one JSON object per line
-  hashslot test 8 --on processes           on real nodes: needs redis-server 7.0
-  hashslot test 8 --on docker              in containers of a Docker engine
+  hashslot test a-master-dies --on processes
+                                           on real nodes: needs redis-server 7.0
+  hashslot test a-master-dies --on docker  in containers of a Docker engine
 
 --update prints what it changes. Lines that still match stay as they are, wildcards too. It refuses
 to change an error code without --accept. You must correct wrong predictions yourself.
