@@ -139,20 +139,6 @@ export async function playUntil(page, cue) {
 }
 
 /**
- * Sets all CSS animations to a time after their start.
- * @param {Page} page
- * @param {number} ms
- * @returns {Promise<boolean>} Whether any of them is still in progress.
- */
-export function seekAnimations(page, ms) {
-  return page.evaluate((ms) => {
-    const animations = document.getAnimations();
-    animations.forEach((animation) => (animation.currentTime = ms));
-    return animations.some((animation) => animation.effect.getComputedTiming().endTime > ms);
-  }, ms);
-}
-
-/**
  * The SVG of the stage, without the attributes that make it interactive.
  * @param {Page} page
  * @returns {Promise<string>}

@@ -16,7 +16,8 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
 import { CHAPTERS, ELECTION, FAILOVER, FIRST_LEVEL, HERO, HERO_LESSON } from "./cues.mjs";
-import { newPage, openLesson, playUntil, seekAnimations, settle, stageSvg } from "./lab.mjs";
+import { newPage, openLesson, playUntil, settle, stageSvg } from "./lab.mjs";
+import { playLevel } from "./level.mjs";
 
 /** @typedef {import("playwright-core").Browser} Browser */
 /** @typedef {Record<string, Buffer | string>} Files Contents by their path in the repository. */
@@ -35,9 +36,6 @@ const CONTENT_TYPES = {
   ".wasm": "application/wasm",
 };
 const SIZE_LIMITS = { ".gif": 1_000_000, ".json": 150_000, ".png": 300_000 };
-/** The time of each cue in the animation, and of each frame while something moves. */
-const CUE_MS = 1500;
-const FRAME_MS = 100;
 const LAPTOP = { width: 1440, height: 900 };
 const SHARP_TEXT = { deviceScaleFactor: 1.5 };
 
@@ -62,30 +60,31 @@ const compress = (screenshot) =>
   sharp(screenshot).png({ palette: true, dither: 0, effort: 3 }).toBuffer();
 
 /**
- * The README's animation, and the same moments as SVGs for the course page.
+ * The pictures that the course page shows in turn.
  * @param {Browser} browser
  * @param {string} origin
- * @returns {Promise<{gif: Buffer, hero: {svg: string, caption: string}[]}>}
+ * @returns {Promise<{svg: string, caption: string}[]>}
  */
-async function animation(browser, origin) {
-  const page = await newPage(browser, { reducedMotion: "no-preference", bypassCSP: true });
+async function heroPictures(browser, origin) {
+  const page = await newPage(browser);
   await openLesson(page, origin, HERO_LESSON);
-  // The dots of background traffic and smooth scrolling follow the real clock.
-  const content = "canvas { opacity: 0 } * { scroll-behavior: auto !important }";
-  await page.addStyleTag({ content });
-  const [hero, frames, delay] = [[], [], []];
+  const hero = [];
   for (const cue of HERO) {
     await playUntil(page, cue);
     hero.push({ svg: await stageSvg(page), caption: cue.caption });
-    for (let ms = FRAME_MS, isMoving = true; isMoving; ms += FRAME_MS) {
-      isMoving = (await seekAnimations(page, ms)) && ms < CUE_MS;
-      frames.push(await page.screenshot());
-      delay.push(isMoving ? FRAME_MS : CUE_MS + FRAME_MS - ms);
-    }
   }
   await page.close();
-  const joined = sharp(frames, { join: { animated: true } });
-  return { gif: await joined.gif({ delay, dither: 0, effort: 3 }).toBuffer(), hero };
+  return hero;
+}
+
+/**
+ * @param {Browser} browser
+ * @param {string} origin
+ * @returns {Promise<Buffer>} A GIF of level 1 being played.
+ */
+async function animation(browser, origin) {
+  const { frames, delay } = await playLevel(browser, `${origin}/index.html#lesson=${FIRST_LEVEL}`);
+  return sharp(frames, { join: { animated: true } }).gif({ delay, dither: 0, effort: 3 }).toBuffer();
 }
 
 /**
@@ -268,14 +267,15 @@ try {
   const built = await sandbox(browser, origin);
   const written = await editor(browser, origin);
   const level = await levelPicture(browser, origin);
-  const [{ gif, hero }, chapters, why, diagram] = await Promise.all([
+  const [gif, hero, chapters, why, diagram] = await Promise.all([
     animation(browser, origin),
+    heroPictures(browser, origin),
     chapterPictures(browser, origin),
     failover(browser, origin),
     messageDiagram(browser, origin),
   ]);
   await save({
-    "docs/images/first-five-minutes.gif": gif,
+    "docs/images/level-1.gif": gif,
     "web/static/stages.json": `${JSON.stringify({ hero, chapters, level }, null, 1)}\n`,
     ...why,
     ...diagram,
