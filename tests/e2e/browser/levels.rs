@@ -56,7 +56,7 @@ impl Player {
             page.use_touch(device.screen()).await;
         }
         page.find(AT_REST).await;
-        page.use_manual_clock().await;
+        page.evaluate("pageClock.hold();").await;
         Player { page, device }
     }
 

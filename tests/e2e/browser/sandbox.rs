@@ -173,9 +173,8 @@ async fn a_key_is_asked_for_and_moved_by_hand_and_a_node_gets_a_machine() {
     user.act(user.fill(&[])).await;
     user.page.tick_until_text("#terminal-log", "\"alice\"").await;
     user.act(user.choose(7003, &["Move to a machine ...", "Move to machine m1"])).await;
-    let cluster = user.cluster().await;
     for phrase in ["Slots 10778 belong to 7000", "7003 runs on m1"] {
-        assert!(cluster.iter().any(|said| said.contains(phrase)), "{phrase}: {cluster:#?}");
+        user.page.find(&format!("#stage[aria-label*='{phrase}']")).await;
     }
     user.page.assert_clean().await;
 }

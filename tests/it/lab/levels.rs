@@ -195,7 +195,7 @@ fn a_task_is_ticked_when_the_stage_has_shown_its_action() {
 fn level_with(blocks: &str) -> String {
     let source = format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\nmisconception: M\n\
-         cluster: {{ masters: 3, node-timeout: 1s }}\n---\n\n```task\nDo it.\n{blocks}\n```\n"
+         cluster: {{ masters: 3, node-timeout: 1s }}\n---\n\n```level-task\nDo it.\n{blocks}\n```\n"
     );
     match Lesson::parse("t.md", &source) {
         Ok(level) => mistakes(&level, 0),

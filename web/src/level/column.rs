@@ -61,9 +61,11 @@ pub fn LevelColumn(props: &Props) -> Html {
     let has_hint = lesson.task(block).is_some_and(|task| hints < task.hints.len());
     let on_hint = move |_: MouseEvent| revealed.set((hints + 1, block));
     let place = props.place.as_deref();
+    let following = course::next(&props.course, place.unwrap_or_default(), &lesson.front.title);
     html! {
         <main class="lesson level" aria-label="Level" tabindex="-1" data-block={block.to_string()}
-            data-actions={level.actions.to_string()} data-playing={(!shown.is_caught_up).to_string()}>
+            data-actions={level.actions.to_string()}
+            data-playing={(!shown.is_caught_up).to_string()}>
             { arrival(&props.arrival, place, has_begun, &client) }
             <div lang={lesson.front.lang.clone()}>
                 <div class="lesson-block">{ texts(&lesson.blocks[..first]) }</div>
@@ -72,13 +74,15 @@ pub fn LevelColumn(props: &Props) -> Html {
                     <section class="card won" id="the-end" aria-label="Result">
                         <h3>{ "Level won" }</h3>
                         { texts(&lesson.blocks[end..]) }
-                        { next(course::next(&props.course, place.unwrap_or_default(), &lesson.front.title)) }
+                        { next(following) }
                         if is_student { <p><HandInButton /></p> }
                     </section>
                 }
             </div>
             <p class="buttons">
-                if has_hint { <button id="hint" type="button" onclick={on_hint}>{ "Hint" }</button> }
+                if has_hint {
+                    <button id="hint" type="button" onclick={on_hint}>{ "Hint" }</button>
+                }
                 if level.actions > 0 {
                     { button(&client, "undo", "Undo", RequestKind::Level(LevelRequest::Undo)) }
                 }
@@ -90,18 +94,18 @@ pub fn LevelColumn(props: &Props) -> Html {
     }
 }
 
-/// Hook: scrolls to the current item when it changes. If the control that had the focus is gone,
-/// the next thing to touch gets it.
+/// Hook: scrolls to the current item when it changes, and gives its first control the focus.
 #[hook]
 fn use_current_in_view(state: (usize, usize, Option<usize>), has_begun: bool) {
     use_effect_with(state, move |&(_, hints, note)| {
         if !has_begun && hints == 0 && note.is_none() {
             return;
         }
-        if document().active_element().is_none_or(|active| active.tag_name() == "BODY") {
-            let next = element(".level #primary").or_else(|| element("main.level"));
+        let is_lost = document().active_element().is_none_or(|active| active.tag_name() == "BODY");
+        let primary = element(".level #primary").filter(|_| is_lost || hints == 0);
+        if let Some(next) = primary.or_else(|| element("main.level").filter(|_| is_lost)) {
             // An element of the document can take the focus.
-            next.map(|next| next.focus());
+            next.focus().ok();
         }
         let current = element(".level :is(.current, .won)");
         current.inspect(|current| scroll_to(current, ScrollLogicalPosition::Nearest));
@@ -174,7 +178,8 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
         let client = client.clone();
         let onclick =
             move |_: MouseEvent| client.look(RequestKind::ChooseAll { options: vec![option] });
-        html! { <button type="button" class="guess" {onclick}>{ inline_md(&written.text) }</button> }
+        let text = inline_md(&written.text);
+        html! { <button type="button" class="guess" {onclick}>{ text }</button> }
     };
     let chosen = match props.shown.lesson.verdicts.get(&index) {
         Some(RunnerRequest::QuizVerdict { chosen, .. }) => {

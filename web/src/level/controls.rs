@@ -55,13 +55,14 @@ pub fn Controls(props: &Props) -> Html {
                 aria-disabled={is_disabled}>{ label.to_owned() }</button>
         }
     };
+    let field = |field: &Control| html! { <Field control={field.clone()} run={run.clone()} /> };
     let fields = task.controls.iter().filter(|control| control.is_field);
     html! {
         <>
             if !buttons.is_empty() {
                 <p class="choices">{ for buttons.into_iter().enumerate().map(button) }</p>
             }
-            { for fields.map(|field| html! { <Field control={field.clone()} run={run.clone()} /> }) }
+            { for fields.map(field) }
         </>
     }
 }

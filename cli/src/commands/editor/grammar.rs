@@ -18,7 +18,7 @@ pub fn grammar() -> Value {
         "injectionSelector": format!("L:{MARKDOWN}"),
         "patterns": [{
             "name": "markup.fenced_code.block.markdown",
-            "begin": r"^(`{3,})(lab|predict|quiz|goal|task|incident|look)\b([^`]*)$",
+            "begin": r"^(`{3,})(lab|predict|quiz|goal|level-task|incident|look)\b([^`]*)$",
             "end": r"^\1`*\s*$",
             "beginCaptures": {
                 "1": { "name": "punctuation.definition.markdown" },

@@ -60,7 +60,8 @@ const KINDS: &[(&str, Read)] = &[
     ("look", look::read),
     ("goal", goal::read),
     ("incident", incident::read),
-    ("task", task::read),
+    // Not `task`: released lessons may have plain code blocks with that tag.
+    ("level-task", task::read),
 ];
 
 /// The first words of the info strings of interactive blocks.

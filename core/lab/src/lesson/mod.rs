@@ -1,8 +1,8 @@
 //! Lessons: Markdown files that are read, played and tested.
 //!
 //! A lesson is readable in any Markdown viewer. Its front matter defines the stage; its fenced
-//! `lab`, `predict`, `quiz`, `goal`, `task`, `incident` and `look` blocks are live; the rest is
-//! prose.
+//! `lab`, `predict`, `quiz`, `goal`, `level-task`, `incident` and `look` blocks are live; the rest
+//! is prose.
 //! [`Lesson::parse`] returns a [`Lesson`], or all diagnostics with their positions. A [`Runner`]
 //! plays the lesson as a sans-IO state machine: the driver calls [`Runner::next`] for the next
 //! action and reports the result, so the same runner works with a simulated world, a terminal or a
@@ -103,7 +103,7 @@ pub enum Block {
     Look(Look),
     /// An `incident` block: a symptom with a hidden cause. It is the last block.
     Incident(Box<Incident>),
-    /// A `task` block: one item of a level.
+    /// A `level-task` block: one item of a level.
     Task(Box<Task>),
 }
 

@@ -84,7 +84,7 @@ pub(super) fn live_lines(kind: &str, lines: &[&str]) -> Vec<String> {
     let normalize = |(index, line): (usize, &&str)| match kind {
         "look" => narrowed(line),
         "goal" => goal_line(indented(line)),
-        "task" => goal_line(with_key(indented(line), &super::task::KEY_NAMES)),
+        "level-task" => goal_line(with_key(indented(line), &super::task::KEY_NAMES)),
         "incident" => goal_line(with_key(indented(line), &super::incident::KEY_NAMES)),
         // The first line is the question, which may begin with a gap to fill in.
         "quiz" if index > 0 && !is_explanation => {

@@ -1,8 +1,8 @@
 //! Dragging slots from the bar to another master.
 //!
 //! The press chooses the last slot, and sliding along the bar changes it. In a level, some slots
-//! are selected all the time, and a press on them keeps them. In the sandbox, a click without a drag
-//! opens the form, as the node's menu does.
+//! are selected all the time, and a press on them keeps them. In the sandbox, a click without a
+//! drag opens the form, as the node's menu does.
 
 use std::rc::Rc;
 
@@ -141,10 +141,10 @@ pub fn SlotDrag(props: &Props) -> Html {
         <svg class="slot-drag" ref={root} aria-hidden={selected.is_none().to_string()}
             viewBox={format!("0 0 {} {}", size.width, size.height)}>
             { for last.and_then(|last| feedback(props, last, pointer, drag.is_some())) }
-            { for last.filter(|_| selected.is_some()).map(|last| grip(props, last)) }
             <g id="slot-handle" {onpointerdown} {onpointermove} {onpointerup}
                 onpointerleave={forget.clone()} onpointercancel={forget}>
                 { rect("handle", handle, 0.0) }
+                { for last.filter(|_| selected.is_some()).map(|last| grip(props, last)) }
             </g>
         </svg>
     }

@@ -47,8 +47,9 @@ pub fn is_asked_for(lesson: &Lesson, shown: &ViewState) -> bool {
     let blocks = shown.level.iter().flat_map(|level| 0..=level.block);
     let mut conditions =
         blocks.filter_map(|block| lesson.task(block)).flat_map(|task| &task.wanted);
-    conditions.any(|wanted| {
-        matches!(wanted, TaskCondition::Goal(wanted) if matches!(wanted.what, ConditionKind::Survives(_)))
+    conditions.any(|wanted| match wanted {
+        TaskCondition::Goal(wanted) => matches!(wanted.what, ConditionKind::Survives(_)),
+        _ => false,
     })
 }
 

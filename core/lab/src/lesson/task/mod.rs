@@ -1,4 +1,4 @@
-//! The `task` block: one item of a level's checklist.
+//! The `level-task` block: one item of a level's checklist.
 //!
 //! A lesson with tasks is a *level*. Unlike a goal, a task acts on the lesson's main run, so the
 //! next task begins where the learner has left the cluster.
@@ -18,7 +18,7 @@ pub use gesture::{Gesture, GestureTool};
 pub use measure::{Comparison, Measure};
 pub(super) use read::{KEY_NAMES, read};
 
-/// A `task` block.
+/// A `level-task` block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Task {
@@ -66,7 +66,7 @@ pub enum TaskCondition {
     Count(Comparison),
 }
 
-/// The placeholder for the text of a field.
+/// What stands for the text of a field.
 const BLANK: &str = "___";
 
 impl Task {
@@ -147,7 +147,7 @@ pub(super) fn check_blocks(blocks: &[Block], diagnostics: &mut Diagnostics) {
             Block::Prose(_) | Block::Lab(_) | Block::Task(_) => continue,
             Block::Quiz(quiz) if quiz.marks == super::Marks::One => continue,
             Block::Quiz(_) => "a guess has one right answer: write its options with `( )`",
-            _ => "besides `task`, a level has only `lab` and `quiz` blocks",
+            _ => "besides `level-task`, a level has only `lab` and `quiz` blocks",
         };
         diagnostics.add_line(block.line(), "this block cannot be in a level", help);
     }

@@ -1,4 +1,4 @@
-//! Parser for `task` blocks: the text, then `KEY: VALUE` lines.
+//! Parser for `level-task` blocks: the text, then `KEY: VALUE` lines.
 
 use hashslot_base::{SimDuration, TextError, nearest};
 use hashslot_sim::step::{Line, Step};
