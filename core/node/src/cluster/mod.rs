@@ -238,6 +238,10 @@ impl Mode for Cluster {
         }
     }
 
+    fn has_importing_replica(&self, server: &Server) -> bool {
+        self.migration_tasks.target_conn().is_some_and(|conn| server.client(conn).is_some())
+    }
+
     fn on_target_event(&mut self, server: &mut Server, conn: ConnId, event: TargetEvent) {
         match self.profile.imports_whole_slots {
             true => self.on_source_event(conn, event, server),

@@ -84,6 +84,11 @@ pub trait Mode {
     /// Handles an event on the connection to the target of an atomic slot migration.
     fn on_target_event(&mut self, _server: &mut Server, _conn: ConnId, _event: TargetEvent) {}
 
+    /// Whether the target of an atomic slot migration is connected as a replica.
+    fn has_importing_replica(&self, _server: &Server) -> bool {
+        false
+    }
+
     /// Executes a DEBUG subcommand for the cluster bus; `None` if `args` names none.
     fn debug(&mut self, _server: &mut Server, _client: ConnId, _args: &[Bytes]) -> Option<Reply> {
         None

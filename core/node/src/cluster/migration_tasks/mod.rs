@@ -6,15 +6,17 @@
 //! The rule (Redis 8.8, as observed):
 //! 1. A node has one task at a time. The target connects to the owner of the slots and announces
 //!    them. The source refuses if it has a task, an open slot, or not all of these slots.
-//! 2. The source pauses all writes and hands the keys over. The target claims the slots with a new
-//!    config epoch.
+//! 2. The target authenticates a second channel, asks for a snapshot, and acknowledges it. Then the
+//!    source pauses all writes and hands the keys over. The target claims the slots with a new
+//!    config epoch. While it is connected, the source counts it in `connected_slaves`.
 //! 3. When the source sees the new owner, it deletes its keys and redirects the paused clients. If
 //!    `cluster-slot-migration-write-pause-timeout` passes first, it resumes serving the slots.
 //! 4. The target repeats a failed import once a second, with whichever master owns the slots
 //!    then. It gives up on command, for a new import, as a replica, or if it forgets the source.
 //!
 //! How we differ: copying takes no time, so all keys travel in one reply, after the pause has
-//! begun. The target authenticates with `masterauth`, not with an internal secret.
+//! begun. Both channels share one connection. The target authenticates with `masterauth`, not with
+//! an internal secret.
 
 mod commands;
 mod source;

@@ -12,7 +12,8 @@ use crate::cluster::peers::MYSELF;
 use crate::io::fact::Fact;
 use crate::server::{PauseKind, PausePurpose, Server};
 
-/// CLUSTER SYNCSLOTS: CONF greets, SYNC announces the task, and ACK asks for the keys.
+/// CLUSTER SYNCSLOTS: CONF greets, SYNC announces the task, RDBCHANNEL asks for the snapshot, and
+/// ACK for the handover.
 pub(super) fn sync_slots(
     cluster: &mut Cluster,
     conn: ConnId,
@@ -27,6 +28,10 @@ pub(super) fn sync_slots(
             let (slots, nodes) = (parse_slots(ranges)?, (cluster.id(), target));
             let task = Task::new(id, slots, nodes, Operation::Migrate, server.now_ms());
             begin(cluster, Task { conn, ..task }, server)
+        }
+        (b"RDBCHANNEL", [_]) => {
+            task_in(cluster, conn, State::AwaitingChannel)?.state = State::Sending;
+            Ok(Reply::ok())
         }
         (b"ACK", []) => hand_over(cluster, conn, server),
         _ => error("CLUSTER SYNCSLOTS subcommands are only allowed for internal clients"),
@@ -48,12 +53,16 @@ fn begin(cluster: &mut Cluster, task: Task, server: &mut Server) -> CommandResul
     Ok(Reply::ok())
 }
 
+/// Returns the source's task on this connection, which must be in `state`.
+fn task_in(cluster: &mut Cluster, conn: ConnId, state: State) -> Result<&mut Task, Reply> {
+    let task = cluster.migration_tasks.on(Operation::Migrate, conn);
+    let task = task.filter(|task| task.state == state);
+    task.map_or_else(|| error("No slot migration task in progress"), Ok)
+}
+
 /// Pauses writes, and replies with the commands that recreate the keys (rule 2).
 fn hand_over(cluster: &mut Cluster, conn: ConnId, server: &mut Server) -> CommandResult {
-    let task = cluster.migration_tasks.on(Operation::Migrate, conn);
-    let Some(task) = task.filter(|task| task.state == State::Sending) else {
-        return error("No slot migration task in progress");
-    };
+    let task = task_in(cluster, conn, State::Sending)?;
     let now_ms = server.now_ms();
     (task.state, task.paused_ms) = (State::HandedOver, Some(now_ms));
     server.pause_clients(PausePurpose::Slots, PauseKind::Writes, now_ms + pause_max_ms(server));

@@ -51,7 +51,11 @@ impl Cluster {
             (TargetEvent::Ended, State::Connecting) => {
                 fail(task, &format!("{SYNC_FAILED}: Connection refused"), server);
             }
-            (TargetEvent::Ended, _) | (TargetEvent::Said(Reply::Error(_)), State::Receiving) => {
+            (TargetEvent::Ended, _)
+            | (
+                TargetEvent::Said(Reply::Error(_)),
+                State::AuthenticatingChannel | State::RequestingSnapshot | State::Receiving,
+            ) => {
                 fail(task, "RDB channel - Connection is closed", server);
             }
             (TargetEvent::Said(Reply::Error(error)), state) => {
@@ -87,25 +91,31 @@ impl Cluster {
 
 fn send_next_request(task: &mut Task, server: &mut Server) {
     let (state, words) = match task.state {
-        State::Connecting => {
-            task.state = State::Authenticating;
-            if !server.auth_with_slot_target(task.conn) {
-                server.send_to_slot_target(task.conn, &[Bytes::from_static(b"PING")]);
-            }
-            return;
-        }
+        State::Connecting => return authenticate(task, State::Authenticating, server),
         State::Authenticating => (State::Greeting, vec!["CONF".to_owned()]),
         State::Greeting => {
             let head = ["SYNC".to_owned(), task.id.to_string(), task.target.to_string()];
             let bounds = task.slots.ranges().into_iter().flat_map(|it| [it.first, it.last]);
             (State::Announcing, head.into_iter().chain(bounds.map(|it| it.to_string())).collect())
         }
-        State::Announcing => (State::Receiving, vec!["ACK".to_owned()]),
+        State::Announcing => return authenticate(task, State::AuthenticatingChannel, server),
+        State::AuthenticatingChannel => {
+            (State::RequestingSnapshot, vec!["RDBCHANNEL".to_owned(), task.id.to_string()])
+        }
+        State::RequestingSnapshot => (State::Receiving, vec!["ACK".to_owned()]),
         _ => return,
     };
     task.state = state;
     let words = ["CLUSTER".to_owned(), "SYNCSLOTS".to_owned()].into_iter().chain(words);
     server.send_to_slot_target(task.conn, &words.map(Bytes::from).collect::<Vec<_>>());
+}
+
+/// Sends AUTH, or a PING that takes as long if there is no password.
+fn authenticate(task: &mut Task, next: State, server: &mut Server) {
+    task.state = next;
+    if !server.auth_with_slot_target(task.conn) {
+        server.send_to_slot_target(task.conn, &[Bytes::from_static(b"PING")]);
+    }
 }
 
 fn fail(task: &mut Task, why: &str, server: &mut Server) {

@@ -31,14 +31,17 @@ pub(super) enum Operation {
     Migrate,
 }
 
-/// The state of a task. The first five are the target's, the next two the source's.
+/// The state of a task. The first seven are the target's, the next three the source's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     Connecting,
     Authenticating,
     Greeting,
     Announcing,
+    AuthenticatingChannel,
+    RequestingSnapshot,
     Receiving,
+    AwaitingChannel,
     Sending,
     HandedOver,
     Completed,
@@ -53,8 +56,10 @@ impl State {
             State::Authenticating => "auth-reply",
             State::Greeting => "handshake-reply",
             State::Announcing => "syncslots-reply",
-            State::Receiving => "accumulate-buffer",
-            State::Sending => "send-bulk-and-stream",
+            State::AuthenticatingChannel | State::RequestingSnapshot => "init-rdbchannel",
+            State::Receiving => "wait-stream-eof",
+            State::AwaitingChannel => "wait-rdbchannel",
+            State::Sending => "send-stream",
             State::HandedOver => "stream-eof",
             State::Completed => "completed",
             State::Cancelled => "canceled",
@@ -79,7 +84,7 @@ impl Task {
             operation,
             state: match operation {
                 Operation::Import => State::Connecting,
-                Operation::Migrate => State::Sending,
+                Operation::Migrate => State::AwaitingChannel,
             },
             conn: ConnId(0),
             last_error: String::new(),
@@ -94,8 +99,9 @@ impl Task {
     /// Records an error together with the state in which it happened.
     pub fn set_error(&mut self, why: &str) {
         let channel = match self.state {
-            State::Receiving | State::Sending => "rdbchannel-transfer",
-            State::HandedOver => "completed",
+            State::AuthenticatingChannel => "auth-reply",
+            State::RequestingSnapshot => "rdbchannel-reply",
+            State::Receiving | State::Sending | State::HandedOver => "completed",
             _ => "none",
         };
         let state = self.state.name();
@@ -153,6 +159,12 @@ impl Tasks {
             .is_some_and(|task| task.operation == Operation::Migrate && task.slots.contains(slot))
     }
 
+    /// The target's connection, if this node is the source of the current task.
+    pub(in crate::cluster) fn target_conn(&self) -> Option<ConnId> {
+        let task = self.current.as_ref()?;
+        (task.operation == Operation::Migrate).then_some(task.conn)
+    }
+
     /// Returns the error of CLUSTER SETSLOT for a slot of the current task.
     pub(in crate::cluster) fn check_not_moving(&self, slot: Slot) -> Result<(), Reply> {
         match self.current.as_ref().is_some_and(|task| task.slots.contains(slot)) {
@@ -180,7 +192,11 @@ impl Tasks {
                 State::Connecting | State::Authenticating | State::Greeting | State::Announcing => {
                     MigrationPhase::Starting
                 }
-                State::Receiving | State::Sending => MigrationPhase::Copying,
+                State::AuthenticatingChannel
+                | State::RequestingSnapshot
+                | State::Receiving
+                | State::AwaitingChannel
+                | State::Sending => MigrationPhase::Copying,
                 State::HandedOver => MigrationPhase::Handover,
                 State::Completed => MigrationPhase::Done,
                 State::Cancelled => MigrationPhase::Cancelled,

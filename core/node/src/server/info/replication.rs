@@ -9,14 +9,17 @@ use crate::server::replication::master_link::MasterLink;
 use crate::server::replication::{LinkPhase, failover};
 use crate::server::{Mode, Server};
 
-pub(super) fn replication(server: &Server, _: &dyn Mode, lines: &mut InfoWriter) {
+pub(super) fn replication(server: &Server, mode: &dyn Mode, lines: &mut InfoWriter) {
     let link = &server.replication.master;
     lines.field("role", if link.is_some() { "slave" } else { "master" });
     if let Some(link) = link {
         master_lines(server, link, lines);
     }
     let replicas: Vec<_> = server.replication.replica_infos(server.now.seconds()).collect();
-    lines.field("connected_slaves", replicas.len());
+    lines.field(
+        "connected_slaves",
+        replicas.len() + usize::from(mode.has_importing_replica(server)),
+    );
     let least = server.config.min_replicas_to_write;
     let lag_max = server.config.min_replicas_max_lag_s;
     if least > 0 && lag_max > 0 {
