@@ -180,6 +180,9 @@ impl Picker {
         if self.rng.index(2) == 0 {
             lines.push(format!("{source}> FLUSHALL"));
             lines.push(format!("{source}> CLUSTER SETSLOT {slot} NODE <id {target}>"));
+            // The source resyncs with the target now. In Valkey, it keeps the slot open if the next
+            // command comes during this resync, which FIDELITY.md lists as not modelled.
+            lines.push("$ run 500ms".to_owned());
         }
         lines.push(format!("{target}> CLUSTER SETSLOT {slot} NODE <id {target}>"));
         Some(lines)
