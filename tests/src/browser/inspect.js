@@ -66,9 +66,10 @@ window.inspection ??= (() => {
       primary.click();
       await pageClock.settle();
       one(".commit[aria-disabled=false]").click();
-    } else {
-      (one(".give-up") ?? one(".continue") ?? primary).click();
+      // On a phone the timeline reappears now, and is measured before the next frame is painted.
+      return pageClock.settleLayout();
     }
+    (one(".give-up") ?? one(".continue") ?? primary).click();
     return pageClock.settle();
   }
 

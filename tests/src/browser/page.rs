@@ -43,12 +43,19 @@ impl Theme {
 
 /// JavaScript that returns the center of `element` if a click there hits it, and else `false`. Only
 /// then is WebDriver's own click needed, which takes twice the time: it scrolls, knows the position
-/// of a frame, and waits for the page that a link opens.
+/// of a frame, and waits for the page that a link opens. It does not scroll to an element that is
+/// behind the sticky bar of a lesson, so this script does.
 const CLICK_TARGET: &str = "
-    const box = element.getClientRects()[0];
-    if (!box || window !== top || element.closest('a')) return false;
-    const center = [box.left + box.width / 2, box.top + box.height / 2];
-    return element.contains(document.elementFromPoint(...center)) && center;";
+    if (!element.getClientRects()[0] || window !== top || element.closest('a')) return false;
+    const center = () => {
+        const box = element.getClientRects()[0];
+        return [box.left + box.width / 2, box.top + box.height / 2];
+    };
+    const hit = () => document.elementFromPoint(...center());
+    const target = () => element.contains(hit()) && center();
+    if (target() || !hit()?.closest('.next-action')) return target();
+    element.scrollIntoView({ block: 'center', behavior: 'instant' });
+    return pageClock.settleLayout().then(target);";
 
 /// An open browser page.
 pub struct Page {
