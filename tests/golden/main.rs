@@ -1,4 +1,4 @@
-//! The tests of each golden script, lesson and incident, named after its file.
+//! The tests of each golden script, lesson, level and incident, named after its file.
 //!
 //! The files are read at run time, so an edited one is tested without compiling. Scripts and
 //! lessons must end with the digest in `digests.txt`. `UPDATE_GOLDEN=1` rewrites the digests and
@@ -11,6 +11,7 @@ mod digests;
 mod english;
 mod incidents;
 mod lessons;
+mod levels;
 #[allow(dead_code, reason = "the tests in `it` use the rest")]
 #[path = "../it/lab/page.rs"]
 mod page;
@@ -24,8 +25,8 @@ use hashslot_tests::report;
 use libtest_mimic::{Arguments, Trial};
 
 fn main() -> ExitCode {
-    let mut trials: Vec<Trial> =
-        [lessons::trials(), incidents::trials(), scripts::trials()].into_iter().flatten().collect();
+    let groups = [lessons::trials(), levels::trials(), incidents::trials(), scripts::trials()];
+    let mut trials: Vec<Trial> = groups.into_iter().flatten().collect();
     let names: Vec<String> = trials.iter().map(|trial| trial.name().to_owned()).collect();
     trials.push(trial("no_script_or_lesson_is_missing", move || digests::assert_all_exist(&names)));
 

@@ -50,19 +50,6 @@ fn place(node: u16, machine: &str) -> String {
 }
 
 #[test]
-fn each_level_is_won_by_its_solution_under_20_seeds_and_no_task_by_waiting() {
-    let runs: Vec<(Lesson, u64)> =
-        levels().flat_map(|level| (1..=20).map(move |seed| (level.clone(), seed))).collect();
-    assert_eq!(runs.len(), 12 * 20);
-    let failures = hashslot::parallel::map(&runs, 2, |(level, seed)| {
-        Some(mistakes(level, *seed)).filter(|found| !found.is_empty()).map(|found| (*seed, found))
-    });
-    let failures: Vec<_> = failures.into_iter().flatten().collect();
-    let first = failures.iter().take(8).map(|(seed, found)| format!("seed {seed}: {found}"));
-    assert!(failures.is_empty(), "{} fail:\n{}", failures.len(), first.collect::<String>());
-}
-
-#[test]
 fn a_level_with_a_choice_is_won_in_a_second_way() {
     let balance = "redis-cli --cluster rebalance 127.0.0.1:7000 --cluster-use-empty-masters";
     let two = format!("{}; {}", add(7001, None), add(7002, None));
