@@ -92,6 +92,13 @@ pub fn first_level() -> &'static str {
     BuiltinLesson::all().find(|builtin| builtin.is_level()).expect("levels are built in").id
 }
 
+/// Whether a newcomer may start with this built-in lesson: it is a level, or one of the
+/// introductions that the levels have replaced.
+pub fn is_introductory(key: &str) -> bool {
+    let is_in_chapter = course_order().any(|id| id == key);
+    BuiltinLesson::find(key).is_some_and(|builtin| !builtin.is_incident() && !is_in_chapter)
+}
+
 /// The entry after the open one; the last level leads to the first incident. A variant has a key
 /// of its own, so the title counts too.
 pub fn next<'a>(course: &'a [Entry], key: &str, title: &str) -> Option<&'a Entry> {

@@ -184,6 +184,7 @@ async fn the_number_of_slots_is_chosen_by_keyboard_and_by_dragging_the_grip() {
     let (x, y) = player.page.center_of("#slot-grip").await;
     player.page.drag((x, y), (x + 450.0, y)).await;
     player.page.wait_for_text(&node(7001), "Drop here: 8 keys").await;
+    let player = Player { device: InputDevice::Mouse, ..player };
     player.make(Node(7001)).await;
     player.press("#undo").await;
     player.page.find("main.level[data-actions='2']").await;

@@ -16,7 +16,7 @@ use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::class::{ClassTools, use_mode};
 use crate::cluster_switch::{ServerMode, World, Worlds};
-use crate::course::{self, Entry, Part};
+use crate::course::{self, Entry, Part, is_introductory};
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::model::{Action, Arrival, Sheet, Tab};
@@ -82,7 +82,7 @@ pub fn Header(props: &Props) -> Html {
                     <a class="to-sandbox" href="#sandbox">{ "Sandbox" }</a>
                 }
                 // Experiments use terms that the levels have yet to introduce.
-                if level.is_none() {
+                if lesson.and(props.open.as_deref()).is_none_or(|key| !is_introductory(key)) {
                     { study_button(&client, props.elapsed.unwrap_or(SimDuration::ZERO)) }
                 }
                 { tool(&client, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
