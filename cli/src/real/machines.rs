@@ -1,13 +1,15 @@
 //! Machines and zones on real nodes: a step about one becomes faults of its nodes.
 
 use hashslot_core::sim::step::{DiskState, DomainAction, MachineStep, Port, Step};
+use hashslot_core::sim::{Level, Trace};
 
 use super::{Cluster, LiveError, LiveResult, ProcessState};
 
 impl Cluster {
     pub(super) fn apply_machine_step(&mut self, step: &MachineStep) -> LiveResult {
         match step {
-            MachineStep::Place { .. } => {
+            MachineStep::Place { nodes, .. } => {
+                nodes.iter().for_each(|&node| self.notice_exit(node));
                 self.reference = self.rehearse(&Step::Machine(step.clone()))?;
                 Ok(())
             }
@@ -29,6 +31,16 @@ impl Cluster {
     pub(super) fn crash_machine_of(&mut self, node: Port) -> LiveResult {
         self.nodes_mut().crash(node)?;
         self.crash_all(&self.reference.placement().neighbours(node))
+    }
+
+    /// Ends a placed node in the reference world if its process has exited by itself, as after
+    /// SIGTERM or SHUTDOWN. Only then may it move to another machine.
+    fn notice_exit(&mut self, node: Port) {
+        let is_placed = self.reference.placement().machine_of(node).is_some();
+        let is_running = self.nodes().standing(node) == Some(ProcessState::Running);
+        if is_placed && is_running && self.ask_text(node, &["INFO", "server"]).is_none() {
+            self.reference.begin(&Step::Kill(node), &mut Trace::new(Level::Off));
+        }
     }
 
     fn crash_all(&mut self, nodes: &[Port]) -> LiveResult {
