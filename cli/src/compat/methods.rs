@@ -1,10 +1,15 @@
 //! The former names of renamed methods.
 
+#[cfg(unix)]
 use std::io;
+#[cfg(unix)]
 use std::net::{Ipv4Addr, TcpStream};
 
+#[cfg(unix)]
 use hashslot_core::base::SimDuration;
+#[cfg(unix)]
 use hashslot_core::sim::step::Port;
+#[cfg(unix)]
 use hashslot_core::store::Reply;
 
 use crate::course::Course;
