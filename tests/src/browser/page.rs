@@ -43,8 +43,8 @@ impl Theme {
 
 /// JavaScript that returns the center of `element` if a click there hits it, and else `false`. Only
 /// then is WebDriver's own click needed, which takes twice the time: it scrolls, knows the position
-/// of a frame, and waits for the page that a link opens. It does not scroll to an element that is
-/// behind the sticky bar of a lesson, so this script does.
+/// of a frame, and waits for the page that a link opens. It would leave an element of a lesson
+/// behind the sticky controls, so this script scrolls to those.
 const CLICK_TARGET: &str = "
     if (!element.getClientRects()[0] || window !== top || element.closest('a')) return false;
     const center = () => {
@@ -53,7 +53,7 @@ const CLICK_TARGET: &str = "
     };
     const hit = () => document.elementFromPoint(...center());
     const target = () => element.contains(hit()) && center();
-    if (target() || !hit()?.closest('.next-action')) return target();
+    if (target() || !element.closest('main.lesson')) return target();
     element.scrollIntoView({ block: 'center', behavior: 'instant' });
     return pageClock.settleLayout().then(target);";
 
