@@ -217,6 +217,13 @@ fn the_text_of_a_field_stays_one_argument() {
 }
 
 #[test]
+fn a_hash_tag_may_be_typed_with_its_braces() {
+    let level = levels().nth(4).unwrap();
+    let field = &level.tasks().last().unwrap().controls[0];
+    assert_eq!(field.steps_with("{shop}"), field.steps_with("shop"));
+}
+
+#[test]
 fn a_solved_level_is_a_lesson_that_passes() {
     for level in levels() {
         let solved = level.solved();

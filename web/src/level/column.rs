@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use gloo::utils::document;
 use hashslot_core::lab::level::{LevelRequest, LevelState};
-use hashslot_core::lesson::{Block, Quiz, Task};
+use hashslot_core::lesson::{Block, Gesture, Quiz, Task};
 use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
@@ -134,9 +134,10 @@ fn next(entry: Option<&Entry>) -> Html {
     html! { <p><a id="primary" class="primary next" href={address}>{ words }</a></p> }
 }
 
-/// Renders an item of the checklist, with its box.
-fn item(index: usize, current: usize, content: Html) -> Html {
+/// Renders an item of the checklist, with its box. A guess gets no tick, which would read as right.
+fn item(index: usize, current: usize, is_guess: bool, content: Html) -> Html {
     let (class, sign, spoken) = match index.cmp(&current) {
+        std::cmp::Ordering::Less if is_guess => ("guessed", "?", "Done: "),
         std::cmp::Ordering::Less => ("done", "\u{2713}", "Done: "),
         std::cmp::Ordering::Equal => ("current", "", "Now: "),
         std::cmp::Ordering::Greater => ("later", "", "Later: "),
@@ -157,9 +158,12 @@ fn task_item(
 ) -> Html {
     let note = level.note.and_then(|note| task.notes.get(note)).map(|(_, text)| text);
     let advice = task.hints.iter().take(hints).chain(note);
+    let met = level.met.iter().filter(|is_met| **is_met).count();
+    let is_counted = index == level.block && met > 0 && task.tool(Gesture::Ask).is_some();
     let content = html! {
         <>
             <p class="what">{ inline_md(&task.text) }</p>
+            if is_counted { <p class="dim">{ format!("{met} of {} done", level.met.len()) }</p> }
             if index == level.block {
                 <Controls task={task.clone()} shown={shown.clone()} />
                 <div class="advice" role="status">
@@ -168,7 +172,7 @@ fn task_item(
             }
         </>
     };
-    item(index, level.block, content)
+    item(index, level.block, false, content)
 }
 
 /// Renders a quiz as a guess. Its answer is told only after the next task has shown it.
@@ -207,5 +211,5 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
             }
         </>
     };
-    item(index, current, content)
+    item(index, current, true, content)
 }

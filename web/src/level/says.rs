@@ -78,7 +78,7 @@ fn result(shown: &ViewState) -> Option<&'static str> {
     let since: Vec<Milestone> = since.take_while(|&moment| moment != Milestone::Step).collect();
     let state = since.iter().find(|moment| matches!(moment, Milestone::Down | Milestone::Up));
     match since.contains(&Milestone::Won) {
-        true => Some("A replica has taken over."),
+        true => Some("Most masters have voted for a replica, and it has taken over."),
         false => (state == Some(&Milestone::Down)).then_some("The cluster is down."),
     }
 }

@@ -32,7 +32,7 @@ pub struct LevelState {
     pub ran: Vec<Ran>,
     /// The number of keys that the last action has moved, if it was a reshard.
     pub moved_keys: Option<u64>,
-    /// The slots of the masters' keys, if the learner moves slots in this level.
+    /// The slots of the masters' keys, if the learner moves slots or names keys in this level.
     pub key_slots: Vec<Slot>,
 }
 
@@ -102,6 +102,7 @@ impl Workspace {
             let last = messages.iter().rposition(|sent| sent.kind == MessageKind::Redirect);
             messages.drain(..last.map_or(0, |redirect| redirect + 1));
         }
+        shown.scene.messages.retain(|sent| sent.kind != MessageKind::Bus);
         let has_field = |task: &Task| task.controls.iter().any(|control| control.is_field);
         if actions.last().and_then(|action| lesson.task(action.block)).is_some_and(has_field) {
             shown.scene.focus.iter_mut().for_each(|key| key.is_asked = true);
@@ -112,8 +113,9 @@ impl Workspace {
             shown.scene.focus = asked_keys(task, &met);
         }
 
-        let moves_slots = lesson.tasks().any(|task| task.tool(Gesture::MoveSlots).is_some());
-        let masters = world.servers().filter(|(.., server)| moves_slots && server.node.is_master());
+        let has_dots =
+            lesson.tasks().any(|task| task.tool(Gesture::MoveSlots).is_some() || has_field(task));
+        let masters = world.servers().filter(|(.., server)| has_dots && server.node.is_master());
         let keys = masters.flat_map(|(.., server)| server.node.keyspace().names());
         shown.level = Some(LevelState {
             block,

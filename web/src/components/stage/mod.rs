@@ -114,8 +114,10 @@ pub fn StagePanel(props: &Props) -> Html {
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
-    let has_verdict =
-        has_machines || found.is_some_and(|(shown, lesson)| survival::is_asked_for(lesson, shown));
+    let has_verdict = match found.filter(|(shown, _)| shown.level.is_some()) {
+        Some((shown, lesson)) => survival::is_asked_for(lesson, shown),
+        None => has_machines,
+    };
     let is_judged = has_verdict && props.question.is_none();
     let is_due = |shown: &&ViewState| is_judged && (shown.level.is_none() || shown.is_caught_up);
     let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);

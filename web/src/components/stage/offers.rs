@@ -79,9 +79,12 @@ fn items(
         (Gesture::Start, _) if node.truth == ProcessStatus::Gone => {
             line("Start", format!("$ restart {port}"))
         }
-        (Gesture::PowerOn, _) if node.truth == ProcessStatus::Gone => machine.and_then(|name| {
-            line(&format!("Switch {name} on"), format!("$ restore machine {name}"))
-        }),
+        (Gesture::PowerOn, _) if node.truth == ProcessStatus::Gone => {
+            let first = shown.scene.locations.iter().find(|at| at.machine.as_ref() == machine);
+            machine.filter(|_| first.is_some_and(|at| at.port == port)).and_then(|name| {
+                line(&format!("Switch {name} on"), format!("$ restore machine {name}"))
+            })
+        }
         _ if node.truth == ProcessStatus::Gone => None,
         (Gesture::Stop, _) => line("Stop", format!("$ kill {port}")),
         (Gesture::PowerOff, RoleOnStage::Master) => machine.and_then(|name| {
@@ -100,8 +103,11 @@ fn items(
         (Gesture::Ask, _) => shown.level.as_ref().and_then(|level| {
             let words: Vec<String> =
                 task.question(&level.met)?.iter().map(|word| quote_arg(word)).collect();
-            let wanted = words.last().filter(|_| !shown.scene.focus.is_empty());
-            let text = wanted.map_or("Ask".to_owned(), |key| format!("Ask for {key}"));
+            let text = match (&words[..], shown.scene.focus.first()) {
+                (_, Some(key)) => format!("Ask for {}", key.name),
+                ([_, what], None) if what.eq_ignore_ascii_case("slots") => "Get its map".to_owned(),
+                (_, None) => "Ask".to_owned(),
+            };
             line(&text, format!("{port}> {}", words.join(" ")))
         }),
         (Gesture::MoveSlots, RoleOnStage::Master) => {

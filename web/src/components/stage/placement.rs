@@ -47,6 +47,7 @@ pub fn PlacementPanel(props: &Props) -> Html {
     };
     let switch = html! {
         <label>
+            if !*has_virtual_nodes { { circle(&placement.ring, &servers) } }
             <input type="checkbox" id="virtual-nodes" checked={*has_virtual_nodes} {onchange} />
             { format!("{} points", KeyPlacement::VIRTUAL_NODES) }
             <span class="detail">{ "for each server" }</span>
@@ -112,7 +113,7 @@ fn ring(placement: &KeyPlacement, has_virtual_nodes: bool) -> Rule<'_> {
     let lead = match (has_virtual_nodes, placement.newest) {
         (true, _) => "Many points (virtual nodes) even it out.".to_owned(),
         (false, Some(newest)) => format!("Keys move only to {newest}, but chance decides."),
-        (false, None) => "Each server is one point on a circle.".to_owned(),
+        (false, None) => "Each server owns one piece of a circle.".to_owned(),
     };
     let most = shares.iter().max_by_key(|(_, share)| share);
     let least = shares.iter().min_by_key(|(_, share)| share);
@@ -132,6 +133,20 @@ fn ring(placement: &KeyPlacement, has_virtual_nodes: bool) -> Rule<'_> {
         headline: headline(placement, keys),
         sentence,
     }
+}
+
+/// Draws each server's share of the ring.
+fn circle(ring: &HashRing, servers: &[(u16, &'static str)]) -> Html {
+    let arcs = ring.shares.iter().scan(0, |start: &mut u32, &(port, share)| {
+        let hue = servers.iter().find(|(known, _)| *known == port).map(|&(_, hue)| hue);
+        let offset = format!("-{start}");
+        *start += u32::from(share);
+        Some(html! {
+            <circle class={classes!(hue)} r="8" pathLength="100"
+                stroke-dasharray={format!("{share} 100")} stroke-dashoffset={offset} />
+        })
+    });
+    html! { <svg class="circle" viewBox="-10 -10 20 20" aria-hidden="true">{ for arcs }</svg> }
 }
 
 fn slots<'a>(placement: &'a KeyPlacement, shown: &ViewState) -> Rule<'a> {

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use hashslot_core::lab::survival::{Outcome, Survival, Verdict};
 use hashslot_core::lesson::{ConditionKind, TaskCondition};
+use hashslot_core::view::ProcessStatus;
 use yew::prelude::*;
 
 use crate::lab::{Lesson, RequestKind, ResponseKind, ViewState};
@@ -42,9 +43,11 @@ pub fn use_survival(shown: Option<&ViewState>, motion: Playback) -> Option<Rc<Re
     use_response(shown.map(|_| RequestKind::Survival), moment).filter(|_| shown.is_some())
 }
 
-/// Whether a level has come to a task about losses, from which on it shows the verdict.
+/// Whether a level shows the verdict: from its first task about losses on, while all nodes run. A
+/// warning about the next loss would spoil the one that the cluster has just survived.
 pub fn is_asked_for(lesson: &Lesson, shown: &ViewState) -> bool {
-    let blocks = shown.level.iter().flat_map(|level| 0..=level.block);
+    let is_whole = shown.stage.nodes.iter().all(|node| node.truth != ProcessStatus::Gone);
+    let blocks = shown.level.iter().filter(|_| is_whole).flat_map(|level| 0..=level.block);
     let mut conditions =
         blocks.filter_map(|block| lesson.task(block)).flat_map(|task| &task.wanted);
     conditions.any(|wanted| match wanted {

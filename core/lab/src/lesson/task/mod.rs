@@ -104,7 +104,11 @@ impl Control {
             let mut step = step.clone();
             if let (true, Step::Command { args, .. }) = (self.is_field, &mut step) {
                 for arg in args.iter_mut().filter(|arg| has_blank(arg)) {
-                    *arg = String::from_utf8_lossy(arg).replace(BLANK, text).into();
+                    // The learner may type the braces of a hash tag, too.
+                    let written = String::from_utf8_lossy(arg);
+                    let is_tag = written.contains(&format!("{{{BLANK}}}"));
+                    let text = if is_tag { text.trim_matches(['{', '}']) } else { text };
+                    *arg = written.replace(BLANK, text).into();
                 }
             }
             step
