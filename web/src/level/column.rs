@@ -107,8 +107,11 @@ fn use_current_in_view(state: (usize, usize, Option<usize>), has_begun: bool) {
             // An element of the document can take the focus.
             next.focus().ok();
         }
-        let current = element(".level :is(.current, .won)");
-        current.inspect(|current| scroll_to(current, ScrollLogicalPosition::Nearest));
+        // The last of these that fits stays in view. A guess is answered one task later.
+        for part in ["> .buttons", ".guessed:has(+ .done:last-child)", ":is(.current, .won)"] {
+            let found = element(&format!(".level {part}"));
+            found.inspect(|found| scroll_to(found, ScrollLogicalPosition::Nearest));
+        }
     });
 }
 

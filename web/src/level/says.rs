@@ -1,6 +1,7 @@
 //! The line under the stage of a level: what has happened, and the commands of the last action.
 //! It uses no term that the levels do not teach.
 
+use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::lab::level::LevelState;
 use hashslot_core::view::{Milestone, counted, owner_in};
 use yew::prelude::*;
@@ -52,9 +53,11 @@ fn hashing(shown: &ViewState) -> Option<String> {
     let [key] = &shown.scene.focus[..] else { return None };
     let owner = owner_in(&shown.stage.ring, key.slot).filter(|_| key.is_asked)?;
     let (hashed, crc, slot) = (key.tag.as_ref().unwrap_or(&key.name), key.crc, key.slot);
-    Some(format!(
-        "The hash of \u{201c}{hashed}\u{201d} is {crc}. That gives slot {slot}, on {owner}."
-    ))
+    let slot = match usize::from(crc) == usize::from(slot.number()) {
+        true => format!("That is slot {slot}"),
+        false => format!("Divide by {SLOT_COUNT}: the remainder is slot {slot}"),
+    };
+    Some(format!("The hash of \u{201c}{hashed}\u{201d} is {crc}. {slot}, on {owner}."))
 }
 
 fn milestone(moment: Milestone, node: &str) -> Option<String> {
@@ -78,7 +81,7 @@ fn result(shown: &ViewState) -> Option<&'static str> {
     let since: Vec<Milestone> = since.take_while(|&moment| moment != Milestone::Step).collect();
     let state = since.iter().find(|moment| matches!(moment, Milestone::Down | Milestone::Up));
     match since.contains(&Milestone::Won) {
-        true => Some("Most masters have voted for a replica, and it has taken over."),
+        true => Some("A replica has taken over. Most masters voted for it."),
         false => (state == Some(&Milestone::Down)).then_some("The cluster is down."),
     }
 }

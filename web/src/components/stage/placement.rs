@@ -49,7 +49,7 @@ pub fn PlacementPanel(props: &Props) -> Html {
         <label>
             if !*has_virtual_nodes { { circle(&placement.ring, &servers) } }
             <input type="checkbox" id="virtual-nodes" checked={*has_virtual_nodes} {onchange} />
-            { format!("{} points", KeyPlacement::VIRTUAL_NODES) }
+            { format!("{} pieces", KeyPlacement::VIRTUAL_NODES) }
             <span class="detail">{ "for each server" }</span>
         </label>
     };
@@ -88,7 +88,7 @@ fn modulo(placement: &KeyPlacement) -> Rule<'_> {
     let (keys, count) = (&placement.modulo, placement.masters.len());
     let sentence = match placement.newest {
         Some(newest) => format!(
-            "Now it divides by {count}. {newest} gets {}, and the old servers swap {} more.",
+            "Now it divides by {count}, so {newest} gets {}, and the old servers swap {} more.",
             counted(count_on(keys, newest), "key"),
             keys.iter().filter(|key| key.has_moved && key.master != newest).count()
         ),
@@ -111,7 +111,7 @@ fn ring(placement: &KeyPlacement, has_virtual_nodes: bool) -> Rule<'_> {
     let HashRing { keys, shares } =
         if has_virtual_nodes { &placement.virtual_ring } else { &placement.ring };
     let lead = match (has_virtual_nodes, placement.newest) {
-        (true, _) => "Many points (virtual nodes) even it out.".to_owned(),
+        (true, _) => "Many pieces (virtual nodes) even it out.".to_owned(),
         (false, Some(newest)) => format!("Keys move only to {newest}, but chance decides."),
         (false, None) => "Each server owns one piece of a circle.".to_owned(),
     };

@@ -69,7 +69,7 @@ fn chip(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> Row 
         // Without a link, the replica's copy may be the newer one.
         KeyState::Stale => ("stale", Tone::Warn, format!("{} differs", chip.value)),
         KeyState::Stranded => ("stale", Tone::Bad, format!("{} only here", chip.value)),
-        KeyState::Moved => ("absent", Tone::Own, "moved".to_owned()),
+        KeyState::Moved => ("absent", Tone::Own, "sent".to_owned()),
         KeyState::Deleted => ("absent", Tone::Own, "deleted".to_owned()),
         KeyState::Expired => ("absent", Tone::Warn, "expired".to_owned()),
         KeyState::Evicted => ("absent", Tone::Warn, "evicted".to_owned()),

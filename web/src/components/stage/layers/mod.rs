@@ -55,15 +55,21 @@ pub struct Sources<'a> {
     pub offers: Option<&'a Offers>,
 }
 
+/// The words of an invitation to click, for a narrow card.
+fn short_call(call: &str) -> &str {
+    match call {
+        "Add a replica" => "+ Replica",
+        "Hand the slot over" => "Hand over",
+        _ => call.split(' ').next().unwrap_or_default(),
+    }
+}
+
 impl Sources<'_> {
     /// The rows of a node, from all layers that are on.
     pub fn rows_of(&self, node: &NodeOnStage) -> Vec<Row> {
         let mut rows = real_node::rows(self.aliases, node.port, self.simulated_rows(node));
         let call = self.offers.and_then(|offers| offers.call(node.port));
-        rows.extend(call.map(|call| {
-            let verb = call.split(' ').next().unwrap_or_default();
-            Row::tag(0, Tone::Call, call).or(verb)
-        }));
+        rows.extend(call.map(|call| Row::tag(0, Tone::Call, call).or(short_call(call))));
         rows
     }
 
