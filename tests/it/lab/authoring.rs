@@ -369,9 +369,17 @@ fn the_stored_draft_of_format_1_opens() {
 }
 
 #[test]
+fn a_step_of_a_level_does_not_become_a_prediction() {
+    let level = BuiltinLesson::find("one-server-is-too-small").unwrap().source;
+    let line = level.lines().position(|line| line.starts_with("7000> ")).unwrap() + 1;
+    let refusal = authoring::edit(level, line, &Action::PredictStep).err().unwrap();
+    assert!(refusal.contains("add a quiz instead"), "{refusal}");
+}
+
+#[test]
 fn slow_a_prediction_made_in_a_shipped_lesson_leaves_it_without_mistakes() {
     let (mut made, mut refused) = (0, Vec::new());
-    for lesson in BuiltinLesson::all() {
+    for lesson in BuiltinLesson::all().filter(|builtin| !builtin.is_level()) {
         let blocks = Lesson::parse("", lesson.source).unwrap().blocks;
         let steps = blocks.iter().flat_map(|block| match block {
             Block::Lab(lab) => &lab.exchanges[..],

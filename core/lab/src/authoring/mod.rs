@@ -112,6 +112,11 @@ pub fn check(text: &str) -> Report {
 pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
     let place = Place::at(text, line);
     match action {
+        Action::Prediction(_) | Action::PredictStep | Action::Goal(_) | Action::Incident(_)
+            if parse(text).is_ok_and(|lesson| lesson.is_level()) =>
+        {
+            Err("a level has only tasks, steps and quizzes: add a quiz instead".to_owned())
+        }
         Action::Steps(steps) => {
             let block = Runs::after(place.before)?.lab_block(&parse_lines(steps)?);
             Ok(place.insert(&block.ok_or(NO_STEPS)?, None))
