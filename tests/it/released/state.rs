@@ -31,9 +31,6 @@ const CORRECTED: [&str; 9] = [
     "links/end-of-failure-detection.txt",
 ];
 
-/// An import on Redis 8.8 takes two more round trips than it did when this link was stored.
-pub const SLOWER_IMPORT: &str = "3bca6030/links/end-of-moving-slots-atomically.txt";
-
 pub fn is_corrected(place: &str) -> bool {
     CORRECTED.iter().any(|name| place.ends_with(name))
 }
@@ -81,18 +78,6 @@ impl State {
             state.sandbox = State::new(None, &lesson, later, Vec::new()).sandbox;
         }
         state
-    }
-
-    /// Takes from `found` what depends on the duration of an import: the end of the run, and the
-    /// random ids and the times in the replies of CLUSTER MIGRATION.
-    pub fn copy_import_timing(&mut self, found: &State) {
-        self.present = found.present;
-        self.runs.clone_from(&found.runs);
-        for ((step, printed), (_, now)) in self.done.iter_mut().zip(&found.done) {
-            if step.contains("CLUSTER MIGRATION") && printed.len() == now.len() {
-                printed.clone_from(now);
-            }
-        }
     }
 
     pub fn new(

@@ -15,7 +15,7 @@ use hashslot_core::lesson::{Block, Lesson};
 use hashslot_core::sim::session::{Ending, Session};
 use hashslot_tests::binary;
 
-use super::state::{DraftState, FinalState, SLOWER_IMPORT, State, is_corrected};
+use super::state::{DraftState, FinalState, State, is_corrected};
 use super::{assert_state, read, releases, state_beside, stored, update_state};
 use crate::lab::links::forged;
 use crate::lab::page::TestLab;
@@ -30,9 +30,6 @@ fn a_stored_link_opens_to_the_same_state() {
         let mut expected: State = state_beside(&path);
         if is_corrected(&path.display().to_string()) {
             expected.digest.clone_from(&found.digest);
-        }
-        if path.ends_with(SLOWER_IMPORT) {
-            expected.copy_import_timing(&found);
         }
         assert_eq!(found, expected, "{}", path.display());
     }
