@@ -4,6 +4,8 @@
 pub mod archive;
 pub mod certificates;
 pub mod class;
+#[doc(hidden)]
+pub mod class_list;
 mod compat;
 pub mod course;
 pub mod failure;

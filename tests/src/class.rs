@@ -20,6 +20,16 @@ pub const LESSON: &str = include_str!("../cli/class.md");
 pub const PREDICTION: usize = 3;
 /// The block of its quiz, which has three options. The first two are right.
 pub const QUIZ: usize = 5;
+/// The block of the goal in [`with_goal`].
+pub const GOAL: usize = 7;
+/// The step that reaches that goal.
+pub const SOLUTION: &str = "7002> SET a 1";
+
+/// Appends a goal to a text of [`LESSON`].
+pub fn with_goal(lesson: &str) -> String {
+    let goal = "Store a key.\ntools: SET\nlimit: 3\nwhen: SET answers OK";
+    format!("{lesson}\n```goal\n{goal}\nsolution: {SOLUTION}\n```\n")
+}
 
 /// The name that students use, which the test browser resolves to loopback.
 const HOST: &str = "lab.test";
@@ -39,8 +49,12 @@ pub struct ClassServer {
 
 impl ClassServer {
     pub fn start() -> ClassServer {
+        ClassServer::teaching(LESSON)
+    }
+
+    pub fn teaching(lesson: &str) -> ClassServer {
         let home = TempDir::new().expect("there is a folder for temporary files");
-        fs::write(home.path().join("lesson.md"), LESSON).expect("the folder is writable");
+        fs::write(home.path().join("lesson.md"), lesson).expect("the folder is writable");
         let (process, greeting) =
             spawn(Command::new(binary()), &home, &["--port", &ports::take(1).to_string()]);
         let word_after = |lead: &str| {
@@ -70,11 +84,27 @@ impl ClassServer {
         self.address = address_in(&self.greeting);
     }
 
-    /// Starts the killed server again, unable to write more than 2 KB to a file.
+    /// Kills the server, and starts it again with another text of the lesson.
+    pub fn edit(&mut self, lesson: &str) {
+        self.kill();
+        fs::write(self.home.path().join("lesson.md"), lesson).expect("the folder is writable");
+        self.restart();
+    }
+
+    /// Runs `hashslot results` on the folder of the class, and returns its output.
+    pub fn results(&self, more: &[&str]) -> String {
+        let mut command = Command::new(binary());
+        command.arg("results").arg(self.folder()).args(more).current_dir(&self.home);
+        let output = command.output().expect("the binary was built");
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8_lossy(&output.stdout).trim_start_matches('\u{feff}').to_owned()
+    }
+
+    /// Starts the killed server again, unable to write more than 4 KB to a file.
     #[cfg(unix)]
     pub fn restart_on_a_small_disk(&mut self) {
         let mut shell = Command::new("sh");
-        shell.args(["-c", r#"trap '' XFSZ; ulimit -f 2; exec "$0" "$@""#]).arg(binary());
+        shell.args(["-c", r#"trap '' XFSZ; ulimit -f 8; exec "$0" "$@""#]).arg(binary());
         shell.stderr(Stdio::piped());
         (self.process, self.greeting) = spawn(shell, &self.home, &[]);
     }
@@ -102,11 +132,17 @@ impl ClassServer {
         ScriptedPage { socket: opened.expect("the server takes WebSockets").0, pushed: Vec::new() }
     }
 
-    /// Enters as the teacher, and goes to the prediction.
-    pub fn teacher(&self) -> ScriptedPage {
+    /// Enters as the teacher, without opening a lesson.
+    pub fn enter_as_teacher(&self) -> ScriptedPage {
         let mut page = self.connect();
         let welcome = page.ask(&Request::Teach { secret: self.secret().to_owned() });
         assert!(matches!(welcome, Message::Teaching(_)), "{welcome:?}");
+        page
+    }
+
+    /// Enters as the teacher, and goes to the prediction.
+    pub fn teacher(&self) -> ScriptedPage {
+        let mut page = self.enter_as_teacher();
         assert_eq!(page.ask(&Request::Move(place(PREDICTION))), Message::Done);
         page
     }

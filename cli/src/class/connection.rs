@@ -14,7 +14,7 @@ use super::hub::{Hub, Peer};
 
 /// The size above which a message is not even read, and ends its connection.
 pub const FRAME_BYTES_MAX: usize = HAND_IN_BYTES_MAX + (1 << 20);
-/// The maximum size of a request other than `HandIn`.
+/// The maximum size of a request without a saved lab.
 const REQUEST_BYTES_MAX: usize = 4 << 10;
 /// A connection may send this many messages at once, and then one in each `MESSAGE_COST`.
 const BURST: u32 = 200;
@@ -118,8 +118,9 @@ impl Connection {
 
 fn parse(bytes: &[u8]) -> Result<Request, &'static str> {
     match serde_json::from_slice(bytes) {
-        Ok(Request::HandIn { .. }) if bytes.len() > HAND_IN_BYTES_MAX => Err(HAND_IN_TOO_LARGE),
-        Ok(request @ Request::HandIn { .. }) => Ok(request),
+        Ok(request @ (Request::HandIn { .. } | Request::Solve(_))) => {
+            (bytes.len() <= HAND_IN_BYTES_MAX).then_some(request).ok_or(HAND_IN_TOO_LARGE)
+        }
         _ if bytes.len() > REQUEST_BYTES_MAX => Err(TOO_LARGE),
         parsed => parsed.map_err(|_| UNREADABLE),
     }

@@ -1,7 +1,6 @@
-//! The folder of a class: its journal, and one file for each student who has handed in.
+//! Writes the folder of a class: its journal, and a file for each hand-in.
 //!
-//! Everything else in it is hidden, so `hashslot results` reads the folder as it is. Every write is
-//! synced before it returns.
+//! Nothing is overwritten, and every write is synced before it returns.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Write};
@@ -9,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use hashslot_core::lab::hand_in::HandIn;
 
+use super::hand_ins::{self, HandInFile};
 use super::journal::{self, Record};
 use crate::failure::Failure;
 use crate::file::{self, shown};
@@ -16,13 +16,25 @@ use crate::file::{self, shown};
 pub const JOURNAL: &str = ".journal";
 /// The name of a student's file until it is complete, so that a crash leaves no visible part.
 const PART: &str = ".hand-in.part";
-/// The most characters of a student's name in a file name.
-const FILE_NAME_MAX: usize = 40;
+/// Locked while a server runs. On Windows, a lock on the journal would keep `results` from reading.
+const LOCK: &str = ".lock";
+/// The most bytes of one student's files together, and their greatest number.
+const STUDENT_BYTES_MAX: u64 = 20 << 20;
+const STUDENT_FILES_MAX: usize = 200;
 
-/// An open folder. Its journal is locked against a second server.
+/// An open folder, locked against a second server.
 pub struct ClassFolder {
     path: PathBuf,
     journal: File,
+    _lock: File,
+    /// Each student's files are in the order of their writing.
+    pub hand_ins: Vec<HandInFile>,
+}
+
+/// The reason why a hand-in was not stored.
+pub enum HandInError {
+    Quota,
+    Write(io::Error),
 }
 
 impl ClassFolder {
@@ -38,8 +50,10 @@ impl ClassFolder {
             Failure::new(format!("{name} cannot be written: {error}; name another with --out"))
         };
         let mut journal = open_journal(path).map_err(failed)?;
+        let lock = File::options().append(true).read(true).create(true).open(path.join(LOCK));
+        let lock = lock.map_err(failed)?;
         // A file system without locks is still usable.
-        if let Err(TryLockError::WouldBlock) = journal.try_lock() {
+        if let Err(TryLockError::WouldBlock) = lock.try_lock() {
             return Err(Failure::new(format!(
                 "the class in {name} is running already: end it, or name another folder with --out"
             )));
@@ -53,7 +67,8 @@ impl ClassFolder {
         // The last server may have been killed between a write and its sync.
         let writable = File::options().write(true).open(&file);
         writable.and_then(|it| it.set_len(length as u64).and(it.sync_all())).map_err(failed)?;
-        Ok((ClassFolder { path: path.to_owned(), journal }, records))
+        let path = path.to_owned();
+        Ok((ClassFolder { path, journal, _lock: lock, hand_ins: Vec::new() }, records))
     }
 
     /// Appends records with one write and one sync.
@@ -71,17 +86,34 @@ impl ClassFolder {
         })
     }
 
-    /// Writes or atomically replaces the file of the student with this number.
-    pub fn hand_in(&self, student: usize, work: &HandIn) -> io::Result<()> {
-        let part = self.path.join(PART);
-        file::replace(&part, work.write().as_bytes())?;
-        fs::rename(part, self.path.join(file_name(student, &work.student)))?;
-        sync_directory(&self.path);
+    /// Writes a new file for the student with this number, unless the last one has the same labs.
+    pub fn hand_in(&mut self, student: usize, work: &HandIn) -> Result<(), HandInError> {
+        let own = || self.hand_ins.iter().filter(|file| file.student == student);
+        let (last, text) = (own().next_back(), work.write());
+        if last.is_some_and(|last| last.labs().is_ok_and(|labs| labs == work.labs)) {
+            return Ok(());
+        }
+        let (bytes, sequence) = (text.len() as u64, last.map_or(1, |last| last.sequence + 1));
+        let total = own().map(|file| file.bytes).sum::<u64>() + bytes;
+        if total > STUDENT_BYTES_MAX || sequence > STUDENT_FILES_MAX {
+            return Err(HandInError::Quota);
+        }
+        let path = self.path.join(hand_ins::file_name(student, &work.student, sequence));
+        self.create(&path, &text).map_err(HandInError::Write)?;
+        self.hand_ins.push(HandInFile { student, sequence, path, bytes });
         Ok(())
     }
 
-    pub fn has_work_of(&self, student: usize, name: &str) -> bool {
-        self.path.join(file_name(student, name)).is_file()
+    /// Creates a file atomically. Fails if somebody else has put one there.
+    fn create(&self, path: &Path, text: &str) -> io::Result<()> {
+        if path.exists() {
+            return Err(io::Error::other(format!("{} is in the way", shown(path))));
+        }
+        let part = self.path.join(PART);
+        file::replace(&part, text.as_bytes())?;
+        fs::rename(part, path)?;
+        sync_directory(&self.path);
+        Ok(())
     }
 }
 
@@ -100,11 +132,4 @@ fn open_journal(folder: &Path) -> io::Result<File> {
 /// Makes the names in a directory durable, where the system can sync a directory.
 fn sync_directory(path: &Path) {
     File::open(path).and_then(|directory| directory.sync_all()).ok();
-}
-
-/// The student's number, which makes the name unique, and the letters and digits of their name.
-fn file_name(student: usize, name: &str) -> String {
-    let words = name.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty());
-    let name: String = words.map(|word| format!("-{word}")).collect();
-    format!("{:03}{}.lab", student + 1, name.chars().take(FILE_NAME_MAX).collect::<String>())
 }

@@ -9,10 +9,10 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 use std::{io, thread};
 
-use hashslot_core::lab::class::{Invitation, Lead, Message, Request};
+use hashslot_core::lab::class::{Invitation, Lead, Message, Request, StudentChange};
 use tokio::sync::{oneshot, watch};
 
-use super::folder::ClassFolder;
+use super::folder::{ClassFolder, HandInError};
 use super::overview;
 use super::room::{Member, Room};
 use crate::errln;
@@ -23,6 +23,8 @@ const OVERVIEW_PAUSE: Duration = Duration::from_millis(100);
 const OVERVIEW_AGE_MAX: Duration = Duration::from_secs(10);
 /// The most events in one commit.
 const BATCH_MAX: usize = 1_000;
+
+const ROSTER_CHANGED: &str = "Your teacher has changed the list of students. Wait a moment.";
 
 /// The handle through which connections reach the thread.
 #[derive(Clone)]
@@ -58,7 +60,7 @@ impl Hub {
         let (sender, events) = mpsc::channel();
         let (fail, failed) = oneshot::channel();
         let mut state = State {
-            pushed_lead: room.lead.clone(),
+            pushed_lead: room.lead(),
             pushed_overview: Instant::now(),
             is_overview_stale: false,
             peers: BTreeMap::new(),
@@ -117,13 +119,17 @@ impl State {
 
     fn on_request(&mut self, peer: Peer, request: Request) -> Result<Message, String> {
         let member = self.peers.iter().find(|(_, it)| it.0.same_channel(&peer.0)).map(|it| *it.0);
-        let is_replaced = *peer.0.borrow() == Message::Replaced;
+        let pushed = peer.0.borrow().clone();
         match (member, request) {
             // A delayed vote on an old connection must not replace a newer vote.
-            _ if is_replaced => return Ok(Message::Replaced),
-            (None, request) => return self.room.enter(request).map(|it| self.admit(it, peer)),
+            _ if matches!(pushed, Message::Replaced | Message::Busy { .. }) => return Ok(pushed),
+            (None, request) => return self.room.enter(request).map(|new| self.admit(new, peer)),
             (Some(Member::Student(student)), Request::HandIn { labs }) => {
                 self.hand_in(student, labs)?;
+            }
+            (Some(member), request @ Request::Manage { .. }) => {
+                self.room.handle(member, request.clone(), Instant::now())?;
+                self.disconnect_changed(&request);
             }
             (Some(member), request) => self.room.handle(member, request, Instant::now())?,
         }
@@ -137,28 +143,52 @@ impl State {
         match member {
             Member::Teacher => Message::Teaching(self.invitation.clone()),
             Member::Student(number) => {
-                let votes = self.room.students[number].votes.clone();
-                Message::Joined { votes, lead: self.room.lead.clone() }
+                Message::Joined { votes: self.room.votes_of(number), lead: self.room.lead() }
             }
+        }
+    }
+
+    /// Makes the pages of removed and merged students join again, to learn what has changed.
+    fn disconnect_changed(&mut self, request: &Request) {
+        let ledger = &self.room.ledger;
+        let merged = match request {
+            Request::Manage { change: StudentChange::MergeInto(into), .. } => Some(*into),
+            _ => None,
+        };
+        let is_changed = |member: &Member, _: &mut Peer| match *member {
+            Member::Student(number) => {
+                !ledger.students[number].is_member() || merged == Some(number)
+            }
+            Member::Teacher => false,
+        };
+        for (_, peer) in self.peers.extract_if(.., is_changed) {
+            peer.0.send_replace(Message::Busy { hint: ROSTER_CHANGED.to_owned() });
         }
     }
 
     fn hand_in(&mut self, student: usize, labs: Vec<String>) -> Result<(), String> {
         let work = self.room.work_of(student, labs)?;
-        self.folder.hand_in(student, &work).map_err(|error| {
-            errln!("warning: the work of a student cannot be written: {error}");
-            "The teacher's computer cannot store your work. Tell your teacher, and try again."
-        })?;
-        self.room.students[student].has_handed_in = true;
-        Ok(())
+        let hint = match self.folder.hand_in(student, &work) {
+            Ok(()) => return Ok(()),
+            Err(HandInError::Quota) => {
+                "You have handed in too often, and the class keeps what it has. Save your work as \
+                 a file: choose \"Hand in your work\" in the menu."
+            }
+            Err(HandInError::Write(error)) => {
+                errln!("warning: the work of a student cannot be written: {error}");
+                "The teacher's computer cannot store your work. Tell your teacher, and try again."
+            }
+        };
+        Err(hint.to_owned())
     }
 
     fn push(&mut self) {
-        if self.pushed_lead != self.room.lead {
-            self.pushed_lead = self.room.lead.clone();
+        let lead = self.room.lead();
+        if self.pushed_lead != lead {
             for (_, peer) in self.peers.range(Member::Student(0)..) {
-                peer.0.send_replace(Message::Lead(self.room.lead.clone()));
+                peer.0.send_replace(Message::Lead(lead.clone()));
             }
+            self.pushed_lead = lead;
         }
         let now = Instant::now();
         if now < self.overview_due() {
@@ -167,7 +197,8 @@ impl State {
         (self.pushed_overview, self.is_overview_stale) = (now, false);
         if let Some(teacher) = self.peers.get(&Member::Teacher) {
             let is_online = |student| self.peers.contains_key(&Member::Student(student));
-            teacher.0.send_replace(Message::Overview(overview::of(&self.room, is_online, now)));
+            let overview = overview::of(&self.room, &self.folder.hand_ins, is_online, now);
+            teacher.0.send_replace(Message::Overview(overview));
         }
     }
 

@@ -5,25 +5,37 @@ use std::net::SocketAddr;
 use hashslot_core::lab::class::Invitation;
 use qrcodegen::{QrCode, QrCodeEcc};
 
+use super::networks;
+use super::public_url::PublicUrl;
 use crate::failure::Failure;
-use crate::serve::{self, listen};
 
 /// The light border that a scanner needs, in modules.
 const QUIET_ZONE: i32 = 4;
 
-/// Builds the invitation for a server that listens on `bound`. `host` replaces its IP address.
-pub fn new(bound: SocketAddr, host: Option<&str>, code: &str) -> Result<Invitation, Failure> {
-    let public = listen::lan_address(bound).unwrap_or_else(|| serve::reachable(bound));
-    let address = host.map_or(public.to_string(), |host| format!("{host}:{}", bound.port()));
-    let qr = QrCode::encode_text(&format!("http://{address}/?code={code}"), QrCodeEcc::Medium)
-        .map_err(|_| Failure::usage("--allow-host is too long for a hostname"))?;
-    Ok(Invitation {
+/// Builds the invitation for a server that listens on `bound`, and returns it with the URL that
+/// students open. `host` replaces the IP address, and `public` the whole URL.
+pub fn new(
+    bound: SocketAddr,
+    (host, public): (Option<&str>, Option<&PublicUrl>),
+    code: &str,
+) -> Result<(Invitation, String), Failure> {
+    let mut addresses: Vec<String> =
+        host.map(|host| format!("{host}:{}", bound.port())).into_iter().collect();
+    addresses.extend(networks::addresses(bound).iter().map(SocketAddr::to_string));
+    let address = public.map_or_else(|| addresses.remove(0), PublicUrl::to_string);
+    let url = if public.is_some() { address.clone() } else { format!("http://{address}/") };
+    let qr = QrCode::encode_text(&format!("{url}?code={code}"), QrCodeEcc::Medium)
+        .map_err(|_| Failure::usage("the address of the class is too long for a QR code"))?;
+    let is_loopback = bound.ip().is_loopback();
+    let invitation = Invitation {
         address,
+        other_addresses: if is_loopback { Vec::new() } else { addresses },
         code: code.to_owned(),
-        is_loopback: bound.ip().is_loopback(),
+        is_loopback: is_loopback && public.is_none(),
         qr_path: path(&qr),
         qr_size: (qr.size() + 2 * QUIET_ZONE).unsigned_abs(),
-    })
+    };
+    Ok((invitation, url))
 }
 
 /// SVG path data with a unit square for each dark module.

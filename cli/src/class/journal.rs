@@ -3,15 +3,19 @@
 //! ```text
 //! hashslot class 1
 //! {"class":{"id":"...","code":"KXBTRM","secret":"...","port":7878}}
+//! {"lesson":{"key":"redirects","name":"lesson=redirects","source":"---\nformat: 1..."}}
 //! {"student":{"token":"...","name":"Ann"}}
 //! {"vote":{"student":0,"vote":{"lesson":"redirects","block":3,"options":[1],"is_final":false}}}
 //! ```
 //!
-//! A record counts once its line is complete. A crash can only tear the last line, which nobody
-//! has been told about.
+//! Records are only appended, and count once their line is complete. A crash can only tear the
+//! last line, which nobody has been told about. [`Ledger`](super::Ledger) gives them their meaning.
 
-use hashslot_core::lab::class::{Lead, Vote};
+use hashslot_core::lab::class::{Lead, Solution, Vote};
 use serde::{Deserialize, Serialize};
+
+use super::ledger::LessonText;
+use crate::class_list::Person;
 
 const HEADER: &str = "hashslot class 1\n";
 /// The letters of a code: no vowels, so that it spells no word.
@@ -24,17 +28,48 @@ const CODE_LENGTH: usize = 6;
 pub enum Record {
     /// The first record.
     Class(Identity),
+    /// A lesson that is taught from now on.
+    Lesson(LessonText),
+    /// The class list from now on.
+    List(Vec<Person>),
+    Lead(Lead),
     /// Students are numbered from 0 in the order of these records.
     Student {
         token: String,
         name: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        person: Option<Person>,
     },
-    /// Replaces the student's earlier vote on the same question.
+    /// A vote, whether it counts or not.
     Vote {
         student: usize,
         vote: Vote,
     },
-    Lead(Lead),
+    /// Its lab has no lesson text.
+    Solved {
+        student: usize,
+        solution: Solution,
+    },
+    Released {
+        student: usize,
+    },
+    /// A released place is taken. The student's earlier tokens no longer work.
+    Device {
+        student: usize,
+        token: String,
+    },
+    Renamed {
+        student: usize,
+        name: String,
+        person: Option<Person>,
+    },
+    Merged {
+        student: usize,
+        into: usize,
+    },
+    Removed {
+        student: usize,
+    },
 }
 
 /// The id, credentials and port of a class, fixed at its creation.
@@ -63,9 +98,19 @@ impl Identity {
 
 impl Record {
     pub fn identity(&self) -> Option<&Identity> {
+        if let Record::Class(identity) = self { Some(identity) } else { None }
+    }
+
+    pub fn lesson(&self) -> Option<&LessonText> {
+        if let Record::Lesson(text) = self { Some(text) } else { None }
+    }
+
+    /// The storage key of the lesson that a vote or a place is in.
+    pub fn lesson_key(&self) -> Option<&str> {
         match self {
-            Record::Class(identity) => Some(identity),
-            Record::Student { .. } | Record::Vote { .. } | Record::Lead(_) => None,
+            Record::Vote { vote, .. } => Some(&vote.lesson),
+            Record::Lead(lead) => lead.place.as_ref().map(|place| place.lesson.as_str()),
+            _ => None,
         }
     }
 
@@ -88,8 +133,16 @@ pub fn parse(bytes: &[u8]) -> Result<(Vec<Record>, usize), String> {
     for line in body.split_inclusive(|&byte| byte == b'\n').filter(|it| it.ends_with(b"\n")) {
         let is_valid = |record: &Record| match record {
             Record::Class(_) => records.is_empty(),
-            Record::Vote { student, .. } => *student < students,
-            Record::Student { .. } | Record::Lead(_) => !records.is_empty(),
+            Record::Lesson(_) | Record::List(_) | Record::Lead(_) | Record::Student { .. } => {
+                !records.is_empty()
+            }
+            Record::Merged { student, into } => *student.max(into) < students,
+            Record::Vote { student, .. }
+            | Record::Solved { student, .. }
+            | Record::Released { student }
+            | Record::Device { student, .. }
+            | Record::Renamed { student, .. }
+            | Record::Removed { student } => *student < students,
         };
         let record = serde_json::from_slice(line).ok().filter(is_valid);
         let record = record.ok_or_else(|| format!("line {} is damaged", records.len() + 2))?;
@@ -108,7 +161,7 @@ mod tests {
         let vote = Vote { lesson: "a".to_owned(), block: 1, options: vec![0], is_final: false };
         vec![
             Record::Class(Identity::random(7878).unwrap()),
-            Record::Student { token: "t".to_owned(), name: "Zo\u{eb}\n".to_owned() },
+            Record::Student { token: "t".to_owned(), name: "Zo\u{eb}\n".to_owned(), person: None },
             Record::Vote { student: 0, vote },
         ]
     }

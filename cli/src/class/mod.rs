@@ -1,22 +1,27 @@
 //! `hashslot class`: the server of a live class.
 //!
 //! ```text
-//! page <=WebSocket=> connection --request--> hub --> room    decides
-//!                    connection <--reply---- hub --> folder  journal and handed-in files
+//! page <=WebSocket=> connection --request--> hub --> room    checks it, and makes records
+//!                    connection <--reply---- hub --> folder  appends them to the journal
+//! records --> ledger: who is who, and which answers count; `results` replays it from `stored`
 //! ```
 //!
 //! The simulations run in the browsers. The protocol is in [`hashslot_core::lab::class`].
 
 mod connection;
 mod folder;
+mod hand_ins;
 mod hub;
 mod invitation;
 mod journal;
+mod ledger;
+mod networks;
 mod overview;
+mod public_url;
 mod room;
 mod routes;
+mod stored;
 mod syllabus;
-mod voters;
 
 use std::ffi::OsString;
 use std::io;
@@ -31,13 +36,24 @@ use crate::failure::Failure;
 use crate::file::shown;
 use crate::serve::http::Guard;
 use crate::serve::{self, listen, shutdown};
-use crate::{errln, web_assets};
+use crate::{class_list, errln, web_assets};
 use folder::ClassFolder;
 use hub::Hub;
-use journal::{Identity, Record};
+use journal::Identity;
+use public_url::PublicUrl;
 use room::Room;
 pub use syllabus::Syllabus;
-pub use voters::{Voter, read as read_voters};
+pub(crate) use {journal::Record, stored::read_journal};
+// For `hashslot results`.
+#[doc(hidden)]
+pub use {
+    hand_ins::{HandInFile, split_copy_number},
+    ledger::{Ledger, Student, TaskId, Version, is_question},
+    stored::StoredClass,
+};
+
+#[allow(deprecated)]
+pub use crate::compat::voters::{Voter, read_voters};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -46,7 +62,9 @@ Examples:
                                     for the phones and laptops in this network
   hashslot class my-lessons --bind 0.0.0.0 --out monday
                                     your own lessons; keep the class in the folder monday
-  hashslot results monday           afterwards: what the students have handed in
+  hashslot class redirects --students class.csv --public-url https://example.org/redis/
+                                    with your class list, behind a tunnel or proxy
+  hashslot results monday           afterwards: the marks of the students
 
 Your view opens in the browser, with a QR code for the projector. The same command continues the
 class after a stop or a crash. For another group of students, name another folder with --out.
@@ -66,6 +84,9 @@ pub struct ClassArgs {
     /// The folder that keeps the class [default: class- and the name of the lesson or folder]
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
     out: Option<PathBuf>,
+    /// The class list: one student in each line, or a table (CSV). The folder keeps it
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    students: Option<PathBuf>,
     /// The address to listen on; 0.0.0.0 lets other machines join
     #[arg(long, value_name = "ADDRESS", default_value_t = IpAddr::V4(Ipv4Addr::LOCALHOST))]
     bind: IpAddr,
@@ -75,6 +96,9 @@ pub struct ClassArgs {
     /// A hostname of this machine, which the projector shows in place of its address
     #[arg(long, value_name = "NAME")]
     allow_host: Option<String>,
+    /// The address that students open, if a tunnel or proxy leads to this server
+    #[arg(long, value_name = "URL", value_hint = ValueHint::Url)]
+    public_url: Option<PublicUrl>,
     /// Do not open your view in the browser; print its secret link
     #[arg(long)]
     no_open: bool,
@@ -83,6 +107,7 @@ pub struct ClassArgs {
 /// Serves a class until Ctrl-C, or until its journal cannot be written.
 pub fn run(args: &ClassArgs) -> Result<(), Failure> {
     let syllabus = Syllabus::read(&args.lessons)?;
+    let list = args.students.as_deref().map(class_list::read_distinct).transpose()?;
     if web_assets::FILES.is_empty() {
         errln!("warning: {}", web_assets::NO_PAGE);
     }
@@ -96,13 +121,21 @@ pub fn run(args: &ClassArgs) -> Result<(), Failure> {
         Some(identity) => identity.clone(),
         None => begin_class(&mut folder, address.port())?,
     };
-    let invitation = invitation::new(address, args.allow_host.as_deref(), &identity.code)?;
-    let room = Room::restore(syllabus.clone(), identity.clone(), records, &folder);
-    let lines = greeting(&invitation, &path, known.map(|_| room.students.len()));
+    let (host, public) = (args.allow_host.as_deref(), args.public_url.as_ref());
+    let (invitation, url) = invitation::new(address, (host, public), &identity.code)?;
+    let stored = StoredClass::of(&path, &records, std::slice::from_ref(&syllabus))?;
+    let recorded: Vec<_> = records.iter().filter_map(Record::lesson).collect();
+    let taught = (syllabus.clone(), list);
+    let mut room = Room::open(taught, identity.clone(), (stored.ledger, &recorded));
+    folder.hand_ins = stored.hand_ins;
+    folder.append(&room.take_unsaved()).map_err(|error| Failure::new(error.to_string()))?;
+    let students = known.map(|_| room.ledger.members().count());
+    let lines = greeting(args, (&invitation, &url), &path, students);
     let link = format!("http://{}/?teach={}", serve::reachable(address), identity.secret);
     let (hub, failed) = Hub::start(room, folder, invitation);
-    let guard = Guard::new(args.allow_host.iter().cloned().collect(), None);
-    let router = routes::router(syllabus, identity.id, hub, guard);
+    let hosts = host.into_iter().chain(public.map(|url| &*url.host)).map(str::to_owned);
+    let access = (Guard::new(hosts.collect(), None), public.cloned());
+    let router = routes::router(syllabus, identity.id, hub, access);
     shutdown::run_until_signal(async {
         let lines = [lines, vec![open_view(args, &link)]].concat();
         serve::print_addresses(&lines).map_err(|failure| io::Error::other(failure.to_string()))?;
@@ -133,9 +166,17 @@ fn begin_class(folder: &mut ClassFolder, port: u16) -> Result<Identity, Failure>
 }
 
 /// The startup message. `students` is the size of a class that continues.
-fn greeting(invitation: &Invitation, folder: &Path, students: Option<usize>) -> Vec<String> {
-    let (Invitation { address, code, .. }, folder) = (invitation, shown(folder));
+fn greeting(
+    args: &ClassArgs,
+    (invitation, url): (&Invitation, &str),
+    folder: &Path,
+    students: Option<usize>,
+) -> Vec<String> {
+    let (code, folder) = (&invitation.code, shown(folder));
     let reach = match invitation.is_loopback {
+        _ if args.public_url.is_some() => {
+            "Your proxy must pass WebSockets. Whoever reaches it can read the lessons"
+        }
         true => "Only this computer can join. For other machines, add --bind 0.0.0.0",
         false => "Other machines of this network can join. The connection is not encrypted",
     };
@@ -147,7 +188,7 @@ fn greeting(invitation: &Invitation, folder: &Path, students: Option<usize>) -> 
         ),
     };
     vec![
-        format!("Students open http://{address}/ and type the code {code}  (Ctrl-C ends it)"),
+        format!("Students open {url} and type the code {code}  (Ctrl-C ends it)"),
         reach.to_owned(),
         kept,
     ]

@@ -1,37 +1,57 @@
 //! The teacher's view of a room: who is where, who is stuck, and the totals of the votes.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use hashslot_core::lab::class::{Overview, Pace, Position, RosterRow, Tally};
+use hashslot_core::lab::class::{Overview, Pace, Position, RosterRow, Solvers, Tally, TaskKind};
 use hashslot_core::lesson::{Block, Lesson};
 
-use super::room::{Room, Student};
+use super::hand_ins::HandInFile;
+use super::ledger::{Ledger, Status, Student, TaskId, Version};
+use super::room::Room;
 use super::syllabus::options_of;
 
 /// The time in one block after which a student at their own pace counts as stuck.
 const STUCK_AFTER: Duration = Duration::from_secs(3 * 60);
 
 /// Builds the overview. `is_online` takes the number of a student.
-pub fn of(room: &Room, is_online: impl Fn(usize) -> bool, now: Instant) -> Overview {
+pub fn of(
+    room: &Room,
+    hand_ins: &[HandInFile],
+    is_online: impl Fn(usize) -> bool,
+    now: Instant,
+) -> Overview {
+    let (ledger, lead) = (&room.ledger, room.lead());
+    let handed_in: BTreeSet<_> = hand_ins.iter().map(|file| ledger.resolve(file.student)).collect();
     let row = |(number, student): (usize, &Student)| {
-        let place = student.place.as_ref();
+        let presence = room.presence.get(&number);
+        let place = presence.and_then(|presence| presence.place.as_ref());
         let position = place.and_then(|(place, _)| {
             room.syllabus.find(&place.lesson).map(|lesson| position(lesson, place.block))
         });
-        let stay = place.zip(position.as_ref());
+        let stay = place.map(|(_, since)| now - *since).zip(position.as_ref());
         RosterRow {
+            number,
             name: student.name.clone(),
             is_online: is_online(number),
-            stuck_minutes: stay.and_then(|(it, at)| stuck_minutes(room.lead.pace, at, now - it.1)),
+            stuck_minutes: stay.and_then(|(stay, at)| stuck_minutes(lead.pace, at, stay)),
             position,
-            wants_help: student.wants_help,
-            has_handed_in: student.has_handed_in,
+            wants_help: presence.is_some_and(|presence| presence.wants_help),
+            has_handed_in: handed_in.contains(&number),
+            is_released: student.status == Status::Released,
+            is_claimed: presence.is_some_and(|presence| presence.is_claimed),
+            is_unlisted: student.person.is_none() && !ledger.list.is_empty(),
         }
     };
+    let place = lead.place.as_ref();
+    let shown = place.and_then(|place| Some((ledger.lessons.find(&place.lesson)?, place.block)));
+    let removed = ledger.students.iter().enumerate();
     Overview {
-        lead: room.lead.clone(),
-        roster: room.students.iter().enumerate().map(row).collect(),
-        tallies: tallies(room).unwrap_or_default(),
+        roster: ledger.members().map(row).collect(),
+        removed: removed.filter(|(_, one)| one.status == Status::Removed).map(row).collect(),
+        tallies: shown.map(|(version, _)| tallies(ledger, version)).unwrap_or_default(),
+        solvers: shown.and_then(|(version, block)| solvers(ledger, version, block)),
+        lead: lead.clone(),
     }
 }
 
@@ -50,18 +70,29 @@ fn stuck_minutes(pace: Pace, position: &Position, stay: Duration) -> Option<u64>
     is_stuck.then_some(stay.as_secs() / 60)
 }
 
-/// The totals of the teacher's lesson; `None` until the teacher has opened one.
-fn tallies(room: &Room) -> Option<Vec<Tally>> {
-    let key = &room.lead.place.as_ref()?.lesson;
-    let tally = |(block, content)| {
-        let (count, _) = options_of(content)?;
-        let votes = room.students.iter().flat_map(|student| &student.votes);
-        let votes: Vec<_> =
-            votes.filter(|it| it.is_for(key, block) && !it.options.is_empty()).collect();
-        let votes_for = |option| votes.iter().filter(|it| it.options.contains(&option)).count();
+fn tallies(ledger: &Ledger, version: &Version) -> Vec<Tally> {
+    let tally = |(&block, task): (&usize, &TaskId)| {
+        let (count, _) = options_of(&version.lesson.blocks[block])?;
+        let answers = ledger.members().filter_map(|(_, student)| student.answers.get(task));
+        let votes: Vec<_> = answers.map(|vote| &vote.options).filter(|of| !of.is_empty()).collect();
+        let votes_for = |option| votes.iter().filter(|options| options.contains(&option)).count();
         Some(Tally { block, voters: votes.len(), counts: (0..count).map(votes_for).collect() })
     };
-    Some(room.syllabus.find(key)?.blocks.iter().enumerate().filter_map(tally).collect())
+    version.tasks.iter().filter_map(tally).collect()
+}
+
+/// Counts who has solved the goal in `block`, or the last task of a level, or the incident.
+fn solvers(ledger: &Ledger, version: &Version, block: usize) -> Option<Solvers> {
+    let (kind, task) = version.tasks.iter().rev().find_map(|(&index, task)| {
+        match version.lesson.blocks[index] {
+            Block::Task(_) => Some((TaskKind::Level, task)),
+            Block::Incident(_) => Some((TaskKind::Incident, task)),
+            Block::Goal(_) if index == block => Some((TaskKind::Goal, task)),
+            _ => None,
+        }
+    })?;
+    let count = ledger.members().filter(|(_, student)| student.solved.contains(task)).count();
+    Some(Solvers { kind, count })
 }
 
 #[cfg(test)]

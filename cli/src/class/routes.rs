@@ -2,7 +2,7 @@
 //!
 //! Nothing about students is served over plain requests, and no file of the class's folder.
 
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::{Path, Request, State};
@@ -17,7 +17,9 @@ use tokio::sync::Semaphore;
 
 use super::connection::{self, FRAME_BYTES_MAX};
 use super::hub::Hub;
+use super::public_url::PublicUrl;
 use super::syllabus::{ClassLesson, Syllabus};
+use crate::errln;
 use crate::serve::http::Guard;
 use crate::serve::static_files;
 
@@ -25,32 +27,76 @@ use crate::serve::static_files;
 const CONNECTIONS_MAX: usize = 700;
 const READ_BUFFER_BYTES: usize = 4 << 10;
 const CROWDED: &str = "Too many pages are connected to this class. Wait a moment.";
+const OTHER_ADDRESS: &str = "note: a page at another address was refused. If students come through \
+    a tunnel or proxy, start again with --public-url and the address that they open";
 
 struct Site {
     syllabus: Syllabus,
     id: String,
     hub: Hub,
     guard: Guard,
+    public: Option<PublicUrl>,
+    /// Prints the advice for a refused address.
+    advice: Once,
     connections: Arc<Semaphore>,
 }
 
 /// Builds the router. `id` is the public id of the class.
-pub fn router(syllabus: Syllabus, id: String, hub: Hub, guard: Guard) -> Router {
-    let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX));
-    let site = Arc::new(Site { syllabus, id, hub, guard, connections });
-    Router::new()
+pub fn router(
+    syllabus: Syllabus,
+    id: String,
+    hub: Hub,
+    (guard, public): (Guard, Option<PublicUrl>),
+) -> Router {
+    let (connections, advice) = (Arc::new(Semaphore::new(CONNECTIONS_MAX)), Once::new());
+    let prefix = public.as_ref().map(|url| url.path.clone()).filter(|path| !path.is_empty());
+    let site = Arc::new(Site { syllabus, id, hub, guard, public, advice, connections });
+    let routes = Router::new()
         .route(&format!("/{SOCKET_PATH}"), get(socket))
         .route("/worlds.json", get(worlds_json))
         .route("/course/{file}", get(lesson_text))
-        .route("/lessons.html", get(|| async { Redirect::temporary("/") }))
+        .route("/lessons.html", get(|| async { Redirect::temporary("./") }))
         .fallback_service(static_files::router())
         .layer(from_fn_with_state(site.clone(), check))
-        .with_state(site)
+        .with_state(site);
+    match prefix {
+        Some(prefix) => Router::new()
+            .fallback_service(routes)
+            .layer(from_fn_with_state(Arc::<str>::from(prefix), strip_prefix)),
+        None => routes,
+    }
+}
+
+/// Middleware: removes the path of the public URL, which some proxies pass on and others do not.
+async fn strip_prefix(
+    State(prefix): State<Arc<str>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let whole = request.uri().path_and_query().map_or("", |whole| whole.as_str());
+    let Some(rest) = whole.strip_prefix(&*prefix) else { return next.run(request).await };
+    // With the public path `/class`, a proxy that strips it asks for the WebSocket at `/class`.
+    let is_socket = request.headers().contains_key(header::UPGRADE);
+    if (rest.is_empty() || rest.starts_with('?')) && !is_socket {
+        return Redirect::temporary(&format!("{prefix}/{rest}")).into_response();
+    }
+    if let (true, Ok(uri)) = (rest.starts_with('/'), rest.parse()) {
+        *request.uri_mut() = uri;
+    }
+    next.run(request).await
 }
 
 /// Middleware: the Host and Origin checks, and the headers that static files already have.
-async fn check(State(site): State<Arc<Site>>, request: Request, next: Next) -> Response {
+async fn check(State(site): State<Arc<Site>>, mut request: Request, next: Next) -> Response {
+    // A proxy may replace the Host header, so the public origin need not match it. Plain requests
+    // get only public files, and a page must load to say why its WebSocket is refused.
+    let origin = request.headers().get(header::ORIGIN);
+    let is_public = site.public.as_ref().zip(origin).is_some_and(|(url, own)| url.origin == *own);
+    if is_public || request.uri().path().strip_prefix('/') != Some(SOCKET_PATH) {
+        request.headers_mut().remove(header::ORIGIN);
+    }
     if let Err(refused) = site.guard.allow(request.headers()) {
+        site.advice.call_once(|| errln!("{OTHER_ADDRESS}"));
         return refused.into_response();
     }
     let host = request.headers().get(header::HOST).map_or(&[][..], HeaderValue::as_bytes);

@@ -4,5 +4,6 @@
 
 mod methods;
 mod paths;
+pub(crate) mod voters;
 
 pub use paths::*;

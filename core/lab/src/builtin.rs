@@ -102,6 +102,14 @@ fn checksum(text: &str) -> String {
 }
 
 impl BuiltinLesson {
+    /// Returns lesson `id` as it was in `3bca6030`, whose class journals do not have their lessons.
+    #[doc(hidden)]
+    pub fn of_first_class_release(id: &str) -> Option<&'static BuiltinLesson> {
+        // That release is scanned first, so it has every text that differs from today's.
+        let released = INDEX.released.iter().filter(|old| old.path.starts_with("3bca6030-"));
+        released.chain(BuiltinLesson::all()).find(|builtin| builtin.id == id)
+    }
+
     /// Iterates over the current lessons, then the levels, and then the incidents.
     pub fn all() -> impl Iterator<Item = &'static BuiltinLesson> {
         INDEX.lessons.iter().chain(&INDEX.levels).chain(&INDEX.incidents)

@@ -7,6 +7,7 @@
 //! lab=2.<the progress in another>
 //! ```
 
+use crate::builtin::find_version;
 use crate::share_link::{self, LabSource};
 
 /// The start of the first line.
@@ -76,6 +77,16 @@ pub fn embedded_text(lab: &str) -> Option<String> {
     match share_link::read(lab).ok()?.opened {
         LabSource::Text { source, .. } => Some(source),
         LabSource::Shelved { .. } | LabSource::Sandbox(_) => None,
+    }
+}
+
+/// Returns the text of a saved lab's lesson, built in or not; `None` for a sandbox or a damaged
+/// lab.
+pub fn lesson_text(lab: &str) -> Option<String> {
+    match share_link::read(lab).ok()?.opened {
+        LabSource::Text { source, .. } => Some(source),
+        LabSource::Shelved { id, sum } => find_version(&id, &sum).map(|it| it.source.to_owned()),
+        LabSource::Sandbox(_) => None,
     }
 }
 

@@ -109,6 +109,6 @@ fn a_folder_that_is_in_use_damaged_or_foreign_is_refused_and_kept() {
     let damaged = fs::read_to_string(&journal).unwrap() + "nonsense\n";
     fs::write(&journal, &damaged).unwrap();
     let said = error(&server, "class-lesson");
-    assert!(said.0 == Some(1) && said.1.contains("line 3 is damaged"), "{said:?}");
+    assert!(said.0 == Some(1) && said.1.contains("line 4 is damaged"), "{said:?}");
     assert_eq!(fs::read_to_string(&journal).unwrap(), damaged);
 }

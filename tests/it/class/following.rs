@@ -2,50 +2,13 @@
 
 use std::fs;
 
-use hashslot_core::lab::class::{Message, Place, Request, step_towards};
-use hashslot_core::lab::{self, Lab, LessonState, RequestKind, ResponseKind};
+use hashslot_core::lab::class::{Message, Place, Request};
+use hashslot_core::lab::{self, RequestKind};
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, place, vote};
 
+use super::follower::{Follower, Votes};
 use super::{assert_refused, hashslot, predict};
-
-/// The options that a student has chosen, by block.
-type Votes<'a> = &'a [(usize, &'a [usize])];
-
-struct Follower(Lab);
-
-impl Follower {
-    fn open(source: &str) -> Follower {
-        let mut follower = Follower(Lab::new());
-        follower.ask(RequestKind::OpenText { file: "a.md".to_owned(), source: source.to_owned() });
-        follower
-    }
-
-    fn ask(&mut self, ask: RequestKind) -> ResponseKind {
-        let answer = self.0.handle(lab::Request { id: 0, ask }).remove(0).answer;
-        assert!(!matches!(answer, ResponseKind::Refused { .. }), "{answer:?}");
-        answer
-    }
-
-    /// Follows as the page does.
-    fn follow(&mut self, target: &Place, votes: Votes) -> LessonState {
-        loop {
-            let ResponseKind::Shown(shown) = self.ask(RequestKind::Show) else { panic!() };
-            let state = &*shown.lesson;
-            let vote = votes.iter().find(|it| it.0 == state.block).map_or(&[][..], |it| it.1);
-            let read_on = state.can_read_on().then_some(RequestKind::Continue);
-            let Some(step) = read_on.or(step_towards(target, state, vote)) else {
-                return state.clone();
-            };
-            self.ask(step);
-        }
-    }
-
-    fn hand_in(&mut self) -> Request {
-        let ResponseKind::Link { text } = self.ask(RequestKind::Link) else { panic!() };
-        Request::HandIn { labs: vec![text] }
-    }
-}
 
 #[test]
 fn a_follower_has_no_verdict_before_the_teacher_reveals_it() {
@@ -80,7 +43,8 @@ fn results_read_the_folder_with_names_as_text_and_no_answer_that_nobody_gave() {
         page.ask(&server.join(number, name));
         assert_eq!(page.ask(&lab.hand_in()), Message::Done);
         lab.follow(&place(usize::MAX), votes);
-        assert_eq!(page.ask(&lab.hand_in()), Message::Done, "it replaces the first");
+        assert_eq!(page.ask(&lab.hand_in()), Message::Done);
+        assert_eq!(page.ask(&lab.hand_in()), Message::Done, "a repetition adds no file");
         let labs = vec!["lab=2.a\nlab=2.b".to_owned()];
         assert_refused(page.ask(&Request::HandIn { labs }), "nothing to hand in");
     }
@@ -88,7 +52,10 @@ fn results_read_the_folder_with_names_as_text_and_no_answer_that_nobody_gave() {
     let files = fs::read_dir(server.folder()).unwrap().map(|it| it.unwrap().file_name());
     let mut files: Vec<_> = files.collect();
     files.sort();
-    assert_eq!(files, [".journal", "001-1-1.lab", "002-Bob-B.lab", "003-Zo\u{eb}-b.lab"]);
+    let stems = ["001-1-1", "002-Bob-B", "003-Zo\u{eb}-b"];
+    let expected = stems.iter().flat_map(|stem| [" (2)", ""].map(|to| format!("{stem}{to}.lab")));
+    let expected: Vec<std::ffi::OsString> = expected.map(Into::into).collect();
+    assert_eq!(files[2..], expected);
 
     let output = hashslot(&server, &["results", "class-lesson", "--lessons", "lesson.md", "--csv"]);
     let table = String::from_utf8(output.stdout).unwrap();
@@ -113,23 +80,16 @@ fn the_votes_of_a_student_who_does_not_hand_in_are_in_the_results() {
         assert_eq!(ann.ask(&request), Message::Done);
     }
     assert_eq!(bob.ask(&predict(1)), Message::Done);
-    let folder = server.folder();
-    let results = |more: &[&str]| {
-        let output = hashslot(&server, &[&["results", folder.to_str().unwrap()], more].concat());
-        (output.status.code(), String::from_utf8(output.stdout).unwrap())
-    };
-    let (code, table) = results(&[]);
-    assert!(code == Some(1) && table.contains("add --lessons"), "{table}");
 
     let mut follower = Follower::open(LESSON);
     follower.follow(&place(QUIZ), &[(PREDICTION, &[1][..])]);
     assert_eq!(bob.ask(&follower.hand_in()), Message::Done);
-    let (code, table) = results(&["--lessons", "lesson.md", "--csv"]);
+    let table = server.results(&["--csv"]);
     let row = |row: &str| {
         let cells: Vec<&str> = row.split(',').collect();
         (format!("{} {} {}", cells[0], cells[3], cells[4]), row.contains("not handed in"))
     };
     let rows: Vec<_> = table.lines().skip(1).map(row).collect();
-    let expected = [("Student 1 1 0".to_owned(), false), ("Student 0 2 1".to_owned(), true)];
-    assert_eq!((code, &rows[..]), (Some(0), &expected[..]), "{table}");
+    let expected = [("Student 0 2 1".to_owned(), true), ("Student 1 1 0".to_owned(), false)];
+    assert_eq!(rows, expected, "{table}");
 }

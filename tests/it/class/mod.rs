@@ -1,8 +1,12 @@
 //! The server of a live class, with scripted pages.
 
 mod durability;
+mod follower;
 mod following;
 mod limits;
+mod marks;
+mod model;
+mod people;
 mod privacy;
 mod votes;
 
@@ -14,6 +18,15 @@ use hashslot_tests::class::{ClassServer, PREDICTION, vote};
 /// A vote on the prediction.
 fn predict(option: usize) -> Request {
     Request::Vote(vote(PREDICTION, &[option]))
+}
+
+/// The student, and the counts of questions, answered, right, goals and reached, of each row.
+fn counts(server: &ClassServer) -> Vec<String> {
+    let row = |row: &str| {
+        let cells: Vec<&str> = row.split(',').collect();
+        format!("{}: {}", cells[0], cells[2..7].join(" "))
+    };
+    server.results(&["--csv"]).lines().skip(1).map(row).collect()
 }
 
 #[track_caller]

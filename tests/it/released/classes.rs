@@ -2,9 +2,11 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use hashslot_core::lab::class::{Lead, Message, Pace, Request, Vote};
 use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, vote};
+use hashslot_tests::{binary, root};
 use serde::{Deserialize, Serialize};
 
 use super::{assert_state, new_release, read, stored};
@@ -46,6 +48,31 @@ fn a_class_continues_from_its_journal() {
         let students = rows.map(|(number, row)| (row.name, server.student(number).1)).collect();
         assert_state(&path, &ClassState { lead: overview.lead, students });
     }
+}
+
+/// The journal has two students' votes on the first question. Ann's hand-in has all answers.
+#[test]
+fn a_released_journal_and_hand_in_give_the_marks_without_more_options() {
+    let mut server = ClassServer::start();
+    server.kill();
+    let release = root().join("tests/released/3bca6030");
+    fs::copy(release.join("classes/class-1.journal"), server.folder().join(".journal")).unwrap();
+    let lab = read(&release.join("links/end-of-redirects.txt"));
+    let file = server.folder().join("001-Ann-Lee.lab");
+    fs::write(&file, format!("hashslot course 1\nstudent Ann Lee\n{lab}")).unwrap();
+    let alone = Command::new(binary()).arg("results").arg(file).arg("--json").output().unwrap();
+    let alone: serde_json::Value = serde_json::from_slice(&alone.stdout).unwrap();
+    let before = server.results(&["--json"]);
+    let rows: Vec<serde_json::Value> =
+        before.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let tasks = |row: &serde_json::Value| row["work"]["tasks"].as_array().unwrap().clone();
+    assert_eq!([&rows[0]["student"], &rows[1]["student"]], ["Ann Lee", "Zo\u{eb}"]);
+    assert_eq!(tasks(&rows[0])[1..], tasks(&alone)[1..]);
+    assert_ne!(tasks(&rows[0])[0]["chosen"], tasks(&rows[1])[0]["chosen"]);
+    assert!(rows.iter().all(|row| tasks(row)[0]["is_right"].is_boolean()));
+
+    server.restart_with(&["--port", "0"]);
+    assert_eq!(server.results(&["--json"]), before);
 }
 
 /// Holds a short class with every kind of record, and copies its journal and lesson into `folder`.

@@ -38,6 +38,57 @@ fn a_class_list_is_the_same_however_it_was_saved() {
 }
 
 #[test]
+fn a_chinese_class_list_is_the_same_in_every_encoding() {
+    let folder = tempdir().unwrap();
+    let lab = root().join("tests/released/6928b8e/results/ann.lab");
+    fs::copy(lab, folder.path().join("李娜.lab")).unwrap();
+    let book = |bytes: &[u8]| {
+        fs::write(folder.path().join("c.csv"), bytes).unwrap();
+        run(folder.path(), &["results", "李娜.lab", "--gradebook", "--students", "c.csv"])
+    };
+    let list = "姓,名,学号,电子邮件地址\n张,伟,1,a@example.org\n李,娜,2,b@example.org\n合计,,2,\n";
+    let clean = book(list.as_bytes());
+    let rows: Vec<&str> = clean.1.lines().skip(1).collect();
+    assert_eq!(rows, ["张伟,1,a@example.org,,0,6,no work", "李娜,2,b@example.org,0,0,6,"]);
+    for text in [list.to_owned(), list.replace(',', "\t"), list.replace('\n', "\r\n")] {
+        let gbk = encoding_rs::GBK.encode(&text).0.into_owned();
+        assert_eq!(book(&gbk), clean);
+    }
+    encodings(list).iter().for_each(|bytes| assert_eq!(book(bytes), clean));
+    assert!(book(&encoding_rs::BIG5.encode("姓名,學號\n李娜,2\n").0).1.contains("李娜,2,,0,0,6"));
+    // Without a header, nothing tells the encoding.
+    let (code, _, said) = book(&encoding_rs::GBK.encode("张伟\n李娜\n").0);
+    assert!(code == 2 && said.contains("UTF-8"), "{said}");
+}
+
+#[test]
+fn a_student_has_one_row_however_the_platform_and_the_browser_name_the_files() {
+    let folder = tempdir().unwrap();
+    for name in [
+        "Anna Lee_101_assignsubmission_file/hash-slots.lab",
+        "garciajose_101_2002_work.lab",
+        "bo.lab",
+        "bo (1).lab",
+        "cy/hashslot.lab",
+        "cy/hashslot (1).lab",
+        "hashslot.lab",
+        "hashslot (1).lab",
+    ] {
+        let path = folder.path().join("in").join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::copy(root().join("tests/released/6928b8e/results/ann.lab"), path).unwrap();
+    }
+    fs::write(folder.path().join("c.csv"), CLASS).unwrap();
+    let table = |more: &[&str]| run(folder.path(), &[&["results", "in"], more].concat()).1;
+    let csv = table(&["--csv"]);
+    let names: Vec<&str> = csv.lines().skip(1).filter_map(|row| row.split(',').next()).collect();
+    assert_eq!(names, ["Anna Lee", "bo", "cy", "garciajose", "hashslot (1)", "hashslot"]);
+    let book = table(&["--gradebook", "--students", "c.csv"]);
+    assert!(book.contains("García,1001,jose@uni.example,0,0,6,\r"), "{book}");
+    assert!(book.contains("\nAnna Lee,,,0,0,6,several students"), "{book}");
+}
+
+#[test]
 fn no_variant_is_written_before_all_names_are_checked_and_none_has_notes() {
     let folder = tempdir().unwrap();
     let source = lesson("", "7000> PING\nPONG") + "\n<!-- For the teacher: say PONG. -->\n";

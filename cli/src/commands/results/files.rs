@@ -5,6 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
+use hashslot::class::{HandInFile, split_copy_number};
 use hashslot::failure::Failure;
 use hashslot::file::shown;
 use hashslot_core::base::Document;
@@ -16,7 +17,7 @@ use crate::errln;
 /// Maximum directory depth searched. Platforms put each student's file in its own directory.
 const DEPTH_MAX: usize = 4;
 /// The file name under which the web app saves a lab.
-const SAVED_AS: &str = "hashslot.lab";
+pub const SAVED_AS: &str = "hashslot.lab";
 /// Maximum size of a saved lab.
 const BYTES_MAX: u64 = 8 << 20;
 /// Extensions of the teacher's own files, which are skipped at the top level.
@@ -34,8 +35,8 @@ pub struct Submission {
 type Entry = (PathBuf, Result<String, String>);
 
 /// Collects the submissions in a file, a directory or a ZIP archive. A directory without any is an
-/// error, unless it `has_votes`.
-pub fn find(path: &Path, has_votes: bool) -> Result<Vec<Submission>, Failure> {
+/// error, unless it is that of a class: then `of_class` has its own files, which are left out.
+pub fn find(path: &Path, of_class: Option<&[HandInFile]>) -> Result<Vec<Submission>, Failure> {
     let unreadable = |error| Failure::usage(format!("{} cannot be read: {error}", shown(path)));
     let mut entries = Vec::new();
     if has_extension(path, &["zip"]) && path.is_file() {
@@ -46,11 +47,12 @@ pub fn find(path: &Path, has_votes: bool) -> Result<Vec<Submission>, Failure> {
     } else {
         walk(path, Path::new(""), &mut entries).map_err(unreadable)?;
     }
-    entries.retain(|(name, _)| !is_system_file(name));
+    let taken: BTreeSet<&Path> = of_class.into_iter().flatten().map(|file| &*file.path).collect();
+    entries.retain(|(name, _)| !is_system_file(name) && !taken.contains(&*path.join(name)));
     entries.sort_by(|a, b| a.0.cmp(&b.0));
     let with_lab: BTreeSet<PathBuf> =
         entries.iter().filter(|it| it.1.is_ok()).map(|it| owner(&it.0)).collect();
-    if with_lab.is_empty() && !has_votes {
+    if with_lab.is_empty() && of_class.is_none() {
         return Err(Failure::usage(format!(
             "no saved lab is in {}: students save one with Share, Save as a file",
             shown(path)
@@ -156,9 +158,12 @@ fn is_system_file(path: &Path) -> bool {
 /// the path without its extension.
 fn owner(path: &Path) -> PathBuf {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    match folder {
-        Some(folder) if path.file_name().is_some_and(|name| name == SAVED_AS) => folder.to_owned(),
-        _ => path.with_extension(""),
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let stem = name.strip_suffix(".lab").map(split_copy_number);
+    match folder.zip(stem.filter(|(base, _)| SAVED_AS.strip_suffix(".lab") == Some(base))) {
+        Some((folder, (_, None))) => folder.to_owned(),
+        Some((folder, (_, Some(copy)))) => format!("{} ({copy})", folder.display()).into(),
+        None => path.with_extension(""),
     }
 }
 

@@ -1,36 +1,38 @@
-//! `hashslot results FILES...`: summarizes students' work from the labs they saved in the web app.
+//! `hashslot results FILES...`: the marks of a live class, or of the labs that students have saved.
 
+mod class;
 mod columns;
 mod copies;
 mod files;
+mod gradebook;
+mod submissions;
 mod summary;
 mod table;
 mod task;
-mod votes;
 mod work;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
+use hashslot::class::{StoredClass, Syllabus};
 use hashslot::failure::Failure;
-use hashslot::output;
-use hashslot::terminal::sanitize;
-use hashslot_core::lab::hand_in::{self, HandIn};
+use hashslot::{class_list, output};
 
 use crate::errln;
 use copies::Copies;
-use files::Submission;
-use table::Row;
+use gradebook::Gradebook;
 
 pub use table::cell;
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot results monday               all files in a folder, and in its folders
+  hashslot results monday               a live class, or all files in a folder and in its folders
   hashslot results submissions.zip      as a learning platform hands them out
   hashslot results ann.lab bob.lab
   hashslot results monday --csv > monday.csv
+  hashslot results monday --gradebook --students class.csv > marks.csv
+                                        one row for each student, with id, e-mail and total
   hashslot results monday --json        for programs, one JSON object per line
   hashslot results monday --lessons my-lessons
                                         check the files against your own lessons
@@ -47,16 +49,22 @@ Exit codes:
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
 pub struct ResultsArgs {
-    /// Files that were saved on the page, or folders or ZIP files with such files
+    /// The folder of a class, files that were saved on the page, or folders or ZIP files of them
     #[arg(required = true, value_name = "FILES", value_hint = ValueHint::AnyPath)]
     files: Vec<PathBuf>,
     /// Your own lesson, or a folder of lessons, to check the files against. With --csv, each of
     /// its questions gets a column
     #[arg(long, value_name = "LESSON|FOLDER", value_hint = ValueHint::AnyPath)]
     lessons: Vec<OsString>,
-    /// Print a table for a spreadsheet
+    /// The class list: one student in each line, or a table (CSV). A live class keeps its own
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    students: Option<PathBuf>,
+    /// Print a table for a spreadsheet, with a row for each student and lesson
     #[arg(long, conflicts_with = "json")]
     csv: bool,
+    /// Print a table for a gradebook, with one row and a total for each student
+    #[arg(long, conflicts_with_all = ["csv", "json"])]
+    gradebook: bool,
     /// Print one JSON object per line, with every question
     #[arg(long)]
     json: bool,
@@ -64,17 +72,27 @@ pub struct ResultsArgs {
 
 pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     let copies = Copies::read(&args.lessons)?;
-    let (mut found, mut voters) = (Vec::new(), Vec::new());
+    let syllabi: Vec<Syllabus> =
+        args.lessons.iter().map(|name| Syllabus::read(name)).collect::<Result<_, _>>()?;
+    let given = args.students.as_deref().map(class_list::read_distinct).transpose()?;
+    let (mut rows, mut found) = (Vec::new(), Vec::new());
+    let (mut list, mut members) = (given.clone().unwrap_or_default(), Vec::new());
     for path in &args.files {
-        let of_class = hashslot::class::read_voters(path)?;
-        found.extend(files::find(path, !of_class.is_empty())?);
-        voters.extend(of_class);
+        let mut stored = StoredClass::read(path, &syllabi)?;
+        found.extend(files::find(path, stored.as_ref().map(|class| &*class.hand_ins))?);
+        let Some(stored) = &mut stored else { continue };
+        match &given {
+            Some(given) => stored.ledger.set_list(given.clone()),
+            None => list.extend_from_slice(&stored.ledger.list),
+        }
+        members.extend(stored.ledger.members().map(|(_, student)| class::person_of(student)));
+        rows.extend(class::rows(stored, &copies));
     }
-    let mut rows: Vec<Row> = found.into_iter().flat_map(|it| read(it, &copies)).collect();
-    votes::add_rows(&mut rows, &voters, &args.lessons, &copies)?;
+    rows.extend(submissions::rows(found, &copies));
     let columns: Vec<_> = copies.lessons().flat_map(columns::of).collect();
     let mut out = output::stdout();
     match (args.csv, args.json) {
+        _ if args.gradebook => Gradebook::new(&list, &members, &rows).write(&mut out)?,
         (true, _) => {
             table::write_csv(&rows, &columns, &mut out)?;
             table::unverified(&rows).inspect(|note| errln!("{note}"));
@@ -85,21 +103,5 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     match rows.iter().all(|row| row.work.is_ok()) {
         true => Ok(()),
         false => Err(Failure::Shown),
-    }
-}
-
-/// Returns a row for each lab in a file.
-fn read(Submission { student, text }: Submission, copies: &Copies) -> Vec<Row> {
-    let file = text.and_then(|text| match text.trim_start().starts_with(hand_in::PREFIX) {
-        true => HandIn::read(&text).map(|it| (sanitize(&it.student), it.labs)),
-        false => Ok((student.clone(), vec![text])),
-    });
-    match file {
-        Ok((student, labs)) => {
-            let row =
-                |lab| Row { work: work::read(&student, lab, copies), student: student.clone() };
-            labs.into_iter().map(row).collect()
-        }
-        Err(why) => vec![Row { student, work: Err(why) }],
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
+use hashslot::class_list::Person;
 use hashslot::terminal::sanitize;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
@@ -12,9 +13,12 @@ use super::summary;
 use super::task::Task;
 use super::work::Work;
 
-/// The result for one submitted file.
+/// The result of one student in one lesson.
 pub struct Row {
+    /// The name, safe for a terminal.
     pub student: String,
+    /// The student for the gradebook: an entry of a class list, or only a name.
+    pub person: Person,
     /// The student's work, or the reason why the file cannot be read.
     pub work: Result<Work, String>,
 }
@@ -152,7 +156,7 @@ pub fn cell(text: &str) -> String {
 }
 
 pub fn write_json(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
-    for Row { student, work } in rows {
+    for Row { student, work, .. } in rows {
         let line = match work {
             Ok(work) => json!({ "student": student, "work": work }),
             Err(why) => json!({ "student": student, "error": why }),

@@ -43,6 +43,24 @@ pub fn of_incident(block: &Block, incident: &IncidentState) -> Task {
 
 /// Converts a block and its verdict to a task; `None` if the block asks for nothing.
 pub fn of_block(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> {
+    let (is_reached, stars) = match (verdict, block) {
+        (Some(RunnerRequest::Verdict { chosen, right, .. }), _) => {
+            return of_answer(block, &[*chosen], *right);
+        }
+        (Some(RunnerRequest::QuizVerdict { chosen, .. }), _) => {
+            return of_answer(block, chosen, None);
+        }
+        (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
+            (spent.is_some(), spent.map_or(0, |spent| goal.stars(spent)))
+        }
+        // A task has no par: any way to finish it is worth the same.
+        (Some(RunnerRequest::GoalVerdict { .. }), Block::Task(_)) => (true, 3),
+        _ => return untried(block),
+    };
+    Some(Task { is_right: Some(is_reached), stars, ..untried(block)? })
+}
+
+fn untried(block: &Block) -> Option<Task> {
     let (text, is_goal) = match block {
         Block::Predict(predict) => (&predict.ask, false),
         Block::Quiz(quiz) => (&quiz.question, false),
@@ -51,24 +69,25 @@ pub fn of_block(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> 
         Block::Incident(incident) => (&incident.symptom, true),
         Block::Prose(_) | Block::Lab(_) | Block::Look(_) => return None,
     };
-    let (is_right, stars, chosen) = match (verdict, block) {
-        (Some(RunnerRequest::Verdict { chosen, right, .. }), Block::Predict(predict)) => {
-            let is_right = Some(*chosen) == *right;
-            let answer = predict.options.get(*chosen).map(|it| predicted(it, is_right));
-            (answer.is_some().then_some(is_right), 0, Vec::from_iter(answer))
+    let (line, text) = (block.line(), text.plain_text());
+    Some(Task { line, text, is_goal, is_right: None, stars: 0, chosen: Vec::new() })
+}
+
+/// Marks the options that a student has voted for. `right` is the answer to a prediction.
+pub fn of_answer(block: &Block, options: &[usize], right: Option<usize>) -> Option<Task> {
+    let (is_right, chosen) = match block {
+        Block::Predict(predict) => {
+            let is_right = options.first() == right.as_ref();
+            let chosen = options.iter().filter_map(|&index| predict.options.get(index));
+            (is_right, chosen.map(|option| predicted(option, is_right)).collect::<Vec<_>>())
         }
-        (Some(RunnerRequest::QuizVerdict { is_right, chosen, .. }), Block::Quiz(quiz)) => {
-            let options = chosen.iter().filter_map(|&index| quiz.options.get(index));
-            ((!chosen.is_empty()).then_some(*is_right), 0, options.map(ticked).collect())
+        Block::Quiz(quiz) => {
+            let chosen = options.iter().filter_map(|&index| quiz.options.get(index));
+            (quiz.is_right(options), chosen.map(ticked).collect())
         }
-        (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
-            (Some(spent.is_some()), spent.map_or(0, |spent| goal.stars(spent)), Vec::new())
-        }
-        // A task has no par: any way to finish it is worth the same.
-        (Some(RunnerRequest::GoalVerdict { .. }), Block::Task(_)) => (Some(true), 3, Vec::new()),
-        _ => (None, 0, Vec::new()),
+        _ => return None,
     };
-    Some(Task { line: block.line(), text: text.plain_text(), is_goal, is_right, stars, chosen })
+    Some(Task { is_right: (!chosen.is_empty()).then_some(is_right), chosen, ..untried(block)? })
 }
 
 fn predicted(option: &Choice, is_right: bool) -> Answer {

@@ -10,11 +10,11 @@ use super::copies::{Comparison, Copies};
 use super::task::{self, Task};
 
 const NO_LAB: &str = "it does not open as a lab";
-const CHANGED: &str = "the lesson in this file differs from yours, so its answers were played in \
-                       your copy";
+pub const CHANGED: &str = "the lesson in this file differs from yours, so its answers were played \
+                           in your copy";
 
 /// What a student did in a lesson.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct Work {
     pub lesson: String,
     pub is_finished: bool,
@@ -32,8 +32,9 @@ pub struct Work {
 }
 
 impl Work {
-    pub fn with_remark(self, remark: &str) -> Work {
-        Work { remark: Some(remark.to_owned()), ..self }
+    /// The work of a student without a saved lab.
+    pub fn untouched() -> Work {
+        Work { is_verified: true, ..Work::default() }
     }
 
     /// The title under which the work of different students is compared.
@@ -50,11 +51,15 @@ pub fn read(student: &str, lab: String, copies: &Copies) -> Result<Work, String>
             Work { original_title: Some(copy.front.title.clone()), ..replay(student, lab)? }
         }
         Comparison::Changed(copy) => {
-            let lab = hand_in::with_lesson(&lab, &copy.source).ok_or(NO_LAB)?;
-            replay(student, lab)?.with_remark(CHANGED)
+            Work { remark: Some(CHANGED.to_owned()), ..replay_in(&copy.source, &lab)? }
         }
         Comparison::Unknown => Work { is_verified: false, ..replay(student, lab)? },
     })
+}
+
+/// Replays the actions of a saved lab in the lesson `source`.
+pub fn replay_in(source: &str, lab: &str) -> Result<Work, String> {
+    replay("", hand_in::with_lesson(lab, source).ok_or(NO_LAB)?)
 }
 
 /// Replays a saved lab to the point where it was saved.

@@ -1,9 +1,10 @@
 //! The protocol of a live class, and the rule by which a student's lab follows the teacher's.
 //!
-//! Every participant simulates in their own browser. The server only relays places and votes, as
-//! JSON over a WebSocket. A page sends one [`Request`] at a time, and gets one reply. Every request
-//! is idempotent, so a page resends the unanswered one after it has reconnected. Between replies,
-//! the server pushes snapshots: the [`Lead`] to students, the [`Overview`] to the teacher.
+//! Every participant simulates in their own browser. The server only gets places, votes and saved
+//! labs, as JSON over a WebSocket. A page sends one [`Request`] at a time, and gets one reply.
+//! Every request is idempotent, so a page resends the unanswered one after it has reconnected.
+//! Between replies, the server pushes snapshots: the [`Lead`] to students, the [`Overview`] to the
+//! teacher.
 
 mod follow;
 mod overview;
@@ -11,7 +12,7 @@ mod overview;
 use serde::{Deserialize, Serialize};
 
 pub use follow::{Place, step_towards};
-pub use overview::{Invitation, Overview, Position, RosterRow, Tally};
+pub use overview::{Invitation, Overview, Position, RosterRow, Solvers, Tally, TaskKind};
 
 /// The URL path of the WebSocket.
 pub const SOCKET_PATH: &str = "class";
@@ -38,6 +39,10 @@ pub enum Request {
     Help { is_wanted: bool },
     /// Hands in the saved lab of each begun lesson. For students only.
     HandIn { labs: Vec<String> },
+    /// Reports reached goals. For students only.
+    Solve(Solution),
+    /// Changes the student with this [`RosterRow::number`]. For the teacher only.
+    Manage { student: usize, change: StudentChange },
     /// Sets the pace. For the teacher only.
     SetPace(Pace),
     /// Tests the connection.
@@ -51,13 +56,13 @@ pub enum Request {
 pub enum Message {
     /// The reply to `Teach`.
     Teaching(Invitation),
-    /// The reply to `Join`, with this student's own votes.
+    /// The reply to `Join`, with this student's votes that count.
     Joined { votes: Vec<Vote>, lead: Lead },
     /// The reply to any other request. What it changed is on disk.
     Done,
-    /// The request changed nothing, and must not be resent; `hint` says what to do.
+    /// The request does not count, and must not be resent; `hint` says what to do.
     Refused { hint: String },
-    /// The server closes the connection because of a limit. The page may reconnect and resend.
+    /// The server closes the connection, as at a limit. The page may reconnect and resend.
     Busy { hint: String },
     /// The server closes the connection because the same person has opened another.
     Replaced,
@@ -75,7 +80,8 @@ pub struct Credentials {
     /// A random secret that identifies the student. The page chooses it, so that a repeated `Join`
     /// does not add a second student.
     pub token: String,
-    /// The name that the teacher sees. Only the first `Join` sets it.
+    /// The student's name; with a class list, also an id or e-mail address on it. Only the first
+    /// `Join` of a token uses it.
     pub name: String,
 }
 
@@ -86,7 +92,8 @@ pub struct Vote {
     pub lesson: String,
     /// The index of the question's block.
     pub block: usize,
-    /// The indices of the chosen options, ascending. Empty withdraws the vote.
+    /// The indices of the chosen options, ascending. Empty withdraws the vote; if it is final, the
+    /// student has seen the verdict without answering.
     pub options: Vec<usize>,
     /// Whether the student has seen the verdict, so that no later vote replaces this one.
     pub is_final: bool,
@@ -97,6 +104,36 @@ impl Vote {
     pub fn is_for(&self, lesson: &str, block: usize) -> bool {
         self.lesson == lesson && self.block == block
     }
+}
+
+/// The goals that a student has reached in one lesson. It is a part of the stored journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Solution {
+    /// The lesson's storage key.
+    pub lesson: String,
+    /// The blocks of the goals or of a level's tasks, or [`Solution::INCIDENT`].
+    pub blocks: Vec<usize>,
+    /// The saved lab that reaches them.
+    pub lab: String,
+}
+
+impl Solution {
+    /// Stands for the block of a lesson's incident, which a page does not know.
+    pub const INCIDENT: usize = u32::MAX as usize;
+}
+
+/// What a teacher does to a student of the roster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StudentChange {
+    /// Lets the next device that joins with this name take the place. It also undoes `Remove`.
+    Release,
+    /// Sets the name.
+    Rename(String),
+    /// Makes the student a part of the one with this number, whose name stays.
+    MergeInto(usize),
+    /// Takes the student out of the class and its results.
+    Remove,
 }
 
 /// Who advances the students' lessons.

@@ -7,8 +7,11 @@ use super::Lead;
 /// The address, code and QR code with which students join.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invitation {
-    /// The host and port to type.
+    /// The host and port to type, or the whole public URL.
     pub address: String,
+    /// The host and port in this computer's other networks.
+    #[serde(default)]
+    pub other_addresses: Vec<String>,
     /// The code of the class.
     pub code: String,
     /// Whether the server listens on loopback, where other machines cannot reach it.
@@ -28,12 +31,40 @@ pub struct Overview {
     pub roster: Vec<RosterRow>,
     /// The totals of each question in the teacher's lesson.
     pub tallies: Vec<Tally>,
+    /// `Some` if the teacher is at a goal, in a level or in an incident.
+    #[serde(default)]
+    pub solvers: Option<Solvers>,
+    /// The students whom the teacher has removed.
+    #[serde(default)]
+    pub removed: Vec<RosterRow>,
 }
 
-/// The state of one student. It has no answers, because the room may see it.
+/// The number of students who have solved what the teacher shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Solvers {
+    /// What the teacher shows.
+    pub kind: TaskKind,
+    /// The number of students.
+    pub count: usize,
+}
+
+/// Something that students solve in their own simulation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "the names are those of the lesson format")]
+pub enum TaskKind {
+    Goal,
+    Level,
+    Incident,
+}
+
+/// The state of one student. It has no answers, id or e-mail address: the room may see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterRow {
-    /// The name that the student gave.
+    /// Identifies the student in requests.
+    #[serde(default)]
+    pub number: usize,
+    /// The name that the student, the class list or the teacher gave.
     pub name: String,
     /// Whether the student's page is connected.
     pub is_online: bool,
@@ -45,6 +76,15 @@ pub struct RosterRow {
     pub stuck_minutes: Option<u64>,
     /// Whether the class's folder has a file of this student.
     pub has_handed_in: bool,
+    /// Whether another device may take this place.
+    #[serde(default)]
+    pub is_released: bool,
+    /// Whether another device has tried to join with this name.
+    #[serde(default)]
+    pub is_claimed: bool,
+    /// Whether the class has a list, and the student is not on it.
+    #[serde(default)]
+    pub is_unlisted: bool,
 }
 
 impl RosterRow {

@@ -1,8 +1,6 @@
 //! `hashslot variant LESSON --student NAME`: generates a variant of a lesson for each student, so
 //! that neighbours have different answers.
 
-mod roster;
-
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
 use std::fs;
@@ -10,6 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
+use hashslot::class_list::{self, Person};
 use hashslot::course::{Folder, without_notes};
 use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
@@ -21,7 +20,6 @@ use hashslot_core::lesson::{Lesson, render_all};
 use hashslot_core::view::counted;
 
 use crate::commands::results::cell;
-use roster::Student;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -60,7 +58,7 @@ pub struct VariantArgs {
 pub fn run(args: &VariantArgs) -> Result<(), Failure> {
     let lesson = read(&args.lesson)?;
     let students = students(args)?;
-    let text_for = |student: &Student| without_notes(&lesson.variant_for(&student.name));
+    let text_for = |student: &Person| without_notes(&lesson.variant_for(&student.name));
     let mut out = output::stdout();
     match (&args.out, &args.link, students.as_slice()) {
         (Some(folder), ..) => {
@@ -117,19 +115,18 @@ fn read(name: &OsStr) -> Result<Lesson, Failure> {
 }
 
 /// Collects the students from `--student` and `--students`, with unique names.
-fn students(args: &VariantArgs) -> Result<Vec<Student>, Failure> {
+fn students(args: &VariantArgs) -> Result<Vec<Person>, Failure> {
     let mut listed = Vec::new();
     if let Some(path) = &args.students {
-        listed = roster::read(&file::read_text(path)?)
-            .map_err(|why| Failure::usage(format!("{}, {why}", file::shown(path))))?;
+        listed = class_list::read(path)?;
     }
-    let mut students: Vec<Student> = Vec::new();
-    for student in args.student.iter().map(|name| Student::named(name)) {
+    let mut students: Vec<Person> = Vec::new();
+    for student in args.student.iter().map(|name| Person::named(name)) {
         let is_known = students.iter().chain(&listed).any(|known| known.name == student.name);
         students.extend((!is_known && !student.name.is_empty()).then_some(student));
     }
     students.extend(listed);
-    roster::make_unique(&mut students);
+    class_list::make_unique(&mut students);
     match students.is_empty() {
         true => Err(Failure::usage("there are no students: write one name in each line")),
         false => Ok(students),

@@ -1,19 +1,12 @@
-//! A class list: one name per line, or a table as a learning platform exports it.
+//! Parses a class list: one name per line, or a table as a learning platform exports it.
 //!
 //! A table is recognized by its header row, which title rows may precede.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
 use unicode_normalization::UnicodeNormalization;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Student {
-    /// The name, in Unicode NFC. After [`make_unique`], it is unique within the class, ignoring
-    /// case.
-    pub name: String,
-    pub id: String,
-    pub email: String,
-}
+use super::{Person, normalized};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Column {
@@ -25,29 +18,39 @@ enum Column {
 }
 
 /// The recognized header names of each column, in lower case and with letters and digits only.
+#[rustfmt::skip]
 const HEADERS: [(Column, &[&str]); 5] = [
-    (Column::Name, &["name", "fullname", "student", "studentname", "students", "姓名"]),
-    (Column::First, &["firstname", "givenname", "forename", "vorname", "prénom", "nombre"]),
-    (Column::Last, &["lastname", "surname", "familyname", "nachname", "nom", "apellidos"]),
-    (Column::Id, &["id", "idnumber", "studentid", "studentnumber", "matrikelnummer", "学号"]),
-    (Column::Email, &["email", "emailaddress", "mail", "emailadresse"]),
+    (Column::Name, &["name", "fullname", "student", "studentname", "students", "姓名", "学生姓名",
+        "學生姓名", "学生", "學生"]),
+    (Column::First, &["firstname", "givenname", "forename", "vorname", "prénom", "nombre", "名",
+        "名字"]),
+    (Column::Last, &["lastname", "surname", "familyname", "nachname", "nom", "apellidos", "姓",
+        "姓氏"]),
+    (Column::Id, &["id", "idnumber", "studentid", "studentnumber", "matrikelnummer", "学号",
+        "學號", "id号", "学籍号"]),
+    (Column::Email, &["email", "emailaddress", "mail", "emailadresse", "email地址", "电子邮件",
+        "电子邮件地址", "電子郵件", "電子郵件地址", "邮箱", "电子邮箱", "電子信箱"]),
+];
+/// The labels of rows that are no students, in the same form. Canvas has the first.
+#[rustfmt::skip]
+const SUMMARIES: [&str; 19] = [
+    "pointspossible", "total", "totals", "grandtotal", "totalstudents", "average", "overallaverage",
+    "summe", "gesamt", "mittelwert", "合计", "合計", "总计", "總計", "小计", "平均", "平均分",
+    "总人数", "總人數",
 ];
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 const TITLE_ROWS_MAX: usize = 10;
 
-impl Student {
-    pub fn named(name: &str) -> Student {
-        Student { name: normalized(name), ..Student::default() }
-    }
-}
-
-fn normalized(text: &str) -> String {
-    let visible: String = text.nfc().filter(|it| !matches!(it, '\u{200b}' | '\u{feff}')).collect();
-    visible.split_whitespace().collect::<Vec<_>>().join(" ")
+/// Whether one of the first lines is a header with a Chinese name of a column.
+pub fn has_chinese_header(text: &str) -> bool {
+    let mut cells = text.lines().take(TITLE_ROWS_MAX + 1).flat_map(|line| {
+        line.split(|letter| u8::try_from(letter).is_ok_and(|byte| SEPARATORS.contains(&byte)))
+    });
+    cells.any(|cell| !cell.is_ascii() && column(cell).is_some())
 }
 
 /// Parses a class list, keeping the order of the file. The error says what to change.
-pub fn read(text: &str) -> Result<Vec<Student>, String> {
+pub fn parse(text: &str) -> Result<Vec<Person>, String> {
     // A list that was copied from a chat may have the fences of a code block.
     let unfenced = |line| if str::starts_with(line, "```") { "\n" } else { line };
     let lines: Vec<&str> = text.split_inclusive('\n').map(unfenced).collect();
@@ -61,7 +64,8 @@ pub fn read(text: &str) -> Result<Vec<Student>, String> {
             return table(&lines[start + 1..].concat(), separator, &columns, start + 1);
         }
     }
-    let numbered = lines.iter().enumerate().filter(|(_, line)| !line.trim().is_empty());
+    let is_name = |line: &str| !line.trim().is_empty() && !is_summary(line);
+    let numbered = lines.iter().enumerate().filter(|(_, line)| is_name(line));
     numbered.map(|(index, line)| listed(line.trim(), index + 1)).collect()
 }
 
@@ -73,11 +77,29 @@ fn records(text: &str, separator: u8) -> impl Iterator<Item = csv::StringRecord>
 }
 
 fn header(line: &str, separator: u8) -> Vec<Option<Column>> {
-    let column = |cell: &str| {
-        let word: String = cell.to_lowercase().nfc().filter(|it| it.is_alphanumeric()).collect();
-        HEADERS.iter().find(|(_, words)| words.contains(&&*word)).map(|(column, _)| *column)
-    };
     records(line, separator).next().unwrap_or_default().iter().map(column).collect()
+}
+
+fn column(cell: &str) -> Option<Column> {
+    let word: String = cell.nfkc().filter(|letter| letter.is_alphanumeric()).collect();
+    let word = word.to_lowercase();
+    HEADERS.iter().find(|(_, words)| words.contains(&&*word)).map(|(column, _)| *column)
+}
+
+/// Whether a cell labels a row of totals, as in `Total` or `Total: 25`.
+fn is_summary(cell: &str) -> bool {
+    let word: String = cell.nfkc().filter(|letter| letter.is_alphabetic()).collect();
+    SUMMARIES.contains(&&*word.to_lowercase())
+}
+
+/// Joins the parts of a name. Chinese, Japanese and Korean names begin with the family name.
+fn full_name(first: &str, last: &str) -> String {
+    let scripts = ['\u{3040}'..='\u{9fff}', '\u{ac00}'..='\u{d7af}', '\u{20000}'..=char::MAX];
+    let is_cjk = |letter: char| scripts.iter().any(|range| range.contains(&letter));
+    match first.chars().chain(last.chars()).all(is_cjk) {
+        true => format!("{last}{first}"),
+        false => normalized(&format!("{first} {last}")),
+    }
 }
 
 /// Parses the rows of a table. `before` is the number of file lines that precede `text`.
@@ -86,7 +108,7 @@ fn table(
     separator: u8,
     columns: &[Option<Column>],
     before: usize,
-) -> Result<Vec<Student>, String> {
+) -> Result<Vec<Person>, String> {
     let (mut students, mut ids) = (Vec::new(), HashSet::new());
     for record in records(text, separator) {
         let line = before as u64 + record.position().map_or(1, |position| position.line());
@@ -107,13 +129,14 @@ fn table(
         let name = match (first.is_empty(), last.is_empty()) {
             (true, _) if !whole.is_empty() => whole,
             // Beside a first name, `Name` may be the last name.
-            (false, true) if !whole.starts_with(&first) => normalized(&format!("{first} {whole}")),
+            (false, true) if !whole.starts_with(&first) => full_name(&first, &whole),
             (false, true) => whole,
-            _ => normalized(&format!("{first} {last}")),
+            _ => full_name(&first, &last),
         };
-        let student = Student { name, id: cell(Column::Id), email: cell(Column::Email) };
-        // Canvas has a row of maximum points below its header.
-        if student == Student::default() || student.name.eq_ignore_ascii_case("points possible") {
+        let student = Person { name, id: cell(Column::Id), email: cell(Column::Email) };
+        let label = record.iter().find(|cell| !cell.trim().is_empty()).unwrap_or_default();
+        let is_total = is_summary(&student.name) || is_summary(label);
+        if student == Person::default() || is_total && !student.email.contains('@') {
             continue;
         }
         if student.name.is_empty() {
@@ -129,7 +152,7 @@ fn table(
 }
 
 /// Parses one line of a list without a header. Fails if it looks like a table row.
-fn listed(line: &str, number: usize) -> Result<Student, String> {
+fn listed(line: &str, number: usize) -> Result<Person, String> {
     let line = line.trim_end_matches([',', ';']);
     let unquoted = line.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
     let name = unquoted.filter(|it| !it.contains('"')).unwrap_or(line);
@@ -141,39 +164,17 @@ fn listed(line: &str, number: usize) -> Result<Student, String> {
             "line {number} looks like a row of a table, but there is no header: add a first row \
              that calls a column Name, or First name and Last name"
         )),
-        false => Ok(Student::named(name)),
-    }
-}
-
-/// Disambiguates students with the same name by appending their ID, e-mail address or a number.
-/// Case is ignored, because many file systems ignore it.
-pub fn make_unique(students: &mut [Student]) {
-    let mut counts: HashMap<String, usize> = HashMap::new();
-    students.iter().for_each(|it| *counts.entry(it.name.to_lowercase()).or_default() += 1);
-    let mut numbers: HashMap<String, usize> = HashMap::new();
-    for student in students.iter_mut().filter(|it| counts[&it.name.to_lowercase()] > 1) {
-        if let Some(mark) = [&student.id, &student.email].into_iter().find(|it| !it.is_empty()) {
-            student.name = format!("{} ({mark})", student.name);
-        }
-        let plain = student.name.clone();
-        let number = numbers.entry(plain.to_lowercase()).or_default();
-        *number += 1;
-        while *number > 1 {
-            student.name = format!("{plain} ({number})");
-            if !counts.contains_key(&student.name.to_lowercase()) {
-                break;
-            }
-            *number += 1;
-        }
+        false => Ok(Person::named(name)),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::class_list::make_unique;
 
     fn names(text: &str) -> Vec<String> {
-        let mut students = read(text).unwrap();
+        let mut students = parse(text).unwrap();
         make_unique(&mut students);
         students.into_iter().map(|student| student.name).collect()
     }
@@ -190,7 +191,7 @@ mod tests {
             assert_eq!(names(&table), expected, "{separator}");
             assert_eq!(names(&format!("Class of 2026\n\n{table}")), expected, "{separator}");
         }
-        assert_eq!(read(table).unwrap()[1].email, "b@uni.example");
+        assert_eq!(parse(table).unwrap()[1].email, "b@uni.example");
     }
 
     #[test]
@@ -202,6 +203,22 @@ mod tests {
     }
 
     #[test]
+    fn a_row_of_totals_is_no_student() {
+        for total in ["Total,,", ",TOTAL,", "Total,1,", "合计,1,", ",总计：1,"] {
+            assert_eq!(names(&format!("ID,Name,Email\n7,Ann,\n{total}\n")), ["Ann"], "{total}");
+        }
+        assert_eq!(names("Ann\nTotal: 1\n"), ["Ann"]);
+        assert_eq!(names("Name,Email\nTotal,t@uni.example\n"), ["Total"]);
+    }
+
+    #[test]
+    fn a_chinese_name_begins_with_the_family_name() {
+        let table = "姓,名,电子邮件地址\n张,伟,a@example.org\nLee,Ann,b@example.org\n";
+        assert_eq!(names(table), ["张伟", "Ann Lee"]);
+        assert_eq!(names("First name,Last name\n伟,张\n"), ["张伟"]);
+    }
+
+    #[test]
     fn each_line_of_a_list_is_one_student() {
         let list = "Lee, Ann\nAnn\n\nann\nAnn (2)\n\u{e9}mile\ne\u{301}mile\n";
         let expected = ["Lee, Ann", "Ann", "ann (3)", "Ann (2)", "\u{e9}mile", "\u{e9}mile (2)"];
@@ -210,8 +227,8 @@ mod tests {
 
     #[test]
     fn a_table_that_cannot_be_read_is_refused_with_its_line() {
-        assert!(read("Ann\nBo;Roe;7\n").unwrap_err().starts_with("line 2 looks like a row"));
-        assert!(read("Name,ID\nLee, Ann,7\n").unwrap_err().starts_with("line 2 has more cells"));
-        assert!(read("T\nName,ID\nAnn,1\n,7\n").unwrap_err().starts_with("line 4 has no name"));
+        assert!(parse("Ann\nBo;Roe;7\n").unwrap_err().starts_with("line 2 looks like a row"));
+        assert!(parse("Name,ID\nLee, Ann,7\n").unwrap_err().starts_with("line 2 has more cells"));
+        assert!(parse("T\nName,ID\nAnn,1\n,7\n").unwrap_err().starts_with("line 4 has no name"));
     }
 }

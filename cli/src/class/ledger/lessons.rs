@@ -1,0 +1,122 @@
+//! The versions of a class's lessons, and the identity of tasks across them.
+//!
+//! A task stays the same while its wording and its options do. If an edit removes some tasks and
+//! adds others of the same kind, they are paired in order, and each new one revises an old one.
+
+use std::collections::{BTreeMap, HashMap};
+
+use hashslot_core::lesson::{Block, Lesson, Markdown};
+use serde::{Deserialize, Serialize};
+
+/// The text of a lesson as students got it. It is a part of the stored journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LessonText {
+    /// The storage key, by which votes and places name the lesson.
+    pub key: String,
+    /// Shared by all versions of one lesson.
+    pub name: String,
+    pub source: String,
+}
+
+/// A question, a goal, a level's task, or an incident.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct TaskId {
+    /// The number of the task that this one revises, directly or not; or else its own.
+    pub origin: usize,
+    /// Ascends with the time at which the class got the task.
+    pub number: usize,
+}
+
+/// One version of a lesson.
+pub struct Version {
+    pub key: String,
+    pub name: String,
+    pub lesson: Lesson,
+    /// The tasks by block.
+    pub tasks: BTreeMap<usize, TaskId>,
+}
+
+/// All versions, in the order in which they were taught.
+#[derive(Default)]
+pub struct Lessons {
+    versions: Vec<Version>,
+    /// The tasks by the lesson's name, their wording, and the number of equal ones before them.
+    ids: HashMap<(String, Vec<String>, usize), TaskId>,
+}
+
+impl Lessons {
+    pub fn all(&self) -> &[Version] {
+        &self.versions
+    }
+
+    /// The index of the last version with this storage key.
+    pub fn position(&self, key: &str) -> Option<usize> {
+        self.versions.iter().rposition(|version| version.key == key)
+    }
+
+    pub fn find(&self, key: &str) -> Option<&Version> {
+        self.position(key).map(|index| &self.versions[index])
+    }
+
+    /// The last version of the lesson with this name.
+    pub fn latest(&self, name: &str) -> Option<&Version> {
+        self.versions.iter().rfind(|version| version.name == name)
+    }
+
+    /// Adds a version, unless it is the latest already or does not parse.
+    pub fn add(&mut self, LessonText { key, name, source }: LessonText) {
+        let before = self.latest(&name);
+        let is_known = before.is_some_and(|version| version.lesson.source == source);
+        let Some(lesson) = Lesson::parse(&name, &source).ok().filter(|_| !is_known) else { return };
+        let mut counts: HashMap<Vec<String>, usize> = HashMap::new();
+        let mut identities = Vec::new();
+        for (block, content) in lesson.blocks.iter().enumerate() {
+            let Some(wording) = wording(content) else { continue };
+            let count = counts.entry(wording.clone()).or_default();
+            identities.push((block, (name.clone(), wording, *count)));
+            *count += 1;
+        }
+        let kept: Vec<&TaskId> = identities.iter().filter_map(|(_, of)| self.ids.get(of)).collect();
+        let mut removed: Vec<(bool, TaskId)> = (before.iter())
+            .flat_map(|version| version.tasks.iter().map(move |task| (version, task)))
+            .filter(|(_, (_, id))| !kept.contains(id))
+            .map(|(version, (&block, &id))| (is_question(&version.lesson.blocks[block]), id))
+            .collect();
+        let mut tasks = BTreeMap::new();
+        for (block, identity) in identities {
+            let (number, kind) = (self.ids.len(), is_question(&lesson.blocks[block]));
+            let id = self.ids.entry(identity).or_insert_with(|| {
+                let revised = removed.iter().position(|&(old, _)| old == kind);
+                TaskId { origin: revised.map_or(number, |at| removed.remove(at).1.origin), number }
+            });
+            tasks.insert(block, *id);
+        }
+        self.versions.push(Version { key, name, lesson, tasks });
+    }
+}
+
+/// Whether students vote on the block.
+pub fn is_question(block: &Block) -> bool {
+    matches!(block, Block::Predict(_) | Block::Quiz(_))
+}
+
+/// What a student reads of a task. The answer key is not a part, so a teacher can correct it.
+fn wording(block: &Block) -> Option<Vec<String>> {
+    let text = |text: &Markdown| text.plain_text().split_whitespace().collect::<Vec<_>>().join(" ");
+    let (kind, task, options): (_, _, Vec<String>) = match block {
+        Block::Predict(predict) => {
+            let options = predict.options.iter().map(|option| {
+                option.output.iter().map(|line| line.text.trim()).collect::<Vec<_>>().join("\n")
+            });
+            ("predict", &predict.ask, options.chain([predict.step.to_string()]).collect())
+        }
+        Block::Quiz(quiz) => {
+            ("quiz", &quiz.question, quiz.options.iter().map(|option| text(&option.text)).collect())
+        }
+        Block::Goal(goal) => ("goal", &goal.task, Vec::new()),
+        Block::Task(task) => ("task", &task.text, Vec::new()),
+        Block::Incident(incident) => ("incident", &incident.symptom, Vec::new()),
+        Block::Prose(_) | Block::Lab(_) | Block::Look(_) => return None,
+    };
+    Some([vec![kind.to_owned(), text(task)], options].concat())
+}

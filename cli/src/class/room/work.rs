@@ -1,0 +1,90 @@
+//! A student's work: votes, reached goals, and hand-ins.
+
+use hashslot_core::lab::LINK_LEAD;
+use hashslot_core::lab::class::{Solution, Vote};
+use hashslot_core::lab::hand_in::{self, HandIn, LABS_MAX};
+use hashslot_core::lesson::{Block, Marks};
+
+use super::{NO_LESSON, Outcome, Room};
+use crate::class::journal::Record;
+use crate::class::ledger::{Uncounted, is_question};
+use crate::class::syllabus::options_of;
+
+/// The maximum size of a solution's lab, without its lesson.
+const SOLUTION_BYTES_MAX: usize = 64 << 10;
+
+impl Room {
+    /// The student's votes that count, in the latest version of each lesson.
+    pub fn votes_of(&self, student: usize) -> Vec<Vote> {
+        let (lessons, answers) = (&self.ledger.lessons, &self.ledger.students[student].answers);
+        let versions = lessons.all().iter().filter(|version| {
+            lessons.latest(&version.name).is_some_and(|latest| std::ptr::eq(latest, *version))
+        });
+        let tasks = versions.flat_map(|version| version.tasks.iter().map(move |at| (version, at)));
+        let vote = tasks.filter_map(|(version, (&block, task))| {
+            let (answer, lesson) = (answers.get(task)?, version.key.clone());
+            Some(Vote { lesson, block, options: answer.options.clone(), is_final: answer.is_final })
+        });
+        vote.collect()
+    }
+
+    /// Returns the file for a student's labs.
+    pub fn work_of(&self, student: usize, labs: Vec<String>) -> Outcome<HandIn> {
+        let is_lab = |lab: &String| {
+            lab.starts_with(LINK_LEAD) && lab.bytes().all(|byte| byte.is_ascii_graphic())
+        };
+        let most = self.ledger.lessons.all().len().min(LABS_MAX);
+        match (1..=most).contains(&labs.len()) && labs.iter().all(is_lab) {
+            true => Ok(HandIn { student: self.ledger.students[student].name.clone(), labs }),
+            false => Err("There is nothing to hand in. Begin a lesson of the class.".to_owned()),
+        }
+    }
+
+    /// Records a vote, unless it only repeats one. A page may still have an earlier version.
+    pub(super) fn vote(&mut self, student: usize, vote: Vote) -> Outcome {
+        let version = self.ledger.lessons.find(&vote.lesson).ok_or(NO_LESSON)?;
+        let fits = |(count, marks)| {
+            vote.options.is_sorted_by(|a, b| a < b)
+                && vote.options.iter().all(|&option| option < count)
+                && (marks == Marks::Several || vote.options.len() <= 1)
+        };
+        if !version.lesson.blocks.get(vote.block).and_then(options_of).is_some_and(fits) {
+            return Err("This vote does not fit the question. Reload the page.".to_owned());
+        }
+        let (task, known) = (version.tasks[&vote.block], &self.ledger.students[student]);
+        let (answer, verdict) = self.ledger.cast(student, (task, version), &vote);
+        let is_new = verdict.is_err() && known.last_votes.get(&task) != Some(&vote);
+        if is_new || answer.as_ref() != known.answers.get(&task) {
+            self.record(Record::Vote { student, vote });
+        }
+        verdict.map_err(|why| explain(why).to_owned())
+    }
+
+    /// Records a solution that has a new goal. Only `results` replays it.
+    pub(super) fn solve(&mut self, student: usize, mut solution: Solution) -> Outcome {
+        let version = self.ledger.lessons.find(&solution.lesson).ok_or(NO_LESSON)?;
+        let solved = &self.ledger.students[student].solved;
+        let goals = version.tasks.iter().filter(|&(&block, task)| {
+            let content = &version.lesson.blocks[block];
+            let named = if let Block::Incident(_) = content { Solution::INCIDENT } else { block };
+            !is_question(content) && !solved.contains(task) && solution.blocks.contains(&named)
+        });
+        solution.blocks = goals.map(|(&block, _)| block).collect();
+        if solution.blocks.is_empty() {
+            return Ok(());
+        }
+        let lab = hand_in::with_lesson(&solution.lab, "");
+        let lab = lab.filter(|lab| lab.len() <= SOLUTION_BYTES_MAX);
+        solution.lab = lab.ok_or("This solution cannot be stored by itself. Click Hand in.")?;
+        self.record(Record::Solved { student, solution });
+        Ok(())
+    }
+}
+
+fn explain(why: Uncounted) -> &'static str {
+    match why {
+        Uncounted::Late => "Your vote came after the end of the voting, so it is not counted.",
+        Uncounted::Answered => "You have answered this before. Your first answer counts.",
+        Uncounted::Seen => "You have seen the answer to this before, so yours is not counted.",
+    }
+}
