@@ -14,7 +14,7 @@ fn address(server: &ClassServer) -> String {
 }
 
 /// Joins by the link of the QR code.
-async fn join(browser: &Browser, server: &ClassServer, name: &str, screen: Screen) -> Page {
+pub async fn join(browser: &Browser, server: &ClassServer, name: &str, screen: Screen) -> Page {
     let link = format!("{}?code={}", address(server), server.code);
     let page = browser.open(&link, screen, Theme::Light).await;
     page.type_into("#class-name", name).await;
@@ -29,7 +29,7 @@ async fn texts(page: &Page, selector: &str) -> Vec<String> {
     serde_json::from_value(page.evaluate(&script).await).unwrap()
 }
 
-async fn assert_accessible(page: &Page, name: &str) {
+pub async fn assert_accessible(page: &Page, name: &str) {
     assert_eq!(page.audit(name).await, Vec::<String>::new());
     page.assert_fits().await;
     page.screenshot(name).await;

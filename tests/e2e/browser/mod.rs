@@ -4,6 +4,7 @@ mod access;
 mod all_lessons;
 mod alone;
 mod class;
+mod class_room;
 mod commands;
 mod course;
 mod crashes;

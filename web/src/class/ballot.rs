@@ -13,8 +13,13 @@ use super::use_class;
 pub fn Ballot(props: &Props) -> Html {
     let (class, block) = (use_class(), props.index);
     let lesson = class.lesson.as_deref().unwrap_or_default().to_owned();
-    let vote = class.state.vote(&lesson, block);
-    let chosen = vote.map(|(vote, _)| vote.options.clone()).unwrap_or_default();
+    let counted = class.state.counted(&lesson, block).map_or(&[][..], |vote| &vote.options);
+    let is_final = class.state.counted(&lesson, block).is_some_and(|vote| vote.is_final);
+    let attempt = class.state.attempt(&lesson, block).filter(|(vote, _)| !vote.is_final);
+    let chosen = match attempt {
+        Some((vote, Delivery::Sending)) => vote.options.clone(),
+        _ => counted.to_vec(),
+    };
     let takes_several = matches!(&props.block, Block::Quiz(quiz) if quiz.marks == Marks::Several);
     let on_pick = class.on_send.reform({
         let chosen = chosen.clone();
@@ -43,14 +48,15 @@ pub fn Ballot(props: &Props) -> Html {
             </label>
         }
     };
-    let letters = chosen.iter().map(|&option| letter(option)).collect::<Vec<_>>().join(", ");
-    let receipt = match vote.map(|it| it.1).filter(|_| !chosen.is_empty()) {
-        None if takes_several => "Choose all answers that are right.".to_owned(),
-        None => "Choose one answer.".to_owned(),
-        Some(Delivery::Sending) => format!("Sending {letters} ..."),
-        Some(Delivery::Refused) => format!("{letters} is not counted."),
-        Some(Delivery::Stored) if !props.is_current => format!("You voted {letters}."),
-        Some(Delivery::Stored) => format!("You voted {letters}. You can still change it."),
+    let (letters, sent) = (letters_of(&chosen), attempt.map(|(vote, _)| letters_of(&vote.options)));
+    let receipt = match (attempt.map(|(_, delivery)| delivery).zip(sent), chosen.is_empty()) {
+        (Some((Delivery::Refused, sent)), true) => format!("{sent} is not counted."),
+        (Some((Delivery::Refused, _)), false) => format!("Your answer {letters} counts."),
+        (_, true) if takes_several => "Choose all answers that are right.".to_owned(),
+        (_, true) => "Choose one answer.".to_owned(),
+        (Some((Delivery::Sending, _)), false) => format!("Sending {letters} ..."),
+        _ if !props.is_current || is_final => format!("You voted {letters}."),
+        _ => format!("You voted {letters}. You can still change it."),
     };
     html! {
         <div class="card ballot">
@@ -61,4 +67,8 @@ pub fn Ballot(props: &Props) -> Html {
             <p class="receipt" role="status">{ receipt }</p>
         </div>
     }
+}
+
+fn letters_of(options: &[usize]) -> String {
+    options.iter().map(|&option| letter(option)).collect::<Vec<_>>().join(", ")
 }

@@ -1,73 +1,20 @@
-//! The hooks that connect the lab to the class: they report what happens in it, and move a
-//! follower's lab to the teacher's place.
+//! The hooks that move a follower's lab to the teacher's place.
 
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use hashslot_core::lab::class::{Place, Request, Vote, step_towards};
-use hashslot_core::lesson::Block;
+use hashslot_core::lab::class::{Place, step_towards};
 use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
+use super::state::Delivery;
 use super::{Class, Mode};
 use crate::components::lesson::{element, scroll_to};
 use crate::course::Entry;
-use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
+use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::LabClient;
 use crate::model::Model;
 use crate::navigation::navigate;
-
-/// Hook: reports the place, and the answers that a student gives at their own pace.
-#[hook]
-pub fn use_reports(class: &Class, model: &Model) {
-    let (state, mode) = (&class.state, class.state.mode());
-    let open = class.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| mode.is_some());
-    let place = open.map(|(key, shown)| match &shown.incident {
-        Some(incident) if incident.is_solved() => {
-            Place { block: u32::MAX as usize, ..Place::of(key, &shown.lesson) }
-        }
-        _ => Place::of(key, &shown.lesson),
-    });
-    let on_send = class.on_send.clone();
-    use_effect_with((place, state.connections), move |(place, _)| {
-        place.iter().for_each(|place| on_send.emit(Request::Move(place.clone())));
-    });
-    // The server does not store this.
-    let (on_send, wants_help) = (class.on_send.clone(), state.wants_help);
-    use_effect_with(state.connections, move |_| {
-        if mode.is_some_and(|mode| mode != Mode::Teaching) {
-            on_send.emit(Request::Help { is_wanted: wants_help });
-        }
-    });
-
-    let given =
-        open.and_then(|(key, shown)| answer(key, model.lesson.as_ref()?, &shown.lesson.ask));
-    let is_news = given.as_ref().is_some_and(|new| {
-        let known = state.vote(&new.lesson, new.block);
-        known.is_none_or(|(old, _)| !old.is_final && old.options != new.options)
-    });
-    let on_send = class.on_send.clone();
-    use_effect_with(given, move |given| {
-        if let (Some(vote), true, Some(Mode::OwnPace)) = (given, is_news, mode) {
-            on_send.emit(Request::Vote(vote.clone()));
-        }
-    });
-}
-
-/// The answer whose verdict the lab shows; `None` for a question that was passed unanswered.
-fn answer(key: &str, lesson: &Lesson, ask: &RunnerRequest) -> Option<Vote> {
-    let (block, options) = match ask {
-        RunnerRequest::Verdict { block, chosen, .. } => {
-            let Block::Predict(predict) = lesson.blocks.get(*block)? else { return None };
-            (*block, predict.options.get(*chosen).map(|_| vec![*chosen])?)
-        }
-        RunnerRequest::QuizVerdict { block, chosen, .. } if !chosen.is_empty() => {
-            (*block, chosen.clone())
-        }
-        _ => return None,
-    };
-    Some(Vote { lesson: key.to_owned(), block, options, is_final: true })
-}
 
 /// Hook: opens the teacher's lesson in a follower's lab, and plays it to the teacher's place.
 #[hook]
@@ -94,11 +41,16 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     let is_led = |shown: &&Rc<ViewState>| shown.incident.is_none() && shown.level.is_none();
     let open = target.zip(model.shown.as_ref().filter(is_led));
     let step = open.and_then(|(target, shown)| {
-        let vote = state.vote(&target.lesson, shown.lesson.block);
+        // The lab gets only a vote that counts, so it waits for the server's reply.
+        let (lesson, block) = (&target.lesson, shown.lesson.block);
+        if state.attempt(lesson, block).is_some_and(|(_, sent)| *sent == Delivery::Sending) {
+            return None;
+        }
+        let vote = state.counted(lesson, block);
         let step = match model.hold {
             // The projector has moved on, so the rest of the playback is skipped.
             Some(_) => target.is_ahead_of(&shown.lesson).then_some(RequestKind::CatchUp),
-            None => step_towards(target, &shown.lesson, vote.map_or(&[], |it| &it.0.options)),
+            None => step_towards(target, &shown.lesson, vote.map_or(&[], |vote| &vote.options)),
         };
         Some((step?, shown.lesson.block, shown.lesson.ask.clone()))
     });

@@ -1,14 +1,47 @@
 //! The dialog for the projector: the QR code, the address and the code of the class.
 
+use gloo::timers::callback::Timeout;
+use hashslot_core::lab::class::Invitation;
 use hashslot_core::view::counted;
 use yew::prelude::*;
 
-use super::state::Entry;
+use super::state::{Entry, State};
 use super::use_class;
 use crate::components::sheet::SheetPanel;
+use crate::lab_client::LabClient;
+use crate::model::Action;
+
+/// The time after which an empty class suggests a problem with the network.
+const JOIN_TIMEOUT_MS: u32 = 60_000;
+const NOBODY: &str = "Nobody has joined after a minute. Click the code at the top to see what to \
+                      try.";
+
+/// Hook: whether the teacher has waited too long for the first student. It says so once.
+#[hook]
+pub fn use_is_overdue(state: &State, client: &LabClient) -> bool {
+    let (is_late, has_met) = (use_state_eq(|| false), use_mut_ref(|| false));
+    let roster = state.overview.iter().flat_map(|overview| &overview.roster);
+    *has_met.borrow_mut() |= roster.into_iter().any(|row| row.is_online);
+    let is_reachable = matches!(&state.entry, Entry::Teacher(sent) if !sent.is_loopback);
+    let is_waiting = is_reachable && !*has_met.borrow();
+    let (setter, client) = (is_late.setter(), client.clone());
+    use_effect_with((is_waiting, *is_late), move |&(is_waiting, is_late)| {
+        if is_late {
+            client.dispatch(Action::Notice(is_waiting.then(|| NOBODY.into())));
+        }
+        let timeout = is_waiting.then(|| Timeout::new(JOIN_TIMEOUT_MS, move || setter.set(true)));
+        move || drop(timeout)
+    });
+    is_waiting && *is_late
+}
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub is_overdue: bool,
+}
 
 #[component]
-pub fn InvitationSheet() -> Html {
+pub fn InvitationSheet(props: &Props) -> Html {
     let class = use_class();
     let Entry::Teacher(invitation) = &class.state.entry else { return Html::default() };
     let joined = class.state.overview.as_ref().map_or(0, |it| it.roster.len());
@@ -38,6 +71,31 @@ pub fn InvitationSheet() -> Html {
                        with " }<code>{ "--bind 0.0.0.0" }</code>{ "." }
                 </p>
             }
+            if props.is_overdue { { advice(invitation) } }
         </SheetPanel>
+    }
+}
+
+fn advice(invitation: &Invitation) -> Html {
+    let others = invitation.other_addresses.join(", ");
+    html! {
+        <div class="warning" id="join-advice" role="alert">
+            <strong>{ "Nobody has joined yet. Open the address on a phone." }</strong>
+            <ul>
+                if !others.is_empty() {
+                    <li>{ "This computer has more addresses. Try: " }<code>{ others }</code></li>
+                }
+                <li>
+                    { "No page? Switch off your VPN, and allow the port in your firewall. Some \
+                       networks keep devices apart: use a hotspot, or a tunnel with " }
+                    <code>{ "--public-url" }</code>{ "." }
+                </li>
+                <li>
+                    { "A page, but no connection? A proxy must pass WebSockets, and needs " }
+                    <code>{ "--public-url" }</code>{ ". Safari may need a hostname: " }
+                    <code>{ "--allow-host" }</code>{ "." }
+                </li>
+            </ul>
+        </div>
     }
 }

@@ -63,9 +63,10 @@ pub fn Join(props: &Props) -> Html {
     };
     let (problem, button) = match &props.entry {
         Entry::Rejected(hint) => (Some(hint.clone()), "Join"),
-        Entry::Replaced => {
-            (Some("You have opened the class in another tab.".into()), "Continue here")
-        }
+        Entry::Replaced => (
+            Some("You have opened the class in another tab, or on another device.".into()),
+            "Continue here",
+        ),
         Entry::Entering => (props.outage.clone(), "Joining ..."),
         Entry::Outside | Entry::Student | Entry::Teacher(_) => (None, "Join"),
     };

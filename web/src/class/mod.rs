@@ -5,6 +5,7 @@
 //! controls of the class. `page.js` decides the role, and gives each class its own storage.
 
 mod ballot;
+mod fit;
 mod follow;
 mod foot;
 mod hand_in;
@@ -12,10 +13,13 @@ mod invitation;
 mod join;
 mod poll;
 mod question;
+mod reports;
 mod root;
 mod roster;
 mod socket;
+mod solvers;
 mod state;
+mod student_form;
 mod tools;
 
 use gloo::utils::document_element;

@@ -8,6 +8,7 @@ use hashslot_core::lesson::{Block, Predict};
 use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
+use super::fit::use_fitted;
 use super::question::{Props, legend, letter, options};
 use super::{Class, use_class};
 use crate::components::lesson::{element, scroll_to};
@@ -21,7 +22,7 @@ pub fn Poll(props: &Props) -> Html {
     let (card, wants_bars) = (use_node_ref(), use_state(|| false));
     let has_bars = *wants_bars || props.verdict.is_some();
     let is_below = use_is_below(&card, props.is_current && !has_bars);
-    use_effect_with((*wants_bars).then(|| card.clone()), |it| it.iter().for_each(bring_into_view));
+    use_fitted(&card, props.is_current, (has_bars, props.verdict.clone()));
     let on_reveal = props.on_do.reform(|_| RequestKind::ChooseAll { options: Vec::new() });
     let option = |(index, text): (usize, Html)| {
         let count = tally.counts.get(index).copied().unwrap_or(0);

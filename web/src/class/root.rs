@@ -7,11 +7,13 @@ use gloo::utils::document_element;
 use hashslot_core::lab::class::{Message, Request, Vote};
 use yew::prelude::*;
 
-use super::follow::{use_following, use_question_in_view, use_reports};
-use super::invitation::InvitationSheet;
+use super::follow::{use_following, use_question_in_view};
+use super::invitation::{InvitationSheet, use_is_overdue};
 use super::join::Join;
+use super::reports::use_reports;
 use super::roster::RosterSheet;
 use super::socket::Socket;
+use super::solvers::SolverCount;
 use super::state::{Entry, Event, State};
 use super::{Class, ClassSheet, Mode};
 use crate::lab_client::LabClient;
@@ -41,7 +43,8 @@ pub fn ClassRoot(props: &Props) -> Html {
         |key: &AttrValue| model.doctor.is_none() && lessons.iter().any(|it| it == key);
     let lesson = model.key.clone().filter(is_of_class);
     let class = Class { state: state.clone(), on_send: on_send.clone(), lesson, lessons };
-    use_reports(&class, model);
+    use_reports(&class, model, client);
+    let is_overdue = use_is_overdue(&state, client);
     use_following(&class, model, client, course);
     use_question_in_view(&class, model);
     use_projector(&state, (*secret).clone(), model, client);
@@ -55,9 +58,10 @@ pub fn ClassRoot(props: &Props) -> Html {
                 <p class="notice outage" role="alert">{ outage }</p>
             }
             <ContextProvider<Mode> context={mode}>{ children.clone() }</ContextProvider<Mode>>
+            <SolverCount />
             <ContextProvider<LabClient> context={client.clone()}>
                 if model.panels.sheet == Some(Sheet::Class(ClassSheet::Invitation)) {
-                    <InvitationSheet />
+                    <InvitationSheet {is_overdue} />
                 }
                 if model.panels.sheet == Some(Sheet::Class(ClassSheet::Roster)) { <RosterSheet /> }
             </ContextProvider<LabClient>>
@@ -71,7 +75,10 @@ fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<R
     let (dispatcher, client) = (state.dispatcher(), client.clone());
     let on_send = use_memo((), move |()| {
         let socket = Socket::new(Callback::from(move |event| {
-            if let Event::Received(_, Message::Refused { hint }) = &event {
+            // The roster shows the refusal of a change itself.
+            if let Event::Received(request, Message::Refused { hint }) = &event
+                && !matches!(request, Some(Request::Manage { .. }))
+            {
                 client.dispatch(Action::Notice(Some(hint.clone().into())));
             }
             dispatcher.dispatch(event);

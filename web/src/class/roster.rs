@@ -1,42 +1,92 @@
 //! The teacher's dialog that shows who is where. Students who are stuck come first.
 
-use hashslot_core::lab::class::{Position, RosterRow};
+use hashslot_core::lab::class::{Position, Request, RosterRow, StudentChange};
 use yew::prelude::*;
 
-use super::use_class;
+use super::student_form::StudentForm;
+use super::{Class, use_class};
 use crate::components::sheet::SheetPanel;
 
 #[component]
 pub fn RosterSheet() -> Html {
     let class = use_class();
+    // The number of the student whose form is open.
+    let open = use_state_eq(|| None::<usize>);
     let mut rows: Vec<&RosterRow> = class.state.overview.iter().flat_map(|it| &it.roster).collect();
-    rows.sort_by_cached_key(|row| (!row.is_stuck(), !row.is_online, row.name.to_lowercase()));
+    rows.sort_by_cached_key(|row| {
+        (!row.is_stuck() && !row.is_claimed, !row.is_online, row.name.to_lowercase())
+    });
     let handed_in = rows.iter().filter(|row| row.has_handed_in).count();
     let has_titles = class.lessons.len() > 1;
     let row = |row: &&RosterRow| {
         let title = row.position.as_ref().filter(|_| has_titles).map(|it| it.title.clone());
+        let (is_open, number, setter) = (*open == Some(row.number), row.number, open.setter());
+        let choose = Callback::from(move |number| setter.set(number));
+        let is_urgent = row.is_stuck() || row.is_claimed;
         html! {
-            <tr key={row.name.clone()}>
-                <th scope="row"><bdi>{ &row.name }</bdi></th>
-                <td>{ for row.position.as_ref().map(progress) }<small>{ title }</small></td>
-                <td class={if row.is_stuck() { "stuck" } else { "dim" }}>{ state(row) }</td>
-            </tr>
+            <tbody key={number}>
+                <tr>
+                    <th scope="row">
+                        <button type="button" aria-expanded={is_open.to_string()}
+                            onclick={choose.reform(move |_| (!is_open).then_some(number))}>
+                            <bdi>{ &row.name }</bdi>
+                        </button>
+                    </th>
+                    <td>{ for row.position.as_ref().map(progress) }<small>{ title }</small></td>
+                    <td class={if is_urgent { "stuck" } else { "dim" }}>{ state(row) }</td>
+                </tr>
+                if is_open {
+                    <tr><td colspan="3">
+                        <StudentForm student={(*row).clone()} on_done={choose.reform(|()| None)} />
+                    </td></tr>
+                }
+            </tbody>
         }
     };
     html! {
         <SheetPanel id="roster-sheet" title="Students">
+            if let Some(hint) = &class.state.roster_refusal {
+                <p class="warning" role="alert">{ hint }</p>
+            }
             if rows.is_empty() {
                 <p>{ "Nobody has joined yet. Click the code at the top to show how to join." }</p>
             } else {
-                <p class="dim">{ format!("Handed in: {handed_in} of {}", rows.len()) }</p>
-                <table class="roster" tabindex="0">
+                <p class="dim">
+                    { format!("Handed in: {handed_in} of {}. ", rows.len()) }
+                    { "Click a name to release, rename, merge or remove." }
+                </p>
+                <table class="roster">
                     <thead>
                         <tr><th>{ "Name" }</th><th>{ "Place" }</th><th>{ "State" }</th></tr>
                     </thead>
-                    <tbody>{ for rows.iter().map(row) }</tbody>
+                    { for rows.iter().map(row) }
                 </table>
             }
+            { removed(&class) }
         </SheetPanel>
+    }
+}
+
+/// Renders the removed students, folded, since a name may be the reason for its removal.
+fn removed(class: &Class) -> Html {
+    let rows = class.state.overview.as_ref().map_or(&[][..], |overview| &overview.removed);
+    let item = |row: &RosterRow| {
+        let request = Request::Manage { student: row.number, change: StudentChange::Release };
+        let onclick = class.on_send.reform(move |_: MouseEvent| request.clone());
+        html! {
+            <li>
+                <bdi>{ &row.name }</bdi>
+                <button type="button" {onclick}>{ "Bring back" }</button>
+            </li>
+        }
+    };
+    html! {
+        if !rows.is_empty() {
+            <details id="removed">
+                <summary>{ format!("Removed: {}", rows.len()) }</summary>
+                <ul>{ for rows.iter().map(item) }</ul>
+            </details>
+        }
     }
 }
 
@@ -55,6 +105,12 @@ fn state(row: &RosterRow) -> String {
         _ if row.wants_help => Some("asks for help".to_owned()),
         minutes => minutes.map(|minutes| format!("{minutes} minutes at this step")),
     };
-    let work = row.has_handed_in.then(|| "handed in".to_owned());
-    presence.into_iter().chain(work).collect::<Vec<_>>().join(", ")
+    let notes = [
+        (row.is_claimed, "another device wants this place"),
+        (row.is_released, "released"),
+        (row.is_unlisted, "not on the class list"),
+        (row.has_handed_in, "handed in"),
+    ];
+    let notes = notes.into_iter().filter(|(is_true, _)| *is_true).map(|(_, note)| note.to_owned());
+    presence.into_iter().chain(notes).collect::<Vec<_>>().join(", ")
 }

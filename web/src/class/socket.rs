@@ -71,7 +71,10 @@ impl Socket {
         let mut inner = self.inner.borrow_mut();
         inner.disconnect();
         let socket = socket_address(SOCKET_PATH).and_then(|it| WebSocket::new(&it).ok());
-        let (Some(socket), Some(greeting)) = (socket, inner.greeting.clone()) else { return };
+        let (Some(socket), Some(greeting)) = (socket, inner.greeting.clone()) else {
+            drop(inner);
+            return self.on_event.emit(Event::Lost(None));
+        };
         let listen = |name, handle: fn(&Socket, &web_sys::Event)| {
             let this = self.clone();
             EventListener::new(&socket, name, move |event| handle(&this, event))
@@ -103,7 +106,7 @@ impl Socket {
         let (limit_s, act): (u32, fn(&Socket)) = match inner.queue.front() {
             _ if inner.connection.is_none() => (RECONNECT_S, Socket::reconnect),
             None => (PING_S, |this| this.send(Request::Ping)),
-            Some(Request::HandIn { .. }) => (HAND_IN_REPLY_S, Socket::on_loss),
+            Some(Request::HandIn { .. } | Request::Solve(_)) => (HAND_IN_REPLY_S, Socket::on_loss),
             Some(_) => (REPLY_S, Socket::on_loss),
         };
         let is_due = inner.age_s >= limit_s;
@@ -178,7 +181,10 @@ fn is_greeting(request: &Request) -> bool {
 
 fn replaces(new: &Request, old: &Request) -> bool {
     match (new, old) {
-        (Request::Vote(new), Request::Vote(old)) => old.is_for(&new.lesson, new.block),
+        (Request::Vote(new), Request::Vote(old)) => {
+            !old.is_final && !new.is_final && old.is_for(&new.lesson, new.block)
+        }
+        (Request::Manage { .. } | Request::Solve(_) | Request::HandIn { .. }, _) => new == old,
         _ => discriminant(new) == discriminant(old),
     }
 }

@@ -9,6 +9,9 @@ use super::Mode;
 
 const LOST: &str = "There is no connection to the class. The page tries again by itself, and then \
     sends what you did.";
+const BLOCKED: &str = "The page has loaded, but its connection to the class does not open. Switch \
+    off a VPN or iCloud Private Relay, or try another browser. If it still fails, tell your \
+    teacher: the network or a proxy may block WebSockets.";
 
 #[derive(Clone, Default, PartialEq)]
 pub struct State {
@@ -19,8 +22,12 @@ pub struct State {
     pub outage: Option<AttrValue>,
     pub lead: Lead,
     pub overview: Option<Rc<Overview>>,
-    /// This student's latest vote on each question.
-    pub votes: Vec<(Vote, Delivery)>,
+    /// This student's votes that the server counts.
+    counted: Vec<Vote>,
+    /// The latest vote that this page has sent on each question.
+    attempts: Vec<(Vote, Delivery)>,
+    /// Why the teacher's last change to a student was refused.
+    pub roster_refusal: Option<AttrValue>,
     pub wants_help: bool,
     /// The state of the work that was handed in since the last move.
     pub hand_in: Option<Delivery>,
@@ -43,7 +50,7 @@ pub enum Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delivery {
     Sending,
-    /// It is on the teacher's disk.
+    /// It is on the teacher's disk, and counts.
     Stored,
     Refused,
 }
@@ -66,7 +73,10 @@ impl Reducible for State {
         match event {
             Event::Sent(request) => state.on_sent(request),
             Event::Received(request, message) => state.on_received(request, message),
-            Event::Lost(hint) => state.outage = Some(hint.map_or(LOST.into(), AttrValue::from)),
+            Event::Lost(hint) => {
+                let usual = if state.connections == 0 { BLOCKED } else { LOST };
+                state.outage = Some(hint.map_or(usual.into(), AttrValue::from));
+            }
             Event::Rejected(hint) => {
                 (state.entry, state.outage) = (Entry::Rejected(hint.into()), None)
             }
@@ -87,26 +97,42 @@ impl State {
         }
     }
 
-    pub fn vote(&self, lesson: &str, block: usize) -> Option<&(Vote, Delivery)> {
-        self.votes.iter().find(|(vote, _)| vote.is_for(lesson, block))
+    pub fn counted(&self, lesson: &str, block: usize) -> Option<&Vote> {
+        self.counted.iter().find(|vote| vote.is_for(lesson, block))
+    }
+
+    pub fn attempt(&self, lesson: &str, block: usize) -> Option<&(Vote, Delivery)> {
+        self.attempts.iter().rfind(|(vote, _)| vote.is_for(lesson, block))
+    }
+
+    /// Whether the server has yet to hear of a final vote.
+    pub fn is_news(&self, vote: &Vote) -> bool {
+        let sent = self.attempt(&vote.lesson, vote.block).map(|(sent, _)| sent);
+        self.counted(&vote.lesson, vote.block) != Some(vote) && sent != Some(vote)
     }
 
     /// The votes that the server has not answered.
     pub fn unsent(&self) -> Vec<Vote> {
-        self.votes.iter().filter(|it| it.1 == Delivery::Sending).map(|it| it.0.clone()).collect()
+        let unsent = self.attempts.iter().filter(|(_, delivery)| *delivery == Delivery::Sending);
+        unsent.map(|(vote, _)| vote.clone()).collect()
     }
 
     fn on_sent(&mut self, request: Request) {
         match request {
             Request::Teach { .. } | Request::Join(_) => self.entry = Entry::Entering,
             Request::Vote(vote) => {
-                self.votes.retain(|(old, _)| !old.is_for(&vote.lesson, vote.block));
-                self.votes.push((vote, Delivery::Sending));
+                // An unanswered final vote stays beside a later one, since it is the first answer.
+                self.attempts.retain(|(old, delivery)| {
+                    let is_due = old.is_final && *old != vote && *delivery == Delivery::Sending;
+                    is_due || !old.is_for(&vote.lesson, vote.block)
+                });
+                self.attempts.push((vote, Delivery::Sending));
             }
             Request::Help { is_wanted } => self.wants_help = is_wanted,
             Request::HandIn { .. } => self.hand_in = Some(Delivery::Sending),
             Request::Move(_) => self.hand_in = self.hand_in.filter(|it| *it == Delivery::Sending),
-            Request::SetPace(_) | Request::Ping => {}
+            Request::Manage { .. } => self.roster_refusal = None,
+            Request::Solve(_) | Request::SetPace(_) | Request::Ping => {}
         }
     }
 
@@ -116,22 +142,31 @@ impl State {
             (_, Message::Teaching(invitation)) => self.enter(Entry::Teacher(invitation.into())),
             (_, Message::Joined { votes, lead }) => {
                 self.enter(Entry::Student);
-                self.lead = lead;
-                self.votes.retain(|(_, delivery)| *delivery == Delivery::Sending);
-                let is_known = |it: &Vote| self.vote(&it.lesson, it.block).is_some();
-                let stored: Vec<Vote> = votes.into_iter().filter(|it| !is_known(it)).collect();
-                self.votes.extend(stored.into_iter().map(|vote| (vote, Delivery::Stored)));
+                (self.lead, self.counted) = (lead, votes);
             }
             (_, Message::Lead(lead)) => self.lead = lead,
             (_, Message::Overview(overview)) => {
                 self.lead = overview.lead.clone();
                 self.overview = Some(overview.into());
             }
-            (Some(Request::Vote(vote)), _) => {
-                self.votes.iter_mut().filter(|it| it.0 == vote).for_each(|it| it.1 = delivery);
+            (Some(Request::Vote(vote)), _) => self.on_vote_reply(vote, delivery),
+            (Some(Request::Manage { .. }), Message::Refused { hint }) => {
+                self.roster_refusal = Some(hint.into());
             }
             (Some(Request::HandIn { .. }), _) => self.hand_in = Some(delivery),
             _ => {}
+        }
+    }
+
+    fn on_vote_reply(&mut self, vote: Vote, delivery: Delivery) {
+        let attempts = self.attempts.iter_mut().filter(|(sent, _)| *sent == vote);
+        attempts.for_each(|(_, state)| *state = delivery);
+        // Passing a question unanswered does not withdraw an earlier answer.
+        let is_pass = vote.is_final && vote.options.is_empty();
+        let is_known = self.counted(&vote.lesson, vote.block).is_some();
+        if delivery == Delivery::Stored && !(is_pass && is_known) {
+            self.counted.retain(|old| !old.is_for(&vote.lesson, vote.block));
+            self.counted.push(vote);
         }
     }
 

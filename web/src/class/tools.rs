@@ -33,6 +33,7 @@ fn teacher(class: &Class, code: &str, client: &LabClient) -> Html {
     let roster = class.state.overview.as_ref().map_or(&[][..], |it| &it.roster);
     let online = roster.iter().filter(|row| row.is_online).count();
     let stuck = roster.iter().filter(|row| row.is_stuck()).count();
+    let claimed = roster.iter().filter(|row| row.is_claimed).count();
     html! {
         <>
             <div class="pace-switch" role="group" aria-label="How students go on">
@@ -42,6 +43,7 @@ fn teacher(class: &Class, code: &str, client: &LabClient) -> Html {
             <button id="roster" type="button" onclick={open(ClassSheet::Roster)}>
                 { counted(online as u64, "student") }
                 if stuck > 0 { <span class="stuck">{ format!(", {stuck} stuck") }</span> }
+                if claimed > 0 { <span class="stuck">{ format!(", {claimed} waiting") }</span> }
             </button>
             <button id="invitation" type="button" onclick={open(ClassSheet::Invitation)}>
                 { "Code " }<code>{ code }</code>

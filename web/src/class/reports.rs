@@ -1,0 +1,82 @@
+//! The hooks that report to the class what happens in the lab: the place, answers and solutions.
+
+use hashslot_core::lab::class::{Place, Request, Solution, Vote};
+use hashslot_core::lesson::Block;
+use yew::prelude::*;
+
+use super::{Class, Mode};
+use crate::lab::{Lesson, RequestKind, ResponseKind, RunnerRequest, ViewState};
+use crate::lab_client::LabClient;
+use crate::model::{Arrival, Model};
+
+#[hook]
+pub fn use_reports(class: &Class, model: &Model, client: &LabClient) {
+    let (state, mode) = (&class.state, class.state.mode());
+    let open = class.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| mode.is_some());
+    let place = open.map(|(key, shown)| match &shown.incident {
+        Some(incident) if incident.is_solved() => {
+            Place { block: u32::MAX as usize, ..Place::of(key, &shown.lesson) }
+        }
+        _ => Place::of(key, &shown.lesson),
+    });
+    let on_send = class.on_send.clone();
+    use_effect_with((place, state.connections), move |(place, _)| {
+        place.iter().for_each(|place| on_send.emit(Request::Move(place.clone())));
+    });
+    // The server does not store this.
+    let is_student = mode.is_some_and(|mode| mode != Mode::Teaching);
+    let (on_send, wants_help) = (class.on_send.clone(), state.wants_help);
+    use_effect_with(state.connections, move |_| {
+        if is_student {
+            on_send.emit(Request::Help { is_wanted: wants_help });
+        }
+    });
+
+    // A link that somebody has shared is not this student's work.
+    let own = open.zip(model.lesson.as_ref());
+    let own = own.filter(|_| is_student && model.arrival != Arrival::Visit);
+    let given = own.map(|((key, shown), lesson)| answers(key, lesson, shown));
+    let (on_send, state) = (class.on_send.clone(), state.clone());
+    use_effect_with(given, move |given| {
+        let news = given.iter().flatten().filter(|vote| state.is_news(vote));
+        let news: Vec<Vote> = news.cloned().collect();
+        news.into_iter().for_each(|vote| on_send.emit(Request::Vote(vote)));
+    });
+
+    let solved = own.map(|((key, shown), _)| (key.to_string(), solved_blocks(shown)));
+    let (on_send, client) = (class.on_send.clone(), client.clone());
+    use_effect_with(solved.filter(|(_, blocks)| !blocks.is_empty()), move |solved| {
+        let Some((lesson, blocks)) = solved.clone() else { return };
+        client.fetch(RequestKind::Link, move |answer| {
+            if let ResponseKind::Link { text: lab } = answer {
+                on_send.emit(Request::Solve(Solution { lesson, blocks, lab }));
+            }
+        });
+    });
+}
+
+/// The questions whose verdict the lab has. One that was passed unanswered has no options.
+fn answers(key: &str, lesson: &Lesson, shown: &ViewState) -> Vec<Vote> {
+    let vote = |(&block, verdict): (&usize, &RunnerRequest)| {
+        let options = match (verdict, lesson.blocks.get(block)?) {
+            (RunnerRequest::Verdict { chosen, .. }, Block::Predict(predict)) => {
+                Vec::from_iter(predict.options.get(*chosen).map(|_| *chosen))
+            }
+            (RunnerRequest::QuizVerdict { chosen, .. }, _) => chosen.clone(),
+            _ => return None,
+        };
+        Some(Vote { lesson: key.to_owned(), block, options, is_final: true })
+    };
+    shown.lesson.verdicts.iter().filter_map(vote).collect()
+}
+
+fn solved_blocks(shown: &ViewState) -> Vec<usize> {
+    if let Some(incident) = &shown.incident {
+        return Vec::from_iter(incident.is_solved().then_some(Solution::INCIDENT));
+    }
+    let verdicts = shown.lesson.verdicts.iter();
+    let reached = verdicts.filter(|(_, verdict)| {
+        matches!(verdict, RunnerRequest::GoalVerdict { spent: Some(_), .. })
+    });
+    reached.map(|(&block, _)| block).collect()
+}
