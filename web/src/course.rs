@@ -82,6 +82,16 @@ fn entries(all: &[LessonInfo]) -> Vec<Entry> {
         .collect()
 }
 
+/// Whether `name` is the address of a teacher's file, with or without its number. An address has
+/// `_5f` for `_`, and `_20` for a space.
+pub fn is_named(address: &str, name: &str) -> bool {
+    let (address, name) = (address.replace("_20", "-"), name.replace("%20", "-"));
+    let (address, name) = (address.replace("_5f", "-"), name.replace('_', "-"));
+    let bare = address.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let name = name.replace('%', "_");
+    [&*address, bare.trim_start_matches('-')].iter().any(|known| known.eq_ignore_ascii_case(&name))
+}
+
 /// The entries of one part, in order.
 pub fn part(course: &[Entry], part: Part) -> impl Iterator<Item = &Entry> {
     course.iter().filter(move |entry| entry.part == part)
@@ -118,6 +128,14 @@ mod tests {
     use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LEVELS};
 
     use super::*;
+
+    #[test]
+    fn a_file_is_named_with_or_without_its_number() {
+        for name in ["my-cart", "my_cart", "My%20cart", "01-my_cart"] {
+            assert!(is_named("01-my_5fcart", name), "{name}");
+        }
+        assert!(is_named("02_20_e8_bd_a6", "%E8%BD%A6") && !is_named("01-my-cart", "cart"));
+    }
 
     fn after(key: &str) -> Option<String> {
         let all: Vec<_> = BuiltinLesson::all().map(BuiltinLesson::describe).collect();

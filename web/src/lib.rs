@@ -37,6 +37,7 @@ mod playback;
 mod polling;
 mod reveal;
 mod sandbox;
+mod score;
 mod storage;
 mod study;
 mod task;

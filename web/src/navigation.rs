@@ -4,10 +4,11 @@
 //! in the current history entry, which survives a reload even without storage, and per lesson in
 //! local storage, which survives closing the window.
 //!
-//! A site may serve its own lessons in `course/`; `#file=NAME` opens one.
+//! A site may serve its own lessons in `course/`; `#file=NAME` opens one, and so does `#lesson=`
+//! with its name.
 
 use gloo::events::EventListener;
-use gloo::utils::window;
+use gloo::utils::{document_element, window};
 use hashslot_core::lab::sandbox::{SANDBOX_KEY, Sandbox};
 use hashslot_core::lesson::Block;
 use wasm_bindgen_futures::spawn_local;
@@ -21,7 +22,7 @@ use crate::lab_client::{LabClient, Navigation};
 use crate::model::{Action, Arrival, Model, Playback};
 use crate::reveal::is_setup;
 use crate::storage::{self, OWN_PREFIX, Progress};
-use crate::{course, doctor, editor, incident, texts};
+use crate::{course, doctor, editor, incident, score, texts};
 
 const CHANGED: &str = "This lesson, or the simulator, has changed since you were here. What you \
                        see may differ from what you saw then.";
@@ -108,7 +109,7 @@ fn open_fragment(fragment: &str, client: &LabClient) {
         return open_course_file(file.to_owned(), client.clone());
     }
     match fragment.strip_prefix("lesson=") {
-        Some(id) if !id.is_empty() => open_lesson(id, client),
+        Some(name) if !name.is_empty() => open_named_lesson(name.to_owned(), client.clone()),
         _ if fragment == SANDBOX_KEY => match storage::sandbox() {
             Some(link) => resume(link, Arrival::Resumed, open_request(fragment), client),
             None => {
@@ -137,6 +138,16 @@ pub fn start_sandbox(open: RequestKind, client: &LabClient) {
     }
     client.dispatch(Action::CloseLesson);
     client.play(open);
+}
+
+/// Opens the site's own lesson with this name, or else the built-in or stored one.
+fn open_named_lesson(name: String, client: LabClient) {
+    let own = document_element().get_attribute("data-course").unwrap_or_default();
+    let mut files = own.split(' ').filter_map(file_of_fragment);
+    match files.find(|file| course::is_named(file, &name)) {
+        Some(file) => open_course_file(file.to_owned(), client),
+        None => open_lesson(&name, &client),
+    }
 }
 
 fn open_course_file(file: String, client: LabClient) {
@@ -259,6 +270,7 @@ pub fn start_again(arrival: &Arrival, client: &LabClient) {
 /// overwrite the user's own progress.
 #[hook]
 pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
+    score::use_score(model);
     let client = client.clone();
     let arrival = model.arrival.clone();
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone()).unwrap_or_default();

@@ -3,6 +3,8 @@
 
 // The id of the lesson that is about to open, if it is known without the simulator.
 function lessonId(offer, unnamed) {
+  // A teacher's lesson may have the name of a built-in one.
+  if (document.documentElement.dataset.course) return undefined;
   if (["", "#page"].includes(location.hash)) {
     return ["page", "kept"].includes(offer) ? unnamed : undefined;
   }

@@ -65,6 +65,8 @@ async function offer(worlds) {
   if (kept !== undefined) return "kept";
   const { served, written, first, course, class: id } = await worlds;
   if (id) enterClass(id);
+  const addresses = course?.map(({ address }) => address).join(" ");
+  if (addresses) document.documentElement.dataset.course = addresses;
   migrate(({ key, title }) => course?.some((it) => it.key === key || it.title === title) ?? true);
   const namesNoLesson = ["", "#page"].includes(location.hash);
   if (first && namesNoLesson && !lastLesson()) history.replaceState(null, "", `#${first}`);

@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 
 use hashslot_core::base::nearest;
 use hashslot_core::lab::{BuiltinLesson, course_order, own_key};
-use hashslot_core::lesson::{FrontMatter, Lesson};
+use hashslot_core::lesson::{Block, FrontMatter, Lesson};
 use serde_json::{Value, json};
 
 pub use notes::without_notes;
@@ -49,6 +49,8 @@ struct Entry {
     title: String,
     about: String,
     minutes: u32,
+    /// The number of questions and goals.
+    points: usize,
     /// The number in the list; built-in lessons have none.
     number: Option<usize>,
     /// The lesson's title in each variant. A student's variant has its own key, so the web app
@@ -109,6 +111,12 @@ fn read_folder(texts: &[Text]) -> Vec<(Entry, Vec<String>)> {
     entries.collect()
 }
 
+fn count_tasks(lesson: &Lesson) -> usize {
+    let is_task =
+        |block: &&Block| !matches!(block, Block::Prose(_) | Block::Lab(_) | Block::Look(_));
+    lesson.blocks.iter().filter(is_task).count()
+}
+
 /// Builds the entry for a lesson. Also returns the names of its prerequisites.
 fn read(
     file: &str,
@@ -127,6 +135,7 @@ fn read(
         title: of_front(|front| &front.title, file),
         about: of_front(|front| &front.about, "This lesson has a mistake. Open it to see where."),
         minutes: front.as_ref().map_or(0, |front| front.minutes),
+        points: Lesson::parse(file, source).map_or(0, |lesson| count_tasks(&lesson)),
         number,
         variant_titles: BTreeSet::new(),
         stems: search::stems(&searchable(file, source)),

@@ -20,6 +20,8 @@ Examples:
   hashslot site lessons --out public    the lessons in a folder, and the lab
   hashslot site --out public            the lessons that come with hashslot
   hashslot site lessons --scorm a.zip   a package for Moodle and other learning platforms
+  hashslot site lessons --scorm a.zip --score answers
+                                        the platform shows right answers, not finished lessons
   python3 -m http.server -d public      look at it on your own computer
 
 Copy the folder to any web server; it also works in a folder of a larger site. The first heading of
@@ -40,9 +42,12 @@ pub struct SiteArgs {
     /// The folder to write; if it exists, it must be empty or an older site
     #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath, group = "where")]
     out: Option<PathBuf>,
-    /// The package to write (SCORM 1.2): the platform then shows how many lessons are finished
+    /// The package to write (SCORM 1.2): the platform then shows a score for each student
     #[arg(long, value_name = "FILE.zip", value_hint = ValueHint::FilePath, group = "where")]
     scorm: Option<PathBuf>,
+    /// What the package reports as the score
+    #[arg(long, value_enum, default_value_t, requires = "scorm", conflicts_with = "out")]
+    score: scorm::Score,
 }
 
 pub fn run(args: &SiteArgs) -> Result<(), Failure> {
@@ -70,7 +75,7 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
         writeln!(out, "Look at it:  python3 -m http.server -d {}", shown(path))?;
     }
     if let Some(path) = &args.scorm {
-        archive::write(path, &scorm::package(&course, files)?)?;
+        archive::write(path, &scorm::package(&course, files, args.score)?)?;
         writeln!(out, "wrote  {}: {lessons}, and the lab\n", shown(path))?;
         writeln!(out, "Upload it to your learning platform as a SCORM package")?;
     }

@@ -1,16 +1,18 @@
-// The SCORM 1.2 runtime of a package: shows the lab in a frame, and reports finished lessons.
+// The SCORM 1.2 runtime of a package: shows the lab in a frame, and reports the score.
 //
 // The platform's record is the one that follows a student between computers. `cmi.suspend_data`
 // holds the ids of the finished lessons (see scorm.rs). Each report merges them with what this
 // browser stored for the same student, and never lowers the score or the status.
-import { LEGACY, ownLessons, prefixOf, stateOf, write } from "./storage.js";
+import { LEGACY, ownLessons, prefixOf, read, stateOf, write } from "./storage.js";
 
 const POLL_MS = 1000;
-// `cmi.suspend_data` is this version tag, followed by ids without separators.
+// `cmi.suspend_data` is this version tag, followed by ids without separators. If answers are scored,
+// `;ID=POINTS` follows for each id of a lesson with points.
 const FORMAT = "1:";
 const ID = /[0-9a-f]{8}/g;
 const SUSPEND_DATA_MAX = 4096;
-// For each lesson: its storage `key`, its `ids`, and the `titles` that only it has.
+// For each lesson: its storage `key`, its `ids`, the `titles` that only it has, and its most
+// `points`, which are 0 unless answers are scored.
 const lessons = JSON.parse(document.querySelector("meta[name=lessons]").content);
 
 // Searches a window and its ancestors. A cross-origin ancestor throws, and ends the search.
@@ -29,34 +31,62 @@ const api = findApi(window) ?? findApi(window.opener);
 const get = (name) => String(api.LMSGetValue(name) ?? "");
 const succeeded = (result) => String(result) !== "false";
 
-// The stored states of a lesson, of its variants and of its earlier texts.
-function statesOf({ key, titles }, prefix) {
+// The storage keys of a lesson, of its variants and of its earlier texts.
+function keysOf({ key, titles }, prefix) {
   const others = ownLessons(prefix).filter(({ title }) => titles.includes(title));
-  return [key, ...others.map((other) => other.key)].map((it) => stateOf(it, prefix));
+  return [key, ...others.map((other) => other.key)];
+}
+
+const statesOf = (lesson, prefix) => keysOf(lesson, prefix).map((key) => stateOf(key, prefix));
+
+// The points in this browser; see score.rs.
+function pointsHere(lesson, prefix) {
+  const count = (key) => read(`points ${key}`, prefix)?.match(/true/g)?.length ?? 0;
+  return Math.max(...keysOf(lesson, prefix).map(count));
 }
 
 const finishedIds = new Set();
 const isFinished = (lesson) => lesson.ids.some((id) => finishedIds.has(id));
+const pointsById = new Map();
+const pointsOf = ({ ids, points }) =>
+  Math.min(points, Math.max(...ids.map((id) => pointsById.get(id) ?? 0)));
+const sum = (count) => lessons.reduce((total, lesson) => total + count(lesson), 0);
+const possible = sum((lesson) => lesson.points);
 
 function mergePlatform() {
-  const data = get("cmi.suspend_data");
-  if (data.startsWith(FORMAT)) data.match(ID)?.forEach((id) => finishedIds.add(id));
+  const [finished, ...points] = get("cmi.suspend_data").split(";");
+  if (!finished.startsWith(FORMAT)) return;
+  finished.match(ID)?.forEach((id) => finishedIds.add(id));
+  for (const [id, count] of points.map((entry) => entry.split("="))) {
+    pointsById.set(id, Math.max(Number(count) || 0, pointsById.get(id) ?? 0));
+  }
+}
+
+// A lesson that was finished with a score keeps it: on another computer, the answers are not first.
+function mergePoints(lesson, prefix) {
+  const isFixed = isFinished(lesson) && lesson.ids.some((id) => pointsById.has(id));
+  if (lesson.points === 0 || isFixed || !statesOf(lesson, prefix).some(Boolean)) return;
+  const points = Math.max(pointsHere(lesson, prefix), pointsOf(lesson));
+  lesson.ids.forEach((id) => pointsById.set(id, points));
 }
 
 // If space is short, the ids of removed lessons are dropped first, then each lesson's second id.
 function suspendData(finished) {
   const first = finished.map(({ ids }) => ids[0]);
+  const ids = lessons.flatMap((lesson) => lesson.ids).filter((id) => pointsById.has(id));
+  const points = ids.map((id) => `;${id}=${pointsById.get(id)}`).join("");
   let data = FORMAT;
   for (const id of new Set([...first, ...finished.flatMap(({ ids }) => ids), ...finishedIds])) {
-    if (data.length + id.length <= SUSPEND_DATA_MAX) data += id;
+    if (data.length + id.length + points.length <= SUSPEND_DATA_MAX) data += id;
   }
-  return data;
+  return data + points;
 }
 
 // Returns whether the platform accepted everything.
 function commit(finished) {
   const values = { "cmi.suspend_data": suspendData(finished), "cmi.core.exit": "suspend" };
-  const score = Math.round((100 * finished.length) / lessons.length);
+  const share = possible > 0 ? sum(pointsOf) / possible : finished.length / lessons.length;
+  const score = Math.round(100 * share);
   const before = get("cmi.core.score.raw");
   if (before === "" || score > Number(before)) {
     values["cmi.core.score.min"] = "0";
@@ -71,18 +101,20 @@ function commit(finished) {
   return [...results, api.LMSCommit("")].every(succeeded);
 }
 
-let reportedCount;
+let reported;
 
 // A report that fails is repeated at the next poll.
 function report(prefix) {
+  lessons.forEach((lesson) => mergePoints(lesson, prefix));
   const doneHere = lessons.filter((lesson) => statesOf(lesson, prefix).includes("done"));
   doneHere.forEach(({ ids }) => finishedIds.add(ids[0]));
-  if (lessons.filter(isFinished).length === reportedCount) return;
+  const state = () => `${lessons.filter(isFinished).length} ${sum(pointsOf)}`;
+  if (state() === reported) return;
   mergePlatform();
   const finished = lessons.filter(isFinished);
   // The course page and the lab's menu show these as done.
   write("finished", finished.map(({ key }) => key).join(" "), prefix);
-  if (commit(finished)) reportedCount = finished.length;
+  if (commit(finished)) reported = state();
 }
 
 const frame = document.createElement("iframe");
@@ -94,6 +126,7 @@ if (api) {
   frame.dataset.hashslotStudent = student;
   const hasLegacy = lessons.some((lesson) => statesOf(lesson, LEGACY).some(Boolean));
   document.querySelector("#earlier").hidden = !hasLegacy;
+  mergePlatform();
   report(prefix);
   const timer = setInterval(() => report(prefix), POLL_MS);
   addEventListener("pagehide", () => {

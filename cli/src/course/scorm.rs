@@ -3,9 +3,10 @@
 //!
 //! A platform shows a page of the package in a frame, and provides an API object for reporting the
 //! student's progress. That page is `scorm.html`: it shows the lab in a nested frame, and
-//! `scorm.js` reports the finished lessons. The lab itself is only given the identity under which
-//! to store progress.
+//! `scorm.js` reports the score. The lab itself is only given the identity under which to store
+//! progress.
 
+use clap::ValueEnum;
 use hashslot_core::base::Digest;
 use serde_json::{Value, json};
 
@@ -16,25 +17,37 @@ use crate::archive::zipped;
 use crate::failure::Failure;
 
 const SCRIPT: &str = include_str!("scorm.js");
-/// Maximum number of lessons: `cmi.suspend_data` holds 4096 characters, and a finished lesson
-/// needs 8.
-const LESSONS_MAX: usize = 500;
+
+/// What a package reports as a student's score.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub enum Score {
+    /// The finished lessons, in percent
+    #[default]
+    Completion,
+    /// The right first answers and the reached goals, in percent
+    Answers,
+}
 
 /// Builds the SCORM package as a ZIP archive. Fails if the course has too many lessons.
-pub fn package(course: &Course, mut files: Vec<File>) -> Result<Vec<u8>, Failure> {
-    if course.entries.len() > LESSONS_MAX {
-        let said = format!("a SCORM package holds at most {LESSONS_MAX} lessons: split the course");
+pub fn package(course: &Course, mut files: Vec<File>, score: Score) -> Result<Vec<u8>, Failure> {
+    // `cmi.suspend_data` holds 4096 characters. A finished lesson needs 8, and its points 20.
+    let most = if score == Score::Answers { 140 } else { 500 };
+    if course.entries.len() > most {
+        let said = format!("this SCORM package holds at most {most} lessons: split the course");
         return Err(Failure::new(said));
     }
-    files.push(("scorm.html".to_owned(), frame(course).into_bytes()));
+    if score == Score::Answers && course.entries.iter().all(|entry| entry.points == 0) {
+        return Err(Failure::new("no lesson has a question or a goal: leave out --score"));
+    }
+    files.push(("scorm.html".to_owned(), frame(course, score).into_bytes()));
     files.push(("scorm.js".to_owned(), SCRIPT.as_bytes().to_vec()));
     files.push(("imsmanifest.xml".to_owned(), manifest(course, &files).into_bytes()));
     Ok(zipped(&files))
 }
 
-fn frame(course: &Course) -> String {
+fn frame(course: &Course, score: Score) -> String {
     let title = escaped(&course.title);
-    let lessons: Value = course.entries.iter().map(|entry| describe(entry, course)).collect();
+    let lessons: Value = course.entries.iter().map(|one| describe(one, course, score)).collect();
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"lessons\" content=\"{}\">\n<title>{title}</title>\n\
@@ -51,7 +64,7 @@ fn frame(course: &Course) -> String {
 /// Describes a lesson for `scorm.js`. The lesson's key changes with every edit, so the platform
 /// tracks it by two IDs, derived from its file name and its title; it stays finished while either
 /// is unchanged. Platforms store these IDs, so their derivation must never change.
-fn describe(entry: &Entry, course: &Course) -> Value {
+fn describe(entry: &Entry, course: &Course, score: Score) -> Value {
     let others = || course.entries.iter().filter(|other| !std::ptr::eq(*other, entry));
     let is_unique = |title: &&String| others().all(|it| !it.variant_titles.contains(*title));
     let titles: Vec<&String> = entry.variant_titles.iter().filter(is_unique).collect();
@@ -61,7 +74,8 @@ fn describe(entry: &Entry, course: &Course) -> Value {
     if titles.contains(&&entry.title) {
         ids.push(id("title", &entry.title));
     }
-    json!({ "key": entry.key, "ids": ids, "titles": titles })
+    let points = if score == Score::Answers { entry.points } else { 0 };
+    json!({ "key": entry.key, "ids": ids, "titles": titles, "points": points })
 }
 
 fn id(kind: &str, text: &str) -> String {

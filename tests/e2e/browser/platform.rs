@@ -19,6 +19,10 @@ const STATUS: &str = "cmi.core.lesson_status";
 fn package(folder: &Path) -> Build {
     let path = folder.with_extension("zip");
     assert!(publish(folder, "--scorm", &path).status.success());
+    unpack(&path)
+}
+
+fn unpack(path: &Path) -> Build {
     let mut archive = zip::ZipArchive::new(fs::File::open(path).unwrap()).unwrap();
     let names: Vec<String> = archive.file_names().map(|it| it.unwrap().into_owned()).collect();
     let mut build = Build::of_site()
@@ -214,4 +218,56 @@ async fn progress_of_the_released_package_opens_and_counts_for_nobody() {
     page.wait_for_text(".transcript .prompt", "SET b 2").await;
     launch(&page, &computer, &new_student("bob")).await;
     assert_eq!(leave(&page, 0).await[SCORE], "0");
+}
+
+#[tokio::test]
+async fn a_score_of_answers_counts_the_first_answers_on_any_computer() {
+    let Some(browser) = Browser::start().await else { return };
+    let folder = course("answers");
+    let quiz = |name| format!("```quiz\nIs {name} right?\n(x) Yes\n( ) No\n```\n");
+    for (file, name) in [("01-begin.md", "A"), ("02-the end.md", "B")] {
+        fs::write(folder.join(file), lesson(name, "", &quiz(name))).unwrap();
+    }
+    let path = folder.with_extension("zip");
+    let mut command = std::process::Command::new(hashslot_tests::binary());
+    command.arg("site").arg(&folder).arg("--scorm").arg(&path).args(["--score", "answers"]);
+    assert!(command.output().unwrap().status.success());
+    let build = unpack(&path);
+    let (school, home) = (BuildServer::start(&build), BuildServer::start(&build));
+    let page = blank(&browser).await;
+    let answer = async |name: &str, option: usize| {
+        page.wait_for_text(".quiz", &format!("Is {name} right?")).await;
+        for part in [&format!("input[value='{option}']"), ".commit", ".continue"] {
+            page.click(&format!(".quiz {part}")).await;
+        }
+        page.find("#the-end").await;
+    };
+    launch(&page, &school, &new_student("ann")).await;
+    answer("A", 1).await;
+    page.click("#lessons summary").await;
+    page.click("#again").await;
+    answer("A", 0).await;
+    let ann = leave(&page, 0).await;
+    assert_eq!(ann[SCORE], "0");
+
+    launch(&page, &home, &ann).await;
+    answer("A", 0).await;
+    // A teacher's lesson also opens by the name of its file.
+    page.evaluate("location.hash = '#lesson=the-end'; return true;").await;
+    answer("B", 0).await;
+    page.wait_for_value(&format!("return top.record['{STATUS}'] === 'completed';")).await;
+    assert_eq!(leave(&page, 0).await[SCORE], "50");
+}
+
+#[tokio::test]
+async fn a_lesson_of_the_site_comes_before_a_built_in_one_of_its_name() {
+    let Some(browser) = Browser::start().await else { return };
+    let folder = course("same name");
+    fs::write(folder.join("03-redirects.md"), lesson("Our redirects", "", "Text.")).unwrap();
+    let server = BuildServer::start(&package(&folder));
+    for (name, title) in [("redirects", "Our redirects"), ("hash-slots", "Hash slots")] {
+        let address = format!("{}index.html#lesson={name}", server.url);
+        let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+        page.wait_for_text(".lesson-title", title).await;
+    }
 }
