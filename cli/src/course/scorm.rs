@@ -17,6 +17,11 @@ use crate::archive::zipped;
 use crate::failure::Failure;
 
 const SCRIPT: &str = include_str!("scorm.js");
+/// Maximum number of lessons: `cmi.suspend_data` holds 4096 characters, and a finished lesson
+/// needs 8.
+const LESSONS_MAX: usize = 500;
+/// The same if answers are scored: the points of a lesson need 24 more.
+const SCORED_LESSONS_MAX: usize = 120;
 
 /// What a package reports as a student's score.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -30,8 +35,7 @@ pub enum Score {
 
 /// Builds the SCORM package as a ZIP archive. Fails if the course has too many lessons.
 pub fn package(course: &Course, mut files: Vec<File>, score: Score) -> Result<Vec<u8>, Failure> {
-    // `cmi.suspend_data` holds 4096 characters. A finished lesson needs 8, and its points 20.
-    let most = if score == Score::Answers { 140 } else { 500 };
+    let most = if score == Score::Answers { SCORED_LESSONS_MAX } else { LESSONS_MAX };
     if course.entries.len() > most {
         let said = format!("this SCORM package holds at most {most} lessons: split the course");
         return Err(Failure::new(said));
@@ -128,18 +132,22 @@ mod tests {
     #[test]
     fn lessons_share_no_id_and_no_title() {
         let course = duplicate_lessons(LESSONS_MAX);
-        let lessons = Vec::from_iter(course.entries.iter().map(|it| describe(it, &course)));
+        let lessons = Vec::from_iter(
+            course.entries.iter().map(|it| describe(it, &course, Score::Completion)),
+        );
         assert!(lessons.iter().all(|it| it["titles"] == json!([]) && it["ids"][1].is_null()));
         let ids: BTreeSet<&str> = lessons.iter().filter_map(|it| it["ids"][0].as_str()).collect();
         assert_eq!(ids.len(), LESSONS_MAX);
         assert!("1:".len() + ids.iter().map(|id| id.len()).sum::<usize>() <= 4096);
-        assert!(package(&duplicate_lessons(LESSONS_MAX + 1), Vec::new()).is_err());
+        assert!(
+            package(&duplicate_lessons(LESSONS_MAX + 1), Vec::new(), Score::Completion).is_err()
+        );
     }
 
     #[test]
     fn the_package_names_every_file_that_it_has() {
         let files = vec![("a&b.md".to_owned(), b"text".to_vec())];
-        let bytes = package(&Course::built_in(), files).unwrap();
+        let bytes = package(&Course::built_in(), files, Score::Completion).unwrap();
         let mut package = zip::ZipArchive::new(Cursor::new(bytes)).unwrap();
         let manifest =
             std::io::read_to_string(package.by_name("imsmanifest.xml").unwrap()).unwrap();
