@@ -20,7 +20,7 @@ pub struct Answer {
     pub position: usize,
 }
 
-/// What the teacher's place means for a vote.
+/// The state of the voting on a question, derived from the teacher's place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Voting {
     Open,

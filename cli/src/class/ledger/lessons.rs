@@ -100,7 +100,7 @@ pub fn is_question(block: &Block) -> bool {
     matches!(block, Block::Predict(_) | Block::Quiz(_))
 }
 
-/// What a student reads of a task. The answer key is not a part, so a teacher can correct it.
+/// A task's kind, text and options. The answer key is excluded, so a teacher can correct it.
 fn wording(block: &Block) -> Option<Vec<String>> {
     let text = |text: &Markdown| text.plain_text().split_whitespace().collect::<Vec<_>>().join(" ");
     let (kind, task, options): (_, _, Vec<String>) = match block {

@@ -1,4 +1,4 @@
-//! What the journal says about one student.
+//! One student's identity, answers and solutions, replayed from the journal.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Who is who: joining, and the teacher's changes to the roster.
+//! Student authentication, and the teacher's changes to the roster.
 //!
 //! Students see these refusals, and the teacher's may be on the projector. So none has an id or an
 //! e-mail address.

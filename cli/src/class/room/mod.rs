@@ -24,7 +24,7 @@ pub struct Room {
     pub syllabus: Syllabus,
     identity: Identity,
     pub ledger: Ledger,
-    /// What the journal does not keep of a student, by number.
+    /// The transient state of each student, by number.
     pub presence: BTreeMap<usize, Presence>,
     /// The changes that are not in the journal yet.
     unsaved: Vec<Record>,

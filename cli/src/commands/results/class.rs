@@ -32,7 +32,7 @@ type AnswerKey = BTreeMap<usize, usize>;
 struct Marks<'a> {
     /// Each with the name of its lesson.
     tasks: BTreeMap<TaskId, (&'a str, Task)>,
-    /// What the labs say besides their tasks, by the name of the lesson.
+    /// The completion, remark and incident verdict of the labs, by the name of the lesson.
     works: BTreeMap<&'a str, Work>,
     handed_in: BTreeSet<&'a str>,
     /// The files that cannot be read, and the labs of other lessons.
