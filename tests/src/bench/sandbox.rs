@@ -30,14 +30,12 @@ pub async fn measure(server: &CliServer) -> Option<Vec<Measurement>> {
     let browser = Browser::start().await?;
     let page =
         browser.open(&format!("{}#sandbox", server.url), Screen::DESKTOP, Theme::Light).await;
-    page.click("#terminal-button").await;
     page.type_into("#terminal-line", &format!("{POPULATE}{}", key::ENTER)).await;
-    page.wait_for_text("#commands", "OK").await;
+    page.wait_for_text("#terminal-log", "OK").await;
     page.type_into("#terminal-line", &format!("{RESHARD}{}", key::ENTER)).await;
-    page.click("#terminal .close").await;
     page.find("#rush").await;
     let figures = page.evaluate(RUSH).await;
-    page.wait_for_text("#commands", "Moving slot 4999").await;
+    page.wait_for_text("#terminal-log", "Moving slot 4999").await;
     let [seconds, updates, frame] = [0, 1, 2].map(|at| figures[at].as_f64().expect("a number"));
     Some(vec![
         Measurement::new("moving 5,000 slots with 100,000 keys", seconds, "s", Goal::Under(5.0)),
