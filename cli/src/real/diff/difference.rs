@@ -83,6 +83,8 @@ pub(super) struct Mismatch<'a> {
     pub is_half_cut: bool,
     /// Whether a node was killed since time last passed.
     pub is_after_kill: bool,
+    /// Whether a node is killed before time passes again.
+    pub is_before_kill: bool,
     /// Whether a machine or a zone was restored since time last passed.
     pub is_after_restore: bool,
     /// The adjacent real steps whose logs are compared together with this one.
@@ -113,6 +115,7 @@ pub fn differences(
         for mut one in found {
             one.is_half_cut = half_cut;
             one.is_after_kill = sides.is_after_kill(index);
+            one.is_before_kill = sides.is_before_kill(index);
             one.is_after_restore = sides.is_after_restore(index);
             let explained = explained_by(&one);
             all.push(Difference {
@@ -160,6 +163,7 @@ impl<'a> Comparison<'a> {
             at_ms: None,
             is_half_cut: false,
             is_after_kill: false,
+            is_before_kill: false,
             is_after_restore: false,
             beside: self.adjacent_steps(index).into_iter().map(|at| &self.real.steps[at]).collect(),
         }
@@ -248,6 +252,12 @@ impl<'a> Comparison<'a> {
     /// Whether a node was killed between the last two steps that let time pass, or just before.
     fn is_after_kill(&self, index: usize) -> bool {
         self.follows(index, |step| matches!(step, Step::Kill(_) | Step::Terminate(_)))
+    }
+
+    fn is_before_kill(&self, index: usize) -> bool {
+        let last = self.adjacent_steps(index).last().copied().unwrap_or(index);
+        let steps = &self.real.steps[index..=last];
+        steps.iter().any(|taken| matches!(taken.action, Line::Step(Step::Kill(_))))
     }
 
     fn is_after_restore(&self, index: usize) -> bool {

@@ -284,6 +284,9 @@ const DYING: &[&str] = &[
     "Reconnecting to MASTER",
 ];
 
+/// Prefixes of the lines that a master logs just after its replica reports the link as connected.
+const AFTER_LINK: &[&str] = &["Streamed RDB transfer with ", "Synchronization with replica "];
+
 /// The line that peers log when a replaced master returns, before it has become a replica.
 const BACK_AS_MASTER: &str = "master without slots is reachable again.";
 const BACK_AS_REPLICA: &str = "replica is reachable again.";
@@ -313,7 +316,14 @@ pub(super) fn explained_by(found: &Mismatch) -> Option<&'static Rule> {
     let is_booting = found.is_after_restore
         && begins(&["Connection with Node "])
         && found.observed.ends_with("failed: Connection refused");
+    // A simulated master is killed before the first acknowledgement of its replica arrives.
+    let waits_for_link = matches!(
+        found.taken.action,
+        Line::Step(Step::RunUntil { condition: Condition::Linked { .. }, .. })
+    );
+    let is_late_kill = waits_for_link && found.is_before_kill && begins(AFTER_LINK);
     match found.kind {
+        Kind::Log if is_late_kill => Some(&SLOW_EXIT),
         Kind::Log if is_slow_start() || is_booting => Some(&SLOW_START),
         Kind::Log if begins(NOT_SIMULATED) || is_next_round() => Some(&LOG),
         Kind::Log if (begins(DYING) || is_reset_link) && found.is_after_kill => Some(&SLOW_EXIT),
@@ -384,9 +394,35 @@ mod tests {
             at_ms: None,
             is_half_cut: false,
             is_after_kill: false,
+            is_before_kill: false,
             is_after_restore: false,
             beside: vec![&taken],
         })
+    }
+
+    #[test]
+    fn a_replica_may_come_online_between_its_link_and_a_kill() {
+        let explanation = |step: &str, is_before_kill: bool| {
+            let action = Line::parse(step).unwrap();
+            let taken = RecordedStep { line: 1, action, came: StepResult::default() };
+            explained_by(&Mismatch {
+                taken: &taken,
+                kind: Kind::Log,
+                place: "the log of 7001".to_owned(),
+                expected: vec!["no such line".to_owned()],
+                observed: "Synchronization with replica 127.0.0.1:7003 succeeded".to_owned(),
+                at_ms: Some(5_117),
+                is_half_cut: false,
+                is_after_kill: false,
+                is_before_kill,
+                is_after_restore: false,
+                beside: vec![&taken],
+            })
+        };
+        let link = "$ run until 7003 linked to 7001";
+        assert_eq!(explanation(link, true), Some(&SLOW_EXIT));
+        assert_eq!(explanation(link, false), None);
+        assert_eq!(explanation("$ run 6s", true), None);
     }
 
     #[test]
