@@ -59,12 +59,15 @@
 #![warn(missing_docs)]
 
 mod compat;
+pub mod lab;
+pub mod lesson;
+pub mod view;
 
 #[doc(inline)]
 pub use {
     hashslot_analysis::{ClusterSpec, Property, SearchFinding, search},
     hashslot_base::{NodeId, SLOT_COUNT, SimDuration, Slot, Time, slot_of_key},
-    hashslot_lab::{Player, lesson::Lesson},
+    hashslot_lesson::{Player, format::Lesson},
     hashslot_node::{Config, Fact, Node, PeerView, Role, Version},
     hashslot_sim::checker::hazard::Hazard,
     hashslot_sim::condition::Condition,
@@ -175,24 +178,6 @@ pub mod sim {
     };
 }
 
-/// The interactive lab that the web app drives through requests and responses.
-pub mod lab {
-    #[doc(hidden)]
-    pub use hashslot_lab::compat;
-    #[doc(inline)]
-    pub use hashslot_lab::{
-        Arrow, BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS,
-        Chapter, Check, Clock, Fetch, LINK_LEAD, Lab, Lane, LessonInfo, LessonState, Live, Mark,
-        Pause, Player, Reason, Request, RequestKind, Response, ResponseKind, ServedStatus,
-        StepRecord, ViewState, WatchMode, authoring, class, course_order, diagnosis, hand_in,
-        incident, inspect, lesson, level, lines_of, mended_address, own_key, paste_link, perform,
-        printed, sandbox, setup_of, survival, view,
-    };
-
-    #[doc(hidden)]
-    pub use crate::compat::lab::*;
-}
-
 pub mod analysis {
     //! Studies: analyses of a whole run or of many runs, shared by the web app and the CLI.
     //!
@@ -223,22 +208,4 @@ pub mod doctor {
 
     #[doc(inline)]
     pub use hashslot_doctor::{Paste, ReadError, Release, Report, capture, examine, paste, report};
-}
-
-/// Lessons: the Markdown format, its parser and its runner.
-pub mod lesson {
-    #[doc(inline)]
-    pub use hashslot_lab::lesson::*;
-
-    #[doc(hidden)]
-    pub use crate::compat::lesson::*;
-}
-
-/// Views: plain data computed from a world and its trace, for front ends.
-pub mod view {
-    #[doc(inline)]
-    pub use hashslot_lab::view::*;
-
-    #[doc(hidden)]
-    pub use crate::compat::view::*;
 }

@@ -243,13 +243,12 @@ fn every_file_opens_with_a_module_comment() {
 /// Cargo holds the layers between crates; this holds those within one.
 #[test]
 fn modules_do_not_depend_on_higher_layers() {
-    const FORBIDDEN: [(&str, &[&str]); 6] = [
+    const FORBIDDEN: [(&str, &[&str]); 5] = [
         ("core/node/src/io/", &["server", "cluster", "sentinel"]),
         ("core/node/src/server/", &["cluster", "sentinel"]),
         ("core/node/src/cluster/", &["sentinel"]),
         ("core/node/src/sentinel/", &["cluster"]),
-        ("core/lab/src/lesson/", &["view"]),
-        ("core/lab/src/view/", &["lesson"]),
+        ("core/lesson/src/format/", &["runner", "player", "checks", "goal::", "level::"]),
     ];
     for (folder, modules) in FORBIDDEN {
         assert!(files().iter().any(|file| file.is_in(folder)), "{folder} is gone");

@@ -1,7 +1,7 @@
 //! Installs the catalogue of the built-in lessons, which `cargo xtask site` appends to the wasm
 //! module as a custom section.
 
-use hashslot_lessons::Catalogue;
+use hashslot_catalogue::Catalogue;
 use js_sys::{Uint8Array, WebAssembly};
 use wasm_bindgen::{JsCast, UnwrapThrowExt};
 

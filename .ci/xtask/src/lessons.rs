@@ -1,6 +1,6 @@
 //! The lessons of the site: their files, and the catalogue that the wasm module reads at startup.
 
-#[path = "../../../core/lessons/scan.rs"]
+#[path = "../../../core/catalogue/scan.rs"]
 mod scan;
 
 use anyhow::{Result, ensure};
@@ -39,7 +39,7 @@ impl Lessons {
         self.tables.iter().flatten()
     }
 
-    /// The input of `hashslot_lessons::Catalogue::decode`.
+    /// The input of `hashslot_catalogue::Catalogue::decode`.
     pub fn catalogue(&self) -> Result<String> {
         let mut encoded = String::new();
         for table in &self.tables {

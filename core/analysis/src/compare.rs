@@ -4,10 +4,10 @@
 //! while after the last step, because one of them may take longer.
 
 use hashslot_base::{SimDuration, Time};
-use hashslot_lab::view::{EventDescription, Milestones, Names, describe_event};
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::{Setting, Step};
 use hashslot_sim::{EventKind, Level, Session};
+use hashslot_view::{EventDescription, Milestones, Names, describe_event};
 use serde::{Deserialize, Serialize};
 
 use crate::{SavedRun, link_to};

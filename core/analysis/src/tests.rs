@@ -1,12 +1,12 @@
 //! Tests of each study on runs with known outcomes.
 
 use hashslot_base::SimDuration;
-use hashslot_lab::Player;
-use hashslot_lab::lesson::Lesson;
-use hashslot_lab::view::Milestone;
+use hashslot_lesson::Player;
+use hashslot_lesson::format::Lesson;
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Session};
+use hashslot_view::Milestone;
 
 use super::*;
 use crate::diagram::{CausalOrder, Diagram, DiagramFilter, Topic};
@@ -101,7 +101,7 @@ fn a_run_that_forked_in_a_wait_becomes_a_lesson_with_the_same_end() {
 fn the_run_of_each_lesson_can_be_written_as_a_lesson() {
     for shelved in hashslot_lab::BUILTIN_LESSONS {
         let lesson = Lesson::parse(shelved.file, shelved.source).unwrap();
-        let mut session = Session::new(hashslot_lab::setup_of(&lesson.front));
+        let mut session = Session::new(hashslot_lesson::setup_of(&lesson.front));
         session.run_for(SimDuration::from_secs(1));
         let written = Format::Lesson.write(&SavedRun::new(&session.save().unwrap()));
         assert!(written.is_ok(), "{}: {written:?}", shelved.id);

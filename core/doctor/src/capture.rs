@@ -3,8 +3,8 @@
 //! The lesson is played and compared with the real views, and lists every remaining difference.
 
 use hashslot_analysis::export::lesson::with_output;
-use hashslot_lab::lesson::Stage;
-use hashslot_lab::survival;
+use hashslot_diagnosis::survival;
+use hashslot_lesson::format::Stage;
 
 use crate::copy::compare::{Property, Weight};
 use crate::copy::layout::{Layout, port};

@@ -6,10 +6,10 @@
 //! new lab reproduces the lab.
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::incident::IncidentRequest;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::incident::IncidentRequest;
 use crate::level::LevelRequest;
 use crate::request::RequestKind;
 

@@ -11,9 +11,9 @@ use std::borrow::Cow;
 use std::sync::LazyLock;
 
 use hashslot_base::Digest;
-use hashslot_lessons::{CURRENT, Catalogue, INCIDENTS, LEVELS, Text};
+use hashslot_catalogue::{CURRENT, Catalogue, INCIDENTS, LEVELS, Text};
+use hashslot_lesson::format::FrontMatter;
 
-use crate::lesson::FrontMatter;
 use crate::response::LessonInfo;
 
 /// One version of a built-in lesson.
@@ -64,7 +64,7 @@ struct Index {
     released: Vec<BuiltinLesson>,
 }
 
-/// Converts the `N` texts of `hashslot-lessons` at compile time.
+/// Converts the `N` texts of `hashslot-catalogue` at compile time.
 const fn index<const N: usize>(texts: &[Text]) -> [BuiltinLesson; N] {
     const EMPTY: BuiltinLesson =
         BuiltinLesson { id: "", file: "", source: "", front: "", sum: "", path: "" };

@@ -73,8 +73,8 @@ pub fn course_order() -> impl Iterator<Item = &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lesson::FrontMatter;
     use crate::{BUILTIN_LESSONS, BuiltinLesson};
+    use hashslot_lesson::format::FrontMatter;
 
     #[test]
     fn every_lesson_is_in_exactly_one_chapter_or_replaced_by_the_levels() {

@@ -6,18 +6,13 @@
 //! the past or at the present, to which the stage, the event description and the clock refer. It
 //! provides:
 //!
-//! - the request/response protocol, and the player that runs a lesson on the session;
-//! - playback of a whole block in one request, and the course's chapters;
+//! - the request/response protocol, playback of a whole block, and the course's chapters;
 //! - navigation in time, and the view state for a given time and viewpoint;
 //! - saving and restoring a lab as text, and watching a cluster served to external clients;
-//! - evaluation of goal attempts, and validation of the goals themselves;
-//! - [`incident`]s, during which the lab shows only what the learner has found out;
-//! - [`level`]s, in which the learner does tasks in order;
+//! - the requests at a goal, in a [`level`], and in an incident, which hides what is not found out;
 //! - the [`sandbox`], which has no lesson and in which time runs;
 //! - [`authoring`]: the preview, the recording and the generated blocks of the editor;
-//! - the [`diagnosis`] of a node's state, and the [`survival`] of losses;
-//! - the protocol of a live [`class`];
-//! - step transcripts, queries such as `$ events` and `$ why`, and the built-in lessons.
+//! - the protocol of a live [`class`], and the built-in lessons.
 
 #![warn(missing_docs)]
 
@@ -28,56 +23,39 @@ pub mod class;
 #[doc(hidden)]
 pub mod compat;
 mod course;
-pub mod diagnosis;
-mod goal_attempt;
-mod goal_validation;
-mod goal_wait;
+mod goal;
 pub mod hand_in;
-pub mod incident;
-mod inspect;
-pub mod lesson;
+mod incident;
 pub mod level;
 mod navigation;
 mod opening;
 pub mod paste_link;
 mod playback;
-mod player;
 mod request;
 mod response;
 pub mod sandbox;
 mod served;
 mod share_link;
-pub mod survival;
-mod transcript;
-pub mod view;
 mod view_state;
 mod viewpoint;
 
 pub use builtin::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, Fetch};
 pub use course::{CHAPTERS, Chapter, course_order};
-pub use goal_attempt::Check;
-pub use hashslot_sim::session::{lines_of, printed};
-pub use inspect::inspect;
 pub use opening::own_key;
-pub use player::{Pause, Player};
 pub use request::{Request, RequestKind};
-pub use response::{
-    Arrow, Lane, LessonInfo, LessonState, Mark, Reason, Response, ResponseKind, StepRecord,
-    ViewState,
-};
+pub use response::{Arrow, Lane, LessonInfo, Mark, Response, ResponseKind, ViewState};
 pub use served::{Clock, Live, ServedStatus, WatchMode};
 pub use share_link::{PREFIX as LINK_LEAD, repair_fragment as mended_address};
-pub use transcript::{perform, setup_of};
 
 use hashslot_base::{ActorId, Time};
+use hashslot_lesson::{Observation, Player};
 use hashslot_sim::step::{Line, Port};
+use hashslot_view::{self as view, Milestones, Names, Reason};
 
 use actions::ActionLog;
-use lesson::Observation;
 use response::LabResult;
 use served::{Snapshot, WatchState};
 use share_link::LabSource;
-use view::{Milestones, Names};
 use view_state::ViewCursor;
 use viewpoint::Viewpoint;
 

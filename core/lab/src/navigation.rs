@@ -2,9 +2,9 @@
 //! present.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_view::{self as view, Direction, Filter};
 
 use crate::Workspace;
-use crate::view::{self, Direction, Filter};
 use crate::view_state::ViewCursor;
 
 /// How many simulated seconds to wait for a milestone before reporting that the cluster is idle.

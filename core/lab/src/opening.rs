@@ -1,16 +1,15 @@
 //! Opening a lab from a built-in lesson, a custom lesson, a saved run or a shared link.
 
 use hashslot_base::Digest;
+use hashslot_lesson::Player;
+use hashslot_lesson::format::{Colour, Lesson};
+use hashslot_lesson::incident::IncidentRequest;
 use hashslot_sim::session::Session;
 
 use crate::builtin::{find_version, lesson_ids};
-use crate::incident::IncidentRequest;
-use crate::lesson::{Colour, Lesson};
 use crate::sandbox::SANDBOX_KEY;
 use crate::share_link::{self, LabSource, LinkError, Saved};
-use crate::{
-    Lab, LabResult, NOTHING_OPEN, Player, RequestKind, ResponseKind, Viewpoint, Workspace,
-};
+use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Viewpoint, Workspace};
 
 /// The maximum size of a text that can be opened, in bytes.
 const TEXT_MAX: usize = 8 << 20;

@@ -3,22 +3,15 @@
 //! The run is computed at once, and the display catches up event by event. It stops at the
 //! *horizon* if going further would give away the open prediction.
 
-use hashslot_base::Time;
+use hashslot_lesson::format::Block;
+use hashslot_lesson::{Horizon, Observation, RunnerRequest};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::Step;
+use hashslot_view as view;
 
-use crate::lesson::{Block, Observation, RunnerRequest};
+use crate::Workspace;
 use crate::request::RequestKind;
 use crate::view_state::ViewCursor;
-use crate::{Workspace, view};
-
-/// The end of what the stage may show before a prediction is answered.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Horizon {
-    /// The trace position of the first hidden event.
-    pub position: usize,
-    pub at: Time,
-}
 
 impl Workspace {
     /// Runs the remaining steps of a `lab` block. Each is recorded as [`RequestKind::Continue`], so

@@ -1,13 +1,13 @@
 //! Lab protocol requests: plain serializable data.
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::incident::IncidentRequest;
+use hashslot_view::{Direction, EventKinds, Filter, Traffic};
 use serde::{Deserialize, Serialize};
 
 use crate::authoring::AuthorRequest;
-use crate::incident::IncidentRequest;
 use crate::level::LevelRequest;
 use crate::sandbox::Sandbox;
-use crate::view::{Direction, EventKinds, Filter, Traffic};
 
 /// A request to a lab.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

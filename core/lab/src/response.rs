@@ -1,27 +1,24 @@
 //! Lab protocol responses: plain serializable data.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hashslot_base::SimDuration;
-use hashslot_sim::Session;
+use hashslot_diagnosis::Diagnosis;
+use hashslot_diagnosis::survival::Survival;
+use hashslot_lesson::LessonState;
+use hashslot_lesson::format::Lesson;
+use hashslot_lesson::incident::IncidentState;
+use hashslot_view::scene::Scene;
+use hashslot_view::{
+    Beliefs, EventDescription, EventList, Flight, Milestone, Reason, Redirected, SlotMap, Stage,
+    Traffic, Writes,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::authoring::RecordedStep;
-use crate::diagnosis::Diagnosis;
-use crate::goal_attempt::Check;
-use crate::incident::IncidentState;
-use crate::lesson::{Lesson, RunnerRequest};
 use crate::level::LevelState;
-use crate::player::Pause;
 use crate::sandbox::{RedisCliState, SandboxState};
 use crate::served::Live;
-use crate::survival::Survival;
-use crate::view::scene::Scene;
-use crate::view::{
-    self, Beliefs, EventDescription, EventList, Flight, Milestone, Names, Redirected, SlotMap,
-    Stage, Traffic, Writes,
-};
 
 /// A response to a lab request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -114,31 +111,6 @@ pub struct LessonInfo {
     /// Whether it is a level, and so in no chapter of the course.
     #[serde(default)]
     pub is_level: bool,
-}
-
-/// One link of a causal chain, described for display.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Reason {
-    /// The event.
-    pub told: EventDescription,
-    /// The Redis function that decided the event, as named in FIDELITY.md.
-    pub rule: Option<String>,
-    /// Contributing events, such as a second vote or another failure report.
-    pub also: Vec<EventDescription>,
-}
-
-impl Reason {
-    /// Describes the causal chain of the event at `position`, effect first.
-    pub(crate) fn chain(session: &Session, names: &Names, position: usize) -> Vec<Reason> {
-        let (trace, origin) = (session.trace(), session.world().origin());
-        let describe = |position| view::describe_event(trace, position, origin, names);
-        let reason = |because: view::Because| {
-            let also = because.also.into_iter().filter_map(describe).collect();
-            let rule = trace.get(because.position).and_then(view::rule_of).map(str::to_owned);
-            Some(Reason { told: describe(because.position)?, rule, also })
-        };
-        view::why(trace, names, position).into_iter().filter_map(reason).collect()
-    }
 }
 
 /// Everything that a front end renders for one instant.
@@ -256,68 +228,4 @@ pub struct Lane {
     pub is_current: bool,
     /// The milestones after the fork, with their times.
     pub moments: Vec<(SimDuration, Milestone)>,
-}
-
-/// The progress of a lesson, for display.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LessonState {
-    /// The index of the current block; one past the last when the lesson is over.
-    pub block: usize,
-    /// The runner's pending request.
-    pub ask: RunnerRequest,
-    /// Whether the lesson is waiting, left for a branch, or over.
-    pub pause: Pause,
-    /// The lesson steps executed so far, with their output.
-    pub done: Vec<StepRecord>,
-    /// The verdicts on the learner's answers, by block index.
-    pub verdicts: BTreeMap<usize, RunnerRequest>,
-    /// The cost of the learner's steps up to the displayed time, if the current block is a goal.
-    pub spent: u32,
-    /// The status of each of the current goal's conditions at the displayed time.
-    pub checks: Vec<Check>,
-    /// The trace position of the first event that would give away the open prediction.
-    pub horizon: Option<usize>,
-    /// Whether the attempt at the current goal needs another step, and has none left.
-    #[serde(default)]
-    pub is_out_of_steps: bool,
-    /// Whether the displayed branch is the attempt that has reached the last goal.
-    #[serde(default)]
-    pub shows_result: bool,
-    /// For each option of the open prediction, the node to which it redirects the client.
-    #[serde(default)]
-    pub redirect_targets: Vec<Option<u16>>,
-}
-
-impl LessonState {
-    /// Whether the lesson only waits for a prose or `look` block to be acknowledged. Both stay
-    /// visible, so a front end can continue straight to the next interactive block.
-    pub fn can_read_on(&self) -> bool {
-        let is_text = matches!(self.ask, RunnerRequest::Show { .. } | RunnerRequest::Look { .. });
-        is_text && self.pause == Pause::Waiting
-    }
-
-    /// The only option of the open prediction that redirects the client to `node`.
-    pub fn option_naming(&self, node: u16) -> Option<usize> {
-        let targets = self.redirect_targets.iter().enumerate();
-        let mut options = targets.filter(|(_, target)| **target == Some(node));
-        options.next().filter(|_| options.next().is_none()).map(|(option, _)| option)
-    }
-}
-
-/// An executed lesson step and its output.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StepRecord {
-    /// The step's 1-based line number in the lesson file.
-    pub line: usize,
-    /// The step, as text.
-    pub step: String,
-    /// The step's output lines.
-    pub printed: Vec<String>,
-    /// The time at which the step finished, since the cluster was formed.
-    pub elapsed: SimDuration,
-    /// The trace position of the step's first event.
-    pub position: usize,
-    /// The trace position just after the step's last event that printed output; 0 if there was
-    /// none.
-    pub printed_until: usize,
 }

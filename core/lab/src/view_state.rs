@@ -1,17 +1,17 @@
 //! Builds the view state for one instant of a session.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::Player;
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{EventKind, PacketSummary};
 use hashslot_sim::session::{Branch, Session};
 use hashslot_sim::step::{MachineStep, Step};
 use hashslot_sim::trace::Trace;
+use hashslot_view::{self as view, EventDescription, Milestone, Milestones, Names};
 
-use crate::player::Player;
 use crate::response::{Arrow, Lane, Mark, ViewState};
-use crate::sandbox::{self, RedisCliState};
-use crate::view::{self, EventDescription, Milestone, Milestones, Names};
+use crate::sandbox::RedisCliState;
 use crate::viewpoint::Viewpoint;
 
 /// The displayed point of a run: at an event, or between two.
@@ -55,7 +55,7 @@ pub fn build(
         until,
         is_caught_up: false,
         cli_at: 0,
-        strangers: sandbox::strangers(world),
+        strangers: view::strangers(world),
         redis_cli: RedisCliState::of(session),
         sandbox: None,
         level: None,
@@ -83,7 +83,7 @@ pub fn build(
         lesson: player.state().into(),
         lanes: lanes(session, moments),
         is_idle: false,
-        ports: ports(world),
+        ports: view::ports(world),
         clients: clients(world),
         redirects: redirects(session, &names, place.at),
         begins: session.begins_at().since(origin),
@@ -161,13 +161,6 @@ fn label_of(step: &Step) -> String {
         }
         (first, ..) => first.chars().take(LABEL_MAX).collect(),
     }
-}
-
-/// Returns the ports of all nodes, sorted.
-pub fn ports(world: &World) -> Vec<u16> {
-    let mut ports: Vec<u16> = world.servers().map(|(_, port, _)| port.number()).collect();
-    ports.sort();
-    ports
 }
 
 fn clients(world: &World) -> Vec<String> {

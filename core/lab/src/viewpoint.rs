@@ -1,8 +1,7 @@
 //! The viewpoint: whose view the stage shows, and which messages.
 
 use hashslot_sim::step::Port;
-
-use crate::view::Traffic;
+use hashslot_view::Traffic;
 
 /// The user's display options. They do not affect the simulation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

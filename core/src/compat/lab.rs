@@ -12,7 +12,7 @@ pub const ONE_HOUR: &[&str] =
     &["why-a-cluster", "hash-slots", "redirects", "a-master-dies", "moving-slots"];
 
 #[deprecated(note = "renamed to `StepRecord`")]
-pub type Exchanged = hashslot_lab::StepRecord;
+pub type Exchanged = hashslot_lesson::StepRecord;
 #[deprecated(note = "renamed to `ServedStatus`")]
 pub type Served = hashslot_lab::ServedStatus;
 #[deprecated(note = "renamed to `BuiltinLesson`")]
@@ -21,3 +21,10 @@ pub type Shelf = hashslot_lab::BuiltinLesson;
 pub type Shelved = hashslot_lab::LessonInfo;
 #[deprecated(note = "renamed to `ViewState`")]
 pub type Shown = hashslot_lab::ViewState;
+
+pub mod compat {
+    pub use hashslot_lab::compat::Outgrown;
+    pub use hashslot_lesson::compat::FrontMatterAliases;
+    pub use hashslot_message::compat::TEMPLATES;
+    pub use hashslot_view::typing::with_prefix as beginning;
+}

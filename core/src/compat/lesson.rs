@@ -1,11 +1,11 @@
 //! The former names in [`crate::lesson`].
 
-pub use hashslot_lab::lesson::{
-    BlockTarget as Where, ConditionKind as What, LookTarget as Sight, RunnerRequest as RunnerAsk,
-    StepUse as Use,
+pub use hashslot_lesson::RunnerRequest as RunnerAsk;
+pub use hashslot_lesson::format::{
+    BlockTarget as Where, ConditionKind as What, LookTarget as Sight, StepUse as Use,
 };
 
 #[deprecated(note = "renamed to `LessonStep`")]
-pub type Counter = hashslot_lab::lesson::LessonStep;
+pub type Counter = hashslot_lesson::format::LessonStep;
 #[deprecated(note = "renamed to `GoalCondition`")]
-pub type Wanted = hashslot_lab::lesson::GoalCondition;
+pub type Wanted = hashslot_lesson::format::GoalCondition;

@@ -1,21 +1,28 @@
 //! The former names in [`crate::view`].
 
-pub use hashslot_lab::view::{
+pub use hashslot_message::format_ms as spoken_ms;
+pub use hashslot_view::{
     Milestone as Moment, ProcessStatus as Truth, WriteStatus as Fate, describe_event as tell,
-    format_ms as spoken_ms, is_notable as is_news,
+    is_notable as is_news,
 };
 
+pub use hashslot_message::compat::counted;
+
+pub mod english {
+    pub use hashslot_message::compat::{TEMPLATES, tables, template};
+}
+
 #[deprecated(note = "renamed to `SlotArc`")]
-pub type Arc = hashslot_lab::view::SlotArc;
+pub type Arc = hashslot_view::SlotArc;
 #[deprecated(note = "renamed to `KeyCopies`")]
-pub type Copies = hashslot_lab::view::KeyCopies;
+pub type Copies = hashslot_view::KeyCopies;
 #[deprecated(note = "renamed to `ReplicaProgress`")]
-pub type Follower = hashslot_lab::view::ReplicaProgress;
+pub type Follower = hashslot_view::ReplicaProgress;
 #[deprecated(note = "renamed to `Milestones`")]
-pub type Moments = hashslot_lab::view::Milestones;
+pub type Moments = hashslot_view::Milestones;
 #[deprecated(note = "renamed to `KeyInfo`")]
-pub type Nature = hashslot_lab::view::KeyInfo;
+pub type Nature = hashslot_view::KeyInfo;
 #[deprecated(note = "renamed to `ReplStream`")]
-pub type Stream = hashslot_lab::view::ReplStream;
+pub type Stream = hashslot_view::ReplStream;
 #[deprecated(note = "renamed to `EventDescription`")]
-pub type Told = hashslot_lab::view::EventDescription;
+pub type Told = hashslot_view::EventDescription;

@@ -1,9 +1,9 @@
 //! Filtering of a diagram's rows by topic, lane and text.
 
-use hashslot_lab::view::is_notable;
 use hashslot_node::Kind;
 use hashslot_sim::event::PacketSummary;
 use hashslot_sim::{Event, EventKind, World};
+use hashslot_view::is_notable;
 use serde::{Deserialize, Serialize};
 
 use super::{Diagram, DiagramRow};

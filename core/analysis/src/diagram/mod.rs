@@ -12,8 +12,8 @@ mod filter;
 use std::collections::BTreeMap;
 
 use hashslot_base::{ActorId, SimDuration};
-use hashslot_lab::view::{Names, sentence_of};
 use hashslot_sim::{EventKind, Session};
+use hashslot_view::{Names, sentence_of};
 use serde::{Deserialize, Serialize};
 
 pub use filter::{DiagramFilter, Topic};

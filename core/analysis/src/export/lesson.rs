@@ -4,8 +4,8 @@
 //! below them, as `hashslot test --update` does.
 
 use hashslot_base::SimDuration;
-use hashslot_lab::lesson::{ErrorCodes, FrontMatter, Lesson, update};
-use hashslot_lab::{Player, setup_of};
+use hashslot_lesson::format::{ErrorCodes, FrontMatter, Lesson, update};
+use hashslot_lesson::{Player, setup_of};
 use hashslot_sim::session::Entry;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Session, Setup, Trace, World};

@@ -5,7 +5,7 @@ mod events;
 pub mod lesson;
 
 use hashslot_base::SimDuration;
-use hashslot_lab::lesson::Stage;
+use hashslot_lesson::format::Stage;
 use hashslot_sim::Session;
 use serde::{Deserialize, Serialize};
 

@@ -7,8 +7,8 @@
 pub(crate) mod fork;
 
 use hashslot_base::SimDuration;
-use hashslot_lab::view::{self, WriteStatus};
 use hashslot_sim::{Trace, World};
+use hashslot_view::{self as view, WriteStatus};
 use serde::{Deserialize, Serialize};
 
 use crate::{Continuation, FailedRun, Job, Outcome, SavedRun, Study};

@@ -1,9 +1,9 @@
 //! A search result, written as a replayable lesson.
 
 use hashslot_base::SimDuration;
-use hashslot_lab::view::is_notable;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Setup, Trace, World};
+use hashslot_view::is_notable;
 use serde::{Deserialize, Serialize};
 
 use super::LessonText;

@@ -10,7 +10,7 @@ mod reorder;
 mod scenarios;
 pub(crate) mod searcher;
 
-use hashslot_lab::view::counted;
+use hashslot_message::compat::counted;
 use hashslot_sim::Error;
 
 use crate::{ClusterSpec, Job, Outcome, Property, SearchStrategy, Study};

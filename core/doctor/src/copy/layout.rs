@@ -6,7 +6,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 
 use hashslot_analysis::deploy::topology::{ClusterShape, KnownNode, canonical_order};
 use hashslot_base::{NodeId, SimDuration, SlotSet};
-use hashslot_lab::lesson::Stage;
+use hashslot_lesson::format::Stage;
 
 use super::members::{self, Member};
 use super::snapshot::{DEFAULT_NODE_TIMEOUT, Snapshot, View, is_flagged, is_healthy, slot_set};

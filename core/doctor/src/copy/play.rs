@@ -1,8 +1,8 @@
 //! Plays the candidate histories, and keeps the one that ends nearest to the real views.
 
 use hashslot_base::NodeId;
-use hashslot_lab::lesson::FrontMatter;
-use hashslot_lab::{perform, setup_of};
+use hashslot_lesson::format::FrontMatter;
+use hashslot_lesson::{perform, setup_of};
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::Line;
 use hashslot_sim::{Level, Session};

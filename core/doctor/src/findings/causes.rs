@@ -4,7 +4,7 @@
 //! certain for the real cluster only if the text states it. In particular, a table cannot tell a
 //! process that has ended from one that the network does not reach.
 
-use hashslot_lab::view::Sentence;
+use hashslot_message::Sentence;
 
 use super::{Draft, about, nodes_in, shell, wording};
 use crate::case::Case;

@@ -1,7 +1,7 @@
 //! A finding whose sentences and steps still name nodes by their ports in the copy.
 
 use hashslot_base::SlotSet;
-use hashslot_lab::view::Sentence;
+use hashslot_message::Sentence;
 
 use crate::case::Case;
 use crate::copy::layout::port;

@@ -4,7 +4,8 @@
 //! broadcast that at once, and the source then deletes the keys that it still has.
 
 use hashslot_base::SlotSet;
-use hashslot_lab::view::{Sentence, counted};
+use hashslot_message::Sentence;
+use hashslot_message::compat::counted;
 
 use super::wording::slot_list;
 use super::{Draft, Plan, about, shell, trial};

@@ -1,6 +1,6 @@
 //! The repairs that do not come from Why, as steps for the copy.
 
-use hashslot_lab::view::Sentence;
+use hashslot_message::Sentence;
 
 use super::tables::ports;
 use super::{Draft, Plan, trial};

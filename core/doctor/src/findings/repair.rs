@@ -4,7 +4,8 @@
 //! keys that the text has.
 
 use hashslot_base::{NodeId, SimDuration};
-use hashslot_lab::view::{Sentence, counted};
+use hashslot_message::Sentence;
+use hashslot_message::compat::counted;
 use hashslot_node::Version;
 
 use super::trial::{self, Failures};

@@ -3,7 +3,7 @@
 //! These are the verdicts of `$ survival` that follow from roles and hosts alone, so they are also
 //! given for a cluster that does not work now. A host is what has one address.
 
-use hashslot_lab::view::Sentence;
+use hashslot_message::Sentence;
 
 use super::Draft;
 use super::tables::ports;

@@ -6,7 +6,8 @@
 //! slot.
 
 use hashslot_base::SlotSet;
-use hashslot_lab::view::{Sentence, counted};
+use hashslot_message::Sentence;
+use hashslot_message::compat::counted;
 
 use super::wording::listed;
 use super::{Draft, Plan, about, open_slots, plans};

@@ -2,8 +2,8 @@
 //!
 //! Their causes in the trace are dropped: these are the copy's steps, not what really happened.
 
-use hashslot_lab::diagnosis::{self, ClusterFinding, Outlook, Remedy, overview};
-use hashslot_lab::view::Sentence;
+use hashslot_diagnosis::{self as diagnosis, ClusterFinding, Outlook, Remedy, overview};
+use hashslot_message::Sentence;
 use hashslot_sim::step::Port;
 
 use super::{Draft, Plan, nodes_in, plans, tables};

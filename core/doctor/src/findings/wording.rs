@@ -4,7 +4,7 @@
 //! such as that a process has ended, the text here says only what the table shows.
 
 use hashslot_base::SlotSet;
-use hashslot_lab::view::{Sentence, english};
+use hashslot_message::{Sentence, compat as english};
 
 use super::{Draft, field, nodes_in};
 use crate::case::Case;

@@ -1,6 +1,7 @@
 //! Symptoms in the fields of CLUSTER INFO and INFO.
 
-use hashslot_lab::view::{counted, format_ms};
+use hashslot_message::compat::counted;
+use hashslot_message::format_ms;
 
 use super::errors::{FULL, LOADING, MAXCLIENTS, NO_REPLICAS, UNASSIGNED};
 use super::logs::replica::NO_DATA;

@@ -1,6 +1,6 @@
 //! Sentence templates: those of Why by their keys, and the doctor's own.
 
-use hashslot_lab::view::english;
+use hashslot_message::compat as english;
 
 /// An English sentence with `{fields}`, and its stable key.
 #[derive(Clone, Copy)]

@@ -7,13 +7,13 @@ use hashslot_base::{SimRng, slot_of_key};
 use hashslot_doctor::paste::Input;
 use hashslot_doctor::report::{Certainty, Finding, Severity};
 use hashslot_doctor::{Paste, Report, examine};
-use hashslot_lab::perform;
-use hashslot_lab::view::log_of;
+use hashslot_lesson::perform;
 use hashslot_node::Version;
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::{Line, Port};
 use hashslot_sim::{Level, Session, Setup, Trace};
 use hashslot_store::Reply;
+use hashslot_view::log_of;
 
 /// A kind of fault.
 struct Kind {

@@ -2,12 +2,13 @@
 
 use hashslot_analysis::export::lesson::with_output;
 use hashslot_base::SimRng;
+use hashslot_diagnosis::overview;
 use hashslot_doctor::capture::{self, Origin};
 use hashslot_doctor::report::{Certainty, Finding, Repair, Severity};
 use hashslot_doctor::{Report, examine};
-use hashslot_lab::diagnosis::overview;
-use hashslot_lab::lesson::Lesson;
-use hashslot_lab::{BUILTIN_LESSONS, Player};
+use hashslot_lab::BUILTIN_LESSONS;
+use hashslot_lesson::Player;
+use hashslot_lesson::format::Lesson;
 use hashslot_sim::step::Port;
 
 use crate::pasted::{CHECK, FAILOVER_IN_MOVE, GHOSTS, HOST_DOWN, MANAGED, MOVED, OLD_OUTAGE, read};

@@ -5,8 +5,7 @@ use hashslot_base::SimDuration;
 use hashslot_sim::condition::{Condition, Opinion};
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, World};
-
-use crate::view;
+use hashslot_view as view;
 
 /// The default timeout of `$ run until`.
 pub const WITHIN: SimDuration = SimDuration::from_secs(60);

@@ -2,15 +2,16 @@
 
 use bytes::Bytes;
 use hashslot_base::{SimDuration, slot_of_key};
+use hashslot_lesson::format::{error_of, reply_in};
+use hashslot_lesson::perform;
 use hashslot_node::spec_of;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 use hashslot_sim::{Session, World};
+use hashslot_view as view;
 
 use super::changes::{self, master_of, running};
 use super::{output, runs};
-use crate::lesson::{error_of, reply_in};
-use crate::{perform, view};
 
 /// The line of a candidate that waits for its effect.
 const WAIT: &str = "$ run 30s";

@@ -2,6 +2,9 @@
 //! condition.
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::format::{Block, Finding, Flaw, Lesson, Tool, is_free_step, reply_in};
+use hashslot_lesson::goal::validation as goal_validation;
+use hashslot_lesson::perform;
 use hashslot_sim::Session;
 use hashslot_sim::condition::{Condition, Opinion};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
@@ -9,8 +12,6 @@ use hashslot_sim::step::{ClientName, Line, Port, Step};
 use super::place::Place;
 use super::runs::Runs;
 use super::{Edit, changes, fenced, keyed, output};
-use crate::lesson::{Block, Finding, Flaw, Lesson, Tool, is_free_step, reply_in};
-use crate::{goal_validation, perform};
 
 /// How long to wait for the effect of the steps, if the author has not.
 const EFFECT_WITHIN: SimDuration = SimDuration::from_secs(30);

@@ -2,16 +2,17 @@
 //! symptom that lasts and for a solution.
 
 use hashslot_base::{SimDuration, Slot, slot_of_key};
+use hashslot_lesson::checks::samples::{DEBRIEF, HINT, SYMPTOM, SYSTEM};
+use hashslot_lesson::format::{Finding, IncidentFlaw, Lesson, reply_in};
+use hashslot_lesson::{Player, perform};
 use hashslot_node::spec_of;
 use hashslot_sim::Session;
 use hashslot_sim::step::{ClientName, Line, Name, Port, Step};
+use hashslot_view as view;
 
 use super::changes::running;
 use super::place::{Place, front_matter};
-use super::samples::{DEBRIEF, HINT, SYMPTOM, SYSTEM};
 use super::{Edit, fenced, keyed, parse, repairs, runs};
-use crate::lesson::{Finding, IncidentFlaw, Lesson, reply_in};
-use crate::{Player, perform, view};
 
 /// The time between the last fault and the start of the incident.
 const AFTERMATH: SimDuration = SimDuration::from_secs(30);

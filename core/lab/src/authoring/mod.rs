@@ -17,16 +17,17 @@ mod recording;
 mod repairs;
 mod requests;
 mod runs;
-pub(crate) mod samples;
 mod sandbox;
 
 use std::ops::Range;
 
+use hashslot_lesson::Player;
+use hashslot_lesson::checks::samples::{self, QUESTION, QUIZ_OPTIONS};
+use hashslot_lesson::format::{Diagnostic, ErrorCodes, Finding, Lesson, update};
 use hashslot_sim::step::Line;
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::{Diagnostic, ErrorCodes, Finding, Lesson, update};
-use crate::{Lab, Player, RequestKind, ResponseKind};
+use crate::{Lab, RequestKind, ResponseKind};
 pub use draft::Draft;
 use place::Place;
 pub use place::insertion_line;
@@ -35,7 +36,6 @@ pub use recording::RecordedStep;
 pub use requests::AuthorRequest;
 use runs::Runs;
 pub use samples::NEW_LESSON;
-use samples::{QUESTION, QUIZ_OPTIONS};
 
 /// The result of testing a text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,9 +1,8 @@
 //! Expected output that also holds for other seeds and on real nodes: node ids and random numbers
 //! become wildcards.
 
+use hashslot_lesson::format::{escape, trimmed};
 use hashslot_sim::World;
-
-use crate::lesson::{escape, trimmed};
 
 /// Longer output is cut to `LINES_KEPT` lines and `...`.
 const LINES_MAX: usize = 30;

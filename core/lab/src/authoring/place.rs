@@ -1,7 +1,8 @@
 //! The place in a text at which a block is inserted: after the paragraph or block with the caret.
 
+use hashslot_lesson::format::extents;
+
 use super::Edit;
-use crate::lesson::extents;
 
 /// A text, split at the start of a line.
 pub struct Place<'a> {

@@ -1,14 +1,14 @@
 //! Writes a `predict` block for a command: its reply, and wrong options with their counter-runs.
 
 use hashslot_base::slot_of_key;
+use hashslot_lesson::format::{Block, ExpectedLine, Ids, is_answer, reply_in};
+use hashslot_lesson::perform;
 use hashslot_sim::step::{ClientName, Line, Step};
 
 use super::counter_runs::{self, CounterRun};
 use super::place::{Place, split_after};
 use super::runs::{self, Runs};
 use super::{Edit, fenced, keyed, output};
-use crate::lesson::{Block, ExpectedLine, Ids, is_answer, reply_in};
-use crate::perform;
 
 const WRONG_OPTIONS_MAX: usize = 3;
 /// An option shows only one line of a longer reply.

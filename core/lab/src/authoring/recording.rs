@@ -5,6 +5,7 @@
 //! steps.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::perform;
 use hashslot_sim::Session;
 use hashslot_sim::session::{Branch, Entry};
 use hashslot_sim::step::{ClientName, Line, Step};
@@ -12,7 +13,6 @@ use serde::{Deserialize, Serialize};
 
 use super::output::with_id_wildcards;
 use super::{changes, runs};
-use crate::perform;
 
 const SECOND: SimDuration = SimDuration::from_secs(1);
 

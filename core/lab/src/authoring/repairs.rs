@@ -1,13 +1,14 @@
 //! The candidates for the solution of an incident, written with the tools of an operator.
 
+use hashslot_diagnosis as diagnosis;
+use hashslot_lesson::format::incident_refusal;
 use hashslot_sim::actor::Process;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::step::{Line, Port, Step};
 use hashslot_sim::{Session, World};
+use hashslot_view as view;
 
 use super::changes::{master_of, running};
-use crate::lesson::incident_refusal;
-use crate::{diagnosis, view};
 
 /// The wait that replaces `$ run until`, which an operator does not have.
 const WAIT: &str = "$ run 20s";

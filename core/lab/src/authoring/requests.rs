@@ -1,5 +1,7 @@
 //! The requests of the editor to a lab.
 
+use hashslot_lesson::format::{Block, Lesson};
+use hashslot_lesson::{LESSON, Observation, RunnerRequest};
 use hashslot_sim::session::Entry;
 use serde::{Deserialize, Serialize};
 
@@ -7,9 +9,7 @@ use super::place::Place;
 use super::recording::{self, IdleTime, Queries};
 use super::{changes, runs, sandbox};
 use crate::builtin::find_version;
-use crate::lesson::{Block, Lesson, Observation, RunnerRequest};
 use crate::opening::NO_TEXT;
-use crate::player::LESSON;
 use crate::share_link::LabSource;
 use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Workspace};
 

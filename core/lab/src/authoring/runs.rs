@@ -1,11 +1,11 @@
 //! The run of a lesson up to a place, with the same run under other seeds beside it.
 
+use hashslot_lesson::format::{Block, Lesson};
+use hashslot_lesson::{perform, setup_of};
 use hashslot_sim::Session;
 use hashslot_sim::step::Line;
 
 use super::{fenced, output, parse};
-use crate::lesson::{Block, Lesson};
-use crate::{perform, setup_of};
 
 /// The number of other seeds, which show what in an output is random.
 const OTHER_SEEDS: u64 = 2;

@@ -1,14 +1,14 @@
 //! A sandbox as the start of a lesson: its nodes as front matter, its steps as a `lab` block.
 
+use hashslot_lesson::checks::samples::{NEW_LESSON, SANDBOX};
+use hashslot_lesson::format::Stage;
 use hashslot_sim::session::{Branch, Entry};
 use hashslot_sim::step::Step;
 
 use super::place::{Place, front_matter};
 use super::recording::{self, IdleTime, Queries};
 use super::runs::{self, Runs};
-use super::samples::{NEW_LESSON, SANDBOX};
 use super::{parse, parse_lines};
-use crate::lesson::Stage;
 use crate::sandbox::{Sandbox, Shape};
 
 /// Returns a lesson that does what was done on `branch` of a sandbox.

@@ -3,10 +3,10 @@
 //! A follower plays the lesson itself instead of receiving the teacher's lab, so that its saved lab
 //! has the student's own answers and goal attempts.
 
+use hashslot_lesson::{LessonState, Pause, RunnerRequest};
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::RunnerRequest;
-use crate::{LessonState, Pause, RequestKind};
+use crate::RequestKind;
 
 /// A place in a lesson. It is a part of the stored journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,13 +5,6 @@
 
 mod methods;
 
-use std::ops::Deref;
-use std::sync::LazyLock;
-
-use hashslot_node::Version;
-
-use crate::lesson::FrontMatter;
-use crate::view::english;
 use crate::{Lab, Request, Response};
 
 #[deprecated(note = "never returned")]
@@ -24,33 +17,3 @@ impl Lab {
         Ok(self.handle(request))
     }
 }
-
-/// The renamed field of [`FrontMatter`].
-pub struct FrontMatterAliases {
-    #[deprecated(note = "use `version`")]
-    pub redis: Version,
-}
-
-#[doc(hidden)]
-impl Deref for FrontMatter {
-    type Target = FrontMatterAliases;
-
-    fn deref(&self) -> &FrontMatterAliases {
-        match self.version {
-            Version::Redis7 => &FrontMatterAliases { redis: Version::Redis7 },
-            Version::Redis8 => &FrontMatterAliases { redis: Version::Redis8 },
-            Version::Redis8_8 => &FrontMatterAliases { redis: Version::Redis8_8 },
-            Version::Valkey8 => &FrontMatterAliases { redis: Version::Valkey8 },
-            Version::Valkey9 => &FrontMatterAliases { redis: Version::Valkey9 },
-        }
-    }
-}
-
-#[deprecated(note = "use `view::english::tables`")]
-pub static TEMPLATES: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
-    let mut all: Vec<_> = english::tables().flatten().copied().collect();
-    all.sort_unstable();
-    all
-});
-
-pub use crate::view::typing::with_prefix as beginning;

@@ -1,43 +1,7 @@
-//! Levels: lessons whose tasks the learner does on the lesson's main run.
-//!
-//! An *action* is one gesture or one typed step. After it, time passes until the cluster is at rest
-//! (`rest`), and the task's conditions are evaluated (`conditions`). So a level has no clock of its
-//! own, and plays the same on the page, in the terminal and in tests. `requests` and `state` serve
-//! the page; `solved` serves real nodes.
+//! Levels on the page: the learner's requests, and the state of the open task.
 
-mod conditions;
 mod requests;
-mod rest;
-mod solved;
 mod state;
 
-use hashslot_base::Time;
-use hashslot_sim::step::{Port, Step};
-
-pub(crate) use conditions::Evidence;
 pub use requests::LevelRequest;
-pub(crate) use rest::{REST_MIN, time_to_rest};
 pub use state::{LevelState, Ran};
-
-/// An action of the learner, with its result.
-#[derive(Clone, Debug)]
-pub(crate) struct Action {
-    /// The index of the task's block.
-    pub block: usize,
-    /// The steps, each with its output.
-    pub steps: Vec<(Step, Vec<String>)>,
-    /// The nodes that were replicas before it.
-    pub replicas: Vec<Port>,
-    /// The times at which the steps began and ended.
-    pub span: (Time, Time),
-    /// The time at which the cluster was at rest.
-    pub rested: Time,
-    /// The length of the trace at that time.
-    pub until: usize,
-    /// The number of keys that are on another node than before, if slots were moved.
-    pub moved_keys: Option<u64>,
-    /// Whether each of the task's conditions held afterwards.
-    pub met: Vec<bool>,
-    /// The index of the task's note that applied afterwards.
-    pub note: Option<usize>,
-}

@@ -1,13 +1,13 @@
 //! The lab's requests in a level, and the playback of an action.
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::{Observation, RunnerRequest};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{Line, MachineStep, Step};
+use hashslot_view::Milestone;
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::{Observation, RunnerRequest};
 use crate::response::{LabResult, ResponseKind};
-use crate::view::Milestone;
 use crate::viewpoint::Viewpoint;
 use crate::{RequestKind, Workspace};
 

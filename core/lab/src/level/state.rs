@@ -1,13 +1,13 @@
 //! The part of the view state about a level.
 
 use hashslot_base::{Slot, quote_arg, slot_of_key};
-use hashslot_sim::step::{ClientName, Step};
+use hashslot_lesson::format::{Gesture, Task, reply_in};
+use hashslot_lesson::level::Action;
+use hashslot_sim::step::Step;
+use hashslot_view::scene::{KeyFocus, MessageKind, Party};
+use hashslot_view::{hashing, shortened};
 use serde::{Deserialize, Serialize};
 
-use super::Action;
-use crate::lesson::{Gesture, Task, reply_in};
-use crate::view::scene::{KeyFocus, MessageKind, Party};
-use crate::view::{hashing, shortened};
 use crate::{ViewState, Workspace};
 
 /// The most keys whose slots the state lists.
@@ -46,29 +46,15 @@ pub struct Ran {
     pub reply: Option<String>,
 }
 
-impl Action {
-    /// Whether the action has sent a Redis command of the learner.
-    pub fn has_commands(&self) -> bool {
-        self.steps.iter().any(|(step, _)| step.sent_command().is_some())
-    }
-
-    /// Whether the action has used the prompt `>`. The stage then shows only the request that was
-    /// served, so that a level can use keys before it has explained redirects.
-    pub fn follows_redirects(&self) -> bool {
-        let is_cli = |step: &Step| matches!(step, Step::Command { client: ClientName::Cli, .. });
-        self.steps.iter().any(|(step, _)| is_cli(step))
-    }
-
-    fn ran(&self, is_over: bool) -> Vec<Ran> {
-        let ran = |(step, printed): &(Step, Vec<String>)| {
-            let reply = (is_over && step.sent_command().is_some()).then(|| reply_in(printed));
-            let reply = reply.filter(|lines| lines.len() <= REPLY_LINES_MAX);
-            let words = reply.map(|lines| lines.join(" "));
-            let reply = words.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
-            Ran { step: step.to_string(), reply: reply.map(|text| shortened(&text, REPLY_MAX)) }
-        };
-        self.steps.iter().map(ran).collect()
-    }
+fn ran(action: &Action, is_over: bool) -> Vec<Ran> {
+    let ran = |(step, printed): &(Step, Vec<String>)| {
+        let reply = (is_over && step.sent_command().is_some()).then(|| reply_in(printed));
+        let reply = reply.filter(|lines| lines.len() <= REPLY_LINES_MAX);
+        let words = reply.map(|lines| lines.join(" "));
+        let reply = words.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
+        Ran { step: step.to_string(), reply: reply.map(|text| shortened(&text, REPLY_MAX)) }
+    };
+    action.steps.iter().map(ran).collect()
 }
 
 impl Workspace {
@@ -122,7 +108,7 @@ impl Workspace {
             met,
             note: last.and_then(|action| action.note).filter(|_| playing.is_none()),
             actions: actions.len(),
-            ran: actions.last().map_or(Vec::new(), |last| last.ran(playing.is_none())),
+            ran: actions.last().map_or(Vec::new(), |last| ran(last, playing.is_none())),
             moved_keys: actions.last().and_then(|action| action.moved_keys),
             key_slots: keys.take(KEYS_MAX).map(|key| slot_of_key(key)).collect(),
         });

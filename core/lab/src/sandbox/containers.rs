@@ -8,8 +8,9 @@ use std::net::Ipv4Addr;
 use hashslot_sim::World;
 use hashslot_sim::redis_cli::{Address, Mode, Options, Subcommand};
 use hashslot_sim::step::{Line, Port, Step};
+use hashslot_view::strangers;
 
-use super::{NODES_MAX, strangers};
+use super::NODES_MAX;
 use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
 use crate::{RequestKind, Workspace};

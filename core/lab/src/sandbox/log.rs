@@ -3,10 +3,10 @@
 use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::lines_of;
 use hashslot_sim::{EventKind, Trace, World};
+use hashslot_view::shortened;
 use serde::{Deserialize, Serialize};
 
 use super::real_command::{real_command, starts_cluster_node, with_newer_servers};
-use crate::view::shortened;
 
 /// How many steps a view has, and how many of the last lines of each one's output.
 const STEPS_MAX: usize = 100;

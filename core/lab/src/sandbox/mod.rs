@@ -10,6 +10,7 @@ mod real_command;
 mod state;
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::{Observation, Player};
 use hashslot_node::{Switch, Version};
 use hashslot_sim::bootstrap::sentinels::COUNT_MAX;
 use hashslot_sim::session::printed;
@@ -17,21 +18,18 @@ use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, Setup};
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::Observation;
 use crate::response::{LabResult, ResponseKind};
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
-use crate::{Lab, Player, Workspace};
+use crate::{Lab, Workspace};
+pub use hashslot_lesson::STEP_GAP;
 pub(crate) use log::Log;
 pub use log::LogEntry;
-pub(crate) use state::strangers;
 pub use state::{RedisCliState, SandboxState};
 
 /// The storage key of the sandbox, in place of a lesson's id.
 pub const SANDBOX_KEY: &str = "sandbox";
-/// The time that passes before each step, so that seeking can reach the state before it.
-pub const STEP_GAP: SimDuration = SimDuration::from_millis(1);
 
 /// The most nodes that a sandbox starts with; more do not run in real time in a browser.
 const NODES_MAX: u32 = 100;

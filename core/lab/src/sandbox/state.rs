@@ -1,12 +1,12 @@
 //! The parts of the view state about the sandbox and about redis-cli.
 
 use hashslot_node::Node;
+use hashslot_sim::Session;
 use hashslot_sim::redis_cli::{Progress, Status};
-use hashslot_sim::{Session, World};
+use hashslot_view::{ProcessStatus, is_stranger};
 use serde::{Deserialize, Serialize};
 
 use super::{LogEntry, Sandbox};
-use crate::view::ProcessStatus;
 use crate::{ViewState, Workspace};
 
 /// The state of a sandbox at the displayed time.
@@ -43,16 +43,6 @@ impl RedisCliState {
             work: working.map(|process| process.progress()),
         }
     }
-}
-
-/// Returns the ports of the nodes in cluster mode that know no other node and have no slots.
-pub fn strangers(world: &World) -> Vec<u16> {
-    let found = world.servers().filter(|(.., server)| is_stranger(&server.node));
-    found.map(|(_, port, _)| port.number()).collect()
-}
-
-fn is_stranger(node: &Node) -> bool {
-    !node.is_standalone() && node.own_slots().is_empty() && node.peer_views().nth(1).is_none()
 }
 
 impl Workspace {

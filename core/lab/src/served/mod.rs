@@ -11,11 +11,11 @@
 //! other request goes to [`Lab::handle`].
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::Player;
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{ClientName, Line};
 use serde::{Deserialize, Serialize};
 
-use crate::player::Player;
 use crate::response::{LabResult, ResponseKind};
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;

@@ -5,11 +5,11 @@ use hashslot_base::ConnId;
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{ExternalInput, Level, Setup};
+use hashslot_view::{Direction, Filter};
 
 use super::*;
 use crate::Request;
 use crate::response::ViewState;
-use crate::view::{Direction, Filter};
 
 /// A test front end: a served cluster and a lab that watches it.
 struct FrontEnd {

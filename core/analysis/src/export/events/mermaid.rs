@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use hashslot_base::ActorId;
-use hashslot_lab::view::named;
 use hashslot_sim::event::{Event, EventKind, Lifecycle};
+use hashslot_view::named;
 
 use super::Events;
 use crate::export::escape::escape_controls;

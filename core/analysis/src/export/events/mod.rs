@@ -7,10 +7,10 @@ mod transcript;
 use std::ops::RangeInclusive;
 
 use hashslot_base::{SimDuration, Time};
-use hashslot_lab::view::{Names, is_notable, sentence_of};
 use hashslot_node::Kind;
 use hashslot_sim::Session;
 use hashslot_sim::event::{Event, EventKind, PacketSummary};
+use hashslot_view::{Names, is_notable, sentence_of};
 use serde::Serialize;
 
 use super::escape::escape_controls;

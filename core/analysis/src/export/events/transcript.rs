@@ -2,9 +2,9 @@
 //! comments.
 
 use hashslot_base::quote_arg;
-use hashslot_lab::lines_of;
 use hashslot_sim::EventKind;
 use hashslot_sim::client::ClientNote;
+use hashslot_sim::session::lines_of;
 use hashslot_sim::step::Step;
 
 use super::Events;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_lab::view::format_bytes;
+use hashslot_message::format_bytes;
 
 use super::history::{Event, Events, History};
 use super::messages::Kind::*;

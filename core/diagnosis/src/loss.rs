@@ -1,0 +1,124 @@
+//! Data loss: the keys that some node has in one world and that no master has in a later one.
+//!
+//! Keys with an expiry are not counted, since they may end by themselves.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use hashslot_base::slot_of_key;
+use hashslot_message::Sentence;
+use hashslot_message::compat::counted;
+use hashslot_node::FailureScope;
+use hashslot_sim::checker::ledger::{key_number, read_value};
+use hashslot_sim::step::Port;
+use hashslot_store::{Keyspace, Value};
+
+use crate::members::{Cluster, Member};
+use crate::outage;
+use crate::problem::listed;
+
+/// The keys that a repair deletes or sets back.
+#[derive(Clone, Debug, Default)]
+pub struct Loss {
+    pub keys: usize,
+    /// The nodes that have them before the repair.
+    pub holders: Vec<Port>,
+}
+
+/// Whether a key counts as lost if it still exists with another value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Compare {
+    /// Only its existence counts, because the copy may be older than the master's.
+    Names,
+    Values,
+}
+
+impl Loss {
+    /// Describes the loss with the template `key`; `None` if nothing is lost.
+    pub fn sentence(&self, key: &str) -> Option<Sentence> {
+        let sentence = Sentence::new(key).with("keys", counted(self.keys as u64, "key"));
+        (self.keys > 0).then(|| sentence.with("node", listed(self.holders.iter().copied())))
+    }
+}
+
+/// Compares the data that could still be saved in `before` with that of the masters in `after`.
+pub fn of_repair(before: &Cluster, after: &Cluster) -> Loss {
+    let (mut keys, mut holders) = (BTreeSet::new(), Vec::new());
+    let is_member = |it: Member| before.contains(it.port) || after.contains(it.port);
+    // A replica keeps copying the address of a master that has come back as a stranger.
+    let is_replica =
+        |it: Member| it.node().master().and_then(|id| before.holder(id)).is_some_and(is_member);
+    for member in before.everyone().filter(|&it| is_member(it) || is_replica(it)) {
+        let Some(compare) = comparison(before, member, after) else { continue };
+        let lost = lost_keys(&data_of(before, member), after, compare);
+        holders.extend((!lost.is_empty()).then_some(member.port));
+        keys.extend(lost);
+    }
+    Loss { keys: keys.len(), holders }
+}
+
+/// The keys of `data` that no running master of `after` serves.
+pub fn lost_keys(data: &Keyspace, after: &Cluster, compare: Compare) -> Vec<Bytes> {
+    let masters: Vec<Member> = after.running().filter(|it| it.node().is_master()).collect();
+    let has_workload = after.world.workload().is_some();
+    let is_kept = |key: &Bytes, value: &Value| {
+        let slot = slot_of_key(key);
+        let serves = |it: &&Member| {
+            let node = it.node();
+            node.is_standalone()
+                || node.own_slots().contains(slot)
+                || node.open_slots().any(|(open, _)| open == slot)
+        };
+        let mut copies =
+            masters.iter().filter(serves).filter_map(|it| it.node().keyspace().get_stored(key));
+        copies.any(|copy| {
+            compare == Compare::Names
+                || copy == value
+                || has_workload && is_overwritten(key, value, copy)
+        })
+    };
+    let lost = data.iter().filter(|(key, value, expiry)| expiry.is_none() && !is_kept(key, value));
+    lost.map(|(key, ..)| key.clone()).collect()
+}
+
+/// Whether `copy` is a later write of the workload than `value`.
+fn is_overwritten(key: &[u8], value: &Value, copy: &Value) -> bool {
+    let number = |value: &Value| read_value(value.text()?);
+    key_number(key).is_some() && number(copy) >= number(value)
+}
+
+/// How to compare a node's keys; `None` if a newer copy supersedes them, or if they stay on the
+/// disk of a node that is not needed.
+fn comparison(before: &Cluster, member: Member, after: &Cluster) -> Option<Compare> {
+    let node = member.node();
+    let is_kept_on_disk = !after.member(member.port)?.is_alive();
+    let Some(id) = node.master() else {
+        let is_owner = |it: Member| {
+            node.is_standalone() || outage::owners(it).any(|view| view.id == node.id())
+        };
+        let is_current = member.is_alive() || before.running().all(is_owner);
+        return if is_current {
+            Some(Compare::Values)
+        } else {
+            (!is_kept_on_disk).then_some(Compare::Names)
+        };
+    };
+    let is_superseded = before.current(id).is_some_and(|master| match master.is_alive() {
+        true => {
+            let is_serving = node.is_standalone() || !master.node().own_slots().is_empty();
+            is_serving && master.node().replication().id() == node.replication().id()
+        }
+        false => !data_of(before, master).is_empty(),
+    });
+    (!is_superseded && !is_kept_on_disk).then_some(Compare::Names)
+}
+
+/// A node's keys: in memory, or on disk if its process has ended.
+fn data_of(cluster: &Cluster, member: Member) -> Keyspace {
+    if member.is_alive() {
+        return member.node().keyspace().clone();
+    }
+    let has_crashed = cluster.world.network().paths().is_down(member.actor);
+    let scope = if has_crashed { FailureScope::Machine } else { FailureScope::Process };
+    member.node().on_disk(scope).keyspace
+}

@@ -1,0 +1,269 @@
+//! Playing one loss on a copy of the world, and explaining its result.
+//!
+//! The trial decides whether the cluster serves again. Whether data is lost follows from the copies
+//! that are left, so a cluster without keys gets the same verdict as a full one.
+
+use std::cmp::Reverse;
+
+use hashslot_base::{NodeId, SimDuration, SlotSet};
+use hashslot_message::{Sentence, format_ms};
+use hashslot_node::{Health, Node};
+use hashslot_sim::actor::Process;
+use hashslot_sim::step::{Port, Step};
+use hashslot_sim::{Level, Trace, World};
+
+use super::layout::{Layout, Shard};
+use super::{Loss, NODES_MAX, Outcome, Scope};
+use crate::{failure_timeout, listed};
+
+const POLL_INTERVAL: SimDuration = SimDuration::from_millis(250);
+/// The longest failure timeout for which losses are played.
+const TIMEOUT_MAX: SimDuration = SimDuration::from_secs(120);
+
+/// A working cluster before any loss.
+pub struct Baseline {
+    pub world: World,
+    pub layout: Layout,
+    /// The slots that are served; empty outside cluster mode.
+    slots: SlotSet,
+    sentinels: Vec<Port>,
+    timeout: SimDuration,
+}
+
+impl Baseline {
+    pub fn of(world: &World) -> Result<Baseline, Sentence> {
+        let timeout = failure_timeout(world);
+        if world.servers().count() > NODES_MAX || timeout > TIMEOUT_MAX {
+            return Err(Sentence::new("survival-too-large").with("nodes", NODES_MAX));
+        }
+        let mut world = world.clone();
+        if world.workload().is_some() {
+            world.apply(&Step::WorkloadOff, &mut Trace::new(Level::Off));
+        }
+        let claims = world.servers().map(|(.., server)| server.node.own_slots());
+        let slots = claims.fold(SlotSet::EMPTY, |all, own| all.with(own));
+        let sentinels = running(&world).filter(|it| it.1.is_sentinel()).map(|it| it.0).collect();
+        let layout = Layout { shards: shards(&world) };
+        let baseline = Baseline { world, layout, slots, sentinels, timeout };
+        let is_writable = running(&baseline.world).all(|it| it.1.replica_shortage().is_none());
+        match is_writable
+            && !baseline.layout.shards.is_empty()
+            && baseline.is_served_in(&baseline.world)
+        {
+            true => Ok(baseline),
+            false => Err(Sentence::new("survival-not-working")),
+        }
+    }
+
+    /// The zones, the machines and the running nodes.
+    pub fn losses(&self) -> Vec<Loss> {
+        let alive: Vec<Port> = (self.world.servers())
+            .filter(|(.., server)| !matches!(server.process, Process::Ended))
+            .map(|(_, port, _)| port)
+            .collect();
+        let domains = self.world.placement().domains().into_iter().map(|(domain, mut nodes)| {
+            nodes.retain(|node| alive.contains(node));
+            Loss::of_domain(domain, nodes)
+        });
+        let node = |&it: &Port| Loss { scope: Scope::Node, name: it.to_string(), nodes: vec![it] };
+        let mut losses: Vec<Loss> = domains.chain(alive.iter().map(node)).collect();
+        losses.retain(|loss| !loss.nodes.is_empty());
+        losses.sort_by_key(|loss| Reverse(loss.scope));
+        losses
+    }
+
+    /// The step that causes a loss. `$ crash` of a node would take its whole machine.
+    pub fn step_of(&self, loss: &Loss) -> String {
+        let is_alone = |node: &Port| self.world.placement().neighbours(*node).is_empty();
+        match loss.scope {
+            Scope::Node if loss.nodes.iter().all(is_alone) => format!("$ crash {}", loss.name),
+            Scope::Node => format!("$ kill {}", loss.name),
+            Scope::Machine | Scope::Zone => format!("$ crash {} {}", loss.scope.name(), loss.name),
+        }
+    }
+
+    pub fn masters_in(&self, loss: &Loss) -> usize {
+        self.layout.shards.iter().filter(|shard| loss.nodes.contains(&shard.master)).count()
+    }
+
+    pub fn is_cluster(&self) -> bool {
+        !self.slots.is_empty()
+    }
+
+    pub fn has_sentinels(&self) -> bool {
+        !self.sentinels.is_empty()
+    }
+
+    /// Plays a loss. Returns its outcome, the reason, and the simulated time that shows it.
+    pub fn play(&self, loss: &Loss) -> (Outcome, Sentence, SimDuration) {
+        let lost: Vec<&Shard> =
+            self.layout.shards.iter().filter(|it| loss.nodes.contains(&it.master)).collect();
+        // The time after which every node has noticed the loss.
+        let noticed = self.timeout * 2 + SimDuration::from_secs(1);
+        if let Some(shard) = lost.iter().find(|shard| shard.is_within(&loss.nodes)) {
+            return (Outcome::LosesData, no_copy(shard), noticed);
+        }
+        let no_majority = self.missing_majority(loss, lost.len());
+        let limit = if no_majority.is_some() { noticed } else { self.two_elections() };
+        let (later, outage) = self.run_without(loss, limit);
+        let is_short = |(_, node): &(Port, &Node)| node.replica_shortage().is_some();
+        let short = listed(running(&later).filter(is_short).map(|it| it.0));
+        let (outcome, reason) = match outage {
+            None => {
+                let masters = listed(lost.iter().map(|shard| shard.master));
+                let unexplained = || Sentence::new("survival-no-failover").with("node", masters);
+                (Outcome::Stops, no_majority.unwrap_or_else(unexplained))
+            }
+            Some(_) if !short.is_empty() => {
+                (Outcome::Stops, Sentence::new("survival-too-few-replicas").with("node", short))
+            }
+            Some(_) if lost.is_empty() => (Outcome::Survives, Sentence::new("survival-idle")),
+            Some(outage) => self.after_failovers(&lost, &later, outage),
+        };
+        let took = later.now().since(self.world.now());
+        (outcome, reason, SimDuration::from_secs(took.millis().div_ceil(1_000) + 1))
+    }
+
+    /// Runs a copy of the world after a loss. Returns it, and the length of the outage; `None` if
+    /// that has not ended within `limit`.
+    fn run_without(&self, loss: &Loss, limit: SimDuration) -> (World, Option<SimDuration>) {
+        let (mut later, mut trace) = (self.world.clone(), Trace::new(Level::Off));
+        let step = Step::parse(&self.step_of(loss)).expect("a loss is written as a step");
+        later.apply(&step, &mut trace);
+        let elapsed = |later: &World| later.now().since(self.world.now());
+        while !self.is_served_in(&later) {
+            if elapsed(&later) >= limit {
+                return (later, None);
+            }
+            later.run_for(POLL_INTERVAL, &mut trace);
+        }
+        let outage = elapsed(&later);
+        later.run_for(self.replica_timeout().saturating_sub(outage), &mut trace);
+        (later, Some(outage))
+    }
+
+    /// The time after which `min-replicas-to-write` no longer counts a lost replica.
+    fn replica_timeout(&self) -> SimDuration {
+        let configs = running(&self.world).map(|(_, node)| node.config());
+        let lag = configs
+            .filter(|it| it.min_replicas_to_write > 0)
+            .map(|it| it.min_replicas_max_lag_s)
+            .max();
+        SimDuration::from_secs(lag.map_or(1, |lag| lag.min(TIMEOUT_MAX.millis() / 1_000) + 3))
+    }
+
+    /// Judges the failovers of a trial: a promoted replica may have missed writes.
+    fn after_failovers(
+        &self,
+        lost: &[&Shard],
+        later: &World,
+        took: SimDuration,
+    ) -> (Outcome, Sentence) {
+        let is_promoted = |port: &&Port| later.node(**port).is_some_and(Node::is_master);
+        let promoted = lost.iter().flat_map(|shard| {
+            shard.replicas.iter().filter(is_promoted).map(|&replica| (replica, shard.master))
+        });
+        let promoted: Vec<(Port, Port)> = promoted.collect();
+        match promoted.iter().find(|&&(replica, master)| self.is_behind(replica, master)) {
+            Some((replica, master)) => {
+                let reason = Sentence::new("survival-behind").with("node", replica);
+                (Outcome::LosesData, reason.with("peer", master))
+            }
+            None => {
+                let reason = Sentence::new("survival-failover")
+                    .with("node", listed(promoted.iter().map(|it| it.0)));
+                (Outcome::Survives, reason.with("span", format_ms(took.millis())))
+            }
+        }
+    }
+
+    /// Whether a replica lacks writes of its master that are not on their way.
+    fn is_behind(&self, replica: Port, master: Port) -> bool {
+        let world = &self.world;
+        let Some((own, source)) = world.node(replica).zip(world.node(master)) else { return false };
+        let is_cut = (world.find(master).zip(world.find(replica)))
+            .is_some_and(|(from, to)| world.network().paths().is_cut(from, to));
+        (is_cut || !own.replication().is_connected())
+            && source.writes_after(own.replication().offset()) != Some(0)
+    }
+
+    /// Explains why nobody can authorize a failover after a loss that takes `masters` masters.
+    fn missing_majority(&self, loss: &Loss, masters: usize) -> Option<Sentence> {
+        let say =
+            |key, lost: usize, all: usize| Sentence::new(key).with("lost", lost).with("all", all);
+        if self.is_cluster() {
+            let all = self.layout.shards.len();
+            return (masters * 2 >= all).then(|| say("survival-no-majority", masters, all));
+        }
+        let Some(first) = self.sentinels.first().and_then(|&port| self.world.node(port)) else {
+            return Some(Sentence::new("survival-no-sentinel"));
+        };
+        let group = first.monitored_masters().into_iter().next()?;
+        let known = group.sentinels.len() + 1;
+        let left = self.sentinels.iter().filter(|it| !loss.nodes.contains(it)).count();
+        let is_enough = left as u64 >= group.quorum && left * 2 > known;
+        (!is_enough).then(|| say("survival-no-quorum", known.saturating_sub(left), known))
+    }
+
+    /// The time within which a replica holds its second election, or a Sentinel's second attempt
+    /// ends.
+    fn two_elections(&self) -> SimDuration {
+        let groups = running(&self.world).flat_map(|(_, node)| node.monitored_masters());
+        let retry_ms = groups.map(|it| it.failover_timeout_ms.min(TIMEOUT_MAX.millis() * 2)).max();
+        self.timeout * 7 + SimDuration::from_millis(2 * retry_ms.unwrap_or(0) + 10_000)
+    }
+
+    /// Whether everything that had a serving master before the loss has one.
+    fn is_served_in(&self, world: &World) -> bool {
+        if self.is_cluster() {
+            let serving = running(world).filter(|(_, node)| node.health() == Health::Ok);
+            return serving
+                .fold(self.slots.clone(), |left, it| left.without(it.1.own_slots()))
+                .is_empty();
+        }
+        if !self.has_sentinels() {
+            let is_running = |port| running(world).any(|it| it.0 == port);
+            return self.layout.shards.iter().all(|shard| is_running(shard.master));
+        }
+        let is_master = |id| running(world).any(|(_, it)| it.known_as() == id && it.is_master());
+        let is_intact =
+            self.layout.shards.iter().all(|it| running(world).any(|(port, _)| port == it.master));
+        let mut named = running(world).flat_map(|(_, node)| node.monitored_masters()).peekable();
+        (named.peek().is_some() || is_intact) && named.all(|it| is_master(NodeId::at(it.addr)))
+    }
+}
+
+fn running(world: &World) -> impl Iterator<Item = (Port, &Node)> {
+    world.servers().filter(|(.., it)| it.is_running()).map(|(_, port, it)| (port, &it.node))
+}
+
+/// The running masters that serve data, each with the running replicas that have a copy of it.
+fn shards(world: &World) -> Vec<Shard> {
+    let monitored: Vec<NodeId> = running(world)
+        .flat_map(|it| it.1.monitored_masters())
+        .map(|it| NodeId::at(it.addr))
+        .collect();
+    let serves = |(_, node): &(Port, &Node)| match node.is_standalone() {
+        true => node.is_master() && (monitored.is_empty() || monitored.contains(&node.known_as())),
+        false => node.is_master() && !node.own_slots().is_empty(),
+    };
+    let shard = |(master, source): (Port, &Node)| {
+        let is_of_source = |slot| source.is_standalone() || source.own_slots().contains(slot);
+        let has_copy = |(_, node): &(Port, &Node)| {
+            node.master() == Some(source.known_as())
+                && (node.replication().id() == source.replication().id()
+                    || node.keyspace().used_slots().any(is_of_source))
+        };
+        Shard { master, replicas: running(world).filter(has_copy).map(|it| it.0).collect() }
+    };
+    running(world).filter(serves).map(shard).collect()
+}
+
+fn no_copy(shard: &Shard) -> Sentence {
+    match shard.replicas.is_empty() {
+        true => Sentence::new("survival-no-replica").with("node", shard.master),
+        false => Sentence::new("survival-no-copy")
+            .with("node", shard.master)
+            .with("peer", listed(shard.replicas.iter().copied())),
+    }
+}

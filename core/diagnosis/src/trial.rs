@@ -1,0 +1,155 @@
+//! Trials: running a copy of the world to see whether a problem ends.
+//!
+//! The simulation is deterministic, so a trial predicts exactly what the same steps do on a branch.
+//! All trials of one diagnosis share a budget of events, which bounds its time in a large cluster.
+
+use hashslot_base::{NodeId, SimDuration};
+use hashslot_node::{Fact, Opinion};
+use hashslot_sim::actor::Process;
+use hashslot_sim::step::{Port, Step};
+use hashslot_sim::{Level, Trace, World};
+use hashslot_view::lookback::fact_of;
+
+use crate::problem::Detected;
+
+/// The events that all trials of a diagnosis may simulate. The forecast gets half.
+const EVENTS_MAX: u64 = 1_500_000;
+const POLL_INTERVAL: SimDuration = SimDuration::from_millis(250);
+/// The shortest wait: longer than the ban after CLUSTER FORGET and the default `repl-timeout`.
+const WAIT_MIN: SimDuration = SimDuration::from_secs(70);
+const WAIT_MAX: SimDuration = SimDuration::from_secs(15 * 60);
+
+/// The events that are left for trials.
+pub struct Budget(u64);
+
+/// The course of a problem without intervention.
+pub enum Forecast {
+    Heals(SimDuration),
+    Persists(Box<Later>),
+    Unknown,
+}
+
+/// A copy of the world that has run on, with the facts that it recorded meanwhile.
+#[derive(Clone)]
+pub struct Later {
+    pub world: World,
+    trace: Trace,
+}
+
+/// The result of waiting for a condition.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The condition began to hold after this time, and went on holding.
+    Holds(SimDuration),
+    Fails,
+    /// The budget or the longest wait ended the trial.
+    Unknown,
+}
+
+/// Runs a copy of the world without intervention.
+pub fn forecast(world: &World, detected: &Detected, budget: &mut Budget) -> Forecast {
+    let mut later = Later::of(world);
+    let mut share = Budget(budget.0 / 2);
+    budget.0 -= share.0;
+    let outcome = later.wait_for(|world| detected.is_solved_in(world), &mut share);
+    budget.0 += share.0;
+    match outcome {
+        Outcome::Holds(after) => Forecast::Heals(after),
+        Outcome::Fails => Forecast::Persists(Box::new(later)),
+        Outcome::Unknown => Forecast::Unknown,
+    }
+}
+
+impl Budget {
+    pub fn new() -> Budget {
+        Budget(EVENTS_MAX)
+    }
+
+    pub fn halved(self) -> Budget {
+        Budget(self.0 / 2)
+    }
+
+    pub fn is_spent(&self) -> bool {
+        self.0 == 0
+    }
+}
+
+impl Later {
+    pub fn of(world: &World) -> Later {
+        Later { world: world.clone(), trace: Trace::new(Level::Facts) }
+    }
+
+    /// Applies one line of a remedy.
+    pub fn apply(&mut self, line: &str, budget: &mut Budget) {
+        match Step::parse(line).expect("remedies are written in the grammar of steps") {
+            Step::Run(span) => {
+                let until = self.world.now() + span;
+                while self.world.now() < until && !budget.is_spent() {
+                    self.run(POLL_INTERVAL.min(until.since(self.world.now())), budget);
+                }
+            }
+            step => drop(self.world.apply(&step, &mut self.trace)),
+        }
+    }
+
+    /// Runs until `holds` has been true for long enough to rule out the next failed election.
+    pub fn wait_for(&mut self, holds: impl Fn(&World) -> bool, budget: &mut Budget) -> Outcome {
+        let (start, wait) = (self.world.now(), longest_wait(&self.world));
+        let stable = failure_timeout(&self.world) * 4 + SimDuration::from_secs(1);
+        let mut since = None;
+        loop {
+            let elapsed = self.world.now().since(start);
+            since = holds(&self.world).then(|| since.unwrap_or(elapsed));
+            match since {
+                Some(since) if elapsed >= since + stable => return Outcome::Holds(since),
+                None if elapsed >= wait => return Outcome::Fails,
+                _ if budget.is_spent() || elapsed >= WAIT_MAX => return Outcome::Unknown,
+                // Later changes are rare, and their exact time matters less.
+                _ if elapsed >= stable => self.run(POLL_INTERVAL * 4, budget),
+                _ => self.run(POLL_INTERVAL, budget),
+            }
+        }
+    }
+
+    /// How the node at `port` judges the node `id`.
+    pub fn opinion(&self, port: Port, id: NodeId) -> Option<Opinion> {
+        Some(self.world.node(port)?.peer_view(id)?.opinion)
+    }
+
+    /// Reads the last fact for which `read` returns a value.
+    pub fn last_fact<T>(&self, read: impl Fn(&Fact) -> Option<T>) -> Option<T> {
+        self.trace.from(0).rev().find_map(|event| read(fact_of(event)?))
+    }
+
+    fn run(&mut self, span: SimDuration, budget: &mut Budget) {
+        let before = self.world.event_count();
+        self.world.run_for(span, &mut self.trace);
+        budget.0 = budget.0.saturating_sub(self.world.event_count() - before);
+    }
+}
+
+/// The longest time after which a node suspects a silent peer.
+pub fn failure_timeout(world: &World) -> SimDuration {
+    let of_node = |node: &hashslot_node::Node| match node.is_standalone() {
+        true => node.monitored_masters().iter().map(|it| it.down_after_ms).max().unwrap_or(0),
+        false => node.config().node_timeout_ms,
+    };
+    let longest = world.servers().map(|(_, _, server)| of_node(&server.node)).max();
+    SimDuration::from_millis(longest.unwrap_or(0).min(WAIT_MAX.millis()))
+}
+
+/// The time after which a problem counts as permanent. It covers two elections, a Sentinel's
+/// second attempt, a command that still blocks its node, and two full resyncs.
+pub fn longest_wait(world: &World) -> SimDuration {
+    let pending = world.servers().map(|(_, _, server)| {
+        let groups = server.node.monitored_masters();
+        let retry_ms = groups.iter().map(|it| it.failover_timeout_ms.min(WAIT_MAX.millis())).max();
+        let blocked = match &server.process {
+            Process::Busy(busy) => busy.until.since(world.now()).min(WAIT_MAX),
+            Process::Running | Process::Paused { .. } | Process::Ended => SimDuration::ZERO,
+        };
+        let resync = server.node.resync_span().min(WAIT_MAX);
+        blocked + (SimDuration::from_millis(retry_ms.unwrap_or(0)) + resync) * 2
+    });
+    WAIT_MIN.max(failure_timeout(world) * 10) + pending.max().unwrap_or(SimDuration::ZERO)
+}

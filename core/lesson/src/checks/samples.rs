@@ -1,0 +1,75 @@
+//! The sample texts that the editor writes for the author to replace.
+
+use std::ops::Range;
+
+/// The text of a new lesson.
+pub const NEW_LESSON: &str = "---
+format: 1
+redis: \"7.0\"
+title: My lesson
+about: Say in one sentence what your students learn.
+minutes: 5
+misconception: \"Write here what many people believe, and what is wrong.\"
+cluster: { masters: 3, replicas: 1, node-timeout: 5s, seed: 7 }
+---
+
+# My lesson
+
+This cluster has three masters. Each master has one replica.
+
+";
+
+/// The question of a new prediction or quiz.
+pub const QUESTION: &str = "Write your question here.";
+/// The options of a new quiz.
+pub const QUIZ_OPTIONS: &str = "\
+( ) A wrong answer | Say here why it is wrong.
+(x) The right answer | Say here why it is right.
+---
+Everybody sees this line after answering.";
+
+/// The prose above steps that come from the sandbox.
+pub const SANDBOX: &str = "Say here what these steps show.";
+
+/// The introduction of a new incident.
+pub const SYSTEM: &str = "Say here what an operator knows about this system.";
+/// The symptom of a new incident.
+pub const SYMPTOM: &str = "Write here what the users report.";
+/// The hint of a new incident.
+pub const HINT: &str = "Write here where to look first.";
+/// The debrief of a new incident.
+pub const DEBRIEF: &str = "Explain the cause here. Students see this at the end.";
+
+/// Each sample, after the text that tells it from the same words of an author.
+const ALL: [(&str, &str); 15] = [
+    ("title: ", "My lesson"),
+    ("# ", "My lesson"),
+    ("", "Say in one sentence what your students learn."),
+    ("", "Write here what many people believe, and what is wrong."),
+    ("", QUESTION),
+    ("( ) ", "A wrong answer"),
+    ("", "Say here why it is wrong."),
+    ("(x) ", "The right answer"),
+    ("", "Say here why it is right."),
+    ("", "Everybody sees this line after answering."),
+    ("", SANDBOX),
+    ("", SYSTEM),
+    ("", SYMPTOM),
+    ("", HINT),
+    ("", DEBRIEF),
+];
+
+/// Returns the bytes of the samples in `text`, in order.
+pub fn find(text: &str) -> Vec<Range<usize>> {
+    let places = |(lead, sample): (&'static str, &'static str)| {
+        let is_whole = move |range: &Range<usize>| {
+            let rest = text[range.end..].trim_start_matches(' ');
+            lead.is_empty() || rest.is_empty() || rest.starts_with(['\n', '|'])
+        };
+        let found = text.match_indices(sample).filter(move |(at, _)| text[..*at].ends_with(lead));
+        found.map(move |(at, _)| at..at + sample.len()).filter(is_whole)
+    };
+    let mut found: Vec<_> = ALL.into_iter().flat_map(places).collect();
+    found.sort_by_key(|range| range.start);
+    found
+}

@@ -1,0 +1,88 @@
+//! Warnings: what an author probably did not mean. They never fail a test, because the lesson can
+//! be played as it is.
+
+use hashslot_base::TextError;
+
+use super::near_miss;
+use crate::Player;
+use crate::checks::samples;
+use crate::format::answer::matching_options;
+use crate::format::diagnostic::Diagnostics;
+use crate::format::finding::quote_output;
+use crate::format::{Block, Choice, Diagnostic, Ids, Lesson, Predict};
+
+impl Lesson {
+    /// Returns the warnings that need no run: blocks that are almost live, assertions that cannot
+    /// be checked, and sample texts.
+    pub fn warnings(&self) -> Vec<Diagnostic> {
+        sorted([self.syntax_warnings(), self.sample_warnings()].concat())
+    }
+
+    #[doc(hidden)]
+    pub fn syntax_warnings(&self) -> Vec<Diagnostic> {
+        let mut diagnostics = Diagnostics::new(&self.file, &self.source);
+        if let Some(first) = self.blocks.first() {
+            near_miss::report(first.line() - 1, &mut diagnostics);
+        }
+        sorted([diagnostics.finish(), self.assertions().1].concat())
+    }
+
+    fn sample_warnings(&self) -> Vec<Diagnostic> {
+        let mut diagnostics = Diagnostics::new(&self.file, &self.source);
+        let line_ends: Vec<usize> = self.source.match_indices('\n').map(|(at, _)| at).collect();
+        for range in samples::find(&self.source) {
+            let above = line_ends.partition_point(|&end| end < range.start);
+            let start = above.checked_sub(1).map_or(0, |index| line_ends[index] + 1);
+            let column = self.source[start..range.start].chars().count() + 1;
+            let (message, help) = ("this is still a sample text", "replace it with your own words");
+            diagnostics.add(above + 1, TextError::new(column, range.len(), message, help));
+        }
+        diagnostics.finish()
+    }
+}
+
+impl Player {
+    /// Returns the [warnings of the lesson](Lesson::warnings), and one for each prediction so far
+    /// that the run has decided otherwise than its author expects.
+    pub fn warnings(&self) -> Vec<Diagnostic> {
+        sorted([self.lesson().warnings(), self.unintended_answers()].concat())
+    }
+
+    #[doc(hidden)]
+    pub fn unintended_answers(&self) -> Vec<Diagnostic> {
+        let lesson = self.lesson();
+        let mut diagnostics = Diagnostics::new(&lesson.file, &lesson.source);
+        for block in &lesson.blocks {
+            let Block::Predict(predict) = block else { continue };
+            let done = self.done().binary_search_by_key(&predict.step_line, |step| step.line);
+            if let Ok(index) = done {
+                check_intent(predict, &self.done()[index].printed, &mut diagnostics);
+            }
+        }
+        diagnostics.finish()
+    }
+}
+
+/// An author expects the option that has neither a counter-run nor a rule.
+fn check_intent(predict: &Predict, got: &[String], diagnostics: &mut Diagnostics) {
+    let [right] = matching_options(&predict.options, got, &Ids::default())[..] else { return };
+    let right = &predict.options[right];
+    if right.counters.is_empty() {
+        return;
+    }
+    let is_expected = |option: &&Choice| option.counters.is_empty() && option.never.is_none();
+    let advice = match predict.options.iter().find(is_expected) {
+        Some(expected) => format!(
+            "you seem to expect the option in line {}: change the steps before the question",
+            expected.line
+        ),
+        None => "if this option is right, remove its `counter:`".to_owned(),
+    };
+    let message = "the run makes this option right, but its `counter:` says that it is wrong";
+    diagnostics.add_line(right.line, message, format!("{}\n{advice}", quote_output(got)));
+}
+
+fn sorted(mut diagnostics: Vec<Diagnostic>) -> Vec<Diagnostic> {
+    diagnostics.sort_by_key(|diagnostic| (diagnostic.line, diagnostic.column));
+    diagnostics
+}

@@ -1,0 +1,46 @@
+//! Deprecated names of earlier releases. Nothing in hashslot uses them; `hashslot-core` exports
+//! them at their old paths.
+
+#![allow(deprecated, missing_docs)]
+
+use std::ops::Deref;
+
+use hashslot_base::Time;
+use hashslot_node::Version;
+
+use crate::format::FrontMatter;
+use crate::{Observation, Player};
+
+/// The renamed field of [`FrontMatter`].
+pub struct FrontMatterAliases {
+    #[deprecated(note = "use `version`")]
+    pub redis: Version,
+}
+
+#[doc(hidden)]
+impl Deref for FrontMatter {
+    type Target = FrontMatterAliases;
+
+    fn deref(&self) -> &FrontMatterAliases {
+        match self.version {
+            Version::Redis7 => &FrontMatterAliases { redis: Version::Redis7 },
+            Version::Redis8 => &FrontMatterAliases { redis: Version::Redis8 },
+            Version::Redis8_8 => &FrontMatterAliases { redis: Version::Redis8_8 },
+            Version::Valkey8 => &FrontMatterAliases { redis: Version::Valkey8 },
+            Version::Valkey9 => &FrontMatterAliases { redis: Version::Valkey9 },
+        }
+    }
+}
+
+#[doc(hidden)]
+impl Player {
+    #[deprecated(note = "renamed to `check_goal`")]
+    pub fn judge(&mut self, since: Time) {
+        self.check_goal(since);
+    }
+
+    #[deprecated(note = "renamed to `observe`")]
+    pub fn tell(&mut self, observation: Observation) -> Result<(), String> {
+        self.observe(observation)
+    }
+}

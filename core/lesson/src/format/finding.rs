@@ -1,0 +1,255 @@
+//! Findings: errors in a lesson that are detected by running it.
+
+use hashslot_base::TextError;
+use hashslot_sim::step::{Line, Port, Query, Step};
+use serde::{Deserialize, Serialize};
+
+use super::diagnostic::{Diagnostic, diagnostic};
+use super::expected::{ExpectedLine, Ids, Order, Pattern, matches, trimmed};
+use super::{AssertionFlaw, Exchange, IncidentFlaw, Lesson};
+
+/// A discrepancy between a lesson and its run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Finding {
+    /// A step of a `lab` block printed unexpected output.
+    Output(Mismatch),
+    /// No option of a prediction matches the output of the step on `line`.
+    NoOption { line: usize, got: Vec<String> },
+    /// Two options of a prediction match; `first` and `second` are their line numbers.
+    TwoOptions { first: usize, second: usize, got: Vec<String> },
+    /// The matching option has a `never:` rule.
+    Forbidden { option: usize, got: Vec<String> },
+    /// An option does not match the step's output after its counter-run. `line` is that of the last
+    /// `counter:`.
+    Counter { line: usize, got: Vec<String> },
+    /// A goal failed validation.
+    Goal { line: usize, flaw: Flaw },
+    /// The matching option names a different slot than the printed redirect.
+    OtherSlot { option: usize, got: Vec<String> },
+    /// A counter-run failed to make its option match, and its step on `line` printed `error`.
+    CounterError { line: usize, error: String },
+    /// An incident failed validation.
+    Incident { line: usize, flaw: IncidentFlaw },
+    /// The claim or step on `line` of an `assert:` comment does not hold.
+    Assertion { line: usize, flaw: AssertionFlaw },
+    /// The task on `line` failed validation.
+    Task { line: usize, flaw: TaskFlaw },
+}
+
+/// The reason why a task failed validation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum TaskFlaw {
+    /// Its conditions hold without any action.
+    Idle,
+    /// A condition is false after the solution has run.
+    Missed,
+}
+
+/// The reason why a goal failed validation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Flaw {
+    /// The goal is reached by just waiting.
+    Idle,
+    /// A step of the solution was rejected, with this hint.
+    Refused(String),
+    /// A condition is false after the solution has run.
+    Missed,
+    /// The solution reaches the goal before this step.
+    Needless,
+    /// The solution follows redirects, and each costs one more step.
+    Redirected,
+    /// These steps are a cheaper solution.
+    Cheaper(Vec<String>),
+    /// The search for a cheaper solution stopped after this many runs without being exhaustive.
+    Unproven(usize),
+}
+
+impl Flaw {
+    /// Returns the diagnostic's message and help text.
+    fn message_and_help(&self) -> (&'static str, String) {
+        match self {
+            Flaw::Idle => {
+                let help = "add a condition that is not true by itself";
+                ("this goal is reached by waiting", help.to_owned())
+            }
+            Flaw::Refused(hint) => ("this step of the solution was refused", hint.clone()),
+            Flaw::Missed => {
+                let help = "all conditions must be true at one moment; does it need `run`?";
+                ("the solution does not make this true", help.to_owned())
+            }
+            Flaw::Needless => {
+                let help = "remove this step, and all after it";
+                ("the goal is reached before this step", help.to_owned())
+            }
+            Flaw::Redirected => {
+                let help = "each redirect counts as one more step: ask the right node";
+                ("the solution follows redirects", help.to_owned())
+            }
+            Flaw::Cheaper(steps) => {
+                let help = format!("make it the solution:\n{}", steps.join("\n"));
+                ("a cheaper solution reaches this goal", help)
+            }
+            Flaw::Unproven(tries) => {
+                let help = format!(
+                    "{tries} runs found none, but there are more: allow fewer tools or fewer steps"
+                );
+                ("it is not certain that no cheaper solution reaches this goal", help)
+            }
+        }
+    }
+}
+
+/// A step whose output is not as expected.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mismatch {
+    /// The step's 1-based line number.
+    pub line: usize,
+    /// The step or query that was run.
+    pub action: Line,
+    /// Whether the order of the lines matters.
+    pub order: Order,
+    /// The expected output.
+    pub expected: Vec<ExpectedLine>,
+    /// The actual output, without trailing blank lines.
+    pub got: Vec<String>,
+}
+
+impl Mismatch {
+    /// Compares `got` with the expected output of `exchange`; `None` if they match.
+    pub fn find(exchange: &Exchange, got: &[String], ids: &mut Ids) -> Option<Mismatch> {
+        let is_match = matches(&exchange.expected, got, exchange.order, ids);
+        (!is_match).then(|| Mismatch {
+            line: exchange.line,
+            action: exchange.action.clone(),
+            order: exchange.order,
+            expected: exchange.expected.clone(),
+            got: trimmed(got).to_vec(),
+        })
+    }
+
+    /// Returns the line to report: the first expected line that differs, or else the step's line.
+    fn first_difference(&self) -> usize {
+        for (index, expected) in self.expected.iter().enumerate() {
+            if expected.pattern == Pattern::Lines {
+                return self.line;
+            }
+            let got = self.got.get(index).map_or(&[][..], std::slice::from_ref);
+            let expected_line = std::slice::from_ref(expected);
+            if !matches(expected_line, got, self.order, &mut Ids::default()) {
+                return expected.line;
+            }
+        }
+        self.line
+    }
+}
+
+impl Finding {
+    /// Whether only the wording of `$ why`, `$ events` or `$ facts` output differs. Any release may
+    /// reword it, so only a strict test fails.
+    pub fn is_wording(&self) -> bool {
+        let Finding::Output(Mismatch { action: Line::Ask(ask), got, .. }) = self else {
+            return false;
+        };
+        matches!(ask, Query::Why(_) | Query::Events { .. } | Query::Facts(_))
+            && !got.iter().any(|line| line.starts_with("(refused) "))
+    }
+
+    /// Converts the finding to a diagnostic. Splits the whole source on each call: for many
+    /// findings, use [`Finding::diagnostic_in`].
+    pub fn diagnostic(&self, lesson: &Lesson) -> Diagnostic {
+        self.diagnostic_in(&lesson.file, &lesson.source.lines().collect::<Vec<_>>())
+    }
+
+    /// Converts the finding to a diagnostic for `file`, whose source is `lines`.
+    pub fn diagnostic_in(&self, file: &str, lines: &[impl AsRef<str>]) -> Diagnostic {
+        let (line, message, help) = match self {
+            Finding::Output(mismatch) => (
+                mismatch.first_difference(),
+                format!("`{}` printed something else", mismatch.action),
+                quote_output(&mismatch.got),
+            ),
+            Finding::NoOption { line, got } => {
+                (*line, "no option matches what this step printed".to_owned(), quote_output(got))
+            }
+            Finding::TwoOptions { first, second, got } => (
+                *second,
+                format!("this option matches the run, and so does the one in line {first}"),
+                format!("exactly one may match\n{}", quote_output(got)),
+            ),
+            Finding::Forbidden { option, got } => (
+                *option,
+                "the run shows what this option's `never:` forbids".to_owned(),
+                quote_output(got),
+            ),
+            Finding::OtherSlot { option, got } => {
+                (*option, "this redirect names another slot".to_owned(), quote_output(got))
+            }
+            Finding::Counter { line, got } => (
+                *line,
+                "this counter-run does not make its option right".to_owned(),
+                format!("after it, the option above should be right\n{}", quote_output(got)),
+            ),
+            Finding::CounterError { line, error } => {
+                (*line, "this step of the counter-run failed".to_owned(), error.clone())
+            }
+            Finding::Incident { line, flaw } => {
+                let (message, help) = flaw.message_and_help();
+                (*line, message, help)
+            }
+            Finding::Assertion { line, flaw } => {
+                let (message, help) = flaw.message_and_help();
+                (*line, message, help)
+            }
+            Finding::Task { line, flaw: TaskFlaw::Idle } => {
+                let help = "add a condition that is not true by itself";
+                (*line, "this task is done by waiting".to_owned(), help.to_owned())
+            }
+            Finding::Task { line, flaw: TaskFlaw::Missed } => {
+                let help = "all conditions must be true after one step; `hashslot run` plays it";
+                (*line, "the solution does not finish this task".to_owned(), help.to_owned())
+            }
+            Finding::Goal { line, flaw } => {
+                let (message, help) = flaw.message_and_help();
+                (*line, message.to_owned(), help)
+            }
+        };
+        let text = lines.get(line - 1).map_or("", AsRef::as_ref);
+        let indent = text.chars().take_while(|c| c.is_whitespace()).count();
+        let length = text.trim().chars().count();
+        diagnostic(file, text, line, TextError::new(indent + 1, length, message, help))
+    }
+}
+
+/// Returns help text quoting the error that `step` printed, if any. Adds a hint if a port was
+/// passed in place of a node id.
+pub fn error_of(step: &Step, printed: &[String]) -> Option<String> {
+    let is_error = |line: &&String| line.starts_with("(error) ") || line.starts_with("(refused) ");
+    let error = printed.iter().find(is_error)?;
+    let mut help = format!("got: {error}");
+    if let Step::Command { args, .. } = step
+        && let Some(port) = error.rsplit(' ').next().and_then(Port::parse)
+        && error.contains("node")
+        && args.iter().any(|arg| *arg == port.to_string())
+    {
+        help.push_str(&format!("\nthis command needs the id of the node: write `<id {port}>`"));
+    }
+    Some(help)
+}
+
+/// The maximum number of output lines quoted in a diagnostic.
+const SHOWN_LINES_MAX: usize = 12;
+
+pub(crate) fn quote_output(got: &[String]) -> String {
+    if got.is_empty() {
+        return "it printed nothing".to_owned();
+    }
+    let mut lines: Vec<String> =
+        got.iter().take(SHOWN_LINES_MAX).map(|line| format!("got: {line}")).collect();
+    if got.len() > SHOWN_LINES_MAX {
+        let more = got.len() - SHOWN_LINES_MAX;
+        lines.push(format!("and {more} more {}", if more == 1 { "line" } else { "lines" }));
+    }
+    lines.join("\n")
+}

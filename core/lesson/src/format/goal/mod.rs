@@ -1,0 +1,210 @@
+//! The `goal` block: a target state that the learner has to reach.
+//!
+//! A task is checked by the state reached, not by the steps taken. A goal lists conditions, the
+//! allowed tools, and a budget of steps. The lesson includes a solution, which tests replay; its
+//! cost is *par*, so par is never written explicitly.
+//!
+//! Only steps that use a tool count. Advancing time and read-only commands are free. Each redirect
+//! that a client follows counts as one more step, as it costs one more round trip.
+
+mod read;
+mod tool;
+
+use hashslot_base::SimDuration;
+use hashslot_diagnosis::survival::Demand;
+use hashslot_sim::condition::Condition;
+use hashslot_sim::redis_cli::Mode;
+use hashslot_sim::step::{ClientName, Line, Port, Step};
+use serde::{Deserialize, Serialize};
+
+use super::answer::{is_answer, is_redirect_note};
+use super::expected::{ExpectedLine, Ids};
+use super::markdown::Markdown;
+use super::predict::LessonStep;
+pub(super) use read::{parse_condition, read};
+pub use tool::Tool;
+pub use tool::is_free_step;
+
+/// A `goal` block: a task with a step budget.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Goal {
+    /// The 1-based line number of the opening fence.
+    pub line: usize,
+    /// The task description.
+    pub task: Markdown,
+    /// The verbs and commands that the learner may use.
+    pub tools: Vec<Tool>,
+    /// The maximum number of tool steps.
+    pub budget: Budget,
+    /// The conditions, which must all hold at the same time.
+    pub wanted: Vec<GoalCondition>,
+    /// Hints, revealed one at a time.
+    pub hints: Vec<Markdown>,
+    /// The steps of the reference solution.
+    pub solution: Vec<LessonStep>,
+}
+
+/// A goal's limit on the number of steps that use a tool.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Budget {
+    /// The 1-based line number in the file.
+    pub line: usize,
+    /// The maximum number of steps.
+    pub most: u32,
+    /// The unit in which the budget is displayed.
+    pub unit: Unit,
+}
+
+/// The unit in which a goal's budget is displayed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Unit {
+    /// Faults, set with `faults:`.
+    Faults,
+    /// Steps of any kind, set with `limit:`.
+    Steps,
+}
+
+impl Unit {
+    /// Formats `count` with this unit: `1 fault`, `2 steps`.
+    pub fn counted(self, count: u32) -> String {
+        let word = match self {
+            Unit::Faults => "fault",
+            Unit::Steps => "step",
+        };
+        format!("{count} {word}{}", if count == 1 { "" } else { "s" })
+    }
+}
+
+/// A condition of a goal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GoalCondition {
+    /// The 1-based line number of the `when:` line.
+    pub line: usize,
+    /// The condition as written in the lesson.
+    pub text: String,
+    /// The parsed condition.
+    pub what: ConditionKind,
+}
+
+/// The kind of a goal condition: a world state, a command's reply, or the survival of a loss.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum ConditionKind {
+    /// `condition` has held continuously for `held`.
+    State { condition: Condition, held: SimDuration },
+    /// The learner has sent a command that starts with `words`, through `client` if given, and its
+    /// reply matched `output`.
+    Answer { client: Option<ClientName>, words: Vec<String>, output: Vec<ExpectedLine> },
+    /// The cluster would survive these losses. It is checked after each step, by playing them.
+    Survives(Demand),
+}
+
+/// How a goal treats a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StepUse {
+    /// The step uses a tool and counts against the budget.
+    Tool,
+    /// The step is free: it advances time, creates a client or only reads.
+    Free,
+    /// The step is not allowed.
+    Forbidden,
+}
+
+impl Goal {
+    /// Classifies `step` as a tool use, free or forbidden.
+    pub fn use_of(&self, step: &Step) -> StepUse {
+        match step {
+            _ if self.tools.iter().any(|tool| tool.covers(step)) => StepUse::Tool,
+            _ if tool::is_free_step(step) => StepUse::Free,
+            _ => StepUse::Forbidden,
+        }
+    }
+
+    /// Returns the cost of `step`, given its output. A rejected step costs nothing.
+    pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
+        let is_refused = printed.iter().any(|line| line.starts_with("(refused) "));
+        if is_refused || self.use_of(step) != StepUse::Tool {
+            return 0;
+        }
+        // If the goal names the node that must reply, finding that node is not the task, so
+        // redirects are free.
+        let names_node =
+            |it: &GoalCondition| matches!(it.what, ConditionKind::Answer { client: Some(_), .. });
+        if self.wanted.iter().any(names_node) {
+            return 1;
+        }
+        1 + printed.iter().filter(|line| is_redirect_note(line)).count() as u32
+    }
+
+    /// Returns an error message and help text if `line` is not allowed after `spent` steps; `None`
+    /// if it is allowed.
+    pub fn refusal(&self, line: &Line, spent: u32) -> Option<(String, String)> {
+        let Line::Step(step) = line else { return None };
+        match self.use_of(step) {
+            StepUse::Free => None,
+            StepUse::Tool if spent < self.budget.most => None,
+            StepUse::Tool => {
+                let all = self.budget.unit.counted(self.budget.most);
+                let help = "begin it again, or go back in time";
+                Some((format!("this goal allows only {all}"), help.to_owned()))
+            }
+            StepUse::Forbidden => {
+                let help = format!("use {}, let time pass, or look", self.tools_in_words());
+                Some(("this goal does not allow that".to_owned(), help))
+            }
+        }
+    }
+
+    /// Formats the tools as an English list, such as "kill, cut and MSET".
+    pub fn tools_in_words(&self) -> String {
+        let names: Vec<String> = self.tools.iter().map(|tool| format!("`{tool}`")).collect();
+        match names.split_last() {
+            Some((last, [])) => last.clone(),
+            Some((last, others)) => format!("{} and {last}", others.join(", ")),
+            None => String::new(),
+        }
+    }
+
+    /// The cost of the reference solution, which must be minimal.
+    pub fn par(&self) -> u32 {
+        let counts = |counter: &&LessonStep| self.use_of(&counter.step) == StepUse::Tool;
+        self.solution.iter().filter(counts).count() as u32
+    }
+
+    /// Returns the rating for a solution that cost `spent`: three stars at par, two for one step
+    /// more, otherwise one.
+    pub fn stars(&self, spent: u32) -> usize {
+        match spent.saturating_sub(self.par()) {
+            0 => 3,
+            1 => 2,
+            _ => 1,
+        }
+    }
+}
+
+impl GoalCondition {
+    /// Whether `step` and its output satisfy this reply condition. Always `false` for a state
+    /// condition.
+    pub fn is_answered_by(&self, step: &Step, printed: &[String]) -> bool {
+        let ConditionKind::Answer { client, words, output } = &self.what else { return false };
+        let (Some(by), Some(args)) = (sender_of(step), step.sent_command()) else { return false };
+        client.as_ref().is_none_or(|client| *client == by)
+            && tool::begins_with(&args, words)
+            && is_answer(output, printed, &mut Ids::default())
+    }
+}
+
+/// Returns the prompt that a command counts for: `redis-cli -p 7000 GET k` is `7000> GET k`.
+fn sender_of(step: &Step) -> Option<ClientName> {
+    match step {
+        Step::Command { client, .. } => Some(client.clone()),
+        Step::RedisCli(call) => {
+            let options = call.options().ok().filter(|it| matches!(it.mode, Mode::Command(_)))?;
+            match options.follows_redirects {
+                true => Some(ClientName::Cli),
+                false => Port::new(options.server.port).map(ClientName::Node),
+            }
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,149 @@
+//! The `incident` block: a symptom with a hidden cause, for the learner to find and repair.
+//!
+//! An incident is a lesson whose only live block is this one. The prose after the block becomes its
+//! debrief. A seed selects one of the lesson's variants, which moves the fault to other nodes.
+//! [`crate::incident`] plays it.
+
+mod causes;
+mod flaw;
+mod read;
+mod tools;
+
+use hashslot_base::SimDuration;
+use hashslot_diagnosis::survival::Demand;
+use hashslot_sim::step::{Line, Port, Step};
+use serde::{Deserialize, Serialize};
+
+use super::diagnostic::Diagnostics;
+use super::{Block, Diagnostic, ExpectedLine, Lesson, LessonStep, Markdown, Staging};
+pub use causes::Causes;
+pub use flaw::IncidentFlaw;
+pub(super) use read::{KEY_NAMES, read};
+pub use tools::refusal;
+
+/// An `incident` block.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Incident {
+    /// The 1-based line number of the opening fence.
+    pub line: usize,
+    /// What the users report.
+    pub symptom: Markdown,
+    /// The hidden steps that lead to the symptom.
+    pub faults: Vec<LessonStep>,
+    /// The hidden commands that go on during the incident.
+    pub recurring: Vec<Recurring>,
+    /// The nodes that cannot be started again.
+    pub gone: Vec<Port>,
+    /// What must work again.
+    pub wanted: Vec<Requirement>,
+    /// The keys that must keep the values that the hidden steps gave them.
+    pub kept: Vec<String>,
+    /// Hints, revealed one at a time.
+    pub hints: Vec<Markdown>,
+    /// The lines of the reference solution.
+    pub solution: Vec<SolutionLine>,
+    /// The prose after the block.
+    pub debrief: Markdown,
+    /// The causes among which the learner chooses before the debrief.
+    pub causes: Option<Causes>,
+}
+
+/// An `every:` line: a command that a named client repeats.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recurring {
+    /// The time between two commands.
+    pub period: SimDuration,
+    /// The command.
+    pub step: Step,
+}
+
+/// A `when:` line of an incident.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Requirement {
+    /// The 1-based line number.
+    pub line: usize,
+    /// What is required.
+    pub kind: RequirementKind,
+}
+
+/// What an incident requires of the repaired cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum RequirementKind {
+    /// The command `step`, sent on a copy of the run, prints `output`.
+    Answer { step: Step, output: Vec<ExpectedLine> },
+    /// The cluster would survive these losses.
+    Survives(Demand),
+    /// All running nodes agree.
+    Settled,
+}
+
+/// A `solution:` line of an incident. Unlike in a goal, it may be a query such as `$ log`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SolutionLine {
+    /// The 1-based line number.
+    pub line: usize,
+    /// The step or query.
+    pub action: Line,
+}
+
+impl Lesson {
+    /// The `incident` block, if this lesson is an incident.
+    pub fn incident(&self) -> Option<&Incident> {
+        match self.blocks.last()? {
+            Block::Incident(incident) => Some(incident),
+            _ => None,
+        }
+    }
+
+    /// Returns the incident for `seed`: the variant `seed` modulo their number, with `seed` added
+    /// to the seed of its cluster.
+    ///
+    /// # Errors
+    ///
+    /// The mistakes of that variant.
+    pub fn incident_with_seed(&self, seed: u64) -> Result<Lesson, Vec<Diagnostic>> {
+        let mut lesson = match (seed % self.variant_count() as u64) as usize {
+            0 => self.clone(),
+            row => Lesson::parse(&self.file, &self.variant(row))?,
+        };
+        lesson.front.version = self.front.version;
+        lesson.front.cluster.seed = self.front.cluster.seed.wrapping_add(seed);
+        Ok(lesson)
+    }
+
+    /// Returns what a front end may know of an incident: its title, its first prose and its
+    /// symptom. `None` for other lessons.
+    #[doc(hidden)]
+    pub fn incident_cover(&self) -> Option<Lesson> {
+        let Incident { line, symptom, .. } = self.incident()?;
+        let cover = Incident { line: *line, symptom: symptom.clone(), ..Incident::default() };
+        let prose = self.blocks.iter().filter(|block| block.is_text()).cloned();
+        let mut front = self.front.clone();
+        front.staging = Staging { names: front.staging.names, ..Staging::default() };
+        front.broken_rule = None;
+        front.misconception.clear();
+        front.config.clear();
+        front.variants.clear();
+        front.needs.clear();
+        let blocks = prose.chain([Block::Incident(Box::new(cover))]).collect();
+        Some(Lesson { file: self.file.clone(), source: String::new(), front, blocks })
+    }
+}
+
+/// If `blocks` has an incident, makes the prose after it its debrief, and reports other live
+/// blocks.
+pub(super) fn take_debrief(blocks: &mut Vec<Block>, diagnostics: &mut Diagnostics) {
+    let Some(at) = blocks.iter().position(|it| matches!(it, Block::Incident(_))) else { return };
+    for (index, block) in blocks.iter().enumerate() {
+        if index != at && !matches!(block, Block::Prose(_)) {
+            let help = "write its steps as `fault:` lines, or move it to another lesson";
+            diagnostics.add_line(block.line(), "an incident has no other live block", help);
+        }
+    }
+    if let [Block::Incident(incident), Block::Prose(prose), ..] = &mut blocks[at..] {
+        incident.debrief = std::mem::take(&mut prose.text);
+    }
+    blocks.truncate(at + 1);
+}

@@ -1,0 +1,110 @@
+//! The `look` block: opens and highlights UI elements. It has no effect in tests.
+
+use hashslot_base::{TextError, nearest};
+use hashslot_sim::step::Port;
+use serde::{Deserialize, Serialize};
+
+use super::Block;
+use super::blocks::Fence;
+use super::diagnostic::Diagnostics;
+use super::names::Names;
+
+/// A `look` block: UI elements to highlight, one per line.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Look {
+    /// The 1-based line number of the opening fence.
+    pub line: usize,
+    /// The elements to highlight.
+    pub sights: Vec<LookTarget>,
+}
+
+/// A UI element that a `look` block highlights.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LookTarget {
+    /// A node.
+    Node(Port),
+    /// The link between two nodes.
+    Link(Port, Port),
+    /// A node's view of the other nodes.
+    Beliefs(Port),
+    /// The explanation of a node's current state.
+    Why(Port),
+    /// The event list.
+    Events,
+    /// The timeline.
+    Timeline,
+    /// The verdicts on the loss of each node, machine and zone.
+    Survival,
+}
+
+type Read = fn(&str) -> Option<LookTarget>;
+
+/// The `look` targets: keyword, example, and the parser for the rest of the line.
+const TARGETS: &[(&str, &str, Read)] = &[
+    ("node", "node 7001", |rest| Port::parse(rest).map(LookTarget::Node)),
+    ("link", "link 7000-7001", |rest| {
+        let (one, other) = rest.split_once('-')?;
+        Some(LookTarget::Link(Port::parse(one)?, Port::parse(other)?))
+    }),
+    ("beliefs", "beliefs 7001", |rest| Port::parse(rest).map(LookTarget::Beliefs)),
+    ("why", "why 7004", |rest| Port::parse(rest).map(LookTarget::Why)),
+    ("events", "events", |rest| rest.is_empty().then_some(LookTarget::Events)),
+    ("timeline", "timeline", |rest| rest.is_empty().then_some(LookTarget::Timeline)),
+    ("survival", "survival", |rest| rest.is_empty().then_some(LookTarget::Survival)),
+];
+
+impl LookTarget {
+    /// The nodes that this target refers to.
+    pub fn ports(&self) -> Vec<Port> {
+        match *self {
+            LookTarget::Node(node) | LookTarget::Beliefs(node) | LookTarget::Why(node) => {
+                vec![node]
+            }
+            LookTarget::Link(one, other) => vec![one, other],
+            LookTarget::Events | LookTarget::Timeline | LookTarget::Survival => Vec::new(),
+        }
+    }
+}
+
+pub(super) fn read(
+    fence: &Fence,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) -> Option<Block> {
+    let mut sights = Vec::new();
+    let is_written = |text: &str| !text.trim().is_empty();
+    for row in fence.rows().filter(|row| is_written(row.text)) {
+        match read_target(row.text) {
+            Ok(sight) => {
+                names.check_nodes(&sight.ports(), row, diagnostics);
+                sights.push(sight);
+            }
+            Err(error) => diagnostics.add(row.number, error),
+        }
+    }
+    if !fence.lines.iter().any(|text| is_written(text)) {
+        diagnostics.add_line(fence.line, "this points at nothing", "for example: `beliefs 7001`");
+    }
+    let line = fence.line;
+    Some(Block::Look(Look { line, sights }))
+}
+
+pub(crate) fn read_target(text: &str) -> Result<LookTarget, TextError> {
+    let trimmed = text.trim();
+    let indent = text.chars().take_while(|c| c.is_whitespace()).count();
+    let (word, rest) = trimmed.split_once(' ').unwrap_or((trimmed, ""));
+    let Some((_, example, read)) = TARGETS.iter().find(|(name, _, _)| *name == word) else {
+        let names = || TARGETS.iter().map(|(name, _, _)| *name);
+        let help = match nearest(word, names()) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => format!("one of: {}", names().collect::<Vec<_>>().join(", ")),
+        };
+        let message = format!("you cannot look at `{word}`");
+        return Err(TextError::new(indent + 1, word.chars().count(), message, help));
+    };
+    read(rest.trim()).ok_or_else(|| {
+        let message = format!("`{trimmed}` points at nothing");
+        let length = trimmed.chars().count();
+        TextError::new(indent + 1, length, message, format!("write: {example}"))
+    })
+}

@@ -1,0 +1,46 @@
+//! The cluster that a lesson starts with.
+
+use hashslot_node::Switch;
+use hashslot_sim::{Session, Setup};
+
+use super::FrontMatter;
+use super::diagnostic::Diagnostics;
+
+/// A cluster forms if its latency is below this, and its node timeout this many times as long.
+const SAFE_LATENCY_MS: u64 = 100;
+const SAFE_RATIO: u64 = 20;
+
+/// Builds the world setup that a lesson's front matter describes.
+pub fn setup_of(front: &FrontMatter) -> Setup {
+    let stage = &front.cluster;
+    let mut setup = Setup { seed: stage.seed, ..Setup::default() };
+    setup.masters = stage.masters;
+    setup.replicas = stage.replicas;
+    setup.empty = stage.empty;
+    setup.sentinels = stage.sentinels;
+    setup.address = stage.address;
+    if stage.is_standalone {
+        setup.config.cluster_enabled = Switch::No;
+    }
+    setup.config.node_timeout_ms = stage.node_timeout.millis();
+    if let Some(latency) = stage.latency {
+        setup.delay.latency = latency;
+    }
+    let mut setup = setup.with_version(front.version);
+    front.configure(&mut setup.config);
+    Setup { profile: setup.profile.breaking(front.broken_rule), ..setup }
+}
+
+/// Reports a cluster that does not form. Only a doubtful one is tried, since that takes time.
+pub(super) fn check_formation(front: &FrontMatter, diagnostics: &mut Diagnostics) {
+    let setup = setup_of(front);
+    let latency = setup.delay.latency.millis() + 1;
+    let is_safe =
+        latency <= SAFE_LATENCY_MS && latency * SAFE_RATIO <= setup.config.node_timeout_ms;
+    if !is_safe && Session::try_new(setup).is_none() {
+        let is_stage = |line: &&str| line.starts_with("cluster") || line.starts_with("sentinel");
+        let line = diagnostics.lines().iter().position(is_stage).unwrap_or(0) + 1;
+        let help = "a message must arrive well within the node timeout";
+        diagnostics.add_line(line, "the cluster of this lesson does not form", help);
+    }
+}

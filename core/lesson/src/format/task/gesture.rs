@@ -1,0 +1,137 @@
+//! The gestures that a task can offer, and the steps that count as each when they are typed.
+
+use hashslot_sim::redis_cli::{Mode, Subcommand};
+use hashslot_sim::step::{DomainAction, MachineStep, Port, Step};
+use serde::{Deserialize, Serialize};
+
+use crate::format::Tool;
+
+/// Something that the learner does on the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Gesture {
+    /// Starts a node, and adds it to the cluster without slots.
+    AddMaster,
+    /// Starts a node, and adds it as a replica of a master.
+    AddReplica,
+    /// Reshards the lowest slots of a master.
+    MoveSlots,
+    /// Rebalances the slots.
+    Balance,
+    /// Sends a command to one node.
+    Ask,
+    /// Kills a node.
+    Stop,
+    /// Restarts a node.
+    Start,
+    /// Cuts the path between a replica and its master.
+    CutLink,
+    /// Partitions a node from all others.
+    CutOff,
+    /// Ends all cuts and partitions.
+    Heal,
+    /// Migrates one key of an open slot.
+    MoveKey,
+    /// Assigns an open slot to its target.
+    HandOver,
+    /// Starts a manual failover at a replica.
+    FailOver,
+    /// Moves a node to another machine.
+    Place,
+    /// Crashes a machine.
+    PowerOff,
+    /// Restores a machine.
+    PowerOn,
+}
+
+/// The name of each gesture in `tools:`.
+pub(super) const NAMES: [(&str, Gesture); 16] = [
+    ("add master", Gesture::AddMaster),
+    ("add replica", Gesture::AddReplica),
+    ("move slots", Gesture::MoveSlots),
+    ("balance", Gesture::Balance),
+    ("ask", Gesture::Ask),
+    ("stop", Gesture::Stop),
+    ("start", Gesture::Start),
+    ("cut link", Gesture::CutLink),
+    ("cut off", Gesture::CutOff),
+    ("heal", Gesture::Heal),
+    ("move key", Gesture::MoveKey),
+    ("hand over", Gesture::HandOver),
+    ("fail over", Gesture::FailOver),
+    ("place", Gesture::Place),
+    ("power off", Gesture::PowerOff),
+    ("power on", Gesture::PowerOn),
+];
+
+/// A gesture that a task offers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct GestureTool {
+    /// The gesture.
+    pub gesture: Gesture,
+    /// The nodes on which the stage offers it; all if this is empty.
+    pub nodes: Vec<Port>,
+}
+
+impl GestureTool {
+    /// Parses a name and optional ports, as in `stop 7000 7001`.
+    pub(super) fn parse(text: &str) -> Option<GestureTool> {
+        let words: Vec<&str> = text.split_whitespace().collect();
+        let first_port = words.iter().position(|word| Port::parse(word).is_some());
+        let (name, ports) = words.split_at(first_port.unwrap_or(words.len()));
+        let name = name.join(" ");
+        let &(_, gesture) = NAMES.iter().find(|(known, _)| known.eq_ignore_ascii_case(&name))?;
+        let nodes = ports.iter().map(|word| Port::parse(word)).collect::<Option<_>>()?;
+        Some(GestureTool { gesture, nodes })
+    }
+
+    /// Whether the gesture is offered on the node at `port`.
+    pub fn applies_to(&self, port: u16) -> bool {
+        self.nodes.is_empty() || self.nodes.iter().any(|node| node.number() == port)
+    }
+
+    pub(super) fn covers(&self, step: &Step) -> bool {
+        use Gesture::*;
+        let sends = |command: &str| {
+            Tool::Command(command.split(' ').map(str::to_owned).collect()).covers(step)
+        };
+        match (self.gesture, step) {
+            (AddMaster | AddReplica, Step::AddNode(_))
+            | (Start | Place, Step::Restart { .. })
+            | (CutLink, Step::Cut { .. })
+            | (CutOff, Step::Partition(_))
+            | (Heal, Step::Heal(_))
+            | (Place, Step::Machine(MachineStep::Place { .. })) => true,
+            (Stop | Place, Step::Kill(node) | Step::Terminate(node)) => {
+                self.applies_to(node.number())
+            }
+            (PowerOff, Step::Machine(MachineStep::Act { action, .. })) => {
+                *action == DomainAction::Crash
+            }
+            (PowerOn, Step::Machine(MachineStep::Act { action, .. })) => {
+                *action == DomainAction::Restore
+            }
+            (AddMaster | AddReplica, _) => {
+                matches!(subcommand(step), Some(Subcommand::AddNode { .. }))
+                    || sends("CLUSTER MEET")
+                    || self.gesture == AddReplica && sends("CLUSTER REPLICATE")
+            }
+            (MoveSlots | Balance, _) => {
+                matches!(subcommand(step), Some(Subcommand::Reshard(_) | Subcommand::Rebalance(_)))
+            }
+            (MoveKey, _) => sends("MIGRATE"),
+            (HandOver, _) => sends("CLUSTER SETSLOT"),
+            (FailOver, _) => sends("CLUSTER FAILOVER"),
+            _ => false,
+        }
+    }
+}
+
+fn subcommand(step: &Step) -> Option<Subcommand> {
+    let Step::RedisCli(call) = step else { return None };
+    match call.options().ok()?.mode {
+        Mode::Cluster(subcommand) => Some(subcommand),
+        _ => None,
+    }
+}

@@ -1,0 +1,285 @@
+//! Goal attempts: runs that fork at the start of a goal.
+//!
+//! A learner tries something, rewinds, and tries something else. So no counters are kept: the cost
+//! is computed from the steps and output in the run's trace, up to the displayed time. Rewinding
+//! therefore refunds the budget.
+//!
+//! A required state may hold only briefly and be gone when a step finishes. So the world is polled
+//! ten times per simulated second, as one would poll a real cluster.
+
+use std::ops::ControlFlow;
+
+use hashslot_base::{SimDuration, Time};
+use hashslot_sim::World;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::condition::Condition;
+use hashslot_sim::event::EventKind;
+use hashslot_sim::session::{Branch, Session, lines_of};
+use hashslot_sim::step::{ClientName, Line, Port, Step};
+use serde::{Deserialize, Serialize};
+
+use crate::format::{ConditionKind, Goal, GoalCondition, StepUse, error_of};
+
+/// The interval at which conditions are polled.
+const POLL_INTERVAL: SimDuration = SimDuration::from_millis(100);
+
+/// The status of a goal condition at the displayed time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Check {
+    /// Not met.
+    Open,
+    /// The state has held for this long, which is not yet long enough.
+    Holding(SimDuration),
+    /// Met.
+    Met,
+    /// The state ended after this long, before the required duration.
+    Broken(SimDuration),
+}
+
+/// An executed step of an attempt, with its output.
+struct ExecutedStep<'a> {
+    step: &'a Step,
+    at: Time,
+    printed: Vec<String>,
+    /// The node that gave the final reply.
+    answered_by: Option<Port>,
+}
+
+impl ExecutedStep<'_> {
+    /// Whether this step satisfies a reply condition. A condition that names a node's prompt also
+    /// accepts that node's reply to `redis-cli -c`.
+    fn answers(&self, wanted: &GoalCondition) -> bool {
+        let as_plain = match (self.step, self.answered_by) {
+            (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
+                let (args, ids) = (args.clone(), ids.clone());
+                Some(Step::Command { client: ClientName::Node(port), args, ids })
+            }
+            _ => None,
+        };
+        [self.step].into_iter().chain(&as_plain).any(|it| wanted.is_answered_by(it, &self.printed))
+    }
+}
+
+/// A run in which the learner tries to reach a goal.
+pub(crate) struct Attempt<'a> {
+    session: &'a Session,
+    goal: &'a Goal,
+    /// The branch that the goal interrupted; all attempts start at its end.
+    before: &'a Branch,
+}
+
+impl<'a> Attempt<'a> {
+    /// Returns the current branch as an attempt; `None` if it does not start at the end of branch
+    /// `before`.
+    pub fn of(session: &'a Session, goal: &'a Goal, before: usize) -> Option<Attempt<'a>> {
+        let branches = session.branches();
+        let attempt = Attempt { session, goal, before: branches.get(before)? };
+        if session.current() == before {
+            return session.is_at_end().then_some(attempt);
+        }
+        let mut number = session.current();
+        let forked_at = loop {
+            match branches.get(number)?.from()? {
+                (from, at) if from == before => break at,
+                (from, _) => number = from,
+            }
+        };
+        let last = attempt.begins().checked_sub(1);
+        let last = |branch: &'a Branch| last.and_then(|last| branch.trace().get(last));
+        let is_same = last(session.branch()) == last(attempt.before);
+        (forked_at >= attempt.before.ends_at() && is_same).then_some(attempt)
+    }
+
+    /// The trace position of the attempt's first event.
+    fn begins(&self) -> usize {
+        self.before.trace().len()
+    }
+
+    /// Returns the steps up to the displayed time, each with its output.
+    fn steps(&self) -> Vec<ExecutedStep<'a>> {
+        let (session, begins) = (self.session, self.begins());
+        let count = session.position().saturating_sub(begins);
+        let mut steps: Vec<ExecutedStep> = Vec::new();
+        for event in session.trace().from(begins).take(count) {
+            if let EventKind::Step(step) = &event.kind {
+                let (at, printed) = (event.at, Vec::new());
+                steps.push(ExecutedStep { step, at, printed, answered_by: None });
+            } else if let Some(done) = steps.last_mut() {
+                done.printed.extend(lines_of(session.world(), event));
+                if let EventKind::Client(note) = &event.kind
+                    && let ClientNote::Answered { node, .. } = &**note
+                {
+                    done.answered_by =
+                        Port::new(session.world().directory().port_at(*node, event.at));
+                }
+            }
+        }
+        steps
+    }
+
+    /// The cost of the steps up to the displayed time.
+    pub fn spent(&self) -> u32 {
+        self.steps().iter().map(|done| self.goal.cost(done.step, &done.printed)).sum()
+    }
+
+    /// Whether the last step has used a tool, without an error.
+    pub fn ends_with_tool(&self) -> bool {
+        self.steps().last().is_some_and(|done| {
+            self.goal.cost(done.step, &done.printed) > 0
+                && error_of(done.step, &done.printed).is_none()
+        })
+    }
+
+    /// Returns the steps that have used a tool, and the time since which none has.
+    pub fn tools_used(&self) -> (Vec<&'a Step>, Time) {
+        let steps = self.steps();
+        let is_tool = |done: &ExecutedStep| self.goal.cost(done.step, &done.printed) > 0;
+        let since = match steps.iter().rposition(is_tool) {
+            Some(last) => steps.get(last + 1).map_or(self.session.now(), |next| next.at),
+            None => self.before.ends_at(),
+        };
+        (steps.iter().filter(|done| is_tool(done)).map(|done| done.step).collect(), since)
+    }
+
+    /// Whether the budget is spent at the end of the run, and one of the open `checks` cannot be
+    /// met by a free command.
+    pub fn is_out_of_steps(&self, checks: &[Check]) -> bool {
+        let is_free = |wanted: &GoalCondition| {
+            let ConditionKind::Answer { words, .. } = &wanted.what else { return false };
+            let args = words.iter().map(|word| word.clone().into()).collect();
+            let step = Step::Command { client: ClientName::Cli, args, ids: Default::default() };
+            self.goal.use_of(&step) == StepUse::Free
+        };
+        let mut conditions = self.goal.wanted.iter().zip(checks);
+        self.session.is_at_end()
+            && conditions.any(|(wanted, check)| *check == Check::Open && !is_free(wanted))
+            && self.spent() >= self.goal.budget.most
+    }
+
+    /// Whether all conditions have held together at some instant.
+    pub fn is_reached(&self) -> bool {
+        self.missing(self.before.ends_at()).is_empty()
+    }
+
+    /// Returns an error message and help text if the goal does not allow `line` now.
+    pub fn refusal(&self, line: &Line) -> Option<(String, String)> {
+        self.goal.refusal(line, self.spent())
+    }
+
+    /// Returns the conditions that are unmet at the end of the run; empty if all of them held
+    /// together at some instant from `since` on.
+    pub fn missing(&self, since: Time) -> Vec<&'a GoalCondition> {
+        let steps = self.steps();
+        let is_missing = |it: &&GoalCondition| {
+            let is_answer = matches!(it.what, ConditionKind::Answer { .. });
+            is_answer && !steps.iter().any(|done| done.answers(it))
+        };
+        let answers = self.goal.wanted.iter().filter(is_missing);
+        let states = self.states_hold_at(since).err().unwrap_or_default();
+        let mut missing: Vec<&GoalCondition> = answers.chain(states).collect();
+        let world = self.session.world();
+        missing.extend(self.goal.wanted.iter().filter(
+            |it| matches!(&it.what, ConditionKind::Survives(losses) if !losses.is_met(world)),
+        ));
+        missing
+    }
+
+    /// Returns the status of each condition at the displayed time.
+    pub fn checks(&self) -> Vec<Check> {
+        let steps = self.steps();
+        let met = |is_met: bool| if is_met { Check::Met } else { Check::Open };
+        let check = |wanted: &GoalCondition| match &wanted.what {
+            ConditionKind::Answer { .. } => met(steps.iter().any(|done| done.answers(wanted))),
+            ConditionKind::State { condition, held: SimDuration::ZERO } => {
+                met(self.session.world().holds(condition))
+            }
+            ConditionKind::State { condition, held } => self.check_held(condition, *held),
+            ConditionKind::Survives(losses) => met(losses.is_met(self.session.world())),
+        };
+        self.goal.wanted.iter().map(check).collect()
+    }
+
+    /// Returns the status of a condition that must hold for `held`. Looks back at most four times
+    /// that long.
+    fn check_held(&self, condition: &Condition, held: SimDuration) -> Check {
+        let (start, now) = (self.before.ends_at(), self.session.now());
+        let skipped = now.since(start).micros().saturating_sub(4 * held.micros());
+        let (mut since, mut check) = (None, Check::Open);
+        let mut look = |world: &World| {
+            let lasted = |since: Time| world.now().since(since);
+            check = match (world.holds(condition), since) {
+                (true, _) if lasted(*since.get_or_insert(world.now())) >= held => Check::Met,
+                (true, _) => Check::Holding(since.map_or(SimDuration::ZERO, lasted)),
+                (false, Some(began)) if check != Check::Met => Check::Broken(lasted(began)),
+                (false, _) => check,
+            };
+            since = since.filter(|_| world.holds(condition));
+        };
+        self.session.sample_history(
+            start + SimDuration::from_micros(skipped),
+            POLL_INTERVAL,
+            |world| {
+                if world.now() >= now {
+                    return ControlFlow::Break(());
+                }
+                look(world);
+                ControlFlow::Continue(())
+            },
+        );
+        look(self.session.world());
+        check
+    }
+
+    /// Returns the first instant from `since` on at which all state conditions hold, or else those
+    /// that are unmet at the end of the run.
+    pub fn states_hold_at(&self, since: Time) -> Result<Time, Vec<&'a GoalCondition>> {
+        let mut states: Vec<StateTracker> =
+            self.goal.wanted.iter().filter_map(StateTracker::of).collect();
+        let Some(longest) = states.iter().map(|state| state.held).max() else { return Ok(since) };
+        let start = self.before.ends_at();
+        let passed = since.since(start).micros().saturating_sub(longest.micros());
+        let (mut untrue, mut at) = (Vec::new(), since);
+        self.session.sample_history(
+            start + SimDuration::from_micros(passed),
+            POLL_INTERVAL,
+            |world| {
+                at = world.now();
+                let states = states.iter_mut();
+                untrue = states.filter_map(|it| (!it.holds(world)).then_some(it.wanted)).collect();
+                match untrue.is_empty() && world.now() >= since {
+                    true => ControlFlow::Break(()),
+                    false => ControlFlow::Continue(()),
+                }
+            },
+        );
+        if untrue.is_empty() { Ok(at) } else { Err(untrue) }
+    }
+}
+
+/// Tracks one state condition while the world is polled.
+struct StateTracker<'a> {
+    wanted: &'a GoalCondition,
+    condition: &'a Condition,
+    held: SimDuration,
+    true_since: Option<Time>,
+}
+
+impl StateTracker<'_> {
+    fn of(wanted: &GoalCondition) -> Option<StateTracker<'_>> {
+        match &wanted.what {
+            ConditionKind::State { condition, held } => {
+                Some(StateTracker { wanted, condition, held: *held, true_since: None })
+            }
+            ConditionKind::Answer { .. } | ConditionKind::Survives(_) => None,
+        }
+    }
+
+    /// Whether the condition holds and has held for the required duration.
+    fn holds(&mut self, world: &World) -> bool {
+        if !world.holds(self.condition) {
+            self.true_since = None;
+            return false;
+        }
+        world.now().since(*self.true_since.get_or_insert(world.now())) >= self.held
+    }
+}

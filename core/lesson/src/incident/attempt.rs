@@ -1,0 +1,188 @@
+//! One learner's attempt at an incident, from the hidden steps to the verdict.
+
+use std::sync::Arc;
+
+use hashslot_base::Time;
+use hashslot_sim::step::Line;
+use hashslot_sim::{Session, World};
+
+use super::cause::CauseQuestion;
+use super::checks::{self, Assessment, CheckResult};
+use super::knowledge::Knowledge;
+use super::run::{Run, prompt_of};
+use super::start::Start;
+use super::verdict::{Effort, Verdict};
+use super::{Debrief, IncidentState, Typed};
+use crate::StepRecord;
+use crate::format::{Lesson, Recurring};
+
+/// The number of lines that the transcript keeps.
+const TRANSCRIPT_MAX: usize = 200;
+/// The advice for a request that comes while the question for the cause waits.
+pub const NAME_THE_CAUSE: &str = "choose a cause first, or pass";
+
+/// An attempt at an incident.
+pub struct Attempt {
+    /// The lesson as written, before the seed has chosen a variant.
+    pub original: Arc<Lesson>,
+    pub seed: u32,
+    /// The time at which the learner began.
+    pub began: Time,
+    run: Run,
+    start: Start,
+    faults: Vec<StepRecord>,
+    knowledge: Knowledge,
+    transcript: Vec<Typed>,
+    effort: Effort,
+    declarations: u32,
+    results: Vec<CheckResult>,
+    verdict: Option<Verdict>,
+    /// The unanswered question for the cause, which holds back the verdict.
+    question: Option<CauseQuestion>,
+}
+
+impl Attempt {
+    /// Plays the hidden steps; `None` if `lesson` is no incident.
+    pub fn begin(session: &mut Session, lesson: &Arc<Lesson>) -> Option<Attempt> {
+        let (run, faults, _) = Run::begin(session, lesson.incident()?);
+        Some(Attempt {
+            original: Arc::clone(lesson),
+            seed: 0,
+            began: session.now(),
+            start: Start::new(session, &run),
+            run,
+            faults,
+            knowledge: Knowledge::default(),
+            transcript: Vec::new(),
+            effort: Effort::default(),
+            declarations: 0,
+            results: Vec::new(),
+            verdict: None,
+            question: None,
+        })
+    }
+
+    /// Whether the cause is still hidden.
+    pub fn is_open(&self) -> bool {
+        self.verdict.is_none() || self.is_asking()
+    }
+
+    /// Whether the question for the cause waits for an answer.
+    pub fn is_asking(&self) -> bool {
+        self.question.is_some()
+    }
+
+    /// Executes a line of the learner and returns its output, or else a message and a help text.
+    pub fn perform(
+        &mut self,
+        session: &mut Session,
+        line: &Line,
+    ) -> Result<Vec<String>, (String, String)> {
+        if self.is_asking() {
+            return Err(("the incident has ended".to_owned(), NAME_THE_CAUSE.to_owned()));
+        }
+        if let Some(refusal) = self.run.refusal(session, line) {
+            return Err(refusal);
+        }
+        let from = session.trace().len();
+        let printed = self.run.perform(session, line);
+        match line {
+            Line::Ask(query) => self.knowledge.read_file(session.world(), query, &printed),
+            Line::Step(step) => {
+                let events = self.run.visible_events(session, from, prompt_of(step).as_ref());
+                self.knowledge.read_events(session.world(), step, &events);
+            }
+        }
+        self.effort.steps += 1;
+        self.effort.took = session.now().since(self.began);
+        self.transcript.push(Typed { line: line.to_string(), printed: printed.clone() });
+        self.transcript.drain(..self.transcript.len().saturating_sub(TRANSCRIPT_MAX));
+        Ok(printed)
+    }
+
+    /// Reveals one more hint; fails if there is none.
+    pub fn hint(&mut self) -> Result<(), String> {
+        if self.effort.hints as usize >= self.run.incident.hints.len() {
+            return Err("there are no more hints: go on, or give up to see the solution".into());
+        }
+        self.effort.hints += 1;
+        Ok(())
+    }
+
+    /// Plays the checks, and ends the attempt if they pass.
+    pub fn declare(&mut self, session: &Session) {
+        let assessment = Assessment::of(session, &self.run, &self.start);
+        self.declarations += 1;
+        if assessment.is_solved() {
+            let unsolved = Verdict::unsolved(&self.start, &assessment, self.effort);
+            self.verdict = Some(Verdict { is_solved: true, ..unsolved });
+        }
+        self.results = assessment.results;
+    }
+
+    pub fn give_up(&mut self, session: &Session) {
+        let assessment = Assessment::of(session, &self.run, &self.start);
+        self.verdict = Some(Verdict::unsolved(&self.start, &assessment, self.effort));
+        self.results = assessment.results;
+    }
+
+    /// If the attempt has ended and the incident has a `cause:`, asks for it.
+    pub fn ask_for_cause(&mut self) {
+        if let (Some(verdict), Some(causes)) = (&self.verdict, &self.run.incident.causes) {
+            self.question = Some(CauseQuestion::new(causes, self.seed, verdict.is_solved));
+        }
+    }
+
+    /// Answers the question for the cause; fails if there is none, or no such option.
+    pub fn name_cause(&mut self, option: Option<usize>) -> Result<(), String> {
+        let (Some(question), Some(causes), Some(verdict)) =
+            (&self.question, &self.run.incident.causes, &mut self.verdict)
+        else {
+            return Err("you name the cause at the end: declare it repaired, or give up".into());
+        };
+        verdict.cause = Some(question.answer(causes, option)?);
+        self.question = None;
+        Ok(())
+    }
+
+    /// Plays the reference solution on a new branch that forks where the learner began.
+    pub fn play_solution(&self, session: &mut Session) {
+        self.start.play_solution(session);
+    }
+
+    /// The names of the clients that the learner knows.
+    pub fn known_clients(&self, world: &World) -> Vec<String> {
+        self.run.known_clients(world)
+    }
+
+    /// Returns what the learner may see. `lesson` is the variant that is being played.
+    pub fn state(&self, world: &World, lesson: &Lesson) -> IncidentState {
+        let incident = &self.run.incident;
+        let (shown, left) = incident.hints.split_at(self.effort.hints as usize);
+        let every = |it: &Recurring| format!("every {}: {}", it.period, it.step);
+        let debrief = self.verdict.clone().filter(|_| !self.is_asking()).map(|verdict| Debrief {
+            verdict,
+            faults: self.faults.clone(),
+            recurring: incident.recurring.iter().map(every).collect(),
+            began: self.began.since(world.origin()),
+            solution: incident.solution.iter().map(|step| step.action.to_string()).collect(),
+            text: incident.debrief.clone(),
+            misconception: lesson.front.misconception.clone(),
+            layers: lesson.layers(),
+        });
+        IncidentState {
+            seed: self.seed,
+            symptom: incident.symptom.clone(),
+            hints: shown.to_vec(),
+            hints_left: left.len(),
+            checks: checks::described(incident, &self.results),
+            declarations: self.declarations,
+            steps: self.effort.steps,
+            took: self.effort.took,
+            transcript: self.transcript.clone(),
+            nodes: self.knowledge.nodes(world),
+            debrief,
+            question: self.question.clone(),
+        }
+    }
+}

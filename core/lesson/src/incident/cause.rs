@@ -1,0 +1,69 @@
+//! The question for the cause, which comes between the end of an incident and its debrief.
+
+use hashslot_base::SimRng;
+use serde::{Deserialize, Serialize};
+
+use crate::format::{Causes, Markdown};
+
+/// The question for the cause. Nothing in it says which option is true.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CauseQuestion {
+    /// Whether the incident has ended with a repair; otherwise the learner gave up.
+    pub is_solved: bool,
+    /// The true cause and the wrong ones, shuffled.
+    pub options: Vec<Markdown>,
+}
+
+/// The learner's answer to a [`CauseQuestion`]. It does not count in the verdict.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NamedCause {
+    /// The text of the chosen option; `None` if the learner passed.
+    pub chosen: Option<String>,
+    /// The text of the true cause.
+    pub right: String,
+    /// Whether the learner chose the true cause.
+    pub is_right: bool,
+}
+
+impl CauseQuestion {
+    /// The question, in English.
+    pub const TEXT: &str = "What do you think was the cause?";
+
+    /// Shuffles the options. Their order depends only on `seed` and on their texts.
+    pub(super) fn new(causes: &Causes, seed: u32, is_solved: bool) -> CauseQuestion {
+        let mut options = causes.wrong.clone();
+        options.push(causes.right.clone());
+        options.sort_by_cached_key(|option| SimRng::new(seed.into(), &option.source, 0).next_u64());
+        CauseQuestion { is_solved, options }
+    }
+
+    /// Judges the 0-based `option`, or a pass. Fails if there is no such option.
+    pub(super) fn answer(
+        &self,
+        causes: &Causes,
+        option: Option<usize>,
+    ) -> Result<NamedCause, String> {
+        let missing = || format!("choose one of the {} causes, or pass", self.options.len());
+        let chosen = option.map(|index| self.options.get(index).ok_or_else(missing)).transpose()?;
+        Ok(NamedCause {
+            chosen: chosen.map(Markdown::plain_text),
+            right: causes.right.plain_text(),
+            is_right: chosen == Some(&causes.right),
+        })
+    }
+}
+
+impl NamedCause {
+    /// Returns the causes that a debrief shows, each after its English label. The last is true.
+    pub fn rows(&self) -> Vec<(&'static str, &str)> {
+        match &self.chosen {
+            Some(_) if self.is_right => vec![("Yes, you found the cause:", &self.right)],
+            Some(chosen) => {
+                vec![("You chose:", chosen), ("This time, the cause was another one:", &self.right)]
+            }
+            None => vec![("The cause was:", &self.right)],
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! What a learner has found out about each node during an incident.
+//!
+//! It is read from the text that the learner has seen, never from the nodes. So it can be out of
+//! date, or be one node's wrong opinion of another; each item says who said it, and when.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use hashslot_base::{ActorId, SimDuration, SlotRange};
+use hashslot_node::{Health, Opinion, spec_of};
+use hashslot_sim::World;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::redis_cli::{Mode, Options, ProcessNote, Subcommand};
+use hashslot_sim::step::{ClientKind, ClientName, Query, Step};
+use hashslot_view::RoleOnStage;
+use serde::{Deserialize, Serialize};
+
+use super::replies::{Reader, Source};
+use super::signs::Table;
+use super::surprise::Surprise;
+
+/// The most slot ranges that a card lists.
+const RANGES_MAX: usize = 3;
+/// The commands between which two tables are compared. After any other step, a difference may be
+/// a change that the learner has made or waited for.
+const LOOKS: [&str; 7] =
+    ["ping", "role", "info", "dbsize", "keys", "cluster|info", "cluster|nodes"];
+
+/// Something that a reply showed, as of that moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Seen<T> {
+    /// What it showed.
+    pub value: T,
+    /// The port of the node that said so.
+    pub by: u16,
+    /// The time of the reply, since the cluster was formed.
+    pub elapsed: SimDuration,
+}
+
+/// What a learner knows about a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct KnownNode {
+    /// The node's port.
+    pub port: u16,
+    /// The result of the last attempt to talk to it.
+    pub contact: Option<Seen<Contact>>,
+    /// Its role.
+    pub role: Option<Seen<RoleOnStage>>,
+    /// Its slots.
+    pub slots: Option<Seen<Vec<SlotRange>>>,
+    /// Its `cluster_state`.
+    pub health: Option<Seen<Health>>,
+    /// How another node has flagged it.
+    pub opinion: Option<Seen<Opinion>>,
+    /// Whether the link to its master is up.
+    pub is_linked: Option<Seen<bool>>,
+    /// The slots that it has marked as migrating or importing.
+    pub open_slots: Option<Seen<Vec<u16>>>,
+    /// The message of the last line of its log.
+    pub log: Option<Seen<String>>,
+    /// The observations that a healthy cluster would not show.
+    pub surprises: Vec<Seen<Surprise>>,
+}
+
+/// The result of an attempt to talk to a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Contact {
+    /// It has answered.
+    Answers,
+    /// It has answered with an error of this code, which is neither a redirect nor `ERR`.
+    Error(String),
+    /// It has refused the connection.
+    Refuses,
+    /// It has not answered.
+    Silent,
+}
+
+impl KnownNode {
+    /// Returns short English lines for a card, each with the time at which it was seen.
+    pub fn lines(&self) -> Vec<(String, SimDuration)> {
+        let lines = [
+            self.line(&self.contact, |contact| match contact {
+                Contact::Answers => Some("answers".to_owned()),
+                Contact::Error(code) => Some(format!("answers {code}")),
+                Contact::Refuses => Some("refuses connections".to_owned()),
+                Contact::Silent => Some("does not answer".to_owned()),
+            }),
+            self.line(&self.role, |role| match role {
+                RoleOnStage::Master => Some("master".to_owned()),
+                RoleOnStage::Replica { of: Some(of) } => Some(format!("replica of {of}")),
+                RoleOnStage::Replica { of: None } => Some("replica".to_owned()),
+                RoleOnStage::Sentinel => Some("Sentinel".to_owned()),
+            }),
+            self.line(&self.opinion, |opinion| {
+                (*opinion != Opinion::Ok).then(|| format!("{opinion:?}").to_uppercase())
+            }),
+            self.line(&self.slots, |slots| listed("slots", slots)),
+            self.line(&self.open_slots, |slots| listed("open:", slots)),
+            self.line(&self.health, |health| match health {
+                Health::Ok => Some("cluster_state:ok".to_owned()),
+                Health::Fail => Some("cluster_state:fail".to_owned()),
+            }),
+            self.line(&self.is_linked, |&is_up| {
+                Some(format!("link to master {}", if is_up { "up" } else { "down" }))
+            }),
+            self.line(&self.log, |message| Some(format!("log: {message}"))),
+        ];
+        lines.into_iter().flatten().collect()
+    }
+
+    fn line<T>(
+        &self,
+        seen: &Option<Seen<T>>,
+        wording: impl Fn(&T) -> Option<String>,
+    ) -> Option<(String, SimDuration)> {
+        let Seen { value, by, elapsed } = seen.as_ref()?;
+        let text = wording(value)?;
+        Some((if *by == self.port { text } else { format!("{text}, says {by}") }, *elapsed))
+    }
+}
+
+pub(super) fn listed(label: &str, items: &[impl ToString]) -> Option<String> {
+    let first: Vec<String> = items.iter().take(RANGES_MAX).map(ToString::to_string).collect();
+    let more = if items.len() > RANGES_MAX { " and more" } else { "" };
+    (!items.is_empty()).then(|| format!("{label} {}{more}", first.join(" ")))
+}
+
+/// What a learner knows about all nodes.
+#[derive(Default)]
+pub struct Knowledge {
+    nodes: BTreeMap<u16, KnownNode>,
+    /// The last command of each of the learner's prompts.
+    commands: BTreeMap<ActorId, Vec<Bytes>>,
+    /// The options of each redis-cli that the learner has started.
+    calls: BTreeMap<ActorId, Options>,
+    /// The table of each node that has shown it since the last step that is not in [`LOOKS`].
+    tables: BTreeMap<u16, Table>,
+}
+
+impl Knowledge {
+    /// Returns an entry for each node of `world`, sorted by port.
+    pub fn nodes(&self, world: &World) -> Vec<KnownNode> {
+        let known = |port| {
+            self.nodes.get(&port).cloned().unwrap_or(KnownNode { port, ..KnownNode::default() })
+        };
+        hashslot_view::ports(world)
+            .into_iter()
+            .map(known)
+            .map(KnownNode::with_surprising_facts)
+            .collect()
+    }
+
+    /// Reads the output of `$ log` or `$ nodes.conf`.
+    pub fn read_file(&mut self, world: &World, query: &Query, lines: &[String]) {
+        let Knowledge { nodes, tables, .. } = self;
+        let mut reader = Reader { world, at: world.now(), source: Source::File, nodes, tables };
+        match query {
+            Query::Log(node) => reader.log(node.number(), lines),
+            Query::NodesConf(node) => reader.cluster_nodes(node.number(), lines),
+            _ => {}
+        }
+    }
+
+    /// Reads the output among the events that the learner has seen during `step`.
+    pub fn read_events(&mut self, world: &World, step: &Step, events: &[&Event]) {
+        if !is_look(step) {
+            self.tables.clear();
+        }
+        let mut printed: BTreeMap<ActorId, (&Event, Vec<String>)> = BTreeMap::new();
+        for &event in events {
+            let (EventKind::Client(note), actor) = (&event.kind, event.id.owner) else { continue };
+            match (&**note, step) {
+                (ClientNote::Process(ProcessNote::Started), Step::RedisCli(call)) => {
+                    self.calls.extend(call.options().map(|options| (actor, options)));
+                }
+                (ClientNote::Process(ProcessNote::Printed(_)), _) => {
+                    let lines = note.lines("", ClientKind::Plain);
+                    printed.entry(actor).or_insert((event, Vec::new())).1.extend(lines);
+                }
+                _ => self.read_note(world, event, note),
+            }
+        }
+        for (event, lines) in printed.into_values() {
+            self.read_call(world, event, &lines);
+        }
+    }
+
+    /// Reads the note of a client. An application does not show which node has answered it.
+    fn read_note(&mut self, world: &World, event: &Event, note: &ClientNote) {
+        let actor = event.id.owner;
+        let Some((name, _)) = world.clients().iter().find(|it| it.1 == actor) else { return };
+        let (nodes, tables) = (&mut self.nodes, &mut self.tables);
+        let mut reader = Reader { world, at: event.at, source: Source::Prompt, nodes, tables };
+        let unprefixed = |line: String| line.strip_prefix("< ").map_or(line.clone(), String::from);
+        let lines: Vec<_> = note.lines("", ClientKind::Plain).into_iter().map(unprefixed).collect();
+        reader.connection_errors(&lines);
+        let (endpoint, command) = match (name, note) {
+            (ClientName::Named(_), _) => return,
+            (_, ClientNote::Asked { args, .. }) => {
+                self.commands.insert(actor, args.iter().cloned().collect());
+                return;
+            }
+            (_, ClientNote::Answered { node, .. }) => (Some(*node), self.commands.get(&actor)),
+            (_, ClientNote::Waiting { .. }) => (world.client(name).map(|it| it.1.at()), None),
+            _ => return,
+        };
+        if let Some(node) = endpoint.and_then(|it| reader.node_at(&it.to_string())) {
+            reader.reply(node, command.map_or(&[], Vec::as_slice), &lines);
+        }
+    }
+
+    /// Reads what a redis-cli has printed, from `event` on.
+    fn read_call(&mut self, world: &World, event: &Event, lines: &[String]) {
+        let (nodes, tables) = (&mut self.nodes, &mut self.tables);
+        let mut reader = Reader { world, at: event.at, source: Source::RedisCli, nodes, tables };
+        let Some(options) = self.calls.get(&event.id.owner) else { return };
+        let node = reader.node_at(&format!("{}:{}", options.server.host, options.server.port));
+        match (&options.mode, node) {
+            (Mode::Cluster(Subcommand::Check(_)), _) => reader.check(lines),
+            (Mode::Command(args), Some(node)) if !(options.follows_redirects && has_key(args)) => {
+                reader.reply(node, args, lines);
+            }
+            _ => {}
+        }
+        reader.connection_errors(lines);
+    }
+}
+
+fn is_look(step: &Step) -> bool {
+    let Step::Command { args, .. } = step else { return false };
+    spec_of(args).is_some_and(|spec| LOOKS.contains(&spec.name))
+}
+
+fn has_key(args: &[Bytes]) -> bool {
+    let spec = spec_of(args).filter(|spec| spec.check_arity(args).is_none());
+    spec.is_some_and(|spec| spec.keys_of(args).next().is_some())
+}

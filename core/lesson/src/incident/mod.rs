@@ -1,0 +1,168 @@
+//! Incidents: a symptom, a hidden cause, and only the tools of real life.
+//!
+//! The hidden steps and the learner's steps form one run, on the lesson's main branch. Nothing can
+//! be undone while the incident is open, and the lab answers no request that would show more than
+//! the learner has found out. Afterwards it is an ordinary finished lesson.
+//!
+//! | module | job |
+//! |---|---|
+//! | `run` | plays the hidden steps, the recurring commands and the learner's lines |
+//! | `start` | the state in which the learner begins, and the reference solution |
+//! | `written` | the acknowledged writes, and which of them are missing |
+//! | `knowledge`, `replies` | what the replies have shown about each node |
+//! | `surprise`, `signs` | which of that a healthy cluster would not show |
+//! | `checks`, `next_failure` | whether it works again and will last, tried on copies of the run |
+//! | `settings` | the settings that the learner has left in a bad state |
+//! | `verdict` | the result, and its wording |
+//! | `cause` | the question for the cause, before the debrief |
+//! | `attempt` | one learner's progress |
+//! | `validation` | the test of an incident |
+
+mod attempt;
+mod cause;
+mod checks;
+mod knowledge;
+mod next_failure;
+mod replies;
+mod run;
+mod settings;
+mod signs;
+mod start;
+mod surprise;
+mod validation;
+mod verdict;
+mod written;
+
+use hashslot_base::{Layers, SimDuration};
+use serde::{Deserialize, Serialize};
+
+use crate::StepRecord;
+use crate::format::Markdown;
+pub use attempt::{Attempt, NAME_THE_CAUSE};
+pub use cause::{CauseQuestion, NamedCause};
+pub use checks::{CheckResult, IncidentCheck};
+pub use knowledge::{Contact, KnownNode, Seen};
+pub use next_failure::{NextFailure, TriedFailure};
+pub use settings::{SettingFlaw, SettingFlawKind};
+pub use surprise::Surprise;
+pub(crate) use validation::flaws;
+pub use verdict::Verdict;
+
+/// An example of each common tool of an incident, with what it does.
+pub const TOOLS: &[(&str, &str)] = &[
+    ("7000> CLUSTER NODES", "sends any command to one node: also INFO, SLOWLOG, CLIENT or ACL"),
+    ("7000> CONFIG GET *", "shows its settings; CONFIG SET changes one, CONFIG REWRITE saves"),
+    ("> GET key", "sends a command as redis-cli -c does"),
+    ("redis-cli --cluster check 127.0.0.1:7000", "runs redis-cli"),
+    ("$ log 7000", "shows the log of a node"),
+    ("$ run 10s", "lets time pass"),
+    ("$ terminate 7000", "stops a node"),
+    ("$ restart 7000", "starts a stopped node"),
+    ("$ add node 7006", "starts an empty node"),
+    ("$ client app aware via 7000", "starts a program, or starts it again with other settings"),
+    ("$ open 7000", "opens the ports of a node in its firewall"),
+    ("$ heal 7000 <-> 7001", "has the link between two nodes repaired"),
+    ("$ disk 7000 free", "makes room on the disk of a node"),
+];
+
+/// What a learner can do with an incident, apart from typing lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum IncidentRequest {
+    /// Shows one more hint.
+    Hint,
+    /// Declares the incident repaired. If it is not, the checks say what fails, and it goes on.
+    Declare,
+    /// Ends the incident unsolved.
+    GiveUp,
+    /// Begins a new attempt with `seed`. Seed 0 is the text as written.
+    Start { seed: u32 },
+    /// After the end, plays the reference solution on a new branch.
+    PlaySolution,
+    /// Like `Declare`, but if the incident has a `cause:`, its debrief waits for `NameCause`.
+    DeclareThenAsk,
+    /// Like `GiveUp`, but if the incident has a `cause:`, its debrief waits for `NameCause`.
+    GiveUpThenAsk,
+    /// Answers the question for the cause with the 0-based `option`, or passes.
+    NameCause { option: Option<usize> },
+}
+
+/// The state of an incident, for display.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct IncidentState {
+    /// The seed of this attempt.
+    pub seed: u32,
+    /// What the users report.
+    pub symptom: Markdown,
+    /// The hints that the learner has asked for.
+    pub hints: Vec<Markdown>,
+    /// The number of further hints.
+    pub hints_left: usize,
+    /// What must work again, with the results of the last declaration.
+    pub checks: Vec<IncidentCheck>,
+    /// How often the learner has declared it repaired.
+    pub declarations: u32,
+    /// The number of the learner's lines.
+    pub steps: u32,
+    /// The simulated time from the learner's start to the last line.
+    pub took: SimDuration,
+    /// The learner's last lines with their output, oldest first.
+    pub transcript: Vec<Typed>,
+    /// What the learner has found out about each node, sorted by port.
+    pub nodes: Vec<KnownNode>,
+    /// What is revealed at the end; `None` while the incident is open.
+    pub debrief: Option<Debrief>,
+    /// The question that the learner must answer or pass before the debrief.
+    pub question: Option<CauseQuestion>,
+}
+
+/// A line of the learner, and its output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Typed {
+    /// The step or query.
+    pub line: String,
+    /// Its output.
+    pub printed: Vec<String>,
+}
+
+/// What an incident reveals when it has ended.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Debrief {
+    /// How it went.
+    pub verdict: Verdict,
+    /// The hidden steps.
+    pub faults: Vec<StepRecord>,
+    /// The hidden commands that went on meanwhile, as in `every 5s: report> KEYS *`.
+    pub recurring: Vec<String>,
+    /// The time at which the learner began, since the cluster was formed.
+    pub began: SimDuration,
+    /// The lines of the reference solution.
+    pub solution: Vec<String>,
+    /// The prose after the block.
+    pub text: Markdown,
+    /// The misconception of the front matter.
+    pub misconception: String,
+    /// The layers that show what has happened.
+    pub layers: Layers,
+}
+
+impl IncidentState {
+    /// Whether the cause is still hidden: the learner is at work, or has yet to name it.
+    pub fn is_open(&self) -> bool {
+        self.debrief.is_none()
+    }
+
+    /// Whether the learner has repaired it or given up.
+    pub fn has_ended(&self) -> bool {
+        self.debrief.is_some() || self.question.is_some()
+    }
+
+    /// Whether it has ended with a repair.
+    pub fn is_solved(&self) -> bool {
+        self.debrief.as_ref().is_some_and(|debrief| debrief.verdict.is_solved)
+            || self.question.as_ref().is_some_and(|question| question.is_solved)
+    }
+}

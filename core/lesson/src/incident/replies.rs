@@ -1,0 +1,246 @@
+//! Reads what the text of a reply says about nodes: ROLE, INFO, CLUSTER INFO, CLUSTER NODES,
+//! `--cluster check`, a log, and connection errors. Lines that a filter has removed tell nothing.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use hashslot_base::{Slot, SlotRange, Time};
+use hashslot_node::{Health, Opinion, spec_of};
+use hashslot_sim::World;
+use hashslot_view::RoleOnStage;
+
+use super::knowledge::{Contact, KnownNode, Seen};
+use super::signs::Table;
+use super::surprise::Surprise;
+
+/// The flags of CLUSTER NODES that say more than "ok".
+const OPINIONS: [(&str, Opinion); 3] =
+    [("fail", Opinion::Fail), ("fail?", Opinion::Pfail), ("handshake", Opinion::Handshake)];
+
+/// The origin of printed text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Source {
+    /// A prompt, which prints the whole reply.
+    Prompt,
+    /// A call of redis-cli, whose output may be filtered.
+    RedisCli,
+    /// A log or nodes.conf.
+    File,
+}
+
+/// Adds what was printed at one time to the known nodes.
+pub struct Reader<'a> {
+    /// Only the addresses and ids of its nodes are read.
+    pub world: &'a World,
+    pub at: Time,
+    pub source: Source,
+    pub nodes: &'a mut BTreeMap<u16, KnownNode>,
+    /// The tables with which a new one is compared.
+    pub tables: &'a mut BTreeMap<u16, Table>,
+}
+
+impl Reader<'_> {
+    /// Reads the output of `command` at `node`.
+    pub fn reply(&mut self, node: u16, command: &[Bytes], lines: &[String]) {
+        let is_of_tool = |line: &&String| line.starts_with("Warning: ") || *line == "^C";
+        let lines: Vec<String> = lines.iter().filter(|it| !is_of_tool(it)).cloned().collect();
+        let Some(last) = lines.last().filter(|line| !line.starts_with("Error: ")) else { return };
+        let code = last.strip_prefix("(error) ").and_then(|error| error.split(' ').next());
+        let contact = match code {
+            _ if last == "(waiting)" => Contact::Silent,
+            None | Some("MOVED" | "ASK" | "ERR") => Contact::Answers,
+            Some(code) => Contact::Error(code.to_owned()),
+        };
+        self.node(node).contact = self.seen(contact, node);
+        let is_full = last.contains("ERR max number of clients") && code.is_some();
+        self.mark(node, Surprise::TooManyClients, is_full);
+        match spec_of(command).map(|spec| spec.name) {
+            Some("role") => self.role(node, &lines),
+            Some("info" | "cluster|info") => self.info(node, &lines),
+            Some("cluster|nodes") => self.cluster_nodes(node, &lines),
+            _ => {}
+        }
+    }
+
+    /// Reads the lines `Could not connect to Redis at ADDRESS: REASON`.
+    pub fn connection_errors(&mut self, lines: &[String]) {
+        for line in lines {
+            let place =
+                line.strip_prefix("Could not connect to ").and_then(|it| it.split_once(": "));
+            let Some((place, reason)) = place else { continue };
+            let Some(node) = place.rsplit(' ').next().and_then(|it| self.node_at(it)) else {
+                continue;
+            };
+            let contact =
+                if reason.contains("refused") { Contact::Refuses } else { Contact::Silent };
+            self.node(node).contact = self.seen(contact, node);
+        }
+    }
+
+    fn role(&mut self, node: u16, lines: &[String]) {
+        let words: Vec<&str> =
+            lines.iter().filter_map(|it| Some(it.rsplit(' ').next()?.trim_matches('"'))).collect();
+        match words[..] {
+            ["master", ..] => self.set_role(node, RoleOnStage::Master, node),
+            ["sentinel", ..] => self.set_role(node, RoleOnStage::Sentinel, node),
+            ["slave", host, port, state, ..] => {
+                let of = self.node_at(&format!("{host}:{port}"));
+                self.set_role(node, RoleOnStage::Replica { of }, node);
+                self.node(node).is_linked = self.seen(state == "connected", node);
+            }
+            _ => {}
+        }
+    }
+
+    fn info(&mut self, node: u16, lines: &[String]) {
+        let fields: BTreeMap<&str, &str> =
+            lines.iter().filter_map(|it| it.split_once(':')).collect();
+        let master = fields.get("master_host").zip(fields.get("master_port"));
+        let of = master.and_then(|(host, port)| self.node_at(&format!("{host}:{port}")));
+        match fields.get("role").copied() {
+            Some("master") => self.set_role(node, RoleOnStage::Master, node),
+            Some("slave") => self.set_role(node, RoleOnStage::Replica { of }, node),
+            _ => {}
+        }
+        if let Some(&status) = fields.get("master_link_status") {
+            self.node(node).is_linked = self.seen(status == "up", node);
+        }
+        if let Some(&state) = fields.get("cluster_state") {
+            let health = if state == "ok" { Health::Ok } else { Health::Fail };
+            self.node(node).health = self.seen(health, node);
+        }
+        self.signs_in_info(node, &fields);
+    }
+
+    /// Reads the CLUSTER NODES or the nodes.conf of the node `by`.
+    pub fn cluster_nodes(&mut self, by: u16, lines: &[String]) {
+        let rows = lines.iter().map(|line| line.split(' ').collect::<Vec<_>>());
+        let with_node = |row: Vec<_>| match row[..] {
+            [_, _, flags, _, _, _, _, _, ..] if str::contains(flags, "myself") => Some((by, row)),
+            [_, address, "handshake", _, _, _, _, _, ..] => Some((self.node_at(address)?, row)),
+            // The address in a table can be that of another node by now.
+            [id, _, _, _, _, _, _, _, ..] => Some((self.node_with_id(id)?, row)),
+            _ => None,
+        };
+        let rows: Vec<(u16, Vec<&str>)> = rows.filter_map(with_node).collect();
+        for (node, row) in &rows {
+            let (node, slots) = (*node, &row[8..]);
+            let has_flag = |flag| row[2].split(',').any(|it| it == flag);
+            if node == by {
+                let open = slots.iter().filter_map(|it| it.strip_prefix('[')?.split('-').next());
+                let open = open.filter_map(|slot| slot.parse().ok()).collect();
+                self.node(node).open_slots = self.seen(open, by);
+            } else {
+                let flagged = OPINIONS.into_iter().find(|(flag, _)| has_flag(*flag));
+                self.node(node).opinion = self.seen(flagged.map_or(Opinion::Ok, |it| it.1), by);
+            }
+            if has_flag("master") {
+                self.set_role(node, RoleOnStage::Master, by);
+                self.node(node).slots = self.seen(ranges(slots.iter().copied()), by);
+            } else if has_flag("slave") {
+                let of = rows.iter().find(|(_, master)| master[0] == row[3]).map(|it| it.0);
+                self.set_role(node, RoleOnStage::Replica { of }, by);
+            }
+        }
+        self.signs_in_table(by, &rows);
+    }
+
+    /// Reads the output of `redis-cli --cluster check`, which asks each node about itself.
+    pub fn check(&mut self, lines: &[String]) {
+        let rows: Vec<Vec<&str>> = lines.iter().map(|it| it.split_whitespace().collect()).collect();
+        let address_of =
+            |id| rows.iter().find(|row| row.len() == 3 && row[1] == id).map(|it| it[2]);
+        let mut current = None;
+        for row in &rows {
+            match (&row[..], current) {
+                (&[kind @ ("M:" | "S:"), _, address], _) => {
+                    current = self.node_at(address);
+                    let Some(node) = current else { continue };
+                    let replica = RoleOnStage::Replica { of: None };
+                    self.set_role(
+                        node,
+                        if kind == "M:" { RoleOnStage::Master } else { replica },
+                        node,
+                    );
+                    self.node(node).contact = self.seen(Contact::Answers, node);
+                    self.node(node).open_slots = None;
+                }
+                (&[slots, .., "master"], Some(node)) if slots.starts_with("slots:") => {
+                    self.node(node).slots = self.seen(ranges(slots.split(['[', ']'])), node);
+                }
+                (&[">>>", "Performing", .., address], _) => {
+                    let Some(node) = self.node_at(address.trim_end_matches(')')) else { continue };
+                    self.signs_in_check(node, lines);
+                }
+                (&["replicates", id], Some(node)) => {
+                    let of = address_of(id).and_then(|address| self.node_at(address));
+                    self.set_role(node, RoleOnStage::Replica { of }, node);
+                }
+                (&["[WARNING]", "Node", address, "has", "slots", .., slots], _) => {
+                    let Some(node) = self.node_at(address) else { continue };
+                    let known =
+                        self.node(node).open_slots.take().into_iter().flat_map(|it| it.value);
+                    let open = slots.split([',', '.']).filter_map(|slot| slot.parse().ok());
+                    self.node(node).open_slots = self.seen(known.chain(open).collect(), node);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Reads the log of `node`: `PID:ROLE DAY MONTH YEAR TIME LEVEL MESSAGE`.
+    pub fn log(&mut self, node: u16, lines: &[String]) {
+        let last = lines.last().filter(|line| line.starts_with(|c: char| c.is_ascii_digit()));
+        if let Some(message) = last.and_then(|line| line.splitn(7, ' ').nth(6)) {
+            self.node(node).log = self.seen(message.to_owned(), node);
+        }
+    }
+
+    /// Returns the node that has the address `HOST:PORT`, which may go on with `@BUS-PORT`.
+    pub fn node_at(&self, address: &str) -> Option<u16> {
+        let (address, directory) = (address.split('@').next()?, self.world.directory());
+        let name = match address.parse() {
+            Ok(endpoint) => directory.name_at(endpoint, self.at),
+            Err(_) if directory.is_plain() => address.rsplit(':').next()?.to_owned(),
+            Err(_) => return None,
+        };
+        name.parse().ok()
+    }
+
+    fn node_with_id(&self, id: &str) -> Option<u16> {
+        let found = self.world.servers().find(|(.., server)| server.node.id().to_string() == id);
+        found.map(|(_, port, _)| port.number())
+    }
+
+    /// Sets a role, and forgets what was known of the other one. A replica may have the old address
+    /// of its master; then the master is unknown.
+    fn set_role(&mut self, node: u16, role: RoleOnStage, by: u16) {
+        let is_own_replica = role == RoleOnStage::Replica { of: Some(node) };
+        let role = if is_own_replica { RoleOnStage::Replica { of: None } } else { role };
+        let seen = self.seen(role, by);
+        let known = self.node(node);
+        known.role = seen;
+        match role {
+            RoleOnStage::Master => known.is_linked = None,
+            RoleOnStage::Replica { .. } | RoleOnStage::Sentinel => known.slots = None,
+        }
+    }
+
+    pub fn node(&mut self, port: u16) -> &mut KnownNode {
+        self.nodes.entry(port).or_insert_with(|| KnownNode { port, ..KnownNode::default() })
+    }
+
+    pub fn seen<T>(&self, value: T, by: u16) -> Option<Seen<T>> {
+        Some(Seen { value, by, elapsed: self.at.since(self.world.origin()) })
+    }
+}
+
+/// Parses the words that are slots or ranges of slots.
+pub fn ranges<'a>(words: impl Iterator<Item = &'a str>) -> Vec<SlotRange> {
+    let slot = |text: &str| Slot::new(text.parse().ok()?);
+    let range = |word: &str| {
+        let (first, last) = word.split_once('-').unwrap_or((word, word));
+        Some(SlotRange { first: slot(first)?, last: slot(last)? })
+    };
+    words.filter_map(range).collect()
+}

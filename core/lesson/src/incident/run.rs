@@ -1,0 +1,338 @@
+//! Playing an incident on a session: its hidden steps, its recurring commands, and the lines of an
+//! operator.
+//!
+//! A client cannot be replaced in a world. So an application that is restarted sends QUIT and gets
+//! a new client with another name, to which its prompt leads from then on.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::session::lines_of;
+use hashslot_sim::step::{
+    AddressStep, ClientKind, ClientName, DomainAction, Line, MachineStep, Name, Port, Query, Step,
+};
+use hashslot_sim::{Session, World};
+
+use super::written::Written;
+use crate::format::{Finding, Incident, IncidentFlaw, RequirementKind, incident_refusal};
+use crate::{StepRecord, transcript};
+
+/// The time that passes after each step of an operator.
+const STEP_TIME: SimDuration = SimDuration::from_secs(1);
+/// The number of lines that `$ log` shows.
+const LOG_LINES_MAX: usize = 40;
+/// The commands that an application sends on each new connection.
+const HANDSHAKE: [&str; 4] = ["auth", "hello", "select", "readonly"];
+
+/// The state of an incident that its session does not have.
+#[derive(Clone)]
+pub struct Run {
+    pub incident: Arc<Incident>,
+    pub written: Written,
+    /// The time at which each recurring command is due.
+    due: Vec<Time>,
+    /// The present client of each application that was restarted.
+    restarted: BTreeMap<Name, Name>,
+    /// The prompts that the operator knows: those of the checks, and those used so far.
+    prompts: BTreeSet<ClientName>,
+    /// The commands of [`HANDSHAKE`] that the applications have sent.
+    handshakes: Vec<Step>,
+    /// The old and the new master of each tried failover, which have swapped their prompts.
+    failovers: Vec<(Port, Port)>,
+}
+
+impl Run {
+    /// Plays the hidden steps. Also returns their records, and those that went wrong.
+    pub fn begin(
+        session: &mut Session,
+        incident: &Incident,
+    ) -> (Run, Vec<StepRecord>, Vec<Finding>) {
+        let mut written = Written::new(incident);
+        let (mut records, mut flaws) = (Vec::new(), Vec::new());
+        for fault in &incident.faults {
+            let (line, position) = (fault.line, session.trace().len());
+            let printed = transcript::perform(session, &Line::Step(fault.step.clone()));
+            written.add(session, &fault.step, position);
+            let flaw = refusal_in(&printed).map(IncidentFlaw::Refused);
+            flaws.extend(flaw.map(|flaw| Finding::Incident { line, flaw }));
+            let (step, elapsed) = (fault.step.to_string(), session.world().elapsed());
+            records.push(StepRecord { line, step, printed, elapsed, position, printed_until: 0 });
+        }
+        let prompts = incident.wanted.iter().filter_map(|wanted| match &wanted.kind {
+            RequirementKind::Answer { step, .. } => prompt_of(step),
+            RequirementKind::Survives(_) | RequirementKind::Settled => None,
+        });
+        let mut run = Run {
+            incident: Arc::new(incident.clone()),
+            written,
+            due: vec![session.now(); incident.recurring.len()],
+            restarted: BTreeMap::new(),
+            prompts: prompts.filter(|it| matches!(it, ClientName::Named(_))).collect(),
+            handshakes: Vec::new(),
+            failovers: Vec::new(),
+        };
+        incident.faults.iter().for_each(|fault| run.record_handshake(&fault.step));
+        run.wait(session, STEP_TIME);
+        run.written.begin(session.world());
+        (run, records, flaws)
+    }
+
+    /// Returns a message and a help text if an operator cannot use `line` now.
+    pub fn refusal(&self, session: &Session, line: &Line) -> Option<(String, String)> {
+        if let Some((message, help)) = incident_refusal(line) {
+            return Some((message.to_owned(), help.to_owned()));
+        }
+        let Line::Step(step) = line else { return None };
+        let is_gone = |node: &Port| self.incident.gone.contains(node);
+        if let Some(node) = started_by(session.world(), step).into_iter().find(is_gone) {
+            let message = format!("the machine of {node} is broken, and does not come back today");
+            return Some((message, "repair the cluster without it".to_owned()));
+        }
+        let time_max = Session::node_time_max(session.setup().nodes().into());
+        let message = || format!("an incident lasts at most {time_max}");
+        (session.time_played() + step.time_max() + STEP_TIME > time_max)
+            .then(|| (message(), "declare it repaired, or give up".to_owned()))
+    }
+
+    /// Executes a line of the operator, and returns what the operator sees.
+    pub fn perform(&mut self, session: &mut Session, line: &Line) -> Vec<String> {
+        let step = match line {
+            Line::Step(step) => step,
+            Line::Ask(Query::Log(_)) => return log_tail(transcript::perform(session, line)),
+            Line::Ask(_) => return transcript::perform(session, line),
+        };
+        let (from, prompt) = (session.trace().len(), prompt_of(step));
+        let (mut lines, mut earlier) = (Vec::new(), unanswered(session.world()));
+        if let Step::Run(span) = step {
+            self.wait(session, *span);
+        } else {
+            let lost = self.written.missing_keys(session.world());
+            lines = self.apply(session, step);
+            self.written.update(session, step, from, &lost);
+            self.record_handshake(step);
+            self.prompts.extend(prompt.clone());
+            self.wait(session, STEP_TIME);
+        }
+        for event in self.visible_events(session, from, prompt.as_ref()) {
+            let is_answer = matches!(&event.kind, EventKind::Client(note) if note.is_final());
+            if let Some(count @ 1..) = earlier.get_mut(&event.id.owner).filter(|_| is_answer) {
+                *count -= 1;
+                lines.push("(the late answer to an earlier command:)".to_owned());
+            }
+            lines.extend(lines_of(session.world(), event));
+        }
+        lines
+    }
+
+    /// Applies a step. Returns the output that the trace does not have.
+    fn apply(&mut self, session: &mut Session, step: &Step) -> Vec<String> {
+        let from = session.trace().len();
+        let replacement = self.replacement(session.world(), step);
+        let effective =
+            replacement.as_ref().map_or_else(|| self.redirected(step), |it| it.1.clone());
+        let printed = transcript::perform(session, &Line::Step(effective.clone()));
+        match (replacement, prompt_of(&effective)) {
+            _ if session.trace().len() == from => printed,
+            (Some((name, _)), Some(ClientName::Named(new))) if printed.is_empty() => {
+                let note = format!("({} has started again with these settings)", name.as_str());
+                let old = self.client_of(&ClientName::Named(name.clone()));
+                session.begin(&Step::command(old, vec!["QUIT".into()]));
+                self.restarted.insert(name, new);
+                vec![note]
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// If `step` creates a client that exists, returns its name and the step that creates its
+    /// successor. An application of the hidden steps stays at its place in the network.
+    fn replacement(&self, world: &World, step: &Step) -> Option<(Name, Step)> {
+        let Step::Client { name: old, kind, via } = step.without_address().into_owned() else {
+            return None;
+        };
+        let prompt = ClientName::Named(old.clone());
+        world.client(&prompt)?;
+        let mut hidden = self.incident.faults.iter().map(|fault| &fault.step);
+        let first = hidden.find(|it| prompt_of(it).as_ref() == Some(&prompt)).unwrap_or(step);
+        let name = free_name(world, old.as_str());
+        let new = match *first {
+            Step::Address(AddressStep::Client { place, .. }) => {
+                Step::Address(AddressStep::Client { name, kind, via, place })
+            }
+            _ => Step::Client { name, kind, via },
+        };
+        Some((old, new))
+    }
+
+    /// Returns `step` with the present client of its application.
+    pub fn redirected(&self, step: &Step) -> Step {
+        let mut step = step.clone();
+        if let Step::Command { client, .. } = &mut step {
+            *client = self.client_of(client);
+        }
+        step
+    }
+
+    fn client_of(&self, prompt: &ClientName) -> ClientName {
+        match prompt {
+            ClientName::Named(name) => {
+                ClientName::Named(self.restarted.get(name).unwrap_or(name).clone())
+            }
+            ClientName::Node(node) => {
+                let swap = |node: Port, &(old, new): &(Port, Port)| match node {
+                    _ if node == old => new,
+                    _ if node == new => old,
+                    _ => node,
+                };
+                ClientName::Node(self.failovers.iter().fold(*node, swap))
+            }
+            ClientName::Cli => ClientName::Cli,
+        }
+    }
+
+    fn record_handshake(&mut self, step: &Step) {
+        let Step::Command { client: ClientName::Named(_), args, .. } = step else { return };
+        let is_sent =
+            |name: &&str| args.first().is_some_and(|arg| arg.eq_ignore_ascii_case(name.as_bytes()));
+        if HANDSHAKE.iter().any(is_sent) {
+            self.handshakes.push(step.clone());
+        }
+    }
+
+    /// Repeats the handshakes of the applications, whose connections a failure has closed.
+    pub fn reconnect(&self, session: &mut Session) {
+        for step in &self.handshakes {
+            session.apply(&self.redirected(step));
+        }
+    }
+
+    /// After a failover, moves the prompt and the plain clients of the `old` master to the `new`
+    /// one, as a service address does in production.
+    pub fn follow_failover(&mut self, session: &mut Session, old: Port, new: Port) {
+        let recurring = self.incident.recurring.iter().filter_map(|every| prompt_of(&every.step));
+        let prompts: BTreeSet<ClientName> = recurring.chain(self.prompts.clone()).collect();
+        for prompt in prompts {
+            let world = session.world();
+            let is_bound = world.client(&self.client_of(&prompt)).is_some_and(|(_, client)| {
+                client.kind() == ClientKind::Plain && world.node_at(client.at()) == Some(old)
+            });
+            if let (true, ClientName::Named(name)) = (is_bound, prompt) {
+                self.apply(session, &Step::Client { name, kind: ClientKind::Plain, via: new });
+            }
+        }
+        self.failovers.push((old, new));
+    }
+
+    /// Whether a hidden step names `node`, or the operator has used its prompt.
+    pub fn involves(&self, node: Port) -> bool {
+        self.prompts.contains(&ClientName::Node(node))
+            || self.incident.faults.iter().any(|fault| fault.step.ports().contains(&node))
+    }
+
+    /// Lets `span` pass, and sends the recurring commands that become due.
+    pub fn wait(&mut self, session: &mut Session, span: SimDuration) {
+        let end = session.now() + span;
+        while session.now() < end {
+            self.send_due(session);
+            let next = self.due.iter().copied().fold(end, Time::min);
+            session.run_for(next.since(session.now()));
+        }
+    }
+
+    /// Sends all recurring commands now.
+    pub fn send_recurring(&mut self, session: &mut Session) {
+        self.due.fill(session.now());
+        self.send_due(session);
+    }
+
+    fn send_due(&mut self, session: &mut Session) {
+        let (now, incident) = (session.now(), Arc::clone(&self.incident));
+        for (index, recurring) in incident.recurring.iter().enumerate() {
+            if self.due[index] > now {
+                continue;
+            }
+            self.due[index] = now + recurring.period;
+            let step = self.redirected(&recurring.step);
+            let client = prompt_of(&step).and_then(|name| session.world().client(&name));
+            if client.is_some_and(|(_, client)| client.unanswered() == 0) {
+                session.begin(&step);
+            }
+        }
+    }
+
+    /// Returns the events from position `from` on, without those of hidden clients. A client with
+    /// a recurring command is hidden unless it is `used`.
+    pub fn visible_events<'a>(
+        &self,
+        session: &'a Session,
+        from: usize,
+        used: Option<&ClientName>,
+    ) -> Vec<&'a Event> {
+        let recurring = self.incident.recurring.iter();
+        let recurring: Vec<_> = recurring.filter_map(|it| prompt_of(&it.step)).collect();
+        let known = self.prompts.iter().filter(|it| !recurring.contains(it)).chain(used);
+        let known: Vec<ClientName> = known.map(|prompt| self.client_of(prompt)).collect();
+        let hidden = session.world().clients().iter().filter(|(name, _)| !known.contains(name));
+        let hidden: Vec<_> = hidden.map(|&(_, actor)| actor).collect();
+        session.trace().from(from).filter(|event| !hidden.contains(&event.id.owner)).collect()
+    }
+
+    /// The names of the clients that the operator knows.
+    pub fn known_clients(&self, world: &World) -> Vec<String> {
+        let clients = self.prompts.iter().filter_map(|prompt| world.client(prompt));
+        clients.map(|(actor, _)| world.name(actor).to_owned()).collect()
+    }
+}
+
+/// Returns the prompt that a step uses or creates.
+pub fn prompt_of(step: &Step) -> Option<ClientName> {
+    match &*step.without_address() {
+        Step::Command { client, .. } => Some(client.clone()),
+        Step::Client { name, .. } => Some(ClientName::Named(name.clone())),
+        _ => None,
+    }
+}
+
+/// Returns a client name that begins like `stem` and is not in use.
+pub fn free_name(world: &World, stem: &str) -> Name {
+    let mut names = (2_u32..).filter_map(|number| Name::parse(&format!("{stem:.20}-{number}")));
+    let free = names.find(|name| world.client(&ClientName::Named(name.clone())).is_none());
+    free.expect("a world has fewer clients than there are numbers")
+}
+
+/// Returns the hint of a rejected step.
+pub fn refusal_in(printed: &[String]) -> Option<String> {
+    printed.iter().find_map(|line| line.strip_prefix("(refused) ")).map(str::to_owned)
+}
+
+/// Returns the number of commands for which each client still waits.
+fn unanswered(world: &World) -> BTreeMap<ActorId, usize> {
+    let clients = world.clients().iter().filter_map(|(name, _)| world.client(name));
+    clients.map(|(actor, client)| (actor, client.unanswered())).collect()
+}
+
+/// Returns the stopped nodes that a step may start.
+fn started_by(world: &World, step: &Step) -> Vec<Port> {
+    match &*step.without_address() {
+        Step::Restart { node, .. } | Step::Upgrade { node, .. } => vec![*node],
+        Step::Machine(MachineStep::Act { action: DomainAction::Restore, domain, .. }) => {
+            world.placement().nodes_in(domain).unwrap_or_default()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Keeps the end of a log, at the default `loglevel notice`.
+fn log_tail(mut lines: Vec<String>) -> Vec<String> {
+    lines.retain(|line| !matches!(line.split(' ').nth(5), Some("-" | ".")));
+    let earlier = lines.len().saturating_sub(LOG_LINES_MAX);
+    if earlier > 0 {
+        lines.splice(..earlier, [format!("(the last {LOG_LINES_MAX} lines)")]);
+    }
+    if lines.is_empty() {
+        lines.push("(no notice or warning since the cluster was set up)".to_owned());
+    }
+    lines
+}

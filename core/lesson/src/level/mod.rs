@@ -1,0 +1,52 @@
+//! Levels: lessons whose tasks the learner does on the lesson's main run.
+//!
+//! An *action* is one gesture or one typed step. After it, time passes until the cluster is at rest
+//! (`rest`), and the task's conditions are evaluated (`conditions`). So a level has no clock of its
+//! own, and plays the same on the page, in the terminal and in tests. `solved` serves real nodes.
+
+mod conditions;
+mod rest;
+mod solved;
+
+use hashslot_base::Time;
+use hashslot_sim::step::{ClientName, Port, Step};
+
+pub(crate) use conditions::Evidence;
+pub(crate) use rest::{REST_MIN, time_to_rest};
+
+/// An action of the learner, with its result.
+#[derive(Clone, Debug)]
+pub struct Action {
+    /// The index of the task's block.
+    pub block: usize,
+    /// The steps, each with its output.
+    pub steps: Vec<(Step, Vec<String>)>,
+    /// The nodes that were replicas before it.
+    pub replicas: Vec<Port>,
+    /// The times at which the steps began and ended.
+    pub span: (Time, Time),
+    /// The time at which the cluster was at rest.
+    pub rested: Time,
+    /// The length of the trace at that time.
+    pub until: usize,
+    /// The number of keys that are on another node than before, if slots were moved.
+    pub moved_keys: Option<u64>,
+    /// Whether each of the task's conditions held afterwards.
+    pub met: Vec<bool>,
+    /// The index of the task's note that applied afterwards.
+    pub note: Option<usize>,
+}
+
+impl Action {
+    /// Whether the action has sent a Redis command of the learner.
+    pub fn has_commands(&self) -> bool {
+        self.steps.iter().any(|(step, _)| step.sent_command().is_some())
+    }
+
+    /// Whether the action has used the prompt `>`. The stage then shows only the request that was
+    /// served, so that a level can use keys before it has explained redirects.
+    pub fn follows_redirects(&self) -> bool {
+        let is_cli = |step: &Step| matches!(step, Step::Command { client: ClientName::Cli, .. });
+        self.steps.iter().any(|(step, _)| is_cli(step))
+    }
+}

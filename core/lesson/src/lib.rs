@@ -1,0 +1,25 @@
+//! Lessons: their Markdown [`format`](mod@format), and how they are played and tested.
+//!
+//! The [`Runner`] says what should happen next, and executes nothing. The [`Player`] carries that
+//! out on a simulated session. A [`goal`], a [`level`] and an [`incident`] each add the learner's
+//! own steps, and the rules that judge them. [`checks`] finds an author's mistakes.
+
+#![warn(missing_docs)]
+
+pub mod checks;
+#[doc(hidden)]
+pub mod compat;
+pub mod format;
+pub mod goal;
+pub mod incident;
+mod inspect;
+pub mod level;
+mod player;
+mod runner;
+pub mod transcript;
+
+pub use format::setup_of;
+pub use inspect::inspect;
+pub use player::{Horizon, LESSON, LessonState, Pause, Player, STEP_GAP, StepRecord};
+pub use runner::{CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected};
+pub use transcript::perform;

@@ -1,0 +1,104 @@
+//! The player's part in goals: the attempt, the solution, and the result that stays on display
+//! while the lesson speaks of it.
+
+use hashslot_base::Time;
+use hashslot_sim::step::Line;
+
+use super::{LESSON, Player};
+use crate::format::{Block, Goal};
+use crate::goal::attempt::Attempt;
+use crate::{Observation, RunnerRequest, transcript};
+
+/// The name of a branch that shows a goal's solution. It does not count as an attempt.
+const SOLUTION: &str = "a solution";
+
+impl Player {
+    /// The current block, if it is a goal.
+    #[doc(hidden)]
+    pub fn goal(&self) -> Option<&Goal> {
+        match self.lesson().blocks.get(self.runner.block()) {
+            Some(Block::Goal(goal)) => Some(goal),
+            _ => None,
+        }
+    }
+
+    /// The learner's attempt at the current goal.
+    pub(super) fn attempt(&self) -> Option<Attempt<'_>> {
+        let goal = self.goal().filter(|_| !self.shows_result && !self.is_shown_solution())?;
+        Attempt::of(&self.session, goal, LESSON)
+    }
+
+    /// Whether the current branch is, or descends from, a displayed solution.
+    fn is_shown_solution(&self) -> bool {
+        let branches = self.session.branches();
+        let mut branch = self.session.branch();
+        while let (false, Some((from, _))) = (branch.name() == SOLUTION, branch.from()) {
+            branch = &branches[from];
+        }
+        branch.name() == SOLUTION
+    }
+
+    /// Whether the current branch is an attempt that has begun.
+    pub(super) fn is_at_attempt(&self) -> bool {
+        self.session.current() != LESSON && self.attempt().is_some()
+    }
+
+    /// Whether the current block is a goal and the learner has not left the lesson.
+    #[doc(hidden)]
+    pub fn is_at_goal(&self) -> bool {
+        self.goal().is_some() && !self.is_away()
+    }
+
+    /// Whether the current block is a goal and the lesson's main run is still the current branch.
+    #[doc(hidden)]
+    pub fn is_before_attempt(&self) -> bool {
+        self.session.current() == LESSON && self.goal().is_some()
+    }
+
+    /// Plays the goal's solution on a new branch.
+    pub(super) fn show_solution(&mut self) {
+        let solution = self.goal().map(|goal| goal.solution.clone());
+        self.session.fork(SOLUTION);
+        for counter in solution.into_iter().flatten() {
+            transcript::perform(&mut self.session, &Line::Step(counter.step));
+        }
+    }
+
+    /// Checks whether the attempt has reached the goal within budget since `since`, and if so
+    /// notifies the runner.
+    pub fn check_goal(&mut self, since: Time) {
+        let Some(attempt) = self.attempt().filter(|_| self.is_at_attempt()) else { return };
+        let spent = attempt.spent();
+        let is_within = self.goal().is_some_and(|goal| spent <= goal.budget.most);
+        if is_within && attempt.missing(since).is_empty() {
+            self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a goal");
+        }
+    }
+
+    /// Goes on after the verdict on a goal. If the current branch has reached the goal, it stays
+    /// the current one.
+    #[doc(hidden)]
+    pub fn continue_with_result(&mut self) -> Result<(), String> {
+        if !matches!(self.next(), RunnerRequest::GoalVerdict { .. }) {
+            return Err("the lesson shows no verdict on a goal".to_owned());
+        }
+        self.seek_present();
+        let has_reached =
+            self.is_at_attempt() && self.attempt().is_some_and(|run| run.is_reached());
+        let branch = self.session.current();
+        self.observe(Observation::Seen)?;
+        self.play_to_pause();
+        if has_reached {
+            self.session.switch(branch);
+            self.shows_result = true;
+        }
+        Ok(())
+    }
+
+    /// Whether a result is on display, and the current block does not need the lesson's main run.
+    pub(super) fn is_reading_about_result(&self) -> bool {
+        let block = self.lesson().blocks.get(self.block());
+        self.shows_result
+            && block.is_none_or(|block| block.is_text() || matches!(block, Block::Quiz(_)))
+    }
+}

@@ -1,0 +1,33 @@
+//! Steps that act on the current branch itself, as in the sandbox.
+
+use hashslot_sim::Session;
+use hashslot_sim::redis_cli::Mode;
+use hashslot_sim::session::printed;
+use hashslot_sim::step::{Line, Step};
+
+use super::Player;
+use crate::{STEP_GAP, transcript};
+
+impl Player {
+    /// Applies a step and returns its output. It forks only in the past, and does not wait for the
+    /// cluster manager of redis-cli.
+    #[doc(hidden)]
+    pub fn do_in_place(&mut self, step: Step) -> Vec<String> {
+        if !self.session.is_at_end() {
+            self.session.fork(self.session.name_of(&step));
+        }
+        let known = self.session.trace().len();
+        self.session.run_for(STEP_GAP);
+        let mut lines = printed(self.session.world(), self.session.trace(), known);
+        let apply = if starts_manager(&step) { Session::begin } else { Session::apply };
+        lines.extend(transcript::perform_with(&mut self.session, &Line::Step(step), apply));
+        lines
+    }
+}
+
+fn starts_manager(step: &Step) -> bool {
+    match step {
+        Step::RedisCli(call) => call.options().is_ok_and(|it| matches!(it.mode, Mode::Cluster(_))),
+        _ => matches!(step, Step::Answer(_)),
+    }
+}

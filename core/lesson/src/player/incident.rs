@@ -1,0 +1,90 @@
+//! The player's part in an incident: it starts the attempt, and ends the lesson with it.
+
+use std::sync::Arc;
+
+use super::Player;
+use crate::format::Lesson;
+use crate::incident::{Attempt, IncidentRequest, IncidentState, NAME_THE_CAUSE};
+use crate::{Observation, RunnerRequest};
+
+impl Player {
+    /// Creates a player for a learner, at the start of an incident with this seed.
+    ///
+    /// # Errors
+    ///
+    /// If `lesson` is no incident, or its variant for this seed cannot be played.
+    pub fn of_incident(lesson: Arc<Lesson>, seed: u32) -> Result<Player, String> {
+        let broken =
+            || format!("this incident has a mistake with seed {seed}: `hashslot test` shows it");
+        lesson.incident().ok_or("this lesson is not an incident")?;
+        let variant = lesson.incident_with_seed(seed.into()).map_err(|_| broken())?;
+        let mut player = Player::try_new(variant.into()).ok_or_else(broken)?;
+        let attempt = player.incident.as_mut().ok_or_else(broken)?;
+        (attempt.original, attempt.seed) = (lesson, seed);
+        Ok(player)
+    }
+
+    /// If the lesson is an incident, plays its hidden steps and moves on to its block.
+    pub(super) fn begin_incident(&mut self) {
+        self.incident = Attempt::begin(&mut self.session, self.runner.lesson());
+        while self.incident.is_some() && matches!(self.next(), RunnerRequest::Show { .. }) {
+            self.runner.answer(Observation::Seen).expect("prose waits only to be seen");
+        }
+    }
+
+    /// Returns what the learner may see of the incident, if the lesson is one.
+    pub fn incident(&self) -> Option<IncidentState> {
+        Some(self.incident.as_ref()?.state(self.session.world(), self.lesson()))
+    }
+
+    /// Handles a request about the incident.
+    ///
+    /// # Errors
+    ///
+    /// A hint, if the lesson is no incident or the request does not fit its state.
+    pub fn on_incident(&mut self, request: IncidentRequest) -> Result<(), String> {
+        let attempt = self.incident.as_mut().ok_or("this lesson is not an incident")?;
+        match (request, attempt.is_open()) {
+            (IncidentRequest::Start { seed }, _) => {
+                *self = Player::of_incident(Arc::clone(&attempt.original), seed)?;
+                return Ok(());
+            }
+            (IncidentRequest::NameCause { option }, true) => attempt.name_cause(option)?,
+            _ if attempt.is_asking() => return Err(NAME_THE_CAUSE.into()),
+            (IncidentRequest::PlaySolution, false) => {
+                attempt.play_solution(&mut self.session);
+                return Ok(());
+            }
+            (IncidentRequest::PlaySolution, true) => {
+                return Err("the solution opens after the incident: take a hint, or give up".into());
+            }
+            (_, false) => return Err("this incident has ended: start a new attempt".into()),
+            (IncidentRequest::Hint, true) => attempt.hint()?,
+            (IncidentRequest::Declare, true) => attempt.declare(&self.session),
+            (IncidentRequest::GiveUp, true) => attempt.give_up(&self.session),
+            (IncidentRequest::DeclareThenAsk, true) => {
+                attempt.declare(&self.session);
+                attempt.ask_for_cause();
+            }
+            (IncidentRequest::GiveUpThenAsk, true) => {
+                attempt.give_up(&self.session);
+                attempt.ask_for_cause();
+            }
+        }
+        if !attempt.is_open() {
+            self.runner.answer(Observation::Seen).expect("the lesson stands at its incident");
+        }
+        Ok(())
+    }
+
+    #[doc(hidden)]
+    pub fn incident_attempt(&self) -> Option<&Attempt> {
+        self.incident.as_ref()
+    }
+
+    /// The attempt at the incident, until its debrief.
+    #[doc(hidden)]
+    pub fn open_incident(&self) -> Option<&Attempt> {
+        self.incident.as_ref().filter(|attempt| attempt.is_open())
+    }
+}

@@ -1,0 +1,475 @@
+//! The player: drives a lesson's runner on a session and manages the learner's branches.
+//!
+//! The player executes the runner's requests on the session. A learner's own step forks a branch
+//! and pauses the lesson; returning to the lesson restores its main run, which is never
+//! overwritten. The same player serves the web app, the terminal, lesson tests and `--update`.
+//!
+//! At a goal, the learner's steps form an attempt: also a branch, but one that does not leave the
+//! lesson.
+
+mod assertions;
+mod goal;
+mod horizon;
+mod in_place;
+mod incident;
+mod level;
+mod redirect_options;
+mod remedies;
+mod state;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use hashslot_base::{SimDuration, TextError, Time};
+use hashslot_sim::session::{Bookmark, Session};
+use hashslot_sim::step::{Line, Query};
+use serde::{Deserialize, Serialize};
+
+use crate::format::{Block, Finding, Lesson, Stage};
+use crate::goal::validation as goal_validation;
+use crate::{Mode, Observation, Runner, RunnerRequest, Target, transcript};
+pub use horizon::Horizon;
+pub use state::{LessonState, StepRecord};
+
+/// The time that passes before each step, so that seeking can reach the state before it.
+pub const STEP_GAP: SimDuration = SimDuration::from_millis(1);
+/// The index of the branch that holds the lesson's main run.
+pub const LESSON: usize = 0;
+
+/// The reason why a lesson is not advancing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Pause {
+    /// The lesson waits for the learner's input.
+    Waiting,
+    /// The learner is on a branch of their own.
+    Away,
+    /// The lesson is finished.
+    Over,
+}
+
+/// A lesson being played on a simulated cluster.
+pub struct Player {
+    session: Session,
+    runner: Runner,
+    mode: Mode,
+    done: Vec<StepRecord>,
+    /// The last verdict on each question, by block index. The runner does not keep finished
+    /// questions.
+    verdicts: BTreeMap<usize, RunnerRequest>,
+    /// The bookmark set by the last prediction, from which counter-runs fork.
+    mark: Option<Bookmark>,
+    /// The learner's attempt, if the lesson is an incident.
+    incident: Option<crate::incident::Attempt>,
+    /// Whether the current branch is the attempt that has reached the last goal.
+    shows_result: bool,
+    /// The learner's actions, if the lesson is a level.
+    actions: Vec<crate::level::Action>,
+    /// The state before each of the last actions.
+    snapshots: Vec<level::Snapshot>,
+}
+
+impl Player {
+    /// Creates a player for a learner, at the lesson's first block.
+    pub fn new(lesson: Arc<Lesson>) -> Player {
+        Player::in_mode(lesson, Mode::Learn)
+    }
+
+    /// Creates a player for a learner; `None` if the lesson's cluster does not form.
+    pub fn try_new(lesson: Arc<Lesson>) -> Option<Player> {
+        let session = Session::try_new(crate::setup_of(&lesson.front))?;
+        Some(Player::on(session, lesson, Mode::Learn))
+    }
+
+    /// Creates a player in `mode`, at the lesson's first block.
+    pub fn in_mode(lesson: Arc<Lesson>, mode: Mode) -> Player {
+        let session = Session::new(crate::setup_of(&lesson.front));
+        Player::on(session, lesson, mode)
+    }
+
+    fn on(session: Session, lesson: Arc<Lesson>, mode: Mode) -> Player {
+        let runner = Runner::new(lesson, mode, Target::Simulator);
+        let mut player = Player {
+            session,
+            runner,
+            mode,
+            done: Vec::new(),
+            verdicts: BTreeMap::default(),
+            mark: None,
+            incident: None,
+            shows_result: false,
+            actions: Vec::new(),
+            snapshots: Vec::new(),
+        };
+        if mode == Mode::Learn {
+            player.begin_incident();
+        }
+        player
+    }
+
+    /// Creates a player for a saved run, which has no lesson.
+    pub fn of_run(session: Session) -> Player {
+        let count = session.branch().script().len();
+        let text = saved_run_text(count, session.branch().digest());
+        Player::of_session(session, "A saved run", &text)
+    }
+
+    /// Creates a player for an existing session, with a lesson of only `title` and `text`.
+    pub fn of_session(session: Session, title: &str, text: &str) -> Player {
+        let setup = session.setup();
+        let stage = Stage {
+            masters: setup.masters,
+            replicas: setup.replicas,
+            empty: setup.empty,
+            sentinels: setup.sentinels,
+            is_standalone: !setup.config.cluster_enabled.is_on(),
+            node_timeout: SimDuration::from_millis(setup.config.node_timeout_ms),
+            seed: setup.seed,
+            latency: None,
+            address: setup.address,
+        };
+        let lesson = Lesson::without_blocks(title, text, stage);
+        Player::on(session, lesson.into(), Mode::Learn)
+    }
+
+    /// Replaces the session with another snapshot of the same run.
+    #[doc(hidden)]
+    pub fn replace_session(&mut self, session: Session) {
+        self.session = session;
+    }
+
+    /// The session on which the lesson runs.
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// The lesson being played.
+    pub fn lesson(&self) -> &Arc<Lesson> {
+        self.runner.lesson()
+    }
+
+    /// The discrepancies between the lesson and its run so far.
+    pub fn findings(&self) -> &[Finding] {
+        self.runner.findings()
+    }
+
+    /// The runner's pending request.
+    pub fn next(&self) -> RunnerRequest {
+        self.runner.next()
+    }
+
+    /// The lesson steps executed so far, with their output.
+    pub fn done(&self) -> &[StepRecord] {
+        &self.done
+    }
+
+    /// Plays a whole lesson in test mode and returns the finished player.
+    pub fn test(lesson: Arc<Lesson>) -> Player {
+        let mut assertions = lesson.assertions().0.into_iter().peekable();
+        let mut player = Player::in_mode(lesson, Mode::Test);
+        loop {
+            while let Some(assertion) = assertions.next_if(|next| player.has_reached(next)) {
+                if let Some(finding) = player.check(&assertion) {
+                    player.runner.add_finding(finding);
+                }
+            }
+            let ask = player.next();
+            if ask == RunnerRequest::Done {
+                return player;
+            }
+            player.test_on(&ask);
+        }
+    }
+
+    /// Handles one runner request in test mode.
+    pub(super) fn test_on(&mut self, ask: &RunnerRequest) {
+        if self.play_one(ask) {
+            return;
+        }
+        if self.task().is_some() {
+            return self.test_task();
+        }
+        let flaws = match self.runner.lesson().incident() {
+            Some(incident) => Some(crate::incident::flaws(&mut self.session, incident)),
+            None => self.goal().map(|goal| goal_validation::flaws(&self.session, goal)),
+        };
+        let observation = flaws.map_or(Observation::Seen, Observation::Tried);
+        self.observe(observation).expect("a test waits for nobody");
+    }
+
+    /// Plays a whole lesson in test mode, with `seed` instead of its own.
+    pub fn test_with_seed(lesson: &Lesson, seed: u64) -> Player {
+        let mut lesson = lesson.clone();
+        lesson.front.cluster.seed = seed;
+        Player::test(lesson.into())
+    }
+
+    /// Plays until the runner needs input from the learner.
+    pub fn play_to_pause(&mut self) {
+        loop {
+            let ask = self.next();
+            let waits = matches!(ask, RunnerRequest::Perform { .. }) && self.mode == Mode::Learn;
+            if waits && !self.in_question() || !self.play_one(&ask) {
+                return;
+            }
+        }
+    }
+
+    /// Whether the current block is a prediction, whose steps run automatically.
+    fn in_question(&self) -> bool {
+        let block = self.lesson().blocks.get(self.runner.block());
+        matches!(block, Some(Block::Predict(_)))
+    }
+
+    /// Handles a runner request that needs no input; returns `false` if it does need input.
+    fn play_one(&mut self, ask: &RunnerRequest) -> bool {
+        let observation = match ask {
+            RunnerRequest::Perform { line, action } => self.perform(*line, action),
+            RunnerRequest::Mark => {
+                self.mark = Some(self.session.bookmark());
+                Observation::Seen
+            }
+            RunnerRequest::Fork { option } => self.fork_at_mark(*option),
+            RunnerRequest::Back => {
+                // No test returns to a counter-run, and each goal would copy all of them.
+                if self.mode == Mode::Test {
+                    self.session.drop_branch(self.session.current());
+                }
+                self.session.switch(LESSON);
+                Observation::Seen
+            }
+            RunnerRequest::Finding(_) => Observation::Seen,
+            RunnerRequest::Goal { .. }
+            | RunnerRequest::Incident { .. }
+            | RunnerRequest::Task { .. }
+            | RunnerRequest::GoalVerdict { .. }
+            | RunnerRequest::Show { .. }
+            | RunnerRequest::Look { .. }
+            | RunnerRequest::Predict { .. }
+            | RunnerRequest::Verdict { .. }
+            | RunnerRequest::Quiz { .. }
+            | RunnerRequest::QuizVerdict { .. }
+            | RunnerRequest::Done => return false,
+        };
+        self.runner.answer(observation).expect("it is what was asked");
+        true
+    }
+
+    fn perform(&mut self, line: usize, action: &Line) -> Observation {
+        let position = self.session.position();
+        let printed = transcript::perform(&mut self.session, action);
+        if self.session.current() == LESSON {
+            let elapsed = self.session.world().elapsed();
+            let step = action.to_string();
+            let (world, trace) = (self.session.world(), self.session.trace());
+            let prints = |&at: &usize| {
+                trace
+                    .get(at)
+                    .is_some_and(|it| !hashslot_sim::session::lines_of(world, it).is_empty())
+            };
+            let printed_until = (position..trace.len()).rfind(prints).map_or(0, |at| at + 1);
+            let printed = printed.clone();
+            self.done.push(StepRecord { line, step, printed, elapsed, position, printed_until });
+        }
+        Observation::Printed(printed)
+    }
+
+    fn fork_at_mark(&mut self, option: usize) -> Observation {
+        let Some(mark) = &self.mark else { return Observation::Impossible };
+        let name = self.counter_name(option);
+        self.session.fork_at(mark, name);
+        Observation::Seen
+    }
+
+    /// Passes the learner's input to the runner, or runs its next step. Fails if the learner has
+    /// left the lesson or the input does not fit.
+    pub fn observe(&mut self, observation: Observation) -> Result<(), String> {
+        if self.open_incident().is_some() {
+            return Err("the incident is still open: declare it repaired, or give up".to_owned());
+        }
+        if self.is_away() {
+            return Err("you have left the lesson's run: go back to the lesson first".to_owned());
+        }
+        if !self.shows_result {
+            self.back_to_lesson();
+        }
+        let ask = self.next();
+        if matches!(
+            (&ask, &observation),
+            (RunnerRequest::GoalVerdict { .. }, Observation::WhatIf(_))
+        ) {
+            self.show_solution();
+            return Ok(());
+        }
+        if observation == Observation::Seen && matches!(ask, RunnerRequest::Perform { .. }) {
+            self.play_one(&ask);
+            return Ok(());
+        }
+        note_verdict(&mut self.verdicts, &ask);
+        self.runner.answer(observation).map_err(|error| error.to_string())
+    }
+
+    /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
+    /// forks a branch first.
+    pub fn do_line(&mut self, line: &str) -> Result<Vec<String>, TextError> {
+        let (length, line) = (line.chars().count(), Line::parse(line)?);
+        if let Some(attempt) = self.incident.as_mut().filter(|attempt| attempt.is_open()) {
+            let done = attempt.perform(&mut self.session, &line);
+            return done.map_err(|(message, help)| TextError::new(1, length, message, help));
+        }
+        if let (Line::Step(step), true) = (&line, self.lesson().is_level()) {
+            let done = self.act(std::slice::from_ref(step));
+            return done.map_err(|help| TextError::new(1, length, "this step cannot run", help));
+        }
+        let refusal = self.attempt().and_then(|attempt| attempt.refusal(&line));
+        if let Some((message, help)) = refusal {
+            return Err(TextError::new(1, length, message, help));
+        }
+        if let Line::Ask(Query::Why(node)) = line
+            && let Some(diagnosis) = self.diagnose(node)
+        {
+            return Ok(diagnosis.lines());
+        }
+        if line == Line::Ask(Query::Survival) {
+            return Ok(self.survival().map_or_else(|why| vec![why], |found| found.lines()));
+        }
+        let since = self.session.now();
+        if let Line::Step(step) = &line
+            && self.session.current() == LESSON
+            && self.session.world().with_ids(step).is_ok()
+        {
+            let name = self.session.name_of(step);
+            self.session.fork(name);
+        }
+        let printed = transcript::perform(&mut self.session, &line);
+        self.check_goal(since);
+        Ok(printed)
+    }
+
+    /// Seeks to the present and forks a branch, unless the learner is already on one.
+    pub fn leave_lesson(&mut self, name: &str) {
+        self.seek_present();
+        if self.session.current() == LESSON {
+            let millis = self.session.world().elapsed().millis();
+            self.session.fork(format!("{name} at +{}.{} s", millis / 1000, millis % 1000 / 100));
+        }
+    }
+
+    /// Simulates `span` beyond the present.
+    pub fn run(&mut self, span: SimDuration) {
+        self.seek_present();
+        self.session.run_for(span);
+    }
+
+    /// Switches to the end of `branch`; fails if there is no such branch.
+    pub fn switch(&mut self, branch: usize) -> Result<(), String> {
+        let before = self.session.current();
+        if !self.session.switch(branch) {
+            return Err(format!("there is no run {branch}"));
+        }
+        self.shows_result &= branch == before;
+        Ok(())
+    }
+
+    /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
+    pub fn drop_branch(&mut self, branch: usize) -> Result<(), String> {
+        self.shows_result &= branch != self.session.current();
+        match branch {
+            LESSON => Err("the lesson's own run stays".to_owned()),
+            other if self.session.drop_branch(other) => Ok(()),
+            other => Err(format!("there is no run {other}")),
+        }
+    }
+
+    /// Returns to the end of the lesson's main run.
+    pub fn back_to_lesson(&mut self) {
+        self.shows_result = false;
+        self.session.switch(LESSON);
+        self.seek_present();
+    }
+
+    /// Moves the session to the time `at`, in the past or at the present.
+    pub fn seek(&mut self, at: Time) {
+        self.session.seek(at);
+    }
+
+    /// Moves the session to the end of the current branch.
+    pub fn seek_present(&mut self) {
+        let present = self.session.ends_at();
+        self.session.seek(present);
+    }
+
+    /// Returns the branch name for an option's counter-run, made from its steps.
+    fn counter_name(&self, option: usize) -> String {
+        let block = self.lesson().blocks.get(self.runner.block());
+        let Some(Block::Predict(predict)) = block else { return "what if".to_owned() };
+        let counters = predict.options.get(option).map_or(&[][..], |choice| &choice.counters);
+        let steps: Vec<String> = counters
+            .iter()
+            .map(|counter| counter.step.to_string().trim_start_matches("$ ").to_owned())
+            .collect();
+        format!("what if: {}", steps.join(", "))
+    }
+
+    /// The name of the learner's own branch, if they are on one.
+    pub fn branch(&self) -> Option<String> {
+        self.is_away().then(|| self.session.branch().name().to_owned())
+    }
+
+    /// Whether the learner has left the lesson. A goal attempt does not count as leaving, nor
+    /// does its result until the lesson needs its main run.
+    fn is_away(&self) -> bool {
+        self.session.current() != LESSON && !self.is_at_attempt() && !self.is_reading_about_result()
+    }
+
+    /// Returns the lesson's progress, for display.
+    pub fn state(&self) -> LessonState {
+        let ask = self.next();
+        let pause = match (&ask, self.is_away()) {
+            (_, true) => Pause::Away,
+            (RunnerRequest::Done, false) => Pause::Over,
+            (_, false) => Pause::Waiting,
+        };
+        let mut verdicts = self.verdicts.clone();
+        note_verdict(&mut verdicts, &ask);
+        let attempt = self.attempt();
+        let checks = attempt.as_ref().map(|attempt| attempt.checks()).unwrap_or_default();
+        LessonState {
+            block: self.runner.block(),
+            ask,
+            pause,
+            done: self.done.clone(),
+            verdicts,
+            spent: attempt.as_ref().map_or(0, |attempt| attempt.spent()),
+            is_out_of_steps: attempt.is_some_and(|attempt| attempt.is_out_of_steps(&checks)),
+            checks,
+            horizon: self.horizon().map(|horizon| horizon.position),
+            shows_result: self.shows_result,
+            redirect_targets: self.redirect_targets(),
+        }
+    }
+
+    /// The index of the current block.
+    #[doc(hidden)]
+    pub fn block(&self) -> usize {
+        self.runner.block()
+    }
+}
+
+/// Records `ask` if it is a verdict.
+fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerRequest>, ask: &RunnerRequest) {
+    if let RunnerRequest::Verdict { block, .. }
+    | RunnerRequest::QuizVerdict { block, .. }
+    | RunnerRequest::GoalVerdict { block, .. } = ask
+    {
+        verdicts.insert(*block, ask.clone());
+    }
+}
+
+fn saved_run_text(steps: usize, digest: u64) -> String {
+    let steps =
+        hashslot_message::compat::counted(steps as u64, "entry").replace("entrys", "entries");
+    format!(
+        "The script of this run has {steps}, and it ends exactly as before: digest \
+         `{digest:016x}`. Step through it, ask why, do something else."
+    )
+}

@@ -1,0 +1,43 @@
+//! The macros that make messages, and check their placeholders at compile time.
+
+/// Makes a [`Message`](crate::Message) from a whole English sentence and its arguments.
+///
+/// An argument is `name = value`, or the name of a variable. It is borrowed, and must implement
+/// [`ToArg`](crate::ToArg).
+#[macro_export]
+macro_rules! message {
+    ($text:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
+        const _: () = $crate::template::check(&[$text], &[$(stringify!($name)),*]);
+        $crate::Message::from_macro($text, vec![$($crate::named_arg!($name $(= $value)?)),*])
+    }};
+}
+
+/// Like [`message!`], with one sentence for a count of 1 and one for any other count. Both may use
+/// `{count}`.
+#[macro_export]
+macro_rules! plural {
+    ($count:expr, $one:literal, $other:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
+        const _: () = $crate::template::check(&[$one, $other], &[$(stringify!($name)),*]);
+        let args = vec![$($crate::named_arg!($name $(= $value)?)),*];
+        $crate::Message::from_plural_macro([$one, $other], $count, args)
+    }};
+}
+
+/// Like [`message!`], with a stable key before the text. Makes a [`Sentence`](crate::Sentence).
+#[macro_export]
+macro_rules! sentence {
+    ($key:literal, $($message:tt)+) => {
+        $crate::Sentence::keyed($key, $crate::message!($($message)+))
+    };
+}
+
+#[doc(hidden)]
+#[macro_export]
+macro_rules! named_arg {
+    ($name:ident) => {
+        $crate::named_arg!($name = $name)
+    };
+    ($name:ident = $value:expr) => {
+        (::std::borrow::Cow::Borrowed(stringify!($name)), $crate::ToArg::to_arg(&$value))
+    };
+}

@@ -1,0 +1,147 @@
+//! A message, and its rendering in a locale.
+
+use std::borrow::Cow;
+
+use serde::{Deserialize, Serialize};
+
+use crate::template::{Token, tokens};
+use crate::{Arg, English, Locale};
+
+/// Borrowed from the source code, or owned after deserialization.
+type Literal = Cow<'static, str>;
+
+/// The English text of a message, with its placeholders.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Template {
+    /// One form.
+    Single(Literal),
+    /// Forms that depend on a count.
+    Plural {
+        /// The form for a count of 1.
+        one: Literal,
+        /// The form for any other count.
+        other: Literal,
+        /// The count that selects the form.
+        count: u64,
+    },
+}
+
+impl Template {
+    /// The English form that applies.
+    pub fn english(&self) -> &str {
+        match self {
+            Template::Single(text) | Template::Plural { one: text, count: 1, .. } => text,
+            Template::Plural { other, .. } => other,
+        }
+    }
+}
+
+/// An English template with typed arguments. See [`message!`](crate::message!).
+///
+/// It has no `Display`, so that text for a student cannot bypass the locale by accident.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Message {
+    pub(crate) template: Template,
+    pub(crate) args: Vec<(Literal, Arg)>,
+}
+
+/// A part of a rendered message, for a front end that gives arguments their own markup.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Piece<'a> {
+    /// Text of the template.
+    Text(String),
+    /// The name of a placeholder, and its argument.
+    Arg(&'a str, &'a Arg),
+}
+
+impl Message {
+    #[doc(hidden)]
+    pub fn from_macro(text: &'static str, args: Vec<(Literal, Arg)>) -> Message {
+        Message { template: Template::Single(text.into()), args }
+    }
+
+    /// A negative count is taken as 0.
+    #[doc(hidden)]
+    pub fn from_plural_macro(
+        [one, other]: [&'static str; 2],
+        count: impl TryInto<u64>,
+        mut args: Vec<(Literal, Arg)>,
+    ) -> Message {
+        let count = count.try_into().unwrap_or_default();
+        if args.iter().all(|(name, _)| name != "count") {
+            args.push(("count".into(), Arg::Number(count.into())));
+        }
+        Message { template: Template::Plural { one: one.into(), other: other.into(), count }, args }
+    }
+
+    /// Wraps text that is not ours to translate, such as a reply or an author's words.
+    pub fn verbatim(text: impl Into<String>) -> Message {
+        Message::from_macro("{text}", vec![("text".into(), Arg::Verbatim(text.into()))])
+    }
+
+    /// The English template.
+    pub fn template(&self) -> &Template {
+        &self.template
+    }
+
+    /// The arguments with their names, in the order in which they were given.
+    pub fn args(&self) -> impl Iterator<Item = (&str, &Arg)> {
+        self.args.iter().map(|(name, arg)| (&**name, arg))
+    }
+
+    /// Renders the message in English.
+    pub fn english(&self) -> String {
+        self.render(&English)
+    }
+
+    /// Renders the message. An argument is never searched for placeholders, since it can be a key
+    /// such as `{node}:lock`.
+    pub fn render(&self, locale: &dyn Locale) -> String {
+        let render = |piece| match piece {
+            Piece::Text(text) => text,
+            Piece::Arg(_, arg) => arg.render(locale),
+        };
+        self.pieces(locale).into_iter().map(render).collect()
+    }
+
+    /// Translates the template, and splits it at its placeholders. A placeholder without an
+    /// argument, which only a translation can have, stays as text.
+    pub fn pieces(&self, locale: &dyn Locale) -> Vec<Piece<'_>> {
+        let english = self.template.english();
+        let has_text = tokens(english).any(|token| !matches!(token, Token::Placeholder(_)));
+        let text = if has_text { locale.translate(&self.template) } else { english.into() };
+        let piece = |token| match token {
+            Token::Text(text) | Token::StrayBrace(text) => Piece::Text(text.to_owned()),
+            Token::Placeholder(name) => match self.args().find(|(known, _)| *known == name) {
+                Some((name, arg)) => Piece::Arg(name, arg),
+                None => Piece::Text(format!("{{{name}}}")),
+            },
+        };
+        tokens(&text).map(piece).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Arg, Message, Pseudo, message, plural};
+
+    #[test]
+    fn an_argument_is_not_searched_for_placeholders() {
+        let locked = message!("{key} is on {node}.", key = "{node}:lock", node = Arg::Node(7001));
+        assert_eq!(locked.english(), "{node}:lock is on 7001.");
+    }
+
+    #[test]
+    fn the_count_selects_the_form() {
+        let replies = |count: usize| plural!(count, "One reply.", "{count} replies.").english();
+        assert_eq!([0, 1, 2].map(replies), ["0 replies.", "One reply.", "2 replies."]);
+    }
+
+    #[test]
+    fn nested_messages_are_translated_and_verbatim_text_is_not() {
+        let votes = plural!(2, "{count} vote", "{count} votes");
+        let got = message!("{who} got {votes}.", who = "app", votes);
+        assert_eq!(got.render(&Pseudo), "⟦app gööt ⟦2 vöötéés⟧.⟧");
+        assert_eq!(Message::verbatim("(nil)").render(&Pseudo), "(nil)");
+    }
+}

@@ -1,0 +1,19 @@
+//! Lessons: the Markdown format, its parser and its runner.
+
+#[doc(inline)]
+pub use hashslot_lesson::format::{
+    AssertionFlaw, Block, BlockTarget, Budget, Causes, Choice, Colour, Comparison, ConditionKind,
+    Control, Diagnostic, ErrorCodes, Exchange, ExpectedLine, Finding, Flaw, FrontMatter, Gesture,
+    GestureTool, Goal, GoalCondition, Ids, Incident, IncidentFlaw, Inline, Lab, Lesson, LessonStep,
+    Look, LookTarget, Markdown, Marks, Measure, Mismatch, Node, Order, Pattern, Piece, Predict,
+    Prose, Quiz, QuizOption, Recurring, Requirement, RequirementKind, SolutionLine, Stage, Staging,
+    StepUse, Task, TaskCondition, TaskFlaw, Tool, Unit, Version, escape, is_answer,
+    kind_of_picture, matches, render_all, update, with_links, with_pictures,
+};
+#[doc(inline)]
+pub use hashslot_lesson::{
+    CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected,
+};
+
+#[doc(hidden)]
+pub use crate::compat::lesson::*;

@@ -1,0 +1,101 @@
+//! Presentation of facts: a sentence for the UI, lines for the server log, and the Redis function
+//! responsible.
+//!
+//! Each topic has one submodule, in which a new fact of that topic gets all three.
+
+mod elections;
+mod failures;
+mod manual_failover;
+mod membership;
+mod owners;
+mod replication;
+mod slot_migration;
+mod standalone;
+mod work;
+
+use hashslot_base::{Addr, NodeId, Time};
+use hashslot_message::Sentence;
+use hashslot_node::{Fact, Topic};
+
+use super::log::{Line, of_notice};
+use super::names::Names;
+
+/// The formatters for the facts of one topic.
+struct Presenter {
+    sentence: fn(&Fact, &Reporter) -> Sentence,
+    /// Returns the Redis function that decides a fact; `None` if the node only observes it.
+    rule: fn(&Fact) -> Option<&'static str>,
+    /// Returns a fact's log lines; empty if real Redis does not log it, or only at debug level.
+    lines: fn(&Fact) -> Vec<Line>,
+}
+
+/// The context for phrasing a fact: the name of the reporting node, and the names of all others.
+struct Reporter<'a> {
+    node: &'a str,
+    names: &'a Names,
+    /// The time of the fact.
+    at: Time,
+}
+
+impl Reporter<'_> {
+    fn say(&self, key: &str) -> Sentence {
+        Sentence::new(key).with("node", self.node)
+    }
+
+    /// Starts a sentence with its `node` and `peer` fields set.
+    fn about(&self, key: &str, peer: NodeId) -> Sentence {
+        self.say(key).with("peer", self.name(peer))
+    }
+
+    /// The name of the node that had `addr` at the time of the fact, or else the address.
+    fn at(&self, addr: Addr) -> String {
+        self.names.addr_at(addr, self.at)
+    }
+
+    fn name(&self, id: NodeId) -> String {
+        self.names.node(id)
+    }
+}
+
+const NOTICES: Presenter =
+    Presenter { sentence: |_, by| by.say("logged"), rule: |_| None, lines: |_| Vec::new() };
+
+fn presenter(topic: Topic) -> &'static Presenter {
+    match topic {
+        Topic::Meeting => &membership::PRESENTER,
+        Topic::Failures => &failures::PRESENTER,
+        Topic::Elections => &elections::PRESENTER,
+        Topic::Handover => &manual_failover::PRESENTER,
+        Topic::Owners => &owners::PRESENTER,
+        Topic::Moves => &slot_migration::PRESENTER,
+        Topic::Replication => &replication::PRESENTER,
+        Topic::Work => &work::PRESENTER,
+        Topic::Standalone => &standalone::PRESENTER,
+        Topic::Notices => &NOTICES,
+    }
+}
+
+/// Returns the sentence that describes a fact reported by `node`.
+pub fn sentence_of(fact: &Fact, (node, at): (&str, Time), names: &Names) -> Sentence {
+    (presenter(fact.topic()).sentence)(fact, &Reporter { node, names, at })
+}
+
+/// Returns the Redis function that decides `fact`, if any.
+pub fn rule_of(fact: &Fact) -> Option<&'static str> {
+    (presenter(fact.topic()).rule)(fact)
+}
+
+/// Returns the log lines for `fact` on the node that listens on `port`.
+pub fn lines_of(fact: &Fact, port: u16) -> Vec<Line> {
+    match fact {
+        Fact::Logged(notice) => of_notice(notice, port),
+        _ => (presenter(fact.topic()).lines)(fact),
+    }
+}
+
+/// Returns the age of an event, or `None` if it never happened. As in Redis, its time is 0 then, so
+/// its age counts from 1970.
+pub(crate) fn known_age(age_ms: u64) -> Option<u64> {
+    const NEVER_MS: u64 = 1_000_000_000_000;
+    (age_ms < NEVER_MS).then_some(age_ms)
+}

@@ -1,0 +1,32 @@
+//! The causal chain of an event, as Why shows it.
+
+use hashslot_sim::Session;
+use serde::{Deserialize, Serialize};
+
+use crate::{Because, EventDescription, Names, describe_event, rule_of, why};
+
+/// One link of a causal chain, described for display.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Reason {
+    /// The event.
+    pub told: EventDescription,
+    /// The Redis function that decided the event, as named in FIDELITY.md.
+    pub rule: Option<String>,
+    /// Contributing events, such as a second vote or another failure report.
+    pub also: Vec<EventDescription>,
+}
+
+impl Reason {
+    /// Describes the causal chain of the event at `position`, effect first.
+    #[doc(hidden)]
+    pub fn chain(session: &Session, names: &Names, position: usize) -> Vec<Reason> {
+        let (trace, origin) = (session.trace(), session.world().origin());
+        let describe = |position| describe_event(trace, position, origin, names);
+        let reason = |because: Because| {
+            let also = because.also.into_iter().filter_map(describe).collect();
+            let rule = trace.get(because.position).and_then(rule_of).map(str::to_owned);
+            Some(Reason { told: describe(because.position)?, rule, also })
+        };
+        why(trace, names, position).into_iter().filter_map(reason).collect()
+    }
+}

@@ -1,0 +1,47 @@
+//! The disk layer: the RDB snapshot, the append-only file and nodes.conf.
+
+use hashslot_base::quote_arg;
+use hashslot_store::Keyspace;
+use serde::{Deserialize, Serialize};
+
+use super::Subject;
+use super::keys::Followed;
+use crate::preview::summary;
+
+/// The disk layer of one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Disk {
+    /// The RDB snapshot.
+    pub snapshot: File,
+    /// The append-only file; `None` if `appendonly` is off.
+    pub append_only: Option<File>,
+    /// The number of nodes in nodes.conf; `None` outside a cluster.
+    pub known_nodes: Option<u64>,
+}
+
+/// A summary of an RDB or AOF file's contents.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct File {
+    /// The number of keys in the file.
+    pub keys: u64,
+    /// The most relevant key, and its value.
+    pub sample: Option<(String, String)>,
+}
+
+pub(super) fn of(followed: &Followed, subject: &Subject) -> Disk {
+    let file = |keyspace: &Keyspace| {
+        let mut keys = followed.keys.iter().chain(keyspace.names());
+        let sample = keys.find_map(|key| Some((quote_arg(key), summary(keyspace, key)?)));
+        File { keys: keyspace.len() as u64, sample }
+    };
+    let node = &subject.server.node;
+    let known_nodes = || {
+        let text = node.nodes_conf().text();
+        text.lines().filter(|line| !line.starts_with("vars ")).count() as u64
+    };
+    Disk {
+        snapshot: file(&subject.gauges.snapshot),
+        append_only: subject.gauges.appended.as_ref().map(file),
+        known_nodes: (!node.is_standalone()).then(known_nodes),
+    }
+}

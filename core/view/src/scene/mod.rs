@@ -1,0 +1,223 @@
+//! The scene: the contents of the stage's layers at one instant.
+//!
+//! [`Stage`] has the nodes, their roles and their slots. The scene adds one view per layer. Each
+//! reads the world at the shown moment and the recent events before it; none changes anything.
+
+mod addresses;
+mod channels;
+mod clients;
+mod disk;
+mod history;
+mod journal;
+mod keys;
+mod machines;
+mod memory;
+mod messages;
+mod moves;
+mod opinions;
+mod placement;
+mod replication;
+mod replies;
+mod requests;
+mod shards;
+mod slot_cache;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
+
+pub use addresses::{Reach, WrongAddress};
+pub use channels::{Channels, ConsumerGroup};
+pub use clients::{Access, ClientCard, ClientRole, HeldLock, LocalCopy};
+pub use disk::{Disk, File};
+pub use hashslot_node::MigrationPhase;
+pub(super) use journal::Journal;
+pub use keys::{KeyChip, KeyFocus, KeyState, Keys, OpenSlot};
+pub use machines::Location;
+pub use memory::Memory;
+pub use messages::{Message, MessageKind, Party};
+pub use moves::AtomicMove;
+pub use opinions::{Candidacy, Opinions, Vote};
+pub use placement::{HashRing, KeyPlacement, PlacedKey};
+pub use replication::{Link, Replication, Resync};
+pub use requests::Requests;
+pub use requests::request_counts;
+pub use slot_cache::MapEntry;
+
+use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_node::{Gauges, WorkStatus};
+use hashslot_sim::World;
+use hashslot_sim::actor::Server;
+use hashslot_sim::client::Endpoint;
+use hashslot_sim::step::Port;
+use hashslot_sim::trace::Trace;
+
+use super::stage::Ports;
+use super::{Milestones, Stage};
+use history::History;
+
+/// The contents of all layers at one instant.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Scene {
+    /// Each node's port with its shard. A shard is named by the port of its first master, and keeps
+    /// that name through failovers.
+    pub shards: Vec<(u16, u16)>,
+    /// The layers of each node. Empty above [`DETAILED_NODES_MAX`] nodes; in a single node's view,
+    /// only that node.
+    pub nodes: Vec<NodeScene>,
+    /// The client cards.
+    pub clients: Vec<ClientCard>,
+    /// The messages that led to the shown event, oldest first.
+    pub messages: Vec<Message>,
+    /// The keys of the shown command.
+    pub focus: Vec<KeyFocus>,
+    /// The trace positions of the requests of acknowledged writes that have since been lost.
+    pub lost_writes: Vec<usize>,
+    /// Where each node runs. Empty above [`DETAILED_NODES_MAX`] nodes if none has been placed.
+    pub locations: Vec<Location>,
+    /// The atomic slot migrations that are running, or have just ended.
+    pub moves: Vec<AtomicMove>,
+    /// The placement layer. `None` outside a cluster, in a single node's view, above
+    /// [`DETAILED_NODES_MAX`] nodes, without keys, and above [`KeyPlacement::KEYS_MAX`] keys.
+    pub placement: Option<KeyPlacement>,
+}
+
+/// The layers of one node.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct NodeScene {
+    /// The node's port.
+    pub port: u16,
+    /// The keys layer.
+    pub keys: Keys,
+    /// The node's client-facing settings, for the clients layer.
+    pub access: Access,
+    /// The opinions layer: failure detection and elections.
+    pub opinions: Opinions,
+    /// The replication layer.
+    pub replication: Replication,
+    /// The disk layer.
+    pub disk: Disk,
+    /// The memory layer.
+    pub memory: Memory,
+    /// Slow work, output buffers and disk errors, for the replication, disk and memory layers.
+    pub work: WorkStatus,
+    /// The channels layer: Pub/Sub and consumer groups.
+    pub channels: Channels,
+    /// The peers for which the node has an address that does not lead to them.
+    pub wrong_addresses: Vec<WrongAddress>,
+    /// The requests layer.
+    pub requests: Requests,
+}
+
+/// The largest cluster for which per-node layers are computed; larger ones have no room to display
+/// them.
+pub const DETAILED_NODES_MAX: usize = 12;
+
+/// The simulated time over which the workload's requests are counted.
+pub const REQUEST_WINDOW: SimDuration = SimDuration::from_secs(3);
+
+/// The inputs shared by all layers.
+struct Context<'a> {
+    world: &'a World,
+    stage: &'a Stage,
+    ports: Ports,
+    history: History<'a>,
+}
+
+/// The node that a layer describes.
+struct Subject<'a> {
+    actor: ActorId,
+    port: u16,
+    server: &'a Server,
+    gauges: Gauges,
+}
+
+impl Scene {
+    /// Returns where the node at `port` runs.
+    pub fn location(&self, port: u16) -> Option<&Location> {
+        self.locations.iter().find(|location| location.port == port)
+    }
+
+    /// Returns the layers of the node at `port`, if the scene has them.
+    pub fn node(&self, port: u16) -> Option<&NodeScene> {
+        self.nodes.iter().find(|node| node.port == port)
+    }
+}
+
+/// Builds the scene after the first `until` events. `world` must be in the state of that instant;
+/// `follow` lists keys to show before all others.
+pub fn scene(
+    (world, trace): (&World, &Trace),
+    moments: &Milestones,
+    stage: &Stage,
+    until: usize,
+    follow: &[String],
+) -> Scene {
+    let history = History::of(world, trace, moments.journal(), until);
+    let context = Context { world, stage, ports: Ports::of(world), history };
+    let followed = keys::Followed::of(&context, follow);
+    let shards = shards::of(&context, moments.journal());
+    Scene {
+        placement: placement::of(&context, moments.journal(), &shards),
+        shards,
+        nodes: nodes(&context, &followed),
+        clients: clients::of(&context),
+        focus: keys::focus(&context),
+        messages: messages::of(&context),
+        locations: machines::of(&context),
+        moves: moves::of(&context),
+        lost_writes: followed.lost.iter().map(|write| write.position).collect(),
+    }
+}
+
+fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
+    if context.stage.nodes.len() > DETAILED_NODES_MAX {
+        return Vec::new();
+    }
+    let is_seen = |port: u16| context.stage.seen_by.is_none_or(|viewer| viewer == port);
+    let servers = context.world.servers().filter(|(_, port, _)| is_seen(port.number()));
+    let counts = request_counts(context.world, context.history.trace, context.history.until);
+    let hot_ports = requests::hot_key_servers(context);
+    let node = |(actor, port, server): (_, Port, &Server)| {
+        let subject = Subject { actor, port: port.number(), server, gauges: server.node.gauges() };
+        let keys = keys::of(context, followed, &subject);
+        NodeScene {
+            port: subject.port,
+            access: clients::access(context, &subject),
+            opinions: opinions::of(context, &subject),
+            replication: replication::of(context, &subject),
+            disk: disk::of(followed, &subject),
+            memory: memory::of(&subject),
+            work: context.with_names(context.world.work_status(server)),
+            channels: channels::of(followed, &subject),
+            wrong_addresses: addresses::wrong(context, &subject),
+            requests: requests::of(subject.port, &counts, &hot_ports),
+            keys,
+        }
+    };
+    servers.map(node).collect()
+}
+
+impl<'a> Context<'a> {
+    fn server(&self, port: u16) -> Option<&'a Server> {
+        let mut servers = self.world.servers();
+        servers.find(|(_, known, _)| known.number() == port).map(|(.., server)| server)
+    }
+
+    /// The port of the node that had `endpoint` at the time `at`, or had it last.
+    fn port_at(&self, endpoint: Endpoint, at: Time) -> u16 {
+        self.world.directory().port_at(endpoint, at)
+    }
+
+    /// Replaces the ports of the replicas in `status` with their names.
+    fn with_names(&self, mut status: WorkStatus) -> WorkStatus {
+        for replica in &mut status.replicas {
+            replica.port = self.port_at(Endpoint::new(replica.ip, replica.port), Time::MAX);
+        }
+        status
+    }
+
+    fn port_of(&self, actor: ActorId) -> Option<u16> {
+        self.world.servers().find(|(known, ..)| *known == actor).map(|(_, port, _)| port.number())
+    }
+}

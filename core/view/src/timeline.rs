@@ -1,0 +1,416 @@
+//! The timeline: which events are displayed, and at which of them playback stops.
+//!
+//! Heartbeats and repetitions are hidden. Playback stops at *moments* (milestones): the first
+//! PFAIL, the quorum, the election, the vote, the state change, the lost write. Each occurs once
+//! per fault, so a failover has six to eight.
+
+use std::mem::Discriminant;
+
+use hashslot_base::{EventId, SimDuration, Time};
+use hashslot_message::Sentence;
+use hashslot_node::{Fact, Reassignment, Signal, Work};
+use hashslot_sim::checker::hazard::Hazard;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind, Lifecycle};
+use hashslot_sim::redis_cli::ProcessNote;
+use hashslot_sim::step::{MachineStep, Step};
+use hashslot_sim::trace::Trace;
+use hashslot_store::Flags;
+use serde::{Deserialize, Serialize};
+
+use crate::events;
+use crate::manager_story::ManagerStory;
+use crate::names::Names;
+use crate::scene::Journal;
+
+/// The level of detail at which events are displayed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Filter {
+    /// Every event that changed something, and every denial.
+    News,
+    /// Like `News`, but a fact that many nodes report is shown only for the first.
+    Story,
+    /// Only milestones (moments).
+    Moments,
+}
+
+/// An event, described for display.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EventDescription {
+    /// The event's id.
+    pub event: EventId,
+    /// The event's position in the trace.
+    pub position: usize,
+    /// The time since the cluster was formed.
+    pub elapsed: SimDuration,
+    /// The name of the actor to which the event belongs.
+    pub node: String,
+    /// The language-independent description.
+    pub sentence: Sentence,
+    /// The description in English.
+    pub text: String,
+    /// The sender of the message that caused the event, if any.
+    pub from: Option<String>,
+    /// The kind of milestone that the event is, if any.
+    pub moment: Option<Milestone>,
+}
+
+/// A kind of milestone that is marked on the timeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Milestone {
+    /// A user step that injects a fault or changes the cluster.
+    Step,
+    /// A node flagged a peer as PFAIL.
+    Pfail,
+    /// A node flagged a peer as FAIL by quorum.
+    Fail,
+    /// A node's cluster state changed to fail.
+    Down,
+    /// A node's cluster state changed to ok.
+    Up,
+    /// A replica scheduled a delayed election.
+    Scheduled,
+    /// A master paused writes for a manual failover.
+    Handover,
+    /// A replica or Sentinel started an election.
+    Election,
+    /// A vote was denied, or an election failed.
+    Refused,
+    /// A replica was promoted to master.
+    Won,
+    /// An acknowledged write was lost.
+    Lost,
+    /// Two masters claimed the same slot.
+    TwoMasters,
+    /// A read returned a stale value.
+    Stale,
+    /// Two clients held the same lock.
+    LockedTwice,
+    /// A Sentinel flagged an instance as subjectively down.
+    Sdown,
+    /// A Sentinel flagged a master as objectively down.
+    Odown,
+}
+
+impl Milestone {
+    /// Every kind of milestone.
+    pub const ALL: [Milestone; 16] = [
+        Milestone::Step,
+        Milestone::Pfail,
+        Milestone::Fail,
+        Milestone::Down,
+        Milestone::Up,
+        Milestone::Scheduled,
+        Milestone::Handover,
+        Milestone::Election,
+        Milestone::Refused,
+        Milestone::Won,
+        Milestone::Lost,
+        Milestone::TwoMasters,
+        Milestone::Stale,
+        Milestone::LockedTwice,
+        Milestone::Sdown,
+        Milestone::Odown,
+    ];
+
+    /// A one-letter mark, for terminals.
+    pub const fn letter(self) -> &'static str {
+        match self {
+            Milestone::Step => "K",
+            Milestone::Pfail | Milestone::Sdown => "?",
+            Milestone::Fail => "F",
+            Milestone::Odown => "O",
+            Milestone::Down => "D",
+            Milestone::Up => "U",
+            Milestone::Scheduled => "W",
+            Milestone::Handover => "H",
+            Milestone::Election => "E",
+            Milestone::Refused => "R",
+            Milestone::Won => "M",
+            Milestone::Lost => "L",
+            Milestone::TwoMasters => "2",
+            Milestone::Stale => "S",
+            Milestone::LockedTwice => "T",
+        }
+    }
+
+    /// The label shown on the timeline.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Milestone::Step => "step",
+            Milestone::Pfail => "PFAIL",
+            Milestone::Fail => "FAIL",
+            Milestone::Sdown => "SDOWN",
+            Milestone::Odown => "ODOWN",
+            Milestone::Down => "cluster down",
+            Milestone::Up => "cluster up",
+            Milestone::Scheduled => "delay",
+            Milestone::Handover => "handover",
+            Milestone::Election => "election",
+            Milestone::Refused => "no vote",
+            Milestone::Won => "new master",
+            Milestone::Lost => "write lost",
+            Milestone::TwoMasters => "two masters",
+            Milestone::Stale => "stale read",
+            Milestone::LockedTwice => "lock held twice",
+        }
+    }
+
+    /// Whether playback stops at this milestone. User steps and scheduled elections are only
+    /// marked.
+    pub const fn is_stop(self) -> bool {
+        !matches!(self, Milestone::Step | Milestone::Scheduled)
+    }
+
+    fn of(event: &Event) -> Option<Milestone> {
+        match &event.kind {
+            EventKind::Step(step) => is_fault(step).then_some(Milestone::Step),
+            EventKind::Hazard(hazard) => Some(match **hazard {
+                Hazard::WriteLost { .. } => Milestone::Lost,
+                Hazard::TwoMasters { .. } => Milestone::TwoMasters,
+                Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => Milestone::Stale,
+                Hazard::LockHeldTwice { .. } => Milestone::LockedTwice,
+            }),
+            EventKind::Fact(fact) => Milestone::of_fact(fact),
+            _ => None,
+        }
+    }
+
+    fn of_fact(fact: &Fact) -> Option<Milestone> {
+        use hashslot_node::Health;
+        match fact {
+            Fact::PfailSet { .. } => Some(Milestone::Pfail),
+            Fact::FailSet { .. } | Fact::FailAssumed { .. } => Some(Milestone::Fail),
+            Fact::StateChanged { to: Health::Fail, .. } => Some(Milestone::Down),
+            Fact::StateChanged { to: Health::Ok, .. } => Some(Milestone::Up),
+            Fact::ElectionScheduled { delay_ms: 1.., .. } => Some(Milestone::Scheduled),
+            Fact::HandoverBegun { .. } => Some(Milestone::Handover),
+            Fact::ElectionStarted { .. } => Some(Milestone::Election),
+            Fact::VoteRefused { .. } | Fact::ElectionExpired { .. } => Some(Milestone::Refused),
+            Fact::BecameMaster { .. } | Fact::Reassigned { how: Reassignment::Leads, .. } => {
+                Some(Milestone::Won)
+            }
+            _ => match fact.alert()?.signal {
+                Signal::Sdown => Some(Milestone::Sdown),
+                Signal::Odown => Some(Milestone::Odown),
+                Signal::Try => Some(Milestone::Election),
+                Signal::NotElected => Some(Milestone::Refused),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// Whether `step` alters the scenario, rather than advancing time, creating a client or sending an
+/// ordinary command.
+pub fn is_fault(step: &Step) -> bool {
+    match (&*step.without_address(), step.sent_command()) {
+        (_, Some(args)) => hashslot_node::spec_of(&args)
+            .is_some_and(|spec| spec.flags.contains(Flags::CHANGES_MASTERS)),
+        (Step::RedisCli(call), None) => call.manages_cluster(),
+        (Step::Machine(step), _) => !matches!(step, MachineStep::Place { .. }),
+        (Step::Run(_) | Step::RunUntil { .. } | Step::Client { .. } | Step::Answer(_), _) => false,
+        _ => true,
+    }
+}
+
+/// Whether `event` is displayed to the user at all.
+pub fn is_notable(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Step(step) => !matches!(**step, Step::Run(_) | Step::RunUntil { .. }),
+        EventKind::Refused(_) | EventKind::Hazard(_) => true,
+        EventKind::Life(life) => !matches!(life, Lifecycle::Started),
+        EventKind::Fact(fact) => {
+            !matches!(
+                **fact,
+                Fact::ConfigEpochLearned { .. }
+                    | Fact::LinkRestored { .. }
+                    | Fact::EpochRaised { .. }
+                    | Fact::ReportDropped { .. }
+                    | Fact::SyncAsked { .. }
+            ) && !fact.is_logged_only()
+        }
+        EventKind::Client(note) => matches!(
+            **note,
+            ClientNote::Asked { .. }
+                | ClientNote::Redirected { .. }
+                | ClientNote::Answered { .. }
+                | ClientNote::Waiting { .. }
+                | ClientNote::Pushed { .. }
+                | ClientNote::Failed { .. }
+                | ClientNote::Process(ProcessNote::Printed(_))
+        ),
+        _ => false,
+    }
+}
+
+/// The variant of a fact, with the signal of an alert or the variant of its work.
+type FactKind = (Discriminant<Fact>, Option<Signal>, Option<Discriminant<Work>>);
+
+/// An incremental index of a trace's milestones and story events.
+#[derive(Clone, Debug, Default)]
+pub struct Milestones {
+    found: Vec<(usize, Milestone)>,
+    /// The number of milestones dropped when the trace was trimmed.
+    trimmed: usize,
+    /// The milestone kinds seen since the last fault; for a hazard, also how it occurred.
+    seen: Vec<(Milestone, &'static str)>,
+    story: Vec<usize>,
+    /// The fact kinds seen since the last fault.
+    seen_facts: Vec<FactKind>,
+    /// The positions of the steps that send a command.
+    commands: Vec<usize>,
+    manager: ManagerStory,
+    journal: Journal,
+    /// The trace position up to which events are indexed.
+    read: usize,
+}
+
+impl Milestones {
+    /// Indexes the events added to `trace` since the last call, and drops those trimmed from it.
+    pub fn read(&mut self, trace: &Trace) {
+        let start = trace.start();
+        let forgotten = self.found.partition_point(|&(at, _)| at < start);
+        self.found.drain(..forgotten);
+        self.trimmed += forgotten;
+        self.story.drain(..self.story.partition_point(|&at| at < start));
+        self.commands.drain(..self.commands.partition_point(|&at| at < start));
+        self.journal.trim(start);
+        for position in self.read.max(trace.start())..trace.len() {
+            if let Some(event) = trace.get(position) {
+                self.index_event(position, event);
+            }
+        }
+        self.read = trace.len();
+    }
+
+    fn index_event(&mut self, position: usize, event: &Event) {
+        self.journal.add(position, event);
+        if let EventKind::Step(step) = &event.kind
+            && matches!(**step, Step::Command { .. } | Step::RedisCli(_))
+        {
+            self.commands.push(position);
+        }
+        let moment = Milestone::of(event);
+        if moment == Some(Milestone::Step) {
+            self.seen.clear();
+            self.seen_facts.clear();
+        }
+        let way = if let EventKind::Hazard(hazard) = &event.kind { hazard.category() } else { "" };
+        let moment = moment.filter(|&moment| !self.seen.contains(&(moment, way)));
+        if let Some(moment) = moment {
+            self.seen.push((moment, way));
+            self.found.push((position, moment));
+        }
+        if self.manager.admits(event)
+            && is_notable(event)
+            && (self.is_new(event) || moment.is_some())
+        {
+            self.story.push(position);
+        }
+    }
+
+    /// Whether `event` is the first fact of its kind since the last fault. Steps, client events,
+    /// votes, and the start and the failure of a slow resync always count as new.
+    fn is_new(&mut self, event: &Event) -> bool {
+        let EventKind::Fact(fact) = &event.kind else { return true };
+        let signal = fact.alert().map(|alert| alert.signal);
+        let work = fact.work().map(std::mem::discriminant);
+        let kind = (std::mem::discriminant(&**fact), signal, work);
+        let is_seen = self.seen_facts.contains(&kind);
+        if !is_seen {
+            self.seen_facts.push(kind);
+        }
+        !is_seen
+            || signal == Some(Signal::Vote)
+            || matches!(
+                fact.work(),
+                Some(Work::TransferStarted { .. } | Work::ReplicaOverflowed { .. })
+            )
+            || matches!(
+                **fact,
+                Fact::VoteGranted { .. } | Fact::VoteReceived { .. } | Fact::Reassigned { .. }
+            )
+    }
+
+    /// The milestones with their trace positions, oldest first; at most one per kind per fault.
+    pub fn all(&self) -> &[(usize, Milestone)] {
+        &self.found
+    }
+
+    /// The total number of milestones, including those trimmed from the trace.
+    pub fn count(&self) -> usize {
+        self.trimmed + self.found.len()
+    }
+
+    /// The positions of the steps that send a command, oldest first.
+    pub fn commands(&self) -> &[usize] {
+        &self.commands
+    }
+
+    pub(super) fn journal(&self) -> &Journal {
+        &self.journal
+    }
+
+    /// Whether the event at `position` is a milestone.
+    pub fn is_moment(&self, position: usize) -> bool {
+        self.found.binary_search_by_key(&position, |&(at, _)| at).is_ok()
+    }
+
+    /// Whether the event at `position` passes the `Story` filter.
+    pub fn is_story(&self, position: usize) -> bool {
+        self.story.binary_search(&position).is_ok()
+    }
+}
+
+/// Describes the event at `position`; `None` if it is not in the trace.
+pub fn describe_event(
+    trace: &Trace,
+    position: usize,
+    origin: Time,
+    names: &Names,
+) -> Option<EventDescription> {
+    let event = trace.get(position)?;
+    let sentence = events::sentence_of(event, names);
+    Some(EventDescription {
+        event: event.id,
+        position,
+        elapsed: event.at.since(origin),
+        node: names.actor(event.id.owner).to_owned(),
+        text: sentence.english(),
+        sentence,
+        from: sender_of(trace, event).map(|actor| names.actor(actor).to_owned()),
+        moment: Milestone::of(event),
+    })
+}
+
+/// Returns the sender of the message that caused `event`.
+fn sender_of(trace: &Trace, event: &Event) -> Option<hashslot_base::ActorId> {
+    match &trace.find(event.cause?)?.kind {
+        EventKind::Received { from, .. } => *from,
+        _ => None,
+    }
+}
+
+/// Returns the position of the nearest event after (or before) `position` that satisfies `shown`.
+pub fn next_shown(
+    trace: &Trace,
+    position: usize,
+    direction: Direction,
+    shown: impl Fn(usize, &Event) -> bool,
+) -> Option<usize> {
+    let is_shown = |&at: &usize| trace.get(at).is_some_and(|event| shown(at, event));
+    match direction {
+        Direction::Forward => (position + 1..trace.len()).find(is_shown),
+        Direction::Back => (trace.start()..position).rev().find(is_shown),
+    }
+}
+
+/// A direction along the timeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Direction {
+    /// Towards later events.
+    Forward,
+    /// Towards earlier events.
+    Back,
+}
