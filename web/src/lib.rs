@@ -31,6 +31,7 @@ pub mod lab;
 mod lab_client;
 mod level;
 mod live_reload;
+mod locale;
 mod model;
 mod navigation;
 mod playback;
