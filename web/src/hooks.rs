@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::components::header::close_menu;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::LabClient;
-use crate::model::{Action, Model, Pace, Playback, Sheet, Tab};
+use crate::model::{Action, Activity, Model, Pace, Playback, Sheet, Tab};
 use crate::playback::Control;
 
 /// For how long an event is shown, in ms: a command on its way, any other event, and a decision.
@@ -31,7 +31,7 @@ const TICK_MS: u32 = 100;
 #[hook]
 pub fn use_title(model: &Model) {
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone());
-    let title = model.tool().map(str::to_owned).or(title);
+    let title = model.mode.tool_name().or(title);
     use_effect_with(title, |title| {
         let name = title.as_ref().map_or("hashslot".to_owned(), |it| format!("{it} - hashslot"));
         document().set_title(&name);
@@ -61,9 +61,12 @@ pub fn use_busy_indicator(client: &LabClient) {
 /// Hook: drives playback by requesting the next event or time interval after a delay.
 #[hook]
 pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
-    let pace = if model.is_level() { Pace::Story } else { model.pace };
-    // The sandbox has its own clock.
-    let motion = if model.is_sandbox() { Playback::Paused } else { model.motion };
+    let (pace, motion) = match model.activity() {
+        Activity::Lesson | Activity::Incident(_) => (model.pace, model.motion),
+        Activity::Level(_) => (Pace::Story, model.motion),
+        // The sandbox has its own clock.
+        Activity::Sandbox(_) => (model.pace, Playback::Paused),
+    };
     client.set_playing(motion != Playback::Paused);
     let deps = (motion, pace, model.shown.clone(), client.clone(), model.is_following);
     use_effect_with(deps, move |(motion, pace, shown, client, is_following)| {
@@ -93,9 +96,16 @@ pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
 
 fn dwell_ms(shown: &ViewState) -> u32 {
     let position = shown.now.as_ref().map(|entry| entry.position);
-    match shown.scene.messages.last().map(|message| message.kind) {
-        _ if shown.level.as_ref().is_some_and(|level| level.moved_keys.is_some()) => FRAME_MS,
-        kind if shown.level.is_some() && kind != Some(MessageKind::Command) => LEVEL_EVENT_MS,
+    let kind = shown.scene.messages.last().map(|message| message.kind);
+    if let Activity::Level(level) = Activity::of(shown) {
+        if level.moved_keys.is_some() {
+            return FRAME_MS;
+        }
+        if kind != Some(MessageKind::Command) {
+            return LEVEL_EVENT_MS;
+        }
+    }
+    match kind {
         Some(MessageKind::Vote | MessageKind::Redirect | MessageKind::Error) => DECISION_MS,
         _ if shown.marks.iter().any(|mark| Some(mark.position) == position) => DECISION_MS,
         Some(MessageKind::Command) => COMMAND_MS,

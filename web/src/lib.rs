@@ -29,6 +29,7 @@ mod hooks;
 mod incident;
 pub mod lab;
 mod lab_client;
+mod layout;
 mod level;
 mod live_reload;
 mod locale;

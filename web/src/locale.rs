@@ -17,7 +17,11 @@ thread_local! {
     static LOCALE: &'static dyn Locale = of_browser();
 }
 
+/// The locale for the browser's language. Native tests have no browser, and get English.
 fn of_browser() -> &'static dyn Locale {
+    if !cfg!(target_arch = "wasm32") {
+        return &English;
+    }
     let language = web_sys::window().and_then(|window| window.navigator().language());
     if language.as_deref() == Some(PSEUDO_TAG) { &Pseudo } else { &English }
 }

@@ -19,7 +19,7 @@ use crate::lab::{
     LINK_LEAD, Lesson, LessonState, RequestKind, ResponseKind, RunnerRequest, ViewState,
 };
 use crate::lab_client::{LabClient, Navigation};
-use crate::model::{Action, Arrival, Model, Playback};
+use crate::model::{Action, Activity, Arrival, Model, Playback};
 use crate::reveal::is_setup;
 use crate::storage::{self, OWN_PREFIX, Progress};
 use crate::{course, doctor, editor, incident, score, texts};
@@ -291,7 +291,7 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
         )
     });
     // The copy of a diagnosed cluster and the preview of a draft are no lessons of the user.
-    let is_stored = model.tool().is_none();
+    let is_stored = model.mode.is_learning();
     use_effect_with((model.key.clone(), arrival, version), move |(key, arrival, version)| {
         let (Some(key), Some((is_done, .., is_begun))) = (key.clone(), version) else { return };
         let (arrival, is_done) = (arrival.clone(), *is_done);
@@ -319,7 +319,9 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
 
 /// The times whose change is saved. While a sandbox runs, that is each step and every two seconds.
 fn saved_times(model: &Model, shown: &ViewState) -> [u64; 2] {
-    let Some(sandbox) = &shown.sandbox else { return [shown.present.micros(), 0] };
+    let Activity::Sandbox(sandbox) = Activity::of(shown) else {
+        return [shown.present.micros(), 0];
+    };
     let last_step = sandbox.log.last().map_or(0, |entry| entry.elapsed.micros());
     match model.motion {
         Playback::Paused => [last_step, shown.elapsed.micros()],
@@ -329,10 +331,13 @@ fn saved_times(model: &Model, shown: &ViewState) -> [u64; 2] {
 }
 
 fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
-    if let Some(incident) = &shown.incident {
-        return incident::is_begun(incident);
+    match Activity::of(shown) {
+        Activity::Incident(incident) => incident::is_begun(incident),
+        Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => {
+            lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson))
+                || shown.lanes.len() > 1
+        }
     }
-    lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson)) || shown.lanes.len() > 1
 }
 
 /// Whether the learner has done anything in the lesson. Setup blocks run automatically and do not

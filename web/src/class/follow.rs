@@ -1,7 +1,5 @@
 //! The hooks that move a follower's lab to the teacher's place.
 
-use std::rc::Rc;
-
 use gloo::timers::callback::Timeout;
 use hashslot_core::lab::class::{Place, step_towards};
 use web_sys::ScrollLogicalPosition;
@@ -11,9 +9,9 @@ use super::state::Delivery;
 use super::{Class, Mode};
 use crate::components::lesson::{element, scroll_to};
 use crate::course::Entry;
-use crate::lab::{RequestKind, ViewState};
+use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
-use crate::model::Model;
+use crate::model::{Activity, Model};
 use crate::navigation::navigate;
 
 /// Hook: opens the teacher's lesson in a follower's lab, and plays it to the teacher's place.
@@ -22,7 +20,7 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     let state = &class.state;
     let target = state.lead.followed().filter(|_| state.mode() == Some(Mode::Following));
 
-    let is_opening = model.key.is_none() && model.error.is_none() && model.doctor.is_none();
+    let is_opening = model.key.is_none() && model.error.is_none() && !model.mode.is_doctor();
     let elsewhere = target.filter(|it| !is_opening && class.lesson.as_deref() != Some(&it.lesson));
     let address = elsewhere.and_then(|it| course.iter().find(|entry| entry.key == it.lesson));
     let handle = client.clone();
@@ -37,9 +35,12 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     });
 
     let target = target.filter(|it| class.lesson.as_deref() == Some(&it.lesson));
-    // Each student plays an incident or a level at their own pace.
-    let is_led = |shown: &&Rc<ViewState>| shown.incident.is_none() && shown.level.is_none();
-    let open = target.zip(model.shown.as_ref().filter(is_led));
+    let is_led = match model.activity() {
+        Activity::Lesson | Activity::Sandbox(_) => true,
+        // Each student plays these at their own pace.
+        Activity::Level(_) | Activity::Incident(_) => false,
+    };
+    let open = target.zip(model.shown.as_ref().filter(|_| is_led));
     let step = open.and_then(|(target, shown)| {
         // The lab gets only a vote that counts, so it waits for the server's reply.
         let (lesson, block) = (&target.lesson, shown.lesson.block);

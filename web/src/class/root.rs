@@ -40,7 +40,7 @@ pub fn ClassRoot(props: &Props) -> Html {
     let secret = use_memo((), |()| document_element().get_attribute("data-secret"));
     let lessons: Vec<String> = course.iter().map(|entry| entry.key.clone()).collect();
     let is_of_class =
-        |key: &AttrValue| model.doctor.is_none() && lessons.iter().any(|it| it == key);
+        |key: &AttrValue| !model.mode.is_doctor() && lessons.iter().any(|it| it == key);
     let lesson = model.key.clone().filter(is_of_class);
     let class = Class { state: state.clone(), on_send: on_send.clone(), lesson, lessons };
     use_reports(&class, model, client);

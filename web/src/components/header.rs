@@ -15,17 +15,19 @@ use super::selected_value;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::class::{ClassTools, use_mode};
-use crate::cluster_switch::{ServerMode, World, Worlds};
+use crate::cluster_switch::{ServerMode, Worlds};
 use crate::course::{self, Entry, Part, is_introductory};
+use crate::editor::{self, Editor};
+use crate::files;
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::model::{Action, Arrival, Sheet, Tab};
+use crate::model::{Action, Arrival, PageMode, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::storage::{Progress, is_finished_on_platform, own_lessons};
-use crate::{editor, files};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
+    /// The open lesson, if it is the user's own work.
     pub lesson: Option<Arc<Lesson>>,
     pub course: Rc<Vec<Entry>>,
     /// The storage key of the open lesson's progress.
@@ -38,19 +40,16 @@ pub struct Props {
     /// The simulated time shown on the stage.
     pub elapsed: Option<SimDuration>,
     pub worlds: Worlds,
-    /// The name of the tool that is shown in place of a lesson.
-    pub tool: Option<&'static str>,
-    /// Whether the editor has a draft open.
-    pub is_writing: bool,
+    pub mode: PageMode,
 }
 
 #[component]
 pub fn Header(props: &Props) -> Html {
     let client = use_lab_client();
     let is_in_class = use_mode().is_some();
-    let lesson = props.lesson.as_ref().filter(|_| props.worlds.shown == World::Page);
+    let lesson = props.lesson.as_ref();
     let title = lesson.map(|lesson| lesson.front.title.clone());
-    let title = title.or(props.tool.map(str::to_owned));
+    let title = title.or_else(|| props.mode.tool_name());
     let levels: Vec<&Entry> = course::part(&props.course, Part::Level).collect();
     let is_open = |level: &&Entry| props.open.as_deref() == Some(&level.key);
     let level = lesson.and_then(|_| levels.iter().position(is_open));
@@ -62,8 +61,8 @@ pub fn Header(props: &Props) -> Html {
         Some(at) => level_progress(&levels, at, block >= lesson.blocks.len()),
         None => progress(lesson, block),
     });
-    let is_sandbox =
-        props.open.as_deref() == Some(SANDBOX_KEY) && props.worlds.shown == World::Page;
+    let is_sandbox = props.open.as_deref() == Some(SANDBOX_KEY) && props.mode != PageMode::Served;
+    let is_writing = matches!(props.mode, PageMode::Editor { editor: Editor::Draft(_), .. });
     html! {
         <header class={classes!("top", level.map(|_| "of-level"))}>
             <h1 class="brand logo"><i /><i /><i /><span>{ "hashslot" }</span></h1>
@@ -76,7 +75,7 @@ pub fn Header(props: &Props) -> Html {
             </p>
             <div class="progress-bar">{ for bar }</div>
             if is_in_class { <ClassTools /> }
-            if props.is_writing { <a class="to-drafts" href="#write">{ "Your drafts" }</a> }
+            if is_writing { <a class="to-drafts" href="#write">{ "Your drafts" }</a> }
             <div class="tools" hidden={is_in_class}>
                 if level.is_none() && !is_sandbox {
                     <a class="to-sandbox" href="#sandbox">{ "Sandbox" }</a>
@@ -90,7 +89,7 @@ pub fn Header(props: &Props) -> Html {
             <Menu lesson={props.lesson.clone()} course={props.course.clone()}
                 open={props.open.clone()}
                 engine={props.engine.clone()} arrival={props.arrival.clone()}
-                worlds={props.worlds.clone()} is_in_tool={props.tool.is_some()}
+                worlds={props.worlds.clone()} is_in_lesson={props.mode.is_learning() && !is_sandbox}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
     }
@@ -156,7 +155,8 @@ struct MenuProps {
     open: Option<AttrValue>,
     arrival: Arrival,
     worlds: Worlds,
-    is_in_tool: bool,
+    /// Whether the menu offers to start again.
+    is_in_lesson: bool,
 }
 
 #[component]
@@ -198,9 +198,6 @@ fn Menu(props: &MenuProps) -> Html {
     let own = own.map(|(key, title)| {
         entry(key, &format!("lesson={key}"), title, None, "A lesson of your own")
     });
-    let is_lesson = props.worlds.shown == World::Page
-        && props.open.as_deref() != Some(SANDBOX_KEY)
-        && !props.is_in_tool;
     html! {
         <details class="menu" id="lessons" ontoggle={on_toggle}>
             <summary aria-label="Menu" title="Menu">{ "\u{22ef}" }</summary>
@@ -240,7 +237,7 @@ fn Menu(props: &MenuProps) -> Html {
                             onchange={on_file} />
                     </label>
                 </li>
-                if is_lesson { { restart_items(props) } }
+                if props.is_in_lesson { { restart_items(props) } }
                 <li>
                     <a href="#write" onclick={|_| { close_menu(); }}>
                         <strong>{ "Write a lesson" }</strong>

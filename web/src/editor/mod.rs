@@ -68,12 +68,11 @@ impl Editor {
     }
 }
 
-/// Renders the editor, if it is open.
-pub fn view(model: &Model) -> Html {
-    match &model.editor {
-        None => Html::default(),
-        Some(Editor::Start) => html! { <StartPage lessons={model.lessons.clone()} /> },
-        Some(Editor::Draft(opened)) => html! {
+/// Renders the editor's current page.
+pub fn view(editor: &Editor, model: &Model) -> Html {
+    match editor {
+        Editor::Start => html! { <StartPage lessons={model.lessons.clone()} /> },
+        Editor::Draft(opened) => html! {
             <Workbench key={opened.id.clone()} opened={opened.clone()} lesson={model.lesson.clone()}
                 actions={model.actions} is_saving={model.panels.sheet == Some(Sheet::Share)}
                 run={model.shown.as_deref().map(run_of)} />

@@ -1,6 +1,8 @@
 //! Tests of the reducer, with responses of a real lab.
 
 use super::*;
+use crate::doctor::Doctor;
+use crate::editor::Editor;
 use crate::lab::{Lab, Request, RequestKind};
 
 fn can_read_on(model: &Model) -> bool {
@@ -60,4 +62,24 @@ fn a_refusal_is_said_and_the_page_goes_on() {
     assert!(matches!(&model.error, Some(UiError::Rejected(hint)) if hint.contains("redirects")));
     let model = after(model, &mut lab, RequestKind::Open { lesson: "redirects".to_owned() });
     assert!(model.error.is_none() && model.lesson.is_some());
+}
+
+#[test]
+fn the_editor_previews_any_activity_and_closes_with_its_lesson() {
+    let (mut lab, model) = (Lab::default(), Rc::new(Model::new(World::Page)));
+    let model = after(model, &mut lab, RequestKind::Lessons);
+    let incident = model.lessons.iter().find(|info| info.is_incident).unwrap().id.clone();
+    let model = model.reduce(Action::OpenEditor(Editor::Start));
+    let model = after(model, &mut lab, RequestKind::Open { lesson: incident });
+    assert!(matches!(model.mode, PageMode::Editor { previews: 1, .. }));
+    assert!(model.is_investigating());
+    let model = model.reduce(Action::OpenDoctor(Doctor::default()));
+    assert!(model.mode.is_doctor() && !model.is_investigating());
+    assert!(model.reduce(Action::CloseLesson).mode.is_learning());
+}
+
+#[test]
+fn the_served_world_keeps_its_mode() {
+    let model = Rc::new(Model::new(World::Served)).reduce(Action::CloseLesson);
+    assert!(model.mode == PageMode::Served);
 }

@@ -15,7 +15,7 @@ pub use questions::Form;
 
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::LabClient;
-use crate::model::Action;
+use crate::model::{Action, Activity};
 
 /// Runs a script line. A rejection is shown in the status line.
 pub fn perform(client: &LabClient, line: String) {
@@ -30,9 +30,11 @@ pub fn perform(client: &LabClient, line: String) {
 
 /// Runs the script lines of one gesture. A level takes them as one action.
 pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
-    match shown.level {
-        Some(_) => client.act(RequestKind::Level(LevelRequest::Act(lines))),
-        None => lines.into_iter().for_each(|line| perform(client, line)),
+    match Activity::of(shown) {
+        Activity::Level(_) => client.act(RequestKind::Level(LevelRequest::Act(lines))),
+        Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => {
+            lines.into_iter().for_each(|line| perform(client, line))
+        }
     }
 }
 
