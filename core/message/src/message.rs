@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 use crate::template::{Token, tokens};
-use crate::{Arg, English, Locale};
+use crate::{Arg, English, Locale, ToArg};
 
 /// Borrowed from the source code, or owned after deserialization.
 type Literal = Cow<'static, str>;
@@ -77,6 +77,20 @@ impl Message {
     /// Wraps text that is not ours to translate, such as a reply or an author's words.
     pub fn verbatim(text: impl Into<String>) -> Message {
         Message::from_macro("{text}", vec![("text".into(), Arg::Verbatim(text.into()))])
+    }
+
+    /// Makes a message of a text without placeholders from the table of a lower layer, which
+    /// cannot use the macros. The extraction of templates must read that table.
+    pub fn from_table(text: &'static str) -> Message {
+        Message::from_macro(text, Vec::new())
+    }
+
+    /// Replaces the argument `name`, if the message has one.
+    pub fn with_arg(mut self, name: &str, value: impl ToArg) -> Message {
+        if let Some((_, arg)) = self.args.iter_mut().find(|(known, _)| known == name) {
+            *arg = value.to_arg();
+        }
+        self
     }
 
     /// The English template.

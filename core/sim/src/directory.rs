@@ -61,12 +61,18 @@ impl Directory {
 
     /// Returns the name of the node that had `endpoint` just before `at`, or else the address.
     pub fn name_at(&self, endpoint: Endpoint, at: Time) -> String {
+        self.node_at(endpoint, at).map_or_else(|| endpoint.to_string(), |port| port.to_string())
+    }
+
+    /// Returns the port that [`Directory::name_at`] prints; `None` if it prints the address.
+    #[doc(hidden)]
+    pub fn node_at(&self, endpoint: Endpoint, at: Time) -> Option<u16> {
         match self.lease(endpoint, at) {
-            Some(lease) if lease.from <= at && at <= lease.until => lease.node.to_string(),
+            Some(lease) if lease.from <= at && at <= lease.until => Some(lease.node.number()),
             None if self.is_plain() || *endpoint.ip() == Ipv4Addr::LOCALHOST => {
-                endpoint.port().to_string()
+                Some(endpoint.port())
             }
-            Some(_) | None => endpoint.to_string(),
+            Some(_) | None => None,
         }
     }
 

@@ -1,8 +1,7 @@
 //! Sentences that describe events: facts, client activity, network events and user steps.
 
 use hashslot_base::{ActorId, Time, quote_arg};
-use hashslot_message::Sentence;
-use hashslot_message::compat::counted;
+use hashslot_message::{Message, Sentence, message, plural};
 use hashslot_sim::checker::hazard::{Hazard, WriteLossCause};
 use hashslot_sim::client::{ClientNote, Endpoint, Failure, Redirect, WorkloadError};
 use hashslot_sim::event::{Event, EventKind, HoldReason, Lifecycle, LossReason, PacketSummary};
@@ -98,16 +97,21 @@ fn of_hazard(hazard: &Hazard, names: &Names, at: Time) -> Sentence {
     }
 }
 
-/// Returns the display name of a message.
+/// Returns the English text of a packet's label.
 pub fn named(what: &PacketSummary) -> String {
+    packet_label(what).english()
+}
+
+/// Returns the label of a packet: its type, or the size of client traffic.
+pub fn packet_label(what: &PacketSummary) -> Message {
     match what {
-        PacketSummary::Bus { kind, .. } => kind.name().to_ascii_uppercase(),
-        PacketSummary::News(news) => news.kind.name().to_ascii_uppercase(),
+        PacketSummary::Bus { kind, .. } => Message::verbatim(kind.name().to_ascii_uppercase()),
+        PacketSummary::News(news) => Message::verbatim(news.kind.name().to_ascii_uppercase()),
         PacketSummary::Replication { part, .. } => {
-            format!("replication {part:?}").to_ascii_lowercase()
+            message!("replication {part}", part = format!("{part:?}").to_ascii_lowercase())
         }
-        PacketSummary::Client { bytes } => counted(u64::from(*bytes), "byte"),
-        PacketSummary::End => "end of the connection".to_owned(),
+        PacketSummary::Client { bytes } => plural!(*bytes, "{count} byte", "{count} bytes"),
+        PacketSummary::End => message!("end of the connection"),
     }
 }
 

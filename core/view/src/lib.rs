@@ -5,12 +5,16 @@
 
 #![warn(missing_docs)]
 
+mod actor;
 mod beliefs;
+mod compat;
+mod description;
 mod events;
 mod explain;
 mod facts;
 mod flights;
 mod hashing;
+pub mod help;
 mod lineage;
 mod list;
 mod log;
@@ -30,20 +34,19 @@ mod timeline;
 pub mod typing;
 mod writes;
 
+pub use actor::Actor;
 pub use beliefs::{BeliefOf, Beliefs, beliefs};
-pub use events::shortened;
-pub use events::{named, sentence_of};
-pub use explain::full_chain;
-pub use explain::{Because, why, why_belief, why_node};
+pub use description::{EventCategory, EventDescription, describe_event};
+pub use events::{named, packet_label, sentence_of, shortened};
+pub use explain::{Because, full_chain, why, why_belief, why_node};
 pub use flights::{Flight, Traffic, flights};
 pub use hashing::{Hashing, POLYNOMIAL, hashing, shifts};
-pub use list::{EventKinds, EventList, event_list};
+pub use list::{EventKinds, EventList, event_list, event_list_in};
 pub use log::{log_lines_of, log_of};
 pub use names::Names;
 pub use own_writes::{OwnWrite, WriteStatus, own_writes};
 pub use ports::{is_stranger, ports, strangers};
-pub use preview::KeyInfo;
-pub use preview::preview;
+pub use preview::{KeyInfo, ValueSummary, preview};
 pub use reason::Reason;
 pub use redirects::{Redirected, redirects};
 pub use rules::{RULES, rule_of};
@@ -52,36 +55,5 @@ pub use stage::{
     Fault, NodeOnStage, OpinionOnStage, ProcessStatus, RoleOnStage, SlotArc, Stage, stage,
     stage_seen_by,
 };
-pub use timeline::is_fault;
-pub use timeline::{
-    Direction, EventDescription, Filter, Milestone, Milestones, describe_event, is_notable,
-    next_shown,
-};
+pub use timeline::{Direction, Filter, Milestone, Milestones, is_fault, is_notable, next_shown};
 pub use writes::{KEYS_MAX, KeyCopies, ReplStream, ReplicaProgress, Writes, writes};
-
-use hashslot_base::{Addr, NodeId};
-use hashslot_sim::World;
-
-impl Names {
-    /// Collects the names of all current and former actors of `world`.
-    pub fn of(world: &World) -> Names {
-        let mut names = Names::default();
-        names.directory = world.directory().clone();
-        for actor in world.actors() {
-            names.add_actor(actor, world.name(actor));
-        }
-        for (actor, id) in world.node_ids() {
-            names.add_id(id, actor);
-        }
-        if !world.setup().config.cluster_enabled.is_on() {
-            for (node, at) in world.directory().history() {
-                let id = NodeId::at(Addr::of(*at.ip(), at.port()));
-                world.find(node).into_iter().for_each(|actor| names.add_id(id, actor));
-            }
-        }
-        for (actor, _, server) in world.servers().filter(|(.., it)| it.node.is_standalone()) {
-            names.add_id(server.node.known_as(), actor);
-        }
-        names
-    }
-}

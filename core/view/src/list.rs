@@ -1,13 +1,14 @@
 //! The event list: filtered events, each described by a sentence.
 
 use hashslot_base::Time;
+use hashslot_message::{English, Locale};
 use hashslot_node::{Signal, Topic};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::trace::Trace;
 use serde::{Deserialize, Serialize};
 
 use crate::names::Names;
-use crate::timeline::{EventDescription, describe_event, is_notable};
+use crate::{EventDescription, describe_event, is_notable, sentence_of};
 
 /// A category by which the event list is filtered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,8 +94,20 @@ pub struct EventList {
 const ROWS_MAX: usize = 150;
 
 /// Returns the events around `position` that match a filter: a category, an optional actor name,
-/// and a case-insensitive search text.
+/// and a case-insensitive text to search for in the English sentences.
 pub fn event_list(
+    trace: &Trace,
+    names: &Names,
+    origin: Time,
+    position: usize,
+    filter: (EventKinds, Option<&str>, &str),
+) -> EventList {
+    event_list_in(&English, trace, names, origin, position, filter)
+}
+
+/// Like [`event_list`], and searches the sentences as `locale` renders them.
+pub fn event_list_in(
+    locale: &dyn Locale,
     trace: &Trace,
     names: &Names,
     origin: Time,
@@ -108,7 +121,7 @@ pub fn event_list(
             && (kinds == EventKinds::All || EventKinds::of(event) == kinds)
             && of.is_none_or(|of| names.actor(event.id.owner) == of)
             && (text.is_empty()
-                || super::sentence_of(event, names).english().to_lowercase().contains(&text))
+                || sentence_of(event, names).render(locale).to_lowercase().contains(&text))
     };
     let found: Vec<usize> = (trace.start()..trace.len()).filter(passes).collect();
     let here = found.partition_point(|&at| at <= position);

@@ -5,21 +5,60 @@
 use std::collections::BTreeMap;
 
 use hashslot_base::{ActorId, Addr, NodeId, Time};
+use hashslot_message::{Arg, ToArg, message};
+use hashslot_sim::World;
 use hashslot_sim::client::Endpoint;
 use hashslot_sim::directory::{Directory, endpoint_of};
+use hashslot_sim::step::{ClientName, Port};
+
+use crate::Actor;
 
 /// The display names of all current and former nodes and clients.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     actors: BTreeMap<ActorId, String>,
+    typed: BTreeMap<ActorId, Actor>,
     ids: BTreeMap<NodeId, ActorId>,
-    pub(super) directory: Directory,
+    directory: Directory,
 }
 
 impl Names {
+    /// Collects the names of all current and former actors of `world`.
+    pub fn of(world: &World) -> Names {
+        let mut names = Names { directory: world.directory().clone(), ..Names::default() };
+        for actor in world.actors() {
+            names.add_actor(actor, world.name(actor));
+        }
+        let prompts = world.clients().iter().filter_map(|(name, actor)| match name {
+            ClientName::Cli => Some((*actor, Actor::Prompt(None))),
+            ClientName::Node(port) => Some((*actor, Actor::Prompt(Some(port.number())))),
+            ClientName::Named(_) => None,
+        });
+        names.typed.extend(prompts);
+        names.typed.extend(world.external_actor().map(|actor| (actor, Actor::Outside)));
+        names.typed.insert(ActorId::WORLD, Actor::World);
+        for (actor, id) in world.node_ids() {
+            names.add_id(id, actor);
+        }
+        if !world.setup().config.cluster_enabled.is_on() {
+            for (node, at) in world.directory().history() {
+                let id = NodeId::at(Addr::of(*at.ip(), at.port()));
+                world.find(node).into_iter().for_each(|actor| names.add_id(id, actor));
+            }
+        }
+        for (actor, _, server) in world.servers().filter(|(.., server)| server.node.is_standalone())
+        {
+            names.add_id(server.node.known_as(), actor);
+        }
+        names
+    }
+
     /// Registers the display name of `actor`.
     pub fn add_actor(&mut self, actor: ActorId, name: impl Into<String>) {
-        self.actors.insert(actor, name.into());
+        let name = name.into();
+        let node = Port::parse(&name).map(|port| Actor::Node(port.number()));
+        self.typed.insert(actor, node.unwrap_or_else(|| Actor::Named(name.clone())));
+        self.actors.insert(actor, name);
     }
 
     /// Registers `id` as a node id of `actor`.
@@ -64,6 +103,35 @@ impl Names {
     /// Like [`Names::endpoint_at`], for the address of a peer.
     pub fn addr_at(&self, addr: Addr, at: Time) -> String {
         self.endpoint_at(endpoint_of(addr), at)
+    }
+
+    /// Returns the kind and name of `actor`; [`Actor::World`] if it is unknown.
+    pub fn typed(&self, actor: ActorId) -> Actor {
+        self.typed.get(&actor).cloned().unwrap_or_default()
+    }
+
+    /// Like [`Names::actor`], as the argument of a message.
+    pub fn actor_arg(&self, actor: ActorId) -> Arg {
+        self.typed.get(&actor).map_or_else(|| message!("the world").to_arg(), ToArg::to_arg)
+    }
+
+    /// Like [`Names::node`], as the argument of a message.
+    pub fn node_arg(&self, id: NodeId) -> Arg {
+        match self.actor_of(id) {
+            Some(actor) => self.actor_arg(actor),
+            None => Arg::Verbatim(self.node(id)),
+        }
+    }
+
+    /// Like [`Names::endpoint_at`], as the argument of a message.
+    pub fn endpoint_arg(&self, endpoint: Endpoint, at: Time) -> Arg {
+        let node = self.directory.node_at(endpoint, at);
+        node.map_or_else(|| Arg::verbatim(endpoint), Arg::Node)
+    }
+
+    /// Like [`Names::addr_at`], as the argument of a message.
+    pub fn addr_arg(&self, addr: Addr, at: Time) -> Arg {
+        self.endpoint_arg(endpoint_of(addr), at)
     }
 
     /// Returns the port of the node that had `endpoint` at the time `at`, or had it last.

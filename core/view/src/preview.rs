@@ -5,6 +5,7 @@
 
 use bytes::Bytes;
 use hashslot_base::{SimDuration, Time, quote_arg};
+use hashslot_message::{Arg, Message, ToArg, message, plural};
 use hashslot_store::{Context, Keyspace, Reply, Role, execute};
 use serde::{Deserialize, Serialize};
 
@@ -23,15 +24,123 @@ pub struct KeyInfo {
 
 /// The maximum length of a value's preview.
 const TEXT_MAX: usize = 40;
-/// For each collection type: its element noun, its length command, and the command that reads its
-/// first elements.
-const READS: [(&str, [&str; 2], &str, &[&str]); 5] = [
-    ("list", ["element", "elements"], "LLEN", &["LRANGE", "key", "0", "7"]),
-    ("set", ["member", "members"], "SCARD", &["SSCAN", "key", "0", "COUNT", "8"]),
-    ("zset", ["member", "members"], "ZCARD", &["ZRANGE", "key", "0", "7", "WITHSCORES"]),
-    ("hash", ["field", "fields"], "HLEN", &["HSCAN", "key", "0", "COUNT", "8"]),
-    ("stream", ["entry", "entries"], "XLEN", &["XREVRANGE", "key", "+", "-", "COUNT", "3"]),
+
+/// A collection type, and the commands that read it.
+struct Collection {
+    type_name: &'static str,
+    /// The command that counts the elements.
+    count: &'static str,
+    /// The command that reads the first elements, with `key` in place of the key.
+    read: &'static [&'static str],
+    /// Makes the preview from the number of elements and the first of them.
+    preview: fn(i64, String) -> Message,
+}
+
+const COLLECTIONS: [Collection; 5] = [
+    Collection {
+        type_name: "list",
+        count: "LLEN",
+        read: &["LRANGE", "key", "0", "7"],
+        preview: |len, first| {
+            plural!(len, "{count} element: {first}", "{count} elements: {first}", first)
+        },
+    },
+    Collection {
+        type_name: "set",
+        count: "SCARD",
+        read: &["SSCAN", "key", "0", "COUNT", "8"],
+        preview: members,
+    },
+    Collection {
+        type_name: "zset",
+        count: "ZCARD",
+        read: &["ZRANGE", "key", "0", "7", "WITHSCORES"],
+        preview: members,
+    },
+    Collection {
+        type_name: "hash",
+        count: "HLEN",
+        read: &["HSCAN", "key", "0", "COUNT", "8"],
+        preview: |len, first| {
+            plural!(len, "{count} field: {first}", "{count} fields: {first}", first)
+        },
+    },
+    Collection {
+        type_name: "stream",
+        count: "XLEN",
+        read: &["XREVRANGE", "key", "+", "-", "COUNT", "3"],
+        preview: |len, first| {
+            plural!(len, "{count} entry: {first}", "{count} entries: {first}", first)
+        },
+    },
 ];
+
+fn members(len: i64, first: String) -> Message {
+    plural!(len, "{count} member: {first}", "{count} members: {first}", first)
+}
+
+/// A value in a few characters, for a key on the stage. It can be the argument of a message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ValueSummary {
+    /// A short, printable string, in quotes.
+    Text(String),
+    /// The length in bytes of a long or binary string.
+    Size(u64),
+    /// Any other type.
+    Collection {
+        /// The type, as reported by TYPE.
+        type_name: String,
+        /// The number of elements.
+        len: u64,
+    },
+}
+
+impl ValueSummary {
+    /// Summarizes the value of `key`; `None` if it does not exist.
+    pub(super) fn of(keyspace: &Keyspace, key: &Bytes) -> Option<ValueSummary> {
+        let value = keyspace.get_stored(key)?;
+        if let Some(text) = value.text() {
+            return Some(ValueSummary::of_string(text));
+        }
+        let Collection { type_name, count, .. } = collection(value.type_name())?;
+        let Reply::Integer(len) = query(keyspace, &[count.as_bytes(), key]) else { return None };
+        Some(ValueSummary::Collection { type_name: (*type_name).to_owned(), len: len as u64 })
+    }
+
+    /// A size is rounded down to the unit that is shown, so summaries that look equal are equal.
+    pub(super) fn of_string(bytes: &[u8]) -> ValueSummary {
+        let printable = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
+        match (bytes.len(), printable) {
+            (..=TEXT_MAX, Some(text)) => ValueSummary::Text(format!("\"{text}\"")),
+            (len @ ..10_000, _) => ValueSummary::Size(len as u64),
+            (len @ ..1_000_000, _) => ValueSummary::Size((len - len % 1_000) as u64),
+            (len, _) => ValueSummary::Size((len - len % 1_000_000) as u64),
+        }
+    }
+
+    /// The summary as a label: `"alice"`, `64 bytes`, `list of 3`.
+    pub fn message(&self) -> Message {
+        match self {
+            ValueSummary::Text(text) => Message::verbatim(text),
+            ValueSummary::Size(len @ ..10_000) => plural!(*len, "{count} byte", "{count} bytes"),
+            ValueSummary::Size(len @ ..1_000_000) => message!("{size} KB", size = len / 1_000),
+            ValueSummary::Size(len) => message!("{size} MB", size = len / 1_000_000),
+            ValueSummary::Collection { type_name, len } => {
+                message!("{type_name} of {len}", type_name, len)
+            }
+        }
+    }
+}
+
+impl ToArg for ValueSummary {
+    fn to_arg(&self) -> Arg {
+        self.message().to_arg()
+    }
+}
+
+fn collection(type_name: &str) -> Option<&'static Collection> {
+    COLLECTIONS.iter().find(|collection| collection.type_name == type_name)
+}
 
 pub fn key_info(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<KeyInfo> {
     let value = keyspace.get_stored(key)?;
@@ -45,13 +154,12 @@ pub fn key_info(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<KeyInfo> {
 
 /// Returns a preview of a value: a string's text, or a collection's size and first elements. `None`
 /// if the key does not exist.
-pub fn preview(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
+pub fn preview(keyspace: &Keyspace, key: &Bytes) -> Option<Message> {
     let value = keyspace.get_stored(key)?;
     if let Some(text) = value.text() {
-        return Some(shortened(&quote_arg(text), TEXT_MAX));
+        return Some(Message::verbatim(shortened(&quote_arg(text), TEXT_MAX)));
     }
-    let (_, [one, many], count, read) =
-        READS.iter().find(|(name, ..)| *name == value.type_name())?;
+    let Collection { count, read, preview, .. } = collection(value.type_name())?;
     let ask = |words: &[&str]| {
         let arg =
             |word: &&str| if *word == "key" { key.clone() } else { Bytes::from(word.to_string()) };
@@ -62,31 +170,7 @@ pub fn preview(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     let mut texts = Vec::new();
     let read = ask(read);
     collect(if is_scan_reply(&read) { last(&read) } else { &read }, &mut texts);
-    let noun = if count == 1 { one } else { many };
-    Some(format!("{count} {noun}: {}", shortened(&texts.join(" "), TEXT_MAX)))
-}
-
-/// Returns a short summary of a value: a quoted string, or a collection's type and size.
-pub(super) fn summary(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
-    let value = keyspace.get_stored(key)?;
-    if let Some(text) = value.text() {
-        return Some(quoted(text));
-    }
-    let (_, _, count, _) = READS.iter().find(|(name, ..)| *name == value.type_name())?;
-    let Reply::Integer(count) = query(keyspace, &[count.as_bytes(), key]) else { return None };
-    Some(format!("{} of {count}", value.type_name()))
-}
-
-/// Quotes a string; returns its size instead if it is long or binary.
-pub(super) fn quoted(text: &[u8]) -> String {
-    let printable = str::from_utf8(text).ok().filter(|it| !it.contains(char::is_control));
-    match (text.len(), printable) {
-        (..=TEXT_MAX, Some(text)) => format!("\"{text}\""),
-        (1, _) => "1 byte".to_owned(),
-        (bytes @ ..10_000, _) => format!("{bytes} bytes"),
-        (bytes @ ..1_000_000, _) => format!("{} KB", bytes / 1_000),
-        (bytes, _) => format!("{} MB", bytes / 1_000_000),
-    }
+    Some(preview(count, shortened(&texts.join(" "), TEXT_MAX)))
 }
 
 /// Runs a read-only command on a copy of the keyspace, without expiring keys.
@@ -155,7 +239,7 @@ mod tests {
             assert!(!execute(&mut keyspace, &mut context, &call).reply.is_error());
             let nature = key_info(&keyspace, &call[1], Time::ZERO).unwrap();
             assert_eq!((&*nature.type_name, &*nature.encoding), (type_name, encoding));
-            assert_eq!(preview(&keyspace, &call[1]).unwrap(), expected);
+            assert_eq!(preview(&keyspace, &call[1]).unwrap().english(), expected);
         }
     }
 }

@@ -6,8 +6,7 @@
 
 use std::mem::Discriminant;
 
-use hashslot_base::{EventId, SimDuration, Time};
-use hashslot_message::Sentence;
+use hashslot_message::{Message, message};
 use hashslot_node::{Fact, Reassignment, Signal, Work};
 use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::client::ClientNote;
@@ -18,9 +17,7 @@ use hashslot_sim::trace::Trace;
 use hashslot_store::Flags;
 use serde::{Deserialize, Serialize};
 
-use crate::events;
 use crate::manager_story::ManagerStory;
-use crate::names::Names;
 use crate::scene::Journal;
 
 /// The level of detail at which events are displayed.
@@ -32,27 +29,6 @@ pub enum Filter {
     Story,
     /// Only milestones (moments).
     Moments,
-}
-
-/// An event, described for display.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct EventDescription {
-    /// The event's id.
-    pub event: EventId,
-    /// The event's position in the trace.
-    pub position: usize,
-    /// The time since the cluster was formed.
-    pub elapsed: SimDuration,
-    /// The name of the actor to which the event belongs.
-    pub node: String,
-    /// The language-independent description.
-    pub sentence: Sentence,
-    /// The description in English.
-    pub text: String,
-    /// The sender of the message that caused the event, if any.
-    pub from: Option<String>,
-    /// The kind of milestone that the event is, if any.
-    pub moment: Option<Milestone>,
 }
 
 /// A kind of milestone that is marked on the timeline.
@@ -135,24 +111,24 @@ impl Milestone {
     }
 
     /// The label shown on the timeline.
-    pub const fn label(self) -> &'static str {
+    pub fn message(self) -> Message {
         match self {
-            Milestone::Step => "step",
-            Milestone::Pfail => "PFAIL",
-            Milestone::Fail => "FAIL",
-            Milestone::Sdown => "SDOWN",
-            Milestone::Odown => "ODOWN",
-            Milestone::Down => "cluster down",
-            Milestone::Up => "cluster up",
-            Milestone::Scheduled => "delay",
-            Milestone::Handover => "handover",
-            Milestone::Election => "election",
-            Milestone::Refused => "no vote",
-            Milestone::Won => "new master",
-            Milestone::Lost => "write lost",
-            Milestone::TwoMasters => "two masters",
-            Milestone::Stale => "stale read",
-            Milestone::LockedTwice => "lock held twice",
+            Milestone::Step => message!("step"),
+            Milestone::Pfail => Message::verbatim("PFAIL"),
+            Milestone::Fail => Message::verbatim("FAIL"),
+            Milestone::Sdown => Message::verbatim("SDOWN"),
+            Milestone::Odown => Message::verbatim("ODOWN"),
+            Milestone::Down => message!("cluster down"),
+            Milestone::Up => message!("cluster up"),
+            Milestone::Scheduled => message!("delay"),
+            Milestone::Handover => message!("handover"),
+            Milestone::Election => message!("election"),
+            Milestone::Refused => message!("no vote"),
+            Milestone::Won => message!("new master"),
+            Milestone::Lost => message!("write lost"),
+            Milestone::TwoMasters => message!("two masters"),
+            Milestone::Stale => message!("stale read"),
+            Milestone::LockedTwice => message!("lock held twice"),
         }
     }
 
@@ -162,7 +138,7 @@ impl Milestone {
         !matches!(self, Milestone::Step | Milestone::Scheduled)
     }
 
-    fn of(event: &Event) -> Option<Milestone> {
+    pub(crate) fn of(event: &Event) -> Option<Milestone> {
         match &event.kind {
             EventKind::Step(step) => is_fault(step).then_some(Milestone::Step),
             EventKind::Hazard(hazard) => Some(match **hazard {
@@ -360,35 +336,6 @@ impl Milestones {
     /// Whether the event at `position` passes the `Story` filter.
     pub fn is_story(&self, position: usize) -> bool {
         self.story.binary_search(&position).is_ok()
-    }
-}
-
-/// Describes the event at `position`; `None` if it is not in the trace.
-pub fn describe_event(
-    trace: &Trace,
-    position: usize,
-    origin: Time,
-    names: &Names,
-) -> Option<EventDescription> {
-    let event = trace.get(position)?;
-    let sentence = events::sentence_of(event, names);
-    Some(EventDescription {
-        event: event.id,
-        position,
-        elapsed: event.at.since(origin),
-        node: names.actor(event.id.owner).to_owned(),
-        text: sentence.english(),
-        sentence,
-        from: sender_of(trace, event).map(|actor| names.actor(actor).to_owned()),
-        moment: Milestone::of(event),
-    })
-}
-
-/// Returns the sender of the message that caused `event`.
-fn sender_of(trace: &Trace, event: &Event) -> Option<hashslot_base::ActorId> {
-    match &trace.find(event.cause?)?.kind {
-        EventKind::Received { from, .. } => *from,
-        _ => None,
     }
 }
 

@@ -3,9 +3,12 @@
 //! The prompts of the CLI and the web app use the same tables as the parsers, so they only offer
 //! what can be parsed.
 
+use hashslot_message::English;
 use hashslot_node::Config;
 use hashslot_sim::condition::FORMS;
 use hashslot_sim::step::{MESSAGE_KINDS, VERBS, Verb};
+
+use crate::help::{self, HelpLine};
 
 /// Looks up a step verb by name.
 pub fn verb(name: &str) -> Option<&'static Verb> {
@@ -78,30 +81,19 @@ pub fn verb_usage(name: &str) -> Option<&'static str> {
     usage.strip_prefix("$ ")?.strip_prefix(name).map(str::trim_start)
 }
 
-/// Returns the help lines for a verb; `None` if there is no such verb.
+/// Returns the English help lines for a verb; `None` if there is no such verb.
 pub fn verb_help(name: &str) -> Option<Vec<String>> {
-    let verb = verb(name)?;
-    let mut lines = vec![
-        format!("{}: {}", verb.name, verb.about),
-        format!("  usage:    {}", verb.usage),
-        format!("  example:  {}", verb.example),
-    ];
-    if verb.usage.contains("CONDITION") {
-        lines.push("  CONDITION is one of:".to_owned());
-        lines.extend(FORMS.iter().map(|form| format!("    {}  ({})", form.usage, form.about)));
-    }
-    Some(lines)
+    help::of_verb(name).map(in_english)
 }
 
-/// Returns the help lines for a Redis command or subcommand; `None` if there is no such command.
+/// Returns the English help lines for a Redis command or subcommand; `None` if there is no such
+/// command.
 pub fn command_help(name: &str) -> Option<Vec<String>> {
-    let wanted = name.to_ascii_lowercase().replace(' ', "|");
-    let spec = hashslot_node::all_specs().find(|spec| spec.name == wanted)?;
-    let usage = format!("{} {}", name.to_ascii_uppercase(), spec.usage);
-    // Redis has no release 9, so commands added in 9.x are Valkey's.
-    let program = if spec.since.starts_with("9.") { "Valkey" } else { "Redis" };
-    let summary = format!("  {} (since {program} {})", spec.summary, spec.since);
-    Some(vec![usage.trim_end().to_owned(), summary])
+    help::of_command(name).map(in_english)
+}
+
+fn in_english(lines: Vec<HelpLine>) -> Vec<String> {
+    lines.iter().map(|line| line.render(&English)).collect()
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The writes view: acknowledged and lost writes, replication progress, and key copies.
 
 use hashslot_base::{Slot, quote_arg, slot_of_key};
+use hashslot_message::Message;
 use hashslot_sim::World;
 use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::event::EventKind;
@@ -13,7 +14,7 @@ use crate::own_writes::{OwnWrite, own_writes};
 use crate::preview::{KeyInfo, key_info, preview};
 use crate::slot_map::owner_in;
 use crate::stage::{ProcessStatus, RoleOnStage, Stage};
-use crate::timeline::{EventDescription, describe_event};
+use crate::{EventDescription, describe_event};
 
 /// The state of writes, replication and keys at one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -74,6 +75,8 @@ pub struct KeyCopies {
     /// The port of each node that has the key, with a preview of its value. A dead node shows its
     /// last value.
     pub held: Vec<(u16, String)>,
+    /// `held`, with the previews as messages.
+    pub previews: Vec<(u16, Message)>,
 }
 
 /// The maximum number of keys listed in the writes view.
@@ -146,13 +149,14 @@ fn copies(world: &World, stage: &Stage) -> (Vec<KeyCopies>, u64) {
     let key_count = names.len() as u64;
     let of_key = |name: &bytes::Bytes| {
         let slot = slot_of_key(name);
-        let mut held: Vec<(u16, String)> = world
+        let mut previews: Vec<(u16, Message)> = world
             .servers()
             .filter_map(|(_, port, server)| {
                 Some((port.number(), preview(server.node.keyspace(), name)?))
             })
             .collect();
-        held.sort();
+        previews.sort();
+        let held: Vec<_> = previews.iter().map(|(port, value)| (*port, value.english())).collect();
         let owner = owner_in(&stage.ring, slot);
         let has_it = held.iter().find(|(port, _)| Some(*port) == owner).or(held.first());
         let of_port = |port: u16| {
@@ -161,7 +165,7 @@ fn copies(world: &World, stage: &Stage) -> (Vec<KeyCopies>, u64) {
             key_info(server.node.keyspace(), name, server.clock(world.epoch(), world.now()))
         };
         let nature = has_it.and_then(|(port, _)| of_port(*port));
-        KeyCopies { key: quote_arg(name), slot, owner, nature, held }
+        KeyCopies { key: quote_arg(name), slot, owner, nature, held, previews }
     };
     (names.iter().take(KEYS_MAX).map(of_key).collect(), key_count)
 }

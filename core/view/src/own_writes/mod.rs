@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use hashslot_base::{ActorId, SimDuration, Time, quote_arg, slot_of_key};
+use hashslot_message::{Message, message};
 use hashslot_node::Fact;
 use hashslot_sim::World;
 use hashslot_sim::checker::slot_owner_candidates::NodeClaims;
@@ -20,11 +21,10 @@ use hashslot_sim::trace::Trace;
 use hashslot_store::{Keyspace, Reply, find_data_command};
 use serde::{Deserialize, Serialize};
 
-use super::lineage;
 use super::names::Names;
-use super::preview::quoted;
 use super::slot_map::owner_in;
 use super::stage::{ProcessStatus, RoleOnStage, Stage};
+use super::{Actor, lineage};
 
 /// A write made by one of the user's own clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +41,11 @@ pub struct OwnWrite {
     pub key: String,
     /// The write's current status.
     pub fate: WriteStatus,
+    /// The typed form of `client`.
+    #[doc(hidden)]
+    pub actor: Actor,
+    /// The sentence that explains [`WriteStatus::Refused`]; `None` for any other status.
+    pub refusal: Option<Message>,
 }
 
 /// The status of a write at the displayed instant.
@@ -103,6 +108,8 @@ pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> 
         client: names.actor(write.client).to_owned(),
         command: write.args.iter().map(|arg| quote_arg(arg)).collect::<Vec<_>>().join(" "),
         key: quote_arg(&write.key),
+        actor: names.typed(write.client),
+        refusal: refusal(write),
         fate: write_status(
             (world, trace),
             stage,
@@ -121,8 +128,6 @@ pub(super) struct LostWrite {
     /// The port of the node that acknowledged the write.
     pub by: u16,
     pub bytes: Bytes,
-    /// `bytes`, formatted for display.
-    pub value: String,
 }
 
 /// Returns the lost writes among the client events at `positions`.
@@ -143,13 +148,7 @@ pub(super) fn lost_writes(
         else {
             return None;
         };
-        Some(LostWrite {
-            position: write.position,
-            key: write.key.clone(),
-            by,
-            value: quoted(&bytes),
-            bytes,
-        })
+        Some(LostWrite { position: write.position, key: write.key.clone(), by, bytes })
     };
     sent.iter().enumerate().skip(sent.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
 }
@@ -236,6 +235,14 @@ fn is_rejection(write: &SentWrite, reply: &Reply) -> bool {
         Reply::Integer(0) => is_named(write, "setnx") || is_named(write, "msetnx"),
         _ => false,
     }
+}
+
+fn refusal(write: &SentWrite) -> Option<Message> {
+    let ReplyState::Received { reply, .. } = &write.reply_state else { return None };
+    is_rejection(write, reply).then(|| match reply {
+        Reply::Error(error) => message!("Not written: {error}", error),
+        _ => message!("Not written: nothing was changed"),
+    })
 }
 
 fn is_named(write: &SentWrite, name: &str) -> bool {

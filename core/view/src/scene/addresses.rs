@@ -3,6 +3,7 @@
 use std::net::Ipv4Addr;
 
 use hashslot_base::{ActorId, Time};
+use hashslot_message::Arg;
 use hashslot_node::Service;
 use hashslot_sim::client::Endpoint;
 use hashslot_sim::network::paths::AddrLookup;
@@ -51,18 +52,14 @@ pub(super) fn is_outside(context: &Context, client: ActorId) -> bool {
 
 /// Names what `client` cannot reach at `endpoint`: the address if it leads nowhere, or the node if
 /// a cut or a firewall is in the way.
-pub(super) fn unreachable(
-    context: &Context,
-    client: ActorId,
-    endpoint: Endpoint,
-) -> Option<String> {
+pub(super) fn unreachable(context: &Context, client: ActorId, endpoint: Endpoint) -> Option<Arg> {
     let Some(node) = listener(context, client, endpoint) else {
-        return Some(endpoint.to_string());
+        return Some(Arg::verbatim(endpoint));
     };
     let paths = context.world.network().paths();
     let is_cut = paths.is_cut(client, node) || paths.is_cut(node, client);
     (is_cut || paths.is_closed(node, Service::Client))
-        .then(|| context.port_at(endpoint, Time::MAX).to_string())
+        .then(|| Arg::Node(context.port_at(endpoint, Time::MAX)))
 }
 
 pub(super) fn announced_reach(context: &Context, subject: &Subject) -> Reach {

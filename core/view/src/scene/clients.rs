@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use hashslot_base::{ActorId, SimDuration, SlotRange, Time, quote_arg, slot_of_key};
+use hashslot_message::{Arg, English, Message, message};
 use hashslot_sim::client::{Client, ClientNote};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::pending_endpoint;
@@ -14,7 +15,7 @@ use super::history::{Outcome, SentCommand};
 use super::messages::command_text;
 use super::slot_cache::{self, MapEntry};
 use super::{Context, Subject};
-use crate::preview::quoted;
+use crate::preview::ValueSummary;
 use crate::{SlotArc, owner_in};
 
 /// The displayed state of one client.
@@ -52,6 +53,8 @@ pub struct ClientCard {
     pub is_outside: bool,
     /// The address or the node that the client uses and cannot reach.
     pub unreachable: Option<String>,
+    /// The typed form of `unreachable`.
+    pub unreachable_target: Option<Arg>,
     /// The ranges for which `map` does not lead to the owner.
     pub stale_slots: Vec<SlotRange>,
     /// The entry of `map` that the client has used last.
@@ -84,6 +87,20 @@ pub struct LocalCopy {
     pub is_stale: bool,
     /// Whether the client has since received an invalidation message for the key.
     pub is_invalidated: bool,
+    /// The typed form of `value`; `None` if the key did not exist.
+    #[doc(hidden)]
+    pub summary: Option<ValueSummary>,
+}
+
+impl LocalCopy {
+    /// The value as a label.
+    pub fn value_message(&self) -> Message {
+        value_or_nil(self.summary.as_ref())
+    }
+}
+
+fn value_or_nil(summary: Option<&ValueSummary>) -> Message {
+    summary.map_or_else(|| Message::verbatim("(nil)"), ValueSummary::message)
 }
 
 /// A lock that a client took with `SET key value NX` and an expiry, and has not released.
@@ -106,6 +123,10 @@ pub struct Access {
     pub clients_max: Option<u64>,
     /// The announced hostname, IP address or port.
     pub announces: Option<String>,
+    /// `announces`, as a message.
+    pub announced: Option<Message>,
+    /// The announced hostname or IP address, without the port.
+    pub announced_host: Option<String>,
     /// The hosts that reach the node at the announced address, or else at its own.
     pub reach: Reach,
 }
@@ -123,17 +144,20 @@ pub(super) fn access(context: &Context, node: &Subject) -> Access {
     let host =
         [&config.announce_hostname, &config.announce_ip].into_iter().find(|it| !it.is_empty());
     let port = Some(config.announce_port).filter(|&it| it != 0 && it != u64::from(own_port));
+    let announced = match (host, port) {
+        (Some(host), Some(port)) => Some(Message::verbatim(format!("{host}:{port}"))),
+        (Some(host), None) => Some(Message::verbatim(host)),
+        (None, port) => port.map(|port| message!("port {port}", port)),
+    };
     Access {
         has_password: node.gauges.has_password,
         users: node.gauges.users.iter().map(|user| quote_arg(user)).collect(),
         clients_max: Some(config.clients_max)
             .filter(|&max| max != hashslot_node::Config::default().clients_max),
         reach: addresses::announced_reach(context, node),
-        announces: match (host, port) {
-            (Some(host), Some(port)) => Some(format!("{host}:{port}")),
-            (Some(host), None) => Some(host.clone()),
-            (None, port) => port.map(|port| format!("port {port}")),
-        },
+        announces: announced.as_ref().map(Message::english),
+        announced,
+        announced_host: host.cloned(),
     }
 }
 
@@ -202,6 +226,7 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
     let is_aware = client.kind() == ClientKind::Aware;
     let endpoint = pending_endpoint(client).or((!is_aware).then(|| client.at()));
     let stale_slots = slot_cache::stale_ranges(context, client);
+    let unreachable = endpoint.and_then(|to| addresses::unreachable(context, actor, to));
     let mut card = ClientCard {
         name: card_name(context, actor),
         role,
@@ -214,7 +239,8 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
         is_map_stale: !stale_slots.is_empty()
             || !map.is_empty() && map.iter().chain(&context.stage.ring).any(differs),
         is_outside: addresses::is_outside(context, actor),
-        unreachable: endpoint.and_then(|to| addresses::unreachable(context, actor, to)),
+        unreachable: unreachable.as_ref().map(|target| target.render(&English)),
+        unreachable_target: unreachable,
         stale_slots,
         map_entry: slot_cache::entry(context, actor, client),
         waits_for: waits_for.filter(|&(_, waited)| waited >= WAIT_MIN),
@@ -230,6 +256,16 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
 }
 
 impl ClientCard {
+    /// The title of the card.
+    pub fn label(&self) -> Message {
+        match self.role {
+            ClientRole::Prompt => message!("client"),
+            ClientRole::Named | ClientRole::Workload { .. } | ClientRole::Outside => {
+                Message::verbatim(&self.name)
+            }
+        }
+    }
+
     /// Applies a command to the per-connection state that the server keeps.
     fn apply_command(&mut self, call: &SentCommand) {
         let names = || call.args[1..].iter().map(|arg| quote_arg(arg));
@@ -289,8 +325,9 @@ fn copies(context: &Context, actor: ActorId, calls: &[&SentCommand]) -> Vec<Loca
             _ => false,
         });
         let is_stale = stored(context, call.node, key) != value;
-        let (key, value) = (quote_arg(key), value.map_or("(nil)".to_owned(), |it| quoted(it)));
-        copies.push(LocalCopy { key, value, is_stale, is_invalidated });
+        let summary = value.map(|bytes| ValueSummary::of_string(bytes));
+        let (key, value) = (quote_arg(key), value_or_nil(summary.as_ref()).english());
+        copies.push(LocalCopy { key, value, is_stale, is_invalidated, summary });
     }
     copies
 }

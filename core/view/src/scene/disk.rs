@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Subject;
 use super::keys::Followed;
-use crate::preview::summary;
+use crate::preview::ValueSummary;
 
 /// The disk layer of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,13 +26,20 @@ pub struct File {
     pub keys: u64,
     /// The most relevant key, and its value.
     pub sample: Option<(String, String)>,
+    /// The typed form of the value of `sample`.
+    #[doc(hidden)]
+    pub sample_summary: Option<ValueSummary>,
 }
 
 pub(super) fn of(followed: &Followed, subject: &Subject) -> Disk {
     let file = |keyspace: &Keyspace| {
         let mut keys = followed.keys.iter().chain(keyspace.names());
-        let sample = keys.find_map(|key| Some((quote_arg(key), summary(keyspace, key)?)));
-        File { keys: keyspace.len() as u64, sample }
+        let found = keys.find_map(|key| Some((key, ValueSummary::of(keyspace, key)?)));
+        File {
+            keys: keyspace.len() as u64,
+            sample: found.as_ref().map(|(key, value)| (quote_arg(key), value.message().english())),
+            sample_summary: found.map(|(_, value)| value),
+        }
     };
     let node = &subject.server.node;
     let known_nodes = || {

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::history::SentCommand;
 use super::{Context, Subject};
 use crate::own_writes::{LostWrite, lost_writes};
-use crate::preview::{key_info, summary};
+use crate::preview::{ValueSummary, key_info};
 use crate::{RoleOnStage, hashing};
 
 /// The keys of one node.
@@ -41,6 +41,9 @@ pub struct KeyChip {
     pub state: KeyState,
     /// A sort key that orders chips by the first use of their keys.
     pub order: usize,
+    /// The typed form of `value`; `None` if the key is absent.
+    #[doc(hidden)]
+    pub summary: Option<ValueSummary>,
 }
 
 /// The state of a key on a node.
@@ -130,10 +133,11 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
         }
         let is_here = |lost: &&LostWrite| lost.key == *key && lost.by == node.port;
         let lost = followed.lost.iter().rfind(is_here);
-        let chip = |value: String, ttl, state| KeyChip {
+        let chip = |summary: Option<ValueSummary>, ttl, state| KeyChip {
             name: quote_arg(key),
             slot: slot_of_key(key),
-            value,
+            value: summary.as_ref().map_or_else(String::new, |value| value.message().english()),
+            summary,
             encoding: keyspace.get_stored(key).map_or("", |it| it.encoding()).to_owned(),
             ttl,
             state,
@@ -144,22 +148,22 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
         if let Some(lost) = lost.filter(|_| gone.is_none()) {
             let has_it = keyspace.get_stored(key).and_then(|it| it.text()) == Some(&lost.bytes);
             let state = if has_it { KeyState::Stranded } else { KeyState::Lost };
-            chips.push(chip(lost.value.clone(), None, state));
+            chips.push(chip(Some(ValueSummary::of_string(&lost.bytes)), None, state));
             if has_it {
                 continue;
             }
         }
         let clock = node.server.clock(context.world.epoch(), context.world.now());
-        match (summary(keyspace, key), gone) {
+        match (ValueSummary::of(keyspace, key), gone) {
             (Some(value), _) => {
                 let ttl = key_info(keyspace, key, clock).and_then(|nature| nature.left);
                 let state = match is_stale(context, node, key, &value) {
                     true => KeyState::Stale,
                     false => KeyState::Present,
                 };
-                chips.push(chip(value, ttl, state));
+                chips.push(chip(Some(value), ttl, state));
             }
-            (None, Some(state)) => chips.push(chip(String::new(), None, state)),
+            (None, Some(state)) => chips.push(chip(None, None, state)),
             (None, None) => {}
         }
     }
@@ -176,12 +180,12 @@ fn first_use(context: &Context, key: &Bytes) -> usize {
     keys.position(|used| *used == key).unwrap_or(FOLLOWED_MAX << 16)
 }
 
-fn is_stale(context: &Context, node: &Subject, key: &Bytes, value: &str) -> bool {
+fn is_stale(context: &Context, node: &Subject, key: &Bytes, value: &ValueSummary) -> bool {
     let role = context.ports.role(node.server.node.role());
     let RoleOnStage::Replica { of: Some(master) } = role else { return false };
     let original: Option<&Keyspace> = context.server(master).map(|it| it.node.keyspace());
     context.stage.seen_by.is_none()
-        && original.is_some_and(|keyspace| summary(keyspace, key).as_deref() != Some(value))
+        && original.is_some_and(|keyspace| ValueSummary::of(keyspace, key).as_ref() != Some(value))
 }
 
 /// Infers why a node no longer has a key that a client wrote there. `None` if the recent commands

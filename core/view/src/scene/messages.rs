@@ -1,18 +1,21 @@
 //! The messages layer: the messages that led to the shown event, each with its content.
 
+use std::net::Ipv4Addr;
+
 use bytes::Bytes;
-use hashslot_base::{ActorId, NodeId, SimDuration, quote_arg};
+use hashslot_base::{ActorId, NodeId, SimDuration, Slot, quote_arg};
+use hashslot_message::{Arg, Message as Label, message};
 use hashslot_node::{Fact, Kind, Signal, Work};
 use hashslot_sim::client::{ClientNote, Endpoint, Failure, Redirect};
 use hashslot_sim::directory::endpoint_of;
-use hashslot_sim::event::{Event, EventKind, PacketSummary, ReplicationPart};
+use hashslot_sim::event::{Event, EventKind, PacketSummary};
 use hashslot_sim::pending_endpoint;
 use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
 use super::clients::card_name;
-use super::replies::reply_text;
-use super::{Context, addresses};
+use super::replies::reply_label;
+use super::{Context, addresses, packets};
 use crate::events::shortened;
 use crate::preview::texts;
 
@@ -27,8 +30,55 @@ pub struct Message {
     pub to: Party,
     /// The kind of message.
     pub kind: MessageKind,
-    /// The message's label.
+    /// The label in English.
     pub text: String,
+    /// The label.
+    pub label: Label,
+    /// The parts of a MOVED or ASK reply.
+    #[doc(hidden)]
+    pub redirect: Option<RedirectReply>,
+}
+
+impl Message {
+    /// Makes a message that has no [`Message::redirect`].
+    pub fn new(
+        position: usize,
+        (from, to): (Party, Party),
+        kind: MessageKind,
+        label: Label,
+    ) -> Self {
+        Message { position, from, to, kind, text: label.english(), label, redirect: None }
+    }
+}
+
+/// A MOVED or ASK reply.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RedirectReply {
+    /// MOVED or ASK.
+    pub kind: Redirect,
+    /// The slot of the command.
+    pub slot: Slot,
+    /// The node to ask instead, if its address is 127.0.0.1; otherwise its address.
+    pub target: Arg,
+}
+
+impl RedirectReply {
+    fn new(kind: Redirect, slot: Slot, address: &str) -> RedirectReply {
+        let local = address.parse::<Endpoint>().ok().filter(|to| *to.ip() == Ipv4Addr::LOCALHOST);
+        let target = local.map_or_else(|| Arg::verbatim(address), |to| Arg::Node(to.port()));
+        RedirectReply { kind, slot, target }
+    }
+
+    /// Reads the error that a client gets if it does not follow redirects.
+    fn of_error(reply: &Reply) -> Option<RedirectReply> {
+        let Reply::Error(text) = reply else { return None };
+        let (kind, slot, address) = match text.split(' ').collect::<Vec<_>>()[..] {
+            ["MOVED", slot, address] => (Redirect::Moved, slot, address),
+            ["ASK", slot, address] => (Redirect::Ask, slot, address),
+            _ => return None,
+        };
+        Some(RedirectReply::new(kind, Slot::new(slot.parse().ok()?)?, address))
+    }
 }
 
 /// The sender or receiver of a message.
@@ -107,7 +157,8 @@ fn of_exchange(context: &Context) -> Vec<Message> {
         let EventKind::Client(note) = &event.kind else { continue };
         let client = Party::Client(card_name(context, event.id.owner));
         let port = |endpoint: &Endpoint| context.port_at(*endpoint, event.at);
-        let (node, kind, text) = match &**note {
+        let mut redirect = None;
+        let (node, kind, label) = match &**note {
             ClientNote::Asked { node, args } => {
                 let mut text = request_text(context, args);
                 if asked.is_some_and(|(_, before)| before.len() == 1 && before[0] == "ASKING") {
@@ -115,8 +166,8 @@ fn of_exchange(context: &Context) -> Vec<Message> {
                     text = format!("ASKING, {text}");
                 }
                 asked = Some((port(node), args));
-                let (to, kind) = (Party::Node(port(node)), MessageKind::Command);
-                messages.push(Message { position, from: client, to, kind, text });
+                let (ends, label) = ((client, Party::Node(port(node))), Label::verbatim(text));
+                messages.push(Message::new(position, ends, MessageKind::Command, label));
                 continue;
             }
             ClientNote::Redirected { kind, slot, to, host, .. } => {
@@ -124,18 +175,21 @@ fn of_exchange(context: &Context) -> Vec<Message> {
                 let word = if *kind == Redirect::Moved { "MOVED" } else { "ASK" };
                 let named = host.as_ref().map(|host| format!("{host}:{}", to.port()));
                 let to = named.unwrap_or_else(|| to.to_string());
-                (node, MessageKind::Redirect, format!("{word} {slot} {to}"))
+                redirect = Some(RedirectReply::new(*kind, *slot, &to));
+                (node, MessageKind::Redirect, Label::verbatim(format!("{word} {slot} {to}")))
             }
             ClientNote::Answered { node, reply, .. } => {
                 messages.extend(asked.and_then(|call| migrated(position, call, reply, port)));
-                (port(node), reply_kind(reply), reply_text(reply))
+                redirect = RedirectReply::of_error(reply);
+                (port(node), reply_kind(reply), reply_label(reply))
             }
             ClientNote::Pushed { node, news, .. } => {
                 messages.extend(causing_message(context, position, event, None));
-                (port(node), MessageKind::Push, shortened(&texts(news).join(" "), TEXT_MAX))
+                let text = shortened(&texts(news).join(" "), TEXT_MAX);
+                (port(node), MessageKind::Push, Label::verbatim(text))
             }
             ClientNote::CacheRefreshed { from, .. } => {
-                (port(from), MessageKind::Reply, "map of the slots".to_owned())
+                (port(from), MessageKind::Reply, message!("map of the slots"))
             }
             ClientNote::Failed { node, .. } if !is_routable(context, event.id.owner, *node) => {
                 messages.retain(|message| message.kind != MessageKind::Unreachable);
@@ -143,14 +197,15 @@ fn of_exchange(context: &Context) -> Vec<Message> {
                 continue;
             }
             ClientNote::Failed { node, how, .. } => {
-                (port(node), MessageKind::Error, failure_text(*how).to_owned())
+                (port(node), MessageKind::Error, failure_label(*how))
             }
             _ => continue,
         };
         let from = Party::Node(node);
         // A client that retries and then gives up records the same failure twice.
-        messages.retain(|it| (it.kind, &it.from, &it.text) != (MessageKind::Error, &from, &text));
-        messages.push(Message { position, from, to: client, kind, text });
+        let failure = (MessageKind::Error, &from, &label);
+        messages.retain(|earlier| (earlier.kind, &earlier.from, &earlier.label) != failure);
+        messages.push(Message { redirect, ..Message::new(position, (from, client), kind, label) });
     }
     let blocked = exchange.last().and_then(|&(position, event)| {
         let (name, actor) = context.world.clients().iter().find(|(_, id)| *id == event.id.owner)?;
@@ -168,19 +223,16 @@ fn is_routable(context: &Context, client: ActorId, to: Endpoint) -> bool {
 }
 
 fn unreachable(context: &Context, position: usize, client: ActorId, to: Endpoint) -> Message {
-    Message {
-        position,
-        from: Party::Client(card_name(context, client)),
-        to: Party::Node(context.port_at(to, context.world.now())),
-        kind: MessageKind::Unreachable,
-        text: format!("no way to {}", to.ip()),
-    }
+    let from = Party::Client(card_name(context, client));
+    let node = Party::Node(context.port_at(to, context.world.now()));
+    let label = message!("no way to {address}", address = Arg::verbatim(to.ip()));
+    Message::new(position, (from, node), MessageKind::Unreachable, label)
 }
 
 /// Formats a command with ports in place of node ids.
 fn request_text(context: &Context, sent: &[Bytes]) -> String {
     let port = |arg: &Bytes| context.ports.get(NodeId::parse(arg)?);
-    let shown = |arg: &Bytes| port(arg).map_or_else(|| arg.clone(), |it| it.to_string().into());
+    let shown = |arg: &Bytes| port(arg).map_or_else(|| arg.clone(), |port| port.to_string().into());
     command_text(&sent.iter().take(TEXT_MAX).map(shown).collect::<Vec<_>>())
 }
 
@@ -194,11 +246,11 @@ fn reply_kind(reply: &Reply) -> MessageKind {
     }
 }
 
-fn failure_text(failure: Failure) -> &'static str {
+fn failure_label(failure: Failure) -> Label {
     match failure {
-        Failure::Refused => "connection refused",
-        Failure::Closed => "connection closed",
-        Failure::ConnectTimeout | Failure::ReplyTimeout => "timeout",
+        Failure::Refused => message!("connection refused"),
+        Failure::Closed => message!("connection closed"),
+        Failure::ConnectTimeout | Failure::ReplyTimeout => message!("timeout"),
     }
 }
 
@@ -216,8 +268,8 @@ fn migrated(
     let ip = String::from_utf8_lossy(&args[1]).parse();
     let target = ip.map_or(target, |ip| port(&Endpoint::new(ip, target)));
     let keys: Vec<Bytes> = hashslot_node::spec_of(args)?.keys_of(args).cloned().collect();
-    let (from, to) = (Party::Node(node), Party::Node(target));
-    Some(Message { position, from, to, kind: MessageKind::Keys, text: command_text(&keys) })
+    let ends = (Party::Node(node), Party::Node(target));
+    Some(Message::new(position, ends, MessageKind::Keys, Label::verbatim(command_text(&keys))))
 }
 
 fn of_shown_fact(context: &Context) -> Vec<Message> {
@@ -237,15 +289,15 @@ fn of_shown_fact(context: &Context) -> Vec<Message> {
             let to =
                 alert.about.map(|addr| Party::Node(context.port_at(endpoint_of(addr), event.at)));
             let from = context.port_of(event.id.owner).map(Party::Node);
-            let (kind, text) = (MessageKind::Vote, "vote".to_owned());
+            let (kind, label) = packets::vote();
             let pair = from.zip(to).filter(|(from, to)| from != to);
-            Vec::from_iter(pair.map(|(from, to)| Message { position, from, to, kind, text }))
+            Vec::from_iter(pair.map(|ends| Message::new(position, ends, kind, label)))
         }
         Fact::Work(Work::ReplicaOverflowed { replica, .. }) => {
             let to = Party::Node(context.port_at(endpoint_of(*replica), event.at));
-            let (kind, text) = (MessageKind::Replication, "buffer full: start again".to_owned());
+            let (kind, label) = (MessageKind::Replication, message!("buffer full: start again"));
             let from = context.port_of(event.id.owner).map(Party::Node);
-            Vec::from_iter(from.map(|from| Message { position, from, to, kind, text }))
+            Vec::from_iter(from.map(|from| Message::new(position, (from, to), kind, label)))
         }
         fact => Vec::from_iter(causing_message(context, position, event, Some(fact))),
     }
@@ -266,8 +318,8 @@ fn vote_requests(context: &Context, position: usize, started: &Event) -> Vec<Mes
         let is_voter = !context.world.server(to)?.node.own_slots().is_empty();
         let is_request = kind == Kind::AuthRequest && event.id.owner == started.id.owner;
         let (from, to) = between(context, event.id.owner, to).filter(|_| is_voter && is_request)?;
-        let (kind, text) = (MessageKind::VoteRequest, "Vote for me?".to_owned());
-        Some(Message { position, from, to, kind, text })
+        let (kind, label) = packets::vote_request();
+        Some(Message::new(position, (from, to), kind, label))
     };
     context.history.trace.from(position).take(BROADCAST_MAX).filter_map(request).collect()
 }
@@ -279,7 +331,8 @@ fn votes(context: &Context, epoch: u64) -> Vec<Message> {
         let Fact::VoteGranted { to, epoch: granted } = **fact else { return None };
         let from = Party::Node(context.port_of(event.id.owner).filter(|_| granted == epoch)?);
         let to = Party::Node(context.ports.get(to)?);
-        Some(Message { position, from, to, kind: MessageKind::Vote, text: "vote".to_owned() })
+        let (kind, label) = packets::vote();
+        Some(Message::new(position, (from, to), kind, label))
     };
     context.history.facts.iter().filter_map(vote).collect()
 }
@@ -295,73 +348,12 @@ fn causing_message(
     let causes = std::iter::successors(Some(event), |event| trace.find(event.cause?));
     // A fact has the same timestamp as the input that caused it; earlier causes are not its
     // trigger.
-    let mut causes = causes.take(CAUSES_MAX).take_while(|it| fact.is_none() || it.at == event.at);
+    let mut causes =
+        causes.take(CAUSES_MAX).take_while(|cause| fact.is_none() || cause.at == event.at);
     causes.find_map(|cause| {
         let EventKind::Received { from: Some(from), what, .. } = &cause.kind else { return None };
-        let (kind, text) = content(context, what, fact)?;
+        let (kind, label) = packets::content(context, what, fact)?;
         let (from, to) = between(context, *from, cause.id.owner)?;
-        Some(Message { position, from, to, kind, text })
-    })
-}
-
-fn content(
-    context: &Context,
-    what: &PacketSummary,
-    fact: Option<&Fact>,
-) -> Option<(MessageKind, String)> {
-    let name = |id: NodeId| context.ports.get(id).map_or("a node".to_owned(), |it| it.to_string());
-    let bus = |text: String| (MessageKind::Bus, text);
-    Some(match what {
-        PacketSummary::News(news) if news.kind == Kind::Fail => {
-            (MessageKind::Fail, format!("FAIL {}", name(news.about)))
-        }
-        PacketSummary::News(news) => bus(format!("UPDATE: {} has these slots", name(news.about))),
-        PacketSummary::Bus { kind: Kind::AuthRequest, .. } => {
-            (MessageKind::VoteRequest, "Vote for me?".to_owned())
-        }
-        PacketSummary::Bus { kind: Kind::AuthAck, .. } => (MessageKind::Vote, "vote".to_owned()),
-        PacketSummary::Bus { kind: Kind::Publish, .. } => bus("PUBLISH, to every node".to_owned()),
-        PacketSummary::Bus { kind: Kind::PublishShard, .. } => {
-            bus("SPUBLISH, to this shard".to_owned())
-        }
-        PacketSummary::Bus { kind: Kind::MfStart, .. } => bus("Pause your writes".to_owned()),
-        PacketSummary::Bus { kind: kind @ (Kind::Ping | Kind::Pong), .. } => bus(match fact {
-            Some(
-                Fact::ReportAdded { peer, .. }
-                | Fact::FailSet { peer, .. }
-                | Fact::FailAssumed { peer }
-                | Fact::QuorumMissed { peer, .. },
-            ) => format!("gossip: {} does not answer", name(*peer)),
-            Some(
-                Fact::PeerLearned { peer, from: Some(_) } | Fact::GossipBlacklisted { peer, .. },
-            ) => {
-                format!("gossip: I know {}", name(*peer))
-            }
-            Some(Fact::SlotsMoved { count: 1, first, epoch, .. }) => {
-                format!("slot {first} is mine, epoch {epoch}")
-            }
-            Some(Fact::SlotsMoved { count, epoch, .. }) => {
-                format!("{count} slots are mine, epoch {epoch}")
-            }
-            Some(Fact::PeerRoleChanged { master: Some(master), .. }) => {
-                format!("I am a replica of {}", name(*master))
-            }
-            Some(Fact::PeerRoleChanged { master: None, .. }) => "I am a master".to_owned(),
-            Some(Fact::MasterPaused { offset, .. }) => format!("I paused at offset {offset}"),
-            _ => kind.name().to_ascii_uppercase(),
-        }),
-        PacketSummary::Bus { kind, .. } => bus(kind.name().to_ascii_uppercase()),
-        PacketSummary::Replication { part, offset } => (
-            MessageKind::Replication,
-            match part {
-                ReplicationPart::Psync if *offset == 0 => "PSYNC: send everything".to_owned(),
-                ReplicationPart::Psync => format!("PSYNC from offset {offset}"),
-                ReplicationPart::Snapshot => "snapshot of all keys".to_owned(),
-                ReplicationPart::Continue => "only the missed writes".to_owned(),
-                ReplicationPart::Denied => "wrong password".to_owned(),
-                _ => return None,
-            },
-        ),
-        PacketSummary::Client { .. } | PacketSummary::End => return None,
+        Some(Message::new(position, (from, to), kind, label))
     })
 }

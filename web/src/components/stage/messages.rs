@@ -40,9 +40,9 @@ pub fn visible(shown: &ViewState, layers: Layers, redirects: &[Redirected]) -> V
             continue;
         };
         if messages.iter().all(|known| known.from != from) {
-            let (position, to, text) =
-                (redirect.position, Party::Client(outside.clone()), redirect.text.clone());
-            messages.push(Message { position, from, to, kind: MessageKind::Redirect, text });
+            let ends = (from, Party::Client(outside.clone()));
+            let label = hashslot_message::Message::verbatim(&redirect.text);
+            messages.push(Message::new(redirect.position, ends, MessageKind::Redirect, label));
         }
     }
     messages

@@ -1,0 +1,184 @@
+//! The description of one event: its sentence, its time and its actors.
+
+use hashslot_base::{ActorId, EventId, SimDuration, Time};
+use hashslot_message::{Arg, Message, Sentence, message};
+use hashslot_node::Fact;
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::trace::Trace;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::{Actor, Milestone, Names, sentence_of};
+
+/// An event, described for display.
+#[derive(Clone, Debug)]
+pub struct EventDescription {
+    /// The event's id.
+    pub event: EventId,
+    /// The event's position in the trace.
+    pub position: usize,
+    /// The time since the cluster was formed.
+    pub elapsed: SimDuration,
+    /// The name of the actor to which the event belongs.
+    pub node: String,
+    /// The description, with its stable key.
+    pub sentence: Sentence,
+    /// The description in English.
+    pub text: String,
+    /// The sender of the message that caused the event, if any.
+    pub from: Option<String>,
+    /// The kind of milestone that the event is, if any.
+    pub moment: Option<Milestone>,
+    /// The typed form of `node`.
+    #[doc(hidden)]
+    pub actor: Actor,
+    /// The typed form of `from`.
+    #[doc(hidden)]
+    pub sender: Option<Actor>,
+    /// The kind of event, for a front end that groups events.
+    #[doc(hidden)]
+    pub category: EventCategory,
+}
+
+/// The kinds of events that front ends tell apart.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EventCategory {
+    /// A step of the user, with its line.
+    Step(String),
+    /// A command, a reply or a failure at a client.
+    Client,
+    /// A candidate has counted a vote.
+    VoteReceived {
+        /// The node that voted.
+        voter: Arg,
+    },
+    /// A node has refused its vote.
+    VoteRefused,
+    /// Any other event.
+    #[default]
+    Other,
+}
+
+impl EventDescription {
+    /// The sentence for the status line. It calls every unnamed client "the client", because the
+    /// stage shows them as one.
+    #[doc(hidden)]
+    pub fn status_message(&self) -> Message {
+        let message = self.sentence.message().clone();
+        match self.category == EventCategory::Client && self.actor.is_unnamed_client() {
+            true => message.with_arg("node", message!("The client")),
+            false => message,
+        }
+    }
+}
+
+/// Describes the event at `position`; `None` if it is not in the trace.
+pub fn describe_event(
+    trace: &Trace,
+    position: usize,
+    origin: Time,
+    names: &Names,
+) -> Option<EventDescription> {
+    let event = trace.get(position)?;
+    let (sentence, sender) = (sentence_of(event, names), sender_of(trace, event));
+    Some(EventDescription {
+        event: event.id,
+        position,
+        elapsed: event.at.since(origin),
+        node: names.actor(event.id.owner).to_owned(),
+        text: sentence.english(),
+        sentence,
+        from: sender.map(|actor| names.actor(actor).to_owned()),
+        moment: Milestone::of(event),
+        actor: names.typed(event.id.owner),
+        sender: sender.map(|actor| names.typed(actor)),
+        category: category_of(event, names),
+    })
+}
+
+/// Returns the sender of the message that caused `event`.
+fn sender_of(trace: &Trace, event: &Event) -> Option<ActorId> {
+    match &trace.find(event.cause?)?.kind {
+        EventKind::Received { from, .. } => *from,
+        _ => None,
+    }
+}
+
+fn category_of(event: &Event, names: &Names) -> EventCategory {
+    match &event.kind {
+        EventKind::Step(step) => EventCategory::Step(step.to_string()),
+        EventKind::Client(_) => EventCategory::Client,
+        EventKind::Fact(fact) => match **fact {
+            Fact::VoteReceived { from, .. } => {
+                EventCategory::VoteReceived { voter: names.node_arg(from) }
+            }
+            Fact::VoteRefused { .. } => EventCategory::VoteRefused,
+            _ => EventCategory::Other,
+        },
+        _ => EventCategory::Other,
+    }
+}
+
+/// Compares what JSON has, so that a description equals itself after a round trip.
+impl PartialEq for EventDescription {
+    fn eq(&self, other: &EventDescription) -> bool {
+        (self.event, self.position, self.elapsed, self.moment)
+            == (other.event, other.position, other.elapsed, other.moment)
+            && (&self.node, &self.sentence, &self.text, &self.from)
+                == (&other.node, &other.sentence, &other.text, &other.from)
+    }
+}
+
+/// The fields that JSON has.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "EventDescription")]
+struct Json {
+    event: EventId,
+    position: usize,
+    elapsed: SimDuration,
+    node: String,
+    sentence: Sentence,
+    text: String,
+    from: Option<String>,
+    moment: Option<Milestone>,
+    #[serde(skip)]
+    actor: Actor,
+    #[serde(skip)]
+    sender: Option<Actor>,
+    #[serde(skip)]
+    category: EventCategory,
+}
+
+/// The fields that the binary protocol of the page has: all.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "EventDescription")]
+struct Binary {
+    event: EventId,
+    position: usize,
+    elapsed: SimDuration,
+    node: String,
+    sentence: Sentence,
+    text: String,
+    from: Option<String>,
+    moment: Option<Milestone>,
+    actor: Actor,
+    sender: Option<Actor>,
+    category: EventCategory,
+}
+
+impl Serialize for EventDescription {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match serializer.is_human_readable() {
+            true => Json::serialize(self, serializer),
+            false => Binary::serialize(self, serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for EventDescription {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<EventDescription, D::Error> {
+        match deserializer.is_human_readable() {
+            true => Json::deserialize(deserializer),
+            false => Binary::deserialize(deserializer),
+        }
+    }
+}
