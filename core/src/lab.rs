@@ -26,7 +26,8 @@ pub mod diagnosis {
 
     #[doc(inline)]
     pub use hashslot_diagnosis::{
-        ClusterFinding, Diagnosis, Finding, Obstacle, Outlook, Remedy, Severity, diagnose, overview,
+        ClusterFinding, Diagnosis, Finding, Obstacle, Outlook, Remedy, compat::Severity, diagnose,
+        overview,
     };
 }
 

@@ -29,7 +29,7 @@ pub fn finding(cluster: &Cluster, asked: Member, past: &Past) -> Option<Finding>
         return work::finding(cluster, member, past);
     };
     Some(Finding {
-        severity: Severity::Loss,
+        severity: Severity::Loss.into(),
         problem,
         causes: past.describe(&causes),
         outlook: Outlook::Over,

@@ -16,6 +16,7 @@
 mod addresses;
 mod barrier;
 mod cause;
+pub mod compat;
 mod failover;
 mod history;
 mod loss;
@@ -28,6 +29,7 @@ mod problem;
 mod remedy;
 mod repair;
 mod sentinel;
+mod severity;
 pub mod survival;
 mod text;
 mod trial;
@@ -50,6 +52,7 @@ use trial::{Budget, Forecast};
 pub use overview::{ClusterFinding, overview};
 
 pub use problem::listed;
+pub use severity::{Certainty, Severity};
 pub use text::timed;
 pub use trial::{failure_timeout, longest_wait};
 
@@ -74,7 +77,7 @@ pub struct Diagnosis {
 #[non_exhaustive]
 pub struct Finding {
     /// How the problem affects clients.
-    pub severity: Severity,
+    pub severity: compat::Severity,
     /// What is wrong. The sentence's key identifies the kind of problem.
     pub problem: Sentence,
     /// The events that caused the problem, back to the user's steps.
@@ -87,18 +90,6 @@ pub struct Finding {
     pub remedies: Vec<Remedy>,
     /// What to do that no step can show, or how to avoid the problem.
     pub advice: Option<Sentence>,
-}
-
-/// How a problem affects clients.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum Severity {
-    /// Commands fail now.
-    Outage,
-    /// Commands work, but the cluster is degraded.
-    Warning,
-    /// Commands work again, but data or a master's role was lost.
-    Loss,
 }
 
 /// The course of a problem if nobody intervenes.
@@ -199,7 +190,7 @@ fn explain(cluster: &Cluster, detected: &Detected, past: &Past, budget: &mut Bud
         (_, Outlook::Persists(None) | Outlook::Unknown | Outlook::Over) => None,
     };
     Finding {
-        severity: detected.severity,
+        severity: detected.severity.into(),
         problem: detected.sentence(),
         causes: past.describe(&causes),
         remedies: remedy::plan(cluster, detected, &forecast, budget),

@@ -167,7 +167,7 @@ pub fn finding(cluster: &Cluster, member: Member, past: &Past) -> Option<Finding
     let (severity, problem, at, advice) =
         replaced(cluster, member, past).or_else(|| dropped_once(cluster, member, past))?;
     Some(Finding {
-        severity,
+        severity: severity.into(),
         problem,
         causes: past.describe(&past.with_root(Some(at))),
         outlook: Outlook::Over,

@@ -1,10 +1,14 @@
 //! The real names of the nodes of a simulated copy, which the simulator knows only by port.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use hashslot_core::doctor::Report;
 use hashslot_core::doctor::report::Node;
+use hashslot_message::{Locale, Message, Template};
+
+use crate::locale;
 
 /// The real nodes by their ports in the copy. Empty outside Diagnose.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -24,6 +28,11 @@ impl Aliases {
         self.0.get(&port)
     }
 
+    /// Renders a message in the page's locale, with the real names of its nodes.
+    pub fn render(&self, message: &Message) -> String {
+        message.render(self)
+    }
+
     /// Replaces the ports in `text` by real names. A number in an address or a range stays, as do
     /// the number of a slot and a count.
     pub fn rename(&self, text: &str) -> String {
@@ -39,6 +48,21 @@ impl Aliases {
             }
         };
         words.iter().enumerate().map(renamed).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// The page's locale, except that nodes have their real names.
+impl Locale for Aliases {
+    fn translate<'a>(&'a self, template: &'a Template) -> Cow<'a, str> {
+        locale::current().translate(template)
+    }
+
+    fn node(&self, port: u16) -> String {
+        self.0.get(&port).map_or_else(|| locale::current().node(port), |node| node.name.clone())
+    }
+
+    fn list_separator(&self) -> &str {
+        locale::current().list_separator()
     }
 }
 

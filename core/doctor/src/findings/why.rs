@@ -66,7 +66,7 @@ fn draft(case: &Case, found: ClusterFinding) -> Option<Draft> {
         return None;
     }
     let severity = match finding.severity {
-        diagnosis::Severity::Outage if key != "problem-absent" => Severity::Outage,
+        diagnosis::compat::Severity::Outage if key != "problem-absent" => Severity::Outage,
         _ => Severity::Warning,
     };
     let mut draft = Draft {

@@ -2,32 +2,57 @@
 //!
 //! Texts name nodes by their real names. They contain parts of the user's text, so a front end must
 //! not interpret them.
+//!
+//! The parameter `T` of these types is the type of their prose. The doctor fills them with
+//! [`Text`], which holds messages. [`Report::render`] turns that into the default, `String`.
+
+mod text;
 
 use hashslot_base::SlotRange;
 use serde::{Deserialize, Serialize};
 
 use crate::paste::{Part, Quote};
+pub use hashslot_diagnosis::{Certainty, Severity};
+pub use text::Text;
 
-/// What a text says about a cluster.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Report {
+/// The diagnosis of the cluster that a text describes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Report<T = String> {
     /// The parts of the text that were recognised.
     pub parts: Vec<Part>,
     /// The nodes, each master followed by its replicas.
     pub nodes: Vec<Node>,
     /// The points on which the nodes' tables differ.
-    pub disagreements: Vec<Disagreement>,
+    pub disagreements: Vec<Disagreement<T>>,
     /// The findings, the worst first.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<Finding<T>>,
     /// The notable entries of all logs, in the order of time.
-    pub timeline: Vec<TimelineEntry>,
+    pub timeline: Vec<TimelineEntry<T>>,
     /// The simulated copy of the cluster, if the text has a table of nodes.
-    pub copy: Option<SimulatedCopy>,
-    /// What the text cannot show, with the commands that would.
-    pub questions: Vec<Question>,
+    pub copy: Option<SimulatedCopy<T>>,
+    /// The open questions, each with the command that would answer it.
+    pub questions: Vec<Question<T>>,
 }
 
-impl Report {
+impl Default for Report {
+    fn default() -> Report {
+        Report::empty()
+    }
+}
+
+impl<T> Report<T> {
+    pub(crate) fn empty() -> Report<T> {
+        Report {
+            parts: Vec::new(),
+            nodes: Vec::new(),
+            disagreements: Vec::new(),
+            findings: Vec::new(),
+            timeline: Vec::new(),
+            copy: None,
+            questions: Vec::new(),
+        }
+    }
+
     /// Whether something is wrong now, or was. A mere risk does not count.
     pub fn has_fault(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity != Severity::Risk)
@@ -57,120 +82,94 @@ pub struct Node {
 
 /// A point on which tables differ.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Disagreement {
+pub struct Disagreement<T = String> {
     /// The subject, such as `The owner of slots 0-99`.
-    pub subject: String,
+    pub subject: T,
     /// Each value, with the nodes that report it.
-    pub opinions: Vec<Opinion>,
+    pub opinions: Vec<Opinion<T>>,
 }
 
 /// One side of a [`Disagreement`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Opinion {
+pub struct Opinion<T = String> {
     /// The reported value.
-    pub value: String,
+    pub value: T,
     /// The names of the nodes that report it.
     pub nodes: Vec<String>,
 }
 
 /// A problem, with its evidence, cause and repair.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Finding {
+pub struct Finding<T = String> {
     /// How the problem affects clients.
     pub severity: Severity,
-    /// What is wrong.
-    pub problem: Statement,
+    /// The problem.
+    pub problem: Statement<T>,
     /// The lines that show it; at most six.
     pub evidence: Vec<Quote>,
     /// The cause, unless the text gives no hint of it.
-    pub cause: Option<Cause>,
+    pub cause: Option<Cause<T>>,
     /// The id of the built-in lesson that explains the problem.
     pub lesson: Option<String>,
     /// The repair.
-    pub repair: Option<Repair>,
-    /// What to do that no command can, or how to avoid the problem.
-    pub advice: Option<Statement>,
+    pub repair: Option<Repair<T>>,
+    /// Manual steps or prevention, as prose.
+    pub advice: Option<Statement<T>>,
     /// The output that would settle a cause that is not certain.
-    pub question: Option<Question>,
+    pub question: Option<Question<T>>,
 }
 
-/// How a problem affects clients, the worst first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Severity {
-    /// Commands fail.
-    Outage,
-    /// Data or a master's role was lost.
-    Loss,
-    /// Commands work, but the cluster is degraded.
-    Warning,
-    /// Nothing has failed, but one failure would cause an outage or a loss.
-    Risk,
-}
-
-/// A sentence in English, with a stable identifier of its kind.
+/// A sentence, with a stable identifier of its kind.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Statement {
-    /// The key of the sentence's template. Why uses the same keys.
+pub struct Statement<T = String> {
+    /// The key of the sentence, for programs. Why uses the same keys.
     pub kind: String,
     /// The sentence.
-    pub text: String,
+    pub text: T,
 }
 
 /// The cause of a problem.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Cause {
+pub struct Cause<T = String> {
     /// The cause.
-    pub statement: Statement,
+    pub statement: Statement<T>,
     /// How well the text supports it.
     pub certainty: Certainty,
 }
 
-/// How well a text supports a cause, the best first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Certainty {
-    /// The evidence states the cause, or allows no other.
-    Certain,
-    /// The cause explains all the evidence, but another could too.
-    Likely,
-    /// The cause is one of several.
-    Possible,
-}
-
 /// A repair for the real cluster.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Repair {
-    /// What the repair does, in sentences.
-    pub actions: Vec<String>,
-    /// The lines for a POSIX shell. What is no command, such as starting a process, is a comment.
-    pub commands: Vec<String>,
+pub struct Repair<T = String> {
+    /// The description of the repair, one entry for each action.
+    pub actions: Vec<T>,
+    /// The lines for a POSIX shell. A manual step, such as starting a process, is a comment.
+    pub commands: Vec<T>,
     /// Whether the repair healed a faithful copy.
     pub is_tried: bool,
     /// The data that the repair would lose.
-    pub loss: Option<String>,
+    pub loss: Option<T>,
     /// The repair as steps for the copy; empty if it cannot be played.
     pub steps: Vec<String>,
 }
 
 /// Output that the text lacks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Question {
-    /// What the output would settle, as a sentence.
-    pub purpose: String,
+pub struct Question<T = String> {
+    /// The point that the output would settle, as a sentence.
+    pub purpose: T,
     /// The command that prints it.
     pub command: String,
 }
 
 /// A notable log entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct TimelineEntry {
+pub struct TimelineEntry<T = String> {
     /// The time as `2026-12-25 21:59:08.894`, without the date's parts that the log lacks.
     pub time: String,
     /// The name of the log.
-    pub source: String,
-    /// What happened.
-    pub text: String,
+    pub source: T,
+    /// The description of the event.
+    pub text: T,
     /// How often the entry was repeated.
     pub count: usize,
     /// The first such line.
@@ -179,9 +178,9 @@ pub struct TimelineEntry {
 
 /// The cluster as the simulator has rebuilt it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SimulatedCopy {
+pub struct SimulatedCopy<T = String> {
     /// A lesson that consists of one `lab setup` block, and ends in the diagnosed state.
     pub lesson: String,
     /// How the copy differs from the text. It is faithful if there is no difference.
-    pub differences: Vec<String>,
+    pub differences: Vec<T>,
 }
