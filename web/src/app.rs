@@ -20,6 +20,7 @@ use crate::lab::{Pause, RequestKind};
 use crate::lab_client::LabClient;
 use crate::layout::{Layout, root_classes};
 use crate::live_reload::use_live_reload;
+use crate::locale::t;
 use crate::model::{Action, Model, PageMode};
 use crate::navigation::{use_address, use_progress};
 use crate::polling::use_polling;
@@ -30,7 +31,7 @@ use crate::sandbox::use_sandbox_clock;
 pub struct Props {
     pub offer: ServerMode,
     /// A notice about the web app itself, shown at startup.
-    pub notice: Option<&'static str>,
+    pub notice: Option<AttrValue>,
     /// The first paragraphs of the lesson, which `intro.js` showed while the module loaded.
     pub intro: Option<Element>,
 }
@@ -42,7 +43,7 @@ pub fn App(props: &Props) -> Html {
     let (there, server) = use_lab(World::Served);
     let offer = props.offer;
     let worlds = Worlds { shown: use_world(offer), offer, page: page.clone() };
-    use_initial_requests(&page, props.notice);
+    use_initial_requests(&page, props.notice.clone());
     use_address(&page, offer);
     use_live_reload(&page, offer);
     use_progress(&here, &page);
@@ -88,7 +89,7 @@ pub fn App(props: &Props) -> Html {
         <>
         { notice }
         <div class={root_classes(model)}>
-            <ContextProvider<LabClient> context={client.clone()} key={worlds.shown.name()}>
+            <ContextProvider<LabClient> context={client.clone()} key={worlds.shown as u8}>
                 <ContextProvider<Palette> context={palette}>
                     { layout.panels() }
                 </ContextProvider<Palette>>
@@ -116,10 +117,10 @@ fn use_lab(world: World) -> (UseReducerHandle<Model>, LabClient) {
 
 /// Hook: on mount, shows the startup notice and requests the engine version and the lesson list.
 #[hook]
-fn use_initial_requests(client: &LabClient, notice: Option<&'static str>) {
+fn use_initial_requests(client: &LabClient, notice: Option<AttrValue>) {
     let client = client.clone();
     use_effect_with((), move |()| {
-        client.dispatch(Action::Notice(notice.map(AttrValue::from)));
+        client.dispatch(Action::Notice(notice));
         client.play(RequestKind::Version);
         client.play(RequestKind::Lessons);
     });
@@ -154,8 +155,10 @@ fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
 }
 
 /// The notice shown when the server is unreachable and the app was loaded from the browser's cache.
-pub const OFFLINE_NOTICE: &str = concat!(
-    "The server does not answer. This is the copy that your browser kept, version ",
-    env!("CARGO_PKG_VERSION"),
-    "; the server may have a newer one. Reload the page to try again."
-);
+pub fn offline_notice() -> String {
+    t!(
+        "The server does not answer. This is the copy that your browser kept, version {version}; \
+         the server may have a newer one. Reload the page to try again.",
+        version = env!("CARGO_PKG_VERSION")
+    )
+}

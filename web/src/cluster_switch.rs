@@ -12,6 +12,7 @@ use yew::prelude::*;
 
 use crate::lab::mended_address;
 use crate::lab_client::LabClient;
+use crate::locale::t;
 
 /// The URL fragments of the served cluster, and of the in-browser world when no lesson is named.
 const SERVED: &str = "served";
@@ -25,7 +26,7 @@ pub enum World {
     Served,
 }
 
-/// What the server provides besides the web app.
+/// The server's service besides the web app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ServerMode {
     /// Static files only.
@@ -53,10 +54,11 @@ impl World {
         }
     }
 
-    pub fn name(self) -> &'static str {
+    /// The label of the world's button.
+    pub fn label(self) -> String {
         match self {
-            World::Page => "this page",
-            World::Served => "served cluster",
+            World::Page => t!("this page"),
+            World::Served => t!("served cluster"),
         }
     }
 }

@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use crate::cluster_switch::{World, Worlds};
 use crate::lab_client::LabClient;
+use crate::locale::t;
 use crate::model::Action;
 use crate::navigation::open_file;
 
@@ -38,8 +39,10 @@ pub fn on_drop(handle: impl Fn(Option<FileList>) + 'static) -> [EventListener; 2
         event.prevent_default();
     });
     let dropped = EventListener::new_with_options(&document(), "drop", active, move |event| {
-        let files = event.unchecked_ref::<DragEvent>().data_transfer().and_then(|it| it.files());
-        let is_in_area = event.target().is_some_and(|it| it.has_type::<HtmlTextAreaElement>());
+        let files =
+            event.unchecked_ref::<DragEvent>().data_transfer().and_then(|data| data.files());
+        let is_in_area =
+            event.target().is_some_and(|target| target.has_type::<HtmlTextAreaElement>());
         if !is_in_area || files.as_ref().is_some_and(|files| files.length() > 0) {
             event.prevent_default();
             handle(files);
@@ -55,7 +58,7 @@ pub fn open_first(files: Option<FileList>, worlds: &Worlds) {
         worlds.go(World::Page);
     }
     let Some(file) = files.and_then(|files| files.get(0)) else {
-        let hint = "That is not a file. Drop a lesson (.md), or a file that was saved here.";
+        let hint = t!("That is not a file. Drop a lesson (.md), or a file that was saved here.");
         return client.dispatch(Action::Status(hint.into()));
     };
     open(file, client.clone());
@@ -64,10 +67,11 @@ pub fn open_first(files: Option<FileList>, worlds: &Worlds) {
 fn open(file: File, client: LabClient) {
     let name = file.name();
     if file.size() > FILE_MAX {
-        let size = file.size() / 1_000_000.0;
-        let hint = format!(
-            "{name} has {size:.0} MB. The page plays files of up to 8 MB; `hashslot run` plays \
-             larger ones."
+        let hint = t!(
+            "{name} has {size} MB. The page plays files of up to 8 MB; `hashslot run` plays \
+             larger ones.",
+            name,
+            size = (file.size() / 1_000_000.0).round_ties_even() as u64
         );
         return client.dispatch(Action::Status(hint.into()));
     }
@@ -82,15 +86,15 @@ fn open(file: File, client: LabClient) {
 /// Reads and decodes a text file. An error is a sentence for the user.
 pub async fn read(file: &File) -> Result<String, String> {
     let (name, bytes) = (file.name(), bytes_of(file).await?);
-    let document =
-        Document::read(&bytes).map_err(|why| format!("{name} cannot be read: {why}."))?;
+    let document = Document::read(&bytes)
+        .map_err(|why| t!("{name} cannot be read: {why}.", name, why = why.to_string()))?;
     Ok(document.text.into_owned())
 }
 
 /// Reads a file. An error is a sentence for the user.
 pub async fn bytes_of(file: &File) -> Result<Vec<u8>, String> {
     let buffer = JsFuture::from(file.array_buffer()).await;
-    let buffer = buffer.map_err(|_| format!("{} could not be read.", file.name()))?;
+    let buffer = buffer.map_err(|_| t!("{name} could not be read.", name = file.name()))?;
     Ok(Uint8Array::new(&buffer).to_vec())
 }
 

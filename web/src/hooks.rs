@@ -16,11 +16,11 @@ use crate::lab_client::LabClient;
 use crate::model::{Action, Activity, Model, Pace, Playback, Sheet, Tab};
 use crate::playback::Control;
 
-/// For how long an event is shown, in ms: a command on its way, any other event, and a decision.
+/// The display time of an event, in ms: a command on its way, any other event, and a decision.
 const COMMAND_MS: u32 = 600;
 const EVENT_MS: u32 = 900;
 const DECISION_MS: u32 = 1_500;
-/// For how long a level shows an event, and a frame of a reshard, in ms.
+/// The display time of an event in a level, and of a frame of a reshard, in ms.
 const LEVEL_EVENT_MS: u32 = 1_150;
 const FRAME_MS: u32 = 100;
 /// The update interval of constant-speed playback, in ms.
@@ -33,7 +33,8 @@ pub fn use_title(model: &Model) {
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone());
     let title = model.mode.tool_name().or(title);
     use_effect_with(title, |title| {
-        let name = title.as_ref().map_or("hashslot".to_owned(), |it| format!("{it} - hashslot"));
+        let name =
+            title.as_ref().map_or("hashslot".to_owned(), |title| format!("{title} - hashslot"));
         document().set_title(&name);
     });
 }
@@ -74,7 +75,7 @@ pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
         let step = RequestKind::Step { direction: Direction::Forward, filter: Filter::Story };
         let next = if *is_following { RequestKind::Advance } else { step };
         let has_horizon =
-            *is_following && shown.as_ref().is_some_and(|it| it.lesson.horizon.is_some());
+            *is_following && shown.as_ref().is_some_and(|shown| shown.lesson.horizon.is_some());
         let (pause_ms, ask) = match pace {
             Pace::Story | Pace::Film => (shown.as_deref().map_or(0, dwell_ms), next),
             // Constant-speed playback would run past the horizon of an open prediction.
@@ -176,7 +177,7 @@ fn move_of(event: &KeyboardEvent, is_still: bool) -> Option<Control> {
 /// Clicks the primary button; bound to a presentation clicker's forward key.
 fn press_primary() {
     let button = document().query_selector("button#primary").ok().flatten();
-    if let Some(button) = button.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+    if let Some(button) = button.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
         button.click();
     }
 }
@@ -204,13 +205,13 @@ fn target(event: &KeyboardEvent) -> Option<Element> {
 /// Whether the focused element takes typed text. In an open list, that is an option.
 pub fn is_for_text(event: &KeyboardEvent) -> bool {
     let fields = "input[type=text], input[type=search], textarea, select, option";
-    target(event).is_some_and(|it| it.matches(fields).unwrap_or(false))
+    target(event).is_some_and(|focused| focused.matches(fields).unwrap_or(false))
 }
 
 /// Whether the focused element handles the space key itself.
 fn is_for_control(event: &KeyboardEvent) -> bool {
     let controls = "button, a, input, summary, [role=button]";
-    target(event).is_some_and(|it| it.matches(controls).unwrap_or(false))
+    target(event).is_some_and(|focused| focused.matches(controls).unwrap_or(false))
 }
 
 /// The media query for screens on which lesson and stage are stacked. Must match the style sheet.

@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use crate::cluster_switch::World;
 use crate::lab::{RequestKind, ResponseKind};
+use crate::locale::t;
 use crate::model::{Action, Model};
 use crate::transport::{ConnectionState, Transport};
 
@@ -29,7 +30,7 @@ impl PartialEq for LabClient {
     }
 }
 
-/// State shared by all clones of an [`LabClient`].
+/// State shared by all clones of a [`LabClient`].
 #[derive(Default)]
 struct ClientState {
     /// The lab serialized as a link after the last action; restored by [`LabClient::stop`].
@@ -144,7 +145,7 @@ impl LabClient {
     }
 
     /// Shows a notice on the first call; later calls do nothing.
-    pub fn warn_once(&self, text: &'static str) {
+    pub fn warn_once(&self, text: String) {
         if !std::mem::replace(&mut self.state.borrow_mut().is_warned, true) {
             self.dispatch(Action::Notice(Some(text.into())));
         }
@@ -164,13 +165,16 @@ impl LabClient {
         let Some(source) = kept else {
             // Allow the same URL fragment to be opened again.
             self.state.borrow_mut().address = None;
-            return model.dispatch(Action::Status("Stopped. Choose a lesson to continue.".into()));
+            return model
+                .dispatch(Action::Status(t!("Stopped. Choose a lesson to continue.").into()));
         };
         self.transport.send(
             RequestKind::OpenText { file: "kept".to_owned(), source },
             move |answer| {
                 model.dispatch(Action::Answered(answer));
-                model.dispatch(Action::Status("Stopped. Everything is as it was before.".into()));
+                model.dispatch(Action::Status(
+                    t!("Stopped. Everything is as it was before.").into(),
+                ));
             },
         );
     }

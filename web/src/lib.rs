@@ -71,7 +71,7 @@ pub fn start_page(offered: &str) {
         "lesson" => cluster_switch::ServerMode::Lesson,
         _ => cluster_switch::ServerMode::PageOnly,
     };
-    let notice = (offered == "kept").then_some(app::OFFLINE_NOTICE);
+    let notice = (offered == "kept").then(|| app::offline_notice().into());
     let intro = root.query_selector(".intro").ok().flatten();
     let props = app::Props { offer, notice, intro };
     yew::Renderer::<app::App>::with_root_and_props(root, props).render();

@@ -17,9 +17,9 @@ thread_local! {
     static LOCALE: &'static dyn Locale = of_browser();
 }
 
-/// The locale for the browser's language. Native tests have no browser, and get English.
+/// The locale for the browser's language. Unit tests have no browser, and get English.
 fn of_browser() -> &'static dyn Locale {
-    if !cfg!(target_arch = "wasm32") {
+    if cfg!(test) {
         return &English;
     }
     let language = web_sys::window().and_then(|window| window.navigator().language());

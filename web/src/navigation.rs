@@ -19,18 +19,11 @@ use crate::lab::{
     LINK_LEAD, Lesson, LessonState, RequestKind, ResponseKind, RunnerRequest, ViewState,
 };
 use crate::lab_client::{LabClient, Navigation};
+use crate::locale::t;
 use crate::model::{Action, Activity, Arrival, Model, Playback};
 use crate::reveal::is_setup;
 use crate::storage::{self, OWN_PREFIX, Progress};
 use crate::{course, doctor, editor, incident, score, texts};
-
-const CHANGED: &str = "This lesson, or the simulator, has changed since you were here. What you \
-                       see may differ from what you saw then.";
-const GONE: &str = "This lesson came from a file of your own, and the browser has lost it. Open \
-                    the file again: menu, Open a file.";
-const NOT_KEPT: &str = "Your browser cannot keep your place: its storage is full or \
-                        switched off. Before you close this page, save a file: Share, Save as a \
-                        file.";
 
 /// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`), `#sandbox`, `#diagnose`,
 /// `#write`, or a whole lab (`#lab=...`). A fragment for the served cluster leaves the open lesson
@@ -122,9 +115,10 @@ fn open_fragment(fragment: &str, client: &LabClient) {
             open_lesson(&last, client);
         }
         _ => {
-            let hint = format!(
+            let hint = t!(
                 "This link does not say what to open: after the # it has \"{fragment}\". Copy the \
-                 whole link again, or choose a lesson:"
+                 whole link again, or choose a lesson:",
+                fragment
             );
             show_open_error(hint, client);
         }
@@ -155,13 +149,13 @@ fn open_course_file(file: String, client: LabClient) {
         let entry = course::load()
             .await
             .into_iter()
-            .find(|it| file_of_fragment(&it.address) == Some(&file));
+            .find(|entry| file_of_fragment(&entry.address) == Some(&file));
         let former_key = entry.and_then(|entry| entry.former_key);
         let file = format!("{file}.md");
         match texts::load(&format!("course/{file}")).await {
             Ok(source) => open_text(file, source, former_key, &client, |_| ()),
             Err(_) => {
-                let hint = format!("There is no lesson \"{file}\" here. Choose another one:");
+                let hint = t!("There is no lesson \"{file}\" here. Choose another one:", file);
                 show_open_error(hint, &client);
             }
         }
@@ -173,7 +167,13 @@ fn open_lesson(key: &str, client: &LabClient) {
     let from_start = RequestKind::Open { lesson: key.to_owned() };
     match Progress::of(key) {
         Some(own) => resume(own.link, Arrival::Resumed, from_start, client),
-        None if key.starts_with(OWN_PREFIX) => show_open_error(GONE.to_owned(), client),
+        None if key.starts_with(OWN_PREFIX) => {
+            let hint = t!(
+                "This lesson came from a file of your own, and the browser has lost it. Open the \
+                 file again: menu, Open a file."
+            );
+            show_open_error(hint, client);
+        }
         None => {
             client.dispatch(Action::CloseLesson);
             client.play(from_start);
@@ -197,7 +197,10 @@ pub fn resume(link: String, arrival: Arrival, instead: RequestKind, client: &Lab
     let ask = RequestKind::OpenText { file: "kept".to_owned(), source: link };
     client.fetch(ask, move |mut answer| match &mut answer {
         ResponseKind::Opened { note, shown, lesson, .. } => {
-            *note = note.take().map(|_| CHANGED.to_owned());
+            *note = note.take().map(|_| {
+                t!("This lesson, or the simulator, has changed since you were here. What you see \
+                    may differ from what you saw then.")
+            });
             let arrival = if is_begun(Some(lesson), shown) { arrival } else { Arrival::Anew };
             again.dispatch(Action::Arrived(arrival, answer));
         }
@@ -278,12 +281,14 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
         let lesson = &shown.lesson;
         let position = (lesson.block, lesson.ask.clone(), lesson.done.len());
         let incident = shown.incident.as_ref();
-        let is_done = incident.map_or(lesson.ask == RunnerRequest::Done, |it| it.is_solved());
+        let is_done = incident.map_or(lesson.ask == RunnerRequest::Done, |state| state.is_solved());
         let setup = model.lesson.as_deref();
         (
             is_done,
             position,
-            incident.map(|it| (it.seed, it.steps, it.hints.len(), it.declarations, it.has_ended())),
+            incident.map(|state| {
+                (state.seed, state.steps, state.hints.len(), state.declarations, state.has_ended())
+            }),
             shown.lanes.len(),
             saved_times(model, shown),
             model.hold.is_some(),
@@ -310,7 +315,10 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
                 false => !is_own || progress.save(&key, &title),
             };
             if !is_kept {
-                handle.warn_once(NOT_KEPT);
+                handle.warn_once(t!(
+                    "Your browser cannot keep your place: its storage is full or switched off. \
+                     Before you close this page, save a file: Share, Save as a file."
+                ));
             }
             handle.set_checkpoint(link);
         });
@@ -344,9 +352,11 @@ fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
 /// count.
 pub fn has_progress(lesson: &Lesson, state: &LessonState) -> bool {
     let setup_steps =
-        lesson.blocks.iter().take_while(|it| it.is_text() || is_setup(it)).map(|it| match it {
-            Block::Lab(lab) => lab.exchanges.len(),
-            _ => 0,
+        lesson.blocks.iter().take_while(|block| block.is_text() || is_setup(block)).map(|block| {
+            match block {
+                Block::Lab(lab) => lab.exchanges.len(),
+                _ => 0,
+            }
         });
     state.done.len() > setup_steps.sum() || !state.verdicts.is_empty()
 }

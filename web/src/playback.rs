@@ -5,7 +5,8 @@ use hashslot_core::view::{Direction, Filter};
 
 use crate::lab::{Clock, Pause, RequestKind, RunnerRequest, ServedStatus, ViewState};
 use crate::lab_client::LabClient;
-use crate::model::Action;
+use crate::locale::t;
+use crate::model::{Action, Activity};
 use crate::polling::live_status;
 
 /// A playback command.
@@ -59,7 +60,7 @@ fn play(client: &LabClient, shown: Option<&ViewState>) {
     if let Some(served) = live_status(shown) {
         return toggle_clock(client, served);
     }
-    if !shown.is_caught_up || shown.sandbox.is_some() {
+    if !shown.is_caught_up || matches!(Activity::of(shown), Activity::Sandbox(_)) {
         return client.dispatch(Action::Play);
     }
     match (&shown.lesson.pause, &shown.lesson.ask) {
@@ -70,8 +71,9 @@ fn play(client: &LabClient, shown: Option<&ViewState>) {
             client.act(RequestKind::PlayOn);
         }
         (Pause::Waiting, _) => {
-            client
-                .dispatch(Action::Status("The lesson waits for you: answer, or continue.".into()));
+            client.dispatch(Action::Status(
+                t!("The lesson waits for you: answer, or continue.").into(),
+            ));
         }
         (Pause::Away | Pause::Over, _) => client.act(RequestKind::PlayOn),
     }

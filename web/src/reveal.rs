@@ -41,8 +41,9 @@ impl Hold {
     /// The hold after the stage has moved; `None` once it has caught up, or left the lesson's run.
     pub fn follow(self, shown: &ViewState) -> Option<Hold> {
         let done = &shown.lesson.done;
-        let is_shown = |it: &&StepRecord| {
-            shown.elapsed >= it.elapsed && shown.until >= it.printed_until.max(it.position + 1)
+        let is_shown = |step: &&StepRecord| {
+            shown.elapsed >= step.elapsed
+                && shown.until >= step.printed_until.max(step.position + 1)
         };
         let steps = self.steps + done.iter().skip(self.steps).take_while(is_shown).count();
         let is_over = shown.is_caught_up || shown.branch().is_some();
@@ -52,7 +53,8 @@ impl Hold {
 
 /// The number of trailing steps that lie beyond the horizon of an open prediction.
 fn hidden_steps(state: &LessonState) -> usize {
-    let is_hidden = |it: &&StepRecord| state.horizon.is_some_and(|horizon| it.position >= horizon);
+    let is_hidden =
+        |step: &&StepRecord| state.horizon.is_some_and(|horizon| step.position >= horizon);
     state.done.iter().rev().take_while(is_hidden).count()
 }
 

@@ -6,16 +6,26 @@ use hashslot_core::lab::authoring;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
-use web_sys::{ErrorEvent, MessageEvent, Worker};
+use web_sys::{ErrorEvent, Event, MessageEvent, Worker};
 use yew::Callback;
 
 use crate::doctor::{self, Text};
+use crate::locale::t;
 use crate::transport::spawn_worker;
 use crate::{crash, wire};
 
 /// The error if the browser refuses to start a worker.
-pub const NO_WORKER: &str = "the browser cannot start a worker: check the network, and open the \
-                             lab in a tab of its own";
+pub fn no_worker() -> String {
+    t!("the browser cannot start a worker: check the network, and open the lab in a tab of its own")
+}
+
+/// Reports the `error` event of a task worker as a crash if it is one, and returns the text for
+/// the user. A plain event means that the script could not be loaded.
+pub fn report_failure(event: &Event) -> String {
+    let Some(panic) = event.dyn_ref::<ErrorEvent>() else { return no_worker() };
+    crash::report(&panic.message());
+    t!("the work has stopped because of an error")
+}
 
 /// A message to such a worker. The reply is a `Result` with a message for the user as its error.
 #[derive(Serialize, Deserialize)]
@@ -58,10 +68,10 @@ impl RunningTask {
         task: &Task,
         on_end: Callback<Result<T, String>>,
     ) -> Option<RunningTask> {
-        let worker =
-            spawn_worker("study.js").filter(|it| it.post_message(&wire::encode(task)).is_ok());
+        let worker = spawn_worker("study.js")
+            .filter(|worker| worker.post_message(&wire::encode(task)).is_ok());
         let Some(worker) = worker else {
-            on_end.emit(Err(NO_WORKER.to_owned()));
+            on_end.emit(Err(no_worker()));
             return None;
         };
         let (on_message, done) = (on_end.clone(), worker.clone());
@@ -70,9 +80,7 @@ impl RunningTask {
             on_message.emit(wire::decode(&event.unchecked_ref::<MessageEvent>().data()));
         });
         let error = EventListener::new(&worker, "error", move |event| {
-            let panic = event.dyn_ref::<ErrorEvent>().inspect(|it| crash::report(&it.message()));
-            let why = panic.map_or(NO_WORKER, |_| "the work has stopped because of an error");
-            on_end.emit(Err(why.to_owned()));
+            on_end.emit(Err(report_failure(event)));
         });
         Some(RunningTask { worker, _listeners: [message, error] })
     }

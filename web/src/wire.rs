@@ -4,6 +4,7 @@
 //! WebSocket, each response is its own frame. The encoding is `postcard`, without field names: both
 //! ends come from the same build, and the code to decode names would be a tenth of the wasm module.
 
+use hashslot_message::Message;
 use js_sys::Uint8Array;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -20,7 +21,7 @@ pub enum FromWorker {
     /// Responses, in the order in which the lab produced them.
     Answers(Vec<Response>),
     /// A progress message while a cluster is forming.
-    Forming(String),
+    Forming(Message),
     /// The worker panicked; holds the panic message.
     Crashed(String),
 }

@@ -12,6 +12,7 @@ use std::panic::PanicHookInfo;
 use gloo::console;
 use gloo::events::EventListener;
 use hashslot_core::sim::bootstrap::progress::{self, Forming};
+use hashslot_message::message;
 use wasm_bindgen::{JsCast, UnwrapThrowExt};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
@@ -43,10 +44,23 @@ pub fn start() {
 
 fn report_progress(forming: Forming) {
     let now = js_sys::Date::now();
-    if forming != Forming::Over && now - HEARD_AT.get() >= PROGRESS_INTERVAL_MS {
-        HEARD_AT.set(now);
-        post(&FromWorker::Forming(forming.to_string()));
+    if now - HEARD_AT.get() < PROGRESS_INTERVAL_MS {
+        return;
     }
+    let progress = match forming {
+        Forming::Joining { known, nodes } => message!(
+            "{nodes} nodes are forming a cluster: each knows {known} of them so far",
+            nodes = u32::from(nodes),
+            known = u32::from(known)
+        ),
+        Forming::Settling { nodes } => message!(
+            "{nodes} nodes are forming a cluster: their replicas are connecting",
+            nodes = u32::from(nodes)
+        ),
+        Forming::Over => return,
+    };
+    HEARD_AT.set(now);
+    post(&FromWorker::Forming(progress));
 }
 
 fn report_crash(info: &PanicHookInfo<'_>) {

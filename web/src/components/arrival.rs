@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
+use crate::locale::t;
 use crate::model::Arrival;
 use crate::navigation::{navigate, resume, start_again};
 
@@ -18,7 +19,7 @@ pub fn arrival(
     match arrival {
         Arrival::Resumed => html! {
             <p class="resumed dim">
-                { "You are back where you stopped. " }
+                { t!("You are back where you stopped.") }{ " " }
                 { start_again_button(arrival, client) }
             </p>
         },
@@ -29,8 +30,8 @@ pub fn arrival(
             });
             html! {
                 <p class="resumed dim">
-                    { "This lesson starts again. " }
-                    { button("Go back to where you were", on_click) }
+                    { t!("This lesson starts again.") }{ " " }
+                    { button(t!("Go back to where you were"), on_click) }
                 </p>
             }
         }
@@ -39,8 +40,9 @@ pub fn arrival(
             let on_click = Callback::from(move |_: MouseEvent| navigate(&address, &client));
             html! {
                 <p class="resumed visit" role="status">
-                    { "Somebody shared this lab. Your own place in this lesson is kept. " }
-                    { button("Go to your own place", on_click) }
+                    { t!("Somebody shared this lab. Your own place in this lesson is kept.") }
+                    { " " }
+                    { button(t!("Go to your own place"), on_click) }
                 </p>
             }
         }
@@ -52,9 +54,9 @@ pub fn arrival(
 pub fn start_again_button(arrival: &Arrival, client: &LabClient) -> Html {
     let (client, arrival) = (client.clone(), arrival.clone());
     let on_click = Callback::from(move |_: MouseEvent| start_again(&arrival, &client));
-    button("Start this lesson again", on_click)
+    button(t!("Start this lesson again"), on_click)
 }
 
-fn button(name: &'static str, on_click: Callback<MouseEvent>) -> Html {
+fn button(name: String, on_click: Callback<MouseEvent>) -> Html {
     html! { <button class="start-again" type="button" onclick={on_click}>{ name }</button> }
 }

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::sheet::SheetPanel;
 use crate::lab::LessonInfo;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::Action;
 use crate::navigation::navigate;
 use crate::storage;
@@ -42,23 +43,27 @@ pub fn Course(props: &Props) -> Html {
     };
     let on_close = move |_: MouseEvent| client.dispatch(Action::OpenSheet(None));
     html! {
-        <SheetPanel id="course-sheet" title="Start the course again">
+        <SheetPanel id="course-sheet" title={t!("Start the course again")}>
             if forgotten.is_none() {
                 <p>
-                    { "This forgets your place in every level and lesson of the course. Lessons \
-                       of your own stay as they are." }
+                    { t!("This forgets your place in every level and lesson of the course. \
+                          Lessons of your own stay as they are.") }
                 </p>
                 <p class="buttons">
                     <button id="begin-course" class="primary" type="button" onclick={on_begin}>
-                        { "Start again" }
+                        { t!("Start again") }
                     </button>
-                    <button type="button" onclick={on_close}>{ "Change nothing" }</button>
+                    <button type="button" onclick={on_close}>{ t!("Change nothing") }</button>
                 </p>
             } else {
-                <p role="status">{ "The course starts again with level 1." }</p>
+                <p role="status">{ t!("The course starts again with level 1.") }</p>
                 <p class="buttons">
-                    <button class="primary" type="button" onclick={on_close}>{ "Start" }</button>
-                    <button id="undo-course" type="button" onclick={on_undo}>{ "Undo" }</button>
+                    <button class="primary" type="button" onclick={on_close}>
+                        { t!("Start") }
+                    </button>
+                    <button id="undo-course" type="button" onclick={on_undo}>
+                        { t!("Undo") }
+                    </button>
                 </p>
             }
         </SheetPanel>

@@ -21,6 +21,7 @@ use crate::editor::{self, Editor};
 use crate::files;
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::t;
 use crate::model::{Action, Arrival, PageMode, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::storage::{Progress, is_finished_on_platform, own_lessons};
@@ -54,8 +55,8 @@ pub fn Header(props: &Props) -> Html {
     let is_open = |level: &&Entry| props.open.as_deref() == Some(&level.key);
     let level = lesson.and_then(|_| levels.iter().position(is_open));
     let place = match level {
-        Some(at) => format!("Level {} of {}", at + 1, levels.len()),
-        None => "Course".to_owned(),
+        Some(at) => t!("Level {number} of {total}", number = at + 1, total = levels.len()),
+        None => t!("Course"),
     };
     let bar = lesson.zip(props.block).map(|(lesson, block)| match level {
         Some(at) => level_progress(&levels, at, block >= lesson.blocks.len()),
@@ -75,16 +76,16 @@ pub fn Header(props: &Props) -> Html {
             </p>
             <div class="progress-bar">{ for bar }</div>
             if is_in_class { <ClassTools /> }
-            if is_writing { <a class="to-drafts" href="#write">{ "Your drafts" }</a> }
+            if is_writing { <a class="to-drafts" href="#write">{ t!("Your drafts") }</a> }
             <div class="tools" hidden={is_in_class}>
                 if level.is_none() && !is_sandbox {
-                    <a class="to-sandbox" href="#sandbox">{ "Sandbox" }</a>
+                    <a class="to-sandbox" href="#sandbox">{ t!("Sandbox") }</a>
                 }
                 // Experiments use terms that the levels have yet to introduce.
                 if lesson.and(props.open.as_deref()).is_none_or(|key| !is_introductory(key)) {
                     { study_button(&client, props.elapsed.unwrap_or(SimDuration::ZERO)) }
                 }
-                { tool(&client, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
+                { tool(&client, "share", t!("Share"), Action::OpenSheet(Some(Sheet::Share))) }
             </div>
             <Menu lesson={props.lesson.clone()} course={props.course.clone()}
                 open={props.open.clone()}
@@ -107,8 +108,9 @@ fn level_progress(levels: &[&Entry], open: usize, is_over: bool) -> Html {
     let segment = |(at, is_won): (usize, &bool)| {
         html! { <i class={classes!(is_won.then_some("done"), (at == open).then_some("here"))} /> }
     };
+    let label = t!("{won} of {total} levels won", won, total = wins.len());
     html! {
-        <span class="part" role="img" aria-label={format!("{won} of {} levels won", wins.len())}>
+        <span class="part" role="img" aria-label={label}>
             { for wins.iter().enumerate().map(segment) }
         </span>
     }
@@ -118,12 +120,14 @@ fn level_progress(levels: &[&Entry], open: usize, is_over: bool) -> Html {
 /// sections.
 fn progress(lesson: &Lesson, block: usize) -> Html {
     let has_sections = lesson.blocks.iter().map(headings).sum::<usize>() > 1;
-    let parts = |it: &Block| if has_sections { headings(it) } else { usize::from(!it.is_text()) };
+    let parts =
+        |block: &Block| if has_sections { headings(block) } else { usize::from(!block.is_text()) };
     let total: usize = lesson.blocks.iter().map(parts).sum();
     let here: usize = lesson.blocks.iter().take(block + 1).map(parts).sum();
     html! {
         if total > 1 {
-            <span class="part" role="img" aria-label={format!("Part {} of {total}", here.max(1))}>
+            <span class="part" role="img"
+                aria-label={t!("Part {number} of {total}", number = here.max(1), total)}>
                 { for (0..total).map(|part| html! {
                     <i class={(part < here).then_some("done")} /> })
                 }
@@ -138,7 +142,7 @@ fn headings(block: &Block) -> usize {
     prose.text.nodes.iter().filter(is_heading).count()
 }
 
-fn tool(client: &LabClient, id: &'static str, name: &'static str, action: Action) -> Html {
+fn tool(client: &LabClient, id: &'static str, name: String, action: Action) -> Html {
     let client = client.clone();
     let onclick = move |_: MouseEvent| {
         close_menu();
@@ -164,7 +168,7 @@ fn Menu(props: &MenuProps) -> Html {
     let client = use_lab_client();
     let worlds = props.worlds.clone();
     let on_file = move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         files::open_first(input.and_then(|input| input.files()), &worlds);
     };
     // Render again on toggle: the stored progress may have changed since the menu was last open.
@@ -173,9 +177,9 @@ fn Menu(props: &MenuProps) -> Html {
     let entry = |key: &str, address: &str, title: &str, minutes: Option<u32>, about: &str| {
         let is_open = (Some(key) == props.open.as_deref()).then_some("page");
         let state = match (Progress::of(key), minutes) {
-            _ if is_finished(key) => "done \u{2713}".to_owned(),
-            (None, Some(minutes)) => format!("{minutes} min"),
-            (Some(_), _) | (None, None) => "started".to_owned(),
+            _ if is_finished(key) => t!("done \u{2713}"),
+            (None, Some(minutes)) => t!("{minutes} min", minutes),
+            (Some(_), _) | (None, None) => t!("started"),
         };
         html! {
             <li>
@@ -191,48 +195,55 @@ fn Menu(props: &MenuProps) -> Html {
         let title = format!("{number}. {}", level.title);
         entry(&level.key, &level.address, &title, Some(level.minutes), "")
     });
-    let builtin = course::part(&props.course, Part::Lesson)
-        .map(|it| entry(&it.key, &it.address, &it.title, Some(it.minutes), &it.about));
-    let own = own_lessons();
-    let own = own.iter().filter(|(key, _)| props.course.iter().all(|it| it.key != *key));
-    let own = own.map(|(key, title)| {
-        entry(key, &format!("lesson={key}"), title, None, "A lesson of your own")
+    let builtin = course::part(&props.course, Part::Lesson).map(|lesson| {
+        entry(&lesson.key, &lesson.address, &lesson.title, Some(lesson.minutes), &lesson.about)
     });
+    let own = own_lessons();
+    let own = own.iter().filter(|(key, _)| props.course.iter().all(|listed| listed.key != *key));
+    let own = own.map(|(key, title)| {
+        entry(key, &format!("lesson={key}"), title, None, &t!("A lesson of your own"))
+    });
+    let engine = match props.engine.as_deref() {
+        Some(version) => t!("engine {version}", version),
+        None => t!("starting ..."),
+    };
     html! {
         <details class="menu" id="lessons" ontoggle={on_toggle}>
-            <summary aria-label="Menu" title="Menu">{ "\u{22ef}" }</summary>
+            <summary aria-label={t!("Menu")} title={t!("Menu")}>{ "\u{22ef}" }</summary>
             <ul class="panel">
                 { for levels }
                 <li class="beginnings">
-                    { tool(&client, "details", "Details", Action::OpenTab(Some(Tab::Events))) }
-                    { tool(&client, "keys", "Settings and keys",
+                    { tool(&client, "details", t!("Details"), Action::OpenTab(Some(Tab::Events))) }
+                    { tool(&client, "keys", t!("Settings and keys"),
                         Action::OpenSheet(Some(Sheet::Keys))) }
-                    { tool(&client, "hand-in", "Hand in your work ...",
+                    { tool(&client, "hand-in", t!("Hand in your work ..."),
                         Action::OpenSheet(Some(Sheet::HandIn))) }
                 </li>
                 <li>
                     <a href="lessons.html">
-                        <strong>{ "All lessons" }</strong>
-                        <span class="about">{ "Chapters, your progress, and a search" }</span>
+                        <strong>{ t!("All lessons") }</strong>
+                        <span class="about">{ t!("Chapters, your progress, and a search") }</span>
                     </a>
                 </li>
                 <li>
                     <a href="#sandbox">
-                        <strong>{ "Sandbox" }</strong>
-                        <span class="about">{ "Build a cluster of your own, and break it" }</span>
+                        <strong>{ t!("Sandbox") }</strong>
+                        <span class="about">
+                            { t!("Build a cluster of your own, and break it") }
+                        </span>
                     </a>
                 </li>
                 <li>
                     <a href="#diagnose" onclick={|_| { close_menu(); }}>
-                        <strong>{ "Diagnose" }</strong>
-                        <span class="about">{ "Paste the output of a real cluster" }</span>
+                        <strong>{ t!("Diagnose") }</strong>
+                        <span class="about">{ t!("Paste the output of a real cluster") }</span>
                     </a>
                 </li>
                 { for builtin }
                 { for own }
                 <li>
                     <label class="file">
-                        { "Open a file: a lesson (.md), or a saved or recorded run" }
+                        { t!("Open a file: a lesson (.md), or a saved or recorded run") }
                         <input type="file" id="open-file" accept=".md,.lab,.session,text/*"
                             onchange={on_file} />
                     </label>
@@ -240,13 +251,14 @@ fn Menu(props: &MenuProps) -> Html {
                 if props.is_in_lesson { { restart_items(props) } }
                 <li>
                     <a href="#write" onclick={|_| { close_menu(); }}>
-                        <strong>{ "Write a lesson" }</strong>
-                        <span class="about">{ "For teachers: the editor and your drafts" }</span>
+                        <strong>{ t!("Write a lesson") }</strong>
+                        <span class="about">
+                            { t!("For teachers: the editor and your drafts") }
+                        </span>
                     </a>
                 </li>
                 <li class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
-                    { props.engine.as_ref()
-                        .map_or("starting ...".to_owned(), |it| format!("engine {it}")) }
+                    { engine }
                 </li>
             </ul>
         </details>
@@ -275,13 +287,15 @@ fn restart_items(props: &MenuProps) -> Html {
     html! {
         <li class="beginnings">
             <button id="again" type="button" onclick={on_lesson}>
-                { "Start this lesson again" }
+                { t!("Start this lesson again") }
             </button>
             <button id="course" type="button" onclick={on_course}>
-                { "Start the course again ..." }
+                { t!("Start the course again ...") }
             </button>
-            if let Some(lesson) = lesson.filter(|it| !it.source.is_empty()) {
-                <button id="edit-copy" type="button" onclick={on_copy}>{ "Edit a copy" }</button>
+            if let Some(lesson) = lesson.filter(|lesson| !lesson.source.is_empty()) {
+                <button id="edit-copy" type="button" onclick={on_copy}>
+                    { t!("Edit a copy") }
+                </button>
                 { servers(lesson, &props.worlds.page) }
             }
         </li>
@@ -302,7 +316,7 @@ fn servers(lesson: &Arc<Lesson>, page: &LabClient) -> Html {
     };
     html! {
         <label>
-            { "Rules of " }
+            { t!("Rules of") }{ " " }
             <select id="server" onchange={on_choice}>{ for Version::ALL.map(option) }</select>
         </label>
     }
@@ -314,7 +328,7 @@ pub fn close_menu() -> bool {
     let Some(menu) = find("details.menu[open]") else { return false };
     // The selector guarantees that the attribute exists.
     menu.remove_attribute("open").ok();
-    let button = menu.first_element_child().and_then(|it| it.dyn_into::<HtmlElement>().ok());
+    let button = menu.first_element_child().and_then(|child| child.dyn_into::<HtmlElement>().ok());
     button.and_then(|button| button.focus().ok());
     true
 }

@@ -7,42 +7,38 @@ use super::sheet::SheetPanel;
 use super::speed::SpeedList;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::{Action, Pace};
 use crate::polling::live_status;
 use crate::storage;
 
 /// The keyboard shortcuts and their descriptions, grouped by topic.
-const KEYS: [(&str, &[(&str, &str)]); 3] = [
-    (
-        "Time",
-        &[
-            ("Space", "play, pause"),
-            (".  ,", "next and previous event"),
-            (">  <", "next and previous moment"),
-            ("Home", "back to the lesson, or to live"),
-        ],
-    ),
-    (
-        "Panels",
-        &[
-            ("1 to 5", "events, node views, why, slots, data"),
-            ("`", "terminal"),
-            ("s", "share"),
-            ("p", "present; Page Down continues, Page Up goes back"),
-            ("Esc", "close the top panel"),
-        ],
-    ),
-    (
-        "Stage",
-        &[
-            ("Tab", "from node to node"),
-            ("Enter", "the menu of a node"),
-            ("X", "split the network"),
-        ],
-    ),
-];
+fn shortcuts() -> [(String, Vec<(String, String)>); 3] {
+    let time = vec![
+        (t!("Space"), t!("play, pause")),
+        (".  ,".to_owned(), t!("next and previous event")),
+        (">  <".to_owned(), t!("next and previous moment")),
+        (t!("Home"), t!("back to the lesson, or to live")),
+    ];
+    let panels = vec![
+        (t!("1 to 5"), t!("events, node views, why, slots, data")),
+        ("`".to_owned(), t!("terminal")),
+        ("s".to_owned(), t!("share")),
+        ("p".to_owned(), t!("present; Page Down continues, Page Up goes back")),
+        (t!("Esc"), t!("close the top panel")),
+    ];
+    let stage = vec![
+        (t!("Tab"), t!("from node to node")),
+        (t!("Enter"), t!("the menu of a node")),
+        ("X".to_owned(), t!("split the network")),
+    ];
+    [(t!("Time"), time), (t!("Panels"), panels), (t!("Stage"), stage)]
+}
 
-const THEMES: [(&str, &str); 3] = [("", "like the system"), ("light", "light"), ("dark", "dark")];
+/// The stored value of each theme, and its label.
+fn themes() -> [(&'static str, String); 3] {
+    [("", t!("like the system")), ("light", t!("light")), ("dark", t!("dark"))]
+}
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -74,22 +70,22 @@ pub fn Keys(props: &Props) -> Html {
         client.dispatch(Action::OpenSheet(None));
         client.dispatch(Action::TogglePresent);
     };
-    let theme = |&(value, name): &(&'static str, &'static str)| {
+    let theme = |(value, name): (&'static str, String)| {
         html! { <option {value} selected={*chosen == value}>{ name }</option> }
     };
-    let row = |&(key, about): &(&'static str, &'static str)| {
+    let row = |(key, about): (String, String)| {
         html! { <tr><th scope="row"><kbd>{ key }</kbd></th><td>{ about }</td></tr> }
     };
-    let group = |&(name, keys): &(&'static str, &'static [(&'static str, &'static str)])| {
+    let group = |(name, keys): (String, Vec<_>)| {
         html! {
             <table>
                 <caption>{ name }</caption>
-                <tbody>{ for keys.iter().map(row) }</tbody>
+                <tbody>{ for keys.into_iter().map(row) }</tbody>
             </table>
         }
     };
     html! {
-        <SheetPanel id="keys-sheet" title="Settings and keys">
+        <SheetPanel id="keys-sheet" title={t!("Settings and keys")}>
             <div class="settings">
                 if let Some(served) = props.shown.as_deref().and_then(live_status) {
                     <SpeedList speed_percent={served.speed_percent} lead="sheet-" />
@@ -97,13 +93,13 @@ pub fn Keys(props: &Props) -> Html {
                     <PaceList pace={props.pace} />
                 }
                 <label>
-                    { "Theme " }
-                    <select id="theme" onchange={on_theme}>{ for THEMES.iter().map(theme) }</select>
+                    { t!("Theme") }{ " " }
+                    <select id="theme" onchange={on_theme}>{ for themes().map(theme) }</select>
                 </label>
-                <button type="button" onclick={on_present}>{ "Present" }</button>
-                <button type="button" onclick={on_terminal}>{ "Terminal" }</button>
+                <button type="button" onclick={on_present}>{ t!("Present") }</button>
+                <button type="button" onclick={on_terminal}>{ t!("Terminal") }</button>
             </div>
-            <div class="key-tables">{ for KEYS.iter().map(group) }</div>
+            <div class="key-tables">{ for shortcuts().map(group) }</div>
         </SheetPanel>
     }
 }

@@ -10,6 +10,8 @@ use yew::prelude::*;
 use super::header::close_menu;
 use super::track::tone;
 use crate::lab::{Lane, ViewState};
+use crate::locale::{t, tn};
+use crate::model::Activity;
 use crate::playback::Control;
 
 #[derive(Properties, PartialEq)]
@@ -22,10 +24,10 @@ pub struct Props {
 pub fn Lanes(props: &Props) -> Html {
     let lanes = &props.shown.lanes;
     let longest = lanes.iter().map(|lane| lane.until.micros()).max().unwrap_or(1).max(1);
-    let own = match (&props.shown.live, &props.shown.sandbox) {
-        (Some(_), _) => "live",
-        (None, Some(_)) => "the first run",
-        (None, None) => "the lesson",
+    let own = match Activity::of(&props.shown) {
+        _ if props.shown.live.is_some() => t!("live"),
+        Activity::Sandbox(_) => t!("the first run"),
+        Activity::Lesson | Activity::Level(_) | Activity::Incident(_) => t!("the lesson"),
     };
     let on_move = props.on_move.reform(|control| {
         if !matches!(control, Control::Drop(_)) {
@@ -33,13 +35,15 @@ pub fn Lanes(props: &Props) -> Html {
         }
         control
     });
-    let name =
-        props.shown.branch().map_or(format!("{} runs", lanes.len()), |lane| lane.name.clone());
+    let name = match props.shown.branch() {
+        Some(lane) => lane.name.clone(),
+        None => tn!(lanes.len(), "{count} run", "{count} runs"),
+    };
     html! {
         <details class="lanes menu">
-            <summary title="Choose a run">{ name }</summary>
-            <div class="panel" role="group" aria-label="Runs">
-                { for lanes.iter().map(|lane| lane_row(lane, own, longest, &on_move)) }
+            <summary title={t!("Choose a run")}>{ name }</summary>
+            <div class="panel" role="group" aria-label={t!("Runs")}>
+                { for lanes.iter().map(|lane| lane_row(lane, &own, longest, &on_move)) }
             </div>
         </details>
     }
@@ -70,7 +74,7 @@ fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Control>) -
             </svg>
             if branch != 0 {
                 <button class="drop" type="button" onclick={on_drop}
-                    aria-label={format!("Delete the run {name}")} title="Delete this run">
+                    aria-label={t!("Delete the run {name}", name)} title={t!("Delete this run")}>
                     { "\u{d7}" }
                 </button>
             }

@@ -1,5 +1,6 @@
 //! A shareable link with a button that copies it, and warnings if it may not reach others.
 
+use crate::locale::{markup, t};
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDocument, HtmlInputElement};
@@ -8,26 +9,29 @@ use yew::prelude::*;
 /// The link length, in bytes, above which the field warns: some messaging apps truncate longer
 /// links.
 const LINK_MAX: usize = 8 * 1024;
+const SERVE_COMMAND: &str = "hashslot serve --bind 0.0.0.0";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     /// The link's URL fragment.
     pub fragment: AttrValue,
-    /// What to do instead if the link is long.
+    /// The advice for a link that is too long, as a whole sentence.
     pub if_long: AttrValue,
 }
 
 #[component]
 pub fn LinkField(props: &Props) -> Html {
-    let copied = use_state(|| None::<(AttrValue, &'static str)>);
+    let copied = use_state(|| None::<(AttrValue, String)>);
     let field = use_node_ref();
     let (link, is_long) = (url_of(&props.fragment), is_long(&props.fragment));
     let on_copy = {
         let (copied, field, fragment) = (copied.setter(), field.clone(), props.fragment.clone());
         move |_: MouseEvent| {
             let said = match copy(&field) {
-                true => "Copied.",
-                false => "The browser does not let us copy. The link is selected: press Ctrl+C.",
+                true => t!("Copied."),
+                false => {
+                    t!("The browser does not let us copy. The link is selected: press Ctrl+C.")
+                }
             };
             copied.set(Some((fragment.clone(), said)));
         }
@@ -37,26 +41,28 @@ pub fn LinkField(props: &Props) -> Html {
         <>
             if is_long {
                 <p class="warning" id="link-too-long">
-                    { format!("It is {} KB long, and many programs cut long links. {}",
-                        link.len() / 1024, props.if_long) }
+                    { t!("It is {size} KB long, and many programs cut long links.",
+                        size = link.len() / 1024) }
+                    { " " }{ &props.if_long }
                 </p>
             }
             if is_loopback() {
                 <p class="warning" id="link-is-local">
-                    { "The link works on this computer only, because of its address. For other \
-                       people, start " }
-                    <code>{ "hashslot serve --bind 0.0.0.0" }</code>
-                    { ", open the page at this computer's address in the network, and share it \
-                       there. Or send a file." }
+                    { markup!(
+                        "The link works on this computer only, because of its address. For other \
+                         people, start {command}, open the page at this computer's address in the \
+                         network, and share it there. Or send a file.",
+                        command = html! { <code>{ SERVE_COMMAND }</code> }
+                    ) }
                 </p>
             }
             <p class="link-row">
-                <input id="link" ref={field} type="text" readonly=true aria-label="Link"
+                <input id="link" ref={field} type="text" readonly=true aria-label={t!("Link")}
                     value={link} />
                 <button id="copy-link" class={classes!((!is_long).then_some("primary"))}
-                    type="button" onclick={on_copy}>{ "Copy" }</button>
+                    type="button" onclick={on_copy}>{ t!("Copy") }</button>
             </p>
-            <p role="status" class="dim">{ status.map(|(_, said)| *said) }</p>
+            <p role="status" class="dim">{ status.map(|(_, said)| said.clone()) }</p>
         </>
     }
 }

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use crate::lab_client::LabClient;
+use crate::locale::t;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -19,7 +20,8 @@ pub fn Notice(props: &Props) -> Html {
     html! {
         <div class="notice" role="alert">
             <p>{ &props.text }</p>
-            <button class="close" type="button" aria-label="Close this notice" onclick={on_close}>
+            <button class="close" type="button" aria-label={t!("Close this notice")}
+                onclick={on_close}>
                 { "\u{d7}" }
             </button>
         </div>

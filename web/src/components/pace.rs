@@ -4,20 +4,25 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
+use super::speed::format_speed;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::{Action, Pace};
 
 /// The selectable playback speeds, with their labels.
-const PACES: [(&str, Pace); 8] = [
-    ("step by step", Pace::Story),
-    ("step by step, no stops", Pace::Film),
-    ("1/1000 speed", Pace::Steady(0.001)),
-    ("1/10 speed", Pace::Steady(0.1)),
-    ("real time", Pace::Steady(1.0)),
-    ("5 times", Pace::Steady(5.0)),
-    ("10 times", Pace::Steady(10.0)),
-    ("100 times", Pace::Steady(100.0)),
-];
+fn paces() -> [(String, Pace); 8] {
+    let steady = |percent: u32| (format_speed(percent), Pace::Steady(f64::from(percent) / 100.0));
+    [
+        (t!("step by step"), Pace::Story),
+        (t!("step by step, no stops"), Pace::Film),
+        (t!("1/1000 speed"), Pace::Steady(0.001)),
+        (t!("1/10 speed"), Pace::Steady(0.1)),
+        steady(100),
+        steady(500),
+        steady(1_000),
+        steady(10_000),
+    ]
+}
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -28,20 +33,20 @@ pub struct Props {
 pub fn PaceList(props: &Props) -> Html {
     let client = use_lab_client();
     let on_change = move |event: Event| {
-        let list = event.target().and_then(|it| it.dyn_into::<HtmlSelectElement>().ok());
-        let found = list.and_then(|list| PACES.get(list.selected_index() as usize));
-        if let Some(&(_, pace)) = found {
+        let list = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
+        let found = list.and_then(|list| paces().into_iter().nth(list.selected_index() as usize));
+        if let Some((_, pace)) = found {
             client.dispatch(Action::SetPace(pace));
         }
     };
-    let option = |&(name, value): &(&'static str, Pace)| {
+    let option = |(name, value): (String, Pace)| {
         html! { <option selected={value == props.pace}>{ name }</option> }
     };
     html! {
         <label class="pace">
-            { "Speed " }
+            { t!("Speed") }{ " " }
             <select id="pace" onchange={on_change}>
-                { for PACES.iter().map(option) }
+                { for paces().map(option) }
             </select>
         </label>
     }

@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::format_time;
 use crate::lab::{Clock, Redirected, ServedStatus, ViewState};
+use crate::locale::{t, tn};
 use crate::model::ConnectionStatus;
 
 #[derive(Properties, PartialEq)]
@@ -23,21 +24,22 @@ pub fn ServedColumn(props: &Props) -> Html {
     let served = shown.and_then(|shown| shown.live.as_ref()).map(|live| &live.served);
     let port = shown.and_then(|shown| shown.ports.first().copied());
     html! {
-        <main class="lesson" aria-label="Served cluster" tabindex="0">
+        <main class="lesson" aria-label={t!("Served cluster")} tabindex="0">
           <div class="lesson-block">
-            <h2>{ "Served cluster" }</h2>
+            <h2>{ t!("Served cluster") }</h2>
             <p id="far-end" role="status">{ status(props.far_end, served) }</p>
             if let Some(port) = port {
-                <p>{ "Connect a client of your own to any node, for example:" }</p>
+                <p>{ t!("Connect a client of your own to any node, for example:") }</p>
                 <pre><code>{ format!("redis-cli -c -p {port}") }</code></pre>
                 <p class="dim">
-                    { "What you do here happens to the cluster itself: stop a node on the stage, \
-                       and your clients notice. They keep running while you look at the past." }
+                    { t!("What you do here happens to the cluster itself: stop a node on the \
+                          stage, and your clients notice. They keep running while you look at the \
+                          past.") }
                 </p>
             }
-            <h3>{ "Redirects" }</h3>
+            <h3>{ t!("Redirects") }</h3>
             if props.redirects.is_empty() {
-                <p class="dim">{ "No client has been redirected yet." }</p>
+                <p class="dim">{ t!("No client has been redirected yet.") }</p>
             } else {
                 <ul class="redirects">{ for props.redirects.iter().rev().map(redirect) }</ul>
             }
@@ -47,11 +49,15 @@ pub fn ServedColumn(props: &Props) -> Html {
 }
 
 fn redirect(entry: &Redirected) -> Html {
-    let by = entry.by.as_ref().map_or_else(String::new, |by| format!("by {by}, "));
+    let time = format_time(entry.elapsed);
+    let origin = match &entry.by {
+        Some(node) => t!("by {node}, at {time}", node, time),
+        None => t!("at {time}", time),
+    };
     html! {
         <li key={entry.position}>
             <code>{ &entry.text }</code>
-            <span class="dim">{ format!("{by}at {}", format_time(entry.elapsed)) }</span>
+            <span class="dim">{ origin }</span>
         </li>
     }
 }
@@ -60,20 +66,21 @@ fn redirect(entry: &Redirected) -> Html {
 fn status(far_end: ConnectionStatus, served: Option<&ServedStatus>) -> String {
     match (far_end, served) {
         (ConnectionStatus::Disconnected { retry_s }, _) => {
-            format!("The server does not answer. The page tries again in {retry_s} s.")
+            t!("The server does not answer. The page tries again in {retry_s} s.", retry_s)
         }
         (ConnectionStatus::Connecting, _) | (ConnectionStatus::Connected, None) => {
-            "Connecting to the server ...".to_owned()
+            t!("Connecting to the server ...")
         }
         (ConnectionStatus::Connected, Some(served)) => {
             let clients = match served.clients {
-                0 => "No client is connected".to_owned(),
-                1 => "1 client is connected".to_owned(),
-                count => format!("{count} clients are connected"),
+                0 => t!("No client is connected."),
+                count => {
+                    tn!(count, "{count} client is connected.", "{count} clients are connected.")
+                }
             };
             match served.clock {
-                Clock::Running => format!("{clients}."),
-                Clock::Paused => format!("{clients}. The clock is paused: they wait."),
+                Clock::Running => clients,
+                Clock::Paused => [clients, t!("The clock is paused: they wait.")].join(" "),
             }
         }
     }

@@ -7,6 +7,7 @@ use super::sheet::SheetPanel;
 use crate::files;
 use crate::lab::{RequestKind, ResponseKind};
 use crate::lab_client::{use_lab_client, use_response};
+use crate::locale::t;
 
 #[component]
 pub fn Share() -> Html {
@@ -26,14 +27,14 @@ pub fn Share() -> Html {
     };
     let save_run = html! {
         <button id="save-run" type="button" onclick={on_save_run}>
-            { "Save the run for the command line" }
+            { t!("Save the run for the command line") }
         </button>
     };
     let text = match answer.as_deref() {
         Some(ResponseKind::Link { text }) => text,
         Some(ResponseKind::Refused { hint }) => {
             return html! {
-                <SheetPanel id="share-sheet" title="Share">
+                <SheetPanel id="share-sheet" title={t!("Share")}>
                     <p>{ hint }</p>
                     <p role="status" class="dim">{ (*refusal).clone() }</p>
                     <p class="buttons">{ save_run }</p>
@@ -42,7 +43,7 @@ pub fn Share() -> Html {
         }
         _ => {
             return html! {
-                <SheetPanel id="share-sheet" title="Share"><p>{ "..." }</p></SheetPanel>
+                <SheetPanel id="share-sheet" title={t!("Share")}><p>{ "..." }</p></SheetPanel>
             };
         }
     };
@@ -52,19 +53,19 @@ pub fn Share() -> Html {
         move |_: MouseEvent| files::save("hashslot.lab", &text)
     };
     html! {
-        <SheetPanel id="share-sheet" title="Share">
+        <SheetPanel id="share-sheet" title={t!("Share")}>
             <p>
-                { "This link opens the lab as it is now: the lesson at its current place, your own \
-                   runs, and the moment that you see. All of it is in the link; nothing is sent \
-                   to anybody." }
+                { t!("This link opens the lab as it is now: the lesson at its current place, your \
+                      own runs, and the moment that you see. All of it is in the link; nothing is \
+                      sent to anybody.") }
             </p>
             <LinkField fragment={text.clone()}
-                if_long="This lesson does not come with the program, so it is in the link. \
-                    Save a file instead, and drop it on this page." />
+                if_long={t!("This lesson does not come with the program, so it is in the link. \
+                    Save a file instead, and drop it on this page.")} />
             if let Some(hint) = &*refusal { <p role="status" class="dim">{ hint }</p> }
             <p class="buttons">
                 <button id="save-lab" class={classes!(is_long.then_some("primary"))} type="button"
-                    onclick={on_save}>{ "Save as a file" }</button>
+                    onclick={on_save}>{ t!("Save as a file") }</button>
                 { save_run }
             </p>
         </SheetPanel>

@@ -5,6 +5,7 @@ use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -38,7 +39,7 @@ pub fn SheetPanel(props: &Props) -> Html {
             onclose={on_escape}>
             <header>
                 <h2>{ &props.title }</h2>
-                <button class="close" type="button" aria-label="Close" onclick={on_click}>
+                <button class="close" type="button" aria-label={t!("Close")} onclick={on_click}>
                     { "\u{d7}" }
                 </button>
             </header>

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::lab::RequestKind;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 
 /// The selectable speeds, in percent of real time.
 const SPEEDS: [u32; 7] = [10, 50, 100, 200, 500, 1_000, 10_000];
@@ -33,7 +34,7 @@ pub fn SpeedList(props: &Props) -> Html {
     };
     let options: Vec<Html> = speeds.iter().map(option).collect();
     let on_change = move |event: Event| {
-        let list = event.target().and_then(|it| it.dyn_into::<HtmlSelectElement>().ok());
+        let list = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
         let speed = list.and_then(|list| speeds.get(list.selected_index() as usize).copied());
         if speed.is_some() {
             client.play(RequestKind::Clock { speed_percent: speed, paused: None });
@@ -41,7 +42,7 @@ pub fn SpeedList(props: &Props) -> Html {
     };
     html! {
         <label class="pace">
-            { "Speed " }
+            { t!("Speed") }{ " " }
             <select id={format!("{}speed", props.lead)} onchange={on_change}>
                 { for options }
             </select>
@@ -52,9 +53,8 @@ pub fn SpeedList(props: &Props) -> Html {
 /// Formats a speed for display: `real time`, `5 times`, `0.1 times`.
 pub fn format_speed(percent: u32) -> String {
     match percent {
-        100 => "real time".to_owned(),
-        _ if percent.is_multiple_of(100) => format!("{} times", percent / 100),
-        _ => format!("{} times", f64::from(percent) / 100.0),
+        100 => t!("real time"),
+        _ => t!("{factor} times", factor = (f64::from(percent) / 100.0).to_string()),
     }
 }
 

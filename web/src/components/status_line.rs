@@ -12,6 +12,7 @@ use crate::doctor::Aliases;
 use crate::incident;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -41,9 +42,9 @@ pub fn StatusLine(props: &Props) -> Html {
         (None, None, Some(note), _) => ("note", note.clone()),
         (None, None, None, Some(entry)) => ("news", entry.into()),
         (None, None, None, None) if !props.aliases.is_empty() => {
-            ("quiet", "This is a simulated copy of your cluster.".into())
+            ("quiet", t!("This is a simulated copy of your cluster.").into())
         }
-        (None, None, None, None) => ("quiet", "Nothing has happened yet.".into()),
+        (None, None, None, None) => ("quiet", t!("Nothing has happened yet.").into()),
     };
     let position = props.shown.as_ref().and_then(|it| Some(it.now.as_ref()?.position));
     let position = position.filter(|_| level.is_none());
@@ -70,15 +71,17 @@ pub fn StatusLine(props: &Props) -> Html {
             </p>
             if props.is_busy || props.forming.is_some() {
                 if props.forming.is_none() {
-                    <span class="busy" role="status">{ "Still computing ..." }</span>
+                    <span class="busy" role="status">{ t!("Still computing ...") }</span>
                 }
-                <button id="stop" type="button" onclick={on_stop}>{ "Stop" }</button>
+                <button id="stop" type="button" onclick={on_stop}>{ t!("Stop") }</button>
             }
             <button id="why" type="button" onclick={on_click} hidden={position.is_none()}>
-                { "Why?" }
+                { t!("Why?") }
             </button>
-            <button id="terminal-button" type="button" title="Terminal (`)" aria-label="Terminal"
-                onclick={on_terminal}><span>{ "Terminal" }</span></button>
+            <button id="terminal-button" type="button" title={t!("Terminal (`)")}
+                aria-label={t!("Terminal")} onclick={on_terminal}>
+                <span>{ t!("Terminal") }</span>
+            </button>
         </div>
     }
 }
@@ -87,7 +90,7 @@ pub fn StatusLine(props: &Props) -> Html {
 fn sentence(shown: &ViewState) -> Option<String> {
     if let Some(open) = incident::open_in(shown) {
         let since = duration(open.took);
-        return Some(format!("{since} since the call. Each command takes one second."));
+        return Some(t!("{since} since the call. Each command takes one second.", since));
     }
     let entry = shown.now.as_ref()?;
     let redirect = shown.scene.messages.last().filter(|last| last.position == entry.position);

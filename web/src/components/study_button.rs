@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::lab::{RequestKind, ResponseKind};
 use crate::lab_client::LabClient;
+use crate::locale::t;
 use crate::model::Action;
 use crate::study;
 
@@ -27,8 +28,9 @@ pub fn study_button(client: &LabClient, elapsed: SimDuration) -> Html {
         });
     };
     html! {
-        <button id="study" type="button" title="Messages, experiments and exports" {onclick}>
-            { "Experiments" }
+        <button id="study" type="button" title={t!("Messages, experiments and exports")}
+            {onclick}>
+            { t!("Experiments") }
         </button>
     }
 }

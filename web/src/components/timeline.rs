@@ -13,15 +13,14 @@ use super::speed::SpeedList;
 use super::track::Track;
 use crate::lab::{Clock, ViewState};
 use crate::lab_client::use_lab_client;
-use crate::model::{ConnectionStatus, Playback};
+use crate::locale::t;
+use crate::model::{Activity, ConnectionStatus, Playback};
 use crate::playback::Control;
 use crate::polling::live_status;
 
-/// The step buttons: element ID, label, icon path, direction and event filter.
-const STEPS: [(&str, &str, &str, Direction, Filter); 2] = [
-    ("previous-event", "Previous event (,)", "M10 3L5 8l5 5L5 8z", Direction::Back, Filter::Story),
-    ("next-event", "Next event (.)", "M6 3l5 5l-5 5l5 -5z", Direction::Forward, Filter::Story),
-];
+/// The icon paths of the buttons.
+const PREVIOUS: &str = "M10 3L5 8l5 5L5 8z";
+const NEXT: &str = "M6 3l5 5l-5 5l5 -5z";
 const PLAY: &str = "M5 3l8 5l-8 5z";
 const PAUSE: &str = "M4 3h2v10H4zM10 3h2v10h-2z";
 
@@ -40,55 +39,62 @@ pub fn Timeline(props: &Props) -> Html {
         let (client, shown) = (client.clone(), shown.clone());
         Callback::from(move |wanted: Control| wanted.execute(&client, shown.as_deref()))
     };
-    let (before, after) = STEPS.split_at(1);
-    let step = |&(id, name, sign, direction, filter): &(&'static str, &'static str, _, _, _)| {
+    let step = |id, name, sign, direction| {
         let is_at_end = match direction {
             Direction::Forward => shown.as_ref().is_none_or(|shown| shown.is_caught_up),
             Direction::Back => shown.as_ref().is_none_or(|shown| shown.now.is_none()),
         };
-        control(id, name, icon(sign), is_at_end, Control::Step(direction, filter), on_move)
+        control(id, name, icon(sign), is_at_end, Control::Step(direction, Filter::Story), on_move)
     };
     let is_away = shown.as_ref().is_some_and(|shown| shown.branch().is_some());
     let is_behind =
         shown.as_ref().is_some_and(|shown| !shown.is_caught_up) && *motion == Playback::Paused;
+    let is_sandbox = matches!(shown.as_deref().map(Activity::of), Some(Activity::Sandbox(_)));
     let served = shown.as_deref().and_then(live_status);
-    let is_past_of_served = served.is_none() && shown.as_ref().is_some_and(|it| it.live.is_some());
+    let is_past_of_served =
+        served.is_none() && shown.as_ref().is_some_and(|shown| shown.live.is_some());
     let play = match (served.map(|served| served.clock), motion) {
         // A served cluster has one shared clock, so this pauses the cluster itself.
-        (Some(Clock::Running), _) => {
-            control("play", "Pause the clock (space)", icon(PAUSE), false, Control::Play, on_move)
-        }
+        (Some(Clock::Running), _) => control(
+            "play",
+            t!("Pause the clock (space)"),
+            icon(PAUSE),
+            false,
+            Control::Play,
+            on_move,
+        ),
         (Some(Clock::Paused), _) | (None, Playback::Paused) => {
-            control("play", "Play (space)", icon(PLAY), shown.is_none(), Control::Play, on_move)
+            control("play", t!("Play (space)"), icon(PLAY), shown.is_none(), Control::Play, on_move)
         }
         (None, Playback::Starting | Playback::Playing) => {
-            control("play", "Pause (space)", icon(PAUSE), false, Control::Pause, on_move)
+            control("play", t!("Pause (space)"), icon(PAUSE), false, Control::Pause, on_move)
         }
     };
     html! {
-        <section class={classes!("timeline", is_away.then_some("away"))} aria-label="Timeline">
+        <section class={classes!("timeline", is_away.then_some("away"))}
+            aria-label={t!("Timeline")}>
             if is_past_of_served {
                 <p id="past" class="is-past">
                     <span role="status">{ past(is_away, *far_end) }</span>
-                    { control("back-to-live", "Back to live (Home)", words("Back to live"),
+                    { control("back-to-live", t!("Back to live (Home)"), t!("Back to live").into(),
                         far_end.is_disconnected(), Control::Back, on_move) }
                 </p>
             }
-            <div class="controls" role="group" aria-label="Time">
-                { for before.iter().map(step) }
+            <div class="controls" role="group" aria-label={t!("Time")}>
+                { step("previous-event", t!("Previous event (,)"), PREVIOUS, Direction::Back) }
                 { play }
-                { for after.iter().map(step) }
+                { step("next-event", t!("Next event (.)"), NEXT, Direction::Forward) }
             </div>
             <output id="clock" class="clock">{ shown.as_ref().map(|shown| clock(shown)) }</output>
             <div class="beside">
                 if let Some(shown) = shown {
                     if is_behind && !is_past_of_served {
-                        { control("to-present", "To the present", words("To the present"), false,
-                            Control::CatchUp, on_move) }
+                        { control("to-present", t!("To the present"), t!("To the present").into(),
+                            false, Control::CatchUp, on_move) }
                     }
-                    if is_away && shown.live.is_none() && shown.sandbox.is_none() {
-                        { control("back-to-lesson", "Back to the lesson (Home)",
-                            words("Back to the lesson"), false, Control::Back, on_move) }
+                    if is_away && shown.live.is_none() && !is_sandbox {
+                        { control("back-to-lesson", t!("Back to the lesson (Home)"),
+                            t!("Back to the lesson").into(), false, Control::Back, on_move) }
                     }
                     if shown.lanes.len() > 1 {
                         <Lanes shown={shown.clone()} {on_move} />
@@ -106,12 +112,12 @@ pub fn Timeline(props: &Props) -> Html {
 }
 
 /// The notice shown when a served cluster is viewed in the past or on a branch.
-fn past(is_away: bool, far_end: ConnectionStatus) -> &'static str {
+fn past(is_away: bool, far_end: ConnectionStatus) -> String {
     match (is_away, far_end.is_disconnected()) {
-        (true, true) => "A run of your own.",
-        (false, true) => "The past.",
-        (true, false) => "A run of your own; your clients do not notice it.",
-        (false, false) => "The past; your clients keep running.",
+        (true, true) => t!("A run of your own."),
+        (false, true) => t!("The past."),
+        (true, false) => t!("A run of your own; your clients do not notice it."),
+        (false, false) => t!("The past; your clients keep running."),
     }
 }
 
@@ -119,14 +125,9 @@ fn icon(path: &'static str) -> Html {
     html! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg> }
 }
 
-/// Renders text as a button's content, in place of an icon.
-fn words(text: &'static str) -> Html {
-    html! { { text } }
-}
-
 fn control(
     id: &'static str,
-    name: &'static str,
+    name: String,
     sign: Html,
     is_idle: bool,
     wanted: Control,
@@ -139,7 +140,7 @@ fn control(
         }
     };
     html! {
-        <button {id} type="button" aria-label={name} title={name} onclick={on_click}
+        <button {id} type="button" aria-label={name.clone()} title={name} onclick={on_click}
             aria-disabled={is_idle.to_string()}>{ sign }</button>
     }
 }
@@ -157,14 +158,14 @@ fn clock(shown: &ViewState) -> Html {
         Some((fault, ago)) => html! {
             <>
                 <strong>{ "+" }{ format_time(*ago) }</strong>
-                <span>{ " since " }{ abbreviate(fault) }</span>
+                <span>{ " " }{ t!("since {fault}", fault = abbreviate(fault)) }</span>
             </>
         },
         None => {
             html! {
                 <>
                     <strong>{ format_time(shown.elapsed) }</strong>
-                    <span class="unseen">{ " since the start" }</span>
+                    <span class="unseen">{ " " }{ t!("since the start") }</span>
                 </>
             }
         }

@@ -14,6 +14,7 @@ use yew::prelude::*;
 
 use super::stage::{Font, use_size};
 use crate::lab::{Mark, ViewState};
+use crate::locale::{render, t};
 use crate::playback::Control;
 
 /// The start and end of the bar, in percent of its width.
@@ -71,7 +72,10 @@ pub fn Track(props: &Props) -> Html {
             }
         }
     };
-    let now = shown.now.as_ref().map_or("The start.", |entry| entry.text.as_str()).to_owned();
+    let now = shown
+        .now
+        .as_ref()
+        .map_or_else(|| t!("The start."), |entry| render(entry.sentence.message()));
     let mark = |(index, mark): (usize, &&Mark)| {
         moment(
             mark,
@@ -83,7 +87,7 @@ pub fn Track(props: &Props) -> Html {
     };
     html! {
         <div class="track" ref={frame}>
-            <svg id="track" ref={bar} role="slider" tabindex="0" aria-label="Moment"
+            <svg id="track" ref={bar} role="slider" tabindex="0" aria-label={t!("Moment")}
                 aria-valuemin={shown.begins.micros().to_string()}
                 aria-valuemax={shown.present.micros().to_string()}
                 aria-valuenow={shown.elapsed.micros().to_string()} aria-valuetext={now}

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use crate::cluster_switch::{World, Worlds};
+use crate::locale::t;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -17,12 +18,12 @@ pub fn WorldSwitch(props: &Props) -> Html {
         let on_click = move |_: MouseEvent| worlds.go(world);
         html! {
             <button type="button" aria-pressed={is_shown.to_string()} onclick={on_click}>
-                { world.name() }
+                { world.label() }
             </button>
         }
     };
     html! {
-        <div class="worlds" role="group" aria-label="Which cluster">
+        <div class="worlds" role="group" aria-label={t!("Which cluster")}>
             { button(World::Page) }
             { button(World::Served) }
         </div>

@@ -17,6 +17,7 @@ use crate::components::prose::{inline_md, prose};
 use crate::course::{self, Entry};
 use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{markup, t};
 use crate::model::Arrival;
 
 #[derive(Properties, PartialEq)]
@@ -47,7 +48,7 @@ pub fn LevelColumn(props: &Props) -> Html {
     let is_item = |block: &Block| matches!(block, Block::Task(_) | Block::Quiz(_));
     let first = lesson.blocks.iter().position(is_item).unwrap_or(0);
     let end = lesson.blocks.iter().rposition(is_item).map_or(0, |last| last + 1);
-    // What follows an open guess could give its answer away.
+    // The blocks after an open guess could give its answer away.
     let is_guess = |index: &usize| matches!(lesson.blocks[*index], Block::Quiz(_));
     let visible = (block..end).find(is_guess).map_or(end, |guess| guess.max(block + 1));
     let items = (first..visible).filter_map(|index| match &lesson.blocks[index] {
@@ -63,16 +64,16 @@ pub fn LevelColumn(props: &Props) -> Html {
     let place = props.place.as_deref();
     let following = course::next(&props.course, place.unwrap_or_default(), &lesson.front.title);
     html! {
-        <main class="lesson level" aria-label="Level" tabindex="-1" data-block={block.to_string()}
-            data-actions={level.actions.to_string()}
+        <main class="lesson level" aria-label={t!("Level")} tabindex="-1"
+            data-block={block.to_string()} data-actions={level.actions.to_string()}
             data-playing={(!shown.is_caught_up).to_string()}>
             { arrival(&props.arrival, place, has_begun, &client) }
             <div lang={lesson.front.lang.clone()}>
                 <div class="lesson-block">{ texts(&lesson.blocks[..first]) }</div>
                 <ol class="tasks card">{ for items }</ol>
                 if block >= end {
-                    <section class="card won" id="the-end" aria-label="Result">
-                        <h3>{ "Level won" }</h3>
+                    <section class="card won" id="the-end" aria-label={t!("Result")}>
+                        <h3>{ t!("Level won") }</h3>
                         { texts(&lesson.blocks[end..]) }
                         { next(following) }
                         if is_student { <p><HandInButton /></p> }
@@ -81,13 +82,13 @@ pub fn LevelColumn(props: &Props) -> Html {
             </div>
             <p class="buttons">
                 if has_hint {
-                    <button id="hint" type="button" onclick={on_hint}>{ "Hint" }</button>
+                    <button id="hint" type="button" onclick={on_hint}>{ t!("Hint") }</button>
                 }
                 if level.actions > 0 {
-                    { button(&client, "undo", "Undo", RequestKind::Level(LevelRequest::Undo)) }
+                    { button(&client, "undo", t!("Undo"), RequestKind::Level(LevelRequest::Undo)) }
                 }
                 if !shown.is_caught_up {
-                    { button(&client, "skip", "Skip ahead \u{2192}", RequestKind::CatchUp) }
+                    { button(&client, "skip", t!("Skip ahead \u{2192}"), RequestKind::CatchUp) }
                 }
             </p>
         </main>
@@ -115,7 +116,7 @@ fn use_current_in_view(state: (usize, usize, Option<usize>), has_begun: bool) {
     });
 }
 
-fn button(client: &LabClient, id: &'static str, text: &'static str, ask: RequestKind) -> Html {
+fn button(client: &LabClient, id: &'static str, text: String, ask: RequestKind) -> Html {
     let client = client.clone();
     let onclick = move |_: MouseEvent| client.look(ask.clone());
     html! { <button {id} type="button" {onclick}>{ text }</button> }
@@ -131,8 +132,10 @@ fn texts(blocks: &[Block]) -> Html {
 
 fn next(entry: Option<&Entry>) -> Html {
     let (address, words) = match entry {
-        Some(next) => (format!("#{}", next.address), format!("Next: {} \u{2192}", next.title)),
-        None => ("lessons.html".to_owned(), "Back to the course".to_owned()),
+        Some(next) => {
+            (format!("#{}", next.address), t!("Next: {title} \u{2192}", title = next.title))
+        }
+        None => ("lessons.html".to_owned(), t!("Back to the course")),
     };
     html! { <p><a id="primary" class="primary next" href={address}>{ words }</a></p> }
 }
@@ -140,15 +143,15 @@ fn next(entry: Option<&Entry>) -> Html {
 /// Renders an item of the checklist, with its box. A guess gets no tick, which would read as right.
 fn item(index: usize, current: usize, is_guess: bool, content: Html) -> Html {
     let (class, sign, spoken) = match index.cmp(&current) {
-        std::cmp::Ordering::Less if is_guess => ("guessed", "?", "Done: "),
-        std::cmp::Ordering::Less => ("done", "\u{2713}", "Done: "),
-        std::cmp::Ordering::Equal => ("current", "", "Now: "),
-        std::cmp::Ordering::Greater => ("later", "", "Later: "),
+        std::cmp::Ordering::Less if is_guess => ("guessed", "?", t!("Done:")),
+        std::cmp::Ordering::Less => ("done", "\u{2713}", t!("Done:")),
+        std::cmp::Ordering::Equal => ("current", "", t!("Now:")),
+        std::cmp::Ordering::Greater => ("later", "", t!("Later:")),
     };
     html! {
         <li key={index} {class}>
             <span class="box" aria-hidden="true">{ sign }</span>
-            <div><span class="unseen">{ spoken }</span>{ content }</div>
+            <div><span class="unseen">{ spoken }{ " " }</span>{ content }</div>
         </li>
     }
 }
@@ -166,7 +169,9 @@ fn task_item(
     let content = html! {
         <>
             <p class="what">{ inline_md(&task.text) }</p>
-            if is_counted { <p class="dim">{ format!("{met} of {} done", level.met.len()) }</p> }
+            if is_counted {
+                <p class="dim">{ t!("{met} of {total} done", met, total = level.met.len()) }</p>
+            }
             if index == level.block {
                 <Controls task={task.clone()} shown={shown.clone()} />
                 <div class="advice" role="status">
@@ -198,16 +203,20 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
     let right = quiz.options.iter().find(|option| option.is_right).filter(|_| is_shown);
     let content = html! {
         <>
-            <p class="what">{ "Guess: " }{ inline_md(&quiz.question) }</p>
+            <p class="what">
+                { markup!("Guess: {question}", question = inline_md(&quiz.question)) }
+            </p>
             if index == current {
                 <p class="choices">{ for quiz.options.iter().enumerate().map(option) }</p>
             } else if let Some(chosen) = chosen {
                 <p class="said">
-                    { "You said: " }{ inline_md(&chosen.text) }{ ". " }
+                    { markup!("You said: {answer}.", answer = inline_md(&chosen.text)) }{ " " }
                     if right == Some(chosen) {
-                        <strong>{ "Right!" }</strong>
+                        <strong>{ t!("Right!") }</strong>
                     } else if let Some(right) = right {
-                        <strong>{ "In fact: " }{ inline_md(&right.text) }{ "." }</strong>
+                        <strong>
+                            { markup!("In fact: {answer}.", answer = inline_md(&right.text)) }
+                        </strong>
                     }
                     if is_shown { { " " }{ inline_md(&quiz.explanation) } }
                 </p>

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::sandbox::gestures::Nodes;
 use crate::sandbox::perform_all;
 
@@ -36,23 +37,26 @@ pub fn Controls(props: &Props) -> Html {
     });
     let nodes = Nodes(shown);
     let gestures = task.tools.iter().filter_map(|tool| match tool.gesture {
-        Gesture::AddMaster => Some(("+ Add a server", nodes.add_master())),
-        Gesture::Balance => Some(("Balance the slots", nodes.rebalance().map(|line| vec![line]))),
+        Gesture::AddMaster => Some((t!("+ Add a server"), nodes.add_master())),
+        Gesture::Balance => {
+            Some((t!("Balance the slots"), nodes.rebalance().map(|line| vec![line])))
+        }
         Gesture::Heal => {
             let is_cut = shown.stage.faults.iter().any(|fault| fault.is_cut);
-            Some(("Repair the network", is_cut.then(|| vec!["$ heal".to_owned()])))
+            Some((t!("Repair the network"), is_cut.then(|| vec!["$ heal".to_owned()])))
         }
         _ => None,
     });
     let buttons = task.controls.iter().filter(|control| !control.is_field);
-    let buttons: Vec<_> =
-        gestures.chain(buttons.map(|button| (&*button.label, Some(lines(button, ""))))).collect();
-    let button = |(index, (label, lines)): (usize, (&str, Option<Vec<String>>))| {
+    let buttons: Vec<_> = gestures
+        .chain(buttons.map(|button| (button.label.clone(), Some(lines(button, "")))))
+        .collect();
+    let button = |(index, (label, lines)): (usize, (String, Option<Vec<String>>))| {
         let (run, is_disabled) = (run.clone(), (lines.is_none() || !is_open).to_string());
         let onclick = move |_: MouseEvent| lines.iter().for_each(|lines| run.emit(lines.clone()));
         html! {
             <button id={(index == 0).then_some("primary")} class="primary" type="button" {onclick}
-                aria-disabled={is_disabled}>{ label.to_owned() }</button>
+                aria-disabled={is_disabled}>{ label }</button>
         }
     };
     let field = |field: &Control| html! { <Field control={field.clone()} run={run.clone()} /> };
@@ -95,7 +99,7 @@ fn Field(props: &FieldProps) -> Html {
             <input id="primary" type="text" ref={input} required=true maxlength={TEXT_MAX}
                 aria-label={label.clone()} placeholder={label} autocapitalize="off"
                 autocomplete="off" spellcheck="false" />
-            <button class="primary" type="submit">{ "Store" }</button>
+            <button class="primary" type="submit">{ t!("Store") }</button>
         </form>
     }
 }

@@ -3,11 +3,13 @@
 
 use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::lab::level::LevelState;
-use hashslot_core::view::{Milestone, counted, owner_in};
+use hashslot_core::view::{Milestone, owner_in};
+use hashslot_message::Arg;
 use yew::prelude::*;
 
 use crate::components::status_line::redirect_sentence;
 use crate::lab::ViewState;
+use crate::locale::{markup, t, tn};
 
 /// The most characters of one command that are shown.
 const STEP_MAX: usize = 150;
@@ -17,12 +19,13 @@ pub fn says(shown: &ViewState, level: &LevelState) -> Html {
         let step = step.strip_prefix("$ ").unwrap_or(step);
         html! { <code>{ step.chars().take(STEP_MAX).collect::<String>() }</code> }
     };
+    let steps: Html = level.ran.iter().map(|ran| step(&ran.step)).collect();
     html! {
         <>
             <span class="outcome">{ outcome(shown, level) }</span>
             if !level.ran.is_empty() {
                 <span class="ran">
-                    { "You ran " }{ for level.ran.iter().map(|ran| step(&ran.step)) }
+                    { markup!("You ran {steps}", steps = steps) }
                 </span>
             }
         </>
@@ -32,9 +35,13 @@ pub fn says(shown: &ViewState, level: &LevelState) -> Html {
 fn outcome(shown: &ViewState, level: &LevelState) -> String {
     let reply = level.ran.iter().rev().find_map(|ran| ran.reply.as_ref());
     match (shown.is_caught_up, level.moved_keys) {
-        (false, Some(_)) => "The slots are moving, each with its keys.".to_owned(),
+        (false, Some(_)) => t!("The slots are moving, each with its keys."),
         (true, Some(count)) => {
-            format!("The slots have moved, and took {} along.", counted(count, "key"))
+            tn!(
+                count,
+                "The slots have moved, and took {count} key along.",
+                "The slots have moved, and took {count} keys along."
+            )
         }
         (false, None) => {
             let entry = shown.now.as_ref();
@@ -42,8 +49,8 @@ fn outcome(shown: &ViewState, level: &LevelState) -> String {
         }
         (true, None) => (redirect_sentence(shown))
             .or_else(|| hashing(shown))
-            .or_else(|| reply.map(|reply| format!("The answer: {reply}")))
-            .or_else(|| result(shown).map(str::to_owned))
+            .or_else(|| reply.map(|reply| t!("The answer: {reply}", reply)))
+            .or_else(|| result(shown))
             .unwrap_or_default(),
     }
 }
@@ -52,36 +59,50 @@ fn outcome(shown: &ViewState, level: &LevelState) -> String {
 fn hashing(shown: &ViewState) -> Option<String> {
     let [key] = &shown.scene.focus[..] else { return None };
     let owner = owner_in(&shown.stage.ring, key.slot).filter(|_| key.is_asked)?;
-    let (hashed, crc, slot) = (key.tag.as_ref().unwrap_or(&key.name), key.crc, key.slot);
-    let slot = match usize::from(crc) == usize::from(slot.number()) {
-        true => format!("That is slot {slot}"),
-        false => format!("Divide by {SLOT_COUNT}: the remainder is slot {slot}"),
-    };
-    Some(format!("The hash of \u{201c}{hashed}\u{201d} is {crc}. {slot}, on {owner}."))
+    let (text, hash) = (key.tag.as_ref().unwrap_or(&key.name), u32::from(key.crc));
+    let (slot, owner) = (key.slot, Arg::Node(owner));
+    Some(match key.crc == slot.number() {
+        true => t!(
+            "The hash of \u{201c}{text}\u{201d} is {hash}. That is slot {slot}, on {owner}.",
+            text,
+            hash,
+            slot,
+            owner
+        ),
+        false => t!(
+            "The hash of \u{201c}{text}\u{201d} is {hash}. Divide by {slots}: the remainder is \
+             slot {slot}, on {owner}.",
+            text,
+            hash,
+            slots = u32::from(SLOT_COUNT),
+            slot,
+            owner
+        ),
+    })
 }
 
 fn milestone(moment: Milestone, node: &str) -> Option<String> {
     Some(match moment {
-        Milestone::Pfail => format!("{node} gets no answer from another server."),
-        Milestone::Fail => "Most masters agree that this server is gone.".to_owned(),
-        Milestone::Down => format!("{node} refuses all keys: the cluster is down."),
-        Milestone::Up => format!("{node} serves keys again."),
-        Milestone::Handover => format!("{node} hands its role over."),
-        Milestone::Election => format!("{node} asks the masters for their votes."),
-        Milestone::Won => format!("{node} has enough votes. It is a master now."),
-        Milestone::Lost => "A write that got OK is lost.".to_owned(),
-        Milestone::TwoMasters => "Two masters now think that they own the same slots.".to_owned(),
+        Milestone::Pfail => t!("{node} gets no answer from another server.", node),
+        Milestone::Fail => t!("Most masters agree that this server is gone."),
+        Milestone::Down => t!("{node} refuses all keys: the cluster is down.", node),
+        Milestone::Up => t!("{node} serves keys again.", node),
+        Milestone::Handover => t!("{node} hands its role over.", node),
+        Milestone::Election => t!("{node} asks the masters for their votes.", node),
+        Milestone::Won => t!("{node} has enough votes. It is a master now.", node),
+        Milestone::Lost => t!("A write that got OK is lost."),
+        Milestone::TwoMasters => t!("Two masters now think that they own the same slots."),
         _ => return None,
     })
 }
 
 /// The most important consequence of the last fault.
-fn result(shown: &ViewState) -> Option<&'static str> {
+fn result(shown: &ViewState) -> Option<String> {
     let since = shown.marks.iter().rev().map(|mark| mark.moment);
     let since: Vec<Milestone> = since.take_while(|&moment| moment != Milestone::Step).collect();
     let state = since.iter().find(|moment| matches!(moment, Milestone::Down | Milestone::Up));
     match since.contains(&Milestone::Won) {
-        true => Some("A replica has taken over. Most masters voted for it."),
-        false => (state == Some(&Milestone::Down)).then_some("The cluster is down."),
+        true => Some(t!("A replica has taken over. Most masters voted for it.")),
+        false => (state == Some(&Milestone::Down)).then(|| t!("The cluster is down.")),
     }
 }

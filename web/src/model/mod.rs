@@ -82,7 +82,7 @@ pub enum Explanation {
     Node(Box<Diagnosis>),
 }
 
-/// How the open lesson was entered.
+/// The way in which the open lesson was entered.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Arrival {
     #[default]

@@ -9,7 +9,7 @@ use super::{
     Panels, Playback, Tab, UiError,
 };
 use crate::lab::{Redirected, ResponseKind, RunnerRequest, ViewState};
-use crate::locale::t;
+use crate::locale::{render, t};
 use crate::polling::live_status;
 use crate::reveal::{Hold, hide_setup};
 use crate::transport::ConnectionState;
@@ -107,7 +107,7 @@ impl Model {
     fn set_connection(&mut self, state: ConnectionState) {
         match state {
             ConnectionState::Connected => self.connection = ConnectionStatus::Connected,
-            ConnectionState::Forming(progress) => self.forming = Some(progress.into()),
+            ConnectionState::Forming(progress) => self.forming = Some(render(&progress).into()),
             ConnectionState::Disconnected { retry_s } => {
                 self.connection = ConnectionStatus::Disconnected { retry_s }
             }

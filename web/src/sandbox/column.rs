@@ -11,6 +11,7 @@ use super::gestures::Nodes;
 use super::{Form, perform};
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::t;
 use crate::model::{Action, Sheet};
 
 /// The fewest nodes of which redis-cli creates a cluster.
@@ -21,7 +22,7 @@ pub struct Props {
     pub shown: Rc<ViewState>,
 }
 
-/// What a button does.
+/// The effect of a button.
 #[derive(Clone)]
 enum Click {
     Run(String),
@@ -38,11 +39,11 @@ pub fn SandboxColumn(props: &Props) -> Html {
         Click::Look(RequestKind::Seek { elapsed: last.elapsed.saturating_sub(STEP_GAP) })
     });
     html! {
-        <main class="lesson sandbox" aria-label="Sandbox" tabindex="-1">
+        <main class="lesson sandbox" aria-label={t!("Sandbox")} tabindex="-1">
             <header>
-                <h2>{ "Sandbox" }</h2>
-                { button(&client, "undo", "Undo", undo) }
-                { button(&client, "new", "New ...", Some(open(Form::New))) }
+                <h2>{ t!("Sandbox") }</h2>
+                { button(&client, "undo", t!("Undo"), undo) }
+                { button(&client, "new", t!("New ..."), Some(open(Form::New))) }
             </header>
             <p class="dim" id="next-step">{ advice(Nodes(shown)) }</p>
             <div class="actions">{ actions(shown, sandbox, &client) }</div>
@@ -56,7 +57,7 @@ fn open(form: Form) -> Click {
 }
 
 /// Renders a button. Without a click it is disabled, and keeps its place and the focus.
-fn button(client: &LabClient, id: &'static str, text: &'static str, click: Option<Click>) -> Html {
+fn button(client: &LabClient, id: &'static str, text: String, click: Option<Click>) -> Html {
     let is_disabled = click.is_none().to_string();
     let onclick = handler(client, click);
     html! { <button {id} type="button" {onclick} aria-disabled={is_disabled}>{ text }</button> }
@@ -72,14 +73,14 @@ fn handler(client: &LabClient, click: Option<Click>) -> Callback<MouseEvent> {
     })
 }
 
-fn advice(nodes: Nodes) -> &'static str {
+fn advice(nodes: Nodes) -> String {
     let has_members = nodes.0.ports.iter().any(|&port| !nodes.is_stranger(port));
     match (has_members, nodes.strangers().len()) {
-        _ if !nodes.is_cluster() => "Click a server to change its role, or to break it.",
-        (false, ..CREATE_MIN) => "A cluster needs at least three nodes. Add some.",
-        (false, _) => "These nodes do not know each other. Make a cluster of them.",
-        (true, 0) => "Click a node to change or break it. Drag slots from the bar to a master.",
-        (true, _) => "A grey node is not in the cluster. Click it to let it join.",
+        _ if !nodes.is_cluster() => t!("Click a server to change its role, or to break it."),
+        (false, ..CREATE_MIN) => t!("A cluster needs at least three nodes. Add some."),
+        (false, _) => t!("These nodes do not know each other. Make a cluster of them."),
+        (true, 0) => t!("Click a node to change or break it. Drag slots from the bar to a master."),
+        (true, _) => t!("A grey node is not in the cluster. Click it to let it join."),
     }
 }
 
@@ -93,18 +94,18 @@ fn actions(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
     let has_open_slots = shown.scene.nodes.iter().any(|node| !node.keys.open.is_empty());
     let manage = |line: Option<String>| line.filter(|_| is_free).map(Click::Run);
     let (id, text, click) = match nodes.owners().is_empty() {
-        true => ("create", "Create a cluster ...", can_create.then(|| open(Form::Create))),
+        true => ("create", t!("Create a cluster ..."), can_create.then(|| open(Form::Create))),
         false if has_open_slots && is_free => {
-            ("fix", "Run fix (can lose keys)", manage(nodes.fix()))
+            ("fix", t!("Run fix (can lose keys)"), manage(nodes.fix()))
         }
-        false => ("balance", "Balance the slots", manage(nodes.rebalance())),
+        false => ("balance", t!("Balance the slots"), manage(nodes.rebalance())),
     };
     html! {
         <>
-            { button(client, "add-node", "Add a node", Some(add)) }
+            { button(client, "add-node", t!("Add a node"), Some(add)) }
             if nodes.is_cluster() { { button(client, id, text, click) } }
-            { button(client, "write", "Write a key ...", with_servers(Form::Write)) }
-            { button(client, "setting", "Settings ...", with_servers(Form::Setting(None))) }
+            { button(client, "write", t!("Write a key ..."), with_servers(Form::Write)) }
+            { button(client, "setting", t!("Settings ..."), with_servers(Form::Setting(None))) }
             if nodes.is_cluster() { { traffic(shown, sandbox, client) } }
         </>
     }
@@ -112,7 +113,7 @@ fn actions(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
 
 /// Renders the switch of the workload, with its numbers.
 fn traffic(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Html {
-    let line = if sandbox.has_traffic { "$ workload off" } else { "$ workload 50/s" };
+    let line = if sandbox.has_traffic { t!("$ workload off") } else { t!("$ workload 50/s") };
     let can_switch = sandbox.has_traffic || !Nodes(shown).owners().is_empty();
     let onclick = handler(client, can_switch.then(|| Click::Run(line.to_owned())));
     let counts = shown.scene.clients.iter().find_map(|card| match card.role {
@@ -123,10 +124,10 @@ fn traffic(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
         <p class="traffic">
             <button id="traffic-switch" type="button" role="switch" {onclick}
                 aria-checked={sandbox.has_traffic.to_string()}
-                aria-disabled={(!can_switch).to_string()}>{ "Traffic" }</button>
+                aria-disabled={(!can_switch).to_string()}>{ t!("Traffic") }</button>
             if let Some((written, lost)) = counts {
                 <span id="write-counts" class={if lost > 0 { "lost" } else { "dim" }}>
-                    { format!("{written} written, {lost} lost") }
+                    { t!("{written} written, {lost} lost", written, lost) }
                 </span>
             }
         </p>
@@ -138,26 +139,27 @@ fn status(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Html
     let nodes = Nodes(shown);
     let Some(work) = shown.redis_cli.work else {
         let (state, text) = match sandbox.is_settled {
-            _ if shown.redis_cli.is_asking => ("asking", "redis-cli asks you in the terminal."),
-            _ if !nodes.is_cluster() || nodes.members().is_empty() => ("none", ""),
-            true => ("settled", "All nodes agree."),
-            false => ("unsettled", "Not all nodes agree, or a replica has no copy yet."),
+            _ if shown.redis_cli.is_asking => ("asking", t!("redis-cli asks you in the terminal.")),
+            _ if !nodes.is_cluster() || nodes.members().is_empty() => ("none", String::new()),
+            true => ("settled", t!("All nodes agree.")),
+            false => ("unsettled", t!("Not all nodes agree, or a replica has no copy yet.")),
         };
         return html! { <div id="work" data-state={state}><p role="status">{ text }</p></div> };
     };
     let text = match work.planned {
-        0 => "redis-cli is working.".to_owned(),
-        planned => format!("{} of {planned} slots have moved.", work.moved),
+        0 => t!("redis-cli is working."),
+        planned => t!("{moved} of {planned} slots have moved.", moved = work.moved, planned),
     };
     html! {
         <div id="work" data-state="working">
             <p>
                 { text }
-                <progress aria-label="Progress of redis-cli" max={work.planned.max(1).to_string()}
-                    value={work.moved.to_string()} />
+                <progress aria-label={t!("Progress of redis-cli")}
+                    max={work.planned.max(1).to_string()} value={work.moved.to_string()} />
             </p>
-            { button(client, "rush", "Full speed", Some(Click::Dispatch(Action::Rush))) }
-            { button(client, "interrupt", "Interrupt", Some(Click::Run("$ interrupt".to_owned()))) }
+            { button(client, "rush", t!("Full speed"), Some(Click::Dispatch(Action::Rush))) }
+            { button(client, "interrupt", t!("Interrupt"),
+                Some(Click::Run("$ interrupt".to_owned()))) }
         </div>
     }
 }

@@ -3,16 +3,16 @@
 use std::rc::Rc;
 
 use hashslot_core::sim::step::Line;
-use web_sys::HtmlInputElement;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::gestures::Nodes;
 use super::perform;
-use super::questions::{Answers, Field, FieldKind, Form};
-use crate::components::selected_value;
+use super::questions::{Answers, Choice, Field, FieldKind, Form};
 use crate::components::sheet::SheetPanel;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::use_lab_client;
+use crate::locale::render;
 use crate::model::Action;
 use crate::navigation::start_sandbox;
 
@@ -34,7 +34,7 @@ pub fn FormSheet(props: &Props) -> Html {
         Ok(RequestKind::Do { line }) => Line::parse(line).ok().map(|line| line.to_string()),
         _ => None,
     };
-    let error = request.as_ref().err().cloned();
+    let error = request.as_ref().err().map(render);
     let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();
         match request.clone() {
@@ -71,11 +71,15 @@ fn control(field: &Field, autofocus: bool, answers: &UseStateHandle<Answers>) ->
     let id = format!("field-{name}");
     let control = match &field.kind {
         FieldKind::Choice(choices) => {
-            let option = |choice: &String| {
-                let selected = *choice == field.value;
-                html! { <option key={&**choice} {selected}>{ choice }</option> }
+            let option = |Choice { value, label }: &Choice| {
+                let selected = *value == field.value;
+                html! { <option key={&**value} {selected}>{ label }</option> }
             };
-            let onchange = move |event: Event| set(selected_value(&event));
+            let values: Vec<String> = choices.iter().map(|choice| choice.value.clone()).collect();
+            let onchange = move |event: Event| {
+                let list = event.target_dyn_into::<HtmlSelectElement>();
+                set(list.and_then(|list| values.get(list.selected_index() as usize).cloned()));
+            };
             let options = choices.iter().map(option);
             html! { <select {id} {onchange} {autofocus}>{ for options }</select> }
         }
@@ -90,7 +94,7 @@ fn control(field: &Field, autofocus: bool, answers: &UseStateHandle<Answers>) ->
             }
         }
     };
-    html! { <label key={name}><span>{ field.label }</span>{ control }</label> }
+    html! { <label key={name}><span>{ &field.label }</span>{ control }</label> }
 }
 
 /// Renders a command so that it wraps between words, and not at the hyphens of its options.

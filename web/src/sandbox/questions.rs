@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 
 use hashslot_core::lab::sandbox::{Sandbox, Shape};
 use hashslot_core::node::Version;
+use hashslot_message::{Message, message};
 
 use super::gestures::{Nodes, slot_count};
 use crate::lab::RequestKind;
+use crate::locale::t;
 
-/// Which form is open.
+/// A form of the sandbox.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
     New,
@@ -27,7 +29,7 @@ pub enum Form {
 
 pub struct Field {
     pub name: &'static str,
-    pub label: &'static str,
+    pub label: String,
     pub kind: FieldKind,
     /// The user's answer, or else the default.
     pub value: String,
@@ -36,36 +38,88 @@ pub struct Field {
 pub enum FieldKind {
     Text,
     Number,
-    Choice(Vec<String>),
+    Choice(Vec<Choice>),
 }
 
 /// The user's answers, by field name.
 pub type Answers = BTreeMap<&'static str, String>;
 
-const SHAPES: [&str; 4] = ["A cluster", "Empty nodes", "One server", "Sentinel"];
-const ALL_NODES: &str = "all nodes";
+/// The value of the choice that stands for every node.
+const ALL_NODES: &str = "all";
+
+/// An option of a list.
+pub struct Choice {
+    /// The answer, which is the same in every language.
+    pub value: String,
+    pub label: String,
+}
+
+impl Choice {
+    /// An option that is shown as its value: a number or a name.
+    fn verbatim(value: impl ToString) -> Choice {
+        Choice { value: value.to_string(), label: value.to_string() }
+    }
+}
+
+/// A [`Shape`] without its sizes.
+#[derive(Clone, Copy)]
+enum ShapeKind {
+    Cluster,
+    Empty,
+    Server,
+    Sentinel,
+}
+
+impl ShapeKind {
+    const ALL: [ShapeKind; 4] =
+        [ShapeKind::Cluster, ShapeKind::Empty, ShapeKind::Server, ShapeKind::Sentinel];
+
+    fn choice(self) -> Choice {
+        let (value, label) = match self {
+            ShapeKind::Cluster => ("cluster", t!("A cluster")),
+            ShapeKind::Empty => ("empty", t!("Empty nodes")),
+            ShapeKind::Server => ("server", t!("One server")),
+            ShapeKind::Sentinel => ("sentinel", t!("Sentinel")),
+        };
+        Choice { value: value.to_owned(), label }
+    }
+
+    fn of_answer(answer: &str) -> ShapeKind {
+        let found = ShapeKind::ALL.into_iter().find(|kind| kind.choice().value == answer);
+        found.unwrap_or(ShapeKind::Cluster)
+    }
+}
 
 impl Form {
     /// The title, the label of the button, and a sentence of explanation.
-    pub fn texts(self) -> [&'static str; 3] {
+    pub fn texts(self) -> [String; 3] {
         match self {
-            Form::New => ["A new sandbox", "Start", "It replaces the one that you have now."],
-            Form::Create => {
-                ["Create a cluster", "Create", "It uses all empty nodes, and needs three masters."]
+            Form::New => {
+                [t!("A new sandbox"), t!("Start"), t!("It replaces the one that you have now.")]
             }
-            Form::Move { .. } => ["Move slots", "Move", "redis-cli moves the lowest slots first."],
-            Form::Write => ["Write a key", "Write", "The client finds the master of the key."],
-            Form::Ask(_) => ["Ask for a key", "Ask", "Only this node is asked."],
+            Form::Create => [
+                t!("Create a cluster"),
+                t!("Create"),
+                t!("It uses all empty nodes, and needs three masters."),
+            ],
+            Form::Move { .. } => {
+                [t!("Move slots"), t!("Move"), t!("redis-cli moves the lowest slots first.")]
+            }
+            Form::Write => {
+                [t!("Write a key"), t!("Write"), t!("The client finds the master of the key.")]
+            }
+            Form::Ask(_) => [t!("Ask for a key"), t!("Ask"), t!("Only this node is asked.")],
             Form::Setting(_) => {
-                ["Change a setting", "Change", "The names are those of redis.conf."]
+                [t!("Change a setting"), t!("Change"), t!("The names are those of redis.conf.")]
             }
         }
     }
 
+    /// The fields that the form has after these answers.
     pub fn fields(self, nodes: Nodes, answers: &Answers) -> Vec<Field> {
         let field = |name, label, kind: FieldKind, default: &dyn ToString| {
             let is_valid = |answer: &&String| match &kind {
-                FieldKind::Choice(choices) => choices.contains(answer),
+                FieldKind::Choice(choices) => choices.iter().any(|choice| choice.value == **answer),
                 FieldKind::Text | FieldKind::Number => true,
             };
             let value = answers.get(name).filter(is_valid).cloned();
@@ -73,38 +127,51 @@ impl Form {
         };
         let number = |name, label, default: u32| field(name, label, FieldKind::Number, &default);
         let text = |name, label, default: &str| field(name, label, FieldKind::Text, &default);
-        let choice = |name, label, choices: Vec<String>, default: Option<String>| {
-            let default = default.or(choices.first().cloned()).unwrap_or_default();
+        let choice = |name, label, choices: Vec<Choice>, default: Option<String>| {
+            let default =
+                default.or(choices.first().map(|first| first.value.clone())).unwrap_or_default();
             field(name, label, FieldKind::Choice(choices), &default)
         };
-        let ports = |ports: Vec<u16>| ports.iter().map(u16::to_string).collect::<Vec<_>>();
+        let ports = |ports: Vec<u16>| ports.iter().map(Choice::verbatim).collect::<Vec<_>>();
         match self {
             Form::New => {
-                let shape = choice("shape", "Start with", SHAPES.map(str::to_owned).into(), None);
-                let sizes = match SHAPES.iter().position(|it| *it == shape.value) {
-                    Some(0) => {
-                        vec![number("masters", "Masters", 3), number("each", "Replicas of each", 1)]
+                let shape = choice(
+                    "shape",
+                    t!("Start with"),
+                    ShapeKind::ALL.map(ShapeKind::choice).into(),
+                    None,
+                );
+                let sizes = match ShapeKind::of_answer(&shape.value) {
+                    ShapeKind::Cluster => {
+                        vec![
+                            number("masters", t!("Masters"), 3),
+                            number("each", t!("Replicas of each"), 1),
+                        ]
                     }
-                    Some(1) => vec![number("nodes", "Nodes", 6)],
-                    Some(2) => Vec::new(),
-                    _ => {
-                        vec![number("replicas", "Replicas", 2), number("sentinels", "Sentinels", 3)]
+                    ShapeKind::Empty => vec![number("nodes", t!("Nodes"), 6)],
+                    ShapeKind::Server => Vec::new(),
+                    ShapeKind::Sentinel => {
+                        vec![
+                            number("replicas", t!("Replicas"), 2),
+                            number("sentinels", t!("Sentinels"), 3),
+                        ]
                     }
                 };
-                let start = nodes.0.sandbox.as_ref().map(|it| it.start).unwrap_or_default();
-                let servers = Version::ALL.map(|it| it.title().to_owned()).into();
+                let start = nodes.0.sandbox.as_ref().map(|open| open.start).unwrap_or_default();
+                let servers = Version::ALL.map(|version| Choice::verbatim(version.title())).into();
                 let server =
-                    choice("server", "Rules of", servers, Some(start.version.title().into()));
-                let port = number("port", "First port", start.first_port.into());
+                    choice("server", t!("Rules of"), servers, Some(start.version.title().into()));
+                let port = number("port", t!("First port"), start.first_port.into());
                 [shape].into_iter().chain(sizes).chain([server, port]).collect()
             }
             Form::Create => {
                 let most = (nodes.strangers().len() / 3).saturating_sub(1);
-                let counts = (0..=most).map(|count| count.to_string()).collect();
-                vec![choice("each", "Replicas of each", counts, Some(most.min(1).to_string()))]
+                let counts = (0..=most).map(Choice::verbatim).collect();
+                vec![choice("each", t!("Replicas of each"), counts, Some(most.min(1).to_string()))]
             }
             Form::Move { source, count } => {
-                let from = choice("from", "From", ports(nodes.owners()), Some(source.to_string()));
+                let from =
+                    choice("from", t!("From"), ports(nodes.owners()), Some(source.to_string()));
                 let mut targets = nodes.masters();
                 targets.retain(|port| port.to_string() != from.value);
                 let size = |port: u16| nodes.find(port).map_or(0, |node| slot_count(&node.slots));
@@ -112,64 +179,76 @@ impl Form {
                 let count = count.unwrap_or(size(source).min(1_000));
                 vec![
                     from,
-                    choice("to", "To", ports(targets), smallest),
-                    number("count", "Slots", count),
+                    choice("to", t!("To"), ports(targets), smallest),
+                    number("count", t!("Slots"), count),
                 ]
             }
-            Form::Write => vec![text("key", "Key", "user:1"), text("value", "Value", "alice")],
-            Form::Ask(_) => vec![text("key", "Key", "user:1")],
+            Form::Write => {
+                vec![text("key", t!("Key"), "user:1"), text("value", t!("Value"), "alice")]
+            }
+            Form::Ask(_) => vec![text("key", t!("Key"), "user:1")],
             Form::Setting(node) => {
-                let all = (nodes.is_cluster() && !nodes.members().is_empty()).then_some(ALL_NODES);
+                let all = (nodes.is_cluster() && !nodes.members().is_empty())
+                    .then(|| Choice { value: ALL_NODES.to_owned(), label: t!("all nodes") });
                 let each = ports([nodes.members(), nodes.strangers()].concat());
-                let places = all.map(str::to_owned).into_iter().chain(each).collect();
+                let places = all.into_iter().chain(each).collect();
                 let (name, value) = match nodes.is_cluster() {
                     true => ("cluster-node-timeout", "2000"),
                     false => ("min-replicas-to-write", "1"),
                 };
-                let place = choice("node", "At", places, node.map(|it| it.to_string()));
-                vec![place, text("name", "Setting", name), text("value", "Value", value)]
+                let place = choice("node", t!("At"), places, node.map(|port| port.to_string()));
+                vec![place, text("name", t!("Setting"), name), text("value", t!("Value"), value)]
             }
         }
     }
 
     /// Returns the request that the fields stand for, or what is wrong with them.
-    pub fn request(self, nodes: Nodes, fields: &[Field]) -> Result<RequestKind, String> {
-        let value =
-            |name: &str| fields.iter().find(|it| it.name == name).map_or("", |it| &it.value);
-        let is_wrong = |it: &&Field| {
-            matches!(it.kind, FieldKind::Number) && it.value.trim().parse::<u16>().is_err()
+    pub fn request(self, nodes: Nodes, fields: &[Field]) -> Result<RequestKind, Message> {
+        let value = |name: &str| {
+            fields.iter().find(|field| field.name == name).map_or("", |field| &field.value)
+        };
+        let is_wrong = |field: &&Field| {
+            matches!(field.kind, FieldKind::Number) && field.value.trim().parse::<u16>().is_err()
         };
         if let Some(wrong) = fields.iter().find(is_wrong) {
-            return Err(format!("{}: write a whole number, at most {}", wrong.label, u16::MAX));
+            return Err(message!(
+                "{field}: write a whole number, at most {max}",
+                field = wrong.label,
+                max = u32::from(u16::MAX)
+            ));
         }
         let number = |name: &str| value(name).trim().parse::<u16>().unwrap_or(0);
         let line = match self {
             Form::New => {
-                let shape = match SHAPES.iter().position(|it| *it == value("shape")) {
-                    Some(0) => {
+                let shape = match ShapeKind::of_answer(value("shape")) {
+                    ShapeKind::Cluster => {
                         Shape::Cluster { masters: number("masters"), replicas: number("each") }
                     }
-                    Some(1) => Shape::Empty { nodes: number("nodes") },
-                    Some(2) => Shape::Server,
-                    _ => Shape::Sentinel {
+                    ShapeKind::Empty => Shape::Empty { nodes: number("nodes") },
+                    ShapeKind::Server => Shape::Server,
+                    ShapeKind::Sentinel => Shape::Sentinel {
                         replicas: number("replicas"),
                         sentinels: number("sentinels"),
                     },
                 };
-                let version = Version::ALL.into_iter().find(|it| it.title() == value("server"));
+                let version =
+                    Version::ALL.into_iter().find(|version| version.title() == value("server"));
                 let sandbox = Sandbox {
                     shape,
                     first_port: number("port"),
                     version: version.unwrap_or_default(),
                 };
-                return sandbox.setup().map(|_| RequestKind::OpenSandbox(sandbox));
+                return sandbox
+                    .setup()
+                    .map(|_| RequestKind::OpenSandbox(sandbox))
+                    .map_err(Message::verbatim);
             }
             Form::Create => Some(nodes.create(value("each"))),
             Form::Move { .. } if value("to").is_empty() => {
-                return Err("add another master first".into());
+                return Err(message!("add another master first"));
             }
             Form::Move { .. } if number("count") == 0 => {
-                return Err("move at least one slot".into());
+                return Err(message!("move at least one slot"));
             }
             Form::Move { .. } => {
                 nodes.reshard(value("from"), value("to"), &number("count").to_string())
@@ -180,6 +259,6 @@ impl Form {
                 nodes.configure(value("node").parse().ok(), value("name").trim(), value("value"))
             }
         };
-        Ok(RequestKind::Do { line: line.ok_or("no node is running")? })
+        Ok(RequestKind::Do { line: line.ok_or_else(|| message!("no node is running"))? })
     }
 }

@@ -9,12 +9,12 @@ use gloo::events::EventListener;
 use gloo::utils::window;
 use hashslot_core::analysis::{Job, Outcome, Study};
 use wasm_bindgen::JsCast;
-use web_sys::{ErrorEvent, MessageEvent, Worker};
+use web_sys::{MessageEvent, Worker};
 use yew::Callback;
 
-use crate::task::{NO_WORKER, Task};
+use crate::task::{Task, no_worker, report_failure};
 use crate::transport::spawn_worker;
-use crate::{crash, wire};
+use crate::wire;
 
 const WORKERS_MAX: usize = 8;
 
@@ -77,13 +77,13 @@ impl WorkerPool {
         let processors = window().navigator().hardware_concurrency() as usize;
         let wanted = processors.saturating_sub(1).clamp(1, WORKERS_MAX).min(self.waiting.len());
         for index in self.workers.len()..wanted {
-            self.workers.push(self.spawn(index).ok_or(NO_WORKER)?);
+            self.workers.push(self.spawn(index).ok_or_else(no_worker)?);
         }
         for slot in self.workers.iter_mut().filter(|slot| slot.job.is_none()) {
             let Some(job) = self.waiting.pop_front() else { break };
             slot.worker
                 .post_message(&wire::encode(&Task::Study(job.into())))
-                .map_err(|_| NO_WORKER)?;
+                .map_err(|_| no_worker())?;
             slot.job = Some(self.dispatched);
             self.dispatched += 1;
         }
@@ -103,15 +103,7 @@ impl WorkerPool {
         };
         let _listeners = [
             listen("message", |event| wire::decode(&event.unchecked_ref::<MessageEvent>().data())),
-            listen("error", |event| {
-                Err(match event.dyn_ref::<ErrorEvent>() {
-                    Some(error) => {
-                        crash::report(&error.message());
-                        "the work has stopped because of an error".to_owned()
-                    }
-                    None => NO_WORKER.to_owned(),
-                })
-            }),
+            listen("error", |event| Err(report_failure(event))),
         ];
         Some(PoolWorker { worker, job: None, _listeners })
     }

@@ -21,19 +21,17 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
+use hashslot_message::Message;
 use wasm_bindgen::JsValue;
 
 use crate::lab::{Request, RequestKind, Response, ResponseKind};
+use crate::locale::t;
 use crate::{crash, wire};
 use main_thread::MainThreadEndpoint;
 use socket::SocketEndpoint;
 pub(crate) use socket::address as socket_address;
 use worker::WorkerEndpoint;
 pub use worker::spawn_worker;
-
-/// The error message for requests made while the server is unreachable.
-const SERVER_UNREACHABLE: &str =
-    "The server does not answer, so nothing was done. The page keeps trying.";
 
 /// A connection to a lab. Clones share it.
 #[derive(Clone)]
@@ -44,8 +42,8 @@ pub struct Transport(Rc<Connection>);
 pub enum ConnectionState {
     /// The endpoint accepts requests.
     Connected,
-    /// The endpoint is busy until a cluster has formed; the text describes the progress.
-    Forming(String),
+    /// The endpoint is busy until a cluster has formed; the message describes the progress.
+    Forming(Message),
     /// The server is unreachable; the next attempt is in `retry_s` seconds.
     Disconnected { retry_s: u32 },
     /// The worker crashed, or a response could not be decoded.
@@ -113,7 +111,7 @@ impl Transport {
         let mut state = self.0.state.borrow_mut();
         if matches!(state.readiness, Readiness::Disconnected) {
             drop(state);
-            return on_answer(ResponseKind::Refused { hint: SERVER_UNREACHABLE.to_owned() });
+            return on_answer(server_unreachable());
         }
         state.last_id += 1;
         let id = state.last_id;
@@ -197,7 +195,7 @@ impl Connection {
         (self.on_state)(ConnectionState::Connected);
     }
 
-    fn on_forming(&self, progress: String) {
+    fn on_forming(&self, progress: Message) {
         (self.on_state)(ConnectionState::Forming(progress));
     }
 
@@ -216,7 +214,7 @@ impl Connection {
         drop(state);
         (self.on_state)(ConnectionState::Disconnected { retry_s });
         for pending in pending.into_values() {
-            (pending.on_answer)(ResponseKind::Refused { hint: SERVER_UNREACHABLE.to_owned() });
+            (pending.on_answer)(server_unreachable());
         }
     }
 
@@ -229,6 +227,12 @@ impl Connection {
         crash::report(why);
         (self.on_state)(ConnectionState::Crashed);
     }
+}
+
+/// The response to a request while the server is unreachable.
+fn server_unreachable() -> ResponseKind {
+    let hint = t!("The server does not answer, so nothing was done. The page keeps trying.");
+    ResponseKind::Refused { hint }
 }
 
 /// An endpoint's back reference to its connection.

@@ -54,7 +54,7 @@ fn handle_message(connection: &Connection, message: FromWorker) {
         FromWorker::Ready => connection.on_ready(),
         FromWorker::Forming(progress) => connection.on_forming(progress),
         FromWorker::Answers(answers) => {
-            answers.into_iter().for_each(|it| connection.on_response(it))
+            answers.into_iter().for_each(|answer| connection.on_response(answer))
         }
         FromWorker::Crashed(why) => connection.on_crash(&why),
     }
