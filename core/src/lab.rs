@@ -4,8 +4,8 @@
 pub use hashslot_lab::{
     Arrow, BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS, Chapter,
     Clock, Fetch, LINK_LEAD, Lab, Lane, LessonInfo, Live, Mark, Request, RequestKind, Response,
-    ResponseKind, ServedStatus, ViewState, WatchMode, authoring, class, course_order, hand_in,
-    level, mended_address, own_key, paste_link, sandbox,
+    ResponseKind, ServedStatus, ViewState, WatchMode, authoring, course_order, hand_in, level,
+    mended_address, own_key, paste_link, sandbox,
 };
 #[doc(inline)]
 pub use hashslot_lesson::{
@@ -20,6 +20,20 @@ pub use hashslot_view::Reason;
 pub use crate::compat::lab::*;
 #[doc(no_inline)]
 pub use crate::{lesson, view};
+
+pub mod class {
+    //! The protocol of a live class, and the rule by which a student's lab follows the teacher's.
+
+    #[doc(inline)]
+    pub use hashslot_lab::class::{
+        Credentials, HAND_IN_BYTES_MAX, Invitation, Lead, Message, Overview, Pace, Place, Position,
+        Request, RosterRow, SOCKET_PATH, Solution, Solvers, StudentChange, Tally, TaskKind, Vote,
+        step_towards,
+    };
+
+    #[doc(hidden)]
+    pub use crate::compat::class::*;
+}
 
 pub mod diagnosis {
     //! Diagnosis: what is wrong at a node, what caused it, why it persists, and what would repair it.

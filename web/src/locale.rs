@@ -36,6 +36,16 @@ pub fn render(message: &Message) -> String {
     message.render(current())
 }
 
+/// Joins rendered labels into a list without a conjunction: `master, epoch 2, no slots`.
+pub fn series(labels: impl IntoIterator<Item = String>) -> String {
+    Vec::from_iter(labels).join(current().list_separator())
+}
+
+/// Joins rendered sentences into a paragraph.
+pub fn sentences(sentences: impl IntoIterator<Item = String>) -> String {
+    Vec::from_iter(sentences).join(" ")
+}
+
 /// Renders a template without arguments. It keeps the code of each `t!` small.
 pub fn render_plain(template: &'static str) -> String {
     render(&Message::from_macro(template, Vec::new()))

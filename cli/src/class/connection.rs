@@ -6,7 +6,8 @@
 use std::time::{Duration, Instant};
 
 use axum::extract::ws::{Message as Frame, WebSocket};
-use hashslot_core::lab::class::{HAND_IN_BYTES_MAX, HAND_IN_TOO_LARGE, Message, Request};
+use hashslot_core::lab::class::{HAND_IN_BYTES_MAX, Message, Request};
+use hashslot_lab::class::Refusal;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
@@ -26,10 +27,6 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 /// The time for a page to read the last message. Closing with unread input resets the connection.
 const LINGER: Duration = Duration::from_secs(1);
-
-const TOO_MANY: &str = "This page sends too many messages. Wait a moment.";
-const TOO_LARGE: &str = "This message is too large. A request has at most 4 KB, and work 2 MB.";
-const UNREADABLE: &str = "The server cannot read this message. Reload the page.";
 
 struct Connection {
     socket: WebSocket,
@@ -99,12 +96,13 @@ impl Connection {
     /// Returns the reply to what was received; `None` if the server is stopping.
     async fn answer(&mut self, received: Result<Frame, axum::Error>) -> Option<Message> {
         if !self.is_within_rate() {
-            return Some(Message::Busy { hint: TOO_MANY.to_owned() });
+            return Some(Refusal::RateLimited.into());
         }
         // Any other error than the size leaves nobody to read the reply.
-        match received.map_err(|_| TOO_LARGE).and_then(|frame| parse(&frame.into_data())) {
+        let received = received.map_err(|_| Refusal::RequestTooLarge);
+        match received.and_then(|frame| parse(&frame.into_data())) {
             Ok(request) => self.hub.ask(&self.peer, request).await,
-            Err(hint) => Some(Message::Refused { hint: hint.to_owned() }),
+            Err(refusal) => Some(refusal.into()),
         }
     }
 
@@ -116,13 +114,13 @@ impl Connection {
     }
 }
 
-fn parse(bytes: &[u8]) -> Result<Request, &'static str> {
+fn parse(bytes: &[u8]) -> Result<Request, Refusal> {
     match serde_json::from_slice(bytes) {
         Ok(request @ (Request::HandIn { .. } | Request::Solve(_))) => {
-            (bytes.len() <= HAND_IN_BYTES_MAX).then_some(request).ok_or(HAND_IN_TOO_LARGE)
+            (bytes.len() <= HAND_IN_BYTES_MAX).then_some(request).ok_or(Refusal::HandInTooLarge)
         }
-        _ if bytes.len() > REQUEST_BYTES_MAX => Err(TOO_LARGE),
-        parsed => parsed.map_err(|_| UNREADABLE),
+        _ if bytes.len() > REQUEST_BYTES_MAX => Err(Refusal::RequestTooLarge),
+        parsed => parsed.map_err(|_| Refusal::Unreadable),
     }
 }
 

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use std::{io, thread};
 
 use hashslot_core::lab::class::{Invitation, Lead, Message, Request, StudentChange};
+use hashslot_lab::class::Refusal;
 use tokio::sync::{oneshot, watch};
 
 use super::folder::{ClassFolder, HandInError};
@@ -23,8 +24,6 @@ const OVERVIEW_PAUSE: Duration = Duration::from_millis(100);
 const OVERVIEW_AGE_MAX: Duration = Duration::from_secs(10);
 /// The most events in one commit.
 const BATCH_MAX: usize = 1_000;
-
-const ROSTER_CHANGED: &str = "Your teacher has changed the list of students. Wait a moment.";
 
 /// The handle through which connections reach the thread.
 #[derive(Clone)]
@@ -108,17 +107,18 @@ impl State {
         match event {
             Event::Request(peer, request, reply) => {
                 let outcome = self.on_request(peer, request);
-                Some((reply, outcome.unwrap_or_else(|hint| Message::Refused { hint })))
+                Some((reply, outcome.unwrap_or_else(Message::from)))
             }
             Event::Closed(peer) => {
-                self.peers.retain(|_, it| !it.0.same_channel(&peer.0));
+                self.peers.retain(|_, known| !known.0.same_channel(&peer.0));
                 None
             }
         }
     }
 
-    fn on_request(&mut self, peer: Peer, request: Request) -> Result<Message, String> {
-        let member = self.peers.iter().find(|(_, it)| it.0.same_channel(&peer.0)).map(|it| *it.0);
+    fn on_request(&mut self, peer: Peer, request: Request) -> Result<Message, Refusal> {
+        let member = self.peers.iter().find(|(_, known)| known.0.same_channel(&peer.0));
+        let member = member.map(|(member, _)| *member);
         let pushed = peer.0.borrow().clone();
         match (member, request) {
             // A delayed vote on an old connection must not replace a newer vote.
@@ -162,24 +162,19 @@ impl State {
             Member::Teacher => false,
         };
         for (_, peer) in self.peers.extract_if(.., is_changed) {
-            peer.0.send_replace(Message::Busy { hint: ROSTER_CHANGED.to_owned() });
+            peer.0.send_replace(Refusal::RosterChanged.into());
         }
     }
 
-    fn hand_in(&mut self, student: usize, labs: Vec<String>) -> Result<(), String> {
+    fn hand_in(&mut self, student: usize, labs: Vec<String>) -> Result<(), Refusal> {
         let work = self.room.work_of(student, labs)?;
-        let hint = match self.folder.hand_in(student, &work) {
-            Ok(()) => return Ok(()),
-            Err(HandInError::Quota) => {
-                "You have handed in too often, and the class keeps what it has. Save your work as \
-                 a file: choose \"Hand in your work\" in the menu."
-            }
-            Err(HandInError::Write(error)) => {
+        self.folder.hand_in(student, &work).map_err(|error| match error {
+            HandInError::Quota => Refusal::HandInQuota,
+            HandInError::Write(error) => {
                 errln!("warning: the work of a student cannot be written: {error}");
-                "The teacher's computer cannot store your work. Tell your teacher, and try again."
+                Refusal::HandInNotWritten
             }
-        };
-        Err(hint.to_owned())
+        })
     }
 
     fn push(&mut self) {

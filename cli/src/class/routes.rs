@@ -11,7 +11,8 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use axum::{Json, Router};
-use hashslot_core::lab::class::{Message, SOCKET_PATH};
+use hashslot_core::lab::class::SOCKET_PATH;
+use hashslot_lab::class::Refusal;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -26,7 +27,6 @@ use crate::serve::static_files;
 /// The most open WebSockets: a full class, and pages that are reconnecting.
 const CONNECTIONS_MAX: usize = 700;
 const READ_BUFFER_BYTES: usize = 4 << 10;
-const CROWDED: &str = "Too many pages are connected to this class. Wait a moment.";
 const OTHER_ADDRESS: &str = "note: a page at another address was refused. If students come through \
     a tunnel or proxy, start again with --public-url and the address that they open";
 
@@ -100,7 +100,8 @@ async fn check(State(site): State<Arc<Site>>, mut request: Request, next: Next) 
         return refused.into_response();
     }
     let host = request.headers().get(header::HOST).map_or(&[][..], HeaderValue::as_bytes);
-    let is_local = [&b"127."[..], b"localhost", b"[::1]"].iter().any(|it| host.starts_with(it));
+    let is_local =
+        [&b"127."[..], b"localhost", b"[::1]"].iter().any(|prefix| host.starts_with(prefix));
     let mut response = next.run(request).await;
     let headers = response.headers_mut();
     if !is_local {
@@ -118,7 +119,7 @@ async fn socket(State(site): State<Arc<Site>>, upgrade: WebSocketUpgrade) -> Res
     upgrade.read_buffer_size(READ_BUFFER_BYTES).on_upgrade(async move |socket| match permit {
         Ok(_permit) => connection::serve(socket, site.hub.clone()).await,
         // A page cannot read the response to a refused handshake.
-        Err(_) => connection::close_with(socket, &Message::Busy { hint: CROWDED.into() }).await,
+        Err(_) => connection::close_with(socket, &Refusal::TooManyConnections.into()).await,
     })
 }
 
@@ -139,7 +140,7 @@ async fn worlds_json(State(site): State<Arc<Site>>) -> Json<Value> {
 
 async fn lesson_text(State(site): State<Arc<Site>>, Path(file): Path<String>) -> Response {
     let address = format!("file={}", file.strip_suffix(".md").unwrap_or_default());
-    match site.syllabus.lessons.iter().find(|it| it.address == address) {
+    match site.syllabus.lessons.iter().find(|lesson| lesson.address == address) {
         Some(found) => found.lesson.source.clone().into_response(),
         None => (StatusCode::NOT_FOUND, "The class has no such lesson\n").into_response(),
     }

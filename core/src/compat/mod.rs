@@ -6,6 +6,7 @@
 
 #![allow(deprecated, missing_docs)]
 
+pub mod class;
 #[deprecated(note = "use `hashslot_core::store`")]
 pub mod data;
 #[deprecated(note = "use `hashslot_core::analysis`")]

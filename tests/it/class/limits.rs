@@ -10,15 +10,15 @@ fn a_page_that_sends_too_many_messages_is_told_and_can_come_back() {
     let server = ClassServer::start();
     let (mut teacher, mut ann, mut bob) =
         (server.teacher(), server.student(0).0, server.student(1).0);
-    let reply = (0..10_000).map(|_| ann.ask(&Request::Ping)).find(|it| *it != Message::Done);
+    let reply = (0..10_000).map(|_| ann.ask(&Request::Ping)).find(|reply| *reply != Message::Done);
     assert!(
-        matches!(&reply, Some(Message::Busy { hint }) if hint.contains("too many")),
+        matches!(&reply, Some(Message::Busy { hint, .. }) if hint.contains("too many")),
         "{reply:?}"
     );
     assert_eq!(bob.ask(&predict(0)), Message::Done);
     assert_eq!(ann.read(), None);
     assert_eq!(server.student(0).0.ask(&predict(1)), Message::Done);
-    assert_eq!(teacher.overview(|it| voters(it) == 2).tallies[0].counts, [1, 1, 0]);
+    assert_eq!(teacher.overview(|overview| voters(overview) == 2).tallies[0].counts, [1, 1, 0]);
 }
 
 #[test]

@@ -31,7 +31,7 @@ fn counts(server: &ClassServer) -> Vec<String> {
 
 #[track_caller]
 fn assert_refused(reply: Message, words: &str) {
-    assert!(matches!(&reply, Message::Refused { hint } if hint.contains(words)), "{reply:?}");
+    assert!(matches!(&reply, Message::Refused { hint, .. } if hint.contains(words)), "{reply:?}");
 }
 
 /// Runs another command in the folder of the server.

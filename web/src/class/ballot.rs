@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::question::{Props, legend, letter, options};
 use super::state::Delivery;
 use super::use_class;
+use crate::locale::{self, t};
 
 #[component]
 pub fn Ballot(props: &Props) -> Html {
@@ -50,13 +51,13 @@ pub fn Ballot(props: &Props) -> Html {
     };
     let (letters, sent) = (letters_of(&chosen), attempt.map(|(vote, _)| letters_of(&vote.options)));
     let receipt = match (attempt.map(|(_, delivery)| delivery).zip(sent), chosen.is_empty()) {
-        (Some((Delivery::Refused, sent)), true) => format!("{sent} is not counted."),
-        (Some((Delivery::Refused, _)), false) => format!("Your answer {letters} counts."),
-        (_, true) if takes_several => "Choose all answers that are right.".to_owned(),
-        (_, true) => "Choose one answer.".to_owned(),
-        (Some((Delivery::Sending, _)), false) => format!("Sending {letters} ..."),
-        _ if !props.is_current || is_final => format!("You voted {letters}."),
-        _ => format!("You voted {letters}. You can still change it."),
+        (Some((Delivery::Refused, sent)), true) => t!("{letters} is not counted.", letters = sent),
+        (Some((Delivery::Refused, _)), false) => t!("Your answer {letters} counts.", letters),
+        (_, true) if takes_several => t!("Choose all answers that are right."),
+        (_, true) => t!("Choose one answer."),
+        (Some((Delivery::Sending, _)), false) => t!("Sending {letters} ...", letters),
+        _ if !props.is_current || is_final => t!("You voted {letters}.", letters),
+        _ => t!("You voted {letters}. You can still change it.", letters),
     };
     html! {
         <div class="card ballot">
@@ -70,5 +71,5 @@ pub fn Ballot(props: &Props) -> Html {
 }
 
 fn letters_of(options: &[usize]) -> String {
-    options.iter().map(|&option| letter(option)).collect::<Vec<_>>().join(", ")
+    locale::series(options.iter().map(|&option| letter(option)))
 }

@@ -5,6 +5,7 @@ use yew::prelude::*;
 use super::Mode;
 use super::hand_in::HandInButton;
 use crate::lab::RunnerRequest;
+use crate::locale::t;
 use crate::reveal::Revealed;
 
 /// Renders the foot of the lesson column.
@@ -12,12 +13,14 @@ pub fn foot(mode: Mode, revealed: &Revealed) -> Html {
     match (mode, &revealed.state.ask) {
         _ if revealed.is_held => Html::default(),
         (Mode::Following | Mode::OwnPace, RunnerRequest::Done) => html! {
-            <p class="class-foot">{ "Send your work to your teacher. " }<HandInButton /></p>
+            <p class="class-foot">
+                { t!("Send your work to your teacher.") }{ " " }<HandInButton />
+            </p>
         },
         (Mode::Following, RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. })
         | (Mode::Teaching | Mode::OwnPace, _) => Html::default(),
         (Mode::Following, _) => html! {
-            <p class="class-foot dim">{ "Your teacher leads the lesson." }</p>
+            <p class="class-foot dim">{ t!("Your teacher leads the lesson.") }</p>
         },
     }
 }

@@ -1,12 +1,14 @@
 //! The button with which a student sends the progress in all lessons of the class to the teacher.
 
-use hashslot_core::lab::class::{HAND_IN_BYTES_MAX, HAND_IN_TOO_LARGE, Request};
+use hashslot_core::lab::class::{HAND_IN_BYTES_MAX, Request};
+use hashslot_lab::class::Refusal;
 use yew::prelude::*;
 
 use super::state::Delivery;
 use super::{Class, use_class};
 use crate::lab::{RequestKind, ResponseKind};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{self, t};
 use crate::model::Action;
 use crate::storage::Progress;
 
@@ -14,9 +16,9 @@ use crate::storage::Progress;
 pub fn HandInButton() -> Html {
     let (class, client) = (use_class(), use_lab_client());
     let name = match class.state.hand_in {
-        None | Some(Delivery::Refused) => "Hand in",
-        Some(Delivery::Sending) => "Sending ...",
-        Some(Delivery::Stored) => "Handed in \u{2713}",
+        None | Some(Delivery::Refused) => t!("Hand in"),
+        Some(Delivery::Sending) => t!("Sending ..."),
+        Some(Delivery::Stored) => t!("Handed in \u{2713}"),
     };
     let onclick = move |_: MouseEvent| {
         let (class, handle) = (class.clone(), client.clone());
@@ -34,6 +36,9 @@ fn hand_in(class: &Class, open: &ResponseKind, client: &LabClient) {
     let request = Request::HandIn { labs: class.lessons.iter().filter_map(lab).collect() };
     match serde_json::to_string(&request).is_ok_and(|text| text.len() <= HAND_IN_BYTES_MAX) {
         true => class.on_send.emit(request),
-        false => client.dispatch(Action::Notice(Some(HAND_IN_TOO_LARGE.into()))),
+        false => {
+            let notice = locale::render(&Refusal::HandInTooLarge.reason());
+            client.dispatch(Action::Notice(Some(notice.into())));
+        }
     }
 }

@@ -2,19 +2,17 @@
 
 use gloo::timers::callback::Timeout;
 use hashslot_core::lab::class::Invitation;
-use hashslot_core::view::counted;
 use yew::prelude::*;
 
 use super::state::{Entry, State};
 use super::use_class;
 use crate::components::sheet::SheetPanel;
 use crate::lab_client::LabClient;
+use crate::locale::{markup, t, tn};
 use crate::model::Action;
 
 /// The time after which an empty class suggests a problem with the network.
 const JOIN_TIMEOUT_MS: u32 = 60_000;
-const NOBODY: &str = "Nobody has joined after a minute. Click the code at the top to see what to \
-                      try.";
 
 /// Hook: whether the teacher has waited too long for the first student. It says so once.
 #[hook]
@@ -27,7 +25,10 @@ pub fn use_is_overdue(state: &State, client: &LabClient) -> bool {
     let (setter, client) = (is_late.setter(), client.clone());
     use_effect_with((is_waiting, *is_late), move |&(is_waiting, is_late)| {
         if is_late {
-            client.dispatch(Action::Notice(is_waiting.then(|| NOBODY.into())));
+            let notice = t!(
+                "Nobody has joined after a minute. Click the code at the top to see what to try."
+            );
+            client.dispatch(Action::Notice(is_waiting.then(|| notice.into())));
         }
         let timeout = is_waiting.then(|| Timeout::new(JOIN_TIMEOUT_MS, move || setter.set(true)));
         move || drop(timeout)
@@ -44,31 +45,35 @@ pub struct Props {
 pub fn InvitationSheet(props: &Props) -> Html {
     let class = use_class();
     let Entry::Teacher(invitation) = &class.state.entry else { return Html::default() };
-    let joined = class.state.overview.as_ref().map_or(0, |it| it.roster.len());
+    let joined = class.state.overview.as_ref().map_or(0, |overview| overview.roster.len());
     let size = invitation.qr_size;
     html! {
-        <SheetPanel id="invitation-sheet" title="Join the class">
+        <SheetPanel id="invitation-sheet" title={t!("Join the class")}>
             <div class="invitation">
                 <svg viewBox={format!("0 0 {size} {size}")} role="img"
-                    aria-label="QR code of the address and the code">
+                    aria-label={t!("QR code of the address and the code")}>
                     <path d={invitation.qr_path.clone()} />
                 </svg>
                 <div>
                     <dl>
-                        <dt>{ "Scan the picture, or open" }</dt>
+                        <dt>{ t!("Scan the picture, or open") }</dt>
                         <dd class="address">{ &invitation.address }</dd>
-                        <dt>{ "and type the code" }</dt>
+                        <dt>{ t!("and type the code") }</dt>
                         <dd class="code">{ &invitation.code }</dd>
                     </dl>
                     <p role="status">
-                        { format!("In the class: {}", counted(joined as u64, "student")) }
+                        { tn!(joined, "In the class: {count} student",
+                            "In the class: {count} students") }
                     </p>
                 </div>
             </div>
             if invitation.is_loopback {
                 <p class="warning">
-                    { "Only this computer can join. For other machines, start the class again \
-                       with " }<code>{ "--bind 0.0.0.0" }</code>{ "." }
+                    { markup!(
+                        "Only this computer can join. For other machines, start the class again \
+                         with {option}.",
+                        option = code("--bind 0.0.0.0"),
+                    ) }
                 </p>
             }
             if props.is_overdue { { advice(invitation) } }
@@ -80,22 +85,34 @@ fn advice(invitation: &Invitation) -> Html {
     let others = invitation.other_addresses.join(", ");
     html! {
         <div class="warning" id="join-advice" role="alert">
-            <strong>{ "Nobody has joined yet. Open the address on a phone." }</strong>
+            <strong>{ t!("Nobody has joined yet. Open the address on a phone.") }</strong>
             <ul>
                 if !others.is_empty() {
-                    <li>{ "This computer has more addresses. Try: " }<code>{ others }</code></li>
+                    <li>
+                        { markup!("This computer has more addresses. Try: {addresses}",
+                            addresses = code(&others)) }
+                    </li>
                 }
                 <li>
-                    { "No page? Switch off your VPN, and allow the port in your firewall. Some \
-                       networks keep devices apart: use a hotspot, or a tunnel with " }
-                    <code>{ "--public-url" }</code>{ "." }
+                    { markup!(
+                        "No page? Switch off your VPN, and allow the port in your firewall. Some \
+                         networks keep devices apart: use a hotspot, or a tunnel with {option}.",
+                        option = code("--public-url"),
+                    ) }
                 </li>
                 <li>
-                    { "A page, but no connection? A proxy must pass WebSockets, and needs " }
-                    <code>{ "--public-url" }</code>{ ". Safari may need a hostname: " }
-                    <code>{ "--allow-host" }</code>{ "." }
+                    { markup!(
+                        "A page, but no connection? A proxy must pass WebSockets, and needs \
+                         {url_option}. Safari may need a hostname: {host_option}.",
+                        url_option = code("--public-url"),
+                        host_option = code("--allow-host"),
+                    ) }
                 </li>
             </ul>
         </div>
     }
+}
+
+fn code(text: &str) -> Html {
+    html! { <code>{ text }</code> }
 }

@@ -8,6 +8,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::state::Entry;
+use crate::locale::t;
 use crate::storage;
 
 /// The storage keys of the student's credentials.
@@ -48,10 +49,10 @@ pub fn Join(props: &Props) -> Html {
         let is_back = props.secret.is_some() || !known.name.is_empty();
         let is_due = is_back && props.entry == Entry::Outside;
         move |()| {
-            let field = |it: &NodeRef| it.cast::<HtmlInputElement>();
-            field(&code).inspect(|it| it.set_value(&known.code));
-            field(&name).inspect(|it| it.set_value(&known.name));
-            field(if known.code.is_empty() { &code } else { &name }).map(|it| it.focus());
+            let field = |node: &NodeRef| node.cast::<HtmlInputElement>();
+            field(&code).inspect(|input| input.set_value(&known.code));
+            field(&name).inspect(|input| input.set_value(&known.name));
+            field(if known.code.is_empty() { &code } else { &name }).map(|input| input.focus());
             if is_due {
                 enter.emit(());
             }
@@ -62,19 +63,19 @@ pub fn Join(props: &Props) -> Html {
         enter.emit(());
     };
     let (problem, button) = match &props.entry {
-        Entry::Rejected(hint) => (Some(hint.clone()), "Join"),
+        Entry::Rejected(hint) => (Some(hint.clone()), t!("Join")),
         Entry::Replaced => (
-            Some("You have opened the class in another tab, or on another device.".into()),
-            "Continue here",
+            Some(t!("You have opened the class in another tab, or on another device.").into()),
+            t!("Continue here"),
         ),
-        Entry::Entering => (props.outage.clone(), "Joining ..."),
-        Entry::Outside | Entry::Student | Entry::Teacher(_) => (None, "Join"),
+        Entry::Entering => (props.outage.clone(), t!("Joining ...")),
+        Entry::Outside | Entry::Student | Entry::Teacher(_) => (None, t!("Join")),
     };
     let is_teacher = props.secret.is_some();
     html! {
         <main class="join">
             <p class="brand logo"><i /><i /><i />{ "hashslot" }</p>
-            <h1>{ if is_teacher { "Your class" } else { "Join the class" } }</h1>
+            <h1>{ if is_teacher { t!("Your class") } else { t!("Join the class") } }</h1>
             <form {onsubmit}>
                 if !is_teacher && props.entry != Entry::Replaced {
                     { fields(code, name) }
@@ -84,7 +85,8 @@ pub fn Join(props: &Props) -> Html {
             </form>
             if !is_teacher {
                 <p class="dim">
-                    { "Your teacher gets your name, your answers and your place in the lesson." }
+                    { t!("Your teacher gets your name, your answers and your place in the \
+                          lesson.") }
                 </p>
             }
         </main>
@@ -95,12 +97,12 @@ fn fields(code: NodeRef, name: NodeRef) -> Html {
     html! {
         <>
             <label>
-                { "Code of the class" }
+                { t!("Code of the class") }
                 <input id="class-code" ref={code} type="text" required=true maxlength="20"
                     autocapitalize="characters" autocomplete="off" spellcheck="false" />
             </label>
             <label>
-                { "Your name" }
+                { t!("Your name") }
                 <input id="class-name" ref={name} type="text" required=true
                     maxlength={NAME_MAX.to_string()} autocomplete="name" />
             </label>
@@ -126,7 +128,7 @@ fn stored_credentials() -> Credentials {
 /// Reads the fields for the code and the name, where they are shown, and stores the result.
 fn typed_credentials(known: &Credentials, [code, name]: &[NodeRef; 2]) -> Credentials {
     let typed = |field: &NodeRef, known: &String| {
-        field.cast::<HtmlInputElement>().map_or_else(|| known.clone(), |it| it.value())
+        field.cast::<HtmlInputElement>().map_or_else(|| known.clone(), |input| input.value())
     };
     let (code, name) = (typed(code, &known.code), typed(name, &known.name));
     for (key, value) in [(CODE, &code), (TOKEN, &known.token), (NAME, &name)] {

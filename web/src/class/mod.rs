@@ -24,15 +24,17 @@ mod tools;
 
 use gloo::utils::document_element;
 use hashslot_core::lab::class::Request;
+use hashslot_message::Message;
 use yew::prelude::*;
 
+use crate::locale;
 pub use foot::foot;
 pub use hand_in::HandInButton;
 pub use question::Question;
 pub use root::ClassRoot;
 pub use tools::ClassTools;
 
-/// How this page takes part in a class. It is a context of its own, because it rarely changes.
+/// The role of this page in a class. It is a context of its own, because it rarely changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
     Teaching,
@@ -72,4 +74,9 @@ pub fn use_mode() -> Option<Mode> {
 #[hook]
 fn use_class() -> Class {
     use_context::<Class>().expect("only a class has these components")
+}
+
+/// Renders the reason of a refusal. A server of version 0.2.0 sends only the English `hint`.
+fn render_reason(hint: &str, reason: Option<&Message>) -> String {
+    reason.map_or_else(|| hint.to_owned(), locale::render)
 }

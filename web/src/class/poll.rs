@@ -5,6 +5,7 @@
 use gloo::events::EventListener;
 use hashslot_core::lab::class::Tally;
 use hashslot_core::lesson::{Block, Predict};
+use hashslot_message::{Piece, plural};
 use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
@@ -15,6 +16,7 @@ use crate::components::lesson::{element, scroll_to};
 use crate::components::prediction::{counter_run, lead, rest_of_reply};
 use crate::components::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
+use crate::locale::{self, t};
 
 #[component]
 pub fn Poll(props: &Props) -> Html {
@@ -30,7 +32,7 @@ pub fn Poll(props: &Props) -> Html {
         html! {
             <div class={classes!("option", is_right.then_some("right"))}>
                 { text }
-                if is_right { <span class="sign">{ "\u{2713} right" }</span> }
+                if is_right { <span class="sign">{ t!("\u{2713} right") }</span> }
                 if has_bars { { bar(count, tally.voters) } }
             </div>
         }
@@ -38,11 +40,11 @@ pub fn Poll(props: &Props) -> Html {
     let (name, onclick) = match &props.block {
         _ if !has_bars && is_below => {
             let card = card.clone();
-            ("Show the question \u{2193}", Callback::from(move |_| bring_into_view(&card)))
+            (t!("Show the question \u{2193}"), Callback::from(move |_| bring_into_view(&card)))
         }
-        _ if !has_bars => ("Show the votes", Callback::from(move |_| wants_bars.set(true))),
-        Block::Predict(_) => ("Let the run decide", on_reveal),
-        _ => ("Show the answer", on_reveal),
+        _ if !has_bars => (t!("Show the votes"), Callback::from(move |_| wants_bars.set(true))),
+        Block::Predict(_) => (t!("Let the run decide"), on_reveal),
+        _ => (t!("Show the answer"), on_reveal),
     };
     html! {
         <div class="card poll" ref={card}>
@@ -60,7 +62,8 @@ pub fn Poll(props: &Props) -> Html {
                         </button>
                     }
                     <span class="turnout" role="status">
-                        { format!("{} of {} voted", tally.voters, online.max(tally.voters)) }
+                        { t!("{voters} of {all} voted", voters = tally.voters,
+                            all = online.max(tally.voters)) }
                     </span>
                 </p>
             }
@@ -89,7 +92,7 @@ fn use_is_below(card: &NodeRef, is_watched: bool) -> bool {
         let column = element("main.lesson").zip(card.cast::<HtmlElement>());
         let listener = column.filter(|_| is_watched).map(|(column, card)| {
             let check = move |column: &HtmlElement| {
-                let [column, card] = [column, &card].map(|it| it.get_bounding_client_rect());
+                let [column, card] = [column, &card].map(|part| part.get_bounding_client_rect());
                 let way = (card.top() - column.top()).min(card.bottom() - column.bottom());
                 setter.set(way > SLACK_PX);
             };
@@ -102,7 +105,7 @@ fn use_is_below(card: &NodeRef, is_watched: bool) -> bool {
 }
 
 fn bring_into_view(card: &NodeRef) {
-    card.cast::<HtmlElement>().inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+    card.cast::<HtmlElement>().inspect(|card| scroll_to(card, ScrollLogicalPosition::Nearest));
 }
 
 /// Whether the option has been revealed as right.
@@ -120,16 +123,27 @@ fn bar(count: usize, voters: usize) -> Html {
             <svg aria-hidden="true">
                 <rect width={format!("{}%", 100 * count / voters.max(1))} height="100%" />
             </svg>
-            <b>{ count }</b>
-            <span class="unseen">{ if count == 1 { " vote" } else { " votes" } }</span>
+            { votes(count) }
         </p>
     }
 }
 
+/// Renders a number of votes. The words around the number are only for screen readers.
+fn votes(count: usize) -> Html {
+    let part = |piece| match piece {
+        Piece::Text(words) => html! { <span class="unseen">{ words }</span> },
+        Piece::Arg(..) => html! { <b>{ count }</b> },
+    };
+    let votes = plural!(count, "{count} vote", "{count} votes");
+    votes.pieces(locale::current()).into_iter().map(part).collect()
+}
+
 /// Renders the answer, and what the lesson says about the most popular wrong option.
 fn verdict(props: &Props, tally: &Tally) -> Html {
-    let wrong = tally.counts.iter().enumerate().rev().filter(|it| !is_right(props, it.0));
-    let popular = wrong.max_by_key(|it| it.1).filter(|it| *it.1 > 0).map(|it| it.0);
+    let wrong =
+        tally.counts.iter().enumerate().rev().filter(|&(option, _)| !is_right(props, option));
+    let popular = wrong.filter(|&(_, &votes)| votes > 0).max_by_key(|&(_, votes)| votes);
+    let popular = popular.map(|(option, _)| option);
     let body = match (&props.verdict, &props.block) {
         (Some(RunnerRequest::Verdict { got, right, .. }), Block::Predict(predict)) => html! {
             <>
@@ -139,8 +153,8 @@ fn verdict(props: &Props, tally: &Tally) -> Html {
             </>
         },
         (_, Block::Quiz(quiz)) => {
-            let feedback =
-                popular.and_then(|it| Some((it, quiz.options.get(it)?.feedback.as_ref()?)));
+            let feedback = popular
+                .and_then(|option| Some((option, quiz.options.get(option)?.feedback.as_ref()?)));
             html! {
                 <>
                     { prose(&quiz.explanation) }
@@ -157,7 +171,7 @@ fn verdict(props: &Props, tally: &Tally) -> Html {
             if props.is_current {
                 <p class="buttons">
                     <button id="primary" class="primary continue" type="button" {onclick}>
-                        { "Continue" }
+                        { t!("Continue") }
                     </button>
                 </p>
             }
@@ -172,17 +186,18 @@ fn wrong_prediction(props: &Props, predict: &Predict, option: usize) -> Html {
     match (&choice.never, &props.verdict) {
         (Some(never), _) => why_not(option, inline_md(never)),
         (_, Some(RunnerRequest::Verdict { counter: Some(run), .. })) if run.option == option => {
-            counter_run(choice, run, &letter(option))
+            counter_run(choice, run, Some(&letter(option)))
         }
         _ if choice.counters.is_empty() || !props.is_current => Html::default(),
         _ => html! {
             <button class="what-if" type="button" {onclick}>
-                { format!("What would make {} right?", letter(option)) }
+                { t!("What would make {letter} right?", letter = letter(option)) }
             </button>
         },
     }
 }
 
 fn why_not(option: usize, reason: Html) -> Html {
-    html! { <p><strong>{ format!("Why not {}? ", letter(option)) }</strong>{ reason }</p> }
+    let question = t!("Why not {letter}?", letter = letter(option));
+    html! { <p><strong>{ question }{ " " }</strong>{ reason }</p> }
 }

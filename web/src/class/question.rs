@@ -9,6 +9,7 @@ use super::{Mode, use_mode};
 use crate::components::prediction::option_text;
 use crate::components::prose::inline_md;
 use crate::lab::{RequestKind, RunnerRequest};
+use crate::locale::t;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct Props {
@@ -34,8 +35,8 @@ pub fn Question(props: &Props) -> Html {
 /// Renders the question, as the first children of a `fieldset`.
 pub fn legend(block: &Block) -> Html {
     let (kind, text, step) = match block {
-        Block::Predict(predict) => ("Predict", &predict.ask, Some(predict.step.to_string())),
-        Block::Quiz(quiz) => ("Question", &quiz.question, None),
+        Block::Predict(predict) => (t!("Predict"), &predict.ask, Some(predict.step.to_string())),
+        Block::Quiz(quiz) => (t!("Question"), &quiz.question, None),
         _ => return Html::default(),
     };
     html! {
@@ -54,7 +55,8 @@ pub fn options(props: &Props) -> Vec<Html> {
             .map(|text| html! { <code>{ text }</code> })
             .collect(),
         Block::Quiz(quiz) => {
-            quiz.options.iter().map(|it| html! { <span>{ inline_md(&it.text) }</span> }).collect()
+            let texts = quiz.options.iter().map(|option| inline_md(&option.text));
+            texts.map(|text| html! { <span>{ text }</span> }).collect()
         }
         _ => Vec::new(),
     }

@@ -15,7 +15,7 @@ use super::roster::RosterSheet;
 use super::socket::Socket;
 use super::solvers::SolverCount;
 use super::state::{Entry, Event, State};
-use super::{Class, ClassSheet, Mode};
+use super::{Class, ClassSheet, Mode, render_reason};
 use crate::lab_client::LabClient;
 use crate::model::{Action, Model, Sheet};
 use crate::{course, storage};
@@ -40,7 +40,7 @@ pub fn ClassRoot(props: &Props) -> Html {
     let secret = use_memo((), |()| document_element().get_attribute("data-secret"));
     let lessons: Vec<String> = course.iter().map(|entry| entry.key.clone()).collect();
     let is_of_class =
-        |key: &AttrValue| !model.mode.is_doctor() && lessons.iter().any(|it| it == key);
+        |key: &AttrValue| !model.mode.is_doctor() && lessons.iter().any(|known| known == key);
     let lesson = model.key.clone().filter(is_of_class);
     let class = Class { state: state.clone(), on_send: on_send.clone(), lesson, lessons };
     use_reports(&class, model, client);
@@ -76,10 +76,10 @@ fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<R
     let on_send = use_memo((), move |()| {
         let socket = Socket::new(Callback::from(move |event| {
             // The roster shows the refusal of a change itself.
-            if let Event::Received(request, Message::Refused { hint }) = &event
+            if let Event::Received(request, Message::Refused { hint, reason }) = &event
                 && !matches!(request, Some(Request::Manage { .. }))
             {
-                client.dispatch(Action::Notice(Some(hint.clone().into())));
+                client.dispatch(Action::Notice(Some(render_reason(hint, reason.as_ref()).into())));
             }
             dispatcher.dispatch(event);
         }));
@@ -88,7 +88,7 @@ fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<R
     let resend = (*on_send).clone();
     use_effect_with((), move |()| {
         let stored =
-            storage::get(UNSENT).and_then(|it| serde_json::from_str::<Vec<Vote>>(&it).ok());
+            storage::get(UNSENT).and_then(|json| serde_json::from_str::<Vec<Vote>>(&json).ok());
         stored.into_iter().flatten().for_each(|vote| resend.emit(Request::Vote(vote)));
     });
     use_effect_with(state.unsent(), |votes| {
@@ -101,7 +101,7 @@ fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<R
 /// shows the invitation if the room is empty.
 #[hook]
 fn use_projector(state: &State, secret: Option<String>, model: &Model, client: &LabClient) {
-    let is_empty = state.overview.as_ref().is_some_and(|it| it.roster.is_empty());
+    let is_empty = state.overview.as_ref().is_some_and(|overview| overview.roster.is_empty());
     let is_teaching = matches!(state.entry, Entry::Teacher(_)) && state.overview.is_some();
     let (client, is_presenting) = (client.clone(), model.panels.is_presenting);
     use_effect_with(secret.filter(|_| is_teaching), move |secret| {

@@ -15,6 +15,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{MessageEvent, WebSocket};
 use yew::Callback;
 
+use super::render_reason;
 use super::state::Event;
 use crate::transport::socket_address;
 
@@ -70,7 +71,7 @@ impl Socket {
     fn connect(&self) {
         let mut inner = self.inner.borrow_mut();
         inner.disconnect();
-        let socket = socket_address(SOCKET_PATH).and_then(|it| WebSocket::new(&it).ok());
+        let socket = socket_address(SOCKET_PATH).and_then(|address| WebSocket::new(&address).ok());
         let (Some(socket), Some(greeting)) = (socket, inner.greeting.clone()) else {
             drop(inner);
             return self.on_event.emit(Event::Lost(None));
@@ -128,12 +129,14 @@ impl Inner {
         let is_entering = self.queue.front().is_some_and(is_greeting);
         match message {
             Message::Lead(_) | Message::Overview(_) => Event::Received(None, message),
-            Message::Busy { hint } => {
+            Message::Busy { hint, reason } => {
                 self.disconnect();
-                Event::Lost(Some(hint))
+                Event::Lost(Some(render_reason(&hint, reason.as_ref())))
             }
             Message::Replaced => self.leave(None),
-            Message::Refused { hint } if is_entering => self.leave(Some(hint)),
+            Message::Refused { hint, reason } if is_entering => {
+                self.leave(Some(render_reason(&hint, reason.as_ref())))
+            }
             reply => {
                 let request = self.queue.pop_front();
                 (self.is_waiting, self.age_s) = (false, 0);

@@ -4,6 +4,7 @@ use hashslot_core::lab::class::{Solvers, TaskKind};
 use yew::prelude::*;
 
 use super::use_class;
+use crate::locale::t;
 
 #[component]
 pub fn SolverCount() -> Html {
@@ -14,9 +15,9 @@ pub fn SolverCount() -> Html {
     let Some(Solvers { kind, count }) = solvers else { return Html::default() };
     let all = overview.roster.iter().filter(|row| row.is_online).count().max(count);
     let text = match kind {
-        TaskKind::Goal => format!("Goal reached: {count} of {all}"),
-        TaskKind::Level => format!("Level won: {count} of {all}"),
-        TaskKind::Incident => format!("Incident solved: {count} of {all}"),
+        TaskKind::Goal => t!("Goal reached: {count} of {all}", count, all),
+        TaskKind::Level => t!("Level won: {count} of {all}", count, all),
+        TaskKind::Incident => t!("Incident solved: {count} of {all}", count, all),
     };
     html! {
         <p id="solvers" role="status">

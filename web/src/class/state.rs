@@ -5,20 +5,15 @@ use std::rc::Rc;
 use hashslot_core::lab::class::{Invitation, Lead, Message, Overview, Pace, Request, Vote};
 use yew::prelude::*;
 
-use super::Mode;
-
-const LOST: &str = "There is no connection to the class. The page tries again by itself, and then \
-    sends what you did.";
-const BLOCKED: &str = "The page has loaded, but its connection to the class does not open. Switch \
-    off a VPN or iCloud Private Relay, or try another browser. If it still fails, tell your \
-    teacher: the network or a proxy may block WebSockets.";
+use super::{Mode, render_reason};
+use crate::locale::t;
 
 #[derive(Clone, Default, PartialEq)]
 pub struct State {
     pub entry: Entry,
     /// The number of connections so far. After each, the page reports its place again.
     pub connections: u32,
-    /// Why there is no connection at the moment.
+    /// The explanation of a missing connection; `None` while there is one.
     pub outage: Option<AttrValue>,
     pub lead: Lead,
     pub overview: Option<Rc<Overview>>,
@@ -26,7 +21,7 @@ pub struct State {
     counted: Vec<Vote>,
     /// The latest vote that this page has sent on each question.
     attempts: Vec<(Vote, Delivery)>,
-    /// Why the teacher's last change to a student was refused.
+    /// The server's refusal of the teacher's last change to a student.
     pub roster_refusal: Option<AttrValue>,
     pub wants_help: bool,
     /// The state of the work that was handed in since the last move.
@@ -74,8 +69,7 @@ impl Reducible for State {
             Event::Sent(request) => state.on_sent(request),
             Event::Received(request, message) => state.on_received(request, message),
             Event::Lost(hint) => {
-                let usual = if state.connections == 0 { BLOCKED } else { LOST };
-                state.outage = Some(hint.map_or(usual.into(), AttrValue::from));
+                state.outage = Some(hint.unwrap_or_else(|| state.describe_outage()).into());
             }
             Event::Rejected(hint) => {
                 (state.entry, state.outage) = (Entry::Rejected(hint.into()), None)
@@ -117,6 +111,21 @@ impl State {
         unsent.map(|(vote, _)| vote.clone()).collect()
     }
 
+    /// Explains a lost connection for which the server gave no reason.
+    fn describe_outage(&self) -> String {
+        match self.connections {
+            0 => t!(
+                "The page has loaded, but its connection to the class does not open. Switch off a \
+                 VPN or iCloud Private Relay, or try another browser. If it still fails, tell your \
+                 teacher: the network or a proxy may block WebSockets."
+            ),
+            _ => {
+                t!("There is no connection to the class. The page tries again by itself, and then \
+                 sends what you did.")
+            }
+        }
+    }
+
     fn on_sent(&mut self, request: Request) {
         match request {
             Request::Teach { .. } | Request::Join(_) => self.entry = Entry::Entering,
@@ -130,7 +139,9 @@ impl State {
             }
             Request::Help { is_wanted } => self.wants_help = is_wanted,
             Request::HandIn { .. } => self.hand_in = Some(Delivery::Sending),
-            Request::Move(_) => self.hand_in = self.hand_in.filter(|it| *it == Delivery::Sending),
+            Request::Move(_) => {
+                self.hand_in = self.hand_in.filter(|delivery| *delivery == Delivery::Sending)
+            }
             Request::Manage { .. } => self.roster_refusal = None,
             Request::Solve(_) | Request::SetPace(_) | Request::Ping => {}
         }
@@ -150,8 +161,8 @@ impl State {
                 self.overview = Some(overview.into());
             }
             (Some(Request::Vote(vote)), _) => self.on_vote_reply(vote, delivery),
-            (Some(Request::Manage { .. }), Message::Refused { hint }) => {
-                self.roster_refusal = Some(hint.into());
+            (Some(Request::Manage { .. }), Message::Refused { hint, reason }) => {
+                self.roster_refusal = Some(render_reason(&hint, reason.as_ref()).into());
             }
             (Some(Request::HandIn { .. }), _) => self.hand_in = Some(delivery),
             _ => {}

@@ -1,13 +1,13 @@
 //! The controls of a class in the header, in place of Sandbox, Experiments and Share.
 
 use hashslot_core::lab::class::{Pace, Request};
-use hashslot_core::view::counted;
 use yew::prelude::*;
 
 use super::hand_in::HandInButton;
 use super::state::Entry;
 use super::{Class, ClassSheet, use_class};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{self, markup, t, tn};
 use crate::model::{Action, Sheet};
 
 #[component]
@@ -25,28 +25,31 @@ fn teacher(class: &Class, code: &str, client: &LabClient) -> Html {
         let client = client.clone();
         move |_: MouseEvent| client.dispatch(Action::OpenSheet(Some(Sheet::Class(sheet))))
     };
-    let pace = |pace: Pace, id: &'static str, name: &'static str| {
+    let pace = |pace: Pace, id: &'static str, name: String| {
         let onclick = class.on_send.reform(move |_: MouseEvent| Request::SetPace(pace));
         let is_set = (class.state.lead.pace == pace).to_string();
         html! { <button {id} type="button" aria-pressed={is_set} {onclick}>{ name }</button> }
     };
-    let roster = class.state.overview.as_ref().map_or(&[][..], |it| &it.roster);
+    let roster = class.state.overview.as_ref().map_or(&[][..], |overview| &overview.roster);
     let online = roster.iter().filter(|row| row.is_online).count();
     let stuck = roster.iter().filter(|row| row.is_stuck()).count();
     let claimed = roster.iter().filter(|row| row.is_claimed).count();
+    let warning = |label: String| {
+        html! { <span class="stuck">{ locale::current().list_separator() }{ label }</span> }
+    };
     html! {
         <>
-            <div class="pace-switch" role="group" aria-label="How students go on">
-                { pace(Pace::Follow, "follow-me", "Follow me") }
-                { pace(Pace::Own, "own-pace", "Own pace") }
+            <div class="pace-switch" role="group" aria-label={t!("How students go on")}>
+                { pace(Pace::Follow, "follow-me", t!("Follow me")) }
+                { pace(Pace::Own, "own-pace", t!("Own pace")) }
             </div>
             <button id="roster" type="button" onclick={open(ClassSheet::Roster)}>
-                { counted(online as u64, "student") }
-                if stuck > 0 { <span class="stuck">{ format!(", {stuck} stuck") }</span> }
-                if claimed > 0 { <span class="stuck">{ format!(", {claimed} waiting") }</span> }
+                { tn!(online, "{count} student", "{count} students") }
+                if stuck > 0 { { warning(tn!(stuck, "{count} stuck", "{count} stuck")) } }
+                if claimed > 0 { { warning(tn!(claimed, "{count} waiting", "{count} waiting")) } }
             </button>
             <button id="invitation" type="button" onclick={open(ClassSheet::Invitation)}>
-                { "Code " }<code>{ code }</code>
+                { markup!("Code {code}", code = html! { <code>{ code }</code> }) }
             </button>
         </>
     }
@@ -58,7 +61,7 @@ fn student(class: &Class) -> Html {
     html! {
         <>
             <button id="stuck" type="button" aria-pressed={wants_help.to_string()} {onclick}>
-                { "I am stuck" }
+                { t!("I am stuck") }
             </button>
             <HandInButton />
         </>

@@ -4,28 +4,39 @@ use yew::prelude::*;
 
 use crate::course::Entry;
 use crate::lab::{LessonState, RunnerRequest};
+use crate::locale::t;
+
+/// The kinds of blocks that have a verdict.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BlockKind {
+    Prediction,
+    Quiz,
+    Goal,
+}
 
 /// Renders the result card. `again` is the button that restarts the lesson.
 pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
-    let results: Vec<Html> = ["Predictions", "Questions", "Goals"]
-        .into_iter()
-        .enumerate()
-        .filter_map(|(kind, name)| {
-            let outcomes = state.verdicts.values().filter_map(outcome).filter(|it| it.0 == kind);
-            let (right, all) =
-                outcomes.fold((0, 0), |(right, all), it| (right + usize::from(it.1), all + 1));
-            (all > 0).then(
-                || html! { <div><dt>{ name }</dt><dd>{ format!("{right} of {all}") }</dd></div> },
-            )
-        })
-        .collect();
+    let kinds = [
+        (BlockKind::Prediction, t!("Predictions")),
+        (BlockKind::Quiz, t!("Questions")),
+        (BlockKind::Goal, t!("Goals")),
+    ];
+    let result = |(kind, name): (BlockKind, String)| {
+        let outcomes = state.verdicts.values().filter_map(outcome).filter(|(of, _)| *of == kind);
+        let (all, right) = (outcomes.clone().count(), outcomes.filter(|&(_, won)| won).count());
+        let score = t!("{right} of {all}", right, all);
+        (all > 0).then(|| html! { <div><dt>{ name }</dt><dd>{ score }</dd></div> })
+    };
+    let results: Vec<Html> = kinds.into_iter().filter_map(result).collect();
     let (address, words) = match next {
-        Some(next) => (format!("#{}", next.address), format!("Next: {} \u{2192}", next.title)),
-        None => ("lessons.html".to_owned(), "Back to the course".to_owned()),
+        Some(next) => {
+            (format!("#{}", next.address), t!("Next: {title} \u{2192}", title = next.title))
+        }
+        None => ("lessons.html".to_owned(), t!("Back to the course")),
     };
     html! {
-        <section class="ending card" id="the-end" aria-label="Result">
-            <p><strong>{ "This is the end of the lesson." }</strong></p>
+        <section class="ending card" id="the-end" aria-label={t!("Result")}>
+            <p><strong>{ t!("This is the end of the lesson.") }</strong></p>
             if !results.is_empty() { <dl class="result">{ for results }</dl> }
             <p class="buttons"><a id="primary" class="primary next" href={address}>{ words }</a></p>
             <p>{ again }</p>
@@ -33,12 +44,14 @@ pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
     }
 }
 
-/// Returns the kind of a verdict (0 prediction, 1 quiz, 2 goal) and whether the learner succeeded.
-fn outcome(verdict: &RunnerRequest) -> Option<(usize, bool)> {
+/// Returns the kind of a verdict's block, and whether the learner succeeded.
+fn outcome(verdict: &RunnerRequest) -> Option<(BlockKind, bool)> {
     match verdict {
-        RunnerRequest::Verdict { chosen, right, .. } => Some((0, *right == Some(*chosen))),
-        RunnerRequest::QuizVerdict { is_right, .. } => Some((1, *is_right)),
-        RunnerRequest::GoalVerdict { spent, .. } => Some((2, spent.is_some())),
+        RunnerRequest::Verdict { chosen, right, .. } => {
+            Some((BlockKind::Prediction, *right == Some(*chosen)))
+        }
+        RunnerRequest::QuizVerdict { is_right, .. } => Some((BlockKind::Quiz, *is_right)),
+        RunnerRequest::GoalVerdict { spent, .. } => Some((BlockKind::Goal, spent.is_some())),
         _ => None,
     }
 }

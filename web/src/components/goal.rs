@@ -4,7 +4,8 @@
 //! decides when the goal is reached.
 
 use hashslot_core::lab::Check;
-use hashslot_core::lesson::{ConditionKind, Goal, Tool, Unit};
+use hashslot_core::lesson::{ConditionKind, Goal, Tool};
+use hashslot_message::plural;
 use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
@@ -14,6 +15,7 @@ use super::prediction::show_answer;
 use super::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{self, markup, t, tn};
 use crate::model::Action;
 
 /// The verbs that the menu of a node offers.
@@ -54,10 +56,10 @@ pub fn GoalBlock(props: &Props) -> Html {
     let attempt = props.attempt.as_ref();
     let open = attempt.filter(|_| props.verdict.is_none());
     let setback = open.and_then(setback);
-    use_effect_with((*hints, setback), {
+    use_effect_with((*hints, setback.clone()), {
         let card = card.clone();
-        move |&(hints, setback)| {
-            let card = card.cast::<HtmlElement>().filter(|_| hints > 0 || setback.is_some());
+        move |(hints, setback)| {
+            let card = card.cast::<HtmlElement>().filter(|_| *hints > 0 || setback.is_some());
             card.inspect(|card| scroll_to(card, ScrollLogicalPosition::End));
         }
     });
@@ -74,16 +76,18 @@ pub fn GoalBlock(props: &Props) -> Html {
     };
     let is_won = is_reached && !is_retrying;
     html! {
-        <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label="Goal"
+        <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label={t!("Goal")}
             ref={card}>
-            <div class="task"><span class="kind">{ "Your turn" }</span>{ prose(task) }</div>
+            <div class="task"><span class="kind">{ t!("Your turn") }</span>{ prose(task) }</div>
             { checks(wanted, &states) }
             if !is_won {
                 <p>
                     { tools(&props.goal) }
                     if let Some(attempt) = attempt.filter(|_| budget.most > 1) {
                         <span class="spent" role="status">
-                            { format!(" {} of {} steps used.", attempt.spent, budget.most) }
+                            { " " }
+                            { tn!(budget.most, "{spent} of {count} step used.",
+                                "{spent} of {count} steps used.", spent = attempt.spent) }
                         </span>
                     }
                 </p>
@@ -117,20 +121,24 @@ fn needs_no_typing(goal: &Goal) -> bool {
 
 fn tools(goal: &Goal) -> Html {
     let tool = |(index, tool): (usize, &Tool)| {
-        html! { <>{ if index > 0 { ", " } else { "" } }<code>{ tool.to_string() }</code></> }
+        let separator = (index > 0).then(|| locale::current().list_separator());
+        html! { <>{ for separator }<code>{ tool.to_string() }</code></> }
     };
-    let lead = if needs_no_typing(goal) { "Click a node, or type " } else { "You can use " };
-    html! { <>{ lead }{ for goal.tools.iter().enumerate().map(tool) }{ "." }</> }
+    let tools: Html = goal.tools.iter().enumerate().map(tool).collect();
+    match needs_no_typing(goal) {
+        true => markup!("Click a node, or type {tools}.", tools = tools),
+        false => markup!("You can use {tools}.", tools = tools),
+    }
 }
 
 /// A message for an attempt that cannot reach the goal any more; otherwise `None`.
-fn setback(attempt: &Attempt) -> Option<&'static str> {
+fn setback(attempt: &Attempt) -> Option<String> {
     if attempt.is_playing {
         None
     } else if attempt.checks.iter().any(|check| matches!(check, Check::Broken(_))) {
-        Some("It did not last long enough. Begin again, and act earlier or differently.")
+        Some(t!("It did not last long enough. Begin again, and act earlier or differently."))
     } else {
-        attempt.is_out_of_steps.then_some("This did not reach the goal. Try another way.")
+        attempt.is_out_of_steps.then(|| t!("This did not reach the goal. Try another way."))
     }
 }
 
@@ -148,12 +156,12 @@ fn buttons(
     let (client, has_failed) = (client.clone(), setback(attempt).is_some());
     let (class, words, onclick) = if attempt.is_playing {
         let skip = Callback::from(move |_| client.look(RequestKind::CatchUp));
-        ("skip", "Skip ahead \u{2192}", skip)
+        ("skip", t!("Skip ahead \u{2192}"), skip)
     } else if has_failed {
-        ("primary again", "Begin again", ask(RequestKind::BackToLesson))
+        ("primary again", t!("Begin again"), ask(RequestKind::BackToLesson))
     } else {
         let class = if needs_no_typing(&props.goal) { "type" } else { "primary type" };
-        (class, "Use the terminal", Callback::from(move |_| focus_terminal(&client)))
+        (class, t!("Use the terminal"), Callback::from(move |_| focus_terminal(&client)))
     };
     let on_hint = {
         let hints = hints.clone();
@@ -163,15 +171,15 @@ fn buttons(
         <p class="buttons">
             <button id="primary" {class} type="button" {onclick}>{ words }</button>
             if **hints < props.goal.hints.len() {
-                <button class="hint" type="button" onclick={on_hint}>{ "Hint" }</button>
+                <button class="hint" type="button" onclick={on_hint}>{ t!("Hint") }</button>
             }
             if !attempt.is_playing {
                 <button class="pass" type="button" onclick={ask(RequestKind::PlayOn)}>
-                    { "Let time pass" }
+                    { t!("Let time pass") }
                 </button>
                 if attempt.has_begun && !has_failed { { begin_again(props) } }
                 <button class="give-up" type="button" onclick={ask(RequestKind::Continue)}>
-                    { "Give up" }
+                    { t!("Give up") }
                 </button>
             }
         </p>
@@ -180,7 +188,7 @@ fn buttons(
 
 fn begin_again(props: &Props) -> Html {
     let on_click = props.on_do.reform(|_: MouseEvent| RequestKind::BackToLesson);
-    html! { <button class="again" type="button" onclick={on_click}>{ "Begin again" }</button> }
+    html! { <button class="again" type="button" onclick={on_click}>{ t!("Begin again") }</button> }
 }
 
 /// Focuses the terminal's input, or opens the terminal if it is closed.
@@ -208,31 +216,36 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
         <div class="verdict" role="status">
             if let (Some(spent), Some(stars)) = (spent, stars) {
                 <p>
-                    <span class="stars" role="img" aria-label={format!("{stars} of 3 stars")}>
+                    <span class="stars" role="img" aria-label={t!("{stars} of 3 stars", stars)}>
                         { format_stars(stars) }
                     </span>
-                    <strong>
-                        { if is_retrying { " Best so far: reached" } else { " Goal reached" } }
-                    </strong>
-                    { format!(" in {}.", Unit::Steps.counted(spent)) }
+                    { achievement(spent, is_retrying) }
                 </p>
             } else {
-                <p>{ "This is a solution:" }</p>
+                <p>{ t!("This is a solution:") }</p>
                 { for steps }
             }
             if props.attempt.is_some() {
                 <p class="buttons">
                     <button id="primary" class="primary continue" type="button"
-                        onclick={ask(go_on)}>{ "Continue" }</button>
+                        onclick={ask(go_on)}>{ t!("Continue") }</button>
                     <button class="watch" type="button"
                         onclick={ask(RequestKind::WhatIf { option: 0 })}>
-                        { "Watch a solution" }
+                        { t!("Watch a solution") }
                     </button>
                     if stars != Some(3) { { begin_again(props) } }
                 </p>
             }
         </div>
     }
+}
+
+/// Renders the sentence that says in how many steps the goal was reached.
+fn achievement(spent: u32, is_retrying: bool) -> Html {
+    let reached = if is_retrying { t!("Best so far: reached") } else { t!("Goal reached") };
+    let sentence =
+        plural!(spent, "{reached} in {count} step.", "{reached} in {count} steps.", reached);
+    locale::render_markup(&sentence, &[("reached", html! { <strong>{ " " }{ reached }</strong> })])
 }
 
 /// Formats a rating as filled and empty stars, three in all.

@@ -5,30 +5,34 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::lab::Check;
 use hashslot_core::lesson::{ConditionKind, GoalCondition};
 use hashslot_core::sim::condition::{Condition, Opinion};
+use hashslot_core::sim::step::Port;
+use hashslot_message::{Message, message};
 use yew::prelude::*;
 
-use super::mention::words;
+use super::mention;
 use super::stage::duration;
+use crate::locale::t;
 
+/// Renders the conditions of a goal, each with its state in `checks`.
 pub fn checks(wanted: &[GoalCondition], checks: &[Check]) -> Html {
     let item = |(index, wanted): (usize, &GoalCondition)| {
         let check = checks.get(index).copied().unwrap_or(Check::Open);
         let (class, sign, spoken) = match check {
-            Check::Met => ("met", "\u{2713}", "Done: "),
-            Check::Broken(_) => ("broken", "\u{2717}", "Failed: "),
-            Check::Open | Check::Holding(_) => ("open", "", "Open: "),
+            Check::Met => ("met", "\u{2713}", t!("Done:")),
+            Check::Broken(_) => ("broken", "\u{2717}", t!("Failed:")),
+            Check::Open | Check::Holding(_) => ("open", "", t!("Open:")),
         };
         let content = match &wanted.what {
             ConditionKind::State { condition, held } => state(condition, *held, check),
             ConditionKind::Survives(losses) => {
-                html! { { format!("The cluster survives the loss of {losses}.") } }
+                t!("The cluster survives the loss of {losses}.", losses = losses.to_string()).into()
             }
             ConditionKind::Answer { .. } => html! { <code>{ &wanted.text }</code> },
         };
         html! {
             <li {class}>
                 <span class="box" aria-hidden="true">{ sign }</span>
-                <div><span class="unseen">{ spoken }</span>{ content }</div>
+                <div><span class="unseen">{ spoken }{ " " }</span>{ content }</div>
             </li>
         }
     };
@@ -36,23 +40,23 @@ pub fn checks(wanted: &[GoalCondition], checks: &[Check]) -> Html {
 }
 
 fn state(condition: &Condition, held: SimDuration, check: Check) -> Html {
-    let (node, role, row) = target(condition);
+    let (title, row) = target(condition);
     let lasted = match check {
         Check::Holding(lasted) | Check::Broken(lasted) => lasted,
         Check::Met => held,
         Check::Open => SimDuration::ZERO,
     };
-    let progress = format!("{} of {}", duration(lasted), duration(held));
+    let progress = t!("{lasted} of {needed}", lasted = duration(lasted), needed = duration(held));
     html! {
         <>
             <span class="target">
-                <b>{ words(&node) }{ " " }{ role }</b>
-                if !row.is_empty() { <span>{ words(&row) }</span> }
+                <b>{ mention::message(&title) }{ " " }</b>
+                if let Some(row) = &row { <span>{ mention::message(row) }</span> }
             </span>
             if held > SimDuration::ZERO {
                 <span class="lasted">
                     <progress max={held.millis().to_string()} value={lasted.millis().to_string()}
-                        aria-label="Time for which it has lasted" />
+                        aria-label={t!("Time for which it has lasted")} />
                     { progress }
                 </span>
             }
@@ -60,40 +64,44 @@ fn state(condition: &Condition, held: SimDuration, check: Check) -> Html {
     }
 }
 
-/// The card that illustrates a condition: the node, its role, and one row.
-fn target(condition: &Condition) -> (String, &'static str, String) {
-    let (node, role, row) = match *condition {
-        Condition::IsMaster(node) => (node, "is master", String::new()),
+/// The labels of the card that illustrates a condition: a title that names the node, and one row.
+fn target(condition: &Condition) -> (Message, Option<Message>) {
+    let (node, row) = match *condition {
+        Condition::IsMaster(node) => return (message!("{node} is master", node), None),
         Condition::IsReplica { node, of } => {
-            (node, "is replica", of.map_or(String::new(), |it| format!("of {it}")))
+            let row = of.map(|master| message!("of {master}", master));
+            return (message!("{node} is replica", node), row);
         }
-        Condition::Knows { by, of } => (by, "", format!("knows {of}")),
-        Condition::Sees { by, of, what } => {
-            let flag = match what {
-                Opinion::Ok => "fine",
-                Opinion::Pfail => "PFAIL",
-                Opinion::Fail => "FAIL",
-                Opinion::Sdown => "SDOWN",
-                Opinion::Odown => "ODOWN",
-                Opinion::Master => "a master",
-                Opinion::Replica => "a replica",
-            };
-            (by, "", format!("sees {of} as {flag}"))
+        Condition::Linked { replica: node, master } => {
+            let row = message!("in sync with {master}", master);
+            return (message!("{node} is replica", node), Some(row));
         }
+        Condition::IsLoading(node) => return (message!("{node} is loading", node), None),
+        Condition::Settled => return (message!("All nodes agree"), None),
+        Condition::Knows { by, of: peer } => (by, message!("knows {peer}", peer)),
+        Condition::Sees { by, of: peer, what } => (by, sees(peer, what)),
         Condition::SeesOwner { by, owner, slot } => {
-            (by, "", format!("knows that {owner} owns slot {slot}"))
+            (by, message!("knows that {owner} owns slot {slot}", owner, slot))
         }
         Condition::NoOtherOwner { owner, slot } => {
-            (owner, "", format!("stays the only owner of slot {slot}"))
+            (owner, message!("stays the only owner of slot {slot}", slot))
         }
-        Condition::ClusterOk(node) => (node, "", "serves keys: cluster ok".to_owned()),
-        Condition::ClusterFail(node) => (node, "", "refuses keys: cluster down".to_owned()),
-        Condition::Linked { replica, master } => {
-            (replica, "is replica", format!("in sync with {master}"))
-        }
-        Condition::IsLoading(node) => (node, "is loading", String::new()),
-        Condition::Moves { source, slot } => (source, "", format!("is moving slot {slot}")),
-        Condition::Settled => return ("All nodes".to_owned(), "agree", String::new()),
+        Condition::ClusterOk(node) => (node, message!("serves keys: cluster ok")),
+        Condition::ClusterFail(node) => (node, message!("refuses keys: cluster down")),
+        Condition::Moves { source, slot } => (source, message!("is moving slot {slot}", slot)),
     };
-    (node.to_string(), role, row)
+    (message!("{node}", node), Some(row))
+}
+
+fn sees(peer: Port, opinion: Opinion) -> Message {
+    let flag = match opinion {
+        Opinion::Ok => return message!("sees {peer} as fine", peer),
+        Opinion::Master => return message!("sees {peer} as a master", peer),
+        Opinion::Replica => return message!("sees {peer} as a replica", peer),
+        Opinion::Pfail => "PFAIL",
+        Opinion::Fail => "FAIL",
+        Opinion::Sdown => "SDOWN",
+        Opinion::Odown => "ODOWN",
+    };
+    message!("sees {peer} as {flag}", peer, flag)
 }

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use hashslot_core::lab::hand_in::{HandIn, NAME_MAX};
-use hashslot_core::view::counted;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::sheet::SheetPanel;
 use crate::files;
 use crate::lab::LessonInfo;
+use crate::locale::{t, tn};
 use crate::storage::{Progress, own_lessons};
 
 #[derive(Properties, PartialEq)]
@@ -30,39 +30,42 @@ pub fn HandInSheet(props: &Props) -> Html {
         let (field, saved_as) = (field.clone(), saved_as.setter());
         move |event: SubmitEvent| {
             event.prevent_default();
-            let student = field.cast::<HtmlInputElement>().map(|it| it.value()).unwrap_or_default();
+            let student =
+                field.cast::<HtmlInputElement>().map(|field| field.value()).unwrap_or_default();
             let file = file_name(&student);
             files::save(&file, &HandIn { student, labs: labs.clone() }.write());
             saved_as.set(Some(file));
         }
     };
     html! {
-        <SheetPanel id="hand-in-sheet" title="Hand in your work">
+        <SheetPanel id="hand-in-sheet" title={t!("Hand in your work")}>
             if titles.is_empty() {
-                <p>{ "This browser has no work of yours yet. Begin a lesson first." }</p>
+                <p>{ t!("This browser has no work of yours yet. Begin a lesson first.") }</p>
             } else {
                 <p>
-                    { format!("One file has your answers in {}: {}.",
-                        counted(titles.len() as u64, "lesson"), titles.join("; ")) }
+                    { tn!(titles.len(), "One file has your answers in {count} lesson: {titles}.",
+                        "One file has your answers in {count} lessons: {titles}.",
+                        titles = titles.join("; ")) }
                 </p>
                 <form class="link-row" {onsubmit}>
-                    <input id="student" ref={field} type="text" aria-label="Your name"
-                        placeholder="Your name" required=true pattern=".*\\S.*"
+                    <input id="student" ref={field} type="text" aria-label={t!("Your name")}
+                        placeholder={t!("Your name")} required=true pattern=".*\\S.*"
                         maxlength={NAME_MAX.to_string()} autocomplete="name" />
-                    <button id="save-course" class="primary" type="submit">{ "Save" }</button>
+                    <button id="save-course" class="primary" type="submit">{ t!("Save") }</button>
                 </form>
                 <p role="status" class="dim">
-                    { saved_as.as_ref().map(|it| format!("Now send {it} to your teacher.")) }
+                    { saved_as.as_ref().map(|file| t!("Now send {file} to your teacher.", file)) }
                 </p>
             }
         </SheetPanel>
     }
 }
 
-/// The student's name, without the characters that a file system may refuse.
+/// A file name of the student's name, without the characters that a file system may refuse.
 fn file_name(student: &str) -> String {
-    let is_refused =
-        |it: char| it.is_whitespace() || it.is_control() || "/\\:*?\"<>|.".contains(it);
+    let is_refused = |letter: char| {
+        letter.is_whitespace() || letter.is_control() || "/\\:*?\"<>|.".contains(letter)
+    };
     let words: Vec<&str> = student.split(is_refused).filter(|word| !word.is_empty()).collect();
     format!("{}.lab", if words.is_empty() { "course".to_owned() } else { words.join(" ") })
 }

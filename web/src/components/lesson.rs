@@ -28,6 +28,7 @@ use crate::editor;
 use crate::hooks::use_is_printing;
 use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::t;
 use crate::model::{Action, Arrival, Tab, UiError};
 use crate::navigation::has_progress;
 use crate::reveal::{Revealed, end_of_result};
@@ -65,20 +66,24 @@ pub fn LessonColumn(props: &Props) -> Html {
     use_highlights(props, &client);
     let open = props.lesson.as_ref().zip(props.revealed.as_ref());
     let next = open.and_then(|(lesson, revealed)| next_action(lesson, revealed));
-    let is_begun = open.is_some_and(|(lesson, it)| has_progress(lesson, &it.state));
-    use_focus_on_primary(open.map(|(_, it)| last_block(&it.state)).zip(next.clone()), is_begun);
-    let is_away =
-        open.is_some_and(|(_, it)| it.state.pause == Pause::Away && !it.state.shows_result);
+    let is_begun = open.is_some_and(|(lesson, revealed)| has_progress(lesson, &revealed.state));
+    use_focus_on_primary(
+        open.map(|(_, revealed)| last_block(&revealed.state)).zip(next.clone()),
+        is_begun,
+    );
+    let is_away = open.is_some_and(|(_, revealed)| {
+        revealed.state.pause == Pause::Away && !revealed.state.shows_result
+    });
     let (column, content) = (use_node_ref(), use_node_ref());
     use_scroll_to_notice(is_away, props.trouble.clone());
     let Some((lesson, revealed)) = open else {
         return html! {
-            <main class="lesson" aria-label="Lesson" tabindex="-1" ref={column}>
+            <main class="lesson" aria-label={t!("Lesson")} tabindex="-1" ref={column}>
                 if let Some(error) = &props.trouble {
                     { open_error(error, &props.course) }
                 } else {
                     { for props.intro.clone().map(|intro| Html::VRef(intro.into())) }
-                    <p class="dim" role="status">{ "Opening the lesson ..." }</p>
+                    <p class="dim" role="status">{ t!("Opening the lesson ...") }</p>
                 }
             </main>
         };
@@ -91,12 +96,12 @@ pub fn LessonColumn(props: &Props) -> Html {
     };
     let reached = state.verdicts.iter().filter(|(_, verdict)| is_reached(verdict));
     let returns: Vec<usize> = reached.map(|(&goal, _)| end_of_result(lesson, goal)).collect();
-    let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, it)| {
-        let content = block(index, it, (lesson, revealed), props, mode, on_do);
+    let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, source)| {
+        let content = block(index, source, (lesson, revealed), props, mode, on_do);
         html! {
             <div class="lesson-block" data-block={index.to_string()} key={index}>
                 if returns.contains(&index) {
-                    <p class="returned">{ "The lesson goes on without your steps." }</p>
+                    <p class="returned">{ t!("The lesson goes on without your steps.") }</p>
                 }
                 { content }
             </div>
@@ -105,8 +110,8 @@ pub fn LessonColumn(props: &Props) -> Html {
     let is_following = mode == Some(Mode::Following);
     let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
     html! {
-        <main class={classes!("lesson", is_following.then_some("following"))} aria-label="Lesson"
-            tabindex="-1" ref={column.clone()}>
+        <main class={classes!("lesson", is_following.then_some("following"))}
+            aria-label={t!("Lesson")} tabindex="-1" ref={column.clone()}>
             if let Some(UiError::InvalidLesson(texts)) = &props.trouble {
                 <div class="mistakes" role="alert">{ lesson_errors(texts) }</div>
             }
@@ -148,14 +153,15 @@ fn next_action(lesson: &Lesson, revealed: &Revealed) -> Option<Next> {
         _ if state.pause == Pause::Away || state.can_read_on() => None,
         Some(Block::Lab(lab)) if lab.is_setup() => None,
         Some(Block::Lab(lab)) => {
-            let is_left = |it: &&Exchange| state.done.iter().all(|done| done.line != it.line);
+            let is_left =
+                |exchange: &&Exchange| state.done.iter().all(|done| done.line != exchange.line);
             Some(Next::Run {
                 block,
                 steps: lab
                     .exchanges
                     .iter()
                     .filter(is_left)
-                    .map(|it| it.action.to_string())
+                    .map(|exchange| exchange.action.to_string())
                     .collect(),
             })
         }
@@ -225,9 +231,9 @@ fn branch_notice(client: &LabClient) -> Html {
     let on_click = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
     html! {
         <p class="away">
-            { "The lesson waits: you are on a run of your own. " }
+            { t!("The lesson waits: you are on a run of your own.") }{ " " }
             <button class="start-again" type="button" onclick={on_click}>
-                { "Back to the lesson" }
+                { t!("Back to the lesson") }
             </button>
         </p>
     }
@@ -236,14 +242,15 @@ fn branch_notice(client: &LabClient) -> Html {
 /// Renders the error that kept a lesson from opening, and links to the available lessons.
 fn open_error(error: &UiError, course: &[Entry]) -> Html {
     let message = match error {
-        UiError::Crashed => html! { <p>{ "No lesson can be played now." }</p> },
+        UiError::Crashed => html! { <p>{ t!("No lesson can be played now.") }</p> },
         UiError::Rejected(hint) => html! { <p class="trouble">{ hint }</p> },
         UiError::InvalidLesson(texts) => lesson_errors(texts),
     };
     let link = |entry: &Entry| {
         html! {
-            <p><a class="next"
-                href={format!("#{}", entry.address)}>{ "Lesson: " }{ &entry.title }</a></p>
+            <p><a class="next" href={format!("#{}", entry.address)}>
+                { t!("Lesson: {title}", title = entry.title) }
+            </a></p>
         }
     };
     let lessons = course::part(course, course::Part::Lesson);
@@ -253,7 +260,7 @@ fn open_error(error: &UiError, course: &[Entry]) -> Html {
 fn lesson_errors(texts: &[AttrValue]) -> Html {
     html! {
         <>
-            <p class="trouble">{ "This lesson has mistakes, and cannot be played:" }</p>
+            <p class="trouble">{ t!("This lesson has mistakes, and cannot be played:") }</p>
             { for texts.iter().map(|text| html! { <pre tabindex="0">{ text }</pre> }) }
         </>
     }
@@ -264,7 +271,7 @@ fn lesson_errors(texts: &[AttrValue]) -> Html {
 #[hook]
 fn use_highlights(props: &Props, client: &LabClient) {
     let lesson = props.lesson.clone();
-    let block = props.revealed.as_ref().map(|it| it.state.block);
+    let block = props.revealed.as_ref().map(|revealed| revealed.state.block);
     let client = client.clone();
     let file = lesson.as_ref().map(|lesson| lesson.file.clone());
     use_effect_with((file, block), move |(_, block)| {
@@ -326,11 +333,13 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
             // A resumed lesson scrolls to its current block.
             _ if is_fresh && is_begun && *block > LAST_TOP_BLOCK => {
                 let here = element(&format!("[data-block='{block}']"));
-                here.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Start));
+                here.iter().for_each(|here| scroll_to(here, ScrollLogicalPosition::Start));
             }
             _ if is_fresh => {}
             Some(news) => scroll_to(&news, ScrollLogicalPosition::Start),
-            None => primary.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest)),
+            None => primary
+                .iter()
+                .for_each(|primary| scroll_to(primary, ScrollLogicalPosition::Nearest)),
         }
     });
 }
@@ -340,7 +349,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
 fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {
     use_effect_with((is_away, error), |_| {
         let notice = element(".lesson .away, .lesson .trouble");
-        notice.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+        notice.iter().for_each(|notice| scroll_to(notice, ScrollLogicalPosition::Nearest));
     });
 }
 

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::lesson::open_sight;
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::t;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -24,10 +25,10 @@ pub fn LookBlock(props: &Props) -> Html {
 
 fn button(sight: LookTarget, client: &LabClient) -> Html {
     let name = match sight {
-        LookTarget::Node(_) | LookTarget::Link(..) => "Highlight it",
-        LookTarget::Beliefs(_) => "Open the node views",
-        LookTarget::Why(_) => "Ask why",
-        LookTarget::Events => "Open the events",
+        LookTarget::Node(_) | LookTarget::Link(..) => t!("Highlight it"),
+        LookTarget::Beliefs(_) => t!("Open the node views"),
+        LookTarget::Why(_) => t!("Ask why"),
+        LookTarget::Events => t!("Open the events"),
         LookTarget::Timeline | LookTarget::Survival => return Html::default(),
     };
     let client = client.clone();
@@ -40,14 +41,16 @@ fn button(sight: LookTarget, client: &LabClient) -> Html {
 
 fn instruction(sight: LookTarget) -> String {
     match sight {
-        LookTarget::Node(port) => format!("Look at {port} on the stage."),
-        LookTarget::Link(one, other) => format!("Look at the line between {one} and {other}."),
-        LookTarget::Beliefs(port) => format!("Look at what {port} believes."),
-        LookTarget::Why(port) => format!("Look at why {port} is in this state."),
-        LookTarget::Events => "Look at the list of events.".to_owned(),
-        LookTarget::Survival => "Look below the nodes: what does this cluster survive?".to_owned(),
+        LookTarget::Node(node) => t!("Look at {node} on the stage.", node),
+        LookTarget::Link(one, other) => {
+            t!("Look at the line between {one} and {other}.", one, other)
+        }
+        LookTarget::Beliefs(node) => t!("Look at what {node} believes.", node),
+        LookTarget::Why(node) => t!("Look at why {node} is in this state.", node),
+        LookTarget::Events => t!("Look at the list of events."),
+        LookTarget::Survival => t!("Look below the nodes: what does this cluster survive?"),
         LookTarget::Timeline => {
-            "Look at the timeline: each mark is a decision. Go back to one.".to_owned()
+            t!("Look at the timeline: each mark is a decision. Go back to one.")
         }
     }
 }

@@ -12,12 +12,14 @@ use hashslot_core::lesson::Block;
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{Line, Step};
 use hashslot_core::view::owner_in;
+use hashslot_message::{Arg, Message, Piece};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::stage::{Columns, hue_class};
 use crate::lab::{Lesson, ViewState};
+use crate::locale;
 
 /// The colour of each port and key that the prose may name.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -27,7 +29,7 @@ pub struct Palette(Rc<BTreeMap<String, Option<u16>>>);
 pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&ViewState>) -> Palette {
     let identity = lesson.map(|lesson| Arc::as_ptr(lesson) as usize);
     let keys = use_memo(identity, |_| lesson.map(|lesson| keys_of(lesson)).unwrap_or_default());
-    let Some((lesson, shown)) = lesson.zip(shown).filter(|(_, it)| it.live.is_none()) else {
+    let Some((lesson, shown)) = lesson.zip(shown).filter(|(_, shown)| shown.live.is_none()) else {
         return Palette::default();
     };
     let columns = Columns::of(shown, &lesson.front.cluster);
@@ -81,7 +83,20 @@ pub fn code(text: &str) -> Html {
     html! { <Mention text={text.to_owned()} is_code=true /> }
 }
 
-/// Renders plain text, with the ports of nodes coloured.
+/// Renders a message, with its nodes coloured.
+pub fn message(message: &Message) -> Html {
+    let locale = locale::current();
+    let part = |piece| match piece {
+        Piece::Text(text) => Html::from(text),
+        Piece::Arg(_, node @ Arg::Node(_)) => {
+            html! { <Mention text={node.render(locale)} is_code=false /> }
+        }
+        Piece::Arg(_, arg) => Html::from(arg.render(locale)),
+    };
+    message.pieces(locale).into_iter().map(part).collect()
+}
+
+/// Renders an author's plain text, with the ports of nodes coloured.
 pub fn words(text: &str) -> Html {
     let part = |(part, is_port): (&str, bool)| match is_port {
         true => html! { <Mention text={part.to_owned()} is_code=false /> },
@@ -96,7 +111,7 @@ fn split_at_ports(text: &str) -> Vec<(&str, bool)> {
     for word in text.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
         let digits = word.trim_end_matches(|letter: char| !letter.is_alphanumeric());
         let is_in_address = text[..at].ends_with(':');
-        if digits.len() == 4 && digits.bytes().all(|it| it.is_ascii_digit()) && !is_in_address {
+        if digits.len() == 4 && digits.bytes().all(|byte| byte.is_ascii_digit()) && !is_in_address {
             parts.extend([(&text[begin..at], false), (digits, true)]);
             begin = at + digits.len();
         }
@@ -117,13 +132,14 @@ pub fn use_hover_highlight() {
 }
 
 fn point(event: &web_sys::Event) {
-    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     // A click moves the focus to the enclosing column, while the pointer stays where it is.
-    let is_by_keyboard = |it: &Element| it.matches(":focus-visible").unwrap_or(true);
+    let is_by_keyboard = |element: &Element| element.matches(":focus-visible").unwrap_or(true);
     if event.type_() == "focusin" && !target.as_ref().is_some_and(is_by_keyboard) {
         return;
     }
-    let pointed = target.and_then(|it| it.closest("[data-ref]").ok()??.get_attribute("data-ref"));
+    let pointed =
+        target.and_then(|element| element.closest("[data-ref]").ok()??.get_attribute("data-ref"));
     let selector = if pointed.is_some() { "[data-ref]" } else { "[data-pointed]" };
     let Ok(all) = document().query_selector_all(selector) else { return };
     for element in (0..all.length()).filter_map(|index| all.get(index)) {
@@ -141,9 +157,9 @@ mod tests {
     #[test]
     fn only_a_number_that_stands_alone_may_be_a_port() {
         let parts = split_at_ports("Ask 7000, not 17000 or host:7001. Café 7002");
-        let ports: Vec<&str> = parts.iter().filter(|it| it.1).map(|it| it.0).collect();
+        let ports: Vec<&str> = parts.iter().filter(|part| part.1).map(|part| part.0).collect();
         assert_eq!(ports, ["7000", "7002"]);
-        let whole: String = parts.iter().map(|it| it.0).collect();
+        let whole: String = parts.iter().map(|part| part.0).collect();
         assert_eq!(whole, "Ask 7000, not 17000 or host:7001. Café 7002");
     }
 }

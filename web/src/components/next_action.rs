@@ -8,6 +8,7 @@ use super::lesson::element;
 use super::stage::use_size;
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::lab_client::use_lab_client;
+use crate::locale::{t, tn};
 
 /// The action that the bar offers.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,24 +49,14 @@ pub fn NextAction(props: &Props) -> Html {
     });
     let (id, class, words, ask) = match &props.next {
         Next::Run { block, steps } => {
-            let (block, steps) = (*block, steps.len());
-            let words = if steps == 1 {
-                "Run \u{2192}".to_owned()
-            } else {
-                format!("Run {steps} steps \u{2192}")
-            };
-            ("primary", "primary run", words, Some(RequestKind::RunBlock { block }))
+            let words = tn!(steps.len(), "Run \u{2192}", "Run {count} steps \u{2192}");
+            ("primary", "primary run", words, Some(RequestKind::RunBlock { block: *block }))
         }
-        Next::Skip => {
-            ("primary", "skip", "Skip ahead \u{2192}".to_owned(), Some(RequestKind::CatchUp))
+        Next::Skip => ("primary", "skip", t!("Skip ahead \u{2192}"), Some(RequestKind::CatchUp)),
+        Next::Return => {
+            ("primary", "primary return", t!("Continue \u{2192}"), Some(RequestKind::BackToLesson))
         }
-        Next::Return => (
-            "primary",
-            "primary return",
-            "Continue \u{2192}".to_owned(),
-            Some(RequestKind::BackToLesson),
-        ),
-        Next::Below(..) if *is_below => ("read-on", "read-on", "Read on \u{2193}".to_owned(), None),
+        Next::Below(..) if *is_below => ("read-on", "read-on", t!("Read on \u{2193}"), None),
         Next::Below(..) => return Html::default(),
     };
     let column = props.column.clone();
@@ -84,13 +75,15 @@ pub fn NextAction(props: &Props) -> Html {
                 }
             </button>
             if props.next == Next::Return {
-                <span class="dim">{ "The picture shows your result, until you continue." }</span>
+                <span class="dim">
+                    { t!("The picture shows your result, until you continue.") }
+                </span>
             }
         </p>
     }
 }
 
-/// How far the question or the goal with the primary control reaches below the column.
+/// The pixels by which the card with the primary control reaches below the column.
 fn hidden_px(column: &Element) -> f64 {
     let Some(primary) = element("#primary") else { return 0.0 };
     let card = primary.closest(".predict, .quiz, .goal").ok().flatten();

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::prose::{inline_md, prose};
 use super::transcript::output;
 use crate::lab::{RequestKind, RunnerRequest};
+use crate::locale::{markup, t};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -31,7 +32,9 @@ pub struct Props {
 pub fn Prediction(props: &Props) -> Html {
     let chosen = use_state(|| None::<usize>);
     let setter = chosen.setter();
-    use_effect_with(props.picked, move |picked| picked.iter().for_each(|&it| setter.set(Some(it))));
+    use_effect_with(props.picked, move |picked| {
+        picked.iter().for_each(|&option| setter.set(Some(option)))
+    });
     let on_type = {
         let (predict, setter) = (props.predict.clone(), chosen.setter());
         move |event: InputEvent| {
@@ -106,7 +109,7 @@ pub fn Prediction(props: &Props) -> Html {
         <form class="card predict" onsubmit={on_commit}>
             <fieldset>
                 <legend>
-                    <span class="kind">{ "Predict" }</span>
+                    <span class="kind">{ t!("Predict") }</span>
                     { inline_md(&props.predict.ask) }
                 </legend>
                 <code class="prompt question">{ props.predict.step.to_string() }</code>
@@ -116,20 +119,23 @@ pub fn Prediction(props: &Props) -> Html {
                 <details class="typed">
                     <summary>
                         if props.has_node_options {
-                            { "Or click a node, or type the reply" }
+                            { t!("Or click a node, or type the reply") }
                         } else {
-                            { "Or type the reply" }
+                            { t!("Or type the reply") }
                         }
                     </summary>
-                    <input type="text" aria-label="The reply that you expect" oninput={on_type}
-                        autocapitalize="off" autocomplete="off" spellcheck="false" />
+                    <input type="text" aria-label={t!("The reply that you expect")}
+                        oninput={on_type} autocapitalize="off" autocomplete="off"
+                        spellcheck="false" />
                 </details>
             }
             if props.is_current && !has_verdict && is_neutral {
                 { show_answer(Callback::from(on_answer)) }
             } else if props.is_current && !has_verdict {
                 <button id={chosen.is_some().then_some("primary")} class="primary commit"
-                    type="submit" aria-disabled={chosen.is_none().to_string()}>{ "Check" }</button>
+                    type="submit" aria-disabled={chosen.is_none().to_string()}>
+                    { t!("Check") }
+                </button>
             }
             if is_hidden {
                 { show_answer(Callback::from(on_uncover)) }
@@ -144,8 +150,9 @@ pub fn Prediction(props: &Props) -> Html {
 /// that contains all of them. Letter case, quotes and prefixes such as `(error)` are ignored.
 fn option_typed(predict: &Predict, typed: &str) -> Option<usize> {
     fn words(text: &str) -> Vec<String> {
-        let words =
-            text.split(|it: char| !it.is_alphanumeric() && it != '-').map(str::to_lowercase);
+        let words = text
+            .split(|letter: char| !letter.is_alphanumeric() && letter != '-')
+            .map(str::to_lowercase);
         words.filter(|word| !["", "error", "integer"].contains(&word.as_str())).collect()
     }
     let typed = Some(words(typed)).filter(|typed| !typed.is_empty())?;
@@ -163,18 +170,19 @@ fn only(predict: &Predict, fits: impl Fn(&str) -> bool) -> Option<usize> {
 pub fn show_answer(on_click: Callback<MouseEvent>) -> Html {
     html! {
         <button id="primary" class="primary uncover" type="button" onclick={on_click}>
-            { "Show the answer" }
+            { t!("Show the answer") }
         </button>
     }
 }
 
 /// Renders the text label of a correct or chosen option, so that colour is not the only cue.
 fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
-    match committed {
-        _ if right == Some(index) => html! { <span class="sign">{ "\u{2713} Redis" }</span> },
-        Some(chosen) if chosen == index => html! { <span class="sign">{ "Your answer" }</span> },
-        _ => Html::default(),
-    }
+    let label = match committed {
+        _ if right == Some(index) => "\u{2713} Redis".to_owned(),
+        Some(chosen) if chosen == index => t!("Your answer"),
+        _ => return Html::default(),
+    };
+    html! { <span class="sign">{ label }</span> }
 }
 
 /// Renders the verdict, and the reason against a wrong answer.
@@ -184,7 +192,9 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
     };
     let choice = props.predict.options.get(*chosen);
     let is_wrong = committed.is_some() && *right != committed;
-    let can_ask = is_wrong && choice.is_some_and(|it| !it.counters.is_empty()) && counter.is_none();
+    let can_ask =
+        is_wrong && choice.is_some_and(|choice| !choice.counters.is_empty()) && counter.is_none();
+    let never = choice.and_then(|choice| choice.never.as_ref()).filter(|_| is_wrong);
     let on_what_if = {
         let option = *chosen;
         props.on_do.reform(move |_: MouseEvent| RequestKind::WhatIf { option })
@@ -194,28 +204,28 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
         <div class="verdict" role="status">
             <p>
                 if committed.is_some() {
-                    <strong>{ if is_wrong { "No. " } else { "Right. " } }</strong>
+                    <strong>{ if is_wrong { t!("No.") } else { t!("Right.") } }{ " " }</strong>
                 }
                 { lead(*right, committed) }
             </p>
             { rest_of_reply(&props.predict, *right, got) }
-            if let (true, Some(never)) = (is_wrong, choice.and_then(|it| it.never.as_ref())) {
+            if let Some(never) = never {
                 <div class="never">{ why_not(&props.predict.shown(*chosen)) }{ prose(never) }</div>
             }
             if let (Some(choice), Some(run)) = (committed.and(choice), counter) {
-                { counter_run(choice, run, "your answer") }
+                { counter_run(choice, run, None) }
             }
             if props.is_current {
                 <p class="buttons">
                     if can_ask {
                         <button id="primary" class="primary what-if" type="button"
                             onclick={on_what_if}>
-                            { "What would make my answer right?" }
+                            { t!("What would make my answer right?") }
                         </button>
                     }
                     <button id={(!can_ask).then_some("primary")} type="button" onclick={on_continue}
                         class={classes!("continue", (!can_ask).then_some("primary"))}>
-                        { "Continue" }
+                        { t!("Continue") }
                     </button>
                 </p>
             }
@@ -224,11 +234,11 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
 }
 
 /// The sentence that leads to the reply.
-pub fn lead(right: Option<usize>, committed: Option<usize>) -> &'static str {
+pub fn lead(right: Option<usize>, committed: Option<usize>) -> String {
     match right {
-        None => "Redis answered:",
-        Some(_) if right == committed => "Redis gave this reply.",
-        Some(_) => "Redis gave the reply with the \u{2713}.",
+        None => t!("Redis answered:"),
+        Some(_) if right == committed => t!("Redis gave this reply."),
+        Some(_) => t!("Redis gave the reply with the \u{2713}."),
     }
 }
 
@@ -252,7 +262,7 @@ pub fn option_text(predict: &Predict, option: usize, verdict: Option<&RunnerRequ
 pub fn rest_of_reply(predict: &Predict, right: Option<usize>, got: &[String]) -> Html {
     match right.and_then(|option| predict.options.get(option)) {
         Some(choice) if is_whole_reply(choice, got) => Html::default(),
-        Some(_) => html! { <><p class="dim">{ "The whole reply:" }</p>{ output(got) }</> },
+        Some(_) => html! { <><p class="dim">{ t!("The whole reply:") }</p>{ output(got) }</> },
         None => output(got),
     }
 }
@@ -261,28 +271,32 @@ pub fn rest_of_reply(predict: &Predict, right: Option<usize>, got: &[String]) ->
 /// for a statement about the real reply.
 fn why_not(option: &[String]) -> Html {
     const QUOTED_MAX: usize = 40;
-    let subject = match option {
-        [line] if line.len() <= QUOTED_MAX => html! { <code>{ line }</code> },
-        _ => html! { { "your answer" } },
+    let question = match option {
+        [line] if line.len() <= QUOTED_MAX => {
+            markup!("Why not {reply}?", reply = html! { <code>{ line }</code> })
+        }
+        _ => t!("Why not your answer?").into(),
     };
-    html! { <p class="why-not">{ "Why not " }{ subject }{ "?" }</p> }
+    html! { <p class="why-not">{ question }</p> }
 }
 
 /// Renders the counterfactual run, forked at the same time, in which the answer would have been
-/// right. `name` is what the text calls that answer.
-pub fn counter_run(choice: &Choice, run: &CounterRun, name: &str) -> Html {
+/// right. `letter` names the option in a class; `None` stands for the learner's own answer.
+pub fn counter_run(choice: &Choice, run: &CounterRun, letter: Option<&str>) -> Html {
     let steps = choice.counters.iter().map(|counter| {
         html! { <code class="prompt">{ counter.step.to_string() }</code> }
     });
     let is_repeat = run.came_true && is_whole_reply(choice, &run.got);
-    let outcome = match run.came_true {
-        true if is_repeat => format!("Then {name} is right."),
-        true => format!("Then {name} is right:"),
-        false => "Even then it prints:".to_owned(),
+    let outcome = match letter {
+        _ if !run.came_true => t!("Even then it prints:"),
+        Some(letter) if is_repeat => t!("Then {letter} is right.", letter),
+        Some(letter) => t!("Then {letter} is right:", letter),
+        None if is_repeat => t!("Then your answer is right."),
+        None => t!("Then your answer is right:"),
     };
     html! {
         <div class="counter">
-            <p>{ "From the same moment, in a separate run, after these steps:" }</p>
+            <p>{ t!("From the same moment, in a separate run, after these steps:") }</p>
             { for steps }
             <p>{ outcome }</p>
             if !is_repeat { { output(&run.got) } }
@@ -309,8 +323,8 @@ mod tests {
             ( ) (error) MOVED 1 127.0.0.1:7002\n```\n";
         let lesson = Lesson::parse("t.md", source).unwrap();
         let Block::Predict(predict) = &lesson.blocks[0] else { panic!("{lesson:?}") };
-        let typed =
-            ["Alice", "nil", "moved 7002", "moved", "bob", ""].map(|it| option_typed(predict, it));
+        let typed = ["Alice", "nil", "moved 7002", "moved", "bob", ""]
+            .map(|reply| option_typed(predict, reply));
         assert_eq!(typed, [Some(0), Some(1), Some(3), None, None, None]);
     }
 }

@@ -6,6 +6,7 @@ use hashslot_core::lesson::{Inline, Markdown, Node};
 use yew::prelude::*;
 
 use super::mention;
+use crate::locale::t;
 
 /// The prefix of a link to a lesson file that is served next to the web app.
 const FILE_LINK_PREFIX: &str = "#file=";
@@ -121,10 +122,12 @@ fn image(from: &str, about: &str) -> Html {
     if from.starts_with("data:") {
         return html! { <img src={from.to_owned()} alt={about.to_owned()} /> };
     }
-    let about = if about.is_empty() { "picture" } else { about };
+    let about = if about.is_empty() { t!("picture") } else { about.to_owned() };
     match link_kind(from) {
-        LinkKind::External => link(from, html! { { format!("Picture: {about}") } }),
-        LinkKind::Relative => html! { <em>{ format!("Picture: {about} ({from})") }</em> },
+        LinkKind::External => link(from, t!("Picture: {about}", about).into()),
+        LinkKind::Relative => {
+            html! { <em>{ t!("Picture: {about} ({path})", about, path = from) }</em> }
+        }
         LinkKind::Fragment => html! { <em>{ about }</em> },
     }
 }

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::prediction::show_answer;
 use super::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
+use crate::locale::{t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -73,9 +74,11 @@ pub fn QuizBlock(props: &Props) -> Html {
                     }
                 </span>
                 if committed.is_some() && option.is_right {
-                    <span class="sign">{ "\u{2713}" }<span class="unseen">{ " Right" }</span></span>
+                    <span class="sign">
+                        { "\u{2713}" }<span class="unseen">{ " " }{ t!("Right") }</span>
+                    </span>
                 } else if is_chosen {
-                    <span class="sign">{ "Your answer" }</span>
+                    <span class="sign">{ t!("Your answer") }</span>
                 }
             </label>
         }
@@ -85,7 +88,7 @@ pub fn QuizBlock(props: &Props) -> Html {
         <form class="card quiz" onsubmit={on_commit}>
             <fieldset>
                 <legend>
-                    <span class="kind">{ "Question" }</span>
+                    <span class="kind">{ t!("Question") }</span>
                     { inline_md(&props.quiz.question) }
                 </legend>
                 { for props.quiz.options.iter().enumerate().map(option) }
@@ -95,14 +98,14 @@ pub fn QuizBlock(props: &Props) -> Html {
             } else if is_open {
                 <button id={(!marked.is_empty()).then_some("primary")} class="primary commit"
                     type="submit" aria-disabled={marked.is_empty().to_string()}>
-                    { "Check" }
+                    { t!("Check") }
                 </button>
             }
             if let Some((chosen, is_right)) = committed {
                 <div class="verdict" role="status">
                     if !is_neutral && !chosen.is_empty() {
                         if is_right {
-                            <p><strong>{ "Right." }</strong></p>
+                            <p><strong>{ t!("Right.") }</strong></p>
                         } else {
                             { correction(&props.quiz, chosen) }
                         }
@@ -112,7 +115,7 @@ pub fn QuizBlock(props: &Props) -> Html {
                         <p class="buttons">
                             <button id="primary" class="primary continue" type="button"
                                 onclick={on_continue}>
-                                { "Continue" }
+                                { t!("Continue") }
                             </button>
                         </p>
                     }
@@ -129,15 +132,14 @@ fn correction(quiz: &Quiz, chosen: &[usize]) -> Html {
     let missing: Vec<_> = quiz.options.iter().enumerate().filter(is_missing).collect();
     let has_right = chosen.iter().any(|&index| quiz.options[index].is_right);
     let lead = match (has_right, missing.len()) {
-        (_, 0) => "Only the answers with a \u{2713} are right.",
-        (true, 1) => "This answer is right, too:",
-        (true, _) => "These answers are right, too:",
-        (false, 1) => "The right answer is:",
-        (false, _) => "The right answers are:",
+        (_, 0) => t!("Only the answers with a \u{2713} are right."),
+        (true, count) => tn!(count, "This answer is right, too:", "These answers are right, too:"),
+        (false, count) => tn!(count, "The right answer is:", "The right answers are:"),
     };
+    let verdict = if has_right { t!("Not quite.") } else { t!("No.") };
     html! {
         <>
-            <p><strong>{ if has_right { "Not quite. " } else { "No. " } }</strong>{ lead }</p>
+            <p><strong>{ verdict }{ " " }</strong>{ lead }</p>
             for (_, option) in missing {
                 <p class="correct">
                     { inline_md(&option.text) }

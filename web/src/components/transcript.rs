@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::lab::StepRecord;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::Action;
 
 /// The longest line that is easy to read when it wraps in the lesson column, in characters.
@@ -13,7 +14,7 @@ const NARROW_MAX: usize = 90;
 /// Renders a `lab` block. If `is_playing`, the first step that is not done is marked as playing.
 pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
     let find = |exchange: &Exchange| done.iter().find(|done| done.line == exchange.line);
-    let current = lab.exchanges.iter().position(|it| find(it).is_none()).filter(|_| is_playing);
+    let current = lab.exchanges.iter().position(|step| find(step).is_none()).filter(|_| is_playing);
     let step = |(index, exchange): (usize, &Exchange)| {
         let (class, printed) = match find(exchange) {
             Some(done) => ("step done", &done.printed[..]),
@@ -31,13 +32,14 @@ pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
         }
     };
     let console = html! {
-        <div class="transcript" role="group" aria-label="Console">
+        <div class="transcript" role="group" aria-label={t!("Console")}>
             { for lab.exchanges.iter().enumerate().map(step) }
         </div>
     };
     match lab.is_setup() {
         true => {
-            html! { <details class="setup"><summary>{ "Set-up" }</summary>{ console }</details> }
+            let summary = html! { <summary>{ t!("Set-up") }</summary> };
+            html! { <details class="setup">{ summary }{ console }</details> }
         }
         false => console,
     }
@@ -68,6 +70,6 @@ fn WideButton(props: &WideProps) -> Html {
     let lines = [std::slice::from_ref(&props.step), &props.lines].concat();
     let onclick = move |_: MouseEvent| client.dispatch(Action::Print(lines.clone()));
     html! {
-        <button class="wide-reply" type="button" {onclick}>{ "Show in full width" }</button>
+        <button class="wide-reply" type="button" {onclick}>{ t!("Show in full width") }</button>
     }
 }

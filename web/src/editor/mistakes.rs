@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use hashslot_core::lesson::Diagnostic;
-use hashslot_core::view::counted;
+use hashslot_message::plural;
 use yew::prelude::*;
 
 use super::button;
@@ -26,20 +26,23 @@ pub struct Props {
 #[component]
 pub fn Mistakes(props: &Props) -> Html {
     let report = props.checked.as_ref().map(|checked| &checked.report);
-    let mistakes = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.mistakes);
-    let warnings = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.warnings);
+    let tested = report.and_then(|report| report.as_ref().ok());
+    let mistakes = tested.map_or(&[][..], |report| &report.mistakes);
+    let warnings = tested.map_or(&[][..], |report| &report.warnings);
     let (state, summary) = match report {
         Some(Ok(_)) if !props.is_outdated && mistakes.is_empty() && !warnings.is_empty() => {
-            ("warned", counted(warnings.len() as u64, "warning"))
+            ("warned", plural!(warnings.len(), "{count} warning", "{count} warnings").english())
         }
         Some(Ok(_)) if !props.is_outdated && mistakes.is_empty() => {
             ("passed", "\u{2713} No mistakes".to_owned())
         }
-        Some(Ok(_)) if !props.is_outdated => ("failed", counted(mistakes.len() as u64, "mistake")),
+        Some(Ok(_)) if !props.is_outdated => {
+            ("failed", plural!(mistakes.len(), "{count} mistake", "{count} mistakes").english())
+        }
         Some(Err(why)) if !props.is_outdated => ("failed", format!("Not tested: {why}.")),
         _ => ("testing", "Testing the lesson ...".to_owned()),
     };
-    let samples = report.and_then(|it| it.as_ref().ok()).map_or(&[][..], |it| &it.samples);
+    let samples = tested.map_or(&[][..], |report| &report.samples);
     let sample = samples.first().filter(|_| state == "passed").cloned();
     let item = |mistake: &Diagnostic| {
         let (on_mistake, chosen) = (props.on_mistake.clone(), mistake.clone());
@@ -56,14 +59,15 @@ pub fn Mistakes(props: &Props) -> Html {
         <fieldset id="test" data-state={state} aria-label="Test" disabled={props.is_locked}>
             <div class="summary">
                 <p role="status">{ summary }</p>
-                if report.is_some_and(|it| it.as_ref().is_ok_and(|it| it.has_other_output)) {
+                if tested.is_some_and(|report| report.has_other_output) {
                     { button("update-output", "Use what the cluster printed",
                         props.on_update.clone()) }
                 }
                 if let Some(sample) = sample {
                     <button id="next-sample" type="button"
                         onclick={props.on_sample.reform(move |_| sample.clone())}>
-                        { counted(samples.len() as u64, "sample text") }{ " to replace" }
+                        { plural!(samples.len(), "{count} sample text to replace",
+                            "{count} sample texts to replace").english() }
                     </button>
                 }
             </div>

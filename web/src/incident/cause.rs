@@ -6,6 +6,7 @@ use yew::prelude::*;
 use crate::components::prose::inline_md;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
+use crate::locale::t;
 
 /// Renders the options as buttons: one click answers.
 pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
@@ -20,29 +21,31 @@ pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
             </button>
         }
     });
+    let kind = if question.is_solved { t!("It works again") } else { t!("Before the explanation") };
     html! {
         <section id="cause-question" class="card" aria-labelledby="cause-title" tabindex="-1">
             <span class="kind">
-                { if question.is_solved { "It works again" } else { "Before the explanation" } }
+                { kind }
             </span>
             <h2 id="cause-title">{ CauseQuestion::TEXT }</h2>
-            <p class="dim">{ "A wrong guess costs nothing." }</p>
+            <p class="dim">{ t!("A wrong guess costs nothing.") }</p>
             { for options }
             <p class="buttons">
                 <button id="pass-cause" type="button" onclick={name(None)}>
-                    { "I do not know" }
+                    { t!("I do not know") }
                 </button>
             </p>
         </section>
     }
 }
 
+/// Renders the learner's answer and the real cause.
 pub fn answer(named: &NamedCause) -> Html {
     let row = |(label, text): (&str, &str)| {
         html! { <p><span class="dim">{ label }</span>{ " " }{ text }</p> }
     };
     html! {
-        <section id="named-cause" class="card" aria-label="The cause"
+        <section id="named-cause" class="card" aria-label={t!("The cause")}
             data-right={named.is_right.to_string()}>
             { for named.rows().into_iter().map(row) }
         </section>

@@ -15,6 +15,7 @@ use crate::components::lesson::{element, scroll_to};
 use crate::components::prose::Prose;
 use crate::lab::{Lesson, LessonInfo, ViewState};
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::{Action, Arrival};
 
 /// On these screens, the terminal takes room from the column, so it starts closed.
@@ -35,12 +36,16 @@ pub struct Props {
 pub fn IncidentColumn(props: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
-    let phase = props.shown.incident.as_ref().map(|it| (it.seed, it.is_open(), it.has_ended()));
+    let phase = props
+        .shown
+        .incident
+        .as_ref()
+        .map(|incident| (incident.seed, incident.is_open(), incident.has_ended()));
     use_effect_with((props.place.clone(), phase), {
         let (client, root) = (client.clone(), root.clone());
         move |(_, phase)| {
             let is_phone =
-                window().match_media(PHONE).ok().flatten().is_some_and(|it| it.matches());
+                window().match_media(PHONE).ok().flatten().is_some_and(|query| query.matches());
             let is_open = phase.is_some_and(|(_, is_open, _)| is_open);
             client.dispatch(Action::ShowTerminal(is_open && !is_phone));
             root.cast::<Element>().inspect(|root| root.set_scroll_top(0));
@@ -52,12 +57,12 @@ pub fn IncidentColumn(props: &Props) -> Html {
             }
         }
     });
-    let hints = props.shown.incident.as_ref().map(|it| it.hints.len());
+    let hints = props.shown.incident.as_ref().map(|incident| incident.hints.len());
     use_effect_with(hints, |_| {
         let last = element(".incident .hints > li:last-child");
-        last.inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+        last.inspect(|hint| scroll_to(hint, ScrollLogicalPosition::Nearest));
     });
-    let declarations = props.shown.incident.as_ref().map(|it| it.declarations);
+    let declarations = props.shown.incident.as_ref().map(|incident| incident.declarations);
     use_effect_with(declarations, |_| {
         let failed = element(".incident .goal .broken");
         failed.inspect(|check| scroll_to(check, ScrollLogicalPosition::Nearest));
@@ -70,10 +75,10 @@ pub fn IncidentColumn(props: &Props) -> Html {
         _ => None,
     });
     let place = props.place.as_deref();
-    let incidents = props.lessons.iter().filter(|it| it.is_incident);
-    let next = incidents.skip_while(|it| Some(it.id.as_str()) != place).nth(1);
+    let incidents = props.lessons.iter().filter(|lesson| lesson.is_incident);
+    let next = incidents.skip_while(|lesson| Some(lesson.id.as_str()) != place).nth(1);
     html! {
-        <main class="lesson incident" aria-label="Incident" tabindex="-1" ref={root}>
+        <main class="lesson incident" aria-label={t!("Incident")} tabindex="-1" ref={root}>
             { arrival(&props.arrival, place, is_begun(incident), &client) }
             if let Some(found) = &incident.debrief {
                 { debrief::view(incident, found, next, &client) }

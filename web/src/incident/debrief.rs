@@ -8,6 +8,7 @@ use super::cause;
 use crate::components::prose::Prose;
 use crate::lab::{LessonInfo, RequestKind};
 use crate::lab_client::LabClient;
+use crate::locale::t;
 use crate::model::Action;
 
 /// Renders the debrief. `next` is the built-in incident after this one.
@@ -31,17 +32,19 @@ pub fn view(
         move |_: MouseEvent| client.look(RequestKind::Incident(IncidentRequest::Start { seed }))
     };
     let (address, words) = match next {
-        Some(next) => (format!("#lesson={}", next.id), format!("Next: {} \u{2192}", next.title)),
-        None => ("lessons.html".to_owned(), "Back to the course".to_owned()),
+        Some(next) => {
+            (format!("#lesson={}", next.id), t!("Next: {title} \u{2192}", title = next.title))
+        }
+        None => ("lessons.html".to_owned(), t!("Back to the course")),
     };
     let is_solved = debrief.verdict.is_solved;
     let rows = debrief.verdict.rows();
     let heading = match is_solved {
-        true if debrief.verdict.is_clean() => "Solved",
-        true => "Solved, but not perfectly",
-        false => "Not solved",
+        true if debrief.verdict.is_clean() => t!("Solved"),
+        true => t!("Solved, but not perfectly"),
+        false => t!("Not solved"),
     };
-    let faults = debrief.faults.iter().map(|it| &it.step).chain(&debrief.recurring);
+    let faults = debrief.faults.iter().map(|fault| &fault.step).chain(&debrief.recurring);
     html! {
         <>
             { for debrief.verdict.cause.iter().map(cause::answer) }
@@ -52,20 +55,20 @@ pub fn view(
             <p class="buttons">
                 <button id="watch-incident" type="button"
                     onclick={watch(client, RequestKind::Seek { elapsed: SimDuration::ZERO })}>
-                    { "Watch what happened" }
+                    { t!("Watch what happened") }
                 </button>
                 <button id="watch-solution" type="button"
                     onclick={watch(client, RequestKind::Incident(IncidentRequest::PlaySolution))}>
-                    { "Watch a solution" }
+                    { t!("Watch a solution") }
                 </button>
             </p>
             <div class="lesson-block"><Prose text={debrief.text.clone()} /></div>
-            { steps("The hidden steps", faults) }
-            { steps("The steps of a solution", debrief.solution.iter()) }
+            { steps(t!("The hidden steps"), faults) }
+            { steps(t!("The steps of a solution"), debrief.solution.iter()) }
             <p class="buttons">
                 <a id="primary" class="primary next" href={address}>{ words }</a>
                 <button id="another-seed" type="button" onclick={on_again}>
-                    { "Again, on other nodes" }
+                    { t!("Again, on other nodes") }
                 </button>
             </p>
         </>
@@ -85,7 +88,7 @@ fn watch(client: &LabClient, start: RequestKind) -> Callback<MouseEvent> {
     })
 }
 
-fn steps<'a>(title: &'static str, lines: impl Iterator<Item = &'a String>) -> Html {
+fn steps<'a>(title: String, lines: impl Iterator<Item = &'a String>) -> Html {
     html! {
         <details class="setup">
             <summary>{ title }</summary>

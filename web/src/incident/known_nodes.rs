@@ -6,16 +6,20 @@ use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{KnownNode, Seen, Surprise};
+use hashslot_core::sim::step::{ClientName, Line, Port, Query, Step};
 use hashslot_core::view::RoleOnStage;
 use yew::prelude::*;
 
 use super::enter;
 use crate::components::stage::duration;
 use crate::lab::{Lesson, ViewState};
-use crate::lab_client::use_lab_client;
+use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{self, markup, t};
 
 /// The age from which a card says how old an observation is.
 const STALE_AFTER: SimDuration = SimDuration::from_secs(10);
+/// The time that the button "Wait" lets pass.
+const WAIT: SimDuration = SimDuration::from_secs(10);
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -39,34 +43,51 @@ pub fn KnownNodes(props: &Props) -> Html {
         false => &["CLUSTER NODES", "CLUSTER INFO", "INFO replication"],
         true => &["ROLE", "INFO"],
     };
-    let button = |text: &'static str, line: String| {
-        html! { <button type="button" onclick={enter(&client, line)}>{ text }</button> }
-    };
     html! {
-        <section class="stage known-nodes" aria-label="What you have found out">
+        <section class="stage known-nodes" aria-label={t!("What you have found out")}>
             <div class="known-cards" tabindex="-1">{ for cards }</div>
-            if let Some(port) = asked.filter(|_| !incident.has_ended()) {
-                <p class="ask">
-                    <span>{ "Ask " }<b>{ port }</b></span>
-                    { for commands.iter().map(|it| button(it, format!("{port}> {it}"))) }
-                    { button("Log", format!("$ log {port}")) }
-                    <span class="wait">{ button("Wait 10 s", "$ run 10s".to_owned()) }</span>
-                </p>
+            if let Some(port) = asked.and_then(Port::new).filter(|_| !incident.has_ended()) {
+                { ask_buttons(port, commands, &client) }
             }
         </section>
+    }
+}
+
+/// Renders the buttons that send `commands` to a node, show its log, and let time pass.
+fn ask_buttons(port: Port, commands: &[&str], client: &LabClient) -> Html {
+    let button = |label: String, line: Line| {
+        html! { <button type="button" onclick={enter(client, line.to_string())}>{ label }</button> }
+    };
+    let command = |command: &&str| {
+        let args = command.split(' ').map(|word| word.to_owned().into()).collect();
+        button((*command).to_owned(), Line::Step(Step::command(ClientName::Node(port), args)))
+    };
+    let node = html! { <b>{ locale::current().node(port.number()) }</b> };
+    let wait = t!("Wait {seconds} s", seconds = WAIT.millis() / 1_000);
+    html! {
+        <p class="ask">
+            <span>{ markup!("Ask {node}", node = node) }</span>
+            { for commands.iter().map(command) }
+            { button(t!("Log"), Line::Ask(Query::Log(port))) }
+            <span class="wait">{ button(wait, Line::Step(Step::Run(WAIT))) }</span>
+        </p>
     }
 }
 
 fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<MouseEvent>) -> Html {
     let age = |seen_at: SimDuration| {
         let age = now.saturating_sub(seen_at);
-        html! { if age >= STALE_AFTER { <small>{ format!("{} ago", duration(age)) }</small> } }
+        html! {
+            if age >= STALE_AFTER { <small>{ t!("{age} ago", age = duration(age)) }</small> }
+        }
     };
     let surprise = |seen: &Seen<Surprise>| {
         let source = (seen.by != node.port).then(|| format!(", says {}", seen.by));
         html! {
             <span class="seen surprise">
-                <span class="sign-of-surprise" role="img" aria-label="Surprising:">{ "!" }</span>
+                <span class="sign-of-surprise" role="img" aria-label={t!("Surprising:")}>
+                    { "!" }
+                </span>
                 <span>{ seen.value.text() }<span class="source">{ source }</span></span>
                 { age(seen.elapsed) }
             </span>
@@ -86,14 +107,14 @@ fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<Mo
     let class = classes!(
         "known",
         is_unasked.then_some("unasked"),
-        node.role.as_ref().filter(|it| it.value == RoleOnStage::Master).map(|_| "master"),
+        node.role.as_ref().filter(|role| role.value == RoleOnStage::Master).map(|_| "master"),
         (!node.surprises.is_empty()).then_some("surprising"),
     );
     html! {
         <button {class} type="button" data-port={node.port.to_string()} {onclick}
             aria-pressed={is_asked.to_string()}>
             <b>{ node.port }</b>
-            if is_unasked { <span class="seen">{ "not asked yet" }</span> }
+            if is_unasked { <span class="seen">{ t!("not asked yet") }</span> }
             { for node.surprises.iter().map(surprise) }
             { for lines.iter().map(line) }
         </button>

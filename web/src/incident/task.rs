@@ -9,34 +9,39 @@ use super::enter;
 use crate::components::prose::prose;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
+use crate::locale::t;
 
+/// Renders the task of an open incident.
 pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
     let ask = |request: IncidentRequest| {
         let client = client.clone();
         Callback::from(move |_: MouseEvent| client.look(RequestKind::Incident(request)))
     };
-    let has_failed = incident.checks.iter().any(|it| matches!(it.result, CheckResult::Failed(_)));
+    let checks = incident.checks.iter().map(|wanted| check(wanted, client));
+    let has_failed =
+        incident.checks.iter().any(|check| matches!(check.result, CheckResult::Failed(_)));
     html! {
         <>
             <blockquote id="symptom">{ prose(&incident.symptom) }</blockquote>
-            <section class="card goal" aria-label="Your task">
-                <span class="kind">{ "The check will try this" }</span>
-                <ul class="checks">{ for incident.checks.iter().map(|it| check(it, client)) }</ul>
+            <section class="card goal" aria-label={t!("Your task")}>
+                <span class="kind">{ t!("The check will try this") }</span>
+                <ul class="checks">{ for checks }</ul>
                 if has_failed {
                     <p class="setback" role="status" key={incident.declarations}>
-                        { format!("Check {}: it does not work yet.", incident.declarations) }
+                        { t!("Check {number}: it does not work yet.",
+                            number = incident.declarations) }
                     </p>
                 }
                 <div role="status">
                     if !incident.hints.is_empty() {
                         <ol class="hints">
-                            { for incident.hints.iter().map(|it| html! { <li>{ prose(it) }</li> }) }
+                            for hint in &incident.hints { <li>{ prose(hint) }</li> }
                         </ol>
                     }
                 </div>
             </section>
             <details id="operator-tools">
-                <summary>{ "What you can type" }</summary>
+                <summary>{ t!("What you can type") }</summary>
                 <dl>
                     { for TOOLS.iter().map(|&(line, effect)| html! {
                         <div><dt><code>{ line }</code></dt><dd>{ effect }</dd></div>
@@ -45,15 +50,17 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
             </details>
             <p class="buttons next-action">
                 <button id="declare" class="primary" type="button"
-                    onclick={ask(IncidentRequest::DeclareThenAsk)}>{ "Check my repair" }</button>
+                    onclick={ask(IncidentRequest::DeclareThenAsk)}>
+                    { t!("Check my repair") }
+                </button>
                 if incident.hints_left > 0 {
                     <button class="hint" type="button" onclick={ask(IncidentRequest::Hint)}>
-                        { format!("Hint ({})", incident.hints_left) }
+                        { t!("Hint ({left})", left = incident.hints_left) }
                     </button>
                 }
                 <button class="give-up" type="button"
                     onclick={ask(IncidentRequest::GiveUpThenAsk)}>
-                    { "Give up" }
+                    { t!("Give up") }
                 </button>
             </p>
         </>
@@ -62,19 +69,20 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
 
 fn check(check: &IncidentCheck, client: &LabClient) -> Html {
     let (class, sign, spoken) = match check.result {
-        CheckResult::Passed => ("met", "\u{2713}", "Worked: "),
-        CheckResult::Failed(_) => ("broken", "\u{2717}", "Failed: "),
-        CheckResult::Untried => ("open", "", "Open: "),
+        CheckResult::Passed => ("met", "\u{2713}", t!("Worked:")),
+        CheckResult::Failed(_) => ("broken", "\u{2717}", t!("Failed:")),
+        CheckResult::Untried => ("open", "", t!("Open:")),
     };
     html! {
         <li {class}>
             <span class="box" aria-hidden="true">{ sign }</span>
             <div>
-                <span class="unseen">{ spoken }</span>
+                <span class="unseen">{ spoken }{ " " }</span>
                 if check.is_command {
                     <code>{ &check.text }</code>
-                    <button class="send" type="button" aria-label={format!("Send {}", check.text)}
-                        onclick={enter(client, check.text.clone())}>{ "Send" }</button>
+                    <button class="send" type="button"
+                        aria-label={t!("Send {command}", command = check.text)}
+                        onclick={enter(client, check.text.clone())}>{ t!("Send") }</button>
                 } else {
                     { &check.text }
                 }

@@ -7,17 +7,13 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use hashslot_core::lab::class::{Lead, Place, Request};
+use hashslot_lab::class::Refusal;
 
 use super::journal::{Identity, Record};
 use super::ledger::{Ledger, LessonText};
 use super::syllabus::{ClassLesson, Syllabus};
 use crate::class_list::Person;
 use crate::serve::http::constant_time_eq;
-
-const WRONG_SECRET: &str = "This is not the teacher's link of this class. To get the link, start \
-    the class again with --no-open.";
-const NO_LESSON: &str = "The class does not have this lesson any more. Reload the page.";
-const NOT_YOURS: &str = "This request is not allowed for you.";
 
 /// A class: what its journal holds, and where its students are.
 pub struct Room {
@@ -47,8 +43,7 @@ pub enum Member {
     Student(usize),
 }
 
-/// The error is a sentence for the sender.
-type Outcome<T = ()> = Result<T, String>;
+type Outcome<T = ()> = Result<T, Refusal>;
 
 impl Room {
     /// Begins or continues a class, and records the lessons and the list if they are new.
@@ -86,9 +81,9 @@ impl Room {
             Request::Teach { secret } if is_same(&secret, &self.identity.secret) => {
                 Ok(Member::Teacher)
             }
-            Request::Teach { .. } => Err(WRONG_SECRET.to_owned()),
+            Request::Teach { .. } => Err(Refusal::WrongSecret),
             Request::Join(credentials) => self.join(credentials).map(Member::Student),
-            _ => Err("Join the class first.".to_owned()),
+            _ => Err(Refusal::NotJoined),
         }
     }
 
@@ -97,7 +92,7 @@ impl Room {
         match (member, request) {
             (_, Request::Ping) => {}
             (_, Request::Move(place)) if self.syllabus.find(&place.lesson).is_none() => {
-                return Err(NO_LESSON.to_owned());
+                return Err(Refusal::NoSuchLesson);
             }
             (Member::Teacher, Request::Move(place)) => {
                 self.set_lead(Lead { place: Some(place), pace: self.ledger.lead.pace });
@@ -126,7 +121,7 @@ impl Room {
             (Member::Student(student), Request::Solve(solution)) => {
                 self.solve(student, solution)?
             }
-            _ => return Err(NOT_YOURS.to_owned()),
+            _ => return Err(Refusal::WrongRole),
         }
         Ok(())
     }

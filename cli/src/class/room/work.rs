@@ -4,8 +4,9 @@ use hashslot_core::lab::LINK_LEAD;
 use hashslot_core::lab::class::{Solution, Vote};
 use hashslot_core::lab::hand_in::{self, HandIn, LABS_MAX};
 use hashslot_core::lesson::{Block, Marks};
+use hashslot_lab::class::Refusal;
 
-use super::{NO_LESSON, Outcome, Room};
+use super::{Outcome, Room};
 use crate::class::journal::Record;
 use crate::class::ledger::{Uncounted, is_question};
 use crate::class::syllabus::options_of;
@@ -36,20 +37,20 @@ impl Room {
         let most = self.ledger.lessons.all().len().min(LABS_MAX);
         match (1..=most).contains(&labs.len()) && labs.iter().all(is_lab) {
             true => Ok(HandIn { student: self.ledger.students[student].name.clone(), labs }),
-            false => Err("There is nothing to hand in. Begin a lesson of the class.".to_owned()),
+            false => Err(Refusal::NothingToHandIn),
         }
     }
 
     /// Records a vote, unless it only repeats one. A page may still have an earlier version.
     pub(super) fn vote(&mut self, student: usize, vote: Vote) -> Outcome {
-        let version = self.ledger.lessons.find(&vote.lesson).ok_or(NO_LESSON)?;
+        let version = self.ledger.lessons.find(&vote.lesson).ok_or(Refusal::NoSuchLesson)?;
         let fits = |(count, marks)| {
             vote.options.is_sorted_by(|a, b| a < b)
                 && vote.options.iter().all(|&option| option < count)
                 && (marks == Marks::Several || vote.options.len() <= 1)
         };
         if !version.lesson.blocks.get(vote.block).and_then(options_of).is_some_and(fits) {
-            return Err("This vote does not fit the question. Reload the page.".to_owned());
+            return Err(Refusal::InvalidVote);
         }
         let (task, known) = (version.tasks[&vote.block], &self.ledger.students[student]);
         let (answer, verdict) = self.ledger.cast(student, (task, version), &vote);
@@ -57,12 +58,12 @@ impl Room {
         if is_new || answer.as_ref() != known.answers.get(&task) {
             self.record(Record::Vote { student, vote });
         }
-        verdict.map_err(|why| explain(why).to_owned())
+        verdict.map_err(refusal_of)
     }
 
     /// Records a solution that has a new goal. Only `results` replays it.
     pub(super) fn solve(&mut self, student: usize, mut solution: Solution) -> Outcome {
-        let version = self.ledger.lessons.find(&solution.lesson).ok_or(NO_LESSON)?;
+        let version = self.ledger.lessons.find(&solution.lesson).ok_or(Refusal::NoSuchLesson)?;
         let solved = &self.ledger.students[student].solved;
         let goals = version.tasks.iter().filter(|&(&block, task)| {
             let content = &version.lesson.blocks[block];
@@ -75,16 +76,16 @@ impl Room {
         }
         let lab = hand_in::with_lesson(&solution.lab, "");
         let lab = lab.filter(|lab| lab.len() <= SOLUTION_BYTES_MAX);
-        solution.lab = lab.ok_or("This solution cannot be stored by itself. Click Hand in.")?;
+        solution.lab = lab.ok_or(Refusal::InvalidSolution)?;
         self.record(Record::Solved { student, solution });
         Ok(())
     }
 }
 
-fn explain(why: Uncounted) -> &'static str {
+fn refusal_of(why: Uncounted) -> Refusal {
     match why {
-        Uncounted::Late => "Your vote came after the end of the voting, so it is not counted.",
-        Uncounted::Answered => "You have answered this before. Your first answer counts.",
-        Uncounted::Seen => "You have seen the answer to this before, so yours is not counted.",
+        Uncounted::Late => Refusal::LateVote,
+        Uncounted::Answered => Refusal::AlreadyAnswered,
+        Uncounted::Seen => Refusal::AnswerSeen,
     }
 }

@@ -8,19 +8,18 @@
 
 mod follow;
 mod overview;
+mod refusal;
 
 use serde::{Deserialize, Serialize};
 
 pub use follow::{Place, step_towards};
 pub use overview::{Invitation, Overview, Position, RosterRow, Solvers, Tally, TaskKind};
+pub use refusal::Refusal;
 
 /// The URL path of the WebSocket.
 pub const SOCKET_PATH: &str = "class";
 /// The maximum size of a [`Request::HandIn`], in bytes of JSON.
 pub const HAND_IN_BYTES_MAX: usize = 2 << 20;
-/// The refusal of a larger one.
-pub const HAND_IN_TOO_LARGE: &str = "Your work has more than 2 MB, which is too large to send. \
-    Save it as a file: choose \"Hand in your work\" in the menu.";
 
 /// A request of a page. The first on a connection is `Teach` or `Join`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,10 +59,20 @@ pub enum Message {
     Joined { votes: Vec<Vote>, lead: Lead },
     /// The reply to any other request. What it changed is on disk.
     Done,
-    /// The request does not count, and must not be resent; `hint` says what to do.
-    Refused { hint: String },
-    /// The server closes the connection, as at a limit. The page may reconnect and resend.
-    Busy { hint: String },
+    /// The request does not count, and must not be resent. `reason` says what to do, and `hint` is
+    /// its English text.
+    Refused {
+        hint: String,
+        #[serde(default)]
+        reason: Option<hashslot_message::Message>,
+    },
+    /// The server closes the connection, as at a limit. The page may reconnect and resend. The
+    /// fields are those of `Refused`.
+    Busy {
+        hint: String,
+        #[serde(default)]
+        reason: Option<hashslot_message::Message>,
+    },
     /// The server closes the connection because the same person has opened another.
     Replaced,
     /// Pushed to students.
@@ -122,7 +131,7 @@ impl Solution {
     pub const INCIDENT: usize = u32::MAX as usize;
 }
 
-/// What a teacher does to a student of the roster.
+/// A teacher's change to a student of the roster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum StudentChange {
@@ -136,7 +145,7 @@ pub enum StudentChange {
     Remove,
 }
 
-/// Who advances the students' lessons.
+/// The pacing of a class: who advances the students' lessons.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Pace {
@@ -150,7 +159,7 @@ pub enum Pace {
 /// The pace and the teacher's place, as pushed to students. It is a part of the stored journal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lead {
-    /// Who advances the students' lessons.
+    /// The pacing of the class.
     pub pace: Pace,
     /// `None` until the teacher has opened a lesson.
     pub place: Option<Place>,

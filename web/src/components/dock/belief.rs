@@ -2,8 +2,11 @@
 
 use hashslot_core::base::SlotRange;
 use hashslot_core::node::Opinion;
-use hashslot_core::view::{BeliefOf, Beliefs, ProcessStatus, RoleOnStage, format_ms};
+use hashslot_core::view::{BeliefOf, Beliefs, ProcessStatus, RoleOnStage};
+use hashslot_message::Arg;
 use yew::prelude::*;
+
+use crate::locale::{self, t, tn};
 
 /// The number of steps in which the arc around an icon fills up; a full arc means node-timeout.
 pub const STALE_MAX: u8 = 8;
@@ -91,31 +94,43 @@ pub fn of(row: &Beliefs, port: u16) -> Option<&BeliefOf> {
 
 /// Describes how node `by` sees node `port`, and when it last heard from it.
 pub fn describe(rows: &[Beliefs], by: u16, port: u16) -> String {
+    let (node, peer) = (Arg::Node(by), Arg::Node(port));
     let Some(row) = rows.iter().find(|row| row.by == by) else {
-        return format!("{by} does not exist at this moment.");
+        return t!("{node} does not exist at this moment.", node);
     };
-    if row.truth == ProcessStatus::Gone && by != port {
-        return format!("The process of {by} is gone: it believes nothing.");
+    let is_gone = row.truth == ProcessStatus::Gone;
+    if is_gone && by != port {
+        return t!("The process of {node} is gone: it believes nothing.", node);
     }
-    let Some(belief) = of(row, port) else { return format!("{by} does not know {port}.") };
-    let held = held(belief);
+    let Some(belief) = of(row, port) else { return t!("{node} does not know {peer}.", node, peer) };
+    let facts = facts(belief);
     if by == port {
-        let is_was = if row.truth == ProcessStatus::Gone { "was, when it ended," } else { "is" };
-        return format!("{by} itself {is_was} {held}.");
+        return match is_gone {
+            true => t!("{node} itself was, when it ended, {facts}.", node, facts),
+            false => t!("{node} itself is {facts}.", node, facts),
+        };
     }
-    let judged = match belief.opinion.opinion {
-        Opinion::Ok => "",
-        Opinion::Handshake => ", not met yet",
-        Opinion::Pfail => ", PFAIL",
-        Opinion::Fail => ", FAIL",
-        Opinion::Sdown => ", SDOWN",
-        Opinion::Odown => ", ODOWN",
+    let flag = match belief.opinion.opinion {
+        Opinion::Ok => None,
+        Opinion::Handshake => Some(t!("not met yet")),
+        Opinion::Pfail => Some("PFAIL".to_owned()),
+        Opinion::Fail => Some("FAIL".to_owned()),
+        Opinion::Sdown => Some("SDOWN".to_owned()),
+        Opinion::Odown => Some("ODOWN".to_owned()),
     };
-    let heard = match belief.opinion.heard_ago_ms() {
-        Some(age_ms) => format!("last heard from {} ago", format_ms(age_ms)),
-        None => "no message from it yet".to_owned(),
-    };
-    format!("{by} thinks of {port}: {held}{judged}; {heard}.")
+    let facts = locale::series([facts].into_iter().chain(flag));
+    match belief.opinion.heard_ago_ms().map(Arg::Millis) {
+        Some(age) => {
+            t!(
+                "{node} thinks of {peer}: {facts}; last heard from {age} ago.",
+                node,
+                peer,
+                facts,
+                age
+            )
+        }
+        None => t!("{node} thinks of {peer}: {facts}; no message from it yet.", node, peer, facts),
+    }
 }
 
 /// Describes the actual state of node `port` if the view of node `by` is outdated; otherwise
@@ -124,32 +139,42 @@ pub fn correction(rows: &[Beliefs], by: u16, port: u16) -> Option<String> {
     let find = |by: u16| rows.iter().find(|row| row.by == by);
     of(find(by)?, port).filter(|belief| belief.is_outdated && by != port)?;
     let own = of(find(port)?, port)?;
-    Some(format!("That is outdated: {port} itself is {}.", held(own)))
+    Some(t!(
+        "That is outdated: {node} itself is {facts}.",
+        node = Arg::Node(port),
+        facts = facts(own)
+    ))
 }
 
-/// Formats role, epoch and slots, e.g. `master, epoch 2, slots 5461-10922`.
-fn held(belief: &BeliefOf) -> String {
+/// Lists role, epoch and slots, e.g. `master, epoch 2, slots 5461-10922`.
+fn facts(belief: &BeliefOf) -> String {
     let role = match belief.opinion.role {
-        RoleOnStage::Master => "master".to_owned(),
-        RoleOnStage::Replica { of: Some(of) } => format!("replica of {of}"),
-        RoleOnStage::Replica { of: None } => "replica of an unknown node".to_owned(),
-        RoleOnStage::Sentinel => return "a Sentinel".to_owned(),
+        RoleOnStage::Master => t!("master"),
+        RoleOnStage::Replica { of: Some(master) } => {
+            t!("replica of {master}", master = Arg::Node(master))
+        }
+        RoleOnStage::Replica { of: None } => t!("replica of an unknown node"),
+        RoleOnStage::Sentinel => return t!("a Sentinel"),
     };
-    format!("{role}, epoch {}, {}", belief.opinion.config_epoch, slots(&belief.slots))
+    let epoch = t!("epoch {epoch}", epoch = belief.opinion.config_epoch);
+    locale::series([role, epoch, slots(&belief.slots)])
 }
 
 /// The maximum number of slot ranges listed; the rest are only counted.
 const RANGES_MAX: usize = 3;
 
-fn slots(ranges: &[SlotRange]) -> String {
-    if ranges.is_empty() {
-        return "no slots".to_owned();
+fn slots(all: &[SlotRange]) -> String {
+    let ranges = locale::series(all.iter().take(RANGES_MAX).map(ToString::to_string));
+    match all.len().saturating_sub(RANGES_MAX) {
+        _ if all.is_empty() => t!("no slots"),
+        0 => t!("slots {ranges}", ranges),
+        rest => tn!(
+            rest,
+            "slots {ranges}, and {count} more range",
+            "slots {ranges}, and {count} more ranges",
+            ranges,
+        ),
     }
-    let mut named: Vec<String> = ranges.iter().take(RANGES_MAX).map(ToString::to_string).collect();
-    if ranges.len() > RANGES_MAX {
-        named.push(format!("and {} more ranges", ranges.len() - RANGES_MAX));
-    }
-    format!("slots {}", named.join(", "))
 }
 
 #[cfg(test)]

@@ -7,7 +7,9 @@ use std::rc::Rc;
 
 use gloo::utils::document;
 use hashslot_core::lesson::LookTarget;
+use hashslot_core::node::Opinion;
 use hashslot_core::view::{Beliefs, ProcessStatus};
+use hashslot_message::Arg;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
@@ -17,6 +19,7 @@ use super::grid_keys::navigate;
 use super::moment;
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{use_lab_client, use_response};
+use crate::locale::t;
 
 /// Above this many nodes, cells are small and column headers are vertical.
 const ROOMY_MAX: usize = 7;
@@ -33,7 +36,7 @@ pub fn BeliefsTab(props: &Props) -> Html {
     let picked = use_state_eq(|| None::<(u16, u16)>);
     let on_pick = use_callback(picked.setter(), |cell: (u16, u16), setter| setter.set(Some(cell)));
     let Some(ResponseKind::Beliefs(rows)) = answer.as_deref() else {
-        return html! { <p class="empty" role="status">{ "Asking the nodes ..." }</p> };
+        return html! { <p class="empty" role="status">{ t!("Asking the nodes ...") }</p> };
     };
     let pointed: Vec<u16> = props.ringed.iter().filter_map(row_of).collect();
     let first = pointed.first().copied().or_else(|| rows.first().map(|row| row.by));
@@ -44,7 +47,7 @@ pub fn BeliefsTab(props: &Props) -> Html {
     html! {
         <div class="beliefs">
             <p class="hint">
-                { "A row shows what one node believes. A longer arc means a longer silence." }
+                { t!("A row shows what one node believes. A longer arc means a longer silence.") }
             </p>
             <Matrix rows={Rc::new(rows.clone())} {at} {on_pick} pointed={Rc::new(pointed)}
                 node_timeout_ms={props.shown.stage.node_timeout_ms} />
@@ -106,7 +109,7 @@ fn Matrix(props: &MatrixProps) -> Html {
     html! {
         <div class={classes!("matrix-scroll", size)}>
             <table class={classes!("matrix", size)} role="grid" onkeydown={on_key}
-                aria-label="What each node believes about each other node">
+                aria-label={t!("What each node believes about each other node")}>
                 <thead>
                     <tr><td></td>{ for ports.iter().map(head) }</tr>
                 </thead>
@@ -168,14 +171,23 @@ fn Row(props: &RowProps) -> Html {
 
 /// The `aria-label` of a cell. The full description is below the matrix.
 fn label(cell: Cell, by: u16, port: u16) -> String {
-    match cell {
-        Cell::Own => format!("{by} itself"),
-        Cell::Unknown => format!("{by} does not know {port}"),
-        Cell::Gone => format!("{by} is gone"),
-        Cell::Known { is_outdated, .. } => {
-            let outdated = if is_outdated { ", outdated" } else { "" };
-            format!("{by} of {port}: {}{outdated}", cell.class())
-        }
+    let (node, peer) = (Arg::Node(by), Arg::Node(port));
+    let (opinion, is_outdated) = match cell {
+        Cell::Own => return t!("{node} itself", node),
+        Cell::Unknown => return t!("{node} does not know {peer}", node, peer),
+        Cell::Gone => return t!("{node} is gone", node),
+        Cell::Known { opinion, is_outdated, .. } => (opinion, is_outdated),
+    };
+    // Redis names these states, so they are not translated.
+    let flag = match opinion {
+        Opinion::Ok => "ok",
+        Opinion::Handshake => "handshake",
+        Opinion::Pfail | Opinion::Sdown => "pfail",
+        Opinion::Fail | Opinion::Odown => "fail",
+    };
+    match is_outdated {
+        true => t!("{node} of {peer}: {flag}, outdated", node, peer, flag),
+        false => t!("{node} of {peer}: {flag}", node, peer, flag),
     }
 }
 
@@ -193,7 +205,7 @@ fn cell_at(target: Option<web_sys::EventTarget>) -> Option<(u16, u16)> {
 
 fn focus(cell: (u16, u16)) {
     let found = document().get_element_by_id(&cell_id(cell));
-    if let Some(element) = found.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+    if let Some(element) = found.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
         // Ignore the error: a removed cell needs no focus.
         let _ = element.focus();
     }
@@ -226,6 +238,7 @@ fn Chosen(props: &ChosenProps) -> Html {
             })
         }
     };
+    let node = Arg::Node(by);
     let on_see = move |_: MouseEvent| client.look(RequestKind::See { by: Some(by) });
     html! {
         <div class="chosen">
@@ -235,14 +248,14 @@ fn Chosen(props: &ChosenProps) -> Html {
             }
             if is_belief {
                 <button type="button" id="why-belief" onclick={on_why}>
-                    { format!("Why does {by} think so?") }
+                    { t!("Why does {node} think so?", node) }
                 </button>
                 <button type="button" class="plain" onclick={on_see}>
-                    { format!("See as {by}") }
+                    { t!("See as {node}", node) }
                 </button>
             } else if by == of {
                 <button type="button" id="why-belief" onclick={on_why}>
-                    { format!("Why is {by} in this state?") }
+                    { t!("Why is {node} in this state?", node) }
                 </button>
             }
         </div>
@@ -250,21 +263,21 @@ fn Chosen(props: &ChosenProps) -> Html {
 }
 
 fn legend(is_open: bool) -> Html {
-    use hashslot_core::node::Opinion::{Fail, Handshake, Ok, Pfail};
+    use Opinion::{Fail, Handshake, Ok, Pfail};
     let sample = |opinion, stale, is_outdated| Cell::Known { opinion, stale, is_outdated };
-    let item = |cell: Cell, text: &'static str| {
+    let item = |cell: Cell, text: String| {
         html! { <li class={cell.class()}>{ cell.mark() }{ text }</li> }
     };
     html! {
         <details class="legend-marks" open={is_open}>
-            <summary>{ "What the marks mean" }</summary>
+            <summary>{ t!("What the marks mean") }</summary>
             <ul class="marks">
-            { item(sample(Ok, 0, false), "fine") }
-            { item(sample(Ok, 5, false), "silent for a while") }
-            { item(sample(Pfail, 8, false), "PFAIL, SDOWN: does not answer this node") }
-            { item(sample(Fail, 8, false), "FAIL: a majority agrees; ODOWN: the quorum") }
-            { item(sample(Handshake, 0, false), "not met yet") }
-            { item(sample(Ok, 0, true), "outdated role, epoch or slots") }
+            { item(sample(Ok, 0, false), t!("fine")) }
+            { item(sample(Ok, 5, false), t!("silent for a while")) }
+            { item(sample(Pfail, 8, false), t!("PFAIL, SDOWN: does not answer this node")) }
+            { item(sample(Fail, 8, false), t!("FAIL: a majority agrees; ODOWN: the quorum")) }
+            { item(sample(Handshake, 0, false), t!("not met yet")) }
+            { item(sample(Ok, 0, true), t!("outdated role, epoch or slots")) }
             </ul>
         </details>
     }

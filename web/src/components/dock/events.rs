@@ -12,6 +12,7 @@ use super::moment;
 use crate::components::{format_time, selected_value};
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
+use crate::locale::{t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -91,14 +92,20 @@ fn rows_of(found: &EventList, here: Option<usize>, client: &LabClient) -> Html {
             </li>
         }
     };
-    let beyond = |count: usize, word: &str| {
-        html! { if count > 0 { <p class="beyond">{ format!("{count} {word} events hidden") }</p> } }
-    };
+    let (before, after) = (found.before, found.after);
     html! {
         <>
-            { beyond(found.before, "earlier") }
+            if before > 0 {
+                <p class="beyond">
+                    { tn!(before, "{count} earlier event hidden", "{count} earlier events hidden") }
+                </p>
+            }
             <ol>{ for found.rows.iter().map(row) }</ol>
-            { beyond(found.after, "later") }
+            if after > 0 {
+                <p class="beyond">
+                    { tn!(after, "{count} later event hidden", "{count} later events hidden") }
+                </p>
+            }
         </>
     }
 }
@@ -107,15 +114,15 @@ fn empty_message(wanted: &EventFilter, on_clear: impl Fn(MouseEvent) + 'static) 
     if *wanted == EventFilter::default() {
         return html! {
             <p class="empty">
-                { "Nothing has happened yet, except heartbeats, which are not listed. " }
-                { "Kill a node, or run a step of the lesson." }
+                { t!("Nothing has happened yet, except heartbeats, which are not listed. Kill a \
+                      node, or run a step of the lesson.") }
             </p>
         };
     }
     html! {
         <div class="empty">
-            <p>{ "No event matches this filter." }</p>
-            <button type="button" onclick={on_clear}>{ "Clear the filter" }</button>
+            <p>{ t!("No event matches this filter.") }</p>
+            <button type="button" onclick={on_clear}>{ t!("Clear the filter") }</button>
         </div>
     }
 }
@@ -149,7 +156,8 @@ fn Filters(props: &FilterProps) -> Html {
     let on_text = {
         let (on_change, wanted) = (on_change.clone(), wanted.clone());
         move |event: InputEvent| {
-            let field = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let field =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             if let Some(field) = field {
                 on_change.emit(EventFilter { text: field.value(), ..wanted.clone() });
             }
@@ -161,27 +169,28 @@ fn Filters(props: &FilterProps) -> Html {
         html! { <option value={name.clone()} selected={is_chosen}>{ name }</option> }
     };
     html! {
-        <div class="filters" role="group" aria-label="Filter">
+        <div class="filters" role="group" aria-label={t!("Filter")}>
             <div class="chips">{ for EventKinds::ALL.iter().map(chip) }</div>
-            <select aria-label="Node or client" onchange={on_of}>
-                <option value="" selected={wanted.of.is_none()}>{ "everybody" }</option>
+            <select aria-label={t!("Node or client")} onchange={on_of}>
+                <option value="" selected={wanted.of.is_none()}>{ t!("everybody") }</option>
                 { for names.map(option) }
             </select>
-            <input type="text" aria-label="With these words" placeholder="with these words"
-                value={wanted.text.clone()} oninput={on_text} />
+            <input type="text" aria-label={t!("With these words")}
+                placeholder={t!("with these words")} value={wanted.text.clone()}
+                oninput={on_text} />
         </div>
     }
 }
 
-fn kinds_label(kinds: EventKinds) -> &'static str {
+fn kinds_label(kinds: EventKinds) -> String {
     match kinds {
-        EventKinds::All => "All",
-        EventKinds::Steps => "Your steps",
-        EventKinds::Failures => "Failures",
-        EventKinds::Votes => "Votes",
-        EventKinds::Slots => "Slots",
-        EventKinds::Replication => "Replication",
-        EventKinds::Links => "Links",
-        EventKinds::Clients => "Clients",
+        EventKinds::All => t!("All"),
+        EventKinds::Steps => t!("Your steps"),
+        EventKinds::Failures => t!("Failures"),
+        EventKinds::Votes => t!("Votes"),
+        EventKinds::Slots => t!("Slots"),
+        EventKinds::Replication => t!("Replication"),
+        EventKinds::Links => t!("Links"),
+        EventKinds::Clients => t!("Clients"),
     }
 }

@@ -9,6 +9,9 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::locale;
+use crate::locale::{markup, t, tn};
+
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub ring: Rc<Vec<SlotArc>>,
@@ -22,7 +25,8 @@ pub fn KeyField(props: &Props) -> Html {
     let on_text = {
         let (typed, on_slot) = (typed.clone(), props.on_slot.clone());
         move |event: InputEvent| {
-            let field = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let field =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             let Some(field) = field else { return };
             let text = field.value();
             on_slot.emit((!text.is_empty()).then(|| hashing(&key_of(&text)).slot));
@@ -31,7 +35,7 @@ pub fn KeyField(props: &Props) -> Html {
     };
     html! {
         <div class="key-field">
-            <label for="key-to-hash">{ "Which slot does a key fall into?" }</label>
+            <label for="key-to-hash">{ t!("Which slot does a key fall into?") }</label>
             <input type="text" id="key-to-hash" value={(*typed).clone()} oninput={on_text}
                 placeholder="{user:1000}.cart" autocapitalize="off" autocomplete="off"
                 spellcheck="false" />
@@ -61,28 +65,31 @@ struct HashStepsProps {
 #[component]
 fn HashSteps(props: &HashStepsProps) -> Html {
     let way = hashing(&props.key_bytes);
-    let owner = match owner_in(&props.ring, way.slot) {
-        Some(owner) => format!("owned by {owner}"),
-        None => "without an owner".to_owned(),
+    let slot = html! { <strong>{ t!("Slot {slot}", slot = way.slot) }</strong> };
+    let result = match owner_in(&props.ring, way.slot) {
+        Some(owner) => markup!(
+            "{slot}, owned by {owner}; a ring marks it on the map.",
+            slot = slot,
+            owner = locale::current().node(owner),
+        ),
+        None => markup!("{slot}, without an owner; a ring marks it on the map.", slot = slot),
     };
     let hashed = String::from_utf8_lossy(&way.hashed).into_owned();
     html! {
         <div class="way">
             <p>
                 if way.is_tag {
-                    { "Only the hash tag counts: " }<code>{ hashed }</code>
+                    { markup!("Only the hash tag counts: {tag}",
+                        tag = html! { <code>{ hashed }</code> }) }
                 } else {
-                    { "The whole key counts: it has no hash tag." }
+                    { t!("The whole key counts: it has no hash tag.") }
                 }
             </p>
             <p class="sum">
                 <code>{ format!("CRC16 = {} = 0x{:04X}", way.crc, way.crc) }</code><br />
                 <code>{ format!("{} mod {SLOT_COUNT} = {}", way.crc, way.slot) }</code>
             </p>
-            <p class="result" aria-live="polite">
-                <strong>{ format!("Slot {}", way.slot) }</strong>
-                { format!(", {owner}; a ring marks it on the map.") }
-            </p>
+            <p class="result" aria-live="polite">{ result }</p>
             { by_bytes(&way) }
         </div>
     }
@@ -93,7 +100,8 @@ const BYTES_MAX: usize = 64;
 
 fn by_bytes(way: &Hashing) -> Html {
     if way.bytes.is_empty() {
-        return html! { <p class="hint">{ "Nothing is hashed, so the register stays 0." }</p> };
+        let hint = t!("Nothing is hashed, so the register stays 0.");
+        return html! { <p class="hint">{ hint }</p> };
     }
     let before = |index: usize| index.checked_sub(1).map_or(0, |last| way.bytes[last].1);
     let row = |(index, &(byte, after)): (usize, &(u8, u16))| {
@@ -113,16 +121,22 @@ fn by_bytes(way: &Hashing) -> Html {
     let rest = way.bytes.len().saturating_sub(BYTES_MAX);
     html! {
         <details class="bytes">
-            <summary>{ "Byte by byte" }</summary>
+            <summary>{ t!("Byte by byte") }</summary>
             <p class="hint">
-                { "The register starts at 0. Each byte is XORed into its left half. Then it is " }
-                { "shifted left eight times. Each time a 1 falls out, " }
-                { format!("0x{POLYNOMIAL:04X} is XORed into it. Open a byte to see its bits.") }
+                { t!("The register starts at 0. Each byte is XORed into its left half. Then it is \
+                      shifted left eight times. Each time a 1 falls out, {polynomial} is XORed \
+                      into it. Open a byte to see its bits.", polynomial = polynomial()) }
             </p>
             <ol>{ for way.bytes.iter().take(BYTES_MAX).enumerate().map(row) }</ol>
-            if rest > 0 { <p class="hint">{ format!("and {rest} more bytes") }</p> }
+            if rest > 0 {
+                <p class="hint">{ tn!(rest, "and {count} more byte", "and {count} more bytes") }</p>
+            }
         </details>
     }
+}
+
+fn polynomial() -> String {
+    format!("0x{POLYNOMIAL:04X}")
 }
 
 fn by_bits(register: u16, byte: u8) -> Html {
@@ -130,9 +144,9 @@ fn by_bits(register: u16, byte: u8) -> Html {
     let row = |index: usize| {
         let step = steps[index];
         let what = match index {
-            0 => "byte XORed in".to_owned(),
-            _ if steps[index - 1] & 0x8000 == 0 => "shifted".to_owned(),
-            _ => format!("shifted, XOR 0x{POLYNOMIAL:04X}"),
+            0 => t!("byte XORed in"),
+            _ if steps[index - 1] & 0x8000 == 0 => t!("shifted"),
+            _ => t!("shifted, XOR {polynomial}", polynomial = polynomial()),
         };
         let bits = format!("{step:016b}");
         html! {
@@ -148,7 +162,7 @@ fn by_bits(register: u16, byte: u8) -> Html {
 /// Formats a byte as its ASCII character, or as a dot if it is not printable.
 fn byte_label(byte: u8) -> String {
     match byte {
-        b' ' => "space".to_owned(),
+        b' ' => t!("space"),
         0x21..=0x7E => char::from(byte).to_string(),
         _ => "\u{b7}".to_owned(),
     }

@@ -23,6 +23,7 @@ use hashslot_core::lesson::LookTarget;
 use yew::prelude::*;
 
 use crate::lab::ViewState;
+use crate::locale::t;
 use crate::model::{Explanation, Tab};
 use crate::polling::live_status;
 use beliefs::BeliefsTab;
@@ -49,7 +50,7 @@ pub fn Dock(props: &Props) -> Html {
         return Html::default();
     };
     let masters = props.masters.max(1);
-    let column = if shown.live.is_some() { "Cluster" } else { "Lesson" };
+    let column = if shown.live.is_some() { t!("Cluster") } else { t!("Lesson") };
     let content = props.tab.map(|tab| match tab {
         Tab::Events => html! { <EventsTab {shown} /> },
         Tab::Beliefs => html! { <BeliefsTab {shown} ringed={props.ringed.clone()} /> },
@@ -58,7 +59,8 @@ pub fn Dock(props: &Props) -> Html {
         Tab::Writes => html! { <WritesTab {shown} /> },
     });
     html! {
-        <aside class={classes!("dock-frame", props.tab.map(|_| "open"))} aria-label="Dock">
+        <aside class={classes!("dock-frame", props.tab.map(|_| "open"))}
+            aria-label={t!("Dock")}>
             <Tabs open={props.tab} {column} />
             if let (Some(tab), Some(content)) = (props.tab, content) {
                 <div class="dock" id="dock" role="tabpanel" tabindex="-1"

@@ -5,7 +5,8 @@ use std::rc::Rc;
 
 use hashslot_core::base::Slot;
 use hashslot_core::node::Open;
-use hashslot_core::view::{ProcessStatus, SlotArc, SlotMap, counted, owner_in};
+use hashslot_core::view::{ProcessStatus, SlotArc, SlotMap, owner_in};
+use hashslot_message::{Arg, plural};
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
@@ -15,6 +16,7 @@ use super::map::{SIDE, SlotGrid, slot_at};
 use super::{hue, moment};
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::use_response;
+use crate::locale::{self, t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -28,7 +30,7 @@ pub fn SlotsTab(props: &Props) -> Html {
     let pointed = use_state_eq(|| None::<u16>);
     let ringed = use_state_eq(|| None::<u16>);
     let Some(ResponseKind::Slots(map)) = answer.as_deref() else {
-        return html! { <p class="empty" role="status">{ "Reading the map ..." }</p> };
+        return html! { <p class="empty" role="status">{ t!("Reading the map ...") }</p> };
     };
     let nodes = props.shown.stage.nodes.iter();
     let gone: Vec<u16> =
@@ -54,7 +56,7 @@ pub fn SlotsTab(props: &Props) -> Html {
                 if let Some(slot) = entry {
                     { named(slot, map) }
                 } else {
-                    { "Each cell is a slot. Point at one." }
+                    { t!("Each cell is a slot. Point at one.") }
                 }
             </p>
             <KeyField ring={Rc::new(map.ring.clone())} {on_slot} />
@@ -110,51 +112,55 @@ fn Map(props: &MapProps) -> Html {
 /// Describes a slot: its owner, key count, migration state and the nodes that disagree.
 fn named(number: u16, map: &SlotMap) -> String {
     let Some(slot) = Slot::new(u64::from(number)) else { return String::new() };
-    let owner = match owner_in(&map.ring, slot) {
-        Some(owner) => format!("owned by {owner}"),
-        None => "no owner".to_owned(),
+    let owner = match owner_in(&map.ring, slot).map(Arg::Node) {
+        Some(owner) => t!("owned by {owner}", owner),
+        None => t!("no owner"),
     };
-    let keys = map.keys.iter().find(|(known, _)| *known == slot).map_or(0, |&(_, count)| count);
-    let keys = match keys {
-        0 => "no keys".to_owned(),
-        count => counted(count, "key"),
+    let keys = match map.keys.iter().find(|(known, _)| *known == slot) {
+        None | Some((_, 0)) => t!("no keys"),
+        Some(&(_, count)) => tn!(count, "{count} key", "{count} keys"),
     };
-    let others: Vec<String> = map
-        .otherwise
-        .iter()
-        .filter_map(|(by, runs)| {
-            let run = runs.iter().find(|run| run.slots.first <= slot && slot <= run.slots.last)?;
-            Some(match run.owner {
-                Some(owner) => format!("{by} thinks {owner} owns it"),
-                None => format!("{by} knows no owner"),
-            })
+    let disagreements = map.otherwise.iter().filter_map(|(by, runs)| {
+        let run = runs.iter().find(|run| run.slots.first <= slot && slot <= run.slots.last)?;
+        let node = Arg::Node(*by);
+        Some(match run.owner.map(Arg::Node) {
+            Some(owner) => t!("{node} thinks {owner} owns it", node, owner),
+            None => t!("{node} knows no owner", node),
         })
-        .collect();
+    });
     let open = map.open.iter().filter(|(_, known, _)| *known == slot);
-    let others: Vec<String> =
-        open.map(|(by, _, open)| format!("{by} {}", migration(*open))).chain(others).collect();
-    let others = if others.is_empty() { String::new() } else { format!("; {}", others.join(", ")) };
-    format!("Slot {number}: {owner}, {keys}{others}.")
+    let notes = locale::series(open.map(|&(by, _, open)| migration(by, open)).chain(disagreements));
+    let facts = locale::series([owner, keys]);
+    match notes.is_empty() {
+        true => t!("Slot {slot}: {facts}.", slot, facts),
+        false => t!("Slot {slot}: {facts}; {notes}.", slot, facts, notes),
+    }
 }
 
-/// Describes the migrating or importing state of an open slot.
-fn migration(open: Open<Option<u16>>) -> String {
-    let port = |port: Option<u16>| port.map_or("a node that is gone".to_owned(), |p| p.to_string());
+/// Describes the migrating or importing state of a slot that is open on node `by`.
+fn migration(by: u16, open: Open<Option<u16>>) -> String {
+    let node = Arg::Node(by);
     match open {
-        Open::MigratingTo(to) => format!("migrates it to {}", port(to)),
-        Open::ImportingFrom(from) => format!("imports it from {}", port(from)),
+        Open::MigratingTo(Some(target)) => {
+            t!("{node} migrates it to {target}", node, target = Arg::Node(target))
+        }
+        Open::MigratingTo(None) => t!("{node} migrates it to a node that is gone", node),
+        Open::ImportingFrom(Some(source)) => {
+            t!("{node} imports it from {source}", node, source = Arg::Node(source))
+        }
+        Open::ImportingFrom(None) => t!("{node} imports it from a node that is gone", node),
     }
 }
 
 /// The `aria-label` of the map.
 fn map_label(map: &SlotMap) -> String {
     let keys: u64 = map.keys.iter().map(|&(_, count)| count).sum();
-    let runs = map.ring.len();
-    format!(
-        "The map of 16,384 slots in {}, with {} in {}. The arrow keys move from slot to slot.",
-        counted(runs as u64, "range"),
-        counted(keys, "key"),
-        counted(map.keys.len() as u64, "slot"),
+    t!(
+        "The map of 16,384 slots in {ranges}, with {keys} in {slots}. The arrow keys move from \
+         slot to slot.",
+        ranges = plural!(map.ring.len(), "{count} range", "{count} ranges"),
+        keys = plural!(keys, "{count} key", "{count} keys"),
+        slots = plural!(map.keys.len(), "{count} slot", "{count} slots"),
     )
 }
 
@@ -167,9 +173,11 @@ fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
         let own: Vec<&SlotArc> = map.ring.iter().filter(|arc| arc.owner == *owner).collect();
         let count: u32 = own.iter().map(|arc| size(arc)).sum();
         let (class, name) = match owner {
-            Some(port) if gone.contains(port) => (hue(*port, masters), format!("{port} (gone)")),
-            Some(port) => (hue(*port, masters), port.to_string()),
-            None => ("nobody".to_owned(), "no owner".to_owned()),
+            Some(port) if gone.contains(port) => {
+                (hue(*port, masters), t!("{node} (gone)", node = Arg::Node(*port)))
+            }
+            Some(port) => (hue(*port, masters), locale::current().node(*port)),
+            None => ("nobody".to_owned(), t!("no owner")),
         };
         html! {
             <tr>
@@ -182,35 +190,52 @@ fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
     let differing = |(by, arcs): &(u16, Vec<SlotArc>)| {
         let own: Vec<&SlotArc> = arcs.iter().collect();
         let count: u32 = own.iter().map(|arc| size(arc)).sum();
-        let whose = match arcs.first().and_then(|arc| arc.owner) {
-            Some(owner) => format!("belong to {owner}"),
-            None => "have no owner".to_owned(),
+        let (node, ranges) = (Arg::Node(*by), runs(&own));
+        let belief = match arcs.first().and_then(|arc| arc.owner).map(Arg::Node) {
+            Some(owner) => t!(
+                "{node} thinks that {ranges} ({count} in all) belong to {owner}.",
+                node,
+                ranges,
+                count,
+                owner
+            ),
+            None => t!(
+                "{node} thinks that {ranges} ({count} in all) have no owner.",
+                node,
+                ranges,
+                count
+            ),
         };
-        html! { <li>{ format!("{by} thinks that {} ({count} in all) {whose}.", runs(&own)) }</li> }
+        html! { <li>{ belief }</li> }
     };
     html! {
         <>
             <table class="owners">
                 <thead>
-                    <tr><th scope="col">{ "Owner" }</th><th scope="col">{ "Slots" }</th>
-                        <th scope="col" class="count">{ "Count" }</th></tr>
+                    <tr><th scope="col">{ t!("Owner") }</th><th scope="col">{ t!("Slots") }</th>
+                        <th scope="col" class="count">{ t!("Count") }</th></tr>
                 </thead>
                 <tbody>{ for owners.iter().map(owner) }</tbody>
             </table>
             if !map.open.is_empty() {
-                <h3>{ "Open slots" }</h3>
+                <h3>{ t!("Open slots") }</h3>
                 <ul class="otherwise">
                     { for map.open.iter().take(OPEN_MAX).map(|(by, slot, open)| html! {
-                        <li>{ format!("Slot {slot}: {by} {}.", migration(*open)) }</li>
+                        <li>
+                            { t!("Slot {slot}: {facts}.", slot, facts = migration(*by, *open)) }
+                        </li>
                     }) }
                     if map.open.len() > OPEN_MAX {
-                        <li>{ format!("And {} more.", map.open.len() - OPEN_MAX) }</li>
+                        <li>
+                            { tn!(map.open.len() - OPEN_MAX, "And {count} more.",
+                                "And {count} more.") }
+                        </li>
                     }
                 </ul>
             }
-            <h3>{ "Nodes that disagree" }</h3>
+            <h3>{ t!("Nodes that disagree") }</h3>
             if map.otherwise.is_empty() {
-                <p class="hint">{ "None: every running node has this map." }</p>
+                <p class="hint">{ t!("None: every running node has this map.") }</p>
             } else {
                 <ul class="otherwise">{ for map.otherwise.iter().map(differing) }</ul>
             }
@@ -229,10 +254,9 @@ const OPEN_MAX: usize = 12;
 const RANGES_MAX: usize = 4;
 
 fn runs(arcs: &[&SlotArc]) -> String {
-    let mut named: Vec<String> =
-        arcs.iter().take(RANGES_MAX).map(|arc| arc.slots.to_string()).collect();
-    if arcs.len() > RANGES_MAX {
-        named.push(format!("and {} more", arcs.len() - RANGES_MAX));
+    let ranges = locale::series(arcs.iter().take(RANGES_MAX).map(|arc| arc.slots.to_string()));
+    match arcs.len().saturating_sub(RANGES_MAX) {
+        0 => ranges,
+        rest => tn!(rest, "{ranges}, and {count} more", "{ranges}, and {count} more", ranges),
     }
-    named.join(", ")
 }

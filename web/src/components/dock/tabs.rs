@@ -7,23 +7,34 @@ use web_sys::{HtmlElement, KeyboardEvent, ScrollIntoViewOptions, ScrollLogicalPo
 use yew::prelude::*;
 
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::{Action, Tab};
 
 /// The tabs in order. `None` is the lesson, which is a tab only on narrow screens.
-const TABS: [(Option<Tab>, &str); 6] = [
-    (None, "Lesson"),
-    (Some(Tab::Events), "Events"),
-    (Some(Tab::Beliefs), "Node views"),
-    (Some(Tab::Why), "Why"),
-    (Some(Tab::Slots), "Slots"),
-    (Some(Tab::Writes), "Data"),
+const TABS: [Option<Tab>; 6] = [
+    None,
+    Some(Tab::Events),
+    Some(Tab::Beliefs),
+    Some(Tab::Why),
+    Some(Tab::Slots),
+    Some(Tab::Writes),
 ];
+
+fn name_of(tab: Tab) -> String {
+    match tab {
+        Tab::Events => t!("Events"),
+        Tab::Beliefs => t!("Node views"),
+        Tab::Why => t!("Why"),
+        Tab::Slots => t!("Slots"),
+        Tab::Writes => t!("Data"),
+    }
+}
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub open: Option<Tab>,
     /// The tab label of the column beside the stage, on narrow screens.
-    pub column: &'static str,
+    pub column: String,
 }
 
 #[component]
@@ -56,14 +67,14 @@ pub fn Tabs(props: &Props) -> Html {
     });
     html! {
         <div class="dock-strip">
-            <div class="dock-tabs" role="tablist" aria-label="Dock" onkeydown={on_key}>
-                { for TABS.iter().map(|&(tab, name)| {
-                    let name = if tab.is_none() { props.column } else { name };
+            <div class="dock-tabs" role="tablist" aria-label={t!("Dock")} onkeydown={on_key}>
+                { for TABS.iter().map(|&tab| {
+                    let name = tab.map_or_else(|| props.column.clone(), name_of);
                     html! { <TabButton {tab} {name} {open} /> }
                 }) }
             </div>
             if open.is_some() {
-                <button class="close" type="button" aria-label="Close the dock"
+                <button class="close" type="button" aria-label={t!("Close the dock")}
                     onclick={on_close}>{ "\u{d7}" }</button>
             }
         </div>
@@ -73,7 +84,7 @@ pub fn Tabs(props: &Props) -> Html {
 #[derive(Properties, PartialEq)]
 struct TabButtonProps {
     tab: Option<Tab>,
-    name: &'static str,
+    name: String,
     open: Option<Tab>,
 }
 
@@ -89,7 +100,7 @@ fn TabButton(props: &TabButtonProps) -> Html {
         <button id={id_of(tab)} class={classes!(tab.is_none().then_some("lesson-tab"))}
             type="button" role="tab" aria-selected={is_selected.to_string()}
             aria-controls={(is_selected && tab.is_some()).then_some("dock")}
-            tabindex={if is_entry { "0" } else { "-1" }} onclick={on_click}>{ props.name }</button>
+            tabindex={if is_entry { "0" } else { "-1" }} onclick={on_click}>{ &props.name }</button>
     }
 }
 
@@ -109,7 +120,7 @@ fn next_tab(from: Option<usize>, key: &str, is_open: bool) -> Option<Option<Tab>
         "ArrowLeft" | "End" => last,
         _ => return None,
     };
-    Some(TABS[to].0)
+    Some(TABS[to])
 }
 
 fn element(tab: Option<Tab>) -> Option<HtmlElement> {
@@ -122,7 +133,7 @@ fn is_visible(tab: Option<Tab>) -> bool {
 
 fn focused() -> Option<usize> {
     let id = document().active_element()?.id();
-    TABS.iter().position(|(tab, _)| id_of(*tab) == id)
+    TABS.iter().position(|tab| id_of(*tab) == id)
 }
 
 fn focus(tab: Option<Tab>) {
@@ -131,7 +142,7 @@ fn focus(tab: Option<Tab>) {
 
 fn focus_id(id: &str) {
     if let Some(element) =
-        document().get_element_by_id(id).and_then(|it| it.dyn_into::<HtmlElement>().ok())
+        document().get_element_by_id(id).and_then(|found| found.dyn_into::<HtmlElement>().ok())
     {
         // Ignore the error: a removed button needs no focus.
         let _ = element.focus();

@@ -7,12 +7,14 @@ use hashslot_core::lesson::LookTarget;
 use hashslot_core::node::Health;
 use hashslot_core::sim::step::Port;
 use hashslot_core::view::{EventDescription, NodeOnStage, ProcessStatus};
+use hashslot_message::Arg;
 use yew::prelude::*;
 
 use super::diagnosis;
 use crate::components::format_time;
 use crate::lab::{Reason, RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{markup, t};
 use crate::model::{Action, Explanation};
 
 #[derive(Properties, PartialEq)]
@@ -36,7 +38,7 @@ pub fn Why(props: &Props) -> Html {
             <>
                 <label class="story">
                     <input type="checkbox" checked={*is_story} onchange={on_story} />
-                    { "causes first" }
+                    { t!("causes first") }
                 </label>
                 { chain(reasons, *is_story, position, &client) }
             </>
@@ -48,15 +50,16 @@ pub fn Why(props: &Props) -> Html {
             <>
                 { outage }
                 <p class="hint">
-                    { "This tab shows why something happened, what is wrong now, and how to " }
-                    { "repair it. To ask, press Why? beside the latest event, or choose here:" }
+                    { t!("This tab shows why something happened, what is wrong now, and how to \
+                          repair it. To ask, press Why? beside the latest event, or choose \
+                          here:") }
                 </p>
             </>
         },
         Some(Explanation::Chain(reasons)) if reasons.is_empty() => html! {
             <p class="hint" role="status">
-                { "This has not changed since the cluster was formed, so there is no cause " }
-                { "to show." }
+                { t!("This has not changed since the cluster was formed, so there is no cause to \
+                      show.") }
             </p>
         },
         Some(Explanation::Chain(reasons)) => html! { <>{ outage }{ causes(reasons) }</> },
@@ -64,7 +67,9 @@ pub fn Why(props: &Props) -> Html {
             <>
                 { diagnosis::view(found, position, &client) }
                 if !found.last_change.is_empty() {
-                    <h3 class="topic">{ format!("The last change at {}", found.node) }</h3>
+                    <h3 class="topic">
+                        { t!("The last change at {node}", node = Arg::Node(found.node)) }
+                    </h3>
                     { causes(&found.last_change) }
                 }
             </>
@@ -81,15 +86,15 @@ pub fn Why(props: &Props) -> Html {
 /// Renders a button that asks for the diagnosis of a node that answers CLUSTERDOWN, if any does.
 fn outage_button(shown: &ViewState, client: &LabClient) -> Html {
     let is_down =
-        |it: &&NodeOnStage| it.truth == ProcessStatus::Running && it.health == Health::Fail;
-    let Some(node) = shown.stage.nodes.iter().find(is_down).map(|it| it.port) else {
+        |node: &&NodeOnStage| node.truth == ProcessStatus::Running && node.health == Health::Fail;
+    let Some(node) = shown.stage.nodes.iter().find(is_down).map(|node| node.port) else {
         return Html::default();
     };
     let client = client.clone();
     let on_click = move |_: MouseEvent| client.look(RequestKind::Diagnose { node });
     html! {
         <button type="button" id="why-down" onclick={on_click}>
-            { format!("{node} answers CLUSTERDOWN. Why, and what helps?") }
+            { t!("{node} answers CLUSTERDOWN. Why, and what helps?", node = Arg::Node(node)) }
         </button>
     }
 }
@@ -104,41 +109,47 @@ fn why_buttons(shown: &ViewState, position: Option<usize>, client: &LabClient) -
         html! {
             <li>
                 <button type="button" onclick={ask(RequestKind::Diagnose { node })}
-                    aria-label={format!("Why is {node} in this state?")}>{ node }</button>
+                    aria-label={t!("Why is {node} in this state?", node = Arg::Node(node))}>
+                    { node }
+                </button>
             </li>
         }
     };
     html! {
         <div class="askers">
-            <p>{ "Why is a node in its current state?" }</p>
+            <p>{ t!("Why is a node in its current state?") }</p>
             <ul>{ for shown.ports.iter().map(node) }</ul>
             if let Some(position) = position {
                 <button type="button" onclick={ask(RequestKind::Why { position })}>
-                    { "Why did the shown event happen?" }
+                    { t!("Why did the shown event happen?") }
                 </button>
             }
         </div>
     }
 }
 
-const RULE_TITLE: &str =
-    "The Redis function that decides this. docs/FIDELITY.md says how it is modelled.";
+/// Renders the name of the Redis function that decided an event.
+fn rule(function: &str) -> Html {
+    let title =
+        t!("The Redis function that decides this. docs/FIDELITY.md says how it is modelled.");
+    html! {
+        <p class="rule" {title}>
+            { markup!("rule: {function}", function = html! { <code>{ function }</code> }) }
+        </p>
+    }
+}
 
 fn chain(reasons: &[Reason], is_story: bool, shown: Option<usize>, client: &LabClient) -> Html {
     let line = |(index, reason): (usize, &Reason)| {
         let lead = match (index, is_story) {
-            (0, _) => "",
-            (_, false) => "because ",
-            (_, true) => "so ",
+            (0, _) => String::new(),
+            (_, false) => t!("because"),
+            (_, true) => t!("so"),
         };
         html! {
             <li key={reason.told.position}>
-                { event_button(&reason.told, lead, shown, client) }
-                if let Some(rule) = &reason.rule {
-                    <p class="rule" title={RULE_TITLE}>
-                        { "rule: " }<code>{ rule }</code>
-                    </p>
-                }
+                { event_button(&reason.told, &lead, shown, client) }
+                { for reason.rule.as_deref().map(rule) }
                 { other_causes(&reason.also, shown, client) }
             </li>
         }
@@ -150,10 +161,11 @@ fn chain(reasons: &[Reason], is_story: bool, shown: Option<usize>, client: &LabC
     html! { <ol id="because">{ for ordered.into_iter().enumerate().map(line) }</ol> }
 }
 
-/// Renders an event as a button that seeks to it.
+/// Renders an event as a button that seeks to it. `lead` labels its relation to the event before,
+/// such as "because"; it may be empty.
 pub(super) fn event_button(
     entry: &EventDescription,
-    lead: &'static str,
+    lead: &str,
     shown: Option<usize>,
     client: &LabClient,
 ) -> Html {
@@ -170,7 +182,7 @@ pub(super) fn event_button(
             aria-current={(shown == Some(position)).then_some("step")}>
             <time>{ format_time(entry.elapsed) }</time>
             <span>
-                if !lead.is_empty() { <em>{ lead }</em> }
+                if !lead.is_empty() { <em>{ lead }{ " " }</em> }
                 { &entry.text }
             </span>
         </button>
@@ -181,7 +193,9 @@ pub(super) fn event_button(
 fn other_causes(also: &[EventDescription], shown: Option<usize>, client: &LabClient) -> Html {
     match also {
         [] => Html::default(),
-        [one] => html! { <div class="also">{ event_button(one, "and ", shown, client) }</div> },
+        [one] => {
+            html! { <div class="also">{ event_button(one, &t!("and"), shown, client) }</div> }
+        }
         many => {
             let is_shown = many.iter().any(|entry| shown == Some(entry.position));
             html! {

@@ -4,14 +4,16 @@ use std::rc::Rc;
 
 use hashslot_core::view::{
     EventDescription, KeyCopies, KeyInfo, OwnWrite, ProcessStatus, ReplStream, ReplicaProgress,
-    WriteStatus, Writes, counted,
+    WriteStatus, Writes,
 };
+use hashslot_message::Arg;
 use yew::prelude::*;
 
 use super::moment;
 use crate::components::format_time;
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
+use crate::locale::{self, markup, t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -23,7 +25,7 @@ pub fn WritesTab(props: &Props) -> Html {
     let client = use_lab_client();
     let answer = use_response(Some(RequestKind::Writes), moment(&props.shown));
     let Some(ResponseKind::Writes(writes)) = answer.as_deref() else {
-        return html! { <p class="empty" role="status">{ "Reading the writes ..." }</p> };
+        return html! { <p class="empty" role="status">{ t!("Reading the writes ...") }</p> };
     };
     html! {
         <div class="writes">
@@ -57,15 +59,18 @@ fn own_writes(writes: &Writes, client: &LabClient) -> Html {
     };
     html! {
         <section>
-            <h3>{ "Your writes" }</h3>
+            <h3>{ t!("Your writes") }</h3>
             if is_nothing {
                 <p class="hint">
-                    { "Nothing has been written yet. Open the terminal and type " }
-                    <code>{ "SET user:1 alice" }</code>{ ", or let clients write by themselves: " }
-                    <code>{ "$ workload 50/s" }</code>{ "." }
+                    { markup!(
+                        "Nothing has been written yet. Open the terminal and type {command}, or \
+                         let clients write by themselves: {step}.",
+                        command = html! { <code>{ "SET user:1 alice" }</code> },
+                        step = html! { <code>{ "$ workload 50/s" }</code> },
+                    ) }
                 </p>
             } else if writes.own.is_empty() {
-                <p class="hint">{ "You have written nothing up to this moment." }</p>
+                <p class="hint">{ t!("You have written nothing up to this moment.") }</p>
             } else {
                 <ol class="rows own">{ for writes.own.iter().rev().map(row) }</ol>
             }
@@ -76,39 +81,68 @@ fn own_writes(writes: &Writes, client: &LabClient) -> Html {
 /// The CSS class and the description of a write's outcome.
 fn describe_outcome(fate: &WriteStatus) -> (&'static str, String) {
     match fate {
-        WriteStatus::Open => ("open", "No answer yet.".to_owned()),
-        WriteStatus::Refused(why) => ("refused", format!("Not written: {why}")),
-        WriteStatus::Unanswered => (
-            "open",
-            "The connection ended first: the write may or may not have happened.".to_owned(),
-        ),
-        WriteStatus::Acknowledged { by } => ("kept", format!("{by} acknowledged it.")),
+        WriteStatus::Open => ("open", t!("No answer yet.")),
+        WriteStatus::Refused(reply) => ("refused", t!("Not written: {reply}", reply)),
+        WriteStatus::Unanswered => {
+            ("open", t!("The connection ended first: the write may or may not have happened."))
+        }
+        WriteStatus::Acknowledged { by } => {
+            ("kept", t!("{node} acknowledged it.", node = Arg::Node(*by)))
+        }
         WriteStatus::Replaced { by } => {
-            ("past", format!("{by} acknowledged it; a later write replaced it."))
+            let node = Arg::Node(*by);
+            ("past", t!("{node} acknowledged it; a later write replaced it.", node))
         }
         WriteStatus::Kept { owner, copies } if copies.is_empty() => {
-            ("alone", format!("Acknowledged; only {owner} has it, no replica."))
+            let owner = Arg::Node(*owner);
+            ("alone", t!("Acknowledged; only {owner} has it, no replica.", owner))
         }
         WriteStatus::Kept { owner, copies } => {
-            let replicas = counted(copies.len() as u64, "replica");
-            ("kept", format!("Acknowledged; {owner} has it, and {replicas}: {}.", list(copies)))
+            let outcome = tn!(
+                copies.len(),
+                "Acknowledged; {owner} has it, and {count} replica: {replicas}.",
+                "Acknowledged; {owner} has it, and {count} replicas: {replicas}.",
+                owner = Arg::Node(*owner),
+                replicas = list(copies),
+            );
+            ("kept", outcome)
         }
-        WriteStatus::Lost { by, owner, copies } => {
-            let owner = match owner {
-                Some(owner) => format!("{owner}, which owns the slot now, does not have it"),
-                None => "its slot has no owner now".to_owned(),
-            };
-            let copies = match copies.as_slice() {
-                [] => String::new(),
-                copies => format!("; {} still has it", list(copies)),
-            };
-            ("lost", format!("Lost: {by} acknowledged it, but {owner}{copies}."))
-        }
+        WriteStatus::Lost { by, owner, copies } => ("lost", describe_loss(*by, *owner, copies)),
+    }
+}
+
+/// Describes a write that node `by` acknowledged, and that only the nodes in `copies` still have.
+fn describe_loss(by: u16, owner: Option<u16>, copies: &[u16]) -> String {
+    let (node, holders) = (Arg::Node(by), list(copies));
+    match (owner.map(Arg::Node), copies.len()) {
+        (None, 0) => t!("Lost: {node} acknowledged it, but its slot has no owner now.", node),
+        (None, count) => tn!(
+            count,
+            "Lost: {node} acknowledged it, but its slot has no owner now; {holders} still has it.",
+            "Lost: {node} acknowledged it, but its slot has no owner now; {holders} still have it.",
+            node,
+            holders,
+        ),
+        (Some(owner), 0) => t!(
+            "Lost: {node} acknowledged it, but {owner}, which owns the slot now, does not have it.",
+            node,
+            owner,
+        ),
+        (Some(owner), count) => tn!(
+            count,
+            "Lost: {node} acknowledged it, but {owner}, which owns the slot now, does not have \
+             it; {holders} still has it.",
+            "Lost: {node} acknowledged it, but {owner}, which owns the slot now, does not have \
+             it; {holders} still have it.",
+            node,
+            owner,
+            holders,
+        ),
     }
 }
 
 fn list(ports: &[u16]) -> String {
-    ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", ")
+    locale::series(ports.iter().map(|&port| locale::current().node(port)))
 }
 
 /// Renders the workload's count of acknowledged writes and lists the lost ones.
@@ -128,14 +162,23 @@ fn workload(writes: &Writes, client: &LabClient) -> Html {
             </li>
         }
     };
-    let lost = match writes.lost.len() as u64 {
-        0 => "none lost".to_owned(),
-        count => format!("{count} lost"),
+    let summary = match writes.lost.len() {
+        0 => tn!(
+            writes.acknowledged,
+            "{count} write acknowledged, none lost.",
+            "{count} writes acknowledged, none lost.",
+        ),
+        lost => tn!(
+            writes.acknowledged,
+            "{count} write acknowledged, {lost} lost.",
+            "{count} writes acknowledged, {lost} lost.",
+            lost,
+        ),
     };
     html! {
         <section>
-            <h3>{ "The workload" }</h3>
-            <p>{ format!("{} acknowledged, {lost}.", counted(writes.acknowledged, "write")) }</p>
+            <h3>{ t!("The workload") }</h3>
+            <p>{ summary }</p>
             <ol class="rows">{ for writes.lost.iter().rev().map(row) }</ol>
         </section>
     }
@@ -146,34 +189,36 @@ fn streams(streams: &[ReplStream]) -> Html {
     let follower = |stream: &ReplStream, follower: &ReplicaProgress| {
         let lag = stream.offset.saturating_sub(follower.offset);
         let state = match (follower.truth, follower.is_linked) {
-            (ProcessStatus::Gone, _) => "gone",
-            (ProcessStatus::Paused, _) => "paused",
-            (ProcessStatus::Running, true) => "link up",
-            (ProcessStatus::Running, false) => "link down",
+            (ProcessStatus::Gone, _) => t!("gone"),
+            (ProcessStatus::Paused, _) => t!("paused"),
+            (ProcessStatus::Running, true) => t!("link up"),
+            (ProcessStatus::Running, false) => t!("link down"),
         };
+        let is_up = follower.truth == ProcessStatus::Running && follower.is_linked;
         let behind = match lag {
-            0 => "none".to_owned(),
-            lag => format!("{} behind", counted(lag, "byte")),
+            0 => t!("none"),
+            lag => tn!(lag, "{count} byte behind", "{count} bytes behind"),
         };
         html! {
             <tr key={follower.port} class={classes!("replica", (lag > 0).then_some("behind"))}>
                 <th scope="row">{ follower.port }</th>
                 <td>{ follower.offset }</td><td>{ behind }</td>
-                <td class={classes!((state != "link up").then_some("down"))}>{ state }</td>
+                <td class={classes!((!is_up).then_some("down"))}>{ state }</td>
             </tr>
         }
     };
     let one = |stream: &ReplStream| {
         let state = match stream.truth {
-            ProcessStatus::Gone => "gone",
-            ProcessStatus::Paused => "paused",
-            ProcessStatus::Running => "",
+            ProcessStatus::Gone => t!("gone"),
+            ProcessStatus::Paused => t!("paused"),
+            ProcessStatus::Running => String::new(),
         };
         html! {
             <tbody key={stream.master}>
                 <tr class="master">
                     <th scope="row">{ stream.master }</th>
-                    <td>{ stream.offset }</td><td>{ "master" }</td><td class="down">{ state }</td>
+                    <td>{ stream.offset }</td><td>{ t!("master") }</td>
+                    <td class="down">{ state }</td>
                 </tr>
                 { for stream.replicas.iter().map(|replica| follower(stream, replica)) }
             </tbody>
@@ -181,12 +226,12 @@ fn streams(streams: &[ReplStream]) -> Html {
     };
     html! {
         <section>
-            <h3>{ "Replication" }</h3>
-            <p class="hint">{ "A master numbers the bytes that it sends to its replicas." }</p>
+            <h3>{ t!("Replication") }</h3>
+            <p class="hint">{ t!("A master numbers the bytes that it sends to its replicas.") }</p>
             <table class="streams">
                 <thead><tr>
-                    <th scope="col">{ "Node" }</th><th scope="col">{ "Offset" }</th>
-                    <th scope="col">{ "Lag" }</th><th scope="col">{ "Link" }</th>
+                    <th scope="col">{ t!("Node") }</th><th scope="col">{ t!("Offset") }</th>
+                    <th scope="col">{ t!("Lag") }</th><th scope="col">{ t!("Link") }</th>
                 </tr></thead>
                 { for streams.iter().map(one) }
             </table>
@@ -197,9 +242,9 @@ fn streams(streams: &[ReplStream]) -> Html {
 /// Formats a key's type, encoding and time to live, as reported by TYPE, OBJECT ENCODING and TTL.
 fn describe_key(nature: &KeyInfo) -> String {
     let KeyInfo { type_name, encoding, left } = nature;
-    let form = if type_name == encoding { String::new() } else { format!(", {encoding}") };
-    let left = left.map_or(String::new(), |left| format!(", {} left", format_time(left)));
-    format!("{type_name}{form}{left}")
+    let encoding = (type_name != encoding).then(|| encoding.to_string());
+    let left = left.map(|left| t!("{duration} left", duration = format_time(left)));
+    locale::series([type_name.to_string()].into_iter().chain(encoding).chain(left))
 }
 
 /// Renders each key with its value on every node that holds it.
@@ -212,22 +257,25 @@ fn keys(writes: &Writes) -> Html {
             let differs = value.is_some_and(|value| value != held);
             html! {
                 <li class={classes!(is_owner.then_some("owner"), differs.then_some("differs"))}>
-                    <b>{ port }</b>{ if is_owner { " (owner) " } else { " " } }<code>{ held }</code>
+                    <b>{ port }</b>{ " " }
+                    if is_owner { { t!("(owner)") }{ " " } }
+                    <code>{ held }</code>
                 </li>
             }
         };
         html! {
             <tr key={copies.key.clone()}>
                 <th scope="row">
-                    <code>{ &copies.key }</code><span>{ format!("slot {}", copies.slot) }</span>
+                    <code>{ &copies.key }</code>
+                    <span>{ t!("slot {slot}", slot = copies.slot) }</span>
                     if let Some(nature) = &copies.nature { <span>{ describe_key(nature) }</span> }
                 </th>
                 <td>
                     <ul>{ for copies.held.iter().map(holder) }</ul>
                     if value.is_none() {
-                        <p class="differs">{ match copies.owner {
-                            Some(owner) => format!("{owner} owns the slot but lacks the key"),
-                            None => "the slot has no owner".to_owned(),
+                        <p class="differs">{ match copies.owner.map(Arg::Node) {
+                            Some(owner) => t!("{owner} owns the slot but lacks the key", owner),
+                            None => t!("the slot has no owner"),
                         } }</p>
                     }
                 </td>
@@ -238,9 +286,13 @@ fn keys(writes: &Writes) -> Html {
     html! {
         if writes.key_count > 0 {
             <section>
-                <h3>{ "Keys" }</h3>
+                <h3>{ t!("Keys") }</h3>
                 <table class="copies"><tbody>{ for writes.keys.iter().map(row) }</tbody></table>
-                if rest > 0 { <p class="hint">{ format!("and {rest} more keys") }</p> }
+                if rest > 0 {
+                    <p class="hint">
+                        { tn!(rest, "and {count} more key", "and {count} more keys") }
+                    </p>
+                }
             </section>
         }
     }

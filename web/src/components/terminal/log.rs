@@ -8,12 +8,13 @@ use yew::prelude::*;
 
 use super::screen::Row;
 use crate::components::stage::use_size;
+use crate::locale::t;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub rows: Vec<Row>,
     /// The text that is shown while there are no rows.
-    pub placeholder: Option<&'static str>,
+    pub placeholder: Option<String>,
     /// The input field, which a click focuses.
     pub field: NodeRef,
 }
@@ -38,9 +39,9 @@ pub fn Log(props: &Props) -> Html {
         }
     };
     html! {
-        <div class="log" id="terminal-log" role="log" aria-live="polite" aria-label="Output"
+        <div class="log" id="terminal-log" role="log" aria-live="polite" aria-label={t!("Output")}
             tabindex="0" ref={node} {onclick}>
-            if let Some(text) = props.placeholder.filter(|_| props.rows.is_empty()) {
+            if let Some(text) = props.placeholder.as_ref().filter(|_| props.rows.is_empty()) {
                 <p class="remark">{ text }</p>
             }
             { props.rows.iter().map(row).collect::<Html>() }

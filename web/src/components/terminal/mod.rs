@@ -14,7 +14,7 @@ use std::rc::Rc;
 use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use hashslot_core::lab::sandbox::RedisCliState;
-use hashslot_core::sim::step::{Line, Party};
+use hashslot_core::sim::step::{Line, Party, Step};
 use wasm_bindgen::JsCast;
 use web_sys::{
     ClipboardEvent, HtmlElement, HtmlInputElement, KeyboardEvent, ScrollLogicalPosition,
@@ -24,17 +24,15 @@ use yew::prelude::*;
 use super::lesson::{element, scroll_to};
 use super::{format_time, selected_value};
 use crate::hooks::use_is_narrow;
-use crate::incident;
 use crate::lab::{Pause, RequestKind, ResponseKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{markup, t};
 use crate::model::{Action, Output, Playback};
 use crate::polling::live_status;
+use crate::{incident, locale};
 use log::Log;
 use screen::{InputError, Screen, ScreenAction, syntax_error};
 use sender::Sender;
-
-const SANDBOX_PLACEHOLDER: &str =
-    "Type a command here. The real commands for all that you click appear here, too.";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -87,22 +85,24 @@ pub fn Terminal(props: &Props) -> Html {
         let client = client.clone();
         move |_: MouseEvent| client.dispatch(Action::ToggleTerminal)
     };
+    let placeholder = props.is_docked.then(|| {
+        t!("Type a command here. The real commands for all that you click appear here, too.")
+    });
     html! {
-        <section class="terminal" id="terminal" aria-label="Terminal">
+        <section class="terminal" id="terminal" aria-label={t!("Terminal")}>
             <header>
                 <label>
-                    { "Terminal " }
-                    <select aria-label="Who asks" onchange={on_speaker}>
+                    { t!("Terminal") }{ " " }
+                    <select aria-label={t!("Who asks")} onchange={on_speaker}>
                         { for sender_options(shown, &screen.sender) }
                     </select>
                 </label>
-                <button class="close" type="button" aria-label="Close the terminal"
+                <button class="close" type="button" aria-label={t!("Close the terminal")}
                     onclick={on_close}>{ "\u{d7}" }</button>
             </header>
-            <Log rows={screen.rows.clone()} field={field.clone()}
-                placeholder={props.is_docked.then_some(SANDBOX_PLACEHOLDER)} />
+            <Log rows={screen.rows.clone()} field={field.clone()} {placeholder} />
             <Prompt screen={screen.clone()} {ports} {field} usual={screen.sender.prompt(shown)}
-                is_settling={shown.sandbox.as_ref().is_some_and(|it| !it.is_settled)}
+                is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
                 redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
             <p class={classes!("aside", is_past.then_some("past"))}>
                 { effect_note(shown, is_past) }
@@ -127,9 +127,11 @@ fn use_input(input: &Rc<Output>, screen: &UseReducerHandle<Screen>, client: &Lab
 #[hook]
 fn use_incident_transcript(props: &Props, screen: &UseReducerHandle<Screen>) {
     let (shown, screen) = (props.shown.clone(), screen.dispatcher());
-    let seed = shown.as_ref().and_then(|it| Some(it.incident.as_ref()?.seed));
+    let seed = shown.as_ref().and_then(|shown| Some(shown.incident.as_ref()?.seed));
     use_effect_with((props.lesson.clone(), seed), move |_| {
-        let Some(incident) = shown.as_ref().and_then(|it| it.incident.as_ref()) else { return };
+        let Some(incident) = shown.as_ref().and_then(|shown| shown.incident.as_ref()) else {
+            return;
+        };
         screen.dispatch(ScreenAction::Clear);
         screen.dispatch(ScreenAction::SetSender(Sender::Follow));
         for typed in &incident.transcript {
@@ -159,29 +161,32 @@ fn work(shown: &ViewState) -> Option<hashslot_core::sim::redis_cli::Progress> {
 /// The note below the prompt that explains how an entered line will affect the run.
 fn effect_note(shown: &ViewState, is_past: bool) -> String {
     if live_status(shown).is_some() {
-        return "Your line acts on the served cluster itself: its clients notice.".to_owned();
+        return t!("Your line acts on the served cluster itself: its clients notice.");
     }
-    let moment = match is_past {
-        true => {
-            format!("Your line acts at the moment that is shown, +{}. ", format_time(shown.elapsed))
-        }
-        false => String::new(),
-    };
     let run = match shown.branch() {
         _ if shown.live.is_some() => {
-            "It starts a run of your own, which your clients do not notice."
+            t!("It starts a run of your own, which your clients do not notice.")
         }
-        _ if shown.sandbox.is_some() => "Paste lines from any guide to redis-cli, or type help.",
+        _ if shown.sandbox.is_some() => {
+            t!("Paste lines from any guide to redis-cli, or type help.")
+        }
         _ if incident::open_in(shown).is_some() => {
-            "Start a line with a port to ask that node: 7001> INFO. Tab completes."
+            t!("Start a line with a port to ask that node: 7001> INFO. Tab completes.")
         }
-        _ if is_at_goal(shown) => "Your line is a step towards the goal of the lesson.",
-        Some(_) => "This is a run of your own: the button Back to the lesson leads back.",
+        _ if is_at_goal(shown) => t!("Your line is a step towards the goal of the lesson."),
+        Some(_) => t!("This is a run of your own: the button Back to the lesson leads back."),
         None => {
-            "A command of your own leaves the lesson's run; a button on the timeline leads back."
+            t!("A command of your own leaves the lesson's run; a button on the timeline leads \
+                back.")
         }
     };
-    moment + run
+    let moment = is_past.then(|| {
+        t!(
+            "Your line acts at the moment that is shown, +{time}.",
+            time = format_time(shown.elapsed)
+        )
+    });
+    locale::sentences(moment.into_iter().chain([run]))
 }
 
 fn is_at_goal(shown: &ViewState) -> bool {
@@ -199,7 +204,7 @@ fn use_focus(is_open: bool, field: &NodeRef) {
             before.take();
         } else if is_open {
             let active = document().active_element();
-            *before.borrow_mut() = active.and_then(|it| it.dyn_into().ok());
+            *before.borrow_mut() = active.and_then(|active| active.dyn_into().ok());
             focus(&field);
             // On a phone, the terminal takes room from the column. The task stays in view.
             let task = element(".lesson-block:last-child .goal .task, .incident .goal .checks");
@@ -225,12 +230,12 @@ fn sender_options(shown: &ViewState, current: &Sender) -> Vec<Html> {
         !is_port && !matches!(name.as_str(), "cli" | Party::OUTSIDE)
     };
     let mut all = vec![(Sender::Follow, "redis-cli -c".to_owned())];
-    all.push((Sender::World, "$ the world".to_owned()));
+    all.push((Sender::World, t!("$ the world")));
     let plain =
         shown.ports.iter().map(|&port| (Sender::Node(port), format!("redis-cli -p {port}")));
     all.extend(plain);
     let named = shown.clients.iter().filter(is_own);
-    all.extend(named.map(|name| (Sender::Named(name.clone()), format!("client {name}"))));
+    all.extend(named.map(|name| (Sender::Named(name.clone()), t!("client {name}", name))));
     let option = |(speaker, text): (Sender, String)| {
         let is_chosen = speaker == *current;
         html! { <option value={speaker.value()} selected={is_chosen}>{ text }</option> }
@@ -250,7 +255,7 @@ struct PromptProps {
     is_settling: bool,
 }
 
-/// How long a pasted line waits at most for the nodes to agree, as a reader of a guide would.
+/// The longest time that a pasted line waits for the nodes to agree, as a reader of a guide would.
 const SETTLE_MS: u32 = 5000;
 
 /// The prompt and its input field.
@@ -261,7 +266,7 @@ fn Prompt(props: &PromptProps) -> Html {
     let RedisCliState { is_asking, work } = props.redis_cli;
     let prompt = match (screen.continued.is_empty(), is_asking) {
         (false, _) => ">".to_owned(),
-        (true, true) => "answer:".to_owned(),
+        (true, true) => t!("answer:"),
         (true, false) => props.usual.clone(),
     };
     let is_ready = !screen.is_waiting && work.is_none();
@@ -283,7 +288,7 @@ fn Prompt(props: &PromptProps) -> Html {
         let screen = screen.clone();
         move |event: Event| {
             let data = event.unchecked_ref::<ClipboardEvent>().clipboard_data();
-            let text = data.and_then(|it| it.get_data("text").ok()).unwrap_or_default();
+            let text = data.and_then(|data| data.get_data("text").ok()).unwrap_or_default();
             if text.trim().contains(['\n', '\r']) {
                 event.prevent_default();
                 screen.dispatch(ScreenAction::Paste(text));
@@ -293,7 +298,8 @@ fn Prompt(props: &PromptProps) -> Html {
     let on_text = {
         let screen = screen.clone();
         move |event: InputEvent| {
-            let field = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let field =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             if let Some(field) = field {
                 screen.dispatch(ScreenAction::Type(field.value()));
             }
@@ -307,7 +313,7 @@ fn Prompt(props: &PromptProps) -> Html {
                 // With a selection, Ctrl+C copies instead.
                 ("c", true) if !is_selecting(&event) => {
                     if is_asking || work.is_some() {
-                        send(&screen, "$ interrupt".to_owned(), &client);
+                        send(&screen, Step::Interrupt.to_string(), &client);
                     }
                     ScreenAction::Cancel(prompt.clone())
                 }
@@ -342,11 +348,7 @@ fn Prompt(props: &PromptProps) -> Html {
         <>
             if let Some(mistake) = &screen.mistake { { error_view(mistake) } }
             if let Some(line) = screen.pasted.front().filter(|_| must_wait || work.is_some()) {
-                <p class="queued" role="status">
-                    { "Waits until " }
-                    { if work.is_some() { "redis-cli is ready: " } else { "the nodes agree: " } }
-                    <code>{ line }</code>
-                </p>
+                <p class="queued" role="status">{ queued_note(line, work.is_some()) }</p>
             }
             <div class="entry">
                 <label for="terminal-line">{ &prompt }</label>
@@ -365,6 +367,15 @@ fn Prompt(props: &PromptProps) -> Html {
                 </div>
             </div>
         </>
+    }
+}
+
+/// Renders the reason why a pasted line has not run yet.
+fn queued_note(line: &str, is_redis_cli_busy: bool) -> Html {
+    let line = html! { <code>{ line }</code> };
+    match is_redis_cli_busy {
+        true => markup!("Waits until redis-cli is ready: {line}", line = line),
+        false => markup!("Waits until the nodes agree: {line}", line = line),
     }
 }
 
@@ -390,7 +401,7 @@ fn enter(
     let whole = format!("{}{}", screen.continued, sender::without_prompt(typed.trim(), prompt));
     let typed = whole.trim();
     let answer = sender::answer(typed).filter(|_| is_asking);
-    let own = typed.strip_prefix("$ ").filter(|it| it.starts_with("help")).unwrap_or(typed);
+    let own = typed.strip_prefix("$ ").filter(|rest| rest.starts_with("help")).unwrap_or(typed);
     let (word, rest) = own.split_once(' ').unwrap_or((own, ""));
     let prompt = prompt.to_owned();
     match word.to_ascii_lowercase().as_str() {
@@ -430,7 +441,7 @@ fn send(screen: &UseReducerHandle<Screen>, line: String, client: &LabClient) {
 
 /// Whether part of the line is selected.
 fn is_selecting(event: &KeyboardEvent) -> bool {
-    let field = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+    let field = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
     let ends = field.map(|field| (field.selection_start(), field.selection_end()));
     matches!(ends, Some((Ok(Some(start)), Ok(Some(end)))) if start < end)
 }

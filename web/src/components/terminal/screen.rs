@@ -12,12 +12,10 @@ use yew::prelude::*;
 use super::history::History;
 use super::sender::{Completion, Sender, help};
 use crate::lab::{ResponseKind, ViewState};
+use crate::locale::t;
 
 /// The maximum number of scrollback lines.
 const LINES_MAX: usize = 1_000;
-
-const NO_CONNECTION: &str = "(hint) This node does not answer. Choose another one in the list \
-                             above, or start the line with its port, as in: 7000> PING";
 
 /// A line of the scrollback.
 #[derive(Clone, Debug, PartialEq)]
@@ -192,6 +190,10 @@ impl Screen {
         }
     }
 
+    fn push_hint(&mut self, note: &str) {
+        self.push(None, t!("(hint) {note}", note));
+    }
+
     fn echo(&mut self, line: &str) {
         let (prompt, rest) = line.split_once(' ').unwrap_or((line, ""));
         self.push(Some(prompt.to_owned()), rest.to_owned());
@@ -229,7 +231,7 @@ impl Screen {
     fn show_error(&mut self, mistake: InputError) {
         self.mistake = Some(mistake);
         for line in std::mem::take(&mut self.pasted) {
-            self.push(None, format!("(not run) {line}"));
+            self.push(None, t!("(not run) {line}", line));
         }
     }
 
@@ -252,11 +254,14 @@ impl Screen {
                 let lines = printed.iter().flat_map(|text| text.split('\n'));
                 lines.for_each(|line| self.push(None, line.to_owned()));
                 if printed.iter().any(|line| line.starts_with("Could not connect")) {
-                    self.push(None, NO_CONNECTION);
+                    let note =
+                        t!("This node does not answer. Choose another one in the list above, or \
+                         start the line with its port, as in: 7000> PING");
+                    self.push_hint(&note);
                 }
                 let typed = self.rows.iter().rfind(|row| row.prompt.is_some());
                 if let Some(note) = typed.and_then(|row| Config::note_on_line(&row.text)) {
-                    self.push(None, format!("(hint) {note}"));
+                    self.push_hint(&note);
                 }
             }
             ResponseKind::Refused { hint } => {

@@ -9,6 +9,7 @@ use hashslot_core::view::typing::{
 };
 
 use crate::lab::ViewState;
+use crate::locale::t;
 
 /// The client or prompt to which typed lines are attributed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -37,10 +38,10 @@ impl Sender {
         }
     }
 
-    /// The sender that a call of redis-cli without a command leaves the user at.
+    /// The new sender after `line`, if it starts an interactive redis-cli.
     pub fn after(line: &str) -> Option<Sender> {
         let Ok(Line::Step(Step::RedisCli(call))) = Line::parse(line) else { return None };
-        let options = call.options().ok().filter(|it| it.mode == Mode::Interactive)?;
+        let options = call.options().ok().filter(|options| options.mode == Mode::Interactive)?;
         Some(if options.follows_redirects {
             Sender::Follow
         } else {
@@ -209,22 +210,25 @@ impl Completion {
 pub fn help(name: &str) -> Vec<String> {
     let name = name.trim().trim_start_matches("$ ");
     if name.is_empty() {
-        return [
-            "Type a Redis command, as in redis-cli. Choose the client in the list above.",
-            "With redis-cli -c the prompt follows redirects; a plain client shows them as errors.",
-            "With $ you change the world: kill 7001, cut 7000 <-> 7001, run 5s, workload 50/s ...",
-            "Lines of a guide work too: redis-cli --cluster check 127.0.0.1:7000. Ctrl-C ends it.",
-            "help COMMAND or help VERB explains one. Tab completes, arrow up shows earlier lines.",
-            "clear (or Ctrl-L) empties the screen; exit (or Escape) closes the terminal.",
-        ]
-        .map(str::to_owned)
-        .to_vec();
+        return vec![
+            t!("Type a Redis command, as in redis-cli. Choose the client in the list above."),
+            t!("With redis-cli -c the prompt follows redirects; a plain client shows them as \
+                errors."),
+            t!("With $ you change the world: kill 7001, cut 7000 <-> 7001, run 5s, workload \
+                50/s ..."),
+            t!("Lines of a guide work too: redis-cli --cluster check 127.0.0.1:7000. Ctrl-C ends \
+                it."),
+            t!("help COMMAND or help VERB explains one. Tab completes, arrow up shows earlier \
+                lines."),
+            t!("clear (or Ctrl-L) empties the screen; exit (or Escape) closes the terminal."),
+        ];
     }
     verb_help(name)
         .filter(|_| name == name.to_ascii_lowercase() && !is_command_too(name))
         .or_else(|| command_help(name))
         .unwrap_or_else(|| {
-            vec![format!("(error) there is no command or verb called `{name}`; type help")]
+            let error = t!("there is no command or verb called `{name}`; type help", name);
+            vec![format!("(error) {error}")]
         })
 }
 
