@@ -9,6 +9,7 @@ use hashslot_lesson::format::Stage;
 use crate::copy::compare::{Property, Weight};
 use crate::copy::layout::{Layout, port};
 use crate::copy::play::{self, Played};
+use crate::copy::script::{self, Scripted};
 use crate::copy::snapshot::{DEFAULT_NODE_TIMEOUT, NODE_TIMEOUT, Snapshot, VALIDITY_FACTOR};
 use crate::copy::steps;
 use crate::paste::{Paste, Row};
@@ -19,7 +20,7 @@ use crate::paste::{Paste, Row};
 pub struct Captured {
     /// The Markdown text, with the output of its steps.
     pub lesson: String,
-    /// How the lesson compares with the real cluster.
+    /// The comparison of the lesson with the real cluster.
     pub comparison: Comparison,
 }
 
@@ -31,11 +32,11 @@ pub struct Comparison {
     pub reproduced: Vec<String>,
     /// The differences.
     pub not_reproduced: Vec<String>,
-    /// What the real cluster did not report, each with the reason.
+    /// The parts that the real cluster did not report, each with the reason.
     pub unchecked: Vec<String>,
 }
 
-/// Where a paste comes from, which explains what it lacks.
+/// The origin of a paste, which explains what it lacks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Origin {
     /// A text that somebody has collected.
@@ -59,7 +60,7 @@ pub struct Refusals {
     pub is_unstable: bool,
 }
 
-/// Why there is no lesson. The message says what to do next.
+/// The reason why there is no lesson. The message says what to do next.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum CaptureError {
@@ -102,8 +103,12 @@ impl Comparison {
     fn new(layout: &Layout, played: &Played, origin: &Origin) -> Comparison {
         let unchecked = unchecked(&layout.snapshot, origin);
         let mut comparison = Comparison { unchecked, ..Comparison::default() };
-        for property @ Property { name, real, copy, .. } in &played.properties {
-            let (real, copy) = (quoted(real), quoted(copy));
+        for property @ Property { aspect, observer, real, copy, .. } in &played.properties {
+            let name = match observer {
+                Some(node) => format!("{}, as {} sees it", aspect.in_lesson(), port(*node)),
+                None => aspect.in_lesson(),
+            };
+            let (real, copy) = (quoted(&real.english()), quoted(&copy.english()));
             if property.differs() {
                 let text = format!("{name}: {real} in the real cluster, {copy} in the lesson.");
                 comparison.not_reproduced.push(text);
@@ -165,7 +170,8 @@ fn unchecked(snapshot: &Snapshot, origin: &Origin) -> Vec<String> {
     let view = snapshot.view();
     let lacks = |name| snapshot.info(view.myself, name).is_none();
     let is_replica = view.row(view.myself).is_some_and(|row| row.has("slave"));
-    let names: Vec<String> = snapshot.unknown_settings.iter().map(|it| format!("`{it}`")).collect();
+    let names: Vec<String> =
+        snapshot.unknown_settings.iter().map(|name| format!("`{name}`")).collect();
     let parts = [
         refusals.is_unstable.then(|| {
             "whether the cluster state belongs to this table of nodes. The table changed all the \
@@ -200,7 +206,9 @@ fn unchecked(snapshot: &Snapshot, origin: &Origin) -> Vec<String> {
 
 /// The live blocks of the lesson without their output, and the prose between them.
 fn blocks(layout: &Layout, played: &Played) -> String {
-    let block = |steps: &[String]| format!("```lab\n{}\n```\n", steps.join("\n"));
+    let block = |steps: &[Scripted]| {
+        format!("```lab\n{}```\n", steps.iter().map(|step| format!("{step}\n")).collect::<String>())
+    };
     let mut text = String::new();
     if !played.steps.is_empty() {
         text += "\nThese steps prepare the simulated cluster. The real cluster may have reached \
@@ -217,7 +225,7 @@ fn blocks(layout: &Layout, played: &Played) -> String {
         );
     }
     let myself = port(layout.myself());
-    let table = block(&[format!("{myself}> CLUSTER NODES")]);
+    let table = block(&[script::command(layout.myself(), ["CLUSTER", "NODES"]).into()]);
     text + &format!("\nSee what {myself} knows. Then break or repair something.\n\n{table}")
 }
 

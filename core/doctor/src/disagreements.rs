@@ -3,70 +3,83 @@
 use std::collections::BTreeMap;
 
 use hashslot_base::{SLOT_COUNT, Slot, SlotSet};
+use hashslot_message::{Message, message};
 
 use crate::copy::layout::Layout;
 use crate::copy::snapshot::View;
 use crate::findings::slot_list;
 use crate::nodes::{address, short_id};
 use crate::paste::Row;
-use crate::report::{Disagreement, Opinion};
+use crate::report::{Disagreement, Opinion, Text};
 
 const COUNT_MAX: usize = 20;
 
 /// Lists the first disagreements: on the cluster state, on slots, and then on each node.
-pub fn list(layout: &Layout, names: &[String]) -> Vec<Disagreement> {
+pub fn list(layout: &Layout, names: &[String]) -> Vec<Disagreement<Text>> {
     let views = &layout.snapshot.views;
-    let among = |subject: String, values: Vec<Option<String>>| {
-        let mut opinions: Vec<Opinion> = Vec::new();
+    let among = |subject: Message, values: Vec<Option<Message>>| {
+        let mut opinions: Vec<Opinion<Text>> = Vec::new();
         for (&node, value) in layout.observers.iter().zip(values) {
-            let (Some(value), name) = (value, names[node].clone()) else { continue };
+            let (Some(value), name) = (value.map(Text::from), names[node].clone()) else {
+                continue;
+            };
             match opinions.iter_mut().find(|opinion| opinion.value == value) {
                 Some(opinion) => opinion.nodes.push(name),
                 None => opinions.push(Opinion { value, nodes: vec![name] }),
             }
         }
         opinions.sort_by_key(|opinion| std::cmp::Reverse(opinion.nodes.len()));
-        (opinions.len() > 1).then_some(Disagreement { subject, opinions })
+        (opinions.len() > 1).then_some(Disagreement { subject: subject.into(), opinions })
     };
-    let state =
-        |view: &View| Some(layout.snapshot.info(view.myself, "cluster_state")?.value.clone());
-    let states = among("The cluster state".to_owned(), views.iter().map(state).collect());
+    let state = |view: &View| {
+        Some(Message::verbatim(&layout.snapshot.info(view.myself, "cluster_state")?.value))
+    };
+    let states = among(message!("The cluster state"), views.iter().map(state).collect());
     let owners = contested_slots(layout).into_iter().filter_map(|(owners, slots)| {
         let name = |(view, owner): (&View, Option<usize>)| match owner {
-            Some(node) => Some(names[node].clone()),
-            None => (!view.is_partial).then(|| "nobody".to_owned()),
+            Some(node) => Some(Message::verbatim(&names[node])),
+            None => (!view.is_partial).then(|| message!("nobody")),
         };
-        let subject = format!("The owner of {}", slot_list(&slots));
+        let subject = message!("The owner of {slots}", slots = slot_list(&slots));
         among(subject, views.iter().zip(owners).map(name).collect())
     });
     let role = |row: &Row| match row.master {
         Some(id) => {
-            let master = layout.index_of(id).map_or_else(|| short_id(id), |it| names[it].clone());
-            format!("replica of {master}")
+            let master =
+                layout.index_of(id).map_or_else(|| short_id(id), |node| names[node].clone());
+            message!("replica of {master}", master)
         }
-        None => "master".to_owned(),
+        None => message!("master"),
     };
     let nodes = layout.members.iter().zip(names).flat_map(|(member, name)| {
         let rows = || views.iter().map(|view| (view, view.row(member.row.id)));
         let state = |(view, row): (&View, Option<&Row>)| {
-            row.map(state_of).or((!view.is_partial).then_some("not known")).map(str::to_owned)
+            row.map(state_of).or_else(|| (!view.is_partial).then(|| message!("not known")))
         };
-        let known_address = |row: &Row| address(row).filter(|_| !row.host.is_empty());
+        let known_address =
+            |row: &Row| address(row).filter(|_| !row.host.is_empty()).map(Message::verbatim);
         [
-            among(format!("The state of {name}"), rows().map(state).collect()),
-            among(format!("The role of {name}"), rows().map(|it| it.1.map(role)).collect()),
+            among(message!("The state of {name}", name), rows().map(state).collect()),
             among(
-                format!("The address of {name}"),
-                rows().map(|it| it.1.and_then(known_address)).collect(),
+                message!("The role of {name}", name),
+                rows().map(|(_, row)| row.map(role)).collect(),
+            ),
+            among(
+                message!("The address of {name}", name),
+                rows().map(|(_, row)| row.and_then(known_address)).collect(),
             ),
         ]
     });
     states.into_iter().chain(owners).chain(nodes.flatten()).take(COUNT_MAX).collect()
 }
 
-fn state_of(row: &Row) -> &'static str {
-    let flag = ["noaddr", "fail", "fail?"].into_iter().find(|flag| row.has(flag));
-    flag.unwrap_or(if row.is_connected { "ok" } else { "disconnected" })
+/// The worst flag of an entry, or else the state of its link, in the words of Redis.
+fn state_of(row: &Row) -> Message {
+    match ["noaddr", "fail", "fail?"].into_iter().find(|flag| row.has(flag)) {
+        Some(flag) => Message::verbatim(flag),
+        None if row.is_connected => message!("ok"),
+        None => Message::verbatim("disconnected"),
+    }
 }
 
 /// Groups the slots whose owner differs between views by their owner in each view.

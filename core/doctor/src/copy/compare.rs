@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 
 use hashslot_base::NodeId;
+use hashslot_message::{Message, message};
 
+use super::aspect::Aspect;
 use super::layout::Layout;
 use super::snapshot::{View, is_flagged};
 use crate::paste::{PartKind, Row};
 
-/// What one node reports.
+/// The replies of one node.
 pub struct Observed<'a> {
     pub view: &'a View,
     /// `cluster_state`: `ok` or `fail`.
@@ -19,15 +21,17 @@ pub struct Observed<'a> {
 
 /// One comparable part of a view, in the real cluster and in the copy.
 pub struct Property {
-    pub name: String,
-    pub real: String,
-    pub copy: String,
+    pub aspect: Aspect,
+    /// The node whose view this is, if the text has several views.
+    pub observer: Option<usize>,
+    pub real: Message,
+    pub copy: Message,
     /// Whether the real value differs from that of a healthy cluster.
     pub is_fault: bool,
     pub weight: Weight,
 }
 
-/// How much a difference in a property matters to a diagnosis.
+/// The importance of a difference for a diagnosis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Weight {
     /// The value changes all the time, as the link to a failed node does.
@@ -41,26 +45,45 @@ impl Property {
     pub fn differs(&self) -> bool {
         self.real != self.copy
     }
+
+    /// States both values. `names` are the real names of the nodes.
+    pub fn difference(&self, names: &[String]) -> Message {
+        let (aspect, real, copy) = (self.aspect.label(names), &self.real, &self.copy);
+        match self.observer.map(|node| &names[node]) {
+            Some(observer) => message!(
+                "{aspect}, as {observer} sees it: {real} in the text, {copy} in the copy.",
+                aspect,
+                observer,
+                real,
+                copy
+            ),
+            None => {
+                message!("{aspect}: {real} in the text, {copy} in the copy.", aspect, real, copy)
+            }
+        }
+    }
 }
 
-/// Lists the properties of the view `real`. `ids` are the first ids of the simulated nodes, and
-/// `names` the names of the nodes in the result.
+/// Lists the properties of the view `real` of `observer`. `ids` are the first ids of the simulated
+/// nodes, and `names` the names of the nodes in the result.
 pub fn properties(
     layout: &Layout,
+    observer: usize,
     (real, copy): (&Observed, &Observed),
     ids: &[NodeId],
     names: &[String],
 ) -> Vec<Property> {
     let real_ids: Vec<NodeId> = layout.members.iter().map(|member| member.row.id).collect();
-    let copy: BTreeMap<String, Value> =
-        values(copy, ids, names).into_iter().map(|it| (it.name.clone(), it)).collect();
+    let copy: BTreeMap<Aspect, Value> =
+        values(copy, ids, names).into_iter().map(|value| (value.aspect, value)).collect();
     let compare = |value: Value| {
-        let other = copy.get(&value.name);
+        let other = copy.get(&value.aspect);
         let is_flagged_in_one = other.is_none_or(|other| other.is_flagged != value.is_flagged);
         Property {
             weight: if is_flagged_in_one { Weight::Essential } else { value.weight },
-            copy: other.map_or("none", |other| &other.text).to_owned(),
-            name: value.name,
+            copy: other.map_or_else(none, |other| other.text.clone()),
+            aspect: value.aspect,
+            observer: (layout.observers.len() > 1).then_some(observer),
             real: value.text,
             is_fault: value.is_fault,
         }
@@ -75,35 +98,39 @@ pub fn properties(
 
 /// A property in one cluster.
 struct Value {
-    name: String,
-    text: String,
+    aspect: Aspect,
+    text: Message,
     is_fault: bool,
     weight: Weight,
     /// Whether the value says that a node is not reached.
     is_flagged: bool,
 }
 
-fn value(name: String, text: String, weight: Weight) -> Value {
-    let text = if text.is_empty() { "none".to_owned() } else { text };
-    Value { name, text, is_fault: false, weight, is_flagged: false }
+fn none() -> Message {
+    message!("none")
+}
+
+/// A value in the words of Redis.
+fn value(aspect: Aspect, text: String, weight: Weight) -> Value {
+    let text = if text.is_empty() { none() } else { Message::verbatim(text) };
+    Value { aspect, text, is_fault: false, weight, is_flagged: false }
 }
 
 fn values(observed: &Observed, ids: &[NodeId], names: &[String]) -> Vec<Value> {
-    let count = |name: &str, count: usize, weight| Value {
+    let count = |aspect, count: usize, weight| Value {
         is_fault: count > 0,
-        ..value(format!("the number of {name}"), count.to_string(), weight)
+        ..value(aspect, count.to_string(), weight)
     };
     let view = observed.view;
     let mut all = Vec::from_iter(observed.state.map(|state| Value {
         is_fault: state != "ok",
-        ..value("the cluster state".to_owned(), state.to_owned(), Weight::Detail)
+        ..value(Aspect::ClusterState, state.to_owned(), Weight::Detail)
     }));
-    all.push(count("slots without an owner", view.unassigned().len().into(), Weight::Essential));
-    all.push(count("nodes in handshake", view.handshakes.len(), Weight::Transient));
-    let name_of = |id: NodeId| {
-        ids.iter().position(|known| *known == id).map_or("unknown", |index| names[index].as_str())
-    };
-    for (&id, node) in ids.iter().zip(names) {
+    all.push(count(Aspect::UnassignedSlots, view.unassigned().len().into(), Weight::Essential));
+    all.push(count(Aspect::Handshakes, view.handshakes.len(), Weight::Transient));
+    let name_of =
+        |id: NodeId| ids.iter().position(|known| *known == id).map(|index| names[index].as_str());
+    for (node, &id) in ids.iter().enumerate() {
         let Some(row) = view.row(id) else { continue };
         all.extend(values_of_row(row, node, name_of));
         // It takes `repl-timeout` to notice a silent master.
@@ -111,39 +138,47 @@ fn values(observed: &Observed, ids: &[NodeId], names: &[String]) -> Vec<Value> {
         let weight = if is_lost { Weight::Transient } else { Weight::Detail };
         all.extend(observed.master_link.filter(|_| id == view.myself).map(|link| Value {
             is_fault: link != "up",
-            ..value(format!("the replication link of {node}"), link.to_owned(), weight)
+            ..value(Aspect::ReplicationLink(node), link.to_owned(), weight)
         }));
     }
     all
 }
 
-fn values_of_row<'a>(row: &Row, node: &str, name_of: impl Fn(NodeId) -> &'a str) -> [Value; 5] {
+fn values_of_row<'a>(
+    row: &Row,
+    node: usize,
+    name_of: impl Fn(NodeId) -> Option<&'a str>,
+) -> [Value; 5] {
     let is_usual = |flag: &String| ["myself", "master", "slave"].contains(&flag.as_str());
     let link = if row.is_connected { "connected" } else { "disconnected" };
     let link_weight = if is_flagged(row) { Weight::Transient } else { Weight::Detail };
     let slots: Vec<String> =
-        row.slots.iter().map(|it| format!("{}-{}", it.first, it.last)).collect();
+        row.slots.iter().map(|range| format!("{}-{}", range.first, range.last)).collect();
     let open = row.open_slots.iter().map(|open| {
         let state = if open.is_importing { "IMPORTING" } else { "MIGRATING" };
-        format!("{} {state} {}", open.slot, open.peer.map_or("unknown", &name_of))
+        format!("{} {state} {}", open.slot, open.peer.and_then(&name_of).unwrap_or("unknown"))
     });
     let open = open.collect::<Vec<String>>().join(", ");
-    let master = row.master.map(&name_of).unwrap_or_default().to_owned();
+    let master = match row.master.map(&name_of) {
+        Some(Some(name)) => Message::verbatim(name),
+        Some(None) => message!("unknown"),
+        None => none(),
+    };
     [
         Value {
             is_fault: !row.flags.iter().all(is_usual),
             is_flagged: is_flagged(row),
-            ..value(format!("the flags of {node}"), flags(row).join(","), Weight::Detail)
+            ..value(Aspect::Flags(node), flags(row).join(","), Weight::Detail)
         },
-        value(format!("the master of {node}"), master, Weight::Essential),
+        Value { text: master, ..value(Aspect::Master(node), String::new(), Weight::Essential) },
         Value {
             is_fault: !row.is_connected,
-            ..value(format!("the link to {node}"), link.to_owned(), link_weight)
+            ..value(Aspect::BusLink(node), link.to_owned(), link_weight)
         },
-        value(format!("the slots of {node}"), slots.join(" "), Weight::Essential),
+        value(Aspect::Slots(node), slots.join(" "), Weight::Essential),
         Value {
             is_fault: !open.is_empty(),
-            ..value(format!("the open slots of {node}"), open, Weight::Detail)
+            ..value(Aspect::OpenSlots(node), open, Weight::Detail)
         },
     ]
 }

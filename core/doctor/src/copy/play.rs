@@ -4,18 +4,19 @@ use hashslot_base::NodeId;
 use hashslot_lesson::format::FrontMatter;
 use hashslot_lesson::{perform, setup_of};
 use hashslot_sim::session::Budget;
-use hashslot_sim::step::Line;
+use hashslot_sim::step::{Line, MachineStep, Name, Step};
 use hashslot_sim::{Level, Session};
 
 use super::compare::{self, Observed, Property, Weight};
-use super::layout::{Layout, port};
+use super::layout::Layout;
+use super::script::{Scripted, command, port};
 use super::snapshot::View;
 use crate::paste::{Input, Paste};
 
 /// A copy after its steps.
 pub struct Played {
     pub session: Session,
-    pub steps: Vec<String>,
+    pub steps: Vec<Scripted>,
     /// The steps with their output.
     pub transcript: Vec<String>,
     /// The ids with which the nodes started.
@@ -27,7 +28,15 @@ pub struct Played {
 impl Played {
     /// The properties of at least `weight` in which the copy differs.
     pub fn differences(&self, weight: Weight) -> impl Iterator<Item = &Property> {
-        self.properties.iter().filter(move |it| it.differs() && it.weight >= weight)
+        self.properties
+            .iter()
+            .filter(move |property| property.differs() && property.weight >= weight)
+    }
+
+    /// Performs a further step, and adds it to the transcript.
+    pub fn append(&mut self, step: &Scripted) {
+        self.transcript.push(step.to_string());
+        self.transcript.extend(output(&mut self.session, step.step.clone()));
     }
 }
 
@@ -35,7 +44,7 @@ impl Played {
 /// fewest; `None` if the simulator cannot build the cluster. `names` are used in the properties.
 pub fn best(
     layout: &Layout,
-    candidates: Vec<Vec<String>>,
+    candidates: Vec<Vec<Scripted>>,
     weight: Weight,
     names: &[String],
 ) -> Option<Played> {
@@ -50,10 +59,10 @@ pub fn best(
         attempts.push(played);
     }
 
-    attempts.into_iter().min_by_key(|it| {
+    attempts.into_iter().min_by_key(|played| {
         let is_misleading =
-            weight > Weight::Transient && it.differences(Weight::Essential).next().is_some();
-        (is_misleading, it.differences(weight).count())
+            weight > Weight::Transient && played.differences(Weight::Essential).next().is_some();
+        (is_misleading, played.differences(weight).count())
     })
 }
 
@@ -79,14 +88,15 @@ pub fn front_matter(layout: &Layout, title: &str) -> String {
 
 /// The steps that put the nodes of each host on one machine. There are none if the hosts are all
 /// equal or all different.
-pub fn placement(layout: &Layout) -> Vec<String> {
+pub fn placement(layout: &Layout) -> Vec<Scripted> {
     let machines = layout.machines();
     if machines.len() < 2 || machines.iter().all(|(_, nodes)| nodes.len() == 1) {
         return Vec::new();
     }
     let place = |(index, (_, nodes)): (usize, &(&str, Vec<usize>))| {
-        let ports: Vec<String> = nodes.iter().map(|&node| port(node).to_string()).collect();
-        format!("$ place {} on m{}", ports.join(" "), index + 1)
+        let nodes = nodes.iter().copied().map(port).collect();
+        let machine = Name::parse(&format!("m{}", index + 1)).expect("a letter and digits");
+        Step::Machine(MachineStep::Place { nodes, machine, zone: None }).into()
     };
     machines.iter().enumerate().map(place).collect()
 }
@@ -96,29 +106,31 @@ pub fn step(session: &mut Session, line: &str) -> Option<Vec<String>> {
     Some(perform(session, &Line::parse(line).ok()?))
 }
 
+fn output(session: &mut Session, step: Step) -> Vec<String> {
+    perform(session, &Line::Step(step))
+}
+
 fn play(
     layout: &Layout,
-    mut session: Session,
-    steps: Vec<String>,
+    session: Session,
+    steps: Vec<Scripted>,
     names: &[String],
 ) -> Option<Played> {
-    let ids: Vec<NodeId> = session.world().servers().map(|(.., it)| it.node.id()).collect();
-    let mut transcript = Vec::new();
-    for line in &steps {
-        transcript.push(line.clone());
-        transcript.extend(step(&mut session, line)?);
-    }
-    let (mut probe, mut properties) = (session.clone(), Vec::new());
+    let ids: Vec<NodeId> = session.world().servers().map(|(.., server)| server.node.id()).collect();
+    let (transcript, properties) = (Vec::new(), Vec::new());
+    let mut played = Played { session, steps: Vec::new(), transcript, ids, properties };
+    steps.iter().for_each(|step| played.append(step));
+    let mut probe = played.session.clone();
     for (node, view) in layout.views() {
-        let info = |name| layout.snapshot.info(view.myself, name).map(|it| it.value.as_str());
+        let info = |name| layout.snapshot.info(view.myself, name).map(|field| &*field.value);
         let real = Observed {
             view,
             state: info("cluster_state"),
             master_link: info("master_link_status"),
         };
-        let mut ask = |command| step(&mut probe, &format!("{}> {command}", port(node)));
-        let table = ask("CLUSTER NODES")?.join("\n");
-        let infos = [ask("CLUSTER INFO")?, ask("INFO replication")?].concat();
+        let mut ask = |words: [&str; 2]| output(&mut probe, command(node, words));
+        let table = ask(["CLUSTER", "NODES"]).join("\n");
+        let infos = [ask(["CLUSTER", "INFO"]), ask(["INFO", "replication"])].concat();
         let field = |name| infos.iter().find_map(|line| line.trim_end().strip_prefix(name));
         let paste = Paste::read(&[Input { name: "", text: &table }]).ok()?;
         let copy = Observed {
@@ -126,11 +138,8 @@ fn play(
             state: field("cluster_state:"),
             master_link: field("master_link_status:"),
         };
-        let mut found = compare::properties(layout, (&real, &copy), &ids, names);
-        if layout.observers.len() > 1 {
-            found.iter_mut().for_each(|it| it.name += &format!(", as {} sees it", names[node]));
-        }
-        properties.extend(found);
+        let found = compare::properties(layout, node, (&real, &copy), &played.ids, names);
+        played.properties.extend(found);
     }
-    Some(Played { session, steps, transcript, ids, properties })
+    Some(Played { steps, ..played })
 }

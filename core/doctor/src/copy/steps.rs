@@ -12,23 +12,25 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_base::{SLOT_COUNT, SimDuration, SlotRange};
+use hashslot_base::{SLOT_COUNT, SimDuration};
+use hashslot_node::Service;
 use hashslot_sim::Setup;
+use hashslot_sim::condition::{Condition, Opinion};
+use hashslot_sim::step::{AddressStep, DiskState, MessageKind, PathDirection, Setting, Step};
 
-use super::layout::{Layout, port};
+use super::layout::Layout;
 use super::migrations::{self, MIGRATIONS_MAX, SampleKeys};
+use super::script::{Scripted, command, command_with_id, port, range_command};
 use super::snapshot::{FULL_COVERAGE, VALIDITY_FACTOR, is_failing, slot_set};
 use crate::paste::{OpenSlot, Row};
 
-/// The longest wait that a step may have.
-const WAIT_MAX: SimDuration = SimDuration::from_secs(3_600);
 /// Long enough for every node to reconnect, which it attempts every 100 ms. The wait ends between
 /// two attempts, because a link counts as connected during an attempt.
 const RECONNECT: SimDuration = SimDuration::from_millis(250);
 /// The defaults of `repl-timeout` and `repl-ping-replica-period` together.
 const REPLICATION_GRACE: SimDuration = SimDuration::from_secs(70);
 
-/// How a node becomes PFAIL without becoming FAIL.
+/// A way to make a node PFAIL, but not FAIL.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Pfail {
     /// Stop the node. Works if too few masters remain to agree on FAIL.
@@ -44,7 +46,7 @@ pub fn promising(layout: &Layout) -> Pfail {
 }
 
 /// Returns candidate step sequences, those that use `first` first.
-pub fn candidates(layout: &Layout, first: Pfail) -> Vec<Vec<String>> {
+pub fn candidates(layout: &Layout, first: Pfail) -> Vec<Vec<Scripted>> {
     let second = match first {
         Pfail::Stop => Pfail::Cut,
         Pfail::Cut => Pfail::Stop,
@@ -72,7 +74,7 @@ pub fn candidates(layout: &Layout, first: Pfail) -> Vec<Vec<String>> {
     lists
 }
 
-/// How many failure reports FAIL needs.
+/// The number of failure reports that FAIL needs.
 fn majority(layout: &Layout) -> usize {
     layout.shape.nodes.iter().filter(|node| !node.slots.is_empty()).count() / 2 + 1
 }
@@ -83,46 +85,57 @@ fn reports_failures(layout: &Layout, row: &Row) -> bool {
     !row.slots.is_empty() || row.has("master") && profile.empty_masters_judge
 }
 
-/// Formats ranges as the arguments of ADDSLOTSRANGE.
-fn ends(ranges: &[SlotRange]) -> String {
-    let pairs: Vec<String> = ranges.iter().map(|it| format!("{} {}", it.first, it.last)).collect();
-    pairs.join(" ")
-}
-
 struct Script<'a> {
     layout: &'a Layout<'a>,
-    steps: Vec<String>,
+    steps: Vec<Scripted>,
 }
 
 impl Script<'_> {
-    fn myself(&self) -> usize {
-        port(self.layout.myself())
+    fn push(&mut self, step: Step) {
+        self.steps.push(step.into());
     }
 
-    fn verb(&mut self, verb: &str, node: usize) {
-        self.steps.push(format!("$ {verb} {}", port(node)));
+    fn kill(&mut self, node: usize) {
+        self.push(Step::Kill(port(node)));
+    }
+
+    fn cut(&mut self, one: usize, other: usize) {
+        let (from, to) = (port(one).into(), port(other).into());
+        self.push(Step::Cut { from, to, way: PathDirection::BothWays });
     }
 
     fn config(&mut self, node: usize, name: &str, value: &str) {
-        self.steps.push(format!("$ config {} {name} {value}", port(node)));
+        let name = Setting::parse(name).expect("the copied settings are constants");
+        self.push(Step::Config { node: port(node), name, value: value.to_owned().into() });
+    }
+
+    /// Adds a `run until` step with the default timeout.
+    fn run_until(&mut self, condition: Condition) {
+        self.push(Step::RunUntil { condition, within: Step::WITHIN_DEFAULT });
     }
 
     /// Adds a `run until` step whose timeout is long enough for gossip to reach all nodes.
-    fn wait_until(&mut self, condition: &str) {
-        let limit = (self.layout.timeout() * 3).clamp(SimDuration::from_secs(60), WAIT_MAX);
-        self.steps.push(format!("$ run until {condition} within {limit}"));
+    fn wait_until(&mut self, condition: Condition) {
+        let within = (self.layout.timeout() * 3).clamp(Step::WITHIN_DEFAULT, Step::RUN_MAX);
+        let step = Step::RunUntil { condition, within };
+        self.steps.push(Scripted { step, states_timeout: true });
+    }
+
+    /// Waits until the node of the largest view has this opinion of `node`.
+    fn wait_until_seen(&mut self, node: usize, what: Opinion) {
+        self.wait_until(Condition::Sees { by: port(self.layout.myself()), of: port(node), what });
     }
 
     /// Waits until every node has noticed a fault, and has heard from the others.
     fn wait_for_gossip(&mut self) {
-        let wait = (self.layout.timeout() * 2 + SimDuration::from_secs(3)).min(WAIT_MAX);
-        self.steps.push(format!("$ run {wait}"));
+        let wait = (self.layout.timeout() * 2 + SimDuration::from_secs(3)).min(Step::RUN_MAX);
+        self.push(Step::Run(wait));
     }
 
     fn meet(&mut self, node: usize, peer: usize) {
         let address = self.layout.first_address(peer);
-        let (ip, peer_port) = (address.ip(), address.port());
-        self.steps.push(format!("{}> CLUSTER MEET {ip} {peer_port}", port(node)));
+        let (ip, peer_port) = (address.ip().to_string(), address.port().to_string());
+        self.push(command(node, ["CLUSTER", "MEET", &ip, &peer_port]));
     }
 
     /// The nodes that `filter` selects, except those that have moved: they are running.
@@ -134,7 +147,8 @@ impl Script<'_> {
 
     /// Stops a node so that its link stays in the reported state.
     fn stop(&mut self, node: usize) {
-        self.verb(if self.layout.row(node).is_connected { "pause" } else { "kill" }, node);
+        let stop = if self.layout.row(node).is_connected { Step::Pause } else { Step::Kill };
+        self.push(stop(port(node)));
     }
 
     fn build(&mut self) {
@@ -143,30 +157,29 @@ impl Script<'_> {
             return;
         }
         for (index, node) in shape.nodes.iter().enumerate() {
-            let (ends, node) = (ends(&node.slots), port(index));
-            if !ends.is_empty() {
-                self.steps.push(format!("{node}> CLUSTER ADDSLOTSRANGE {ends}"));
+            if !node.slots.is_empty() {
+                self.push(range_command(index, "ADDSLOTSRANGE", &node.slots));
             }
-            self.steps.push(format!("{node}> CLUSTER SET-CONFIG-EPOCH {}", index + 1));
+            self.push(command(index, ["CLUSTER", "SET-CONFIG-EPOCH", &(index + 1).to_string()]));
         }
         (1..shape.nodes.len()).for_each(|node| self.meet(0, node));
         let replicas = || {
             let nodes = shape.nodes.iter().enumerate();
-            nodes.filter_map(|(index, node)| Some((port(index), port(node.master?))))
+            nodes.filter_map(|(index, node)| Some((index, node.master?)))
         };
         for (replica, master) in replicas() {
-            self.steps.push(format!("$ run until {replica} knows {master}"));
-            self.steps.push(format!("{replica}> CLUSTER REPLICATE <id {master}>"));
+            self.run_until(Condition::Knows { by: port(replica), of: port(master) });
+            self.push(command_with_id(replica, &["CLUSTER", "REPLICATE"], master));
         }
-        self.wait_until("settled");
+        self.wait_until(Condition::Settled);
         // A replica that was never linked cannot take over.
         for (replica, master) in replicas() {
-            self.steps.push(format!("$ run until {replica} linked to {master}"));
+            self.run_until(Condition::Linked { replica: port(replica), master: port(master) });
         }
     }
 
     fn configure(&mut self) {
-        let (snapshot, layout, myself) = (&self.layout.snapshot, self.layout, self.myself());
+        let (snapshot, layout) = (&self.layout.snapshot, self.layout);
         for (name, value) in &snapshot.settings {
             (0..layout.members.len()).for_each(|node| self.config(node, name, value));
         }
@@ -174,7 +187,7 @@ impl Script<'_> {
         let can_be_up =
             assigned == SLOT_COUNT || assigned > 0 && snapshot.setting(FULL_COVERAGE).is_some();
         if layout.shape.as_uniform().is_none() && can_be_up {
-            self.steps.push(format!("$ run until {myself} cluster ok"));
+            self.run_until(Condition::ClusterOk(port(layout.myself())));
         }
         let no_failover = layout.select(|row| row.has("nofailover"));
         for &node in &no_failover {
@@ -182,8 +195,8 @@ impl Script<'_> {
         }
         if !no_failover.is_empty() {
             // Heartbeats carry the flag.
-            let wait = layout.timeout().clamp(SimDuration::from_secs(2), WAIT_MAX);
-            self.steps.push(format!("$ run {wait}"));
+            let wait = layout.timeout().clamp(SimDuration::from_secs(2), Step::RUN_MAX);
+            self.push(Step::Run(wait));
         }
     }
 
@@ -195,22 +208,22 @@ impl Script<'_> {
             slots.iter().take(count).map(|slot| (slot, SampleKeys::of(slot))).collect();
         for (&slot, keys) in &samples {
             let owner = migrations::owner(layout, slot);
-            self.steps.extend(owner.map(|node| format!("{}> SET {} 1", port(node), keys.left)));
+            self.steps.extend(owner.map(|node| command(node, ["SET", &keys.left, "1"]).into()));
         }
         let mark = |(node, open): (usize, &OpenSlot)| {
             let peer = layout.index_of(open.peer?)?;
             let state = if open.is_importing { "IMPORTING" } else { "MIGRATING" };
-            let (node, slot) = (port(node), open.slot);
-            let mut steps =
-                vec![format!("{node}> CLUSTER SETSLOT {slot} {state} <id {}>", port(peer))];
+            let slot = open.slot;
+            let words = ["CLUSTER", "SETSLOT", &slot.to_string(), state];
+            let mut steps = vec![command_with_id(node, &words, peer)];
             let keys = samples.get(&slot).filter(|_| open.is_importing);
             for key in keys.into_iter().flat_map(|keys| &keys.moved) {
-                steps.extend([format!("{node}> ASKING"), format!("{node}> SET {key} 1")]);
+                steps.extend([command(node, ["ASKING"]), command(node, ["SET", key, "1"])]);
             }
             let successor = layout.shape.nodes[peer].master.filter(|_| open.is_importing);
             Some((successor.map(|master| (peer, master)), steps))
         };
-        let mut by_failover: BTreeMap<_, Vec<String>> = BTreeMap::new();
+        let mut by_failover: BTreeMap<_, Vec<Step>> = BTreeMap::new();
         for (failover, steps) in migrations::marks(layout).filter_map(mark) {
             by_failover.entry(failover).or_default().extend(steps);
         }
@@ -218,21 +231,21 @@ impl Script<'_> {
         // because a failover drops those of the old master.
         for (failover, steps) in by_failover.into_iter().rev() {
             failover.into_iter().for_each(|(old, new)| self.fail_over(old, new));
-            self.steps.extend(steps);
+            self.steps.extend(steps.into_iter().map(Scripted::from));
             failover.into_iter().for_each(|(old, new)| self.fail_over(new, old));
         }
     }
 
     fn fail_over(&mut self, replica: usize, master: usize) {
-        self.wait_until(&format!("{} linked to {}", port(replica), port(master)));
-        self.steps.push(format!("{}> CLUSTER FAILOVER", port(replica)));
+        self.wait_until(Condition::Linked { replica: port(replica), master: port(master) });
+        self.push(command(replica, ["CLUSTER", "FAILOVER"]));
         self.wait_for_gossip();
     }
 
     /// Adds the steps that put nodes into FAIL. Returns the nodes to make PFAIL, including the FAIL
     /// nodes that had to stay up to form a majority.
     fn mark_fail(&mut self) -> Vec<usize> {
-        let (snapshot, layout, myself) = (&self.layout.snapshot, self.layout, self.myself());
+        let (snapshot, layout) = (&self.layout.snapshot, self.layout);
         let reporters = layout.select(|row| reports_failures(layout, row));
         let mut spare = reporters.len().saturating_sub(majority(layout));
         let (mut failed, mut suspects) = (Vec::new(), self.select_unmoved(|row| row.has("fail?")));
@@ -248,47 +261,51 @@ impl Script<'_> {
         }
         failed.iter().for_each(|&node| self.stop(node));
         for (replica, _) in layout.stuck_replicas() {
-            self.verb("kill", replica);
-            self.verb("restart", replica);
+            self.kill(replica);
+            self.push(Step::Restart { node: port(replica), data: DiskState::Keep });
             // A restart resets the settings. `finish` restores the validity factor.
-            for (name, value) in snapshot.settings.iter().filter(|it| it.0 != VALIDITY_FACTOR) {
+            for (name, value) in
+                snapshot.settings.iter().filter(|(name, _)| *name != VALIDITY_FACTOR)
+            {
                 self.config(replica, name, value);
             }
         }
         for node in failed {
-            self.wait_until(&format!("{myself} sees {} fail", port(node)));
+            self.wait_until_seen(node, Opinion::Fail);
         }
         suspects
     }
 
     fn mark_pfail(&mut self, suspects: &[usize], pfail: Pfail) {
-        let (layout, myself) = (self.layout, self.myself());
-        let observers = || layout.observers.iter().copied().map(port);
+        let layout = self.layout;
         let mut to_kill = Vec::new();
         for &node in suspects {
             match (pfail, self.layout.row(node).is_connected) {
                 (Pfail::Stop, _) => self.stop(node),
                 (Pfail::Cut, true) => {
-                    observers().for_each(|it| self.verb(&format!("cut {it} <->"), node));
+                    layout.observers.iter().for_each(|&observer| self.cut(observer, node));
                 }
                 // A partition would also hide that the connection was closed.
                 (Pfail::Cut, false) => {
-                    for (it, kind) in observers().flat_map(|it| [(it, "ping"), (it, "pong")]) {
-                        self.steps.push(format!("$ drop {kind} {} -> {it}", port(node)));
+                    for &observer in &layout.observers {
+                        let (from, to, way) = (port(node), port(observer), PathDirection::OneWay);
+                        for kind in [MessageKind::Ping, MessageKind::Pong] {
+                            self.push(Step::Drop { kind, from, to, way });
+                        }
                     }
                     to_kill.push(node);
                 }
             }
         }
         for &node in suspects {
-            self.wait_until(&format!("{myself} sees {} pfail", port(node)));
+            self.wait_until_seen(node, Opinion::Pfail);
         }
         if layout.observers.len() > 1 && !suspects.is_empty() {
             self.wait_for_gossip();
         }
-        to_kill.iter().for_each(|&node| self.verb("kill", node));
+        to_kill.iter().for_each(|&node| self.kill(node));
         if !to_kill.is_empty() {
-            self.steps.push("$ drop none".to_owned());
+            self.push(Step::Undrop);
         }
     }
 
@@ -305,10 +322,10 @@ impl Script<'_> {
         };
         let age = layout.select(|row| !is_failing(row)).into_iter().filter_map(age_of).max();
         // The wait for PFAIL has taken one node timeout.
-        let age_ms = age.unwrap_or(SimDuration::ZERO).min(limit).min(WAIT_MAX).millis();
+        let age_ms = age.unwrap_or(SimDuration::ZERO).min(limit).min(Step::RUN_MAX).millis();
         let seconds = age_ms.saturating_sub(timeout.millis()) / 1_000;
         if seconds > 0 && factor != Some(0) {
-            self.steps.push(format!("$ run {seconds}s"));
+            self.push(Step::Run(SimDuration::from_secs(seconds)));
         }
     }
 
@@ -319,16 +336,17 @@ impl Script<'_> {
             self.move_nodes();
         } else if layout.observers.len() > 1 {
             for node in nodes().filter(|&node| layout.has_closed_bus(node)) {
-                self.steps.push(format!("$ close {} bus", port(node)));
+                let close = AddressStep::Close { node: port(node), only: Some(Service::Bus) };
+                self.push(Step::Address(close));
             }
             for (one, other) in nodes().flat_map(|one| (0..one).map(move |other| (other, one))) {
                 if layout.is_cut(one, other) {
-                    self.verb(&format!("cut {} <->", port(one)), other);
+                    self.cut(one, other);
                 }
             }
         }
         for &node in &layout.promoted {
-            self.steps.push(format!("{}> CLUSTER FAILOVER TAKEOVER", port(node)));
+            self.push(command(node, ["CLUSTER", "FAILOVER", "TAKEOVER"]));
         }
         if self.steps.len() > before {
             self.wait_for_gossip();
@@ -337,10 +355,13 @@ impl Script<'_> {
 
     fn move_nodes(&mut self) {
         let layout = self.layout;
-        let moved = || (0..layout.members.len()).filter(|&it| layout.members[it].moved.is_some());
-        moved().for_each(|node| self.verb("kill", node));
+        let moved =
+            || (0..layout.members.len()).filter(|&node| layout.members[node].moved.is_some());
+        moved().for_each(|node| self.kill(node));
         for node in moved() {
-            self.steps.push(format!("$ restart {} at {}", port(node), layout.last_address(node)));
+            let at = layout.last_address(node).to_string().parse().expect("a unicast address");
+            let restart = AddressStep::Restart { node: port(node), data: DiskState::Keep, at };
+            self.push(Step::Address(restart));
             for (name, value) in &layout.snapshot.settings {
                 self.config(node, name, value);
             }
@@ -350,37 +371,36 @@ impl Script<'_> {
     fn finish(&mut self, last_wait: SimDuration) {
         let (snapshot, layout) = (&self.layout.snapshot, self.layout);
         for node in self.select_unmoved(|row| !row.is_connected && !is_failing(row)) {
-            self.verb("kill", node);
+            self.kill(node);
         }
         // Another id at the address of a node gives `noaddr`.
         let replaced = self.select_unmoved(|row| row.has("noaddr"));
         for &node in &replaced {
-            self.steps.push(format!("$ restart {} without nodes.conf", port(node)));
+            self.push(Step::Restart { node: port(node), data: DiskState::LostConfig });
         }
         // A FAIL master that answers pings again keeps the flag for two node timeouts.
         let is_back = |row: &Row| row.has("fail") && row.is_connected && row.ping_sent_ms == 0;
         for node in self.select_unmoved(|row| is_back(row) && !row.slots.is_empty()) {
-            self.verb("resume", node);
+            self.push(Step::Resume(port(node)));
         }
-        if layout.members.iter().any(|it| !it.row.is_connected || is_failing(&it.row)) {
-            self.steps.push(format!("$ run {last_wait}"));
+        if layout.members.iter().any(|member| !member.row.is_connected || is_failing(&member.row)) {
+            self.push(Step::Run(last_wait));
         }
         // The new node must not replicate to a replica whose link is down in the real cluster.
         let master = layout.shape.nodes[layout.myself()].master;
         let link = snapshot.info(snapshot.view().myself, "master_link_status");
         let is_link_down = link.is_some_and(|link| link.value == "down");
         if let Some(master) = master.filter(|node| is_link_down && replaced.contains(node)) {
-            self.verb("kill", master);
+            self.kill(master);
         }
         if let Some(factor) = snapshot.setting(VALIDITY_FACTOR) {
             for (replica, _) in layout.stuck_replicas() {
                 self.config(replica, VALIDITY_FACTOR, factor);
             }
         }
-        self.forget(&replaced);
         // Forgetting a node closes its links.
-        if self.steps.last().is_some_and(|step| step.contains("CLUSTER FORGET")) {
-            self.steps.push(format!("$ run {last_wait}"));
+        if self.forget(&replaced) {
+            self.push(Step::Run(last_wait));
         }
         for offset in 0..snapshot.view().handshakes.len() {
             self.meet(layout.myself(), layout.members.len() + offset);
@@ -388,8 +408,9 @@ impl Script<'_> {
     }
 
     /// Removes the nodes and slots that a view lacks. A node without a view lacks what all do.
-    fn forget(&mut self, replaced: &[usize]) {
-        let layout = self.layout;
+    /// Returns whether the last step is a CLUSTER FORGET.
+    fn forget(&mut self, replaced: &[usize]) -> bool {
+        let (layout, mut ends_with_forget) = (self.layout, false);
         let nodes = || 0..layout.members.len();
         for node in nodes().filter(|&node| layout.members[node].is_up()) {
             let own = layout.members[node].view.map(|_| layout.view_of(node));
@@ -410,15 +431,14 @@ impl Script<'_> {
                 false => slot_set(kept).common_with(&unassigned).ranges(),
             };
             if !deleted.is_empty() {
-                self.steps.push(format!(
-                    "{}> CLUSTER DELSLOTSRANGE {}",
-                    port(node),
-                    ends(&deleted)
-                ));
+                self.push(range_command(node, "DELSLOTSRANGE", &deleted));
+                ends_with_forget = false;
             }
             for peer in nodes().filter(is_forgotten).filter(|peer| !replaced.contains(peer)) {
-                self.steps.push(format!("{}> CLUSTER FORGET <id {}>", port(node), port(peer)));
+                self.push(command_with_id(node, &["CLUSTER", "FORGET"], peer));
+                ends_with_forget = true;
             }
         }
+        ends_with_forget
     }
 }

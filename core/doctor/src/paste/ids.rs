@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_base::{Digest, NodeId};
 
-use super::{IDS_MAX, ReadError, Table, is_among, is_hex, is_number, limit};
+use super::{Limit, ReadError, Table, is_among, is_hex, is_number};
 
 const MASK_WORDS: &str = "ip host hostname redacted hidden masked id node-id nodeid node_id";
 /// The port that stands for a masked one.
@@ -35,7 +35,7 @@ impl Ids {
         let rows = tables.iter().flat_map(|table| &table.rows);
         let listed: BTreeSet<NodeId> =
             rows.flat_map(|row| row.master.into_iter().chain([row.id])).collect();
-        limit(listed.len().max(self.0.len()), IDS_MAX, "node ids")?;
+        Limit::Ids.check(listed.len().max(self.0.len()))?;
         let text = |id: &NodeId| self.0.get(id).cloned().unwrap_or_else(|| id.to_string());
         let listed: Vec<(NodeId, String)> = listed.iter().map(|id| (*id, text(id))).collect();
         let longer = self.0.iter().filter_map(|(short, word)| {

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use super::log_line::LogLine;
-use super::{Log, LogEntry, Quote};
+use super::{Log, LogEntry, LogName, Quote, Server};
 
 /// A jump back in time by more than this begins the log of another server.
 const JUMP_MS: u64 = 2_000;
@@ -27,7 +27,7 @@ const START_MESSAGES: [&str; 7] = [
     "Server started",
 ];
 
-/// What the text says about the server that wrote an entry.
+/// The server that wrote an entry, as far as the text identifies it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Writer {
     /// A prefix, a command or a heading names it.
@@ -95,16 +95,16 @@ impl Logs {
         for (writer, processes) in self.writers {
             let servers = merge(processes.all, &writer);
             let count = servers.len();
-            named.extend(servers.into_iter().map(|it| (it.name(&writer, count), it)));
+            named.extend(servers.into_iter().map(|server| (server.name(&writer, count), server)));
         }
         named.sort_by_key(|(_, server)| server.rank);
         let mut uses = BTreeMap::new();
         let logs = named.into_iter().map(|(name, server)| {
-            let source = match *uses.entry(name.clone()).and_modify(|it| *it += 1).or_insert(1) {
-                1 => name,
-                number => format!("{name} ({number})"),
-            };
-            Log { source, entries: server.entries }
+            let ordinal = *uses.entry(name.clone()).and_modify(|count| *count += 1).or_insert(1);
+            let name = LogName { ordinal, ..name };
+            let source = name.message().english();
+            let generated_name = (!name.is_label()).then_some(name);
+            Log { source, generated_name, entries: server.entries }
         });
         logs.collect()
     }
@@ -154,18 +154,11 @@ impl Process {
     }
 
     /// The name of this server, which is one of `count` with this writer.
-    fn name(&self, writer: &Writer, count: usize) -> String {
-        let own = match (self.port, self.pid) {
-            (Some(port), _) => Some(format!("port {port}")),
-            (None, pid) => pid.map(|pid| format!("process {pid}")),
-        };
-        let (Writer::Named(name) | Writer::Passage(_, name)) = writer;
-        match own {
-            Some(own) if name.is_empty() => own,
-            Some(own) if count > 1 => format!("{name}, {own}"),
-            _ if name.is_empty() => "the log".to_owned(),
-            _ => name.clone(),
-        }
+    fn name(&self, writer: &Writer, count: usize) -> LogName {
+        let (Writer::Named(label) | Writer::Passage(_, label)) = writer;
+        let server = self.port.map(Server::Port).or(self.pid.map(Server::Process));
+        let server = server.filter(|_| label.is_empty() || count > 1);
+        LogName { label: label.clone(), server, ordinal: 1 }
     }
 }
 

@@ -15,18 +15,23 @@ mod ids;
 mod info;
 mod lines;
 mod log_line;
+mod log_name;
 mod logs;
 mod model;
 mod passwords;
 mod prefix;
+mod read_error;
 mod reader;
 mod row;
 mod tables;
 mod time;
 
 pub use anonymize::anonymized;
+pub(crate) use log_name::{LogName, Server};
 pub use model::*;
 pub use passwords::without_passwords;
+use read_error::Limit;
+pub use read_error::ReadError;
 
 /// The most bytes of text that are read, in all files together.
 pub const BYTES_MAX: usize = 128 << 20;
@@ -50,35 +55,6 @@ pub struct Input<'a> {
     pub text: &'a str,
 }
 
-/// Why a text could not be read. The message says what to do next.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
-pub enum ReadError {
-    /// The text has only white space.
-    #[error("the text is empty: start with the output of `redis-cli cluster nodes`")]
-    Empty,
-    /// No line is of a known kind.
-    #[error(
-        "no line of this text looks like output of Redis: use CLUSTER NODES, CLUSTER INFO, INFO, \
-         `redis-cli --cluster check`, a log, redis.conf, or the error that a client got"
-    )]
-    Unrecognized,
-    /// The text has more than [`BYTES_MAX`] bytes.
-    #[error(
-        "the text is larger than {} MB: keep only the time around the problem",
-        BYTES_MAX >> 20
-    )]
-    TooLarge,
-    /// The text exceeds another limit.
-    #[error("the text has more than {limit} {what}: keep only the part around the problem")]
-    TooMany {
-        /// What was counted, in the plural.
-        what: &'static str,
-        /// The limit.
-        limit: usize,
-    },
-}
-
 impl Paste {
     /// Reads `inputs` as parts of one report about one cluster.
     ///
@@ -88,11 +64,6 @@ impl Paste {
     pub fn read(inputs: &[Input]) -> Result<Paste, ReadError> {
         reader::Reader::default().read(inputs).map(|(paste, _)| paste)
     }
-}
-
-/// Fails if `count` exceeds `limit`.
-fn limit(count: usize, limit: usize, what: &'static str) -> Result<(), ReadError> {
-    if count > limit { Err(ReadError::TooMany { what, limit }) } else { Ok(()) }
 }
 
 /// Whether `text` consists of ASCII digits, and has at least one.
@@ -118,7 +89,7 @@ fn is_among(word: &str, list: &str) -> bool {
     let ends = list.iter().zip(list.get(word.len() - 1..).unwrap_or_default());
     let has_ends =
         ends.fold(false, |found, (a, b)| found | (((a ^ first) | (b ^ last)) & !0x20 == 0));
-    has_ends && list.split(|byte| *byte == b' ').any(|it| it.eq_ignore_ascii_case(word))
+    has_ends && list.split(|byte| *byte == b' ').any(|listed| listed.eq_ignore_ascii_case(word))
 }
 
 /// The longest prefix of `text` that has at most `bytes` bytes.

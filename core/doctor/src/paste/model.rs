@@ -3,7 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_base::{NodeId, Slot, SlotRange};
+use hashslot_message::{Message, message};
 use serde::{Deserialize, Serialize};
+
+use super::LogName;
 
 /// Everything that was recognised in a text.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -27,7 +30,7 @@ pub struct Paste {
 /// A run of lines of one kind.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
-    /// What the lines are.
+    /// The format of the lines.
     pub kind: PartKind,
     /// The name of the input.
     pub file: String,
@@ -72,6 +75,21 @@ impl PartKind {
             PartKind::Log => "a log",
             PartKind::ClientError => "errors of a client",
             PartKind::Hosts => "a list of pods",
+        }
+    }
+
+    /// The [`title`](PartKind::title), as a message.
+    #[doc(hidden)]
+    pub fn label(self) -> Message {
+        match self {
+            PartKind::ClusterNodes
+            | PartKind::NodesConf
+            | PartKind::ClusterCheck
+            | PartKind::Info => Message::verbatim(self.title()),
+            PartKind::Config => message!("settings"),
+            PartKind::Log => message!("a log"),
+            PartKind::ClientError => message!("errors of a client"),
+            PartKind::Hosts => message!("a list of pods"),
         }
     }
 }
@@ -201,8 +219,18 @@ pub struct Field {
 pub struct Log {
     /// The best name that the text has: a container, pod, host, file, port or process id.
     pub source: String,
+    /// The parts of `source`, unless it is just a label from the text.
+    pub generated_name: Option<LogName>,
     /// The entries, in the order of the text.
     pub entries: Vec<LogEntry>,
+}
+
+impl Log {
+    /// The `source`, as a message.
+    pub(crate) fn name(&self) -> Message {
+        let label = || Message::verbatim(&self.source);
+        self.generated_name.as_ref().map_or_else(label, LogName::message)
+    }
 }
 
 /// One line of a [`Log`].

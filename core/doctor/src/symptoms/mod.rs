@@ -1,28 +1,26 @@
 //! Problems that logs, INFO, settings and error lines state directly, without a table of nodes.
 //!
-//! A `symptom` is a row of constants: problem, cause, lesson, repair and question. A rule that
-//! recognises one returns a `sighting`, which adds the names and the evidence. Where Why knows the
-//! problem, the obstacle or the advice, a symptom uses its template.
+//! 1. `evidence` classifies the lines of a paste. It draws no conclusion.
+//! 2. `rules` map evidence to a `symptom`: a constant with the problem, cause, lesson, repair and
+//!    question. A match is a `sighting`, which adds the nodes, the values and the quotes.
+//! 3. `sighting` merges the sightings of one problem into a finding.
+//!
+//! `catalog` has the problems, causes, advice and actions as enums, with their sentences.
 
-mod errors;
-mod info;
-mod logs;
-mod settings;
+mod catalog;
+mod evidence;
+mod noun;
+mod rules;
 mod sighting;
-mod subject;
 mod symptom;
-mod template;
 mod timeline;
-mod tools;
 
-pub use sighting::OVER;
+pub use catalog::{SymptomCause, SymptomKind};
+pub use evidence::Evidence;
+pub use sighting::SymptomFinding;
 pub use timeline::timeline;
 
-use crate::Paste;
-use crate::report::Finding;
-
 /// The findings that need no table of nodes, the worst first. Their repairs are untried.
-pub fn findings(paste: &Paste) -> Vec<Finding> {
-    let sources = [logs::sightings, info::sightings, errors::sightings, settings::sightings];
-    sighting::merged(sources.iter().flat_map(|sightings| sightings(paste)).collect())
+pub fn findings(evidence: &Evidence) -> Vec<SymptomFinding> {
+    sighting::merged(rules::sightings(evidence))
 }

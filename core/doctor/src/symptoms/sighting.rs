@@ -2,17 +2,26 @@
 
 use std::collections::BTreeMap;
 
-use super::subject::Subject;
-use super::symptom::Symptom;
-use super::template::{Template, filled};
-use crate::paste::Quote;
-use crate::report::{Cause, Certainty, Finding, Question, Repair, Severity, Statement};
+use hashslot_message::{Sentence, message};
 
-/// The start of the text of a problem that has ended.
-pub const OVER: &str = "Earlier, but no longer: ";
+use super::catalog::{Details, SymptomAction, SymptomCause, SymptomKind, Terms};
+use super::evidence::Subject;
+use super::symptom::Symptom;
+use crate::paste::Quote;
+use crate::report::{Cause, Certainty, Finding, Question, Repair, Severity, Text};
+
 const EVIDENCE_MAX: usize = 6;
 /// The most findings with the same problem and cause. Further ones only add their evidence.
 const ALIKE_MAX: usize = 3;
+
+/// A finding, with the types by which it is weighed against the findings of tables.
+pub struct SymptomFinding {
+    pub kind: SymptomKind,
+    pub cause: Option<SymptomCause>,
+    /// Whether a later line shows that the problem has ended.
+    pub is_over: bool,
+    pub finding: Finding<Text>,
+}
 
 /// A symptom, with the nodes, values and lines that a text has for it.
 #[derive(Clone)]
@@ -22,23 +31,18 @@ pub struct Sighting {
     pub peer: Subject,
     /// Whether a later line shows that the problem has ended.
     pub is_over: bool,
-    fields: Vec<(&'static str, String)>,
+    pub details: Details,
     evidence: Vec<Quote>,
 }
 
 impl Sighting {
     pub fn new(symptom: Symptom, node: Subject) -> Sighting {
-        let (fields, evidence) = (Vec::new(), Vec::new());
-        Sighting { symptom, node, peer: Subject::default(), is_over: false, fields, evidence }
+        let (details, evidence) = (Details::default(), Vec::new());
+        Sighting { symptom, node, peer: Subject::default(), is_over: false, details, evidence }
     }
 
     pub fn peer(self, peer: Subject) -> Sighting {
         Sighting { peer, ..self }
-    }
-
-    pub fn with(mut self, name: &'static str, value: impl ToString) -> Sighting {
-        self.fields.push((name, value.to_string()));
-        self
     }
 
     /// Adds evidence, as far as there is room.
@@ -62,7 +66,7 @@ impl Sighting {
         }
     }
 
-    /// How little is known of the cause; 0 if it is certain.
+    /// The uncertainty of the cause: 0 if it is certain, and 3 if there is none.
     fn doubt(&self) -> u8 {
         match self.symptom.cause {
             Some((_, Certainty::Certain)) => 0,
@@ -72,69 +76,76 @@ impl Sighting {
         }
     }
 
-    fn has_same_texts(&self, other: &Sighting) -> bool {
-        let keys = |it: &Symptom| (it.problem.key, it.cause.map(|(cause, _)| cause.key));
-        keys(&self.symptom) == keys(&other.symptom)
+    fn cause(&self) -> Option<SymptomCause> {
+        self.symptom.cause.map(|(cause, _)| cause)
+    }
+
+    /// Whether both have the same problem and cause, at whatever nodes.
+    fn is_alike(&self, other: &Sighting) -> bool {
+        (self.symptom.problem, self.cause()) == (other.symptom.problem, other.cause())
     }
 
     /// Whether `other`, which has the same topic, adds only evidence to this sighting.
     fn covers(&self, other: &Sighting) -> bool {
         let is_vaguer = other.doubt() > self.doubt().max(1) && self.severity() <= other.severity();
-        let is_equal = (self.has_same_texts(other) || other.doubt() > self.doubt())
-            && self.statement(self.symptom.problem) == other.statement(other.symptom.problem);
+        let is_equal = (self.is_alike(other) || other.doubt() > self.doubt())
+            && self.symptom.problem == other.symptom.problem
+            && self.problem().message() == other.problem().message();
         let is_implied = is_vaguer && self.node.may_be(&other.node)
             || other.symptom.is_common && self.severity() <= other.severity();
         is_equal || is_implied && self.peer.may_be(&other.peer)
     }
 
-    fn text(&self, template: &str) -> String {
-        filled(template, |name| match name {
-            "node" => self.node.name.clone(),
-            "peer" => self.peer.name.clone(),
-            "cli" => Some(self.node.cli()),
-            "peer_cli" => Some(self.peer.cli()),
-            _ => self.fields.iter().rfind(|(known, _)| *known == name).map(|it| it.1.clone()),
-        })
+    fn terms(&self) -> Terms<'_> {
+        Terms::new(&self.node, &self.peer, &self.details)
     }
 
-    fn statement(&self, template: Template) -> Statement {
-        Statement { kind: template.key.to_owned(), text: self.text(template.text()) }
+    fn problem(&self) -> Sentence {
+        self.symptom.problem.sentence(&self.terms())
     }
 
-    fn finding(mut self) -> Finding {
-        let symptom = self.symptom;
-        let mut problem = self.statement(symptom.problem);
-        let mut cause = symptom
-            .cause
-            .map(|(cause, certainty)| Cause { statement: self.statement(cause), certainty });
-        if self.is_over {
-            problem.text.insert_str(0, OVER);
-            cause.iter_mut().for_each(|it| it.statement.text.insert_str(0, "At that time: "));
+    fn into_finding(mut self) -> SymptomFinding {
+        let mut evidence = std::mem::take(&mut self.evidence);
+        evidence.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
+        let (symptom, terms, is_over) = (self.symptom, self.terms(), self.is_over);
+        let mut problem = self.problem();
+        if is_over {
+            let earlier = message!("Earlier, but no longer: {problem}", problem);
+            problem = Sentence::keyed(problem.key, earlier);
         }
-        self.evidence.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
-        Finding {
+        let cause = symptom.cause.map(|(cause, certainty)| {
+            let mut cause = cause.sentence(&terms);
+            if is_over {
+                let earlier = message!("At that time: {cause}", cause);
+                cause = Sentence::keyed(cause.key, earlier);
+            }
+            Cause { statement: cause.into(), certainty }
+        });
+        let finding = Finding {
             severity: self.severity(),
-            problem,
+            problem: problem.into(),
             cause,
             lesson: Some(symptom.lesson.to_owned()),
-            repair: symptom.repair.filter(|_| !self.is_over).map(|it| self.repair(it)),
-            advice: symptom.advice.map(|advice| self.statement(advice)),
+            repair: symptom.repair.filter(|_| !is_over).map(|action| self.repair(action)),
+            advice: symptom.advice.map(|advice| advice.sentence(&terms).into()),
             question: symptom.question.map(|(purpose, command)| Question {
-                purpose: self.text(purpose),
-                command: self.text(command),
+                purpose: purpose(&terms).into(),
+                command: command.line(&self.node, &self.peer, &self.details),
             }),
-            evidence: self.evidence,
-        }
+            evidence,
+        };
+        SymptomFinding { kind: symptom.problem, cause: self.cause(), is_over, finding }
     }
 
-    fn repair(&self, (action, commands): (Template, &[&str])) -> Repair {
-        // A line break in a name would end a comment.
-        let command = |line: &&str| self.text(line).replace(char::is_control, " ");
+    fn repair(&self, action: SymptomAction) -> Repair<Text> {
+        let terms = self.terms();
+        let comment = action.precondition(&terms).map(Text::Comment);
+        let commands = action.commands(&self.node, &self.peer, &self.details);
         Repair {
-            actions: vec![self.text(action.text())],
-            commands: commands.iter().map(command).collect(),
+            actions: vec![action.sentence(&terms).message().clone().into()],
+            commands: comment.into_iter().chain(commands.into_iter().map(Text::Verbatim)).collect(),
             is_tried: false,
-            loss: self.symptom.loss.map(|loss| self.text(loss)),
+            loss: action.loss(&terms).map(Text::from),
             steps: Vec::new(),
         }
     }
@@ -142,13 +153,13 @@ impl Sighting {
 
 /// Turns sightings into findings, the worst first. Several logs often show one problem: the
 /// sighting that knows most about the cause then takes the evidence of the others.
-pub fn merged(mut sightings: Vec<Sighting>) -> Vec<Finding> {
+pub fn merged(mut sightings: Vec<Sighting>) -> Vec<SymptomFinding> {
     sightings.sort_by_key(Sighting::doubt);
-    let mut topics: BTreeMap<(bool, &str), Vec<usize>> = BTreeMap::new();
+    let mut topics: BTreeMap<(bool, SymptomKind), Vec<usize>> = BTreeMap::new();
     let mut kept: Vec<Sighting> = Vec::new();
     for sighting in sightings {
         let related = topics.entry((sighting.is_over, sighting.symptom.topic)).or_default();
-        let mut alike = related.iter().filter(|&&at| kept[at].has_same_texts(&sighting));
+        let mut alike = related.iter().filter(|&&at| kept[at].is_alike(&sighting));
         match related.iter().find(|&&at| kept[at].covers(&sighting)).or(alike.nth(ALIKE_MAX - 1)) {
             Some(&at) => kept[at].quote(sighting.evidence.last()),
             None => {
@@ -158,6 +169,6 @@ pub fn merged(mut sightings: Vec<Sighting>) -> Vec<Finding> {
         }
     }
 
-    kept.sort_by_key(|it| (it.severity(), it.is_over, it.doubt()));
-    kept.into_iter().map(Sighting::finding).collect()
+    kept.sort_by_key(|seen| (seen.severity(), seen.is_over, seen.doubt()));
+    kept.into_iter().map(Sighting::into_finding).collect()
 }

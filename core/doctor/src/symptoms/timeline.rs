@@ -1,10 +1,10 @@
 //! The notable entries of all logs, merged by time.
 
-use super::logs::history::{Event, History};
-use super::logs::messages::Kind;
-use super::template::filled;
-use crate::Paste;
-use crate::report::TimelineEntry;
+use hashslot_message::{Message, plural};
+
+use super::evidence::{Event, Evidence, History, Kind, Line};
+use super::noun::Noun;
+use crate::report::{Text, TimelineEntry};
 
 /// Of a longer timeline, this many entries are kept from its start and from its end.
 const FIRST_MAX: usize = 50;
@@ -20,7 +20,7 @@ const NO_YEAR: u64 = 1970;
 struct Folded<'a> {
     history: &'a History<'a>,
     event: Event<'a>,
-    text: String,
+    text: Message,
     count: usize,
     /// The [`position`] by which the entry is sorted. It never decreases within a log.
     first_ms: u64,
@@ -31,16 +31,20 @@ struct Folded<'a> {
 ///
 /// The rounds of a loop are folded into the first. An entry without a time stays behind its
 /// predecessor, and entries of equal time are in the order of their logs.
-pub fn timeline(paste: &Paste) -> Vec<TimelineEntry> {
-    let histories = History::all(paste);
-    let times = paste.logs.iter().filter_map(|log| log.entries.iter().find_map(|it| it.time_ms));
+pub fn timeline(evidence: &Evidence) -> Vec<TimelineEntry<Text>> {
+    let histories = &evidence.logs;
+    let times = histories.iter().filter_map(start_ms);
     let year = times.max().map_or(NO_YEAR, |ms| date(ms / DAY_MS).0);
     let mut all: Vec<Folded> = histories.iter().flat_map(|log| folded(log, year)).collect();
-    all.sort_by_key(|it| it.first_ms);
+    all.sort_by_key(|entry| entry.first_ms);
     let omitted = all.len().saturating_sub(FIRST_MAX + LAST_MAX);
     if omitted > 1 {
         all.drain(FIRST_MAX + 1..FIRST_MAX + omitted);
-        all[FIRST_MAX].text = format!("From here, {omitted} entries of all logs are left out.");
+        all[FIRST_MAX].text = plural!(
+            omitted,
+            "From here, one entry of all logs is left out.",
+            "From here, {count} entries of all logs are left out."
+        );
         all[FIRST_MAX].count = 1;
     }
     all.into_iter().map(Folded::entry).collect()
@@ -49,16 +53,19 @@ pub fn timeline(paste: &Paste) -> Vec<TimelineEntry> {
 /// The entries of one log. If it has no years, it is assumed to start in `year`.
 fn folded<'a>(history: &'a History<'a>, year: u64) -> Vec<Folded<'a>> {
     let mut entries: Vec<Folded> = Vec::new();
-    let start = history.log.entries.iter().find_map(|it| it.time_ms);
+    let start = start_ms(history);
     let mut now_ms = start.map_or(0, |ms| position(ms, year, 0));
     // No repetition is folded across a change of state, so the last state is the last entry.
     let mut changed_at = 0;
-    for &event in history.events.iter().filter(|event| !event.sentence.is_empty()) {
+    for &event in &history.events {
+        let Some(note) = event.note else { continue };
         now_ms = event.entry.time_ms.map_or(now_ms, |ms| position(ms, year, now_ms));
-        let text = sentence(history, &event);
+        let text = note(&Line { history, event });
         let cycle = if is_change(event.kind) { 1 } else { CYCLE_MAX };
         let from = entries.len().saturating_sub(cycle).max(changed_at);
-        let is_same = |it: &&mut Folded| it.text == text && now_ms - it.last_ms <= PAUSE_MS_MAX;
+        let is_same = |earlier: &&mut Folded| {
+            earlier.text == text && now_ms - earlier.last_ms <= PAUSE_MS_MAX
+        };
         if let Some(earlier) = entries[from..].iter_mut().find(is_same) {
             (earlier.count, earlier.last_ms) = (earlier.count + 1, now_ms);
             continue;
@@ -69,6 +76,11 @@ fn folded<'a>(history: &'a History<'a>, year: u64) -> Vec<Folded<'a>> {
         entries.push(Folded { history, event, text, count: 1, first_ms: now_ms, last_ms: now_ms });
     }
     entries
+}
+
+/// The first time in a log.
+fn start_ms(history: &History) -> Option<u64> {
+    history.log.entries.iter().find_map(|entry| entry.time_ms)
 }
 
 /// A number that orders times like `ms`, with `year` for a missing one; at least `previous`.
@@ -87,37 +99,18 @@ fn is_change(kind: Kind) -> bool {
         || matches!(kind, Elected | Promoted | Demoted | Up | Switched | TiltOver | AofRecovered)
 }
 
-fn sentence(history: &History, event: &Event) -> String {
-    filled(event.sentence, |field| {
-        let value = match field {
-            "address" => event.address().name,
-            "id" => history.node_in(event).name,
-            "reason" => Some(event.reason().to_owned()),
-            "code" => error_code(event.message()).map(str::to_owned),
-            _ => event.instance().and_then(|(role, _, node)| match event.kind {
-                Kind::Switched => node.name,
-                _ => Some(format!("the {role} {}", node.name?)),
-            }),
-        };
-        Some(value.unwrap_or_else(|| "(unnamed)".to_owned()))
-    })
-}
-
-/// The first word of the error reply in `message`, such as `NOAUTH`.
-fn error_code(message: &str) -> Option<&str> {
-    let mut words = message.split_once(": ")?.1.split(|c: char| !c.is_ascii_alphabetic());
-    words.find(|word| word.len() > 2 && word.chars().all(|c| c.is_ascii_uppercase()))
-}
-
 impl Folded<'_> {
-    fn entry(self) -> TimelineEntry {
+    fn entry(self) -> TimelineEntry<Text> {
         let entry = self.event.entry;
-        let node = &self.history.node;
-        let address = node.name.as_ref().filter(|_| node.host.is_some());
+        let History { node, log, .. } = self.history;
+        let source = match &node.name {
+            Some(Noun::Name(address)) if node.host.is_some() => Message::verbatim(address),
+            _ => log.name(),
+        };
         TimelineEntry {
             time: entry.time_ms.map(time_text).unwrap_or_default(),
-            source: address.unwrap_or(&self.history.log.source).clone(),
-            text: self.text,
+            source: source.into(),
+            text: self.text.into(),
             count: self.count,
             quote: entry.quote.clone(),
         }

@@ -97,13 +97,13 @@ impl Reader {
     fn check_limits(&self) -> Result<(), ReadError> {
         let Paste { tables, infos, configs, .. } = &self.paste;
         let sources = tables.len() + infos.len() + configs.len() + self.logs.count();
-        limit(sources, SOURCES_MAX, "tables, replies and logs")?;
-        limit(self.row_count + self.checks.count, ROWS_MAX, "entries of nodes and open slots")?;
-        limit(self.field_count, LINES_MAX, "settings and fields")?;
+        Limit::Sources.check(sources)?;
+        Limit::Rows.check(self.row_count + self.checks.count)?;
+        Limit::Fields.check(self.field_count)?;
         if self.paste.parts.is_empty() {
-            limit(self.line_count, LEADING_LINES_MAX, "lines before any output of Redis")?;
+            Limit::LeadingLines.check(self.line_count)?;
         }
-        limit(self.line_count, LINES_MAX, "lines")
+        Limit::Lines.check(self.line_count)
     }
 
     fn finish(mut self) -> Result<(Paste, String), ReadError> {
@@ -118,7 +118,7 @@ impl Reader {
             config.is_file &= config.directives.len() >= FILE_DIRECTIVES_MIN;
         }
         paste.logs = self.logs.finish();
-        limit(paste.logs.len(), SOURCES_MAX, "tables, replies and logs")?;
+        Limit::Sources.check(paste.logs.len())?;
         let mut directives = paste.configs.iter().flat_map(|config| &config.directives);
         let is_of_redis = |it: &Part| !matches!(it.kind, PartKind::Config | PartKind::Hosts);
         if !paste.parts.iter().any(is_of_redis) && !directives.any(|it| config::is_specific(&it.0))

@@ -2,30 +2,38 @@
 
 use std::net::IpAddr;
 
+use crate::paste::Log;
+use crate::symptoms::noun::Noun;
+
 /// A node, as far as the text identifies it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Subject {
-    pub name: Option<String>,
+    pub name: Option<Noun>,
     /// Contains no character that a shell interprets.
     pub host: Option<String>,
     pub port: Option<u16>,
 }
 
 impl Subject {
-    /// The node that a prompt, a prefix or a file name calls `source`.
-    pub fn named(source: Option<&str>) -> Subject {
-        let Some(source) = source.filter(|it| !["", "the log"].contains(it)) else {
+    /// The node that a prompt, a prefix, a heading or a file name labels.
+    pub fn labelled(label: Option<&str>) -> Subject {
+        let Some(label) = label.filter(|label| !label.is_empty()) else {
             return Subject::default();
         };
-        let is_file = [".log", ".txt", ".conf"].iter().any(|ending| source.contains(ending));
-        let name = match source {
-            _ if is_file => format!("the node of {source}"),
-            _ if source.starts_with("port ") => format!("the node on {source}"),
-            "master" | "primary" | "replica" | "slave" | "sentinel" => format!("the {source}"),
-            _ if source.starts_with("process ") => format!("the {source}"),
-            _ => source.to_owned(),
-        };
-        Subject::parse(source).unwrap_or(Subject { name: Some(name), ..Subject::default() })
+        Subject::parse(label).unwrap_or_else(|| Subject::described(Noun::of_label(label)))
+    }
+
+    /// The node that wrote `log`, according to the log's name.
+    pub fn of_log(log: &Log) -> Subject {
+        match &log.generated_name {
+            Some(name) => Subject { name: Noun::of_log(name), ..Subject::default() },
+            None => Subject::labelled(Some(&log.source)),
+        }
+    }
+
+    /// A node without a known address.
+    pub fn described(name: Noun) -> Subject {
+        Subject { name: Some(name), ..Subject::default() }
     }
 
     /// The node at `host` and `port`; `None` unless `host` is an IP address or a hostname.
@@ -34,7 +42,7 @@ impl Subject {
             && host.len() <= 253
             && host.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
         (port > 0 && (is_name || host.parse::<IpAddr>().is_ok())).then(|| Subject {
-            name: Some(format!("{host}:{port}")),
+            name: Some(Noun::Name(format!("{host}:{port}"))),
             host: Some(host.to_owned()),
             port: Some(port),
         })
@@ -66,10 +74,10 @@ impl Subject {
         self.host.as_ref()?.parse().ok()
     }
 
-    /// The start of a command line for this node. `HOST` and `PORT` stand for what is unknown.
-    pub fn cli(&self) -> String {
+    /// A call of redis-cli at this node. `HOST` and `PORT` stand for unknown values.
+    pub fn cli(&self, args: &str) -> String {
         let port = self.port.map_or("PORT".to_owned(), |port| port.to_string());
-        format!("redis-cli -h {} -p {port}", self.host.as_deref().unwrap_or("HOST"))
+        format!("redis-cli -h {} -p {port} {args}", self.host.as_deref().unwrap_or("HOST"))
     }
 }
 

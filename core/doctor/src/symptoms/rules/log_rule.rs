@@ -1,7 +1,6 @@
-//! Rules of the form: these messages, this often, and no later message that ends the problem.
+//! Rules for logs, of the form: these messages, this often, and none that ends the problem.
 
-use super::history::{Event, Events, History};
-use super::messages::Kind;
+use crate::symptoms::evidence::{Event, Events, History, Kind};
 use crate::symptoms::sighting::Sighting;
 use crate::symptoms::symptom::Symptom;
 
@@ -57,10 +56,8 @@ impl Alternatives {
             let end = history.events.last_of(self.ends)?;
             let (mut sighting, last) = self.best(history, history.before(&end))?;
             sighting.is_over = true;
-            Some((
-                sighting.quoting(history.after(&last).of(self.ends).next().map(|it| it.quote())),
-                last,
-            ))
+            let recovery = history.after(&last).of(self.ends).next();
+            Some((sighting.quoting(recovery.map(|event| event.quote())), last))
         })
     }
 
@@ -74,8 +71,10 @@ impl Alternatives {
         let latest = matching.iter().map(|(_, last, _)| last.at).max()?;
         let (rule, last, signs) =
             matching.iter().find(|(_, last, _)| last.at + ATTEMPT_EVENTS_MAX >= latest)?;
-        let sighting = history.sighting(rule.symptom, signs);
-        Some((sighting.with("reason", last.reason()).with("times", signs.len()), *last))
+        let mut sighting = history.sighting(rule.symptom, signs);
+        sighting.details.reason = last.reason().map(str::to_owned);
+        sighting.details.times = signs.len();
+        Some((sighting, *last))
     }
 }
 
@@ -83,4 +82,12 @@ impl Alternatives {
 pub fn each(rules: &'static [Rule], history: &History) -> impl Iterator<Item = Sighting> {
     let single = |rule| Alternatives { rules: std::slice::from_ref(rule), ends: &[] };
     rules.iter().filter_map(move |rule| Some(single(rule).present(history)?.0))
+}
+
+impl History<'_> {
+    /// A sighting at this node, which quotes the first two and the last two of `events`.
+    pub(super) fn sighting(&self, symptom: Symptom, events: &[Event]) -> Sighting {
+        let ends = events.iter().take(2).chain(&events[events.len().saturating_sub(2)..]);
+        Sighting::new(symptom, self.node.clone()).quoting(ends.map(Event::quote))
+    }
 }

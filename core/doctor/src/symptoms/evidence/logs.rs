@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::messages::{Classifier, Kind};
+use hashslot_message::{Arg, ToArg, message};
+
+use super::log_messages::{Classifier, Kind, Note, Row};
+use super::subject::{Subject, last_id, number_after};
 use crate::Paste;
 use crate::paste::{Log, LogEntry, Quote};
-use crate::symptoms::sighting::Sighting;
-use crate::symptoms::subject::{Subject, last_id, number_after};
-use crate::symptoms::symptom::Symptom;
+use crate::symptoms::noun::Noun;
 
 /// The events of one server or Sentinel.
 pub struct History<'a> {
@@ -26,8 +27,24 @@ pub struct Event<'a> {
     /// The index in [`History::events`].
     pub at: usize,
     pub entry: &'a LogEntry,
-    /// The template for the timeline; empty if the event is not notable.
-    pub sentence: &'static str,
+    /// The sentence for the timeline, if the event is notable.
+    pub note: Option<Note>,
+}
+
+/// The subject of a Sentinel's event.
+pub struct Instance<'a> {
+    pub role: Role,
+    /// The name under which the Sentinel monitors the instance's master.
+    pub master_name: &'a str,
+    pub node: Subject,
+}
+
+/// The role of an [`Instance`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    Master,
+    Replica,
+    Sentinel,
 }
 
 impl<'a> History<'a> {
@@ -41,7 +58,7 @@ impl<'a> History<'a> {
         let (in_tables, mut logs) = (nodes.clone(), Vec::new());
         for log in &paste.logs {
             let events = classified(log, &classifier);
-            let ids = || events.of(&[Kind::KnownId, Kind::NewId]).filter_map(|it| it.id());
+            let ids = || events.of(&[Kind::KnownId, Kind::NewId]).filter_map(|event| event.id());
             let listed = ids().find_map(|id| in_tables.get(id).cloned());
             let node = identified(log, &events, listed);
             nodes.extend(ids().map(|id| (id.to_owned(), node.clone())));
@@ -55,7 +72,7 @@ impl<'a> History<'a> {
     /// The node with the last id in `event`.
     pub fn node_in(&self, event: &Event) -> Subject {
         let Some(id) = event.id() else { return Subject::default() };
-        let by_id = || Subject::named(Some(&format!("the node {}", &id[..8])));
+        let by_id = || Subject::described(Noun::of_id(id));
         self.nodes.get(id).cloned().unwrap_or_else(by_id)
     }
 
@@ -78,13 +95,14 @@ impl<'a> History<'a> {
     pub fn master_at(&self, event: &Event) -> Subject {
         let connecting = self.before(event).last_of(&[Kind::Connecting]);
         let connecting = connecting.or_else(|| self.after(event).of(&[Kind::Connecting]).next());
-        connecting.map(|it| it.address()).unwrap_or_default()
+        connecting.map(|attempt| attempt.address()).unwrap_or_default()
     }
 
-    /// A sighting at this node, which quotes the first two and the last two of `events`.
-    pub fn sighting(&self, symptom: Symptom, events: &[Event]) -> Sighting {
-        let ends = events.iter().take(2).chain(&events[events.len().saturating_sub(2)..]);
-        Sighting::new(symptom, self.node.clone()).quoting(ends.map(Event::quote))
+    /// The server's name and version in the last start-up banner.
+    pub fn server(&self) -> Option<String> {
+        let banner = self.events.last_of(&[Kind::Started])?.message();
+        let (name, rest) = banner.split_once(" version=")?;
+        Some(format!("{name} {}", rest.split_once(',')?.0))
     }
 }
 
@@ -106,13 +124,25 @@ impl<'a> Event<'a> {
     }
 
     /// The text after the last colon, which is usually that of `strerror`.
-    pub fn reason(&self) -> &'a str {
-        let reason = self.message().rsplit_once(": ").map_or("no reason given", |it| it.1);
-        reason.trim_end_matches(['.', '\'', ' '])
+    pub fn reason(&self) -> Option<&'a str> {
+        let (_, reason) = self.message().rsplit_once(": ")?;
+        Some(reason.trim_end_matches(['.', '\'', ' '])).filter(|reason| !reason.is_empty())
     }
 
-    /// The instance that a Sentinel's event is about: its role, its master's name and its address.
-    pub fn instance(&self) -> Option<(&'a str, &'a str, Subject)> {
+    /// The first word of the error reply in the message, such as `NOAUTH`.
+    pub fn error_code(&self) -> Option<&'a str> {
+        let mut words =
+            self.message().split_once(": ")?.1.split(|c: char| !c.is_ascii_alphabetic());
+        words.find(|word| word.len() > 2 && word.chars().all(|c| c.is_ascii_uppercase()))
+    }
+
+    /// The RDB format that the loader has refused.
+    pub fn rdb_format(&self) -> Option<u64> {
+        number_after(self.message(), "version")
+    }
+
+    /// The subject of a Sentinel's event. After a switch, it is the new master.
+    pub fn instance(&self) -> Option<Instance<'a>> {
         let words: Vec<&str> = self.message().split_whitespace().take(7).collect();
         let (role, name, host, port) = match words[..] {
             [_, name, _, _, host, port, ..] if self.kind == Kind::Switched => {
@@ -123,14 +153,24 @@ impl<'a> Event<'a> {
             }
             _ => return None,
         };
-        let role = if role == "slave" { "replica" } else { role };
-        Some((role, name, Subject::at(host, port.parse().ok()?)?))
+        let role = match role {
+            "master" | "primary" => Role::Master,
+            "slave" | "replica" => Role::Replica,
+            "sentinel" => Role::Sentinel,
+            _ => return None,
+        };
+        Some(Instance { role, master_name: name, node: Subject::at(host, port.parse().ok()?)? })
     }
 
     /// The milliseconds from `earlier` to this event, if both have a time and are in this order.
     pub fn ms_since(&self, earlier: &Event) -> Option<u64> {
         self.entry.time_ms?.checked_sub(earlier.entry.time_ms?)
     }
+}
+
+/// An [`Event::reason`] as the argument of a message.
+pub fn reason_or_none(reason: Option<&str>) -> Arg {
+    reason.map_or_else(|| message!("no reason given").to_arg(), Arg::verbatim)
 }
 
 /// Queries on a run of events.
@@ -173,7 +213,7 @@ fn mask_of(kinds: &[Kind]) -> u128 {
 fn classified<'a>(log: &'a Log, classifier: &Classifier) -> Vec<Event<'a>> {
     let (mut events, mut is_copying) = (Vec::new(), false);
     for entry in &log.entries {
-        let Some(&(_, kind, sentence)) = classifier.row_of(entry.message()) else { continue };
+        let Some(&Row { kind, note, .. }) = classifier.row_of(entry.message()) else { continue };
         is_copying = match kind {
             Kind::CopyStarted | Kind::CopyLoading => true,
             Kind::Started | Kind::Synced => false,
@@ -184,14 +224,14 @@ fn classified<'a>(log: &'a Log, classifier: &Classifier) -> Vec<Event<'a>> {
             Kind::RdbCorrupt if is_copying => Kind::CopyBroken,
             kind => kind,
         };
-        events.push(Event { kind, at: events.len(), entry, sentence });
+        events.push(Event { kind, at: events.len(), entry, note });
     }
     events
 }
 
 /// The node that wrote a log. Its address comes from a table, the log's name or its own lines.
 fn identified(log: &Log, events: &[Event], listed: Option<Subject>) -> Subject {
-    let named = Subject::named(Some(&log.source));
+    let named = Subject::of_log(log);
     let local =
         || Subject::first_in(events.last_of(&[Kind::Overflow])?.message().split_once("laddr=")?.1);
     let port = || number_after(events.last_of(&[Kind::Port])?.message(), "port=")?.try_into().ok();

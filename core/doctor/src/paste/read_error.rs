@@ -1,0 +1,90 @@
+//! The errors of the reader, and its limits.
+
+use hashslot_message::{Message, message};
+
+use super::{BYTES_MAX, IDS_MAX, LEADING_LINES_MAX, LINES_MAX, ROWS_MAX, SOURCES_MAX};
+
+/// The reason why a text could not be read. The message says what to do next.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message().english())]
+#[non_exhaustive]
+pub enum ReadError {
+    /// The text has only white space.
+    Empty,
+    /// No line is of a known kind.
+    Unrecognized,
+    /// The text has more than [`BYTES_MAX`] bytes.
+    TooLarge,
+    /// The text exceeds another limit.
+    TooMany {
+        /// The counted items, as an English plural.
+        what: &'static str,
+        /// The limit.
+        limit: usize,
+        /// The limit with its noun, such as `3000 node ids`.
+        #[doc(hidden)]
+        amount: Message,
+    },
+}
+
+impl ReadError {
+    /// The text for the user.
+    #[doc(hidden)]
+    pub fn message(&self) -> Message {
+        match self {
+            ReadError::Empty => {
+                message!("the text is empty: start with the output of `redis-cli cluster nodes`")
+            }
+            ReadError::Unrecognized => message!(
+                "no line of this text looks like output of Redis: use CLUSTER NODES, CLUSTER INFO, \
+                 INFO, `redis-cli --cluster check`, a log, redis.conf, or the error that a client \
+                 got"
+            ),
+            ReadError::TooLarge => message!(
+                "the text is larger than {megabytes} MB: keep only the time around the problem",
+                megabytes = BYTES_MAX >> 20
+            ),
+            ReadError::TooMany { amount, .. } => message!(
+                "the text has more than {amount}: keep only the part around the problem",
+                amount
+            ),
+        }
+    }
+}
+
+/// A quantity that the reader limits.
+#[derive(Clone, Copy)]
+pub enum Limit {
+    Sources,
+    Rows,
+    Fields,
+    LeadingLines,
+    Lines,
+    Ids,
+}
+
+impl Limit {
+    /// Fails if `count` exceeds the limit.
+    pub fn check(self, count: usize) -> Result<(), ReadError> {
+        let (limit, what) = match self {
+            Limit::Sources => (SOURCES_MAX, "tables, replies and logs"),
+            Limit::Rows => (ROWS_MAX, "entries of nodes and open slots"),
+            Limit::Fields => (LINES_MAX, "settings and fields"),
+            Limit::LeadingLines => (LEADING_LINES_MAX, "lines before any output of Redis"),
+            Limit::Lines => (LINES_MAX, "lines"),
+            Limit::Ids => (IDS_MAX, "node ids"),
+        };
+        if count <= limit {
+            return Ok(());
+        }
+        let amount = match self {
+            Limit::Sources => message!("{limit} tables, replies and logs", limit),
+            Limit::Rows => message!("{limit} entries of nodes and open slots", limit),
+            Limit::Fields => message!("{limit} settings and fields", limit),
+            Limit::LeadingLines => message!("{limit} lines before any output of Redis", limit),
+            Limit::Lines => message!("{limit} lines", limit),
+            Limit::Ids => message!("{limit} node ids", limit),
+        };
+        Err(ReadError::TooMany { what, limit, amount })
+    }
+}

@@ -1,0 +1,128 @@
+//! The repairs of symptoms, each with its sentence, its shell lines and its loss of data.
+
+use hashslot_message::{Message, message, sentence};
+
+use super::terms::{Details, Terms};
+use crate::symptoms::evidence::Subject;
+
+catalog! {
+    /// A repair that no copy has tried.
+    pub enum SymptomAction;
+    |Terms { node, peer, .. }|
+
+    FreeDisk => sentence!("action-free-disk", "Free space on the disk of {node}.", node),
+    Save => sentence!("action-save", "Let {node} save a snapshot.", node),
+    ScriptKill => sentence!("action-script-kill", "End the script at {node}.", node),
+    SetMasterauth => sentence!("action-masterauth",
+        "Give {node} the password of its master.", node),
+    ReplicateAgain => sentence!("action-replicate-again",
+        "Tell {node} again which master it has.", node),
+    RaiseReplTimeout => sentence!("action-repl-timeout", "Let both nodes wait longer."),
+    RaiseBufferLimit => sentence!("action-buffer-limit",
+        "Give the replicas of {peer} a larger output buffer.", peer),
+    ForceFailover => sentence!("action-force", "Tell {node} to take over.", node),
+    SentinelFailover => sentence!("action-sentinel-failover",
+        "Tell {node} to do the failover without an election.", node),
+}
+
+impl SymptomAction {
+    /// The manual step or the condition that precedes the commands, as a comment for the shell.
+    pub fn precondition(self, Terms { node, .. }: &Terms) -> Option<Message> {
+        Some(match self {
+            Self::FreeDisk => message!("Free space on the disk of {node}.", node),
+            Self::Save => message!("Let the server's user write the snapshot in its dir."),
+            Self::ScriptKill => message!("This works only if the script has not written yet."),
+            Self::SetMasterauth => {
+                message!("Set the variable PASSWORD to the requirepass of the master.")
+            }
+            Self::ForceFailover => message!("Only if the master cannot start again with its data:"),
+            Self::ReplicateAgain
+            | Self::RaiseReplTimeout
+            | Self::RaiseBufferLimit
+            | Self::SentinelFailover => return None,
+        })
+    }
+
+    /// The lines for a POSIX shell.
+    pub fn commands(self, node: &Subject, peer: &Subject, details: &Details) -> Vec<String> {
+        const REWRITE: &str = "CONFIG REWRITE";
+        match self {
+            Self::FreeDisk | Self::Save => vec![node.cli("BGSAVE")],
+            Self::ScriptKill => vec![node.cli("SCRIPT KILL")],
+            Self::SetMasterauth => {
+                vec![node.cli(r#"CONFIG SET masterauth "${PASSWORD:?}""#), node.cli(REWRITE)]
+            }
+            Self::ReplicateAgain => {
+                let ids = details.listed_master.iter().map(|(id, _)| id);
+                ids.map(|id| node.cli(&format!("CLUSTER REPLICATE {id}"))).collect()
+            }
+            Self::RaiseReplTimeout => {
+                [node, peer].map(|end| end.cli("CONFIG SET repl-timeout 600")).into()
+            }
+            Self::RaiseBufferLimit => {
+                let class = if details.says_slave { "slave" } else { "replica" };
+                // Four times the size that has overflowed.
+                let limit_mb = details.buffer_bytes.map_or(1024, |bytes| (bytes >> 18).max(64));
+                let set =
+                    format!("CONFIG SET client-output-buffer-limit '{class} {limit_mb}mb 0 0'");
+                vec![peer.cli(&set), peer.cli(REWRITE)]
+            }
+            Self::ForceFailover => vec![node.cli("CLUSTER FAILOVER FORCE")],
+            Self::SentinelFailover => vec![Command::Sentinel("FAILOVER").line(node, peer, details)],
+        }
+    }
+
+    /// The data that the repair loses.
+    pub fn loss(self, Terms { node, .. }: &Terms) -> Option<Message> {
+        match self {
+            Self::ForceFailover => {
+                Some(message!("This loses the writes that {node} has not received.", node))
+            }
+            Self::SentinelFailover => {
+                Some(message!("This loses the writes that the replica has not received."))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// A command for the user's shell. Its arguments are quoted already.
+#[derive(Clone, Copy)]
+pub enum Command {
+    /// A call of redis-cli at the node with the problem.
+    Node(&'static str),
+    /// A call of redis-cli at its peer.
+    Peer(&'static str),
+    /// A call of redis-cli at the node in a client's settings, which the text does not name.
+    SeedNode(&'static str),
+    /// A subcommand of SENTINEL at the node, for the monitored master.
+    Sentinel(&'static str),
+    /// Another program.
+    Shell(&'static str),
+}
+
+impl Command {
+    /// The line for a POSIX shell. `HOST`, `PORT` and `NAME` stand for unknown values.
+    pub fn line(self, node: &Subject, peer: &Subject, details: &Details) -> String {
+        match self {
+            Command::Node(args) => node.cli(args),
+            Command::Peer(args) => peer.cli(args),
+            Command::SeedNode(args) => Subject::default().cli(args),
+            Command::Sentinel(subcommand) => {
+                let name = quoted(details.master_name.as_deref().unwrap_or("NAME"));
+                node.cli(&format!("SENTINEL {subcommand} {name}"))
+            }
+            Command::Shell(line) => line.to_owned(),
+        }
+    }
+}
+
+/// `word` as one argument for a POSIX shell.
+fn quoted(word: &str) -> String {
+    let is_plain = word.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
+    if is_plain {
+        word.to_owned()
+    } else {
+        format!("'{}'", word.replace(char::is_control, " ").replace('\'', "'\\''"))
+    }
+}

@@ -1,0 +1,221 @@
+//! The advice that symptoms give, each with its sentence.
+
+use hashslot_message::sentence;
+
+catalog! {
+    /// Manual steps or prevention, as prose.
+    pub enum SymptomAdvice;
+    |_|
+
+    // Errors and replies
+    ProtectedMode => sentence!("advice-protected-mode",
+        "Set requirepass and masterauth on all nodes. Only a closed network can do without."),
+    Loading => sentence!("advice-loading",
+        "Wait, and let clients retry. If it returns again and again, read the node's log."),
+    FreeMemory => sentence!("advice-oom",
+        "Delete keys, raise maxmemory or add a master. For a cache, set maxmemory-policy \
+         allkeys-lru."),
+    Maxclients => sentence!("advice-maxclients",
+        "Look for a program that opens connections and never closes them. Use a pool, set \
+         timeout, or raise maxclients."),
+    FewReplicas => sentence!("advice-few-replicas",
+        "Start or repair its replicas, or lower the setting."),
+    Unassigned => sentence!("advice-unassigned",
+        "For new nodes, run redis-cli --cluster create. Otherwise start all masters, and only \
+         then run redis-cli --cluster fix. First finish the move of each open slot, or fix can \
+         lose its keys."),
+    Announce => sentence!("advice-announce",
+        "Set cluster-announce-ip and cluster-announce-port of each node to an address that \
+         clients and the other nodes can reach."),
+    HashTags => sentence!("advice-crossslot",
+        "Give keys that belong together the same hash tag, or send one command per key."),
+    PlainClient => sentence!("advice-plain-client",
+        "Use the cluster client of your library, or redis-cli -c."),
+    Retry => sentence!("advice-tryagain", "Retry. If it lasts, the move was interrupted."),
+    DiscoverMaster => sentence!("advice-readonly",
+        "Let the client ask Sentinel or the cluster for the master, and reconnect after this \
+         error."),
+    Misconf => sentence!("advice-misconf",
+        "If you cannot free space at once, send CLUSTER FAILOVER to a replica."),
+    Noauth => sentence!("advice-noauth",
+        "Give the client the password, for every node. For redis-cli, set REDISCLI_AUTH."),
+    Users => sentence!("advice-users", "Each node has its own users. Give all nodes the same."),
+    NoPassword => sentence!("advice-no-password", "Set requirepass on every node, or send none."),
+    NoCluster => sentence!("advice-no-cluster",
+        "Start it with cluster-enabled yes, or use a client for a single server."),
+    Select => sentence!("advice-select", "Use database 0, and a prefix for the keys."),
+    SendEval => sentence!("advice-noscript", "Let the client send EVAL after this error."),
+    SentinelReset => sentence!("advice-sentinel-reset",
+        "A Sentinel never forgets another one. After you replace one, send SENTINEL RESET to the \
+         others."),
+    NodesConf => sentence!("advice-nodes-conf",
+        "Keep nodes.conf on a disk that survives a restart. It contains the node's id."),
+
+    // redis-cli --cluster
+    NotEmpty => sentence!("advice-not-empty",
+        "If this is the cluster that you want, it needs no second create. Only if you need \
+         neither the node's keys nor its cluster, send it FLUSHALL and CLUSTER RESET."),
+    Fix => sentence!("advice-fix",
+        "If no reshard is running, move the remaining keys with MIGRATE, and then change the \
+         owner. With the tables of the nodes, the report has the commands. Do not use redis-cli \
+         --cluster fix, which can lose keys on Redis 8.8 and Valkey."),
+    HasSlots => sentence!("advice-has-slots", "Move them away with redis-cli --cluster reshard."),
+    ClusterEnabled => sentence!("advice-cluster-enabled", "Start it with cluster-enabled yes."),
+    MeetName => sentence!("advice-meet-name", "Give redis-cli the IP addresses of the nodes."),
+    FewNodes => sentence!("advice-few-nodes", "Use six nodes, or three and --cluster-replicas 0."),
+    KeyTwice => sentence!("advice-key-twice",
+        "Compare the two values. MIGRATE with REPLACE keeps that of the source, and deletes the \
+         other."),
+    Migrate => sentence!("advice-migrate",
+        "Move the remaining keys with MIGRATE and a longer timeout, and then change the owner. Do \
+         not use redis-cli --cluster fix, which can lose keys on Redis 8.8 and Valkey."),
+    BadConfig => sentence!("advice-bad-config",
+        "The next lines name it. Check that the file is meant for this version."),
+
+    // INFO
+    Alone => sentence!("advice-alone",
+        "Run redis-cli --cluster create for a new cluster, or else add-node."),
+    SlowFork => sentence!("advice-slow-fork",
+        "Keep less data on each node, and turn transparent huge pages off. A fork that is longer \
+         than the node timeout causes a failover."),
+
+    // Settings
+    Masterauth => sentence!("advice-masterauth",
+        "Set masterauth of the replica to the requirepass of its master."),
+    Replicaof => sentence!("advice-replicaof", "Remove the line, and use CLUSTER REPLICATE."),
+    OnePassword => sentence!("advice-one-password",
+        "Roles change in a failover, so use one password."),
+    TlsEverywhere => sentence!("advice-tls-everywhere",
+        "Set tls-replication yes, and tls-cluster yes."),
+    Persistence => sentence!("advice-persistence",
+        "Set appendonly yes, or let a replica take over before a master starts again."),
+    LoopbackBound => sentence!("advice-loopback-bound",
+        "For a cluster on several machines, put the machine's address first in bind."),
+    RequirePassword => sentence!("advice-open", "Set requirepass and masterauth, or define users."),
+    ShortTimeout => sentence!("advice-short-timeout",
+        "The node timeout is in milliseconds. Try 5000."),
+    NoFailover => sentence!("advice-no-failover", "Give its master another replica that may."),
+
+    // Starts and crashes
+    ConfLocked => sentence!("advice-conf-locked",
+        "Give each node its own dir or cluster-config-file. If the other process is an earlier \
+         start of this node, stop it first."),
+    ConfCorrupt => sentence!("advice-conf-corrupt",
+        "Keep a copy of the file. Check that cluster-config-file does not name redis.conf, and \
+         that no newer version wrote the file. Without the file the node gets a new id: let a \
+         replica take over first, then add the node again."),
+    WritableDir => sentence!("advice-writable-dir",
+        "Check that dir exists and has free space, and that the server's user may write there."),
+    FilesVersion => sentence!("advice-files-version",
+        "Start the node with the version that wrote the files."),
+    AofCorrupt => sentence!("advice-aof-corrupt",
+        "If a replica has the data, let it take over. Otherwise copy the files, and run \
+         redis-check-aof --fix. That drops everything after the damage."),
+    RdbCorrupt => sentence!("advice-rdb-corrupt",
+        "Check the file with redis-check-rdb. Let a replica take over, or restore a backup. Do \
+         not start a master without its data: its replicas would copy that."),
+    TlsFiles => sentence!("advice-tls-files",
+        "The line before names the setting. Check that the server's user may read the certificate \
+         and the key."),
+    PortTaken => sentence!("advice-port-taken",
+        "Find the process with ss -ltnp. A cluster node also needs its port plus 10000."),
+    Bind => sentence!("advice-bind", "List only addresses of this machine in bind."),
+    Maxmemory => sentence!("advice-maxmemory", "Set maxmemory well below the machine's memory."),
+    Crash => sentence!("advice-crash",
+        "Start it again, and keep the whole crash report for the server's maintainers. A newer \
+         patch release may correct the fault."),
+    AofTruncated => sentence!("advice-aof-truncated",
+        "Check the disk. The rest of the file was loaded."),
+
+    // Disk, memory and connections
+    WatchSaves => sentence!("advice-watch-saves",
+        "Watch the free space and rdb_last_bgsave_status of each node."),
+    SlowDisk => sentence!("advice-slow-disk",
+        "Give the append-only file a faster disk, or one of its own. A wait that is longer than \
+         the node timeout causes a failover."),
+    Overcommit => sentence!("advice-overcommit",
+        "Run sysctl vm.overcommit_memory=1 on the machine, and keep it set."),
+    Intrusion => sentence!("advice-intrusion",
+        "Close the port to the internet, set a password, and check the machine."),
+    SnapshotMemory => sentence!("advice-snapshot-memory",
+        "Leave free memory for the pages that change during a snapshot."),
+    SlowCommand => sentence!("advice-slow-command",
+        "Avoid commands that take this long (use FLUSHALL ASYNC, UNLINK and SCAN), or raise \
+         cluster-node-timeout."),
+    NoFiles => sentence!("advice-no-files", "Raise ulimit -n, and look for leaked connections."),
+    TlsClients => sentence!("advice-tls-clients",
+        "Check clients, replicas and health checks. With tls-auth-clients yes, each needs a \
+         certificate."),
+    Http => sentence!("advice-http", "Find the sender, and close the port to strangers."),
+    FewFiles => sentence!("advice-few-files", "Raise ulimit -n to maxclients plus 32."),
+
+    // Replication
+    TlsReplication => sentence!("advice-tls-replication",
+        "If the master's port uses TLS, set tls-replication yes on all nodes. Give all nodes \
+         certificates of the same authority."),
+    MasterAddress => sentence!("advice-master-address",
+        "Check that the master runs, that this is still its address, and that its bind and the \
+         firewall let the replica in."),
+    Addresses => sentence!("advice-addresses",
+        "Give each node an address that survives a restart, or restart only one node at a time."),
+    OwnAddress => sentence!("advice-own-address",
+        "Send it REPLICAOF with the address of the master."),
+    ForeignMaster => sentence!("advice-foreign-master",
+        "If it was an intruder, close the port, set a password, and set the machine up again."),
+    SamePassword => sentence!("advice-same-password",
+        "Give all nodes the same requirepass and masterauth, or give them neither."),
+    ReplicaAcl => sentence!("advice-replica-acl",
+        "On the master, allow +psync +replconf +ping for the user in masteruser."),
+    MasterDisk => sentence!("advice-master-disk", "Repair the disk of the master first."),
+    ReplicaChain => sentence!("advice-replica-chain",
+        "Follow the chain of masters. If it is a circle, make the node with the newest data a \
+         master."),
+    UpgradeReplica => sentence!("advice-upgrade-replica", "Give the replica its master's version."),
+    ReplicaDisk => sentence!("advice-replica-disk",
+        "Free space on the replica. It needs room for a second snapshot."),
+    ReplicaDir => sentence!("advice-replica-dir", "Set dir to a folder that the server may write."),
+    ReplTimeout => sentence!("advice-repl-timeout",
+        "Raise repl-timeout on the replica and on its master."),
+    BufferLimit => sentence!("advice-buffer-limit",
+        "The limit must hold all writes that come while a replica copies and loads the data. The \
+         master needs that much free memory."),
+
+    // Full resyncs
+    BigWrite => sentence!("advice-big-write",
+        "Set client-output-buffer-limit for replicas well above your largest burst of writes."),
+    ClientBuffer => sentence!("advice-client-buffer",
+        "Let the client read faster or ask for less, or raise the limit of its class."),
+    EmptyMaster => sentence!("advice-empty-master",
+        "Only a backup has the lost keys now. Keep the data on disk with appendonly yes, or let a \
+         replica take over before an empty master starts."),
+    Backlog => sentence!("advice-backlog",
+        "Raise repl-backlog-size to the writes of a few minutes."),
+
+    // Failure detection and failover
+    ValidityFactor => sentence!("advice-validity-factor",
+        "With cluster-replica-validity-factor 0, a replica takes over even with old data."),
+    Votes => sentence!("advice-votes",
+        "Start the other masters, and let the replica reach them. The log of a master says why it \
+         refuses its vote. Use CLUSTER FAILOVER TAKEOVER only if most masters are gone for good."),
+    TlsCluster => sentence!("advice-tls-cluster",
+        "Give all nodes the same tls-cluster, and keep clients off the bus port."),
+    StrayKeys => sentence!("advice-stray-keys",
+        "These slots are open now. Check them before a reshard."),
+    KeysDeleted => sentence!("advice-keys-deleted",
+        "Copy its data files now, before it writes them again. If the owners of these slots lack \
+         the keys, load the copy or a backup into a server without cluster mode, and take them \
+         from there."),
+    Fsync => sentence!("advice-fsync",
+        "Give the nodes faster disks, or raise cluster-node-timeout."),
+    SameId => sentence!("advice-same-id", "Give each node its own dir or cluster-config-file."),
+
+    // Sentinel
+    AuthPass => sentence!("advice-auth-pass",
+        "Give every Sentinel the password, with SENTINEL SET and auth-pass."),
+    Tilt => sentence!("advice-tilt",
+        "TILT ends after 30 quiet seconds. Look for a CPU limit, a slow disk or slow DNS."),
+    Unresolved => sentence!("advice-unresolved",
+        "Set sentinel resolve-hostnames yes, and use names that always resolve."),
+    SentinelConf => sentence!("advice-sentinel-conf",
+        "Copy the file into a folder that the Sentinel may write. Mount the folder, not the file."),
+}

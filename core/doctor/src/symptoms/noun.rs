@@ -1,0 +1,99 @@
+//! Noun phrases for nodes, which a text often leaves without a name.
+
+use hashslot_message::{Arg, Message, ToArg, message};
+
+use crate::paste::{LogName, Server};
+
+/// The name of a node as an argument of a message. At the start of a sentence, pass
+/// [`Noun::initial`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Noun {
+    /// An address or a name from the text.
+    Name(String),
+    /// A description: its form at the start of a sentence, and its form elsewhere.
+    Phrase(Box<[Message; 2]>),
+}
+
+impl Noun {
+    pub fn phrase(initial: Message, medial: Message) -> Noun {
+        Noun::Phrase(Box::new([initial, medial]))
+    }
+
+    pub fn the_node() -> Noun {
+        Noun::phrase(message!("The node"), message!("the node"))
+    }
+
+    pub fn the_master() -> Noun {
+        Noun::phrase(message!("The master"), message!("the master"))
+    }
+
+    /// The node that a prompt, a prefix, a heading or a file name labels.
+    pub fn of_label(label: &str) -> Noun {
+        let port = label.strip_prefix("port ").and_then(|port| port.parse().ok());
+        match (label, port) {
+            (_, Some(port)) => Noun::of_server(Server::Port(port)),
+            _ if is_file(label) => Noun::of_file(label),
+            ("master", _) => Noun::the_master(),
+            ("primary", _) => Noun::phrase(message!("The primary"), message!("the primary")),
+            ("replica", _) => Noun::phrase(message!("The replica"), message!("the replica")),
+            ("slave", _) => Noun::phrase(message!("The slave"), message!("the slave")),
+            ("sentinel", _) => Noun::phrase(message!("The sentinel"), message!("the sentinel")),
+            _ => Noun::Name(label.to_owned()),
+        }
+    }
+
+    /// The writer of a log without a label of its own; `None` if nothing identifies it.
+    pub fn of_log(log: &LogName) -> Option<Noun> {
+        let noun = match log.server {
+            _ if is_file(&log.label) => return Some(Noun::of_file(log.message())),
+            _ if !log.label.is_empty() => return Some(Noun::phrase(log.message(), log.message())),
+            Some(server) => Noun::of_server(server),
+            None if log.ordinal > 1 => Noun::phrase(message!("The log"), message!("the log")),
+            None => return None,
+        };
+        Some(Noun::phrase(log.numbered(noun.initial()), log.numbered(noun.to_arg())))
+    }
+
+    /// The node with `id`, by the first digits of it.
+    pub fn of_id(id: &str) -> Noun {
+        let id = id.get(..8).unwrap_or(id);
+        Noun::phrase(message!("The node {id}", id), message!("the node {id}", id))
+    }
+
+    fn of_file(file: impl ToArg) -> Noun {
+        Noun::phrase(message!("The node of {file}", file), message!("the node of {file}", file))
+    }
+
+    fn of_server(server: Server) -> Noun {
+        match server {
+            Server::Port(port) => Noun::phrase(
+                message!("The node on port {port}", port = u32::from(port)),
+                message!("the node on port {port}", port = u32::from(port)),
+            ),
+            Server::Process(pid) => {
+                Noun::phrase(message!("The process {pid}", pid), message!("the process {pid}", pid))
+            }
+        }
+    }
+
+    /// The form at the start of a sentence.
+    pub fn initial(&self) -> Arg {
+        match self {
+            Noun::Name(name) => name.to_arg(),
+            Noun::Phrase(forms) => forms[0].to_arg(),
+        }
+    }
+}
+
+impl ToArg for Noun {
+    fn to_arg(&self) -> Arg {
+        match self {
+            Noun::Name(name) => name.to_arg(),
+            Noun::Phrase(forms) => forms[1].to_arg(),
+        }
+    }
+}
+
+fn is_file(label: &str) -> bool {
+    [".log", ".txt", ".conf"].iter().any(|ending| label.contains(ending))
+}

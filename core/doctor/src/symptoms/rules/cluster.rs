@@ -1,0 +1,271 @@
+//! Problems of a cluster in its logs: CLUSTERDOWN, failovers, and failovers that do not happen.
+
+use std::collections::BTreeMap;
+
+use hashslot_message::message;
+
+use super::log_rule::{self, Alternatives, Rule, rule};
+use crate::symptoms::catalog::Command::{Node, Peer};
+use crate::symptoms::catalog::{
+    SymptomAction as Action, SymptomAdvice as Advice, SymptomCause as Cause, SymptomKind as Problem,
+};
+use crate::symptoms::evidence::Kind::{self, *};
+use crate::symptoms::evidence::{Event, Events, History, Subject, number_after};
+use crate::symptoms::noun::Noun;
+use crate::symptoms::sighting::Sighting;
+use crate::symptoms::symptom::{
+    ASK_NODES, ASK_OLD_MASTER_LOG, CLUSTERDOWN, Symptom, loss, outage, warning,
+};
+
+/// How long before or after a failover a stall of the old master can have caused it.
+const STALL_MS_MAX: u64 = 60_000;
+/// The longest time between FAIL and the end of an election that succeeds at once.
+const ELECTION_MS_MAX: u64 = 10_000;
+/// A node that is marked as FAIL this often is unstable, and was not just restarted.
+const FLAPS_MIN: usize = 3;
+
+const NOT_REPLACED: Symptom =
+    outage(Problem::NotReplaced, "a-master-dies").topic(Problem::ClusterDown);
+
+const TOO_OLD: Symptom = NOT_REPLACED
+    .certain(Cause::DataTooOld)
+    .repair(Action::ForceFailover)
+    .advice(Advice::ValidityFactor);
+
+const FEW_VOTES: Symptom =
+    NOT_REPLACED.certain(Cause::ElectionsFail).advice(Advice::Votes).ask(ASK_NODES);
+
+const ELECTION: Alternatives = Alternatives {
+    ends: &[Elected, Promoted, Demoted, Synced, StateOk],
+    rules: &[rule(&[DataTooOld], TOO_OLD), rule(&[ElectionExpired], FEW_VOTES)],
+};
+
+const BUS: Alternatives = Alternatives {
+    ends: &[StateOk, HandshakeDone],
+    rules: &[
+        rule(
+            &[BusError],
+            warning(Problem::BusRefused, "security")
+                .possible(Cause::TlsMismatch)
+                .advice(Advice::TlsCluster)
+                .ask((|_| message!("Compare this on all nodes."), Node("CONFIG GET tls-cluster"))),
+        )
+        .times(3),
+        rule(
+            &[HandshakeTimeout],
+            warning(Problem::HandshakeFailed, "create-a-cluster")
+                .likely(Cause::BusClosed)
+                .ask(ASK_NODES),
+        ),
+    ],
+};
+
+const MANUAL: Alternatives = Alternatives {
+    ends: &[Elected, Promoted, Demoted],
+    rules: &[rule(
+        &[ManualTimeout],
+        warning(Problem::ManualTimeout, "planned-failover").possible(Cause::ManualTimeout).ask((
+            |_| message!("This shows whether the replica is up to date."),
+            Node("INFO replication"),
+        )),
+    )],
+};
+
+const STRAY_KEYS: Alternatives = Alternatives {
+    ends: &[Demoted, Synced],
+    rules: &[rule(
+        &[StrayKeys],
+        warning(Problem::StrayKeys, "open-slots")
+            .likely(Cause::StrayKeys)
+            .advice(Advice::StrayKeys)
+            .ask(ASK_NODES),
+    )],
+};
+
+const DELETIONS: &[Rule] = &[rule(
+    &[StrayKeysDeleted],
+    loss(Problem::KeysDeleted, "open-slots")
+        .likely(Cause::KeysDeleted)
+        .advice(Advice::KeysDeleted)
+        .ask(ASK_NODES),
+)];
+
+const MASTER_FAILED: Symptom = CLUSTERDOWN.lesson("a-master-dies").likely(Cause::MasterFailed);
+const FAILOVER_PAUSE: Symptom = MASTER_FAILED.likely(Cause::FailoverPause);
+const MINORITY: Symptom = CLUSTERDOWN.lesson("split-brain");
+
+const NODE_FAILED: Symptom = warning(Problem::MarkedFailed, "failure-detection")
+    .topic(Problem::ClusterDown)
+    .common()
+    .ask(ASK_NODES);
+
+const UNSTABLE: Symptom = warning(Problem::Unstable, "failure-detection")
+    .possible(Cause::Unstable)
+    .advice(Advice::SlowCommand)
+    .ask((|_| message!("This lists its slowest commands."), Peer("SLOWLOG GET 10")));
+
+const REPLACED: Symptom = warning(Problem::Failover, "a-master-dies").ask(ASK_OLD_MASTER_LOG);
+
+const REPLACED_ALIVE: Symptom = REPLACED
+    .likely(Cause::ReplacedAlive)
+    .lesson("failure-detection")
+    .advice(Advice::SlowCommand)
+    .ask((|_| message!("This lists the old master's slowest commands."), Peer("SLOWLOG GET 10")));
+
+const REPLACED_SLOW_DISK: Symptom =
+    REPLACED.likely(Cause::ReplacedSlowDisk).lesson("failure-detection").advice(Advice::Fsync);
+
+const NEW_ID: Symptom = warning(Problem::OldId, "running-it-for-real")
+    .certain(Cause::ConfLost)
+    .advice(Advice::NodesConf)
+    .ask(ASK_NODES);
+
+const SAME_ID: Symptom = warning(Problem::SameId, "running-it-for-real")
+    .likely(Cause::SameId)
+    .advice(Advice::SameId)
+    .ask((|_| message!("Compare this on both nodes."), Node("CLUSTER MYID")));
+
+pub fn sightings(histories: &[History]) -> Vec<Sighting> {
+    let mut found = same_ids(histories);
+    let demotions: BTreeMap<u64, (&History, Event)> = histories
+        .iter()
+        .filter_map(|history| Some((history, demotion_while_running(history)?)))
+        .filter_map(|(history, event)| Some((event.entry.time_ms?, (history, event))))
+        .collect();
+    for history in histories {
+        found.extend(no_failover(history));
+        found.extend(state(history));
+        found.extend(failed_nodes(history));
+        found.extend(failover(history, &demotions));
+        found.extend(new_id(history));
+        found.extend(log_rule::each(DELETIONS, history));
+        let others = [BUS, MANUAL, STRAY_KEYS].map(|rules| rules.present(history));
+        found.extend(others.into_iter().flatten().map(|(seen, sign)| seen.peer(sign.address())));
+    }
+    found
+}
+
+/// Finds running nodes with one id and different ports. Newer servers start in spite of the lock.
+fn same_ids(histories: &[History]) -> Vec<Sighting> {
+    let mut owners = BTreeMap::new();
+    let running = histories.iter().filter(|log| !log.events.since(&[Started]).has(&[Exit]));
+    let sighting = |history| {
+        let event = History::last_id(history)?;
+        let (first, named) = *owners.entry(event.id()?).or_insert((history, event));
+        (first.node.port? != history.node.port?)
+            .then(|| first.sighting(SAME_ID, &[named, event]).peer(history.node.clone()))
+    };
+    running.filter_map(sighting).collect()
+}
+
+/// Finds a replica that does not replace its failed master.
+fn no_failover(history: &History) -> Option<Sighting> {
+    let (mut sighting, sign) = ELECTION.present(history)?;
+    let run = history.before(&sign).since(&[Started]);
+    if sign.kind == DataTooOld && history.before(&sign).has(&[Started]) && !run.has(&[Synced]) {
+        sighting.symptom = TOO_OLD.certain(Cause::NeverLinked);
+    }
+    let votes = history.events.last_of(&[Votes]).map(|event| event.message()).unwrap_or_default();
+    sighting.details.votes = number_after(votes, "so far:");
+    sighting.details.quorum = number_after(votes, "quorum:");
+    Some(sighting.peer(history.master_at(&sign)))
+}
+
+/// Finds the last time in which the node's state was `fail`.
+fn state(history: &History) -> Option<Sighting> {
+    let down = history.events.last_of(&[StateFail])?;
+    let (before, after) = (history.before(&down), history.after(&down));
+    let end = after.of(&[StateOk]).next();
+    let start = before.len() - before.since(&[StateOk, Started]).len();
+    let during = &history.events[start..end.map_or(history.events.len(), |event| event.at)];
+    let failed = during.last_of(&[Failed]);
+    // The state also fails briefly while a cluster forms, and while all its nodes are shut down.
+    if end.is_some() && failed.is_none() && end?.ms_since(&down) < Some(5_000)
+        || end.is_none() && after.has(&[Exit])
+    {
+        return None;
+    }
+    let is_brief = end.and_then(|end| end.ms_since(&down)).is_some_and(|ms| ms <= ELECTION_MS_MAX);
+    let stated = during.last_of(&[Minority, Uncovered]);
+    let symptom = match (stated.map(|event| event.kind), failed) {
+        (Some(Minority), _) => MINORITY.certain(Cause::NoMajority).ask(ASK_NODES),
+        (_, Some(_)) if is_brief => FAILOVER_PAUSE,
+        (_, Some(_)) => MASTER_FAILED,
+        (Some(_), None) => CLUSTERDOWN,
+        (None, None) => MINORITY.possible(Cause::NoMajority),
+    };
+    let events: Vec<Event> = [failed, Some(down), stated, end].into_iter().flatten().collect();
+    let mut sighting = history.sighting(symptom, &events);
+    sighting.is_over = end.is_some();
+    // All nodes report the same failed master, so the finding names none of them.
+    if let Some(failed) = failed.filter(|_| stated.is_none_or(|event| event.kind != Minority)) {
+        sighting.peer = history.node_in(&failed);
+        sighting.node.name = Some(Noun::phrase(message!("The cluster"), message!("the cluster")));
+    }
+    Some(sighting)
+}
+
+/// Finds the nodes that are still marked as FAIL, and those that are marked again and again.
+fn failed_nodes(history: &History) -> Vec<Sighting> {
+    let mut marks: BTreeMap<&str, (Vec<Event>, Option<Kind>)> = BTreeMap::new();
+    for event in history.events.since(&[Started, Exit]).of(&[Failed, Recovered, Forgotten]) {
+        let (failures, last) = marks.entry(event.id().unwrap_or_default()).or_default();
+        if last.replace(event.kind) != Some(Failed) && event.kind == Failed {
+            failures.push(event);
+        }
+    }
+    let sighting = |(failures, last): (Vec<Event>, Option<Kind>)| {
+        let peer = history.node_in(failures.last()?);
+        let symptom = if failures.len() >= FLAPS_MIN { UNSTABLE } else { NODE_FAILED };
+        (peer.name.is_some() && (failures.len() >= FLAPS_MIN || last == Some(Failed)))
+            .then(|| history.sighting(symptom, &failures).peer(peer))
+    };
+    marks.into_values().filter_map(sighting).collect()
+}
+
+/// Finds the last election that the node has won without being told to.
+fn failover(history: &History, demotions: &BTreeMap<u64, (&History, Event)>) -> Option<Sighting> {
+    let (mut is_manual, mut won) = (false, None);
+    for event in history.events.of(&[Manual, ManualTimeout, Promoted, Elected]) {
+        won = Some(event).filter(|_| event.kind == Elected && !is_manual).or(won);
+        is_manual = event.kind == Manual;
+    }
+    let won = won?;
+    let failed = history.before(&won).since(&[Synced]).last_of(&[Failed]);
+    let events: Vec<Event> = failed.into_iter().chain([won]).collect();
+    let master = history.before(&won).last_of(&[Connecting]).map(|event| event.address());
+    let sighting = history.sighting(REPLACED, &events).peer(master.unwrap_or_default());
+    let near = won.entry.time_ms.and_then(|at| {
+        let mut near =
+            demotions.range(at..at.saturating_add(STALL_MS_MAX)).map(|(_, demotion)| demotion);
+        near.find(|(old, _)| old.node.may_be(&sighting.peer))
+    });
+    let Some((old, demoted)) = near else { return Some(sighting) };
+    let is_near = |event: &Event| demoted.ms_since(event).is_some_and(|ms| ms < STALL_MS_MAX);
+    let stall = old.before(demoted).last_of(&[SlowFsync, SlowScript]).filter(is_near);
+    let mut sighting = sighting.quoting(stall.iter().chain([demoted]).map(Event::quote));
+    let is_disk = stall.is_some_and(|event| event.kind == SlowFsync);
+    sighting.symptom = if is_disk { REPLACED_SLOW_DISK } else { REPLACED_ALIVE };
+    Some(sighting)
+}
+
+/// The last event in which a master that was neither restarted nor asked has lost its role.
+fn demotion_while_running<'a>(history: &History<'a>) -> Option<Event<'a>> {
+    let demoted = history.events.of(&[Demoted]).rfind(|event| event.entry.role == Some('M'))?;
+    let excuse = history.before(&demoted).last_of(&[Started, Ready, Manual]);
+    let has_served = |event: &Event| {
+        event.kind != Manual && history.events[event.at..demoted.at].has(&[StateOk])
+    };
+    let is_old = |event: &Event| demoted.ms_since(event) > Some(STALL_MS_MAX);
+    excuse.is_none_or(|event| has_served(&event) || is_old(&event)).then_some(demoted)
+}
+
+/// Finds a member of a cluster that has restarted without its nodes.conf, and has not joined again.
+fn new_id(history: &History) -> Option<Sighting> {
+    let new = history.events.last_of(&[NewId])?;
+    let member = history.before(&new).last_of(&[StateOk])?;
+    let mut sighting = history.sighting(NEW_ID, &[member, new]).peer(history.node.clone());
+    let others = Noun::phrase(message!("Every other node"), message!("every other node"));
+    sighting.node = Subject::described(others);
+    (!history.after(&new).has(&[StateOk])).then_some(sighting)
+}

@@ -1,0 +1,174 @@
+//! Symptoms in the fields of CLUSTER INFO and INFO.
+
+use hashslot_message::message;
+
+use super::errors::{FULL, LOADING, MAXCLIENTS, NO_REPLICAS, UNASSIGNED};
+use super::replica::NO_DATA;
+use super::resources::{NO_AOF, NO_SNAPSHOT, SLOW_DISK};
+use super::sentinel::{NOT_REPLACED, TILT};
+use crate::symptoms::catalog::Command::{Node, Peer, Shell};
+use crate::symptoms::catalog::{
+    SymptomAction as Action, SymptomAdvice as Advice, SymptomCause as Cause, SymptomKind as Problem,
+};
+use crate::symptoms::evidence::{InfoReply, Subject};
+use crate::symptoms::sighting::Sighting;
+use crate::symptoms::symptom::{ASK_LOG, ASK_NODES, CLUSTERDOWN, Symptom, outage, risk, warning};
+use Test::{Above, Below, Has, Is, Reaches};
+
+const SLOTS: u64 = 16_384;
+
+/// A condition on a field. It does not hold if the field is missing.
+enum Test {
+    Is(&'static str),
+    Has(&'static str),
+    Above(u64),
+    Below(u64),
+    /// The value is at least that of this other field.
+    Reaches(&'static str),
+}
+
+/// The conditions that must all hold, and their symptom.
+type Row = (&'static [(&'static str, Test)], Symptom);
+
+const FAILS: (&str, Test) = ("cluster_state", Is("fail"));
+
+/// The first row that matches counts.
+const CLUSTER: &[Row] = &[
+    (
+        &[FAILS, ("cluster_known_nodes", Is("1")), ("cluster_slots_assigned", Is("0"))],
+        outage(Problem::Alone, "create-a-cluster")
+            .topic(Problem::ClusterDown)
+            .likely(Cause::Alone)
+            .ask(ASK_LOG)
+            .advice(Advice::Alone),
+    ),
+    (
+        &[
+            FAILS,
+            ("cluster_stats_messages_sent", Above(0)),
+            ("cluster_stats_messages_received", Is("0")),
+        ],
+        CLUSTERDOWN.lesson("new-addresses").possible(Cause::BusClosed),
+    ),
+    (&[FAILS, ("cluster_slots_assigned", Below(SLOTS))], UNASSIGNED),
+    (
+        &[("cluster_slots_fail", Above(0))],
+        outage(Problem::SlotsFailed, "a-master-dies")
+            .topic(Problem::ClusterDown)
+            .certain(Cause::SlotsFailed)
+            .ask(ASK_NODES),
+    ),
+    (
+        &[FAILS, ("cluster_slots_pfail", Above(0))],
+        CLUSTERDOWN.lesson("split-brain").likely(Cause::NoMajority),
+    ),
+    (&[FAILS], CLUSTERDOWN),
+    (&[("cluster_slots_assigned", Below(SLOTS)), ("cluster_slots_assigned", Above(0))], UNASSIGNED),
+];
+
+/// Every row that matches counts.
+const SERVER: &[Row] = &[
+    (&[("loading", Is("1"))], LOADING),
+    (&[("rdb_last_bgsave_status", Is("err"))], NO_SNAPSHOT.ask(ASK_LOG)),
+    (&[("aof_last_write_status", Is("err"))], NO_AOF.ask(ASK_LOG)),
+    (
+        &[
+            ("maxmemory", Above(0)),
+            ("used_memory", Reaches("maxmemory")),
+            ("maxmemory_policy", Is("noeviction")),
+        ],
+        FULL,
+    ),
+    (&[("connected_clients", Reaches("maxclients"))], MAXCLIENTS),
+    (&[("role", Is("master")), ("min_slaves_good_slaves", Is("0"))], NO_REPLICAS),
+    (
+        &[("master_link_status", Is("down")), ("master_sync_in_progress", Is("0"))],
+        NO_DATA.ask(ASK_LOG),
+    ),
+    (
+        &[("master_link_status", Is("down")), ("master_sync_in_progress", Is("1"))],
+        risk(Problem::Copying, "endless-resync").ask((
+            |_| message!("If sync_full keeps growing, the copy never ends."),
+            Peer("INFO stats"),
+        )),
+    ),
+    (&[("sentinel_tilt", Is("1"))], TILT),
+    (
+        &[("master0", Has("down,"))],
+        NOT_REPLACED.ask((
+            |_| message!("The log of the Sentinel has the reason."),
+            Shell("tail -n 100 sentinel.log"),
+        )),
+    ),
+    (
+        &[("rejected_connections", Above(0))],
+        risk(Problem::ConnectionsRejected, "clients-in-production")
+            .topic(Problem::Maxclients)
+            .possible(Cause::MaxclientsOrProtected)
+            .ask((|_| message!("This shows how many clients it has now."), Node("INFO clients"))),
+    ),
+    (&[("aof_delayed_fsync", Above(0))], SLOW_DISK),
+    (
+        &[("latest_fork_usec", Above(1_000_000))],
+        risk(Problem::SlowFork, "memory").advice(Advice::SlowFork),
+    ),
+    (
+        &[("used_memory", Above(1 << 30)), ("mem_fragmentation_ratio", Below(1))],
+        warning(Problem::Swapped, "memory").possible(Cause::Swap).ask((
+            |_| message!("Run this on its machine, and look at si and so."),
+            Shell("vmstat 1 5"),
+        )),
+    ),
+];
+
+const OLD_ADDRESS: Symptom =
+    NO_DATA.lesson("new-addresses").certain(Cause::OldMasterAddress).repair(Action::ReplicateAgain);
+
+pub fn sightings(info: &InfoReply) -> Vec<Sighting> {
+    let holds = |(tests, _): &&Row| tests.iter().all(|(name, test)| test.holds(info, name));
+    // The node's table shows the state of the slots better than its counters do.
+    let cluster = CLUSTER.iter().find(holds).filter(|_| info.table.is_none());
+    let rows = cluster.into_iter().chain(SERVER.iter().filter(holds));
+    rows.map(|row| with_old_address(sighting(info, row), info)).collect()
+}
+
+/// Adds the cause if a replica's link is down because it does not use the address in its table.
+/// Redis 7.0 does not redirect replication when it learns the address from gossip.
+fn with_old_address(mut sighting: Sighting, info: &InfoReply) -> Sighting {
+    let listed = || {
+        let row = info.listed_master()?;
+        let master = Subject::at(&row.host, row.port)?;
+        (master.ip()? != sighting.peer.ip()?).then_some((row, master.name?))
+    };
+    let is_down = sighting.symptom.problem == Problem::ReplicationDown;
+    let Some((row, address)) = is_down.then(listed).flatten() else { return sighting };
+    sighting.symptom = OLD_ADDRESS;
+    sighting.details.listed_master = Some((row.id, address));
+    sighting.quoting(info.quote("master_host").into_iter().chain([&row.quote]))
+}
+
+impl Test {
+    fn holds(&self, info: &InfoReply, name: &str) -> bool {
+        let (value, own) = (info.text(name), info.number(name));
+        match *self {
+            Is(wanted) => value == Some(wanted),
+            Has(part) => value.is_some_and(|value| value.contains(part)),
+            Above(limit) => own.is_some_and(|own| own > limit),
+            Below(limit) => own.is_some_and(|own| own < limit),
+            Reaches(other) => own.zip(info.number(other)).is_some_and(|(own, other)| own >= other),
+        }
+    }
+}
+
+fn sighting(info: &InfoReply, (tests, symptom): &Row) -> Sighting {
+    let names = tests.iter().flat_map(|(name, test)| match test {
+        Reaches(other) => [*name, *other],
+        Is(_) | Has(_) | Above(_) | Below(_) => [*name; 2],
+    });
+    let count = |name| info.number(name).unwrap_or_default();
+    let mut sighting = Sighting::new(*symptom, info.node()).peer(info.master());
+    sighting.details.unassigned_slots = Some(SLOTS.saturating_sub(count("cluster_slots_assigned")));
+    sighting.details.failed_slots = count("cluster_slots_fail");
+    sighting.details.fork_ms = count("latest_fork_usec") / 1_000;
+    sighting.quoting(names.filter_map(|name| info.quote(name)))
+}

@@ -1,0 +1,175 @@
+//! Broken replication, according to the replica's own log.
+
+use std::net::IpAddr;
+
+use hashslot_message::message;
+
+use super::log_rule::{self, Alternatives, Rule, rule};
+use crate::symptoms::catalog::Command::{Node, Peer};
+use crate::symptoms::catalog::{
+    SymptomAction as Action, SymptomAdvice as Advice, SymptomCause as Cause, SymptomKind as Problem,
+};
+use crate::symptoms::evidence::Kind::*;
+use crate::symptoms::evidence::{Event, Events, History, Subject};
+use crate::symptoms::sighting::Sighting;
+use crate::symptoms::symptom::{ASK_MASTER_LOG, Symptom, risk, warning};
+
+pub const NO_DATA: Symptom = warning(Problem::ReplicationDown, "replication");
+const REFUSED: Symptom = NO_DATA.lesson("security");
+const ENDLESS: Symptom = NO_DATA.lesson("endless-resync");
+
+const PASSWORD: Symptom = REFUSED
+    .certain(Cause::WrongMasterauth)
+    .repair(Action::SetMasterauth)
+    .advice(Advice::Masterauth);
+
+const TLS: Symptom = REFUSED.advice(Advice::TlsReplication).ask((
+    |_| message!("This shows whether the node uses TLS. Compare both nodes."),
+    Node("CONFIG GET 'tls-*'"),
+));
+
+const UNREACHABLE: Symptom = NO_DATA.advice(Advice::MasterAddress).ask((
+    |_| message!("Run this on the replica's machine, to see whether it gets through."),
+    Peer("PING"),
+));
+
+const OWN_MASTER: Symptom = warning(Problem::OwnMaster, "new-addresses")
+    .topic(Problem::ReplicationDown)
+    .likely(Cause::AddressTaken)
+    .advice(Advice::Addresses)
+    .ask((
+        |_| message!("This shows which address the replica has for its master."),
+        Node("CLUSTER NODES"),
+    ));
+
+const TOLD_OWN_ADDRESS: Symptom = warning(Problem::CopiesItself, "replication")
+    .topic(Problem::ReplicationDown)
+    .certain(Cause::OwnAddress)
+    .advice(Advice::OwnAddress);
+
+const FOREIGN_MASTER: Symptom = risk(Problem::ForeignMaster, "security")
+    .possible(Cause::Intruder)
+    .advice(Advice::ForeignMaster)
+    .ask((|_| message!("This shows whether somebody has loaded a module."), Node("MODULE LIST")));
+
+/// `getaddrinfo` sets no `errno`, so the reason in the message is a leftover.
+const UNRESOLVED: Symptom = UNREACHABLE.likely(Cause::MasterUnresolved);
+
+const LINK: Alternatives = Alternatives {
+    ends: &[Synced, Elected, Promoted, Demoted, NewMaster],
+    rules: &[
+        rule(&[AuthFailed], REFUSED.certain(Cause::NeedlessPassword).advice(Advice::SamePassword))
+            .saying(&["without any password", "no password is set"]),
+        rule(&[AuthFailed], PASSWORD).saying(&["WRONGPASS", "invalid password"]),
+        rule(&[Refused], PASSWORD.certain(Cause::MasterauthMissing)).saying(&["NOAUTH"]),
+        rule(&[Refused], REFUSED.certain(Cause::ReplicaAcl).advice(Advice::ReplicaAcl))
+            .saying(&["NOPERM"]),
+        rule(&[Refused], REFUSED.certain(Cause::ProtectedMode).advice(Advice::ProtectedMode))
+            .saying(&["DENIED"]),
+        rule(
+            &[Refused],
+            NO_DATA
+                .certain(Cause::MasterMisconf)
+                .lesson("endless-resync")
+                .advice(Advice::MasterDisk),
+        )
+        .saying(&["MISCONF"]),
+        rule(&[Refused], NO_DATA.certain(Cause::MasterIsReplica).advice(Advice::ReplicaChain))
+            .saying(&["NOMASTERLINK"])
+            .times(3),
+        rule(
+            &[CopyVersion],
+            NO_DATA
+                .certain(Cause::SnapshotVersion)
+                .lesson("rolling-upgrade")
+                .advice(Advice::UpgradeReplica),
+        ),
+        rule(
+            &[CopyUnwritable],
+            ENDLESS.certain(Cause::ReplicaDiskFull).advice(Advice::ReplicaDisk),
+        )
+        .saying(&["No space"]),
+        rule(&[CopyUnwritable], ENDLESS.certain(Cause::CopyUnwritable).advice(Advice::ReplicaDir)),
+        rule(
+            &[CopyTimeout],
+            ENDLESS
+                .certain(Cause::ReplTimeout)
+                .repair(Action::RaiseReplTimeout)
+                .advice(Advice::ReplTimeout),
+        )
+        .times(2),
+        rule(
+            &[CopyBroken],
+            ENDLESS.possible(Cause::CopyBroken).advice(Advice::BufferLimit).ask(ASK_MASTER_LOG),
+        )
+        .times(2),
+        rule(&[ConnectFailed], TLS.likely(Cause::TlsMismatch)).saying(&["SSL", "certificate"]),
+        rule(&[NoReply], TLS.possible(Cause::TlsMismatch)).times(3),
+        rule(&[ConnectFailed], UNREACHABLE.likely(Cause::MasterRefuses))
+            .saying(&["refused"])
+            .times(2),
+        rule(&[ConnectFailed], UNREACHABLE.possible(Cause::NetworkCut)).times(2),
+        rule(&[CopyTimeout, MasterTimeout], UNREACHABLE),
+        rule(&[Refused, AuthFailed], NO_DATA.ask(ASK_MASTER_LOG)).saying(&["ERR"]).times(2),
+    ],
+};
+
+const REPEATED: &[Rule] = &[rule(
+    &[MasterTimeout, ReplicaTimeout],
+    warning(Problem::LinkTimeouts, "endless-resync")
+        .possible(Cause::LinkTimeouts)
+        .advice(Advice::ReplTimeout)
+        .ask((
+            |_| message!("This shows the timeout and the ping period."),
+            Node("CONFIG GET 'repl-*'"),
+        )),
+)
+.times(3)];
+
+pub fn sightings(history: &History) -> Vec<Sighting> {
+    // When all nodes are shut down, some replicas outlive their masters.
+    let is_shutdown = |sign: &Event| sign.kind == ConnectFailed && history.after(sign).has(&[Exit]);
+    let link = LINK.present(history).filter(|(_, sign)| !is_shutdown(sign));
+    let link = link.map(|(mut sighting, sign)| {
+        let master = history.master_at(&sign);
+        if let Some(moved) = own_address(history).filter(|event| event.address() == master) {
+            sighting = sighting.quoting([moved.quote()]);
+            sighting.symptom = OWN_MASTER;
+        }
+        let has_name = master.host.is_some() && master.ip().is_none();
+        if has_name && sign.kind == ConnectFailed && sign.message().starts_with("Unable") {
+            sighting.symptom = UNRESOLVED;
+        }
+        sighting.details.server = history.server();
+        sighting.details.rdb_format = sign.rdb_format();
+        sighting.peer(master)
+    });
+    let found = told_own_address(history).or(link).into_iter().chain(foreign_master(history));
+    found.chain(log_rule::each(REPEATED, history)).collect()
+}
+
+/// Finds a REPLICAOF, not from a Sentinel, that names a public address and an unusual port.
+fn foreign_master(history: &History) -> Option<Sighting> {
+    let is_foreign = |event: &Event| {
+        let (master, message) = (event.address(), event.message());
+        matches!(master.ip(), Some(IpAddr::V4(ip)) if !ip.is_private() && !ip.is_loopback())
+            && master.port.is_some_and(|port| !(6000..8000).contains(&port))
+            && message.contains("user request")
+            && !message.contains("name=sentinel")
+    };
+    let event = history.events.of(&[NewMaster]).find(is_foreign)?;
+    Some(history.sighting(FOREIGN_MASTER, &[event]).peer(event.address()))
+}
+
+/// Finds a REPLICAOF that names the address at which the node has received it.
+fn told_own_address(history: &History) -> Option<Sighting> {
+    let last = history.events.last_of(LINK.ends).filter(|event| event.kind == NewMaster)?;
+    let local = Subject::first_in(last.message().split_once("laddr=")?.1)?;
+    (last.address() == local).then(|| history.sighting(TOLD_OWN_ADDRESS, &[last]))
+}
+
+/// The event in which a node that has connected to itself updates its own address.
+fn own_address<'a>(history: &History<'a>) -> Option<Event<'a>> {
+    let id = history.events.last_of(&[KnownId])?.id()?;
+    history.events.since(&[KnownId]).of(&[AddressChanged]).rfind(|event| event.id() == Some(id))
+}

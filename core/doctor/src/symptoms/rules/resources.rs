@@ -1,0 +1,104 @@
+//! Problems of a node's machine in its log: disk, memory, files, and slow work.
+
+use hashslot_message::message;
+
+use super::log_rule::{self, Alternatives, Rule, rule};
+use crate::symptoms::catalog::Command::{Node, Shell};
+use crate::symptoms::catalog::{
+    SymptomAction as Action, SymptomAdvice as Advice, SymptomCause as Cause, SymptomKind as Problem,
+};
+use crate::symptoms::evidence::History;
+use crate::symptoms::evidence::Kind::*;
+use crate::symptoms::sighting::Sighting;
+use crate::symptoms::symptom::{ASK_LOG, ASK_SLOWLOG, Symptom, outage, risk, warning};
+
+pub const NO_SNAPSHOT: Symptom = outage(Problem::NoSnapshot, "endless-resync")
+    .topic(Problem::MisconfRdb)
+    .advice(Advice::WatchSaves);
+
+pub const NO_AOF: Symptom = outage(Problem::MisconfAof, "endless-resync").advice(Advice::Misconf);
+
+pub const SLOW_DISK: Symptom =
+    risk(Problem::SlowDisk, "monitoring-and-backup").advice(Advice::SlowDisk);
+
+const SNAPSHOT: Alternatives = Alternatives {
+    ends: &[Saved, Ready],
+    rules: &[
+        rule(&[SaveFailed], NO_SNAPSHOT.certain(Cause::DiskFull).repair(Action::FreeDisk))
+            .saying(&["No space", "quota"]),
+        rule(
+            &[SaveFailed],
+            NO_SNAPSHOT
+                .likely(Cause::DirChanged)
+                .lesson("security")
+                .advice(Advice::Intrusion)
+                .ask((|_| message!("This shows where the snapshot goes."), Node("CONFIG GET dir"))),
+        )
+        .saying(&["/cron", "/.ssh", "root dir /etc)", "authorized_keys", ".php "]),
+        rule(&[SaveFailed], NO_SNAPSHOT.certain(Cause::SnapshotUnwritable).repair(Action::Save))
+            .saying(&[": "]),
+        rule(
+            &[ForkFailed],
+            NO_SNAPSHOT.certain(Cause::ForkRefused).lesson("memory").advice(Advice::Overcommit),
+        ),
+        rule(
+            &[SaveKilled],
+            NO_SNAPSHOT
+                .likely(Cause::ChildKilled)
+                .lesson("memory")
+                .advice(Advice::SnapshotMemory)
+                .ask((
+                    |_| message!("This shows whether the system has killed it."),
+                    Shell("dmesg | grep -i oom"),
+                )),
+        ),
+        rule(&[SaveFailed], NO_SNAPSHOT.ask(ASK_LOG)),
+    ],
+};
+
+const AOF: Alternatives = Alternatives {
+    ends: &[AofRecovered, Ready],
+    rules: &[
+        rule(&[AofFailed], NO_AOF.certain(Cause::DiskFull)).saying(&["No space", "quota"]),
+        rule(&[AofFailed], NO_AOF.certain(Cause::AofError)).saying(&["Error writing"]),
+        rule(
+            &[AofFailed],
+            NO_AOF
+                .likely(Cause::DiskFull)
+                .ask((|_| message!("This shows the free space."), Shell("df -h"))),
+        ),
+    ],
+};
+
+const SINGLE: &[Rule] = &[
+    rule(&[SlowFsync], SLOW_DISK),
+    rule(
+        &[SlowScript],
+        warning(Problem::SlowScript, "transactions-and-scripts")
+            .advice(Advice::SlowCommand)
+            .ask(ASK_SLOWLOG),
+    ),
+    rule(
+        &[AcceptFailed],
+        warning(Problem::NoFiles, "clients-in-production")
+            .certain(Cause::NoFiles)
+            .advice(Advice::NoFiles),
+    )
+    .saying(&["Too many open files"]),
+    rule(
+        &[AcceptFailed],
+        warning(Problem::TlsClients, "security")
+            .likely(Cause::TlsMismatch)
+            .advice(Advice::TlsClients)
+            .ask((|_| message!("This shows what the node demands."), Node("CONFIG GET 'tls-*'"))),
+    )
+    .saying(&["wrong version number", "certificate", "unknown ca", "unknown protocol"]),
+    rule(&[Http], warning(Problem::Http, "security").possible(Cause::Http).advice(Advice::Http)),
+    rule(&[Overcommit], risk(Problem::Overcommit, "memory").advice(Advice::Overcommit)),
+    rule(&[FewFiles], risk(Problem::FewFiles, "clients-in-production").advice(Advice::FewFiles)),
+];
+
+pub fn sightings(history: &History) -> Vec<Sighting> {
+    let disk = [SNAPSHOT, AOF].map(|rules| rules.present_or_over(history).map(|found| found.0));
+    disk.into_iter().flatten().chain(log_rule::each(SINGLE, history)).collect()
+}
