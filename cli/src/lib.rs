@@ -16,6 +16,8 @@ pub mod output;
 pub mod overwritten;
 #[doc(hidden)]
 pub mod parallel;
+#[doc(hidden)]
+pub mod plural;
 pub mod profile;
 pub mod progress;
 #[cfg(unix)]

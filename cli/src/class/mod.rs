@@ -30,10 +30,10 @@ use std::path::{Path, PathBuf};
 
 use clap::{Parser, ValueHint};
 use hashslot_core::lab::class::Invitation;
-use hashslot_core::view::counted;
 
 use crate::failure::Failure;
 use crate::file::shown;
+use crate::plural::counted;
 use crate::serve::http::Guard;
 use crate::serve::{self, listen, shutdown};
 use crate::{class_list, errln, web_assets};
@@ -184,7 +184,7 @@ fn greeting(
         None => format!("A new class is kept in {folder}"),
         Some(count) => format!(
             "The class in {folder} continues, with {}. For a new class, add --out FOLDER",
-            counted(count as u64, "student")
+            counted(count, "student", "students")
         ),
     };
     vec![

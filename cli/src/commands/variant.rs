@@ -14,10 +14,10 @@ use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
 use hashslot::lessons::{self, LessonParser};
 use hashslot::output;
+use hashslot::plural::counted;
 use hashslot::terminal::{Terminal, sanitize};
 use hashslot_core::analysis::link_to;
 use hashslot_core::lesson::{Lesson, render_all};
-use hashslot_core::view::counted;
 
 use crate::commands::results::cell;
 
@@ -72,9 +72,8 @@ pub fn run(args: &VariantArgs) -> Result<(), Failure> {
                 writeln!(out, "wrote  {}", sanitize(&path.display().to_string()))?;
                 versions.insert(text);
             }
-            let counted = |count: usize, noun| counted(count as u64, noun);
-            let versions = counted(versions.len(), "version");
-            writeln!(out, "{}, {versions}", counted(students.len(), "student"))?;
+            let versions = counted(versions.len(), "version", "versions");
+            writeln!(out, "{}, {versions}", counted(students.len(), "student", "students"))?;
         }
         (_, Some(address), _) => {
             let address = page_of(address)?;

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use clap::{ArgGroup, Parser, ValueHint};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
-use hashslot_core::view::counted;
 
 use super::{Course, Folder, Text, broken_references, bundle, directory, scorm, without_notes};
 use crate::failure::Failure;
 use crate::file::shown;
+use crate::plural::counted;
 use crate::terminal::Terminal;
 use crate::{archive, output, progress, web_assets};
 
@@ -67,7 +67,7 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
         }
         None => (Course::built_in(), bundle::page()),
     };
-    let lessons = counted(course.entries.len() as u64, "lesson");
+    let lessons = counted(course.entries.len(), "lesson", "lessons");
     let mut out = output::stdout();
     if let Some(path) = &args.out {
         directory::write(path, &files)?;

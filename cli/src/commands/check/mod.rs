@@ -10,10 +10,10 @@ use std::io::Write;
 use clap::Parser;
 use hashslot::failure::Failure;
 use hashslot::output;
+use hashslot::plural::counted;
 use hashslot::real::{Endpoint, LiveError, NodeEntry, Topology};
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::store::Reply;
-use hashslot_core::view::counted;
 use serde::Serialize;
 
 use crate::remote::{Remote, RemoteArgs};
@@ -149,10 +149,10 @@ impl Report {
         let (all, (open, unchecked), mut out) = (self.items.len(), self.counts(), output::stdout());
         let ink = if open + unchecked == 0 { Style::Good } else { Style::Bad };
         let verdict = terminal.paint(ink, &format!("{open} of {all} items are open"));
-        write!(out, "{verdict} on {}.", counted(self.nodes.len() as u64, "node"))?;
+        write!(out, "{verdict} on {}.", counted(self.nodes.len(), "node", "nodes"))?;
         match unchecked {
             0 => writeln!(out)?,
-            _ => writeln!(out, " {} could not be checked.", counted(unchecked as u64, "item"))?,
+            _ => writeln!(out, " {} could not be checked.", counted(unchecked, "item", "items"))?,
         }
         for found in self.items.iter().filter(|found| found.is_notable()) {
             writeln!(out, "\n{:2}  {}", found.item, terminal.paint(Style::Strong, found.title))?;

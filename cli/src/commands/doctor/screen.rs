@@ -1,5 +1,6 @@
 //! The report as text for a terminal. All of its strings can contain the user's text.
 
+use hashslot::plural::counted;
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::doctor::paste::{Part, Quote};
 use hashslot_core::doctor::report::{
@@ -182,11 +183,17 @@ impl Screen {
             (0, 0) => (Style::Good, "No fault was found in this text.".to_owned()),
             (0, _) => (
                 Style::Good,
-                format!("No fault was found in this text, but {}.", count(risks, "risk")),
+                format!(
+                    "No fault was found in this text, but {}.",
+                    counted(risks, "risk", "risks")
+                ),
             ),
-            (faults, 0) => (Style::Bad, format!("This text shows {}.", count(faults, "fault"))),
+            (faults, 0) => {
+                (Style::Bad, format!("This text shows {}.", counted(faults, "fault", "faults")))
+            }
             (faults, _) => {
-                let (faults, risks) = (count(faults, "fault"), count(risks, "risk"));
+                let (faults, risks) =
+                    (counted(faults, "fault", "faults"), counted(risks, "risk", "risks"));
                 (Style::Bad, format!("This text shows {faults} and {risks}. Start with number 1."))
             }
         };
@@ -275,11 +282,8 @@ fn what_was_read(parts: &[Part]) -> String {
             None => kinds.push((part.kind, part.lines)),
         }
     }
-    let kinds =
-        kinds.iter().map(|(kind, lines)| format!("{} ({})", kind.title(), count(*lines, "line")));
+    let kinds = kinds
+        .iter()
+        .map(|(kind, lines)| format!("{} ({})", kind.title(), counted(*lines, "line", "lines")));
     format!("Read: {}.", kinds.collect::<Vec<_>>().join(", "))
-}
-
-fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -1,8 +1,8 @@
 //! The CSV columns for single tasks: one for each question, goal and incident of the teacher's
 //! lessons.
 
+use hashslot::plural::counted;
 use hashslot_core::lesson::Lesson;
-use hashslot_core::view::counted;
 
 use super::task::{self, Task};
 use super::work::Work;
@@ -43,7 +43,7 @@ impl Column {
             (None, _) => String::new(),
             (Some(true), false) => "right".to_owned(),
             (Some(false), false) => format!("wrong: {}", chosen().join(" + ")),
-            (Some(true), true) => counted(task.stars as u64, "star"),
+            (Some(true), true) => counted(task.stars, "star", "stars"),
             (Some(false), true) => "gave up".to_owned(),
         }
     }

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
+use hashslot::plural::counted;
 use hashslot::terminal::sanitize;
-use hashslot_core::view::counted;
 
 use super::table::Row;
 use super::task::{Answer, Task};
@@ -45,7 +45,7 @@ impl<'a> Tally<'a> {
             writeln!(
                 out,
                 "      {} chose: {}",
-                counted(count as u64, "student"),
+                counted(count, "student", "students"),
                 sanitize(&answer.text)
             )?;
             if let Some(why) = &answer.why_wrong {

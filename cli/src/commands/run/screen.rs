@@ -3,10 +3,10 @@
 use std::io::{self, Write};
 
 use hashslot::output;
+use hashslot::plural::counted;
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{self, CheckResult, IncidentCheck};
-use hashslot_core::view::counted;
 
 use super::item::{
     CounterRun, Event, GoalVerdict, Item, Prediction, Prose, Question, QuizVerdict, Task, Verdict,
@@ -112,7 +112,7 @@ impl Text<'_> {
 
     fn title(&self, title: &str, about: &str, minutes: u32) -> Vec<String> {
         let terminal = self.terminal;
-        let length = format!("About {}.", counted(minutes.into(), "minute"));
+        let length = format!("About {}.", counted(minutes as usize, "minute", "minutes"));
         let mut lines = vec![terminal.paint(Style::Dim, &format!("Lesson: {}", sanitize(title)))];
         let about = prose::sentence(&format!("{about} {length}"), terminal, "");
         lines.extend(about.iter().map(|line| terminal.paint(Style::Dim, line)));
@@ -301,7 +301,7 @@ impl Text<'_> {
 
     fn goal(&self, task: &Task) -> Vec<String> {
         let mut lines = prose::paragraph(&task.task.0, self.terminal, "Goal: ", "      ");
-        let times = counted(task.budget.into(), "time");
+        let times = counted(task.budget as usize, "time", "times");
         let tools = format!("      with {}, at most {times}", task.tools.join(", "));
         lines.push(self.terminal.paint(Style::Dim, &sanitize(&tools)));
         with_blank_line(lines)
@@ -326,7 +326,7 @@ impl Text<'_> {
         let text = format!("The end, at {clock} of simulated time; digest {digest}.");
         let mut lines = vec![self.terminal.paint(Style::Dim, &text)];
         if findings > 0 {
-            let places = counted(findings as u64, "place");
+            let places = counted(findings, "place", "places");
             let text = format!("The run and the lesson disagree in {places}.");
             lines.push(self.terminal.paint(Style::Bad, &text));
         }

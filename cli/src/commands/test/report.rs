@@ -6,10 +6,10 @@ use std::io::Write;
 
 use hashslot::failure::Failure;
 use hashslot::output;
+use hashslot::plural::counted;
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Finding, Lesson, render_all};
-use hashslot_core::view::counted;
 use serde::Serialize;
 
 use super::diff::{Change, ChangeKind};
@@ -207,10 +207,10 @@ impl Report {
             ReportFormat::Text => {
                 let ink = if failed == 0 { Style::Good } else { Style::Bad };
                 let verb = if self.passed == 1 || self.all == 1 { "is" } else { "are" };
-                let all = counted(self.all as u64, "lesson");
+                let all = counted(self.all, "lesson", "lessons");
                 let mut text = format!("{} of {all} {verb} right", self.passed);
                 if self.warnings > 0 {
-                    text += &format!(", with {}", counted(self.warnings as u64, "warning"));
+                    text += &format!(", with {}", counted(self.warnings, "warning", "warnings"));
                 }
                 writeln!(output::stdout(), "{}", self.out.paint(ink, &text))?;
             }

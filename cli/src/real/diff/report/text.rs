@@ -2,9 +2,8 @@
 
 use std::fmt::Write;
 
-use hashslot_core::view::counted;
-
 use super::{Difference, Outcome, Report};
+use crate::plural::counted;
 
 /// Maximum number of differences listed after the first.
 const OTHERS_MAX: usize = 8;
@@ -61,7 +60,7 @@ impl Report {
         }
         self.others(&mut out);
         for (count, one) in self.explanations() {
-            let what = counted(count as u64, "difference");
+            let what = counted(count, "difference", "differences");
             let place = format!("{}, {}", place_of(one), one.place);
             put(&mut out, &format!("  explained: {what}, the first in {place}"));
             put(&mut out, &format!("    target: {}", one.observed));
