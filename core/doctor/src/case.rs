@@ -4,17 +4,19 @@ use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Arg, Message, message};
 use hashslot_node::Version;
 use hashslot_sim::Session;
-use hashslot_sim::step::Port;
+use hashslot_sim::step::{Port, Step};
 
 use crate::copy::compare::Weight;
 use crate::copy::layout::{Layout, port};
 use crate::copy::play::{self, Played};
+use crate::copy::script::{self, Scripted};
 use crate::copy::snapshot::{DEFAULT_NODE_TIMEOUT, Snapshot, is_failing};
 use crate::copy::steps::{self, Pfail};
 use crate::paste::{PartKind, Paste};
-use crate::report::SimulatedCopy;
+use crate::report::{SimulatedCopy, Text};
 use crate::{Release, nodes};
 
 /// The most nodes of a copy. Its trials take time in proportion to the square.
@@ -29,8 +31,8 @@ pub struct Case<'a> {
     /// The real name of each member.
     pub names: Vec<String>,
     pub copy: Option<Played>,
-    /// How the copy differs from the text, as sentences.
-    differences: Vec<String>,
+    /// The differences between the copy and the text, as sentences.
+    differences: Vec<Message>,
     other_copies: OnceCell<Vec<(Version, Option<Session>)>>,
 }
 
@@ -44,16 +46,18 @@ impl<'a> Case<'a> {
         let copy = make_copy(&layout, &names);
         let mut differences = Vec::new();
         if timeout != real {
-            differences.push(format!("The node timeout is {real}, and {timeout} in the copy."));
+            let [real, timeout] = [real, timeout].map(Arg::verbatim);
+            differences.push(message!(
+                "The node timeout is {real}, and {timeout} in the copy.",
+                real,
+                timeout
+            ));
         }
         if layout.snapshot.view().is_partial {
-            differences.push("The text leaves out some nodes, and so does the copy.".to_owned());
+            differences.push(message!("The text leaves out some nodes, and so does the copy."));
         }
         let found = copy.iter().flat_map(|copy| copy.differences(Weight::Detail));
-        differences.extend(found.take(DIFFERENCES_MAX).map(|it| {
-            let name = it.name.replacen("the", "The", 1);
-            format!("{name}: {} in the text, {} in the copy.", it.real, it.copy)
-        }));
+        differences.extend(found.take(DIFFERENCES_MAX).map(|property| property.difference(&names)));
         Some(Case { layout, names, copy, differences, other_copies: OnceCell::new() })
     }
 
@@ -92,14 +96,17 @@ impl<'a> Case<'a> {
         self.layout.snapshot.view().kind != PartKind::NodesConf
     }
 
-    pub fn simulated_copy(&self) -> Option<SimulatedCopy> {
+    pub fn simulated_copy(&self) -> Option<SimulatedCopy<Text>> {
         let head = play::front_matter(&self.layout, "A copy of your cluster");
         let steps = self.copy.as_ref()?.transcript.join("\n");
         let lesson = format!(
             "{head}These steps are one way to the state in your text. Your cluster may have taken \
              another.\n\n```lab setup\n{steps}\n```\n"
         );
-        Some(SimulatedCopy { lesson, differences: self.differences.clone() })
+        Some(SimulatedCopy {
+            lesson,
+            differences: self.differences.iter().cloned().map(Text::from).collect(),
+        })
     }
 }
 
@@ -138,14 +145,12 @@ fn make_copy(layout: &Layout, names: &[String]) -> Option<Played> {
             && server.is_some_and(|it| it.is_running())
     };
     let unknown = layout.select(|row| row.has("noaddr")).into_iter().filter(is_unknown);
-    let mut last: Vec<String> = unknown.map(|node| format!("$ kill {}", port(node))).collect();
+    let mut last: Vec<Scripted> =
+        unknown.map(|node| Step::Kill(script::port(node)).into()).collect();
     last.extend(play::placement(layout));
     if last.is_empty() && copy.steps.is_empty() {
-        last.push("$ run 100ms".to_owned());
+        last.push(Step::Run(SimDuration::from_millis(100)).into());
     }
-    for line in last {
-        let output = play::step(&mut copy.session, &line)?;
-        copy.transcript.extend([line].into_iter().chain(output));
-    }
+    last.iter().for_each(|step| copy.append(step));
     Some(copy)
 }

@@ -26,15 +26,21 @@ pub use release::Release;
 pub use report::Report;
 
 use case::Case;
+use hashslot_message::English;
 
 /// Diagnoses the cluster that `paste` describes.
 pub fn examine(paste: &Paste) -> Report {
     let mut report = Report { parts: paste.parts.clone(), ..Report::default() };
-    let mut symptoms = symptoms::findings(paste);
+    let evidence = symptoms::Evidence::read(paste);
+    let mut symptoms = symptoms::findings(&evidence);
     if let Some(case) = Case::new(paste) {
         report.nodes = nodes::list(&case);
-        report.disagreements = disagreements::list(&case.layout, &case.names);
-        report.copy = case.simulated_copy();
+        let points = disagreements::list(&case.layout, &case.names);
+        report.disagreements = points.iter().map(|point| point.render(&English)).collect();
+        report.copy = case.simulated_copy().map(|copy| report::SimulatedCopy {
+            lesson: copy.lesson,
+            differences: copy.differences.iter().map(|text| text.render(&English)).collect(),
+        });
         (report.findings, report.questions) = findings::find(&case);
         // The tables show that the cluster has recovered. The timeline still has these events.
         if case.is_live() && !report.has_fault() {
@@ -42,6 +48,7 @@ pub fn examine(paste: &Paste) -> Report {
         }
     }
     report.findings = findings::merge(report.findings, symptoms);
-    report.timeline = symptoms::timeline(paste);
+    report.timeline =
+        symptoms::timeline(&evidence).iter().map(|entry| entry.render(&English)).collect();
     report
 }

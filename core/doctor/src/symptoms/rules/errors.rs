@@ -50,7 +50,8 @@ const ASK_REPLICATION: Ask =
 const ASK_ADDRESSES: Ask = (
     |_| {
         message!(
-            "This shows the addresses that clients get. Send it to the node in the client's settings."
+            "This shows the addresses that clients get. Send it to the node in the client's \
+             settings."
         )
     },
     SeedNode("CLUSTER NODES"),
