@@ -1,7 +1,7 @@
 //! Sentences that describe events: facts, client activity, network events and user steps.
 
 use hashslot_base::{ActorId, Time, quote_arg};
-use hashslot_message::{Message, Sentence, message, plural};
+use hashslot_message::{Arg, Message, Sentence, ToArg, message, plural, sentence};
 use hashslot_sim::checker::hazard::{Hazard, WriteLossCause};
 use hashslot_sim::client::{ClientNote, Endpoint, Failure, Redirect, WorkloadError};
 use hashslot_sim::event::{Event, EventKind, HoldReason, Lifecycle, LossReason, PacketSummary};
@@ -13,87 +13,199 @@ use crate::names::Names;
 
 /// Returns the sentence that describes `event`.
 pub fn sentence_of(event: &Event, names: &Names) -> Sentence {
-    let node = names.actor(event.id.owner);
-    let say = |key: &str| Sentence::new(key).with("node", node);
-    let name = |endpoint: &Endpoint| names.endpoint_at(*endpoint, event.at);
-    let other = |actor: &Option<ActorId>| match actor {
-        Some(actor) => names.actor(*actor).to_owned(),
-        None => "somebody".to_owned(),
+    let node = names.actor_arg(event.id.owner);
+    let other = |actor: &Option<ActorId>| {
+        actor.map_or_else(|| message!("somebody").to_arg(), |actor| names.actor_arg(actor))
     };
     match &event.kind {
-        EventKind::Step(step) => Sentence::new("step").with("text", step.to_string()),
-        EventKind::Refused(hint) => Sentence::new("refused").with("hint", hint),
+        EventKind::Step(step) => sentence!("step", "You: {text}", text = Arg::verbatim(step)),
+        EventKind::Refused(hint) => {
+            sentence!("refused", "That does not work here: {hint}", hint = **hint)
+        }
         EventKind::Hazard(hazard) => of_hazard(hazard, names, event.at),
-        EventKind::Life(Lifecycle::Incompatible { rdb_version }) => {
-            say("process-incompatible").with("version", rdb_version)
+        EventKind::Life(life) => of_lifecycle(*life, node),
+        EventKind::Connecting { to, addr, .. } => {
+            let peer = to.map_or_else(|| Arg::verbatim(addr), |actor| names.actor_arg(actor));
+            sentence!("connecting", "{node} opens a connection to {peer}.", node, peer)
         }
-        EventKind::Life(life) => say(match life {
-            Lifecycle::Started => "process-started",
-            Lifecycle::Failed | Lifecycle::Incompatible { .. } => "process-failed",
-            Lifecycle::Exited => "process-exited",
-            Lifecycle::Killed => "killed",
-            Lifecycle::Crashed => "crashed",
-            Lifecycle::Paused => "paused",
-            Lifecycle::Resumed => "resumed",
-        }),
-        EventKind::Connecting { to: None, addr, .. } => say("connecting").with("peer", addr),
-        EventKind::Connecting { to, .. } => say("connecting").with("peer", other(to)),
-        EventKind::Accepted { from, .. } => say("link-up").with("peer", other(from)),
-        EventKind::LinkUp { to, .. } => say("link-up").with("peer", other(to)),
-        EventKind::LinkRefused { .. } => say("nobody-listens"),
-        EventKind::LinkClosed { by, .. } => say("link-closed").with("peer", other(by)),
-        EventKind::Closed { to, .. } => say("closed").with("peer", other(to)),
-        EventKind::Sent { to, what, .. } => {
-            say("sent").with("what", named(what)).with("peer", other(to))
+        EventKind::Accepted { from: peer, .. } | EventKind::LinkUp { to: peer, .. } => {
+            sentence!("link-up", "{node} is connected to {peer}.", node, peer = other(peer))
         }
-        EventKind::Received { from, what, .. } => {
-            say("received").with("what", named(what)).with("peer", other(from))
+        EventKind::LinkRefused { .. } => {
+            sentence!("nobody-listens", "{node} cannot connect: nobody listens there.", node)
         }
-        EventKind::Lost { from, to, what, why } => match why {
-            LossReason::Cut => Sentence::new("lost-cut"),
-            LossReason::MachineDown => Sentence::new("lost-down"),
-            LossReason::Filtered => Sentence::new("lost-filtered").with("what", named(what)),
+        EventKind::LinkClosed { by, .. } => sentence!(
+            "link-closed",
+            "{node}'s connection with {peer} is closed from the other side.",
+            node,
+            peer = other(by)
+        ),
+        EventKind::Closed { to, .. } => {
+            sentence!("closed", "{node} closes its connection with {peer}.", node, peer = other(to))
         }
-        .with("node", names.actor(*from))
-        .with("peer", names.actor(*to)),
-        EventKind::Held { from, to, why, .. } => Sentence::new(match why {
-            HoldReason::Nagle => "held-nagle",
-            HoldReason::Retransmission => "held-retransmission",
-        })
-        .with("node", names.actor(*from))
-        .with("peer", names.actor(*to)),
+        EventKind::Sent { to, what, .. } => sentence!(
+            "sent",
+            "{node} sends {what} to {peer}.",
+            node,
+            what = packet_label(what),
+            peer = other(to)
+        ),
+        EventKind::Received { from, what, .. } => sentence!(
+            "received",
+            "{node} receives {what} from {peer}.",
+            node,
+            what = packet_label(what),
+            peer = other(from)
+        ),
+        EventKind::Lost { from, to, what, why } => {
+            of_loss(why, what, names.actor_arg(*from), names.actor_arg(*to))
+        }
+        EventKind::Held { from, to, why, .. } => {
+            of_hold(why, names.actor_arg(*from), names.actor_arg(*to))
+        }
         EventKind::Fact(fact) => facts::sentence_of(fact, (node, event.at), names),
-        EventKind::Client(note) => of_note(note, node, name),
+        EventKind::Client(note) => {
+            of_note(note, node, |endpoint| names.endpoint_arg(*endpoint, event.at))
+        }
+    }
+}
+
+fn of_lifecycle(life: Lifecycle, node: Arg) -> Sentence {
+    match life {
+        Lifecycle::Started => sentence!("process-started", "The process of {node} starts.", node),
+        Lifecycle::Failed => sentence!(
+            "process-failed",
+            "The process of {node} ends at once: it cannot read its nodes.conf.",
+            node
+        ),
+        Lifecycle::Incompatible { rdb_version } => sentence!(
+            "process-incompatible",
+            "The process of {node} ends at once: it cannot read its data, which has RDB \
+             version {version}.",
+            node,
+            version = Arg::Number(rdb_version.into())
+        ),
+        Lifecycle::Exited => sentence!("process-exited", "The process of {node} exits.", node),
+        Lifecycle::Killed => sentence!("killed", "The process of {node} is killed.", node),
+        Lifecycle::Crashed => sentence!("crashed", "The machine of {node} crashes.", node),
+        Lifecycle::Paused => sentence!("paused", "The process of {node} is paused.", node),
+        Lifecycle::Resumed => sentence!("resumed", "The process of {node} resumes.", node),
+    }
+}
+
+fn of_loss(why: &LossReason, packet: &PacketSummary, node: Arg, peer: Arg) -> Sentence {
+    match why {
+        LossReason::Cut => {
+            sentence!("lost-cut", "A message from {node} to {peer} is lost on the way.", node, peer)
+        }
+        LossReason::MachineDown => sentence!(
+            "lost-down",
+            "A message from {node} to {peer} finds the machine gone.",
+            node,
+            peer
+        ),
+        LossReason::Filtered => sentence!(
+            "lost-filtered",
+            "A {what} from {node} to {peer} is filtered out.",
+            what = packet_label(packet),
+            node,
+            peer
+        ),
+    }
+}
+
+fn of_hold(why: &HoldReason, node: Arg, peer: Arg) -> Sentence {
+    match why {
+        HoldReason::Nagle => sentence!(
+            "held-nagle",
+            "The network holds a message from {node} to {peer} until the last one is \
+             acknowledged.",
+            node,
+            peer
+        ),
+        HoldReason::Retransmission => sentence!(
+            "held-retransmission",
+            "The network holds a message from {node} to {peer}: an earlier one is lost.",
+            node,
+            peer
+        ),
     }
 }
 
 fn of_hazard(hazard: &Hazard, names: &Names, at: Time) -> Sentence {
     match hazard {
         Hazard::WriteLost { key, acknowledged_by, acknowledged_at, how, .. } => {
-            Sentence::new(match how {
-                WriteLossCause::Promotion => "lost-by-promotion",
-                WriteLossCause::FullSync => "lost-by-full-sync",
-                WriteLossCause::Restart => "lost-by-restart",
-                WriteLossCause::OutdatedMaster => "lost-by-outdated-master",
-                WriteLossCause::Given => "lost-by-move",
-            })
-            .with("key", key)
-            .with("peer", names.endpoint_at(*acknowledged_by, *acknowledged_at))
+            of_lost_write(how, key.to_arg(), names.endpoint_arg(*acknowledged_by, *acknowledged_at))
         }
-        Hazard::TwoMasters { slot, outdated, owner, .. } => Sentence::new("two-masters")
-            .with("slot", slot)
-            .with("node", names.node(*outdated))
-            .with("peer", names.node(*owner)),
-        Hazard::StaleRead { by, key, .. } => {
-            Sentence::new("stale-read").with("node", names.endpoint_at(*by, at)).with("key", key)
-        }
-        Hazard::StaleReplica { by, key } => {
-            Sentence::new("stale-replica").with("node", names.endpoint_at(*by, at)).with("key", key)
-        }
-        Hazard::LockHeldTwice { key, first, second } => Sentence::new("lock-held-twice")
-            .with("key", key)
-            .with("node", first)
-            .with("peer", second),
+        Hazard::TwoMasters { slot, outdated, owner, .. } => sentence!(
+            "two-masters",
+            "Two masters: {node} does not know yet that {peer} owns slot {slot}.",
+            slot,
+            node = names.node_arg(*outdated),
+            peer = names.node_arg(*owner)
+        ),
+        Hazard::StaleRead { by, key, .. } => sentence!(
+            "stale-read",
+            "Stale: {node} answers a read of key:{key} with an older value.",
+            node = names.endpoint_arg(*by, at),
+            key
+        ),
+        Hazard::StaleReplica { by, key } => sentence!(
+            "stale-replica",
+            "Stale: the replica {node} answers a read of {key} with an older value.",
+            node = names.endpoint_arg(*by, at),
+            key = **key
+        ),
+        Hazard::LockHeldTwice { key, first, second } => sentence!(
+            "lock-held-twice",
+            "Two holders of {key}: {node} still has this lock, and {peer} was told that it \
+             has it.",
+            key = **key,
+            node = client_named(first, names),
+            peer = client_named(second, names)
+        ),
+    }
+}
+
+fn client_named(name: &str, names: &Names) -> Arg {
+    names.actor_named(name).map_or_else(|| Arg::verbatim(name), |actor| names.actor_arg(actor))
+}
+
+fn of_lost_write(cause: &WriteLossCause, key: Arg, peer: Arg) -> Sentence {
+    match cause {
+        WriteLossCause::Promotion => sentence!(
+            "lost-by-promotion",
+            "Lost: a write of key:{key} that {peer} acknowledged; the new master never had \
+             it.",
+            key,
+            peer
+        ),
+        WriteLossCause::FullSync => sentence!(
+            "lost-by-full-sync",
+            "Lost: a write of key:{key} that {peer} acknowledged; a full copy replaced it.",
+            key,
+            peer
+        ),
+        WriteLossCause::Restart => sentence!(
+            "lost-by-restart",
+            "Lost: a write of key:{key} that {peer} acknowledged before it restarted without \
+             data.",
+            key,
+            peer
+        ),
+        WriteLossCause::OutdatedMaster => sentence!(
+            "lost-by-outdated-master",
+            "Lost: {peer} acknowledged a write of key:{key}, but was no longer the master.",
+            key,
+            peer
+        ),
+        WriteLossCause::Given => sentence!(
+            "lost-by-move",
+            "Lost: a write of key:{key} that {peer} acknowledged; the slot's new owner never \
+             had it.",
+            key,
+            peer
+        ),
     }
 }
 
@@ -115,69 +227,118 @@ pub fn packet_label(what: &PacketSummary) -> Message {
     }
 }
 
-fn of_note(note: &ClientNote, node: &str, name: impl Fn(&Endpoint) -> String) -> Sentence {
-    let say = |key: &str| Sentence::new(key).with("node", node);
+fn of_note(note: &ClientNote, node: Arg, name: impl Fn(&Endpoint) -> Arg) -> Sentence {
     match note {
-        ClientNote::Asked { node, args } => {
+        ClientNote::Asked { node: peer, args } => {
             let mut words: Vec<String> =
-                args.iter().take(WORDS_MAX).map(|it| quote_arg(it)).collect();
+                args.iter().take(WORDS_MAX).map(|arg| quote_arg(arg)).collect();
             words.extend((args.len() > WORDS_MAX).then(|| "...".to_owned()));
-            say("client-asked").with("peer", name(node)).with("command", words.join(" "))
+            sentence!(
+                "client-asked",
+                "{node} asks {peer}: {command}",
+                node,
+                peer = name(peer),
+                command = words.join(" ")
+            )
         }
-        ClientNote::Redirected { kind, slot, to, .. } => say(match kind {
-            Redirect::Moved => "client-redirected-moved",
-            Redirect::Ask => "client-redirected-ask",
-        })
-        .with("slot", slot)
-        .with("to", name(to)),
-        ClientNote::Answered { reply, .. } => say("client-answered").with("reply", one_line(reply)),
-        ClientNote::Pushed { news, .. } => pushed(news, say),
-        ClientNote::Waiting { .. } => say("client-waiting"),
-        ClientNote::Failed { node, how, .. } => say(match how {
-            Failure::Refused => "client-refused",
-            Failure::Closed => "client-closed",
-            Failure::ConnectTimeout => "client-no-connection",
-            Failure::ReplyTimeout => "client-no-answer",
-        })
-        .with("peer", name(node)),
-        ClientNote::CacheRefreshed { .. } => say("client-cache"),
-        ClientNote::WriteAcknowledged { by, key, .. } => {
-            Sentence::new("write-acknowledged").with("peer", name(by)).with("key", key)
+        ClientNote::Redirected { kind: Redirect::Moved, slot, to, .. } => sentence!(
+            "client-redirected-moved",
+            "{node} gets MOVED: {to} serves slot {slot}.",
+            node,
+            slot,
+            to = name(to)
+        ),
+        ClientNote::Redirected { kind: Redirect::Ask, slot, to, .. } => sentence!(
+            "client-redirected-ask",
+            "{node} gets ASK: for this command only, ask {to} (slot {slot}).",
+            node,
+            slot,
+            to = name(to)
+        ),
+        ClientNote::Answered { reply, .. } => sentence!(
+            "client-answered",
+            "{node} gets an answer: {reply}",
+            node,
+            reply = one_line(reply)
+        ),
+        ClientNote::Pushed { news, .. } => of_push(news, node),
+        ClientNote::Waiting { .. } => {
+            sentence!("client-waiting", "{node} has had no answer for a second.", node)
         }
+        ClientNote::Failed { node: peer, how, .. } => of_failure(*how, node, name(peer)),
+        ClientNote::CacheRefreshed { .. } => {
+            sentence!("client-cache", "{node} has learned which node serves which slots.", node)
+        }
+        ClientNote::WriteAcknowledged { by, key, .. } => sentence!(
+            "write-acknowledged",
+            "{peer} acknowledges a write of key:{key}.",
+            peer = name(by),
+            key
+        ),
         ClientNote::ReadAnswered { by, key, .. } => {
-            Sentence::new("read-answered").with("peer", name(by)).with("key", key)
+            sentence!("read-answered", "{peer} answers a read of key:{key}.", peer = name(by), key)
         }
         ClientNote::NotAcknowledged { key, why, .. } => {
             let why = match why {
-                WorkloadError::Error(text) => text,
-                WorkloadError::Failed(_) => "no answer",
+                WorkloadError::Error(text) => Arg::verbatim(text),
+                WorkloadError::Failed(_) => message!("no answer").to_arg(),
             };
-            Sentence::new("write-refused").with("key", key).with("why", why)
+            sentence!("write-refused", "A command on key:{key} failed: {why}", key, why)
         }
-        ClientNote::Process(ProcessNote::Started) => say("process-started"),
-        ClientNote::Process(ProcessNote::Exited(_)) => say("process-exited"),
+        ClientNote::Process(ProcessNote::Started) => of_lifecycle(Lifecycle::Started, node),
+        ClientNote::Process(ProcessNote::Exited(_)) => of_lifecycle(Lifecycle::Exited, node),
         ClientNote::Process(ProcessNote::Printed(text)) => {
             let line = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();
-            say("client-printed").with("text", shortened(line.trim(), QUOTED_MAX))
+            let text = shortened(line.trim(), QUOTED_MAX);
+            sentence!("client-printed", "{node} prints: {text}", node, text)
         }
     }
 }
 
-/// Describes a push: a pub/sub message with its channel, or any other pushed reply.
-fn pushed(news: &Reply, say: impl Fn(&str) -> Sentence) -> Sentence {
-    let (Reply::Array(parts) | Reply::Push(parts)) = news else {
-        return say("client-told").with("reply", one_line(news));
-    };
-    match parts.as_slice() {
-        [Reply::Bulk(kind), .., Reply::Bulk(channel), message @ Reply::Bulk(_)]
-            if kind.ends_with(b"message") =>
-        {
-            say("client-heard")
-                .with("message", one_line(message))
-                .with("channel", String::from_utf8_lossy(channel))
+fn of_failure(failure: Failure, node: Arg, peer: Arg) -> Sentence {
+    match failure {
+        Failure::Refused => sentence!(
+            "client-refused",
+            "{node} cannot connect to {peer}: nobody listens there.",
+            node,
+            peer
+        ),
+        Failure::Closed => {
+            sentence!("client-closed", "{node} loses its connection to {peer}.", node, peer)
         }
-        _ => say("client-told").with("reply", one_line(news)),
+        Failure::ConnectTimeout => {
+            sentence!("client-no-connection", "{node} gets no connection to {peer}.", node, peer)
+        }
+        Failure::ReplyTimeout => sentence!(
+            "client-no-answer",
+            "{node} gets no answer from {peer}, and gives up.",
+            node,
+            peer
+        ),
     }
+}
+
+/// Describes a push: a pub/sub message with its channel, or any other pushed reply.
+fn of_push(push: &Reply, node: Arg) -> Sentence {
+    if let Reply::Array(parts) | Reply::Push(parts) = push
+        && let [Reply::Bulk(kind), .., Reply::Bulk(channel), message @ Reply::Bulk(_)] = &parts[..]
+        && kind.ends_with(b"message")
+    {
+        let (message, channel) = (one_line(message), String::from_utf8_lossy(channel));
+        return sentence!(
+            "client-heard",
+            "{node} receives {message} on channel {channel}.",
+            node,
+            message,
+            channel = *channel
+        );
+    }
+    sentence!(
+        "client-told",
+        "{node} receives a further message: {reply}",
+        node,
+        reply = one_line(push)
+    )
 }
 
 /// Formats a reply on one line. Multi-line text, such as CLUSTER INFO, is cut to its first line.

@@ -1,11 +1,10 @@
 //! Presentation of facts about elections and votes.
 
 use hashslot_base::NodeId;
-use hashslot_message::compat::counted;
-use hashslot_message::{Sentence, format_ms};
+use hashslot_message::{Arg, Sentence, plural, sentence};
 use hashslot_node::{ElectionImpossible, Fact, VoteIgnored, VoteRefused};
 
-use super::{Presenter, Reporter};
+use super::{Presenter, Reporter, counts};
 use crate::facts::known_age;
 use crate::log::{Line, WARNING};
 use crate::rules;
@@ -13,96 +12,224 @@ use crate::rules;
 pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
-    let over = |key: &str, epoch: &u64, have: &u64, needed: &u64| {
-        let say = by.say(key).with("epoch", epoch);
-        say.with("have", counted(*have, "vote")).with("needed", needed)
-    };
-    match fact {
-        Fact::ElectionScheduled { delay_ms, rank, offset, .. } => by
-            .say("election-scheduled")
-            .with("delay", format_ms(*delay_ms))
-            .with("rank", rank)
-            .with("offset", offset),
-        Fact::RankRaised { rank, added_ms } => {
-            by.say("rank-raised").with("rank", rank).with("added", format_ms(*added_ms))
-        }
-        Fact::ElectionMoved { rank, shards, left_ms } => by
-            .say("election-moved")
-            .with("rank", rank)
-            .with("shards", counted(*shards, "shard"))
-            .with("left", format_ms(*left_ms)),
-        Fact::ElectionImpossible { master, why } => impossible(*master, *why, by),
-        Fact::ElectionStalled { why, .. } => {
-            by.say("election-stalled").with("why", why.log_text().unwrap_or_default())
-        }
-        Fact::ElectionStarted { epoch, needed } => {
-            by.say("election-started").with("epoch", epoch).with("needed", counted(*needed, "vote"))
-        }
-        Fact::ElectionWon { epoch, have, needed } => over("election-won", epoch, have, needed),
-        Fact::ElectionExpired { epoch, have, needed } => {
-            over("election-expired", epoch, have, needed)
-        }
-        Fact::VoteGranted { to, epoch } => by.about("vote-granted", *to).with("epoch", epoch),
-        Fact::VoteReceived { from, have, needed, .. } => {
-            by.about("vote-received", *from).with("have", have).with("needed", needed)
-        }
-        Fact::VoteRefused { to, why } => refused(*to, *why, by),
-        Fact::VoteIgnored { from, why } => match why {
-            VoteIgnored::NotAVoter => by.say("vote-ignored-voter"),
-            VoteIgnored::OldEpoch { .. } => by.say("vote-ignored-epoch"),
-            VoteIgnored::NoElection => by.say("vote-ignored-none"),
-        }
-        .with("peer", by.name(*from)),
-        other => unreachable!("{other:?} is no fact about an election"),
+    let node = &by.node;
+    match *fact {
+        Fact::ElectionScheduled { delay_ms, rank, offset, .. } => sentence!(
+            "election-scheduled",
+            "{node} will ask for votes in {delay} (rank {rank}, offset {offset}).",
+            node,
+            delay = Arg::Millis(delay_ms),
+            rank,
+            offset
+        ),
+        Fact::RankRaised { rank, added_ms } => sentence!(
+            "rank-raised",
+            "{node} now has rank {rank}, so it waits {added} longer.",
+            node,
+            rank,
+            added = Arg::Millis(added_ms)
+        ),
+        Fact::ElectionMoved { rank, shards, left_ms } => sentence!(
+            "election-moved",
+            "{node} has rank {rank} and lets {shards} with a failed master go first: it waits \
+             {left}.",
+            node,
+            rank,
+            shards = plural!(shards, "{count} shard", "{count} shards"),
+            left = Arg::Millis(left_ms)
+        ),
+        Fact::ElectionImpossible { master, why } => impossible(master, why, by),
+        Fact::ElectionStalled { why, .. } => sentence!(
+            "election-stalled",
+            "{node} writes to its log: Currently unable to failover: {why}",
+            node,
+            why = why.log_text().unwrap_or_default()
+        ),
+        Fact::ElectionStarted { epoch, needed } => sentence!(
+            "election-started",
+            "{node} asks every master for its vote, in epoch {epoch}; it needs {needed}.",
+            node,
+            epoch,
+            needed = counts::votes(needed)
+        ),
+        Fact::ElectionWon { epoch, have, needed } => sentence!(
+            "election-won",
+            "{node} wins the election for epoch {epoch} with {have}, {needed} needed.",
+            node,
+            epoch,
+            have = counts::votes(have),
+            needed
+        ),
+        Fact::ElectionExpired { epoch, have, needed } => sentence!(
+            "election-expired",
+            "{node} gives up its election for epoch {epoch}: {have}, {needed} needed.",
+            node,
+            epoch,
+            have = counts::votes(have),
+            needed
+        ),
+        Fact::VoteGranted { to, epoch } => sentence!(
+            "vote-granted",
+            "{node} votes for {peer} in epoch {epoch}.",
+            node,
+            peer = by.name(to),
+            epoch
+        ),
+        Fact::VoteReceived { from, have, needed, .. } => sentence!(
+            "vote-received",
+            "{node} has the vote of {peer}: {have} so far, {needed} needed.",
+            node,
+            peer = by.name(from),
+            have,
+            needed
+        ),
+        Fact::VoteRefused { to, why } => refused(to, why, by),
+        Fact::VoteIgnored { from, why } => ignored(from, why, by),
+        ref other => unreachable!("{other:?} is no fact about an election"),
     }
 }
 
 fn impossible(master: NodeId, why: ElectionImpossible, by: &Reporter) -> Sentence {
+    let node = &by.node;
     match why {
-        ElectionImpossible::DataTooOld { age_ms, .. } if known_age(age_ms).is_none() => {
-            by.about("data-unlinked", master)
-        }
-        ElectionImpossible::DataTooOld { age_ms, limit_ms } => {
-            by.say("data-too-old").with("age", format_ms(age_ms)).with("limit", format_ms(limit_ms))
-        }
-        ElectionImpossible::NoFailover => by.say("election-no-failover"),
-        ElectionImpossible::MasterWithoutSlots => by.about("election-no-slots", master),
-        ElectionImpossible::WaitingDelay { left_ms } => {
-            by.say("election-waits-delay").with("left", format_ms(left_ms))
-        }
-        ElectionImpossible::WaitingVotes { have, needed } => {
-            by.say("election-waits-votes").with("have", have).with("needed", needed)
-        }
-        ElectionImpossible::Expired { retry_in_ms } => {
-            by.say("election-expired-wait").with("left", format_ms(retry_in_ms))
-        }
+        ElectionImpossible::DataTooOld { age_ms, .. } if known_age(age_ms).is_none() => sentence!(
+            "data-unlinked",
+            "{node} cannot ask for votes: it has had no link to {peer} since it started.",
+            node,
+            peer = by.name(master)
+        ),
+        ElectionImpossible::DataTooOld { age_ms, limit_ms } => sentence!(
+            "data-too-old",
+            "{node} cannot ask for votes: its data is {age} old, the limit is {limit}.",
+            node,
+            age = Arg::Millis(age_ms),
+            limit = Arg::Millis(limit_ms)
+        ),
+        ElectionImpossible::NoFailover => sentence!(
+            "election-no-failover",
+            "{node} does not ask for votes: cluster-replica-no-failover is yes.",
+            node
+        ),
+        ElectionImpossible::MasterWithoutSlots => sentence!(
+            "election-no-slots",
+            "{node} does not ask for votes: {peer} owned no slots.",
+            node,
+            peer = by.name(master)
+        ),
+        ElectionImpossible::WaitingDelay { left_ms } => sentence!(
+            "election-waits-delay",
+            "{node} waits {left} more before it asks for votes.",
+            node,
+            left = Arg::Millis(left_ms)
+        ),
+        ElectionImpossible::WaitingVotes { have, needed } => sentence!(
+            "election-waits-votes",
+            "{node} waits for more votes: {have} so far, {needed} needed.",
+            node,
+            have,
+            needed
+        ),
+        ElectionImpossible::Expired { retry_in_ms } => sentence!(
+            "election-expired-wait",
+            "{node} may try again in {left}.",
+            node,
+            left = Arg::Millis(retry_in_ms)
+        ),
     }
 }
 
 fn refused(to: NodeId, why: VoteRefused, by: &Reporter) -> Sentence {
+    let (node, peer) = (&by.node, by.name(to));
     match why {
-        VoteRefused::NoSlots => return by.say("vote-refused-slots"),
-        VoteRefused::JustStarted => by.say("vote-refused-started"),
-        VoteRefused::OldEpoch { request, mine } => {
-            by.say("vote-refused-epoch").with("request", request).with("mine", mine)
-        }
-        VoteRefused::AlreadyVoted { epoch } => by.say("vote-refused-twice").with("epoch", epoch),
-        VoteRefused::IsMaster => by.say("vote-refused-master"),
-        VoteRefused::UnknownMaster => by.say("vote-refused-unknown"),
-        VoteRefused::MasterUp { master } => {
-            by.say("vote-refused-up").with("master", by.name(master))
-        }
-        VoteRefused::VotedRecently { master, wait_ms } => by
-            .say("vote-refused-recent")
-            .with("master", by.name(master))
-            .with("wait", format_ms(wait_ms)),
-        VoteRefused::SlotEpoch { slot, owner, request } => by
-            .say("vote-refused-slot")
-            .with("slot", slot)
-            .with("owner", owner)
-            .with("request", request),
+        VoteRefused::NoSlots => sentence!(
+            "vote-refused-slots",
+            "{node} has no vote: only masters with slots vote.",
+            node
+        ),
+        VoteRefused::JustStarted => sentence!(
+            "vote-refused-started",
+            "{node} refuses {peer} its vote: it has only just started.",
+            node,
+            peer
+        ),
+        VoteRefused::OldEpoch { request, mine } => sentence!(
+            "vote-refused-epoch",
+            "{node} refuses {peer} its vote: epoch {request} is older than {mine}.",
+            node,
+            request,
+            mine,
+            peer
+        ),
+        VoteRefused::AlreadyVoted { epoch } => sentence!(
+            "vote-refused-twice",
+            "{node} refuses {peer} its vote: it already voted in epoch {epoch}.",
+            node,
+            epoch,
+            peer
+        ),
+        VoteRefused::IsMaster => sentence!(
+            "vote-refused-master",
+            "{node} refuses its vote to {peer}, which is a master itself.",
+            node,
+            peer
+        ),
+        VoteRefused::UnknownMaster => sentence!(
+            "vote-refused-unknown",
+            "{node} refuses its vote: it does not know the master of {peer}.",
+            node,
+            peer
+        ),
+        VoteRefused::MasterUp { master } => sentence!(
+            "vote-refused-up",
+            "{node} refuses {peer} its vote: it has not marked {master} as FAIL.",
+            node,
+            master = by.name(master),
+            peer
+        ),
+        VoteRefused::VotedRecently { master, wait_ms } => sentence!(
+            "vote-refused-recent",
+            "{node} refuses {peer} its vote: for a replica of {master}, it votes again in \
+             {wait}.",
+            node,
+            master = by.name(master),
+            wait = Arg::Millis(wait_ms),
+            peer
+        ),
+        VoteRefused::SlotEpoch { slot, owner, request } => sentence!(
+            "vote-refused-slot",
+            "{node} refuses {peer} its vote: slot {slot} has epoch {owner}, and {request} is \
+             older.",
+            node,
+            slot,
+            owner,
+            request,
+            peer
+        ),
     }
-    .with("peer", by.name(to))
+}
+
+fn ignored(from: NodeId, why: VoteIgnored, by: &Reporter) -> Sentence {
+    let (node, peer) = (&by.node, by.name(from));
+    match why {
+        VoteIgnored::NotAVoter => sentence!(
+            "vote-ignored-voter",
+            "{node} does not count {peer}'s vote: only masters with slots vote.",
+            node,
+            peer
+        ),
+        VoteIgnored::OldEpoch { .. } => sentence!(
+            "vote-ignored-epoch",
+            "{node} does not count {peer}'s vote: it is for an older epoch.",
+            node,
+            peer
+        ),
+        VoteIgnored::NoElection => sentence!(
+            "vote-ignored-none",
+            "{node} does not count {peer}'s vote: it is not in an election.",
+            node,
+            peer
+        ),
+    }
 }
 
 fn rule(fact: &Fact) -> Option<&'static str> {

@@ -1,63 +1,163 @@
 //! Presentation of facts about failure detection and the cluster state.
 
 use hashslot_base::NodeId;
-use hashslot_message::compat::counted;
-use hashslot_message::{Sentence, format_ms};
+use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::{Fact, FailCleared, Health, StateHeld, StateReason};
 
-use super::{Presenter, Reporter};
+use super::{Presenter, Reporter, counts};
 use crate::log::{Line, NOTICE, VERBOSE, WARNING};
 use crate::rules;
 
 pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
-    let quorum = |key: &str, peer: &NodeId, have: &u64, needed: &u64| {
-        by.about(key, *peer).with("have", counted(*have, "master")).with("needed", needed)
-    };
-    match fact {
-        Fact::PfailSet { peer, silent_ms, .. } => {
-            by.about("pfail-set", *peer).with("silent", format_ms(*silent_ms))
-        }
-        Fact::PfailCleared { peer } => by.about("pfail-cleared", *peer),
-        Fact::ReportAdded { peer, by: told, .. } => {
-            by.about("report-added", *peer).with("by", by.name(*told))
-        }
-        Fact::ReportDropped { peer, by: told } => {
-            by.about("report-dropped", *peer).with("by", by.name(*told))
-        }
-        Fact::QuorumMissed { peer, have, needed } => quorum("quorum-missed", peer, have, needed),
-        Fact::FailSet { peer, have, needed } => quorum("fail-set", peer, have, needed),
-        Fact::FailAssumed { peer } => by.about("fail-assumed", *peer),
-        Fact::FailHeard { peer, from } => {
-            by.about("fail-heard", *peer).with("from", by.name(*from))
-        }
-        Fact::FailCleared { peer, why } => match why {
-            FailCleared::ReplicaReachable => by.say("fail-cleared-replica"),
-            FailCleared::MasterWithoutSlots => by.say("fail-cleared-slotless"),
-            FailCleared::NobodyServesItsSlots => by.say("fail-cleared-nobody"),
-        }
-        .with("peer", by.name(*peer)),
-        Fact::FailKept { peer, .. } => by.about("fail-kept", *peer),
-        Fact::FailIgnored { about, .. } => by.about("fail-ignored", *about),
-        Fact::StateChanged { to, why } => state(*to, *why, by),
-        Fact::StateHeld { why: StateHeld::Writable, .. } => by.say("state-held-writable"),
-        Fact::StateHeld { why: StateHeld::Rejoin, .. } => by.say("state-held-rejoin"),
-        other => unreachable!("{other:?} is no fact about failures"),
+    let node = &by.node;
+    match *fact {
+        Fact::PfailSet { peer, silent_ms, .. } => sentence!(
+            "pfail-set",
+            "{node} marks {peer} as PFAIL: it has not answered for {silent}.",
+            node,
+            peer = by.name(peer),
+            silent = Arg::Millis(silent_ms)
+        ),
+        Fact::PfailCleared { peer } => sentence!(
+            "pfail-cleared",
+            "{peer} answers {node} again: no longer PFAIL.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::ReportAdded { peer, by: reporter, .. } => sentence!(
+            "report-added",
+            "{node} hears from {by} that {peer} does not answer.",
+            node,
+            peer = by.name(peer),
+            by = by.name(reporter)
+        ),
+        Fact::ReportDropped { peer, by: reporter } => sentence!(
+            "report-dropped",
+            "{node} hears from {by} that {peer} is fine again.",
+            node,
+            peer = by.name(peer),
+            by = by.name(reporter)
+        ),
+        Fact::QuorumMissed { peer, have, needed } => sentence!(
+            "quorum-missed",
+            "{node} cannot mark {peer} as FAIL yet: {have} so far, {needed} needed.",
+            node,
+            peer = by.name(peer),
+            have = counts::masters(have),
+            needed
+        ),
+        Fact::FailSet { peer, have, needed } => sentence!(
+            "fail-set",
+            "{node} marks {peer} as FAIL and tells all nodes: {have} agree, {needed} needed.",
+            node,
+            peer = by.name(peer),
+            have = counts::masters(have),
+            needed
+        ),
+        Fact::FailAssumed { peer } => sentence!(
+            "fail-assumed",
+            "{node} marks {peer} as FAIL and tells all nodes: it has no address.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::FailHeard { peer, from } => sentence!(
+            "fail-heard",
+            "{node} marks {peer} as FAIL: {from} has sent a FAIL message.",
+            node,
+            peer = by.name(peer),
+            from = by.name(from)
+        ),
+        Fact::FailCleared { peer, why } => fail_cleared(node, by.name(peer), why),
+        Fact::FailKept { peer, .. } => sentence!(
+            "fail-kept",
+            "{peer} answers {node} again, but stays FAIL: a replica may still take its slots.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::FailIgnored { about, .. } => sentence!(
+            "fail-ignored",
+            "{node} ignores a FAIL about {peer}: it does not know the sender.",
+            node,
+            peer = by.name(about)
+        ),
+        Fact::StateChanged { to, why } => state(to, why, by),
+        Fact::StateHeld { why, .. } => state_held(node, why),
+        ref other => unreachable!("{other:?} is no fact about failures"),
+    }
+}
+
+fn fail_cleared(node: &Arg, peer: Arg, why: FailCleared) -> Sentence {
+    match why {
+        FailCleared::ReplicaReachable => sentence!(
+            "fail-cleared-replica",
+            "{peer} answers {node} again: no longer FAIL.",
+            node,
+            peer
+        ),
+        FailCleared::MasterWithoutSlots => sentence!(
+            "fail-cleared-slotless",
+            "{peer}, which owns no slots, answers {node} again: no longer FAIL.",
+            node,
+            peer
+        ),
+        FailCleared::NobodyServesItsSlots => sentence!(
+            "fail-cleared-nobody",
+            "{peer} answers {node} again and nobody took its slots: no longer FAIL.",
+            node,
+            peer
+        ),
+    }
+}
+
+fn state_held(node: &Arg, why: StateHeld) -> Sentence {
+    match why {
+        StateHeld::Writable => sentence!(
+            "state-held-writable",
+            "{node} waits 2 s after its start before it serves.",
+            node
+        ),
+        StateHeld::Rejoin => sentence!(
+            "state-held-rejoin",
+            "{node} waits before it serves again: it was in a minority.",
+            node
+        ),
     }
 }
 
 fn state(to: Health, why: StateReason, by: &Reporter) -> Sentence {
+    let node = &by.node;
     match (to, why) {
-        (_, StateReason::PartlyCovered) => by.say("state-ok-partly"),
-        (Health::Ok, _) | (Health::Fail, StateReason::AllCovered) => by.say("state-ok"),
-        (Health::Fail, StateReason::SlotUnassigned(slot)) => {
-            by.say("state-fail-slot").with("slot", slot)
-        }
-        (Health::Fail, StateReason::OwnerFailed(peer)) => by.about("state-fail-owner", peer),
-        (Health::Fail, StateReason::Minority { reachable, size }) => {
-            by.say("state-fail-minority").with("reachable", reachable).with("size", size)
-        }
+        (_, StateReason::PartlyCovered) => sentence!(
+            "state-ok-partly",
+            "{node} serves again, although some slots have no working owner.",
+            node
+        ),
+        (Health::Ok, _) | (Health::Fail, StateReason::AllCovered) => sentence!(
+            "state-ok",
+            "{node} serves again: every slot has an owner that has not failed.",
+            node
+        ),
+        (Health::Fail, StateReason::SlotUnassigned(slot)) => sentence!(
+            "state-fail-slot",
+            "{node} answers CLUSTERDOWN: slot {slot} has no owner.",
+            node,
+            slot
+        ),
+        (Health::Fail, StateReason::OwnerFailed(peer)) => sentence!(
+            "state-fail-owner",
+            "{node} answers CLUSTERDOWN: {peer} has failed, and still owns slots.",
+            node,
+            peer = by.name(peer)
+        ),
+        (Health::Fail, StateReason::Minority { reachable, size }) => sentence!(
+            "state-fail-minority",
+            "{node} answers CLUSTERDOWN: it reaches {reachable} of {size} masters.",
+            node,
+            reachable,
+            size
+        ),
     }
 }
 

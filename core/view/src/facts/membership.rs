@@ -1,7 +1,7 @@
 //! Presentation of facts about cluster membership and bus links.
 
 use hashslot_base::Addr;
-use hashslot_message::{Sentence, format_ms};
+use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::{Fact, ResetKind};
 
 use super::{Presenter, Reporter};
@@ -12,51 +12,168 @@ use crate::rules;
 pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
-    let at_bus = |key, with: &Addr| {
-        by.say(key).with("peer", by.at(*with)).with("bus", format!("{}:{}", with.ip, with.bus_port))
-    };
-    match fact {
-        Fact::HandshakeStarted { with } => by.say("handshake-started").with("peer", by.at(*with)),
-        Fact::HandshakeRefused { with } => at_bus("handshake-refused", with),
-        Fact::HandshakeExpired { with } => at_bus("handshake-expired", with),
-        Fact::PeerLearned { peer, from: Some(from) } => {
-            by.about("peer-learned", *peer).with("from", by.name(*from))
+    let node = &by.node;
+    match *fact {
+        Fact::HandshakeStarted { with } => sentence!(
+            "handshake-started",
+            "{node} begins a handshake with {peer}.",
+            node,
+            peer = by.at(with)
+        ),
+        Fact::HandshakeRefused { with } => sentence!(
+            "handshake-refused",
+            "{node} cannot reach the bus of {peer}: nobody listens at {bus}.",
+            node,
+            peer = by.at(with),
+            bus = bus(with)
+        ),
+        Fact::HandshakeExpired { with } => sentence!(
+            "handshake-expired",
+            "{node} gives up the handshake with {peer}: no answer at {bus}.",
+            node,
+            peer = by.at(with),
+            bus = bus(with)
+        ),
+        Fact::PeerLearned { peer, from: Some(from) } => sentence!(
+            "peer-learned",
+            "{node} learns about {peer} from {from}.",
+            node,
+            peer = by.name(peer),
+            from = by.name(from)
+        ),
+        Fact::PeerLearned { peer, from: None } => {
+            sentence!("peer-met", "{node} and {peer} have met.", node, peer = by.name(peer))
         }
-        Fact::PeerLearned { peer, from: None } => by.about("peer-met", *peer),
-        Fact::PeerIdMismatch { peer, .. } => by.about("peer-id-mismatch", *peer),
-        Fact::AddressChanged { peer, to, by: Some(told) } => {
-            let say = by.say("address-told").with("by", by.name(*told));
-            say.with("peer", by.name(*peer)).with("to", addr(*to))
+        Fact::PeerForgotten { peer } => sentence!(
+            "peer-forgotten",
+            "{node} forgets {peer}, and ignores gossip about it for 60 s.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::GossipBlacklisted { peer, from, .. } => sentence!(
+            "gossip-blacklisted",
+            "{node} ignores gossip from {from} about {peer}, after CLUSTER FORGET.",
+            node,
+            peer = by.name(peer),
+            from = by.name(from)
+        ),
+        Fact::NodeReset { kind: ResetKind::Soft } => {
+            sentence!("reset-soft", "{node} forgets all other nodes and its slots.", node)
         }
-        Fact::AddressChanged { peer, to, by: None } if by.name(*peer) == by.node => {
-            by.say("address-own").with("to", addr(*to))
+        Fact::NodeReset { kind: ResetKind::Hard } => sentence!(
+            "reset-hard",
+            "{node} forgets all other nodes, its slots, its epochs and its own id.",
+            node
+        ),
+        Fact::FellAsleep { span_ms } => sentence!(
+            "fell-asleep",
+            "{node} gets DEBUG SLEEP: it does nothing for {span}.",
+            node,
+            span = Arg::Millis(span_ms)
+        ),
+        Fact::PeerIdMismatch { .. } | Fact::AddressChanged { .. } | Fact::HostnameHeard { .. } => {
+            of_address(fact, by)
         }
-        Fact::AddressChanged { peer, to, by: None } => {
-            by.about("address-changed", *peer).with("to", addr(*to))
-        }
-        Fact::PeerForgotten { peer } => by.about("peer-forgotten", *peer),
-        Fact::GossipBlacklisted { peer, from, .. } => {
-            by.about("gossip-blacklisted", *peer).with("from", by.name(*from))
-        }
-        Fact::NodeReset { kind: ResetKind::Soft } => by.say("reset-soft"),
-        Fact::NodeReset { kind: ResetKind::Hard } => by.say("reset-hard"),
-        Fact::HostnameHeard { peer, hostname: Some(hostname) } => {
-            by.about("hostname-heard", *peer).with("hostname", hostname)
-        }
-        Fact::HostnameHeard { peer, hostname: None } => by.about("hostname-gone", *peer),
-        Fact::FellAsleep { span_ms } => by.say("fell-asleep").with("span", format_ms(*span_ms)),
-        Fact::LinkLost { peer } => by.about("link-lost", *peer),
-        Fact::LinkRefused { peer } => by.about("link-refused", *peer),
-        Fact::AddressRefused { peer, at } => {
-            by.about("address-refused", *peer).with("bus", format!("{}:{}", at.ip, at.bus_port))
-        }
-        Fact::LinkRestored { peer } => by.about("link-restored", *peer),
-        Fact::LinkDropped { peer, silent_ms } => match known_age(*silent_ms) {
-            Some(age_ms) => by.about("link-dropped", *peer).with("silent", format_ms(age_ms)),
-            None => by.about("link-dropped-unheard", *peer),
-        },
-        other => unreachable!("{other:?} is no fact about links"),
+        _ => of_link(fact, by),
     }
+}
+
+fn of_address(fact: &Fact, by: &Reporter) -> Sentence {
+    let node = &by.node;
+    match *fact {
+        Fact::PeerIdMismatch { peer, .. } => sentence!(
+            "peer-id-mismatch",
+            "{node} finds another node at the address of {peer}: it does not know where \
+             {peer} is.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::AddressChanged { peer, to, by: Some(sender) } => sentence!(
+            "address-told",
+            "{by} tells {node} that {peer} is at {to} now.",
+            node,
+            by = by.name(sender),
+            peer = by.name(peer),
+            to = addr(to)
+        ),
+        Fact::AddressChanged { peer, to, by: None } if by.name(peer) == *node => sentence!(
+            "address-own",
+            "{node} gets a ping from itself, and notes that it is at {to} now.",
+            node,
+            to = addr(to)
+        ),
+        Fact::AddressChanged { peer, to, by: None } => sentence!(
+            "address-changed",
+            "{node} hears that {peer} is at {to} now.",
+            node,
+            peer = by.name(peer),
+            to = addr(to)
+        ),
+        Fact::HostnameHeard { peer, hostname: Some(ref hostname) } => sentence!(
+            "hostname-heard",
+            "{node} hears that {peer} has the hostname {hostname}.",
+            node,
+            peer = by.name(peer),
+            hostname = **hostname
+        ),
+        Fact::HostnameHeard { peer, hostname: None } => sentence!(
+            "hostname-gone",
+            "{node} hears that {peer} has no hostname any more.",
+            node,
+            peer = by.name(peer)
+        ),
+        ref other => unreachable!("{other:?} is no fact about addresses"),
+    }
+}
+
+fn of_link(fact: &Fact, by: &Reporter) -> Sentence {
+    let node = &by.node;
+    match *fact {
+        Fact::LinkLost { peer } => sentence!(
+            "link-lost",
+            "{node} loses its connection to {peer}.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::LinkRefused { peer } => sentence!(
+            "link-refused",
+            "{node} cannot connect to {peer}: nobody listens there.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::AddressRefused { peer, at } => sentence!(
+            "address-refused",
+            "{node} cannot connect to {peer}: nobody listens at {bus}.",
+            node,
+            peer = by.name(peer),
+            bus = bus(at)
+        ),
+        Fact::LinkRestored { peer } => sentence!(
+            "link-restored",
+            "{node} is connected to {peer} again.",
+            node,
+            peer = by.name(peer)
+        ),
+        Fact::LinkDropped { peer, silent_ms } if known_age(silent_ms).is_some() => sentence!(
+            "link-dropped",
+            "{node} has heard nothing from {peer} for {silent}, and drops the connection.",
+            node,
+            peer = by.name(peer),
+            silent = Arg::Millis(silent_ms)
+        ),
+        Fact::LinkDropped { peer, .. } => sentence!(
+            "link-dropped-unheard",
+            "{node} still waits for a first message from {peer}, and drops the connection.",
+            node,
+            peer = by.name(peer)
+        ),
+        ref other => unreachable!("{other:?} is no fact about links"),
+    }
+}
+
+/// The address of a node's cluster bus.
+fn bus(addr: Addr) -> String {
+    format!("{}:{}", addr.ip, addr.bus_port)
 }
 
 fn rule(fact: &Fact) -> Option<&'static str> {

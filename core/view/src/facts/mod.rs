@@ -3,6 +3,8 @@
 //!
 //! Each topic has one submodule, in which a new fact of that topic gets all three.
 
+mod alerts;
+mod counts;
 mod elections;
 mod failures;
 mod manual_failover;
@@ -14,7 +16,7 @@ mod standalone;
 mod work;
 
 use hashslot_base::{Addr, NodeId, Time};
-use hashslot_message::Sentence;
+use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::{Fact, Topic};
 
 use super::log::{Line, of_notice};
@@ -31,34 +33,30 @@ struct Presenter {
 
 /// The context for phrasing a fact: the name of the reporting node, and the names of all others.
 struct Reporter<'a> {
-    node: &'a str,
+    node: Arg,
     names: &'a Names,
     /// The time of the fact.
     at: Time,
 }
 
 impl Reporter<'_> {
-    fn say(&self, key: &str) -> Sentence {
-        Sentence::new(key).with("node", self.node)
-    }
-
-    /// Starts a sentence with its `node` and `peer` fields set.
-    fn about(&self, key: &str, peer: NodeId) -> Sentence {
-        self.say(key).with("peer", self.name(peer))
-    }
-
     /// The name of the node that had `addr` at the time of the fact, or else the address.
-    fn at(&self, addr: Addr) -> String {
-        self.names.addr_at(addr, self.at)
+    fn at(&self, addr: Addr) -> Arg {
+        self.names.addr_arg(addr, self.at)
     }
 
-    fn name(&self, id: NodeId) -> String {
-        self.names.node(id)
+    fn name(&self, id: NodeId) -> Arg {
+        self.names.node_arg(id)
     }
 }
 
 const NOTICES: Presenter =
-    Presenter { sentence: |_, by| by.say("logged"), rule: |_| None, lines: |_| Vec::new() };
+    Presenter { sentence: |_, by| logged(by), rule: |_| None, lines: |_| Vec::new() };
+
+/// The sentence of a fact that is shown only in the log.
+fn logged(by: &Reporter) -> Sentence {
+    sentence!("logged", "{node} writes a line in its log.", node = by.node)
+}
 
 fn presenter(topic: Topic) -> &'static Presenter {
     match topic {
@@ -76,7 +74,7 @@ fn presenter(topic: Topic) -> &'static Presenter {
 }
 
 /// Returns the sentence that describes a fact reported by `node`.
-pub fn sentence_of(fact: &Fact, (node, at): (&str, Time), names: &Names) -> Sentence {
+pub fn sentence_of(fact: &Fact, (node, at): (Arg, Time), names: &Names) -> Sentence {
     (presenter(fact.topic()).sentence)(fact, &Reporter { node, names, at })
 }
 

@@ -1,53 +1,137 @@
 //! Presentation of facts about replication and replica migration.
 
-use hashslot_message::Sentence;
-use hashslot_message::compat::counted;
+use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::{Fact, FullSyncReason, MigrationRefused};
 
-use super::{Presenter, Reporter};
+use super::{Presenter, Reporter, counts};
 use crate::log::{Line, NOTICE, WARNING, addr, link_ended, snapshot_read};
 use crate::rules;
 
 pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
-    match fact {
-        Fact::OrphanSeen { master } => by.about("orphan-seen", *master),
-        Fact::MigrationRefused { master, why } => match why {
-            MigrationRefused::StateFail => by.say("migration-refused-state"),
-            MigrationRefused::Barrier { left, barrier } => {
-                by.say("migration-refused-barrier").with("left", left).with("barrier", barrier)
-            }
-            MigrationRefused::AnotherGoes { who } => {
-                by.say("migration-refused-other").with("who", by.name(*who))
-            }
-        }
-        .with("peer", by.name(*master)),
-        Fact::SyncAsked { of, offset, .. } => by.about("sync-asked", *of).with("offset", offset),
-        Fact::FullSyncStarted { replica, why } => match why {
-            FullSyncReason::FirstSync => by.say("full-sync-first"),
-            FullSyncReason::OtherHistory => by.say("full-sync-history"),
-            FullSyncReason::BeyondBacklog => by.say("full-sync-backlog"),
-            FullSyncReason::Diverged => by.say("full-sync-diverged"),
-        }
-        .with("peer", by.at(*replica)),
-        Fact::PartialSyncGranted { replica, missing, .. } => {
-            by.say("partial-sync-granted").with("peer", by.at(*replica)).with("missing", missing)
-        }
-        Fact::FullSyncDone { of, offset, keys } => by
-            .about("full-sync-done", *of)
-            .with("offset", offset)
-            .with("keys", counted(*keys, "key")),
-        Fact::PartialSyncDone { of, offset } => {
-            by.about("partial-sync-done", *of).with("offset", offset)
-        }
-        Fact::ReplicaOnline { replica } => by.say("replica-online").with("peer", by.at(*replica)),
-        Fact::ReplicaLost { replica } => by.say("replica-lost").with("peer", by.at(*replica)),
-        Fact::MasterLinkLost { of, offset } => {
-            by.about("master-link-lost", *of).with("offset", offset)
-        }
-        Fact::MasterTimedOut { of } => by.about("master-timed-out", *of),
-        other => unreachable!("{other:?} is no fact about replication"),
+    let node = &by.node;
+    match *fact {
+        Fact::OrphanSeen { master } => sentence!(
+            "orphan-seen",
+            "{node} sees that {peer} has no replica left.",
+            node,
+            peer = by.name(master)
+        ),
+        Fact::MigrationRefused { master, why } => migration_refused(by.name(master), why, by),
+        Fact::SyncAsked { of, offset, .. } => sentence!(
+            "sync-asked",
+            "{node} asks {peer} for the stream from offset {offset} on.",
+            node,
+            peer = by.name(of),
+            offset
+        ),
+        Fact::FullSyncStarted { replica, why } => full_sync(node, by.at(replica), why),
+        Fact::PartialSyncGranted { replica, missing, .. } => sentence!(
+            "partial-sync-granted",
+            "{node} sends {peer} only the {missing} bytes that it missed.",
+            node,
+            peer = by.at(replica),
+            missing
+        ),
+        Fact::FullSyncDone { of, offset, keys } => sentence!(
+            "full-sync-done",
+            "{node} has a full copy of {peer}'s data: {keys}, offset {offset}.",
+            node,
+            peer = by.name(of),
+            offset,
+            keys = counts::keys(keys)
+        ),
+        Fact::PartialSyncDone { of, offset } => sentence!(
+            "partial-sync-done",
+            "{node} continues the stream of {peer} at offset {offset}.",
+            node,
+            peer = by.name(of),
+            offset
+        ),
+        Fact::ReplicaOnline { replica } => sentence!(
+            "replica-online",
+            "The replica {peer} of {node} is online now.",
+            node,
+            peer = by.at(replica)
+        ),
+        Fact::ReplicaLost { replica } => sentence!(
+            "replica-lost",
+            "{node} loses the connection to its replica {peer}.",
+            node,
+            peer = by.at(replica)
+        ),
+        Fact::MasterLinkLost { of, offset } => sentence!(
+            "master-link-lost",
+            "{node} loses the stream of its master {peer} at offset {offset}.",
+            node,
+            peer = by.name(of),
+            offset
+        ),
+        Fact::MasterTimedOut { of } => sentence!(
+            "master-timed-out",
+            "{node} has received nothing from its master {peer} for too long.",
+            node,
+            peer = by.name(of)
+        ),
+        ref other => unreachable!("{other:?} is no fact about replication"),
+    }
+}
+
+fn migration_refused(peer: Arg, why: MigrationRefused, by: &Reporter) -> Sentence {
+    let node = &by.node;
+    match why {
+        MigrationRefused::StateFail => sentence!(
+            "migration-refused-state",
+            "{node} does not move to {peer}, which has no replica: the cluster state is fail.",
+            node,
+            peer
+        ),
+        MigrationRefused::Barrier { left, barrier } => sentence!(
+            "migration-refused-barrier",
+            "{node} stays: {peer} has no replica, but its own master must keep {barrier} of \
+             {left}.",
+            node,
+            left,
+            barrier,
+            peer
+        ),
+        MigrationRefused::AnotherGoes { who } => sentence!(
+            "migration-refused-other",
+            "{node} does not move to {peer}, which has no replica: {who} has the smaller id.",
+            node,
+            who = by.name(who),
+            peer
+        ),
+    }
+}
+
+fn full_sync(node: &Arg, peer: Arg, why: FullSyncReason) -> Sentence {
+    match why {
+        FullSyncReason::FirstSync => sentence!(
+            "full-sync-first",
+            "{node} will send {peer} a full copy: it has no data to continue from.",
+            node,
+            peer
+        ),
+        FullSyncReason::OtherHistory => sentence!(
+            "full-sync-history",
+            "{node} will send {peer} a full copy: they share no history.",
+            node,
+            peer
+        ),
+        FullSyncReason::BeyondBacklog => sentence!(
+            "full-sync-backlog",
+            "{node} will send {peer} a full copy: the backlog is too short.",
+            node,
+            peer
+        ),
+        FullSyncReason::Diverged => sentence!(
+            "full-sync-diverged",
+            "{node} will send {peer} a full copy: their shared history has split.",
+            node,
+            peer
+        ),
     }
 }
 

@@ -1,55 +1,133 @@
 //! Presentation of facts about slot and key migration.
 
-use hashslot_base::{NodeId, Slot};
-use hashslot_message::Sentence;
-use hashslot_message::compat::counted;
+use hashslot_base::Slot;
+use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::{Fact, ImportReason, MigrationFailure};
 
-use super::{Presenter, Reporter};
+use super::{Presenter, Reporter, counts};
 use crate::log::{Line, WARNING};
 use crate::rules;
 
 pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
-    let keys = |key: &str, slot: &Slot, to_port: &u16, count: &u64| {
-        let say = by.say(key).with("slot", slot).with("peer", to_port);
-        say.with("keys", counted(*count, "key"))
-    };
-    let slots = |key: &str, count: &u16, first: &Slot, to: &NodeId| {
-        let say = by.say(key).with("slots", counted(u64::from(*count), "slot"));
-        say.with("slot", first).with("peer", by.name(*to))
-    };
-    match fact {
-        Fact::SlotMigrating { slot, to } => {
-            by.say("slot-migrating").with("slot", slot).with("peer", by.name(*to))
-        }
-        Fact::SlotImporting { slot, from, why } => match why {
-            ImportReason::ByCommand => by.say("slot-importing"),
-            ImportReason::KeysFound => by.say("slot-importing-found"),
-        }
-        .with("slot", slot)
-        .with("peer", by.name(*from)),
-        Fact::SlotClosed { slot } => by.say("slot-closed").with("slot", slot),
-        Fact::SlotGiven { slot, to, .. } => {
-            by.say("slot-given").with("slot", slot).with("peer", by.name(*to))
-        }
-        Fact::SlotTakenForKeys { slot } => by.say("slot-taken-for-keys").with("slot", slot),
-        Fact::MigrationStarted { slot, to_port, count } => {
-            keys("migration-started", slot, to_port, count)
-        }
-        Fact::KeysMigrated { slot, to_port, count } => keys("keys-migrated", slot, to_port, count),
-        Fact::KeysCopied { slot, to_port, count } => keys("keys-copied", slot, to_port, count),
-        Fact::MigrationFailed { slot, to_port, why } => match why {
-            MigrationFailure::Unreachable => by.say("migration-unreachable"),
-            MigrationFailure::Silent => by.say("migration-silent"),
-            MigrationFailure::Refused => by.say("migration-refused"),
-        }
-        .with("slot", slot)
-        .with("peer", to_port),
-        Fact::SlotsLeaving { count, first, to } => slots("slots-leaving", count, first, to),
-        Fact::SlotsKept { count, first, to } => slots("slots-kept", count, first, to),
-        other => unreachable!("{other:?} is no fact about moving slots"),
+    let node = &by.node;
+    match *fact {
+        Fact::SlotMigrating { slot, to } => sentence!(
+            "slot-migrating",
+            "{node} marks slot {slot} as migrating to {peer}.",
+            node,
+            slot,
+            peer = by.name(to)
+        ),
+        Fact::SlotImporting { slot, from, why: ImportReason::ByCommand } => sentence!(
+            "slot-importing",
+            "{node} marks slot {slot} as importing from {peer}.",
+            node,
+            slot,
+            peer = by.name(from)
+        ),
+        Fact::SlotImporting { slot, from, why: ImportReason::KeysFound } => sentence!(
+            "slot-importing-found",
+            "{node} has keys of slot {slot}, which {peer} owns, and marks it as importing.",
+            node,
+            slot,
+            peer = by.name(from)
+        ),
+        Fact::SlotClosed { slot } => sentence!(
+            "slot-closed",
+            "{node} closes slot {slot}: it is no longer migrating or importing.",
+            node,
+            slot
+        ),
+        Fact::SlotGiven { slot, to, .. } => sentence!(
+            "slot-given",
+            "{node} sets {peer} as the owner of slot {slot}, by command.",
+            node,
+            slot,
+            peer = by.name(to)
+        ),
+        Fact::SlotTakenForKeys { slot } => sentence!(
+            "slot-taken-for-keys",
+            "{node} has keys of slot {slot}, which has no owner, and takes it.",
+            node,
+            slot
+        ),
+        Fact::SlotsLeaving { count, first, to } => sentence!(
+            "slots-leaving",
+            "{node} begins to move {slots} to {peer}, starting with slot {slot}.",
+            node,
+            slots = counts::slots(count),
+            slot = first,
+            peer = by.name(to)
+        ),
+        Fact::SlotsKept { count, first, to } => sentence!(
+            "slots-kept",
+            "{node} stops moving {slots} to {peer}, and still owns slot {slot}.",
+            node,
+            slots = counts::slots(count),
+            slot = first,
+            peer = by.name(to)
+        ),
+        _ => of_migrate(fact, node),
+    }
+}
+
+/// Describes a fact about the command MIGRATE.
+fn of_migrate(fact: &Fact, node: &Arg) -> Sentence {
+    match *fact {
+        Fact::MigrationStarted { slot, to_port, count } => sentence!(
+            "migration-started",
+            "{node} sends {keys} of slot {slot} to {peer}, and waits.",
+            node,
+            slot,
+            peer = Arg::Node(to_port),
+            keys = counts::keys(count)
+        ),
+        Fact::KeysMigrated { slot, to_port, count } => sentence!(
+            "keys-migrated",
+            "{node} deletes {keys} of slot {slot}: {peer} has them now.",
+            node,
+            slot,
+            peer = Arg::Node(to_port),
+            keys = counts::keys(count)
+        ),
+        Fact::KeysCopied { slot, to_port, count } => sentence!(
+            "keys-copied",
+            "{node} has copied {keys} of slot {slot} to {peer}.",
+            node,
+            slot,
+            peer = Arg::Node(to_port),
+            keys = counts::keys(count)
+        ),
+        Fact::MigrationFailed { slot, to_port, why } => failed(node, slot, Arg::Node(to_port), why),
+        ref other => unreachable!("{other:?} is no fact about moving slots"),
+    }
+}
+
+fn failed(node: &Arg, slot: Slot, peer: Arg, why: MigrationFailure) -> Sentence {
+    match why {
+        MigrationFailure::Unreachable => sentence!(
+            "migration-unreachable",
+            "{node} cannot move keys of slot {slot}: it cannot reach {peer}.",
+            node,
+            slot,
+            peer
+        ),
+        MigrationFailure::Silent => sentence!(
+            "migration-silent",
+            "{node} stops moving keys of slot {slot}: {peer} does not answer.",
+            node,
+            slot,
+            peer
+        ),
+        MigrationFailure::Refused => sentence!(
+            "migration-refused",
+            "{peer} does not take all keys of slot {slot} from {node}.",
+            node,
+            slot,
+            peer
+        ),
     }
 }
 

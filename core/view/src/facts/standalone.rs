@@ -1,41 +1,42 @@
 //! Presentation of facts about standalone servers and Sentinel.
 
-use hashslot_message::{Sentence, format_ms};
+use hashslot_message::{Sentence, sentence};
 use hashslot_node::{Alert, Fact, Figure, Reassignment, Signal};
 
-use super::{Presenter, Reporter};
+use super::{Presenter, Reporter, alerts, logged};
 use crate::log::{Line, NOTICE, VERBOSE, WARNING, calendar_text};
 use crate::rules;
 
 pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
+    let node = &by.node;
     match fact {
-        Fact::Alert(alert) => of_alert(alert, by),
+        Fact::Alert(alert) => alerts::sentence(alert, by).unwrap_or_else(|| logged(by)),
         Fact::Reassigned { how, .. } => match how {
-            Reassignment::Follows(to) => by.say("role-follows").with("peer", by.at(*to)),
-            Reassignment::Leads => by.say("role-leads"),
-            Reassignment::SwapBegun => by.say("role-swap"),
-            Reassignment::SwapAborted => by.say("role-swap-aborted"),
+            Reassignment::Follows(to) => sentence!(
+                "role-follows",
+                "{node} becomes a replica of {peer}.",
+                node,
+                peer = by.at(*to)
+            ),
+            Reassignment::Leads => sentence!(
+                "role-leads",
+                "{node} stops following its master, and is a master now.",
+                node
+            ),
+            Reassignment::SwapBegun => sentence!(
+                "role-swap",
+                "{node} holds writes back until a replica has all of them.",
+                node
+            ),
+            Reassignment::SwapAborted => sentence!(
+                "role-swap-aborted",
+                "{node} gives up its FAILOVER, and is the master as before.",
+                node
+            ),
         },
         other => unreachable!("{other:?} is a fact about a cluster"),
-    }
-}
-
-fn of_alert(&Alert { signal, about, figure, .. }: &Alert, by: &Reporter) -> Sentence {
-    let said = by.say(&format!("sentinel:{}", signal.name()));
-    let said = match (signal, about, figure) {
-        _ if signal.is_logged_only() => return by.say("logged"),
-        (Signal::Elected, _, Figure::Count { needed: 0, .. }) => return by.say("sentinel:leads"),
-        (Signal::Vote, None, _) => said.with("peer", "a Sentinel that it does not know"),
-        (_, Some(peer), _) => said.with("peer", by.at(peer)),
-        (_, None, _) => said,
-    };
-    match figure {
-        Figure::None => said,
-        Figure::Epoch(epoch) => said.with("epoch", epoch),
-        Figure::Count { have, needed } => said.with("have", have).with("needed", needed),
-        Figure::Wait { left_ms, .. } => said.with("wait", format_ms(left_ms)),
     }
 }
 

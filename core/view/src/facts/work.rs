@@ -1,6 +1,6 @@
 //! Presentation of facts about slow work, output buffers and a full disk.
 
-use hashslot_message::{Sentence, format_bytes, format_ms};
+use hashslot_message::{Arg, Sentence, message, sentence};
 use hashslot_node::{Blocker, Fact, FailedWrite, Work};
 
 use super::{Presenter, Reporter};
@@ -14,43 +14,127 @@ fn work_of(fact: &Fact) -> &Work {
 }
 
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
-    let timed = |key, bytes, span_ms| {
-        by.say(key).with("size", format_bytes(bytes)).with("span", format_ms(span_ms))
-    };
-    let limited = |key, limit| by.say(key).with("limit", format_bytes(limit));
+    let node = &by.node;
     match *work_of(fact) {
-        Work::Blocked { by: ref blocker, bytes, span_ms } => match blocker {
-            Blocker::Command(name) => {
-                timed("blocked-command", bytes, span_ms).with("command", name)
-            }
-            Blocker::Fork => timed("blocked-fork", bytes, span_ms),
-            Blocker::Flush => timed("blocked-flush", bytes, span_ms),
-            Blocker::Expiry => timed("blocked-expiry", bytes, span_ms),
-        },
-        Work::LoadStarted { bytes, span_ms } => timed("load-started", bytes, span_ms),
-        Work::LoadDone { span_ms } => by.say("load-done").with("span", format_ms(span_ms)),
-        Work::TransferStarted { replica, bytes, span_ms } => {
-            timed("transfer-started", bytes, span_ms).with("peer", by.at(replica))
+        Work::Blocked { by: ref blocker, bytes, span_ms } => {
+            blocked(node, blocker, Arg::Bytes(bytes), Arg::Millis(span_ms))
         }
-        Work::ReplicaOverflowed { replica, limit, for_s, .. } => match for_s {
-            None => limited("overflow-replica", limit),
-            Some(for_s) => {
-                limited("overflow-replica-soft", limit).with("span", format!("{for_s} s"))
-            }
+        Work::LoadStarted { bytes, span_ms } => sentence!(
+            "load-started",
+            "{node} begins to load {size}: it answers LOADING for {span}.",
+            node,
+            size = Arg::Bytes(bytes),
+            span = Arg::Millis(span_ms)
+        ),
+        Work::LoadDone { span_ms } => sentence!(
+            "load-done",
+            "{node} has loaded its data after {span}.",
+            node,
+            span = Arg::Millis(span_ms)
+        ),
+        Work::TransferStarted { replica, bytes, span_ms } => sentence!(
+            "transfer-started",
+            "{node} begins to send {peer} a copy of {size}, which takes {span}.",
+            node,
+            size = Arg::Bytes(bytes),
+            span = Arg::Millis(span_ms),
+            peer = by.at(replica)
+        ),
+        Work::ReplicaOverflowed { replica, limit, for_s: None, .. } => sentence!(
+            "overflow-replica",
+            "{node} drops its replica {peer}: the output buffer has reached {limit}.",
+            node,
+            limit = Arg::Bytes(limit),
+            peer = by.at(replica)
+        ),
+        Work::ReplicaOverflowed { replica, limit, for_s: Some(seconds), .. } => sentence!(
+            "overflow-replica-soft",
+            "{node} drops its replica {peer}: the output buffer has been above {limit} for \
+             {span}.",
+            node,
+            limit = Arg::Bytes(limit),
+            span = message!("{seconds} s", seconds),
+            peer = by.at(replica)
+        ),
+        Work::ClientOverflowed { limit, .. } => sentence!(
+            "overflow-client",
+            "{node} closes a client: its output buffer has reached {limit}.",
+            node,
+            limit = Arg::Bytes(limit)
+        ),
+        Work::LinkOverflowed { peer, limit, .. } => sentence!(
+            "overflow-link",
+            "{node} closes its link to {peer}: more than {limit} wait to be sent.",
+            node,
+            limit = Arg::Bytes(limit),
+            peer = by.name(peer)
+        ),
+        Work::WriteFailed(write) => write_failed(node, write),
+        Work::AofRecovered => {
+            sentence!("write-recovered", "{node} can write its append-only file again.", node)
         }
-        .with("peer", by.at(replica)),
-        Work::ClientOverflowed { limit, .. } => limited("overflow-client", limit),
-        Work::LinkOverflowed { peer, limit, .. } => {
-            limited("overflow-link", limit).with("peer", by.name(peer))
+    }
+}
+
+fn blocked(node: &Arg, blocker: &Blocker, size: Arg, span: Arg) -> Sentence {
+    match blocker {
+        Blocker::Command(name) => sentence!(
+            "blocked-command",
+            "{node} runs {command} on {size}: it does nothing else for {span}.",
+            node,
+            size,
+            span,
+            command = **name
+        ),
+        Blocker::Fork => sentence!(
+            "blocked-fork",
+            "{node} forks a process with {size}: it does nothing else for {span}.",
+            node,
+            size,
+            span
+        ),
+        Blocker::Flush => sentence!(
+            "blocked-flush",
+            "{node} deletes its old {size}: it does nothing else for {span}.",
+            node,
+            size,
+            span
+        ),
+        Blocker::Expiry => sentence!(
+            "blocked-expiry",
+            "{node} frees an expired key of {size}: it does nothing else for {span}.",
+            node,
+            size,
+            span
+        ),
+    }
+}
+
+fn write_failed(node: &Arg, write: FailedWrite) -> Sentence {
+    match write {
+        FailedWrite::Aof => sentence!(
+            "write-failed-aof",
+            "{node} cannot write its append-only file: the disk is full.",
+            node
+        ),
+        FailedWrite::AofAlways => sentence!(
+            "write-failed-always",
+            "{node} exits: its disk is full, and appendfsync is always.",
+            node
+        ),
+        FailedWrite::Replicated => sentence!(
+            "write-failed-replicated",
+            "{node} exits: it cannot store the writes of its master.",
+            node
+        ),
+        FailedWrite::File => {
+            sentence!("write-failed-file", "{node} cannot save its data: the disk is full.", node)
         }
-        Work::WriteFailed(write) => by.say(match write {
-            FailedWrite::Aof => "write-failed-aof",
-            FailedWrite::AofAlways => "write-failed-always",
-            FailedWrite::Replicated => "write-failed-replicated",
-            FailedWrite::File => "write-failed-file",
-            FailedWrite::Received => "write-failed-received",
-        }),
-        Work::AofRecovered => by.say("write-recovered"),
+        FailedWrite::Received => sentence!(
+            "write-failed-received",
+            "{node} cannot store the copy from its master: the disk is full.",
+            node
+        ),
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The trace records only an event's immediate cause. These searches find what a user would call
 //! the reason: the latest earlier fact of some kind, on the same node or another. They return trace
-//! positions; [`super::explain`] selects the search for each kind of event.
+//! positions; the module `explain` selects the search for each kind of event.
 
 mod faults;
 mod work;
@@ -20,7 +20,9 @@ pub use faults::{is_cut_between, is_meet};
 /// contributing events.
 #[derive(Default)]
 pub struct Reason {
+    /// The next event in the causal chain.
     pub next: Option<usize>,
+    /// The contributing events.
     pub beside: Vec<usize>,
 }
 
@@ -32,9 +34,13 @@ impl From<Option<usize>> for Reason {
 
 /// A backward search of the trace from the event at `position`, which belongs to `owner`.
 pub struct Lookback<'a> {
+    /// The trace to search.
     pub trace: &'a Trace,
+    /// The names of the actors in the trace.
     pub names: &'a Names,
+    /// The position of the event to explain. Only earlier events are searched.
     pub position: usize,
+    /// The actor to which that event belongs.
     pub owner: ActorId,
 }
 
@@ -49,6 +55,7 @@ impl Lookback<'_> {
         self.names.actor_of(id) == Some(event.id.owner)
     }
 
+    /// Finds the latest fact of `owner` that satisfies `found`.
     pub fn last_fact(&self, owner: ActorId, found: impl Fn(&Fact) -> bool) -> Option<usize> {
         self.last(|event| event.id.owner == owner && fact_of(event).is_some_and(&found))
     }
@@ -194,6 +201,7 @@ impl Lookback<'_> {
         self.last(|event| event.id.owner == node && is_start(&event.kind))
     }
 
+    /// Finds the latest promotion of `peer` to master.
     pub fn promotion_of(&self, peer: NodeId) -> Option<usize> {
         self.fact_at(peer, |fact| matches!(fact, Fact::BecameMaster { .. }))
     }
@@ -216,14 +224,16 @@ impl Lookback<'_> {
 
     /// Finds where the owner learned of `peer`.
     pub fn discovery_of(&self, peer: NodeId) -> Option<usize> {
-        self.own_fact(|fact| matches!(fact, Fact::PeerLearned { peer: it, .. } if *it == peer))
+        self.own_fact(|fact| matches!(fact, Fact::PeerLearned { peer: of, .. } if *of == peer))
     }
 
     /// Finds how gossip of `from` came to tell the owner about `peer`: one of the two had just
     /// learned of the next.
     pub fn introduction(&self, peer: NodeId, from: NodeId) -> Option<usize> {
-        let told = self
-            .fact_at(from, |it| matches!(it, Fact::PeerLearned { peer: of, .. } if *of == peer));
+        let told = self.fact_at(
+            from,
+            |fact| matches!(fact, Fact::PeerLearned { peer: of, .. } if *of == peer),
+        );
         told.max(self.discovery_of(from))
     }
 
@@ -237,14 +247,15 @@ impl Lookback<'_> {
         })
     }
 
-    /// Finds what last interrupted the owner's replication: its start, a new master, or the loss of
-    /// the link.
+    /// Finds the latest interruption of the owner's replication: its start, a new master, or the
+    /// loss of the link.
     pub fn interruption_of_stream(&self) -> Option<usize> {
-        let changed =
-            self.own_fact(|it| is_role_change(it) || matches!(it, Fact::MasterLinkLost { .. }));
+        let changed = self
+            .own_fact(|fact| is_role_change(fact) || matches!(fact, Fact::MasterLinkLost { .. }));
         changed.max(self.start_of_process(self.owner))
     }
 
+    /// Finds where `peer` last became a replica.
     pub fn demotion_of(&self, peer: NodeId) -> Option<usize> {
         self.fact_at(peer, |fact| matches!(fact, Fact::BecameReplica { .. }))
     }
@@ -263,6 +274,7 @@ impl Lookback<'_> {
     }
 }
 
+/// Returns the fact that `event` records, if it is one.
 pub fn fact_of(event: &Event) -> Option<&Fact> {
     match &event.kind {
         EventKind::Fact(fact) => Some(fact),

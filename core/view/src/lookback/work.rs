@@ -12,10 +12,12 @@ impl Lookback<'_> {
         self.last_fact(node, |fact| fact.work().is_some_and(&found))
     }
 
+    /// Finds where `node` last began to load its data.
     pub fn load_of(&self, node: ActorId) -> Option<usize> {
         self.work_of(node, |work| matches!(work, Work::LoadStarted { .. }))
     }
 
+    /// Finds the latest disk write of `node` that failed.
     pub fn failed_write_of(&self, node: ActorId) -> Option<usize> {
         self.work_of(node, |work| matches!(work, Work::WriteFailed(_)))
     }
@@ -34,11 +36,12 @@ impl Lookback<'_> {
     /// Finds the reason for the owner's fact `work`, unless that is its recorded cause.
     pub fn reason_for_work(&self, work: &Work) -> Option<usize> {
         let port = self.port_of(self.owner)?;
-        let step = |step| self.last_step(|it| matches!(it, Step::Work(it) if *it == step));
+        let step =
+            |wanted| self.last_step(|step| matches!(step, Step::Work(work) if *work == wanted));
         match work {
             Work::Blocked { by: Blocker::Command(_), .. } | Work::LoadStarted { .. } => None,
             Work::Blocked { .. } | Work::TransferStarted { .. } => {
-                self.last_step(|it| matches!(it, Step::Work(WorkStep::Data { .. })))
+                self.last_step(|step| matches!(step, Step::Work(WorkStep::Data { .. })))
             }
             Work::LoadDone { .. } => self.load_of(self.owner),
             Work::ReplicaOverflowed { .. } | Work::ClientOverflowed { .. } => {
