@@ -111,19 +111,31 @@ impl Message {
     /// Renders the message. An argument is never searched for placeholders, since it can be a key
     /// such as `{node}:lock`.
     pub fn render(&self, locale: &dyn Locale) -> String {
-        let render = |piece| match piece {
-            Piece::Text(text) => text,
-            Piece::Arg(_, arg) => arg.render(locale),
-        };
-        self.pieces(locale).into_iter().map(render).collect()
+        let template = self.translated(locale);
+        let mut text = String::with_capacity(template.len());
+        for token in tokens(&template) {
+            match token {
+                Token::Text(part) | Token::StrayBrace(part) => text.push_str(part),
+                Token::Placeholder(name) => match self.args().find(|(known, _)| *known == name) {
+                    Some((_, arg)) => text.push_str(&arg.render(locale)),
+                    None => text.extend(["{", name, "}"]),
+                },
+            }
+        }
+        text
+    }
+
+    /// A template that is only a placeholder is the same in every language.
+    fn translated<'a>(&'a self, locale: &'a dyn Locale) -> Cow<'a, str> {
+        let english = self.template.english();
+        let has_text = tokens(english).any(|token| !matches!(token, Token::Placeholder(_)));
+        if has_text { locale.translate(&self.template) } else { english.into() }
     }
 
     /// Translates the template, and splits it at its placeholders. A placeholder without an
     /// argument, which only a translation can have, stays as text.
     pub fn pieces(&self, locale: &dyn Locale) -> Vec<Piece<'_>> {
-        let english = self.template.english();
-        let has_text = tokens(english).any(|token| !matches!(token, Token::Placeholder(_)));
-        let text = if has_text { locale.translate(&self.template) } else { english.into() };
+        let text = self.translated(locale);
         let piece = |token| match token {
             Token::Text(text) | Token::StrayBrace(text) => Piece::Text(text.to_owned()),
             Token::Placeholder(name) => match self.args().find(|(known, _)| *known == name) {

@@ -58,5 +58,7 @@ fn executed_at(trace: &Trace, ack: &Event) -> Time {
 fn sent_at(trace: &Trace, received: &Event) -> Time {
     let causes = std::iter::successors(Some(received), |event| trace.find(event.cause?));
     let mut causes = causes.skip(1);
-    causes.find(|it| matches!(it.kind, EventKind::Sent { .. })).map_or(received.at, |sent| sent.at)
+    causes
+        .find(|cause| matches!(cause.kind, EventKind::Sent { .. }))
+        .map_or(received.at, |sent| sent.at)
 }

@@ -28,7 +28,8 @@ impl ManagerStory {
             EventKind::Client(note) => &**note,
             EventKind::Step(step) => {
                 let is_manager = |args: &[Bytes]| args.iter().any(|arg| arg == "--cluster");
-                self.is_starting = matches!(&**step, Step::RedisCli(it) if is_manager(&it.args));
+                self.is_starting =
+                    matches!(&**step, Step::RedisCli(call) if is_manager(&call.args));
                 return true;
             }
             _ => return true,

@@ -9,8 +9,11 @@ use hashslot_node::{Alert, Fact, Figure, Reassignment, Signal};
 use crate::lookback::{Lookback, Reason, fact_of};
 
 pub(super) fn reason(back: &Lookback, alert: &Alert) -> Reason {
-    let own = |signals: &[Signal]| last(back, back.owner, |it| signals.contains(&it.signal));
-    let same = |signal| last(back, back.owner, |it| it.signal == signal && it.about == alert.about);
+    let own =
+        |signals: &[Signal]| last(back, back.owner, |earlier| signals.contains(&earlier.signal));
+    let same = |signal| {
+        last(back, back.owner, |earlier| earlier.signal == signal && earlier.about == alert.about)
+    };
     let peer = alert.about.map(NodeId::at);
     let actor = peer.and_then(|peer| back.names.actor_of(peer));
     let next = match alert.signal {
@@ -24,7 +27,9 @@ pub(super) fn reason(back: &Lookback, alert: &Alert) -> Reason {
         Signal::Tilt => back.clock_jump(),
         Signal::TiltOver => own(&[Signal::Tilt]),
         Signal::Try => own(&[Signal::Odown, Signal::Forced]),
-        Signal::Vote => actor.and_then(|by| last(back, by, |it| it.signal == Signal::Try)),
+        Signal::Vote => {
+            actor.and_then(|by| last(back, by, |earlier| earlier.signal == Signal::Try))
+        }
         Signal::Delayed => own(&[Signal::Vote, Signal::NotElected, Signal::NoGoodReplica]),
         Signal::Elected | Signal::NotElected => {
             let beside = own(&[Signal::Try]).and_then(|at| votes(back, at)).unwrap_or_default();
@@ -40,7 +45,7 @@ pub(super) fn reason(back: &Lookback, alert: &Alert) -> Reason {
             same(Signal::ReconfSent)
         }
         Signal::Update => actor.and_then(|by| {
-            last(back, by, |it| matches!(it.signal, Signal::Promoted | Signal::Update))
+            last(back, by, |earlier| matches!(earlier.signal, Signal::Promoted | Signal::Update))
         }),
         Signal::Switch => own(&[Signal::Promoted, Signal::Update]),
         Signal::Convert | Signal::Fix => {
@@ -67,7 +72,8 @@ pub(super) fn pending_failover(back: &Lookback) -> Option<usize> {
 /// Whether `fact` is a role change or Sentinel event that explains a node's current state.
 pub(super) fn is_change(fact: &Fact) -> bool {
     use Signal::{Odown, Sdown, Switch, Tilt};
-    let is_meant = |it: Signal| it.is_refusal() || matches!(it, Sdown | Odown | Switch | Tilt);
+    let is_meant =
+        |signal: Signal| signal.is_refusal() || matches!(signal, Sdown | Odown | Switch | Tilt);
     is_new_role(fact) || fact.alert().is_some_and(|alert| is_meant(alert.signal))
 }
 
@@ -93,6 +99,6 @@ fn last(back: &Lookback, owner: ActorId, found: impl Fn(&Alert) -> bool) -> Opti
 fn votes(back: &Lookback, attempt: usize) -> Option<Vec<usize>> {
     let alert_at = |at| fact_of(back.trace.get(at)?)?.alert();
     let epoch: Figure = alert_at(attempt)?.figure;
-    let is_vote = |it: &Alert| it.signal == Signal::Vote && it.figure == epoch;
+    let is_vote = |alert: &Alert| alert.signal == Signal::Vote && alert.figure == epoch;
     Some((attempt..back.position).filter(|&at| alert_at(at).is_some_and(is_vote)).collect())
 }

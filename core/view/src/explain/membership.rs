@@ -25,7 +25,7 @@ pub(super) fn reason(back: &Lookback, event: &Event, fact: &Fact) -> Option<usiz
         Fact::AddressChanged { peer, .. } => back.move_of(back.names.actor_of(*peer)?),
         Fact::PeerForgotten { peer } => back.last_fact(
             bus_sender(back, event)?,
-            |it| matches!(it, Fact::PeerForgotten { peer: of } if of == peer),
+            |fact| matches!(fact, Fact::PeerForgotten { peer: of } if of == peer),
         ),
         Fact::LinkDropped { peer, .. }
         | Fact::LinkRefused { peer }

@@ -203,21 +203,22 @@ fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
             back.own_fact(|fact| matches!(fact, Fact::OrphanSeen { master } if master == of)).into()
         }
         Fact::BecameReplica { of, why: ReplicaReason::SlotsTaken } => {
-            let given = back.own_fact(|it| matches!(it, Fact::SlotGiven { to, .. } if to == of));
+            let given =
+                back.own_fact(|fact| matches!(fact, Fact::SlotGiven { to, .. } if to == of));
             given.max(back.claim_of(*of)).into()
         }
-        Fact::BecameReplica { why: ReplicaReason::SubReplica, .. } => {
-            back.own_fact(|it| matches!(it, Fact::PeerRoleChanged { master: Some(_), .. })).into()
-        }
+        Fact::BecameReplica { why: ReplicaReason::SubReplica, .. } => back
+            .own_fact(|fact| matches!(fact, Fact::PeerRoleChanged { master: Some(_), .. }))
+            .into(),
         Fact::ConfigEpochSet { why: EpochSet::Collision { with }, .. } => {
             back.claim_of(*with).into()
         }
         Fact::FullSyncDone { of, .. } | Fact::PartialSyncDone { of, .. } => {
-            let restart = back.names.actor_of(*of).and_then(|it| back.start_of_process(it));
+            let restart = back.names.actor_of(*of).and_then(|master| back.start_of_process(master));
             restart.max(back.interruption_of_stream()).into()
         }
         Fact::FailAssumed { peer } => back
-            .own_fact(|it| matches!(it, Fact::PeerIdMismatch { peer: of, .. } if of == peer))
+            .own_fact(|fact| matches!(fact, Fact::PeerIdMismatch { peer: of, .. } if of == peer))
             .into(),
         Fact::StateChanged { to: Health::Fail, why: StateReason::SlotUnassigned(_) } => back
             .own_fact(|fact| {
@@ -250,9 +251,9 @@ fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
         Fact::StateChanged { to: Health::Fail, why: StateReason::OwnerFailed(peer) } => {
             back.failure_of(*peer).into()
         }
-        Fact::StateChanged { to: Health::Fail, why: StateReason::Minority { .. } } => {
-            back.own_fact(|it| matches!(it, Fact::PfailSet { .. } | Fact::FailHeard { .. })).into()
-        }
+        Fact::StateChanged { to: Health::Fail, why: StateReason::Minority { .. } } => back
+            .own_fact(|fact| matches!(fact, Fact::PfailSet { .. } | Fact::FailHeard { .. }))
+            .into(),
         Fact::StateChanged { to: Health::Ok, .. } => back.own_fact(is_recovery).into(),
         Fact::StateHeld { why: StateHeld::Rejoin, .. } => back.own_fact(is_down).into(),
         Fact::StateHeld { why: StateHeld::Writable, .. } => {

@@ -171,7 +171,9 @@ impl Writer<'_> {
     }
 
     fn listening_port(&self) -> u16 {
-        Port::new(self.port).and_then(|it| self.world.addr_of(it)).map_or(self.port, |it| it.port)
+        Port::new(self.port)
+            .and_then(|port| self.world.addr_of(port))
+            .map_or(self.port, |addr| addr.port)
     }
 
     fn pid(&self) -> u32 {

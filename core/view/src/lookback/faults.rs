@@ -60,15 +60,15 @@ impl Lookback<'_> {
     /// Finds the latest command that may have blocked `node`: DEBUG SLEEP, MIGRATE, a script,
     /// or work on declared data.
     pub fn blocking_of(&self, node: ActorId) -> Option<usize> {
-        let is_blocking = |it: &Fact| match it {
+        let is_blocking = |fact: &Fact| match fact {
             Fact::Work(Work::Blocked { span_ms, .. }) => *span_ms >= HARMLESS_LATENCY.millis(),
-            _ => matches!(it, Fact::FellAsleep { .. } | Fact::MigrationStarted { .. }),
+            _ => matches!(fact, Fact::FellAsleep { .. } | Fact::MigrationStarted { .. }),
         };
         let port = self.port_of(node)?;
         let script = self.last(|event| {
             let name = self.command_for(event, port).and_then(<[_]>::first);
             name.is_some_and(|name| {
-                SCRIPT_COMMANDS.iter().any(|it| name.eq_ignore_ascii_case(it.as_bytes()))
+                SCRIPT_COMMANDS.iter().any(|known| name.eq_ignore_ascii_case(known.as_bytes()))
             })
         });
         self.last_fact(node, is_blocking).max(script)
@@ -102,16 +102,17 @@ impl Lookback<'_> {
     pub fn new_id_of(&self, node: ActorId) -> Option<usize> {
         let port = self.port_of(node)?;
         let restart = Step::Restart { node: port, data: DiskState::LostConfig };
-        let reset = self.last_fact(node, |it| *it == Fact::NodeReset { kind: ResetKind::Hard });
+        let reset = self.last_fact(node, |fact| *fact == Fact::NodeReset { kind: ResetKind::Hard });
         reset.max(self.last_step(|step| *step.without_address() == restart))
     }
 
     /// Finds the latest restart of `node` at another address.
     pub fn move_of(&self, node: ActorId) -> Option<usize> {
         let port = self.port_of(node)?;
-        self.last_step(
-            |it| matches!(it, Step::Address(AddressStep::Restart { node, .. }) if *node == port),
-        )
+        self.last_step(|step| match step {
+            Step::Address(AddressStep::Restart { node, .. }) => *node == port,
+            _ => false,
+        })
     }
 
     /// Finds the latest step that closed this port of `node`.
@@ -174,8 +175,9 @@ impl Lookback<'_> {
 
     /// Finds the latest step that satisfies `found` and was not refused.
     pub fn last_step(&self, found: impl Fn(&Step) -> bool) -> Option<usize> {
-        let is_refused =
-            |at| self.trace.get(at).is_some_and(|it| matches!(it.kind, EventKind::Refused(_)));
+        let is_refused = |at| {
+            self.trace.get(at).is_some_and(|event| matches!(event.kind, EventKind::Refused(_)))
+        };
         (self.trace.start()..self.position).rev().find(|&at| {
             let kind = self.trace.get(at).map(|event| &event.kind);
             matches!(kind, Some(EventKind::Step(step)) if found(step)) && !is_refused(at + 1)
@@ -191,7 +193,7 @@ impl Lookback<'_> {
 
     fn is_sentinel(&self, node: ActorId) -> bool {
         self.last(|event| {
-            event.id.owner == node && fact_of(event).is_some_and(|it| it.alert().is_some())
+            event.id.owner == node && fact_of(event).is_some_and(|fact| fact.alert().is_some())
         })
         .is_some()
     }

@@ -281,8 +281,8 @@ fn write_status(
     }
     let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
     // A later write without a reply may have changed the key.
-    let is_unsure = |it: &SentWrite| {
-        it.key == write.key && !matches!(it.reply_state, ReplyState::Received { .. })
+    let is_unsure = |later: &SentWrite| {
+        later.key == write.key && !matches!(later.reply_state, ReplyState::Received { .. })
     };
     let expected =
         expected_value(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
@@ -332,7 +332,7 @@ fn master_of(stage: &Stage, port: u16) -> u16 {
 /// write has evicted keys, or has neither stopped nor lost its role or the slot since.
 fn is_explained(world: &World, trace: &Trace, write: &SentWrite, by: u16) -> bool {
     let actor = Port::new(by).and_then(|port| world.find(port));
-    let Some((actor, server)) = actor.and_then(|it| Some((it, world.server(it)?))) else {
+    let Some((actor, server)) = actor.and_then(|actor| Some((actor, world.server(actor)?))) else {
         return false;
     };
     let is_disruption = |event: &Event| match &event.kind {
@@ -351,8 +351,11 @@ fn is_explained(world: &World, trace: &Trace, write: &SentWrite, by: u16) -> boo
 
 /// Whether a master other than `port` claims the key's slot with a greater config epoch.
 fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
-    let claims = world.servers().filter(|(.., it)| it.node.own_slots().contains(slot_of_key(key)));
-    claims.max_by_key(|(.., it)| it.node.config_epoch()).is_some_and(|it| it.1.number() != port)
+    let claims =
+        world.servers().filter(|(.., server)| server.node.own_slots().contains(slot_of_key(key)));
+    claims
+        .max_by_key(|(.., server)| server.node.config_epoch())
+        .is_some_and(|owner| owner.1.number() != port)
 }
 
 /// Returns the master that acknowledged the key's next write, if it never received the first of
@@ -360,7 +363,7 @@ fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
 fn missed_by_successor(world: &World, trace: &Trace, writes: &[SentWrite]) -> Option<u16> {
     let (write, later) = writes.split_first()?;
     let ReplyState::Received { by, position, .. } = write.reply_state else { return None };
-    let next = later.iter().find(|it| it.key == write.key && acknowledged(it).is_some())?;
+    let next = later.iter().find(|next| next.key == write.key && acknowledged(next).is_some())?;
     let successor = acknowledged(next).filter(|&port| port != by)?;
     let actor = |port| world.find(Port::new(port)?);
     lineage::missed(trace, position..next.position, actor(by)?, actor(successor)?)
@@ -383,7 +386,7 @@ fn candidate_owner(
     let heirs = holders.filter(|member| members.is_candidate(member, slot));
     heirs
         .max_by_key(|member| member.is_master)
-        .and_then(|it| world.network().paths().host(it.actor).node)
+        .and_then(|heir| world.network().paths().host(heir.actor).node)
         .map(Port::number)
 }
 
@@ -413,7 +416,9 @@ fn expected_value(write: &SentWrite, reply: &Reply) -> Option<Option<Bytes>> {
     let name = String::from_utf8_lossy(&write.args[0]).to_ascii_lowercase();
     let arg = |index: usize| write.args.get(index).cloned();
     match (name.as_str(), reply) {
-        ("set", Reply::Simple(_)) if write.args.iter().skip(3).all(|it| is_condition(it)) => {
+        ("set", Reply::Simple(_))
+            if write.args.iter().skip(3).all(|option| is_condition(option)) =>
+        {
             arg(2).map(Some)
         }
         ("setnx" | "getset" | "mset" | "msetnx", _) if write.args.len() == 3 => arg(2).map(Some),

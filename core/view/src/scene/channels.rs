@@ -34,7 +34,7 @@ const SHOWN_MAX: usize = 3;
 pub(super) fn of(followed: &Followed, subject: &Subject) -> Channels {
     let keyspace = subject.server.node.keyspace();
     let is_stream =
-        |key: &&Bytes| keyspace.get_stored(key).is_some_and(|it| it.type_name() == "stream");
+        |key: &&Bytes| keyspace.get_stored(key).is_some_and(|value| value.type_name() == "stream");
     let groups = followed.keys.iter().filter(is_stream).flat_map(|key| groups(keyspace, key));
     let channels = subject.gauges.channels.iter().take(SHOWN_MAX);
     Channels {

@@ -142,8 +142,8 @@ pub(super) fn access(context: &Context, node: &Subject) -> Access {
     let own = Port::new(node.port).and_then(|port| context.world.addr_of(port));
     let own_port = own.map_or(node.port, |addr| addr.port);
     let host =
-        [&config.announce_hostname, &config.announce_ip].into_iter().find(|it| !it.is_empty());
-    let port = Some(config.announce_port).filter(|&it| it != 0 && it != u64::from(own_port));
+        [&config.announce_hostname, &config.announce_ip].into_iter().find(|host| !host.is_empty());
+    let port = Some(config.announce_port).filter(|&port| port != 0 && port != u64::from(own_port));
     let announced = match (host, port) {
         (Some(host), Some(port)) => Some(Message::verbatim(format!("{host}:{port}"))),
         (Some(host), None) => Some(Message::verbatim(host)),
@@ -181,7 +181,7 @@ pub(super) fn of(context: &Context) -> Vec<ClientCard> {
     };
     let prompts = world.clients().iter().filter(|(name, _)| !is_named(name));
     let notes = &context.history.notes;
-    let last_note = |actor: ActorId| notes.iter().rposition(|(_, it)| it.id.owner == actor);
+    let last_note = |actor: ActorId| notes.iter().rposition(|(_, note)| note.id.owner == actor);
     let prompt = prompts.max_by_key(|(_, actor)| last_note(*actor));
     let named = world.clients().iter().filter(|(name, _)| is_named(name));
     let prompt = redis_cli_card(context).or_else(|| scripted(&prompt?.0));
@@ -206,13 +206,13 @@ fn redis_cli_card(context: &Context) -> Option<ClientCard> {
     let last = actors.find(|&actor| context.world.is_scripted(actor) && is_unnamed(actor))?;
     context.world.redis_clis().find(|(actor, _)| *actor == last)?;
     let call = context.history.calls.iter().rfind(|call| call.client == last);
-    let (node, last_call) = (call.map(|it| it.node), call.map_or(0, |it| it.position));
+    let (node, last_call) = (call.map(|call| call.node), call.map_or(0, |call| call.position));
     Some(ClientCard { name: PROMPT.to_owned(), node, last_call, ..ClientCard::default() })
 }
 
 fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) -> ClientCard {
     let calls: Vec<&SentCommand> =
-        context.history.calls.iter().filter(|it| it.client == actor).collect();
+        context.history.calls.iter().filter(|call| call.client == actor).collect();
     let runs = client.cache().runs().iter();
     let map: Vec<SlotArc> = runs
         .map(|run| SlotArc { slots: run.slots, owner: Some(context.port_at(run.by, Time::MAX)) })
@@ -222,7 +222,8 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
     };
     let last = calls.last();
     let pending = last.filter(|call| matches!(call.outcome, Outcome::Pending));
-    let waits_for = pending.map(|it| (command_text(it.args), context.world.now().since(it.at)));
+    let waits_for =
+        pending.map(|call| (command_text(call.args), context.world.now().since(call.at)));
     let is_aware = client.kind() == ClientKind::Aware;
     let endpoint = pending_endpoint(client).or((!is_aware).then(|| client.at()));
     let stale_slots = slot_cache::stale_ranges(context, client);

@@ -74,8 +74,10 @@ impl<'a> History<'a> {
     pub fn exchange(&self) -> &[(usize, &'a Event)] {
         let is_step = |(_, event): &(usize, &Event)| matches!(event.kind, EventKind::Step(_));
         let notes = &self.notes[self.notes.iter().rposition(is_step).map_or(0, |at| at + 1)..];
-        let is_waiting = self.calls.last().is_some_and(|it| matches!(it.outcome, Outcome::Pending));
-        let is_fresh = notes.last().is_some_and(|(_, it)| self.now.since(it.at) < EXCHANGE_SHOWN);
+        let is_waiting =
+            self.calls.last().is_some_and(|call| matches!(call.outcome, Outcome::Pending));
+        let is_fresh =
+            notes.last().is_some_and(|(_, note)| self.now.since(note.at) < EXCHANGE_SHOWN);
         if is_fresh || is_waiting { notes } else { &[] }
     }
 

@@ -138,7 +138,7 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
             slot: slot_of_key(key),
             value: summary.as_ref().map_or_else(String::new, |value| value.message().english()),
             summary,
-            encoding: keyspace.get_stored(key).map_or("", |it| it.encoding()).to_owned(),
+            encoding: keyspace.get_stored(key).map_or("", |value| value.encoding()).to_owned(),
             ttl,
             state,
             order: first_use(context, key),
@@ -146,7 +146,8 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
         let gone =
             removal_reason(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
         if let Some(lost) = lost.filter(|_| gone.is_none()) {
-            let has_it = keyspace.get_stored(key).and_then(|it| it.text()) == Some(&lost.bytes);
+            let has_it =
+                keyspace.get_stored(key).and_then(|value| value.text()) == Some(&lost.bytes);
             let state = if has_it { KeyState::Stranded } else { KeyState::Lost };
             chips.push(chip(Some(ValueSummary::of_string(&lost.bytes)), None, state));
             if has_it {
@@ -183,7 +184,7 @@ fn first_use(context: &Context, key: &Bytes) -> usize {
 fn is_stale(context: &Context, node: &Subject, key: &Bytes, value: &ValueSummary) -> bool {
     let role = context.ports.role(node.server.node.role());
     let RoleOnStage::Replica { of: Some(master) } = role else { return false };
-    let original: Option<&Keyspace> = context.server(master).map(|it| it.node.keyspace());
+    let original: Option<&Keyspace> = context.server(master).map(|server| server.node.keyspace());
     context.stage.seen_by.is_none()
         && original.is_some_and(|keyspace| ValueSummary::of(keyspace, key).as_ref() != Some(value))
 }

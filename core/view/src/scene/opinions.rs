@@ -78,7 +78,7 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
         opinions.knows.push(port);
         let waited_ms = clock_ms.saturating_sub(belief.ping_sent_ms.max(belief.heard_ms));
         let is_awaited = belief.ping_sent_ms != 0 && belief.opinion == Opinion::Ok;
-        let is_longest = opinions.awaits.is_none_or(|(_, it)| it.millis() < waited_ms);
+        let is_longest = opinions.awaits.is_none_or(|(_, longest)| longest.millis() < waited_ms);
         if is_awaited && is_longest && waited_ms >= AWAITED_MIN_MS && subject.server.is_running() {
             opinions.awaits = Some((port, SimDuration::from_millis(waited_ms)));
         }
@@ -153,7 +153,7 @@ fn candidacy_after(before: Option<Candidacy>, fact: &Fact, age: SimDuration) -> 
             Candidacy::DataTooOld
         }
         Fact::BecameMaster { .. } => {
-            return before.filter(|it| matches!(it, Candidacy::Won { .. }));
+            return before.filter(|state| matches!(state, Candidacy::Won { .. }));
         }
         Fact::BecameReplica { .. } | Fact::FailoverTimedOut { .. } => return None,
         Fact::Alert(ref alert) => match (alert.signal, alert.figure, before) {

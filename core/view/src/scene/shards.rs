@@ -17,7 +17,8 @@ pub(super) fn of(context: &Context, journal: &Journal) -> Vec<(u16, u16)> {
     };
     let mut shards: BTreeMap<u16, u16> = BTreeMap::new();
     let shard = |shards: &BTreeMap<u16, u16>, port| *shards.get(&port).unwrap_or(&at_start(port));
-    let past = journal.master_changes.iter().take_while(|it| it.position < context.history.until);
+    let past =
+        journal.master_changes.iter().take_while(|change| change.position < context.history.until);
     for adoption in past {
         let pair = context.port_of(adoption.replica).zip(context.ports.get(adoption.master));
         if let Some((replica, master)) = pair {

@@ -44,7 +44,7 @@ fn client<'a>(scene: &'a Scene, name: &str) -> &'a ClientCard {
 #[test]
 fn a_redirect_is_four_messages_and_a_slot() {
     let scene = after(&["> SET foo 1"]);
-    let texts: Vec<&str> = scene.messages.iter().map(|it| it.text.as_str()).collect();
+    let texts: Vec<&str> = scene.messages.iter().map(|message| message.text.as_str()).collect();
     assert_eq!(texts, ["SET foo 1", "MOVED 12182 127.0.0.1:7002", "SET foo 1", "OK"]);
     assert_eq!(scene.messages[1].from, Party::Node(7000));
     assert_eq!((scene.focus[0].slot.number(), client(&scene, "client").node), (12182, Some(7002)));
@@ -72,7 +72,7 @@ fn a_missing_key_has_its_reason() {
         "7002> MIGRATE 127.0.0.1 7000 foo 0 500",
     ];
     assert_eq!(state(&moved), Some(KeyState::Moved));
-    assert!(after(&moved).messages.iter().any(|it| it.kind == MessageKind::Keys));
+    assert!(after(&moved).messages.iter().any(|message| message.kind == MessageKind::Keys));
 }
 
 #[test]
@@ -101,7 +101,8 @@ fn a_promoted_newcomer_keeps_the_shard_that_it_joined() {
         "7006> CLUSTER FAILOVER TAKEOVER",
         "$ run 3s",
     ]);
-    let members: Vec<u16> = scene.shards.iter().filter(|it| it.1 == 7002).map(|it| it.0).collect();
+    let members: Vec<u16> =
+        scene.shards.iter().filter(|member| member.1 == 7002).map(|member| member.0).collect();
     assert_eq!(members, [7002, 7005, 7006]);
 }
 
