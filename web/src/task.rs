@@ -47,7 +47,7 @@ pub enum Task {
 pub fn run_job(task: &JsValue) -> JsValue {
     std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_str(&panic.to_string())));
     match wire::decode(task) {
-        Task::Study(job) => wire::encode(&job.work()),
+        Task::Study(job) => wire::encode(&job.run()),
         Task::Examine(texts) => wire::encode(&doctor::examine(&texts)),
         Task::Check(text) => wire::encode(&Ok::<_, String>(authoring::check(&text))),
         Task::Edit { text, line, action } => wire::encode(&authoring::edit(&text, line, &action)),

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Message, message};
 use hashslot_node::{BrokenRule, Version};
 use hashslot_sim::Setup;
 use serde::{Deserialize, Serialize};
@@ -43,13 +44,13 @@ impl ClusterSpec {
         SimDuration::from_millis(100)..=SimDuration::from_secs(600);
 
     /// Returns the setup for a seed, or an error naming the limit that is exceeded.
-    pub(super) fn setup(&self, seed: u64) -> Result<Setup, String> {
+    pub(super) fn setup(&self, seed: u64) -> Result<Setup, Message> {
         let ClusterSpec { masters, replicas, node_timeout, version, broken_rule } = *self;
         if !ClusterSpec::MASTERS.contains(&masters) || replicas > ClusterSpec::REPLICAS_MAX {
-            return Err("choose 1 to 20 masters, with at most 5 replicas each".to_owned());
+            return Err(message!("choose 1 to 20 masters, with at most 5 replicas each"));
         }
         if !ClusterSpec::TIMEOUTS.contains(&node_timeout) {
-            return Err("choose a node timeout between 100ms and 10m".to_owned());
+            return Err(message!("choose a node timeout between 100ms and 10m"));
         }
         let mut setup = Setup { masters, replicas, seed, ..Setup::default() }.with_version(version);
         setup.config.node_timeout_ms = node_timeout.millis();
@@ -57,8 +58,8 @@ impl ClusterSpec {
         Ok(setup)
     }
 
-    pub(super) fn form_cluster(&self, seed: u64) -> Result<SeededCluster, String> {
+    pub(super) fn form_cluster(&self, seed: u64) -> Result<SeededCluster, Message> {
         SeededCluster::new(&self.setup(seed)?)
-            .ok_or_else(|| "this cluster does not form: choose a longer node timeout".to_owned())
+            .ok_or_else(|| message!("this cluster does not form: choose a longer node timeout"))
     }
 }

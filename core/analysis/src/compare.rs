@@ -4,13 +4,15 @@
 //! while after the last step, because one of them may take longer.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_message::{Arg, Message, message};
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::{Setting, Step};
 use hashslot_sim::{EventKind, Level, Session};
 use hashslot_view::{EventDescription, Milestones, Names, describe_event};
 use serde::{Deserialize, Serialize};
 
-use crate::{SavedRun, link_to};
+use crate::SavedRun;
+use crate::saved_run::fragment_of;
 
 const EXTRA_RUN_TIME: SimDuration = SimDuration::from_secs(30);
 /// The maximum number of events reported for each side.
@@ -48,14 +50,16 @@ pub struct Side {
 }
 
 impl Comparison {
-    pub(super) fn of(run: &SavedRun, change: &Change) -> Result<Comparison, String> {
+    pub(super) fn of(run: &SavedRun, change: &Change) -> Result<Comparison, Message> {
         let session = run.with_all_steps()?;
         let (end, name) = (session.world().elapsed(), change.setting.to_ascii_lowercase());
         if change.at > end {
-            return Err(format!("this run ends at {end}: choose an earlier time"));
+            let end = Arg::verbatim(end);
+            return Err(message!("this run ends at {end}: choose an earlier time", end));
         }
-        session.setup().config.clone().set(&name, &change.value)?;
-        let name = Setting::parse(&name).ok_or("this is not the name of a setting")?;
+        session.setup().config.clone().set(&name, &change.value).map_err(Message::verbatim)?;
+        let name =
+            Setting::parse(&name).ok_or_else(|| message!("this is not the name of a setting"))?;
         let fork = session.world().origin() + change.at;
         let sides = [
             Side::of(&session, fork, None)?,
@@ -66,7 +70,7 @@ impl Comparison {
 }
 
 impl Side {
-    fn of(known: &Session, fork: Time, setting: Option<(&Setting, &str)>) -> Result<Side, String> {
+    fn of(known: &Session, fork: Time, setting: Option<(&Setting, &str)>) -> Result<Side, Message> {
         let mut session = Session::with(known.setup().clone(), Level::Facts, Budget::default());
         let steps = known.trace().from(0).filter_map(|event| match &event.kind {
             EventKind::Step(step) if !step.only_waits() => Some((event.at, &**step)),
@@ -110,7 +114,7 @@ impl Side {
     }
 
     /// Summarises a run from the trace position `from` on.
-    fn summarize(session: &Session, from: usize) -> Result<Side, String> {
+    fn summarize(session: &Session, from: usize) -> Result<Side, Message> {
         let (world, trace) = (session.world(), session.trace());
         let (names, mut moments) = (Names::of(world), Milestones::default());
         moments.read(trace);
@@ -127,7 +131,11 @@ impl Side {
             .take(EVENTS_MAX)
             .filter_map(|at| describe_event(trace, at, world.origin(), &names))
             .collect();
-        let saved = session.save().map_err(|error| error.to_string())?;
-        Ok(Side { story, untold: wanted.count(), fragment: link_to("compared.session", &saved)? })
+        let saved = session.save().map_err(|error| Message::verbatim(error.to_string()))?;
+        Ok(Side {
+            story,
+            untold: wanted.count(),
+            fragment: fragment_of("compared.session", &saved)?,
+        })
     }
 }

@@ -6,6 +6,7 @@
 //! the number of processors, and a study can be stopped at any time.
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Message, message};
 use serde::{Deserialize, Serialize};
 
 use crate::diagram::Diagram;
@@ -24,8 +25,13 @@ pub trait Study {
     /// Accepts the outcome of the oldest outstanding job.
     fn take(&mut self, outcome: Outcome);
 
-    /// Describes the progress for the user.
+    /// Describes the progress for the user, in English.
     fn progress(&self) -> String;
+
+    /// Describes the progress as a message.
+    fn progress_message(&self) -> Message {
+        Message::verbatim(self.progress())
+    }
 }
 
 /// A self-contained, serialisable unit of work.
@@ -74,7 +80,8 @@ pub enum Outcome {
 
 impl Job {
     /// Runs the job. An error is a message for the user, and ends the study.
-    pub fn work(&self) -> Result<Outcome, String> {
+    #[doc(hidden)]
+    pub fn run(&self) -> Result<Outcome, Message> {
         Ok(match self {
             Job::Scout { terrain, seed, tactic, wanted } => {
                 let candidates = terrain.form_cluster(*seed)?.search(*tactic, wanted);
@@ -132,6 +139,10 @@ impl Study for SingleJob {
     }
 
     fn progress(&self) -> String {
-        "playing the run".to_owned()
+        self.progress_message().english()
+    }
+
+    fn progress_message(&self) -> Message {
+        message!("playing the run")
     }
 }

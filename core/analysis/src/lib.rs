@@ -21,15 +21,16 @@ mod sweep;
 
 pub use cluster_spec::ClusterSpec;
 pub use compare::{Change, Comparison, Side};
+pub use compat::english::{link_to, measure};
 pub use job::{Job, Outcome, SingleJob, Study};
 pub use odds::fork::{Continuation, FailedRun, Fork};
 pub use odds::{Odds, OddsPoint, OddsReport};
-pub use saved_run::{SavedRun, link_to};
+pub use saved_run::SavedRun;
 pub use search::property::Property;
 pub use search::searcher::{Candidates, DelayedStep, MinimalRun, SearchStrategy, SeededCluster};
 pub use search::{LessonText, Search, SearchFinding, Seeds, search};
 pub use shrink::{ddmin, shrink};
-pub use sweep::measure::{Cost, measure};
+pub use sweep::measure::Cost;
 pub use sweep::{Experiment, METRICS, Metric, Series, SeriesStats, Spread, Sweep, histogram};
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use hashslot_lab::{Lab, Request, RequestKind, ResponseKind};
+use hashslot_message::{Message, message};
 use hashslot_sim::session::{Budget, Entry, Loader, Progress};
 use hashslot_sim::{Level, Session};
 use serde::{Deserialize, Serialize};
@@ -18,47 +19,52 @@ impl SavedRun {
     }
 
     /// Replays the run with a full trace. For a long run, only the end of the trace is retained.
-    pub(super) fn with_messages(&self) -> Result<Session, String> {
+    pub(super) fn with_messages(&self) -> Result<Session, Message> {
         self.play(Level::Full)
     }
 
     /// Replays the run without recording traffic.
-    pub(super) fn with_facts(&self) -> Result<Session, String> {
+    pub(super) fn with_facts(&self) -> Result<Session, Message> {
         self.play(Level::Facts)
     }
 
     /// Replays the run for a study that repeats its steps. Fails if external clients took part or
     /// events were discarded.
-    pub(super) fn with_all_steps(&self) -> Result<Session, String> {
+    pub(super) fn with_all_steps(&self) -> Result<Session, Message> {
         let session = self.with_facts()?;
         if session.branch().script().iter().any(|entry| matches!(entry, Entry::Outside(..))) {
-            return Err("real clients took part in this run, and hashslot cannot act for them: \
+            return Err(message!(
+                "real clients took part in this run, and hashslot cannot act for them: \
                         use a run with `$ workload`"
-                .to_owned());
+            ));
         }
         if session.trace().start() > 0 {
-            return Err("this run has too many events: use a shorter one".to_owned());
+            return Err(message!("this run has too many events: use a shorter one"));
         }
         Ok(session)
     }
 
-    fn play(&self, level: Level) -> Result<Session, String> {
+    fn play(&self, level: Level) -> Result<Session, Message> {
         let loader = Loader::new(&self.0, level, Budget::default(), Session::node_time_max);
-        let mut loader = loader.map_err(|error| error.to_string())?;
-        while let Progress::Left(_) = loader.play_some().map_err(|error| error.to_string())? {}
+        let mut loader = loader.map_err(|error| Message::verbatim(error.to_string()))?;
+        while let Progress::Left(_) =
+            loader.play_some().map_err(|error| Message::verbatim(error.to_string()))?
+        {}
         Ok(loader.into_session())
     }
 }
 
 /// Returns the URL fragment that opens a lesson or a saved run, or the reason it cannot be opened.
-pub fn link_to(file: &str, source: &str) -> Result<String, String> {
+pub(crate) fn fragment_of(file: &str, source: &str) -> Result<String, Message> {
     let mut lab = Lab::new();
     let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);
     let opened = answer(RequestKind::OpenText { file: file.to_owned(), source: source.to_owned() });
     match (opened, answer(RequestKind::Link)) {
         (_, Some(ResponseKind::Link { text })) => Ok(text),
         (Some(ResponseKind::Refused { hint }), _)
-        | (Some(ResponseKind::Opened { .. }), Some(ResponseKind::Refused { hint })) => Err(hint),
-        _ => Err("this lesson does not open: look at it with `hashslot serve`".to_owned()),
+        | (Some(ResponseKind::Opened { .. }), Some(ResponseKind::Refused { hint })) => {
+            Err(Message::verbatim(hint))
+        }
+        _ => Err(message!("this lesson does not open: look at it with `hashslot serve`")),
     }
 }

@@ -76,7 +76,7 @@ fn only_the_changed_setting_makes_two_runs_differ() {
         let sides = Comparison::of(&run(&FAILOVER), &change)?.sides;
         let won =
             |side: Side| side.story.into_iter().find(|told| told.moment == Some(Milestone::Won));
-        Ok::<_, String>(sides.map(|side| won(side).unwrap().elapsed))
+        Ok::<_, hashslot_message::Message>(sides.map(|side| won(side).unwrap().elapsed))
     };
     let [was, same] = won_at("2000").unwrap();
     assert_eq!(was, same);

@@ -41,8 +41,8 @@ async fn inspect(page: &Page, name: &str) {
     }
 }
 
-async fn fill(page: &Page, label: &str, text: &str) {
-    let field = format!(".study > :not([hidden]) [name='{label}']");
+async fn fill(page: &Page, name: &str, text: &str) {
+    let field = format!(".study > :not([hidden]) [name='{name}']");
     page.find(&field).await.clear().await.unwrap();
     page.type_into(&field, text).await;
 }
@@ -178,12 +178,12 @@ async fn play_to_end(page: &Page, title: &str) {
 #[tokio::test]
 async fn slow_many_runs_become_histograms_and_can_be_stopped() {
     let Some((_browser, _server, page)) = opened("$ kill 7001", "sweep").await else { return };
-    fill(&page, "Runs each", "100000\n").await;
+    fill(&page, "Runs", "100000\n").await;
     page.find("#histogram-0").await;
     page.click("#study-sweep .stop").await;
     page.wait_for_text("#study-sweep .stopped", "of 300000 runs").await;
     page.find("#histogram-5").await;
-    fill(&page, "Runs each", "12\n").await;
+    fill(&page, "Runs", "12\n").await;
     page.wait_for_text("#study-sweep .complete", "36 of 36 runs").await;
     inspect(&page, "sweep").await;
 

@@ -3,25 +3,29 @@
 use hashslot_core::analysis::{Change, Comparison, Job, Outcome, Side, SingleJob};
 use hashslot_core::base::SimDuration;
 use hashslot_core::view::EventDescription;
+use hashslot_message::{Message, plural};
 use yew::prelude::*;
 
+use super::field::Field;
 use super::form::{FormValues, SETTINGS, choice, field, form, suggesting};
 use super::sheet::RunProps;
 use super::work::use_study;
 use crate::components::format_time;
+use crate::locale::{render, render_markup, t};
 
 #[component]
 pub fn Compare(props: &RunProps) -> Html {
     let work = use_study::<SingleJob, _>(props.run.clone());
     let fields = [
-        suggesting("Setting", SETTINGS[0], &SETTINGS),
-        field("Value", "1000"),
-        choice("From", [("", "the beginning"), ("now", "the moment on the stage")]),
+        suggesting(Field::Setting, SETTINGS[0], &SETTINGS),
+        field(Field::Value, "1000"),
+        choice(Field::From, [("", t!("the beginning")), ("now", t!("the moment on the stage"))]),
     ];
     let (run, elapsed) = (props.run.clone(), props.elapsed);
     let read = move |values: &FormValues| {
-        let at = if values.text("From").is_empty() { SimDuration::ZERO } else { elapsed };
-        let change = Change { setting: values.text("Setting"), value: values.text("Value"), at };
+        let at = if values.text(Field::From).is_empty() { SimDuration::ZERO } else { elapsed };
+        let change =
+            Change { setting: values.text(Field::Setting), value: values.text(Field::Value), at };
         Ok(SingleJob::new(Job::Compare(run.clone(), change)))
     };
     let result = match work.study().as_deref().and_then(SingleJob::outcome) {
@@ -31,33 +35,42 @@ pub fn Compare(props: &RunProps) -> Html {
     html! {
         <>
             <p>
-                { "Change one setting of all nodes. Both runs get the same steps at the same \
-                   times, and then 30 more seconds. Timeouts are in milliseconds." }
+                { t!("Change one setting of all nodes. Both runs get the same steps at the same \
+                      times, and then 30 more seconds. Timeouts are in milliseconds.") }
             </p>
-            { form(&work, fields, "Compare", read) }
+            { form(&work, fields, t!("Compare"), read) }
             { result }
         </>
     }
 }
 
 fn table(Comparison { change, sides: [was, changed] }: &Comparison) -> Html {
+    let (setting, value) = (&change.setting, &change.value);
     let head = |title: String, side: &Side| {
-        html! {
-            <th scope="col">
-                { title }{ " " }<a href={format!("#{}", side.fragment)}>{ "Open" }</a>
-                if side.untold > 0 { { format!(" for {} later events", side.untold) } }
-            </th>
-        }
+        let open = html! { <a href={format!("#{}", side.fragment)}>{ t!("Open") }</a> };
+        let link = match side.untold {
+            0 => open,
+            later => render_markup(
+                &plural!(
+                    later,
+                    "{open} for {count} later event",
+                    "{open} for {count} later events",
+                    open = ""
+                ),
+                &[("open", open)],
+            ),
+        };
+        html! { <th scope="col">{ title }{ " " }{ link }</th> }
     };
     let rows = side_by_side(&was.story, &changed.story);
     if rows.is_empty() {
-        return html! { <p>{ "Nothing happens in either run. Kill a node first." }</p> };
+        return html! { <p>{ t!("Nothing happens in either run. Kill a node first.") }</p> };
     }
-    let row = |(elapsed, texts): Pair<'_>| {
+    let row = |(elapsed, events): Pair<'_>| {
         html! {
-            <tr class={classes!((texts[0] == texts[1]).then_some("dim"))}>
+            <tr class={classes!((events[0] == events[1]).then_some("dim"))}>
                 <td>{ format_time(elapsed) }</td>
-                { for texts.map(|text| html! { <td>{ text }</td> }) }
+                { for events.map(|event| html! { <td>{ event.map(render) }</td> }) }
             </tr>
         }
     };
@@ -65,9 +78,9 @@ fn table(Comparison { change, sides: [was, changed] }: &Comparison) -> Html {
         <table class="sides">
             <thead>
                 <tr>
-                    <th scope="col">{ "Time" }</th>
-                    { head("As it was".to_owned(), was) }
-                    { head(format!("With {} {}", change.setting, change.value), changed) }
+                    <th scope="col">{ t!("Time") }</th>
+                    { head(t!("As it was"), was) }
+                    { head(t!("With {setting} {value}", setting, value), changed) }
                 </tr>
             </thead>
             <tbody>{ for rows.into_iter().map(row) }</tbody>
@@ -75,22 +88,23 @@ fn table(Comparison { change, sides: [was, changed] }: &Comparison) -> Html {
     }
 }
 
-/// A time, and the event text of each run at that time.
-type Pair<'a> = (SimDuration, [&'a str; 2]);
+/// A time, and the event of each run at that time.
+type Pair<'a> = (SimDuration, [Option<&'a Message>; 2]);
 
 /// Merges the events of both runs by time. An event that occurs in both shares a row.
 fn side_by_side<'a>(left: &'a [EventDescription], right: &'a [EventDescription]) -> Vec<Pair<'a>> {
     /// The tolerance for matching events, in ms; message latencies vary randomly.
     const SAME_MS: u64 = 10;
     let mut rows: Vec<Pair<'a>> =
-        left.iter().map(|entry| (entry.elapsed, [&entry.text, ""])).collect();
+        left.iter().map(|entry| (entry.elapsed, [Some(entry.sentence.message()), None])).collect();
     for entry in right {
+        let message = Some(entry.sentence.message());
         let is_same = |row: &&mut Pair<'a>| {
-            row.1 == [&entry.text, ""] && row.0.millis().abs_diff(entry.elapsed.millis()) < SAME_MS
+            row.1 == [message, None] && row.0.millis().abs_diff(entry.elapsed.millis()) < SAME_MS
         };
         match rows.iter_mut().find(is_same) {
-            Some(row) => row.1[1] = &entry.text,
-            None => rows.push((entry.elapsed, ["", &entry.text])),
+            Some(row) => row.1[1] = message,
+            None => rows.push((entry.elapsed, [None, message])),
         }
     }
     rows.sort_by_key(|row| row.0);

@@ -3,15 +3,56 @@
 use gloo::utils::document;
 use hashslot_core::analysis::export::Format;
 use hashslot_core::analysis::{Job, Outcome, SingleJob};
+use hashslot_core::base::SimDuration;
+use hashslot_message::{Message, message};
 use yew::prelude::*;
 
 use super::picture;
 use super::sheet::RunProps;
 use super::work::use_study;
 use crate::files;
+use crate::locale::{render, t};
 
-const PICTURES: [(&str, &str); 3] =
-    [("#stage", "Stage"), ("#track", "Timeline"), (".slot-map", "Map of slots")];
+/// The selector and the title of each drawing of the page.
+fn drawings() -> [(&'static str, Message); 3] {
+    [
+        ("#stage", message!("Stage")),
+        ("#track", message!("Timeline")),
+        (".slot-map", message!("Map of slots")),
+    ]
+}
+
+/// Each format with its name and its description. `elapsed` is the time on the stage.
+fn formats(elapsed: SimDuration) -> [(Format, String, String); 6] {
+    [
+        (
+            Format::Lesson,
+            t!("Lesson"),
+            t!("The steps of this run and their output. Add your own text."),
+        ),
+        (
+            Format::Transcript,
+            "redis-cli".to_owned(),
+            t!("The commands and their answers, as in a terminal."),
+        ),
+        (
+            Format::Mermaid,
+            "Mermaid".to_owned(),
+            t!("A sequence diagram, which GitHub and many editors show."),
+        ),
+        (
+            Format::JsonLines,
+            "JSON Lines".to_owned(),
+            t!("Every event and message, for your own programs."),
+        ),
+        (Format::Shiviz, "ShiViz".to_owned(), t!("A log with vector clocks.")),
+        (
+            Format::Compose(elapsed),
+            "Docker Compose".to_owned(),
+            t!("Starts real nodes with the slots and replicas that you see now."),
+        ),
+    ]
+}
 
 #[component]
 pub fn Export(props: &RunProps) -> Html {
@@ -24,36 +65,26 @@ pub fn Export(props: &RunProps) -> Html {
             files::save(format.file(), text);
         }
     });
-    let formats = [
-        (Format::Lesson, "Lesson", "The steps of this run and their output. Add your own text."),
-        (Format::Transcript, "redis-cli", "The commands and their answers, as in a terminal."),
-        (Format::Mermaid, "Mermaid", "A sequence diagram, which GitHub and many editors show."),
-        (Format::JsonLines, "JSON Lines", "Every event and message, for your own programs."),
-        (Format::Shiviz, "ShiViz", "A log with vector clocks."),
-        (
-            Format::Compose(props.elapsed),
-            "Docker Compose",
-            "Starts real nodes with the slots and replicas that you see now.",
-        ),
-    ];
-    let files = formats.map(|(format, name, about)| {
+    let files = formats(props.elapsed).map(|(format, name, about)| {
         let (work, run) = (work.clone(), props.run.clone());
         let onclick = move |_| work.begin(Ok(SingleJob::new(Job::Export(run.clone(), format))));
         html! {
             <li><button type="button" name={format.file()} {onclick}>{ name }</button>{ about }</li>
         }
     });
-    let is_there = |selector| matches!(document().query_selector(selector), Ok(Some(_)));
-    let pictures = PICTURES.iter().filter(|it| is_there(it.0)).map(|&(selector, title)| {
-        html! { <li>{ picture::buttons(selector, title) }{ title }</li> }
-    });
+    let is_there = |selector: &str| matches!(document().query_selector(selector), Ok(Some(_)));
+    let pictures = drawings().into_iter().filter(|(selector, _)| is_there(selector)).map(
+        |(selector, title)| {
+            html! { <li>{ picture::buttons(selector, &title) }{ render(&title) }</li> }
+        },
+    );
     html! {
         <>
-            <h2>{ "This run as a file" }</h2>
+            <h2>{ t!("This run as a file") }</h2>
             <ul class="files">{ for files }</ul>
-            <h2>{ "What the page shows now" }</h2>
+            <h2>{ t!("What the page shows now") }</h2>
             <ul class="files">{ for pictures }</ul>
-            <p class="dim">{ "The diagrams in the other tabs have their own buttons." }</p>
+            <p class="dim">{ t!("The diagrams in the other tabs have their own buttons.") }</p>
             if !work.is_complete() { { work.status() } }
         </>
     }

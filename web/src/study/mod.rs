@@ -5,6 +5,7 @@
 
 mod compare;
 mod export;
+mod field;
 mod form;
 mod messages;
 mod odds;

@@ -1,13 +1,16 @@
 //! The tab "Point of no return": how likely the failure of this run was at each moment.
 
 use hashslot_core::analysis::{Odds, OddsPoint, OddsReport};
+use hashslot_message::message;
 use yew::prelude::*;
 
+use super::field::Field;
 use super::form::{FormValues, choice, form};
 use super::picture;
 use super::sheet::RunProps;
 use super::work::use_study;
 use crate::files;
+use crate::locale::{render, t};
 
 /// The bounds of the plot area, in a 420 by 270 view box.
 const LEFT: f64 = 50.0;
@@ -19,31 +22,32 @@ const HEIGHT: f64 = 175.0;
 pub fn OddsPanel(props: &RunProps) -> Html {
     let work = use_study::<Odds, _>(props.run.clone());
     let run = props.run.clone();
-    let read = move |values: &FormValues| Ok(Odds::new(run.clone(), values.number("Tries")?));
-    let tries = choice("Tries", ["20", "100", "500"].map(|count| (count, count)));
-    let report = work.study().map(|odds| odds.report().clone()).filter(|it| !it.points.is_empty());
+    let read = move |values: &FormValues| Ok(Odds::new(run.clone(), values.number(Field::Tries)?));
+    let tries = choice(Field::Tries, ["20", "100", "500"].map(|count| (count, count.to_owned())));
+    let report =
+        work.study().map(|odds| odds.report().clone()).filter(|report| !report.points.is_empty());
     let csv = report.as_ref().map(OddsReport::csv).unwrap_or_default();
     let onclick = move |_| files::save("odds.csv", &csv);
     html! {
         <>
             <p>
-                { "Did this run lose a write, or show another hazard? hashslot plays it again from \
-                   many moments, with other random numbers. It also tries to repair the network \
-                   and all nodes at each moment." }
+                { t!("Did this run lose a write, or show another hazard? hashslot plays it again \
+                      from many moments, with other random numbers. It also tries to repair the \
+                      network and all nodes at each moment.") }
             </p>
-            { form(&work, [tries], "Find the point of no return", read) }
+            { form(&work, [tries], t!("Find the point of no return"), read) }
             { work.status() }
             if let Some(report) = report {
-                <h2>{ &report.what }</h2>
+                <h2>{ render(&report.title_message()) }</h2>
                 <p>
-                    { report.likelihood() }{ " " }
-                    if work.is_complete() { <b>{ report.verdict() }</b> }
+                    { report.likelihood_message().as_ref().map(render) }{ " " }
+                    if work.is_complete() { <b>{ render(&report.verdict_message()) }</b> }
                 </p>
                 { plot(&report) }
                 <p class="saves">
-                    { picture::buttons("#odds-plot", "Odds") }
+                    { picture::buttons("#odds-plot", &message!("Odds")) }
                     <button class="csv" type="button" {onclick}>{ "CSV" }</button>
-                    <span class="dim">{ "The pale bands are 95 % intervals." }</span>
+                    <span class="dim">{ t!("The pale bands are 95 % intervals.") }</span>
                 </p>
             }
         </>
@@ -65,16 +69,18 @@ fn plot(report: &OddsReport) -> Html {
             </>
         }
     });
+    let as_before = t!("it happens with the same steps");
+    let repaired = t!("it happens in spite of a repair");
     html! {
         <svg id="odds-plot" class="plot" viewBox="0 0 420 270" role="img"
-            aria-label="How likely it is at each moment. The button CSV saves the numbers.">
+            aria-label={t!("How likely it is at each moment. The button CSV saves the numbers.")}>
             { for grid }
-            <text x="222" y="263" text-anchor="middle">{ "time since the first step" }</text>
+            <text x="222" y="263" text-anchor="middle">{ t!("time since the first step") }</text>
             <g class="shard-0 unrepaired">
-                { curve(report, |it| it.share, (14, "it happens with the same steps")) }
+                { curve(report, |point| point.share, (14, as_before)) }
             </g>
             <g class="shard-4">
-                { curve(report, |it| it.share_repaired, (32, "it happens in spite of a repair")) }
+                { curve(report, |point| point.share_repaired, (32, repaired)) }
             </g>
             if let Some(at_ms) = report.no_return_ms {
                 <path class="median" d={format!("M{} {BOTTOM}v-{HEIGHT}", x(report, at_ms))} />
@@ -84,12 +90,13 @@ fn plot(report: &OddsReport) -> Html {
 }
 
 /// Draws a curve with its confidence band, and its legend entry at y coordinate `key`.
-fn curve(report: &OddsReport, share: fn(&OddsPoint) -> f64, (key, name): (u8, &str)) -> Html {
+fn curve(report: &OddsReport, share: fn(&OddsPoint) -> f64, (key, name): (u8, String)) -> Html {
     let place =
         |point: &OddsPoint, share| format!("{:.1},{:.1} ", x(report, point.at_ms), y(share));
-    let edge =
-        |end: usize| report.points.iter().map(move |it| place(it, report.interval(share(it))[end]));
-    let line: String = report.points.iter().map(|it| place(it, share(it))).collect();
+    let edge = |end: usize| {
+        report.points.iter().map(move |point| place(point, report.interval(share(point))[end]))
+    };
+    let line: String = report.points.iter().map(|point| place(point, share(point))).collect();
     html! {
         <>
             <polygon class="interval" points={edge(0).chain(edge(1).rev()).collect::<String>()} />

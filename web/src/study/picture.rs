@@ -5,6 +5,7 @@
 
 use gloo::utils::{document, window};
 use hashslot_core::analysis::export::escape_lines;
+use hashslot_message::Message;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
@@ -13,6 +14,7 @@ use web_sys::{
 use yew::prelude::*;
 
 use crate::files;
+use crate::locale::t;
 
 const STYLE_PROPERTIES: [&str; 15] = [
     "fill",
@@ -36,9 +38,11 @@ const STYLE_PROPERTIES: [&str; 15] = [
 const PNG_SCALE: f64 = 2.0;
 const PIXELS_MAX: f64 = 8_192.0;
 
-/// Renders the SVG and PNG buttons that save the drawing matched by `selector`.
-pub fn buttons(selector: &str, title: &str) -> Html {
-    let words: Vec<&str> = title.split([' ', ',']).filter(|word| !word.is_empty()).collect();
+/// Renders the SVG and PNG buttons that save the drawing matched by `selector`. The file is named
+/// after the English title.
+pub fn buttons(selector: &str, title: &Message) -> Html {
+    let english = title.english();
+    let words: Vec<&str> = english.split([' ', ',']).filter(|word| !word.is_empty()).collect();
     let button = |ending: &'static str| {
         let (selector, file) =
             (selector.to_owned(), format!("{}.{ending}", words.join("-").to_lowercase()));
@@ -51,7 +55,7 @@ pub fn buttons(selector: &str, title: &str) -> Html {
             });
         };
         let kind = ending.to_uppercase();
-        let label = format!("{title} as {kind}");
+        let label = t!("{title} as {kind}", title, kind);
         html! {
             <button class={ending} type="button" aria-label={label} {onclick}>{ kind }</button>
         }
@@ -111,9 +115,9 @@ fn standalone(drawing: &Element) -> Result<String, JsValue> {
 
 /// The background colour of the nearest opaque ancestor of a drawing; white if there is none.
 fn background_of(drawing: &Element) -> String {
-    let around = std::iter::successors(Some(drawing.clone()), |it| it.parent_element());
-    let mut colours = around.filter_map(|it| {
-        window().get_computed_style(&it).ok()??.get_property_value("background-color").ok()
+    let around = std::iter::successors(Some(drawing.clone()), |element| element.parent_element());
+    let mut colours = around.filter_map(|element| {
+        window().get_computed_style(&element).ok()??.get_property_value("background-color").ok()
     });
     colours.find(|colour| !colour.starts_with("rgba")).unwrap_or_else(|| "white".to_owned())
 }

@@ -8,10 +8,12 @@ use std::rc::{Rc, Weak};
 use gloo::events::EventListener;
 use gloo::utils::window;
 use hashslot_core::analysis::{Job, Outcome, Study};
+use hashslot_message::Message;
 use wasm_bindgen::JsCast;
 use web_sys::{MessageEvent, Worker};
 use yew::Callback;
 
+use crate::locale::render;
 use crate::task::{Task, no_worker, report_failure};
 use crate::transport::spawn_worker;
 use crate::wire;
@@ -23,7 +25,7 @@ pub struct WorkerPool {
     study: Rc<RefCell<dyn Study>>,
     workers: Vec<PoolWorker>,
     waiting: VecDeque<Job>,
-    /// The number of jobs dispatched to workers. `taken` counts the outcomes delivered to the
+    /// The number of jobs dispatched to workers. `delivered` counts the outcomes delivered to the
     /// study.
     dispatched: usize,
     delivered: usize,
@@ -102,7 +104,11 @@ impl WorkerPool {
             })
         };
         let _listeners = [
-            listen("message", |event| wire::decode(&event.unchecked_ref::<MessageEvent>().data())),
+            listen("message", |event| {
+                let result: Result<Outcome, Message> =
+                    wire::decode(&event.unchecked_ref::<MessageEvent>().data());
+                result.map_err(|error| render(&error))
+            }),
             listen("error", |event| Err(report_failure(event))),
         ];
         Some(PoolWorker { worker, job: None, _listeners })

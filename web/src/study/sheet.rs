@@ -12,6 +12,7 @@ use super::odds::OddsPanel;
 use super::search::SearchPanel;
 use super::sweep::SweepPanel;
 use super::work::error_view;
+use crate::locale::t;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -45,7 +46,7 @@ pub fn StudySheet(props: &Props) -> Html {
     // A link opens a run in the main UI, so close the dialog that covers it.
     let onclick = use_callback(dialog.clone(), |event: MouseEvent, dialog| {
         let target = event.target_dyn_into::<Element>();
-        if target.is_some_and(|it| it.matches("a, .close") == Ok(true)) {
+        if target.is_some_and(|element| element.matches("a, .close") == Ok(true)) {
             close(dialog);
         }
     });
@@ -56,14 +57,14 @@ pub fn StudySheet(props: &Props) -> Html {
         Err(why) => error_view(why),
     };
     let tabs = [
-        ("messages", "Messages", of_run(|it| html! { <Messages ..it /> })),
-        ("compare", "What if?", of_run(|it| html! { <Compare ..it /> })),
-        ("odds", "Point of no return", of_run(|it| html! { <OddsPanel ..it /> })),
-        ("search", "Find a way to lose data", html! { <SearchPanel /> }),
-        ("sweep", "Many runs", html! { <SweepPanel /> }),
-        ("export", "Export", of_run(|it| html! { <Export ..it /> })),
+        ("messages", t!("Messages"), of_run(|run| html! { <Messages ..run /> })),
+        ("compare", t!("What if?"), of_run(|run| html! { <Compare ..run /> })),
+        ("odds", t!("Point of no return"), of_run(|run| html! { <OddsPanel ..run /> })),
+        ("search", t!("Find a way to lose data"), html! { <SearchPanel /> }),
+        ("sweep", t!("Many runs"), html! { <SweepPanel /> }),
+        ("export", t!("Export"), of_run(|run| html! { <Export ..run /> })),
     ];
-    let buttons = tabs.each_ref().map(|&(id, name, _)| {
+    let buttons = tabs.each_ref().map(|&(id, ref name, _)| {
         let (is_open, open) = (*open == id, open.setter());
         html! {
             <button id={format!("to-{id}")} type="button" aria-pressed={is_open.to_string()}
@@ -75,10 +76,10 @@ pub fn StudySheet(props: &Props) -> Html {
         html! { <section id={format!("study-{id}")} aria-label={name} {hidden}>{ panel }</section> }
     });
     html! {
-        <dialog ref={dialog} class="study" aria-label="Experiments" {onclick}>
+        <dialog ref={dialog} class="study" aria-label={t!("Experiments")} {onclick}>
             <header>
-                <nav aria-label="Studies">{ for buttons }</nav>
-                <button class="close" type="button" aria-label="Close">{ "\u{d7}" }</button>
+                <nav aria-label={t!("Studies")}>{ for buttons }</nav>
+                <button class="close" type="button" aria-label={t!("Close")}>{ "\u{d7}" }</button>
             </header>
             { for panels }
         </dialog>

@@ -8,6 +8,7 @@ use hashslot_core::analysis::Study;
 use yew::prelude::*;
 
 use super::pool::WorkerPool;
+use crate::locale::{markup, render, t};
 
 /// The interval at which a running study is rendered again, in ms.
 const REDRAW_MS: u32 = 250;
@@ -74,14 +75,16 @@ impl<S: Study + 'static> StudyHandle<S> {
 
     /// Renders the progress with a Stop button, or the error.
     pub fn status(&self) -> Html {
-        let progress = self.study().map(|study| study.progress()).unwrap_or_default();
+        let progress =
+            self.study().map(|study| render(&study.progress_message())).unwrap_or_default();
         let (word, class) = match &*self.phase {
             Phase::Idle => return Html::default(),
             Phase::Failed(why) => return error_view(why),
-            Phase::Working => ("Working", "working"),
-            Phase::Stopped => ("Stopped", "stopped"),
-            Phase::Complete => ("Done", "complete"),
+            Phase::Working => (t!("Working"), "working"),
+            Phase::Stopped => (t!("Stopped"), "stopped"),
+            Phase::Complete => (t!("Done"), "complete"),
         };
+        let phase = html! { <b role="status">{ word }</b> };
         let work = self.clone();
         let onclick = move |_| {
             work.pool.take();
@@ -90,9 +93,9 @@ impl<S: Study + 'static> StudyHandle<S> {
         html! {
             <p class={classes!("progress", class)}>
                 if self.is_working() {
-                    <button class="stop" type="button" {onclick}>{ "Stop" }</button>
+                    <button class="stop" type="button" {onclick}>{ t!("Stop") }</button>
                 }
-                <span><b role="status">{ word }</b>{ ": " }{ progress }</span>
+                <span>{ markup!("{phase}: {progress}", phase = phase, progress = progress) }</span>
             </p>
         }
     }

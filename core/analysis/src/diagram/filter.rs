@@ -1,5 +1,6 @@
 //! Filtering of a diagram's rows by topic, lane and text.
 
+use hashslot_message::{Locale, Message};
 use hashslot_node::Kind;
 use hashslot_sim::event::PacketSummary;
 use hashslot_sim::{Event, EventKind, World};
@@ -30,7 +31,7 @@ pub enum Topic {
 }
 
 impl Topic {
-    /// All topics with their display names.
+    /// All topics with their display names, which the page translates as messages from a table.
     pub const ALL: [(Topic, &str); 8] = [
         (Topic::Decision, "decisions"),
         (Topic::Hazard, "hazards"),
@@ -91,12 +92,15 @@ impl Default for DiagramFilter {
 }
 
 impl DiagramFilter {
-    /// Returns the indices of the matching rows. Both ends of a message match, or neither.
-    pub fn rows(&self, diagram: &Diagram) -> Vec<u32> {
+    /// Returns the indices of the matching rows. Both ends of a message match, or neither. `words`
+    /// is searched in the sentences as `locale` renders them.
+    #[doc(hidden)]
+    pub fn rows_in(&self, locale: &dyn Locale, diagram: &Diagram) -> Vec<u32> {
         let words = self.words.trim().to_ascii_lowercase();
-        let has_words =
-            |text: &String| words.is_empty() || text.to_ascii_lowercase().contains(&words);
-        let has_words: Vec<bool> = diagram.sentences.iter().map(has_words).collect();
+        let has_words = |message: &Message| {
+            words.is_empty() || message.render(locale).to_ascii_lowercase().contains(&words)
+        };
+        let has_words: Vec<bool> = diagram.messages.iter().map(has_words).collect();
         let fits = |row: &DiagramRow| {
             has_words[row.sentence as usize] && self.lane.is_none_or(|lane| lane == row.lane)
         };

@@ -12,8 +12,9 @@ mod filter;
 use std::collections::BTreeMap;
 
 use hashslot_base::{ActorId, SimDuration};
+use hashslot_message::Message;
 use hashslot_sim::{EventKind, Session};
-use hashslot_view::{Names, sentence_of};
+use hashslot_view::{Actor, Names, sentence_of};
 use serde::{Deserialize, Serialize};
 
 pub use filter::{DiagramFilter, Topic};
@@ -28,7 +29,12 @@ const WORLD: u16 = 0;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Diagram {
     lanes: Vec<String>,
+    /// The typed form of `lanes`.
+    actors: Vec<Actor>,
     rows: Vec<DiagramRow>,
+    /// The distinct sentences of the rows.
+    messages: Vec<Message>,
+    /// `messages`, in English.
     sentences: Vec<String>,
     left_out: usize,
 }
@@ -67,14 +73,17 @@ impl Diagram {
         let (world, trace) = (session.world(), session.trace());
         let names = Names::of(world);
         let actors = [ActorId::WORLD].into_iter().chain(world.actors());
-        let lanes = actors.map(|actor| world.name(actor).to_owned()).collect();
+        let (lanes, actors) =
+            actors.map(|actor| (world.name(actor).to_owned(), names.typed(actor))).unzip();
         let left_out = trace.start().max(trace.len().saturating_sub(ROWS_MAX));
-        let mut diagram = Diagram { lanes, rows: Vec::new(), sentences: Vec::new(), left_out };
+        let (rows, messages, sentences) = Default::default();
+        let mut diagram = Diagram { lanes, actors, rows, messages, sentences, left_out };
         let (mut places, mut numbers) = (BTreeMap::new(), BTreeMap::new());
         for (place, event) in (0_u32..).zip(trace.from(left_out)) {
             places.insert(event.id, place);
-            let text = sentence_of(event, &names).english();
-            let sentence = *numbers.entry(text).or_insert_with_key(|text| {
+            let message = Message::from(sentence_of(event, &names));
+            let sentence = *numbers.entry(message.english()).or_insert_with_key(|text| {
+                diagram.messages.push(message);
                 diagram.sentences.push(text.clone());
                 diagram.sentences.len() as u32 - 1
             });
@@ -97,6 +106,12 @@ impl Diagram {
         &self.lanes
     }
 
+    /// The actor of each lane.
+    #[doc(hidden)]
+    pub fn actors(&self) -> &[Actor] {
+        &self.actors
+    }
+
     /// The rows, oldest first.
     pub fn rows(&self) -> &[DiagramRow] {
         &self.rows
@@ -107,7 +122,13 @@ impl Diagram {
         self.left_out
     }
 
-    /// Returns the description of a row's event.
+    /// Returns the sentence of a row's event.
+    #[doc(hidden)]
+    pub fn message(&self, row: &DiagramRow) -> &Message {
+        &self.messages[row.sentence as usize]
+    }
+
+    /// Returns the sentence of a row's event in English.
     pub fn sentence(&self, row: &DiagramRow) -> &str {
         &self.sentences[row.sentence as usize]
     }

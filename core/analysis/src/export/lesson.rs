@@ -6,11 +6,14 @@
 use hashslot_base::SimDuration;
 use hashslot_lesson::format::{ErrorCodes, FrontMatter, Lesson, update};
 use hashslot_lesson::{Player, setup_of};
+use hashslot_message::{Message, message};
 use hashslot_sim::session::Entry;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Session, Setup, Trace, World};
 
 use crate::LessonText;
+
+pub use crate::compat::english::with_output;
 
 const TEMPLATE: LessonText = LessonText {
     title: "My run",
@@ -21,21 +24,21 @@ const TEMPLATE: LessonText = LessonText {
 
 /// Plays a lesson and returns its text with the actual output of its steps. Fails if the text is
 /// not a valid lesson.
-pub fn with_output(text: &str) -> Result<String, String> {
+pub(crate) fn played(text: &str) -> Result<String, Message> {
     let lesson = Lesson::parse("written.md", text).map_err(|errors| {
         let messages: Vec<&str> = errors.iter().map(|one| one.message.as_str()).collect();
-        format!("this cannot be a lesson: {}", messages.join("; "))
+        message!("this cannot be a lesson: {errors}", errors = messages.join("; "))
     })?;
     let player = Player::test(lesson.into());
     update(player.lesson(), player.findings(), ErrorCodes::Accept)
-        .map_err(|_| "the output of the lesson cannot be written down".to_owned())
+        .map_err(|_| message!("the output of the lesson cannot be written down"))
 }
 
 /// Converts a run to a lesson skeleton, for an author to add the prose.
-pub(super) fn of_run(session: &Session) -> Result<String, String> {
+pub(super) fn of_run(session: &Session) -> Result<String, Message> {
     let head = head(&TEMPLATE, session.setup());
     if FrontMatter::parse(&head).is_none_or(|front| setup_of(&front) != *session.setup()) {
-        return Err("no lesson begins with such nodes: save the run under Share".to_owned());
+        return Err(message!("no lesson begins with such nodes: save the run under Share"));
     }
     let (mut world, mut no_trace) =
         (World::formed(session.setup().clone()), Trace::new(Level::Off));
@@ -56,9 +59,9 @@ pub(super) fn of_run(session: &Session) -> Result<String, String> {
         steps += &format!("{step}\n");
     }
     if steps.is_empty() {
-        return Err("this run has no steps yet: do something first".to_owned());
+        return Err(message!("this run has no steps yet: do something first"));
     }
-    with_output(&format!("{head}{}\n\n```lab\n{steps}```\n", TEMPLATE.reason))
+    played(&format!("{head}{}\n\n```lab\n{steps}```\n", TEMPLATE.reason))
 }
 
 /// Formats a lesson's front matter and title.
@@ -77,7 +80,7 @@ pub(crate) fn head(story: &LessonText, setup: &Setup) -> String {
 fn nodes(setup: &Setup) -> String {
     let Setup { masters, replicas, empty, sentinels, seed, delay, config, .. } = setup;
     let timeout = SimDuration::from_millis(config.node_timeout_ms);
-    let address = setup.address.map_or(String::new(), |it| format!(", address: {it}"));
+    let address = setup.address.map_or(String::new(), |address| format!(", address: {address}"));
     if *sentinels > 0 {
         let counts = format!("replicas: {replicas}, sentinels: {sentinels}");
         return format!("sentinel: {{ {counts}, down-after: {timeout}, seed: {seed}{address} }}");

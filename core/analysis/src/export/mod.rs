@@ -6,6 +6,7 @@ pub mod lesson;
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::format::Stage;
+use hashslot_message::{Arg, Message, message};
 use hashslot_sim::Session;
 use serde::{Deserialize, Serialize};
 
@@ -47,7 +48,7 @@ impl Format {
         }
     }
 
-    pub(super) fn write(self, run: &SavedRun) -> Result<String, String> {
+    pub(super) fn write(self, run: &SavedRun) -> Result<String, Message> {
         Ok(match self {
             Format::Lesson => lesson::of_run(&run.with_all_steps()?)?,
             Format::Transcript => all(&run.with_all_steps()?, Detail::News)?.transcript(),
@@ -58,9 +59,9 @@ impl Format {
                 let mut session = run.with_facts()?;
                 session.seek(session.world().origin() + elapsed);
                 let shape = ClusterShape::of(session.world())
-                    .ok_or("these nodes are not a cluster at this moment")?;
+                    .ok_or_else(|| message!("these nodes are not a cluster at this moment"))?;
                 if shape.nodes.len() > NODES_MAX {
-                    return Err(format!("at most {NODES_MAX} nodes can be exported"));
+                    return Err(message!("at most {max} nodes can be exported", max = NODES_MAX));
                 }
                 compose::write(
                     &DeployPlan::new(shape, Stage::FIRST_PORT, None, None),
@@ -72,8 +73,12 @@ impl Format {
 }
 
 /// Selects the events of a whole run.
-fn all(session: &Session, detail: Detail) -> Result<Events<'_>, String> {
+fn all(session: &Session, detail: Detail) -> Result<Events<'_>, Message> {
     Events::of(session, SimDuration::ZERO..=SimDuration::MAX, detail).map_err(|error| {
-        format!("{error}: use a shorter run, or `hashslot events FILE --from {}`", error.kept_from)
+        message!(
+            "this run has too many events, and only those from {time} on are kept: use a shorter \
+             run, or `hashslot events FILE --from {time}`",
+            time = Arg::verbatim(error.kept_from)
+        )
     })
 }

@@ -6,7 +6,7 @@
 use hashslot_base::{SimDuration, Time};
 use hashslot_sim::actor::Process;
 use hashslot_sim::checker::settle_time;
-use hashslot_sim::step::Step;
+use hashslot_sim::step::{DiskState, Step};
 use hashslot_sim::{Event, EventKind, Level, Trace, World};
 
 /// The time after the original failure within which a recurrence still counts.
@@ -156,13 +156,12 @@ fn may_matter(event: &Event) -> bool {
 /// Resumes or restarts all stopped nodes and clears all network faults.
 fn repair(world: &mut World, trace: &mut Trace) {
     let nodes = world.servers().filter_map(|(_, port, server)| match server.process {
-        Process::Paused { .. } => Some(format!("$ resume {port}")),
-        Process::Ended => Some(format!("$ restart {port}")),
+        Process::Paused { .. } => Some(Step::Resume(port)),
+        Process::Ended => Some(Step::Restart { node: port, data: DiskState::Keep }),
         Process::Running | Process::Busy(_) => None,
     });
-    let lines: Vec<String> = nodes.chain(["$ heal", "$ drop none"].map(str::to_owned)).collect();
-    for line in lines {
-        let step = Step::parse(&line).expect("it is a step");
+    let steps: Vec<Step> = nodes.chain([Step::Heal(None), Step::Undrop]).collect();
+    for step in steps {
         world.apply(&step, trace);
     }
 }

@@ -7,6 +7,8 @@
 pub(crate) mod fork;
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Message, message, plural};
+use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::{Trace, World};
 use hashslot_view::{self as view, WriteStatus};
 use serde::{Deserialize, Serialize};
@@ -19,6 +21,8 @@ const COARSE_SAMPLES: u64 = 20;
 const FINE_SAMPLES: u64 = 8;
 /// The probability from which a failure counts as certain.
 const SURE: f64 = 0.95;
+/// The category of a failure that [`has_lost_write`] detects.
+const OWN_WRITE_LOST: &str = "write lost";
 
 /// The study that estimates the probability of a run's failure over time.
 pub struct Odds {
@@ -111,10 +115,12 @@ impl Study for Odds {
                 (report.what, report.happened_at_ms) = (what, after.millis())
             }
             Outcome::Weighed(point) => {
-                report
-                    .points
-                    .insert(report.points.partition_point(|it| it.at_ms < point.at_ms), point);
-                let sure = report.points.iter().rev().take_while(|it| it.share_repaired >= SURE);
+                report.points.insert(
+                    report.points.partition_point(|known| known.at_ms < point.at_ms),
+                    point,
+                );
+                let sure =
+                    report.points.iter().rev().take_while(|point| point.share_repaired >= SURE);
                 report.no_return_ms = sure.last().map(|point| point.at_ms);
             }
             _ => {}
@@ -122,35 +128,62 @@ impl Study for Odds {
     }
 
     fn progress(&self) -> String {
+        self.progress_message().english()
+    }
+
+    fn progress_message(&self) -> Message {
         match self.jobs_issued {
-            0 => "playing the run".to_owned(),
-            asked => format!("{} of {asked} moments", self.report.points.len()),
+            0 => message!("playing the run"),
+            asked => plural!(
+                asked,
+                "{done} of {count} moment",
+                "{done} of {count} moments",
+                done = self.report.points.len()
+            ),
         }
     }
 }
 
 impl OddsReport {
+    /// The category of the failure, as a title.
+    #[doc(hidden)]
+    pub fn title_message(&self) -> Message {
+        match Hazard::CATEGORIES.into_iter().find(|&category| category == self.what) {
+            Some(category) => Message::from_table(category),
+            None if self.what == OWN_WRITE_LOST => message!("write lost"),
+            None => Message::verbatim(&self.what),
+        }
+    }
+
     /// Describes the point of no return in one sentence.
-    pub fn verdict(&self) -> String {
+    #[doc(hidden)]
+    pub fn verdict_message(&self) -> Message {
         match self.no_return_ms {
-            Some(0) => "Even at the first moment, no repair would have prevented it.".to_owned(),
-            Some(at_ms) => format!(
-                "The point of no return: from {:.2} s on, a repair comes too late.",
-                at_ms as f64 / 1_000.0
+            Some(0) => message!("Even at the first moment, no repair would have prevented it."),
+            Some(at_ms) => message!(
+                "The point of no return: from {seconds} s on, a repair comes too late.",
+                seconds = format!("{:.2}", at_ms as f64 / 1_000.0)
             ),
-            None => "At each moment that was tried, a repair could still prevent it.".to_owned(),
+            None => message!("At each moment that was tried, a repair could still prevent it."),
         }
     }
 
     /// Describes the failure's probability from the start in one sentence; `None` before the first
     /// result.
-    pub fn likelihood(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn likelihood_message(&self) -> Option<Message> {
         let share = self.points.first()?.share;
-        let [from, to] = self.interval(share).map(|share| share * 100.0);
-        let (count, tries) = (share * self.tries as f64, self.tries);
-        Some(format!(
-            "With the same steps, it happens in {count:.0} of {tries} runs (95 % interval: \
-             {from:.0} to {to:.0} %)."
+        let whole = |number: f64| number.round_ties_even() as u64;
+        let [from, to] = self.interval(share).map(|share| whole(share * 100.0));
+        Some(plural!(
+            self.tries,
+            "With the same steps, it happens in {failed} of {count} run (95 % interval: \
+             {from} to {to} %).",
+            "With the same steps, it happens in {failed} of {count} runs (95 % interval: \
+             {from} to {to} %).",
+            failed = whole(share * self.tries as f64),
+            from,
+            to
         ))
     }
 
@@ -163,8 +196,8 @@ impl OddsReport {
 
     /// Formats the results as CSV, one line per sampled time.
     pub fn csv(&self) -> String {
-        let line = |it: &OddsPoint| {
-            format!("{},{},{},{}\n", it.at_ms, self.tries, it.share, it.share_repaired)
+        let line = |point: &OddsPoint| {
+            format!("{},{},{},{}\n", point.at_ms, self.tries, point.share, point.share_repaired)
         };
         "at_ms,tries,share,share_repaired\n".to_owned()
             + &self.points.iter().map(line).collect::<String>()
@@ -186,16 +219,19 @@ impl OddsPoint {
     }
 }
 
-pub(super) fn failed_run(run: &SavedRun) -> Result<FailedRun, String> {
-    const NOTHING: &str = "nothing goes wrong in this run that hashslot names, such as a lost \
-                           write: let hashslot find such a run first";
+pub(super) fn failed_run(run: &SavedRun) -> Result<FailedRun, Message> {
     let session = run.with_all_steps()?;
     let (begin, trace) = (World::formed(session.setup().clone()), session.trace());
     FailedRun::new(begin.clone(), trace)
         .or_else(|| {
-            FailedRun::checked(begin, (trace, session.ends_at()), "write lost", has_lost_write)
+            FailedRun::checked(begin, (trace, session.ends_at()), OWN_WRITE_LOST, has_lost_write)
         })
-        .ok_or_else(|| NOTHING.to_owned())
+        .ok_or_else(|| {
+            message!(
+                "nothing goes wrong in this run that hashslot names, such as a lost write: let \
+                 hashslot find such a run first"
+            )
+        })
 }
 
 /// Returns whether a write of a scripted client is lost. The world's hazards cover only the

@@ -1,14 +1,16 @@
 //! A search result, written as a replayable lesson.
 
 use hashslot_base::SimDuration;
+use hashslot_message::Message;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Setup, Trace, World};
 use hashslot_view::is_notable;
 use serde::{Deserialize, Serialize};
 
 use super::LessonText;
-use crate::export::lesson::{head, with_output};
-use crate::{DelayedStep, MinimalRun, Property, link_to};
+use crate::export::lesson::{head, played};
+use crate::saved_run::fragment_of;
+use crate::{DelayedStep, MinimalRun, Property};
 
 const COLUMNS: usize = 110;
 /// The minimum number of events shown for a hazard.
@@ -32,7 +34,7 @@ pub struct SearchFinding {
 }
 
 impl SearchFinding {
-    pub(super) fn of(setup: &Setup, find: &MinimalRun) -> Result<SearchFinding, String> {
+    pub(super) fn of(setup: &Setup, find: &MinimalRun) -> Result<SearchFinding, Message> {
         let story = LessonText::of(find.quarry);
         let steps = steps(find);
         let proof = match find.quarry {
@@ -45,13 +47,13 @@ impl SearchFinding {
             true => String::new(),
             false => format!("```lab\n{}\n```\n\n", steps.join("\n")),
         };
-        let lesson = with_output(&format!(
+        let lesson = played(&format!(
             "{}hashslot found this run.\n\n{block}Now it has happened.\n\n\
              ```lab\n{proof}\n```\n\n## Why?\n\n{}\n",
             head(story, setup),
             wrap(story.reason)
         ))?;
-        let fragment = link_to(&format!("{}.md", find.quarry), &lesson)?;
+        let fragment = fragment_of(&format!("{}.md", find.quarry), &lesson)?;
         Ok(SearchFinding {
             trouble: find.quarry,
             seed: setup.seed,

@@ -2,7 +2,8 @@
 
 use crate::Property;
 
-/// The prose of a generated lesson.
+/// The prose of a generated lesson. The page translates `title` and `about` as messages from a
+/// table.
 pub struct LessonText {
     /// The lesson's title.
     pub title: &'static str,

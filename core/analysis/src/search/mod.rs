@@ -10,7 +10,7 @@ mod reorder;
 mod scenarios;
 pub(crate) mod searcher;
 
-use hashslot_message::compat::counted;
+use hashslot_message::{Arg, Message, message, plural};
 use hashslot_sim::Error;
 
 use crate::{ClusterSpec, Job, Outcome, Property, SearchStrategy, Study};
@@ -76,12 +76,13 @@ pub fn search(
 impl Search {
     /// Creates a search. Fails if the cluster specification is invalid or a condition names a
     /// missing node.
-    pub fn new(
+    #[doc(hidden)]
+    pub fn checked(
         spec: ClusterSpec,
         tactic: SearchStrategy,
         seeds: Seeds,
         properties: &[Property],
-    ) -> Result<Search, String> {
+    ) -> Result<Search, Message> {
         let setup = spec.setup(seeds.first)?;
         let (first, last) = (setup.first_port, setup.first_port + setup.nodes() - 1);
         let mut wanted = Vec::new();
@@ -90,7 +91,12 @@ impl Search {
                 && let Some(port) =
                     condition.ports().iter().find(|port| !(first..=last).contains(&port.number()))
             {
-                return Err(format!("there is no node {port}: the nodes are {first} to {last}"));
+                return Err(message!(
+                    "there is no node {port}: the nodes are {first} to {last}",
+                    port,
+                    first = Arg::Node(first),
+                    last = Arg::Node(last)
+                ));
             }
             if !wanted.contains(property) {
                 wanted.push(*property);
@@ -120,7 +126,10 @@ impl Search {
 
     /// Iterates over the wanted properties that have no result yet.
     pub fn missing(&self) -> impl Iterator<Item = Property> {
-        self.wanted.iter().copied().filter(|&one| self.found.iter().all(|it| it.trouble != one))
+        self.wanted
+            .iter()
+            .copied()
+            .filter(|&one| self.found.iter().all(|found| found.trouble != one))
     }
 
     /// The number of seeds played so far.
@@ -173,8 +182,17 @@ impl Study for Search {
     }
 
     fn progress(&self) -> String {
-        let (runs, seeds) = (counted(self.runs, "run"), counted(self.played, "seed"));
-        format!("{runs} of {seeds}, found {} of {}", self.found.len(), self.wanted.len())
+        self.progress_message().english()
+    }
+
+    fn progress_message(&self) -> Message {
+        message!(
+            "{runs} of {seeds}, found {found} of {wanted}",
+            runs = plural!(self.runs, "{count} run", "{count} runs"),
+            seeds = plural!(self.played, "{count} seed", "{count} seeds"),
+            found = self.found.len(),
+            wanted = self.wanted.len()
+        )
     }
 }
 
@@ -184,7 +202,7 @@ pub(super) fn shorten(
     seed: u64,
     tactic: SearchStrategy,
     property: Property,
-) -> Result<Option<SearchFinding>, String> {
+) -> Result<Option<SearchFinding>, Message> {
     let cluster = spec.form_cluster(seed)?;
     let lead = cluster.search(tactic, &[property]).leads.pop();
     let find = lead.and_then(|(_, acts)| cluster.shorten(property, &acts));

@@ -1,6 +1,7 @@
 //! Measuring the cost of a scenario to clients, one seed at a time.
 
 use hashslot_base::{SLOT_COUNT, SimDuration, SlotSet, Time};
+use hashslot_message::{Message, message};
 use hashslot_node::{Fact, Health};
 use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::client::ClientNote;
@@ -31,16 +32,16 @@ pub struct Cost {
 
 /// Applies `steps` to a new cluster under a workload, and measures it for `watch` from the first
 /// step. Fails if the cluster does not form or a step is rejected.
-pub fn measure(
+pub(crate) fn cost_of(
     setup: &Setup,
     rate_per_second: u32,
     steps: &[Step],
     watch: SimDuration,
-) -> Result<Cost, String> {
+) -> Result<Cost, Message> {
     /// The warm-up time of the workload, so that replicas have a stream to lag behind.
     const WARM_UP: SimDuration = SimDuration::from_secs(3);
     const KEYS: u32 = 100;
-    let mut world = World::try_formed(setup.clone()).ok_or("no cluster forms")?;
+    let mut world = World::try_formed(setup.clone()).ok_or_else(|| message!("no cluster forms"))?;
     let mut trace = Trace::new(Level::Full);
     world.apply(
         &Step::Workload {
@@ -74,7 +75,7 @@ struct Measurement {
 
 impl Measurement {
     /// Applies a step and measures the cluster until the step completes.
-    fn apply(&mut self, step: &Step) -> Result<(), String> {
+    fn apply(&mut self, step: &Step) -> Result<(), Message> {
         let step = self.world.begin(step, &mut self.trace);
         let [seldom, often] = POLL_INTERVALS;
         loop {
@@ -91,10 +92,10 @@ impl Measurement {
         }
     }
 
-    fn count_events(&mut self) -> Result<(), String> {
+    fn count_events(&mut self) -> Result<(), Message> {
         for event in self.trace.from(self.counted) {
             if let EventKind::Refused(hint) = &event.kind {
-                return Err(hint.to_string());
+                return Err(Message::verbatim(&**hint));
             }
             self.cost.count(self.begun, event.at, &event.kind);
         }

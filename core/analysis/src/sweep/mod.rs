@@ -7,11 +7,12 @@ pub(crate) mod measure;
 mod statistics;
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Arg, Message, message, plural};
 use hashslot_sim::Setup;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::{ClusterSpec, Cost, Job, Outcome, Study, measure};
+use crate::{ClusterSpec, Cost, Job, Outcome, Study};
 
 pub use statistics::{METRICS, Metric, SeriesStats, Spread, histogram};
 
@@ -52,9 +53,14 @@ pub struct Sweep {
 impl Sweep {
     /// Creates a sweep with `seeds` runs per value. Fails if a value, a step or the number of seeds
     /// is invalid.
-    pub fn new(experiment: Experiment, values: &[String], seeds: u64) -> Result<Sweep, String> {
+    #[doc(hidden)]
+    pub fn checked(
+        experiment: Experiment,
+        values: &[String],
+        seeds: u64,
+    ) -> Result<Sweep, Message> {
         if values.is_empty() || !(1..=100_000).contains(&seeds) {
-            return Err("name at least one value, and choose 1 to 100000 runs".to_owned());
+            return Err(message!("name at least one value, and choose 1 to 100000 runs"));
         }
         experiment.steps()?;
         let series = values.iter().map(|value| {
@@ -124,7 +130,11 @@ impl Study for Sweep {
     }
 
     fn progress(&self) -> String {
-        format!("{} of {} runs", self.done, self.all)
+        self.progress_message().english()
+    }
+
+    fn progress_message(&self) -> Message {
+        plural!(self.all, "{done} of {count} run", "{done} of {count} runs", done = self.done)
     }
 }
 
@@ -137,34 +147,45 @@ impl Series {
 }
 
 impl Experiment {
-    pub(super) fn measure(&self, value: &str, seed: u64) -> Result<Cost, String> {
-        measure(&self.setup(value, seed)?, self.rate_per_second, &self.steps()?, self.watch)
-            .map_err(|why| format!("with {} {value}: {why}", self.setting))
+    pub(super) fn measure(&self, value: &str, seed: u64) -> Result<Cost, Message> {
+        let setting = &self.setting;
+        measure::cost_of(
+            &self.setup(value, seed)?,
+            self.rate_per_second,
+            &self.steps()?,
+            self.watch,
+        )
+        .map_err(|why| message!("with {setting} {value}: {why}", setting, value, why))
     }
 
-    fn setup(&self, value: &str, seed: u64) -> Result<Setup, String> {
-        let wrong = |wanted: &str| format!("{} takes {wanted}, and not `{value}`", self.setting);
-        let number = || value.parse().map_err(|_| wrong("a number"));
+    fn setup(&self, value: &str, seed: u64) -> Result<Setup, Message> {
+        let setting = &self.setting;
+        let no_number = |_| message!("{setting} takes a number, and not `{value}`", setting, value);
+        let number = || value.parse().map_err(no_number);
         let mut setup = self.terrain.setup(seed)?;
         match self.setting.to_ascii_lowercase().as_str() {
             "masters" => return ClusterSpec { masters: number()?, ..self.terrain }.setup(seed),
             "replicas" => return ClusterSpec { replicas: number()?, ..self.terrain }.setup(seed),
             "latency" => {
-                setup.delay.latency = value.parse().map_err(|_| wrong("a time like 5ms"))?
+                setup.delay.latency = value.parse().map_err(|_| {
+                    message!("{setting} takes a time like 5ms, and not `{value}`", setting, value)
+                })?
             }
-            name => setup.config.set(name, value)?,
+            name => setup.config.set(name, value).map_err(Message::verbatim)?,
         }
         match setup.config.cluster_enabled.is_on() {
             true => Ok(setup),
-            false => Err("a sweep needs a cluster: choose another setting".to_owned()),
+            false => Err(message!("a sweep needs a cluster: choose another setting")),
         }
     }
 
-    fn steps(&self) -> Result<Vec<Step>, String> {
+    fn steps(&self) -> Result<Vec<Step>, Message> {
         let step = |text: &String| match Line::parse(text) {
             Ok(Line::Step(step)) => Ok(step),
-            Ok(Line::Ask(_)) => Err(format!("`{text}` only shows something")),
-            Err(error) => Err(format!("`{text}` is not a step: {error}")),
+            Ok(Line::Ask(_)) => Err(message!("`{text}` only shows something", text)),
+            Err(error) => {
+                Err(message!("`{text}` is not a step: {error}", text, error = Arg::verbatim(error)))
+            }
         };
         self.steps.iter().map(step).collect()
     }

@@ -1,6 +1,7 @@
 //! Summary statistics over the runs of a sweep.
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Message, message, plural};
 use serde::Serialize;
 
 use crate::Cost;
@@ -26,7 +27,7 @@ const BARS: usize = 12;
 
 /// A metric that is measured in each run.
 pub struct Metric {
-    /// The display name, including the unit.
+    /// The display name, including the unit. The page translates it as a message from a table.
     pub title: &'static str,
     /// The number of decimal places to display.
     pub digits: usize,
@@ -57,16 +58,26 @@ impl Metric {
         costs.iter().filter_map(self.read).collect()
     }
 
-    /// Formats the median and its confidence interval, such as `2.20 (2.10 to 2.30)`, and the
-    /// number of runs without a value.
-    pub fn expected(&self, costs: &[Cost]) -> String {
+    /// Describes the median and its confidence interval, such as `2.20 (2.10 to 2.30)`, and the
+    /// number of runs without a value. `None` if there are no runs.
+    #[doc(hidden)]
+    pub fn expected_message(&self, costs: &[Cost]) -> Option<Message> {
         let (values, digits) = (self.of(costs), self.digits);
         let without = costs.len() - values.len();
-        let median = Spread::of(values).map(|Spread { median, median_from, median_to, .. }| {
-            format!("{median:.digits$} ({median_from:.digits$} to {median_to:.digits$})")
+        let median = Spread::of(values).map(|spread| {
+            let numbers = [spread.median, spread.median_from, spread.median_to];
+            let [median, from, to] = numbers.map(|number| format!("{number:.digits$}"));
+            message!("{median} ({from} to {to})", median, from, to)
         });
-        let none = (without > 0).then(|| format!("none in {without} of {} runs", costs.len()));
-        median.into_iter().chain(none).collect::<Vec<_>>().join(", ")
+        let none = (without > 0).then(|| {
+            plural!(
+                costs.len(),
+                "none in {without} of {count} run",
+                "none in {without} of {count} runs",
+                without
+            )
+        });
+        median.into_iter().chain(none).reduce(|one, next| message!("{one}, {next}", one, next))
     }
 }
 

@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use hashslot_core::analysis::diagram::{CausalOrder, Diagram, DiagramFilter, DiagramRow, Topic};
 use hashslot_core::base::SimDuration;
+use hashslot_message::ToArg;
 use yew::prelude::*;
+
+use crate::locale::{self, render, t};
 
 /// The heights of the lane header and of a line, in pixels.
 pub const HEAD: usize = 28;
@@ -24,7 +27,7 @@ pub struct Chart {
 
 impl Chart {
     pub fn new(diagram: Arc<Diagram>, filter: &DiagramFilter, lane_width: usize) -> Chart {
-        let places = filter.rows(&diagram);
+        let places = filter.rows_in(locale::current(), &diagram);
         let mut is_used = vec![false; diagram.lanes().len()];
         for &place in &places {
             is_used[usize::from(diagram.rows()[place as usize].lane)] = true;
@@ -66,7 +69,7 @@ impl Chart {
         let names = self.lanes.iter().map(|&lane| {
             html! {
                 <text class="heading" x={self.x(lane).to_string()} y="18" text-anchor="middle">
-                    { &self.diagram.lanes()[usize::from(lane)] }
+                    { self.diagram.actors()[usize::from(lane)].to_arg().render(locale::current()) }
                 </text>
             }
         });
@@ -81,7 +84,7 @@ impl Chart {
                 <rect class="ground" width="100%" height={HEAD.to_string()} />
                 { for names }
                 if self.places.is_empty() {
-                    <text x="12" y="48">{ "No events. Run a step, or filter less." }</text>
+                    <text x="12" y="48">{ t!("No events. Run a step, or filter less.") }</text>
                 }
             </svg>
         }
@@ -111,6 +114,7 @@ impl Chart {
             }
         });
         let class = classes!("event", class, (row.topic == Topic::Hazard).then_some("hazard"));
+        let sentence = render(self.diagram.message(row));
         let micros = row.elapsed.micros();
         let time = format!("{}.{:04} s", micros / 1_000_000, micros % 1_000_000 / 100);
         let transform = format!("translate(0 {})", HEAD + (line - first) * ROW + ROW / 2);
@@ -120,7 +124,7 @@ impl Chart {
                 <text class="time" x={TIMES.to_string()} y="4" text-anchor="end">{ time }</text>
                 <path class="way" d={way} />
                 <path class="spot" d={format!("M{} 0{sign}", here.0)} />
-                <text x={self.words_x().to_string()} y="4">{ self.diagram.sentence(row) }</text>
+                <text x={self.words_x().to_string()} y="4">{ sentence }</text>
             </g>
         }
     }

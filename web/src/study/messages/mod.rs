@@ -11,6 +11,7 @@ use std::sync::Arc;
 use hashslot_core::analysis::diagram::{Diagram, DiagramFilter, Topic};
 use hashslot_core::analysis::{Job, Outcome, SingleJob};
 use hashslot_core::base::SimDuration;
+use hashslot_message::{Message, ToArg, message, plural};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -20,6 +21,7 @@ use super::sheet::RunProps;
 use super::work::use_study;
 use crate::components::selected_value;
 use crate::hooks::use_is_narrow;
+use crate::locale::{self, render, t, tn};
 use drawing::Chart;
 use scroll::Scroll;
 
@@ -37,7 +39,7 @@ pub fn Messages(props: &RunProps) -> Html {
         _ if work.is_working() => work.status(),
         _ => {
             let run = props.run.clone();
-            let again = form(&work, [], "Draw the diagram", move |_| {
+            let again = form(&work, [], t!("Draw the diagram"), move |_| {
                 Ok(SingleJob::new(Job::Draw(run.clone())))
             });
             html! { <>{ work.status() }{ again }</> }
@@ -64,10 +66,7 @@ fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
     let row = chosen.map(|place| diagram.rows()[place as usize]);
     let setter = chosen.setter();
     let on_choose = move |place| setter.set(Some(place));
-    let mut count = format!("{} of {} events", chart.len(), diagram.rows().len());
-    if diagram.left_out() > 0 {
-        count += &format!("; {} older ones are left out", diagram.left_out());
-    }
+    let count = event_count(chart.len(), diagram);
     html! {
         <>
             { filters(diagram, &filter) }
@@ -75,23 +74,38 @@ fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
             <p class="saves chosen-event">
                 <span role="status">
                     if let Some(row) = &row {
-                        <b>{ diagram.sentence(row) }</b>
-                        { " \u{25b2} can have caused it. \u{25bc} can follow from it. \u{25cb} is \
-                           independent of it." }
+                        <b>{ render(diagram.message(row)) }</b>{ " " }
+                        { t!("\u{25b2} can have caused it. \u{25bc} can follow from it. \
+                              \u{25cb} is independent of it.") }
                     } else {
-                        { "Time runs downwards. Choose an event to see what can have caused it." }
+                        { t!("Time runs downwards. Choose an event to see what can have caused \
+                              it.") }
                     }
                 </span>
                 if let Some(row) = row {
                     <button id="show-event" type="button"
                         onclick={on_show.reform(move |_| row.elapsed)}>
-                        { "Show on the stage" }
+                        { t!("Show on the stage") }
                     </button>
                 }
                 <span id="event-count" class="dim">{ count }</span>
-                { picture::buttons("#diagram", "Messages") }
+                { picture::buttons("#diagram", &message!("Messages")) }
             </p>
         </>
+    }
+}
+
+fn event_count(shown: usize, diagram: &Diagram) -> String {
+    let all = diagram.rows().len();
+    let events = plural!(all, "{shown} of {count} event", "{shown} of {count} events", shown);
+    match diagram.left_out() {
+        0 => render(&events),
+        older => tn!(
+            older,
+            "{events}; {count} older one is left out",
+            "{events}; {count} older ones are left out",
+            events
+        ),
     }
 }
 
@@ -102,9 +116,11 @@ fn filters(diagram: &Diagram, filter: &UseStateHandle<DiagramFilter>) -> Html {
             true => filter.topics.retain(|&other| other != topic),
             false => filter.topics.push(topic),
         });
-        html! { <label><input type="checkbox" {name} {checked} {onchange} />{ name }</label> }
+        let label = render(&Message::from_table(name));
+        html! { <label><input type="checkbox" {name} {checked} {onchange} />{ label }</label> }
     });
-    let lanes = diagram.lanes().iter().enumerate().map(|(lane, name)| {
+    let lanes = diagram.actors().iter().enumerate().map(|(lane, actor)| {
+        let name = actor.to_arg().render(locale::current());
         html! { <option value={lane.to_string()}>{ name }</option> }
     });
     let onchange = changing(filter, |filter, event: Event| {
@@ -114,14 +130,14 @@ fn filters(diagram: &Diagram, filter: &UseStateHandle<DiagramFilter>) -> Html {
         filter.words = event.target_unchecked_into::<HtmlInputElement>().value()
     });
     html! {
-        <div class="sieve" role="group" aria-label="Filters">
+        <div class="sieve" role="group" aria-label={t!("Filters")}>
             { for topics }
-            <select aria-label="Node or client" {onchange}>
-                <option value="" selected=true>{ "all lanes" }</option>
+            <select aria-label={t!("Node or client")} {onchange}>
+                <option value="" selected=true>{ t!("all lanes") }</option>
                 { for lanes }
             </select>
-            <input type="text" size="14" aria-label="Words" placeholder="key, slot, word"
-                {oninput} />
+            <input type="text" size="14" aria-label={t!("Words")}
+                placeholder={t!("key, slot, word")} {oninput} />
         </div>
     }
 }

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::drawing::{Chart, HEAD, ROW};
 use crate::components::stage::use_size;
+use crate::locale::t;
 
 #[derive(Properties)]
 pub struct Props {
@@ -63,7 +64,7 @@ pub fn Scroll(props: &Props) -> Html {
     });
     html! {
         <div class="window" ref={window} tabindex="0" role="group" {onscroll} {onclick} {onkeydown}
-            aria-label="Diagram of messages. The arrow keys choose an event.">
+            aria-label={t!("Diagram of messages. The arrow keys choose an event.")}>
             <div>
                 { chart.draw(first, count, orders.as_deref()) }
                 <svg width="1" height={(HEAD + (chart.len() + 1) * ROW).to_string()} />
