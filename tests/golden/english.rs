@@ -1,9 +1,11 @@
-//! Every English sentence template is used, with exactly the fields that it names.
+//! Every keyed sentence in the source is used, fits released JSON, and can be translated.
 //!
 //! The golden scripts produce most sentences; events for the rest are built by hand here.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 use std::net::{Ipv4Addr, SocketAddrV4};
+use std::sync::LazyLock;
 
 use hashslot_core::Session;
 use hashslot_core::base::{ActorId, Addr, EventId, NodeId, Slot, Time};
@@ -18,13 +20,25 @@ use hashslot_core::sim::checker::hazard::{Hazard, WriteLossCause};
 use hashslot_core::sim::client::{ClientNote, Failure, Recovery, Redirect, Timing};
 use hashslot_core::sim::event::{Event, EventKind};
 use hashslot_core::sim::step::{Line, Query};
-use hashslot_core::view::{Names, Sentence, english, sentence_of};
+use hashslot_core::view::{Names, Sentence, sentence_of};
+use hashslot_tests::messages::calls_below;
+use hashslot_tests::root;
 
-/// The keys of the templates that a run uses. Asserts that each sentence fits its template.
+use crate::pseudo::Vocabulary;
+
+/// The field names of each released key, with which a sentence is read back from JSON.
+static RELEASED_FIELDS: LazyLock<BTreeMap<String, BTreeSet<String>>> = LazyLock::new(|| {
+    let table = fs::read_to_string(root().join("core/message/src/compat/templates.tsv")).unwrap();
+    let rows = table.lines().map(|line| line.split_once('\t').unwrap());
+    rows.map(|(key, template)| (key.to_owned(), fields_of(template))).collect()
+});
+
+/// Checks all sentences of a run, and returns their keys.
 pub fn checked_templates(player: &Player) -> BTreeSet<String> {
     let (names, trace) = (Names::of(player.session().world()), player.session().trace());
     let of_events = trace.from(trace.start()).map(|event| sentence_of(event, &names));
-    checked_keys(of_events.chain(answers_in(player)))
+    let typed = Vocabulary::of(player.done().iter().map(|done| done.step.as_str()));
+    checked_keys(of_events.chain(answers_in(player)), &typed)
 }
 
 /// Asserts that no event says that something has lasted for longer than the run.
@@ -40,30 +54,32 @@ pub fn assert_spans_fit_the_run(session: &Session) {
     }
 }
 
-/// Asserts that the tables are well-formed, and have no templates but those `in_scripts` and those
-/// of rare events.
+/// Asserts that the views and the diagnosis have no keyed sentences but those `in_scripts` and
+/// those of rare events.
 pub fn assert_all_used(in_scripts: BTreeSet<String>) {
-    for table in english::tables() {
-        assert!(table.is_sorted_by(|one, other| one.0 < other.0));
-        table.iter().for_each(|(_, template)| assert!(!fields_of(template).contains("")));
-    }
-    let used = &in_scripts | &checked_keys(sentences_of_rare_events().into_iter());
-    let keys = english::tables().flatten().map(|(key, _)| *key);
+    let rare = sentences_of_rare_events().into_iter();
+    let used = &in_scripts | &checked_keys(rare, &Vocabulary::of(["price lock one two"]));
+    let calls = ["core/view", "core/diagnosis"].into_iter().flat_map(calls_below);
+    let in_source: BTreeSet<String> = calls.filter_map(|call| call.key).collect();
+    let unscanned: Vec<&String> = used.difference(&in_source).collect();
+    assert!(unscanned.is_empty(), "no call of `sentence!` has these keys: {unscanned:#?}");
     // The tests of diagnoses and goals cover these sentences, which have no fields.
     let elsewhere = ["advice-goal", "outlook-unknown", "remedy-untried"];
-    let unused: Vec<&str> =
-        keys.filter(|key| !used.contains(*key) && !elsewhere.contains(key)).collect();
-    assert!(unused.is_empty(), "{unused:#?}");
+    let unused: Vec<&String> =
+        in_source.difference(&used).filter(|key| !elsewhere.contains(&key.as_str())).collect();
+    assert!(unused.is_empty(), "no script reaches these sentences: {unused:#?}");
 }
 
-/// Compares each combination of key and field names with its template, once.
-fn checked_keys(sentences: impl Iterator<Item = Sentence>) -> BTreeSet<String> {
+/// Checks the arguments of every sentence, and each combination of key and field names once.
+fn checked_keys(sentences: impl Iterator<Item = Sentence>, typed: &Vocabulary) -> BTreeSet<String> {
     let mut checked: BTreeMap<String, Sentence> = BTreeMap::new();
     for sentence in sentences {
+        typed.assert_no_prose_in_arguments(&sentence);
         if checked.get(&sentence.key).is_some_and(|known| has_same_fields(known, &sentence)) {
             continue;
         }
-        assert_eq!(template_error(&sentence), None);
+        assert_has_released_fields(&sentence);
+        crate::pseudo::assert_translated(sentence.message());
         checked.insert(sentence.key.clone(), sentence);
     }
     checked.into_keys().collect()
@@ -74,20 +90,17 @@ fn has_same_fields(one: &Sentence, other: &Sentence) -> bool {
 }
 
 /// The `{field}` names in a template.
-fn fields_of(template: &str) -> BTreeSet<&str> {
+fn fields_of(template: &str) -> BTreeSet<String> {
     let pieces = template.split('{').skip(1);
-    pieces.map(|piece| piece.split_once('}').unwrap().0).collect()
+    pieces.map(|piece| piece.split_once('}').unwrap().0.to_owned()).collect()
 }
 
-/// Describes a missing template or a mismatch of fields; `None` if the sentence is valid.
-fn template_error(sentence: &Sentence) -> Option<String> {
-    let Some(template) = english::template(&sentence.key) else {
-        return Some(format!("there is no template {}", sentence.key));
-    };
-    let given: Vec<&str> = sentence.fields.iter().map(|(name, _)| name.as_str()).collect();
-    let distinct: BTreeSet<&str> = given.iter().copied().collect();
-    let is_exact = distinct == fields_of(template) && distinct.len() == given.len();
-    (!is_exact).then(|| format!("{} is given {given:?} for {template:?}", sentence.key))
+/// Asserts that a sentence with a released key has each field of that release once, and no other.
+fn assert_has_released_fields(sentence: &Sentence) {
+    let Some(released) = RELEASED_FIELDS.get(&sentence.key) else { return };
+    let mut given: Vec<&String> = sentence.fields.iter().map(|(name, _)| name).collect();
+    given.sort();
+    assert_eq!(given, Vec::from_iter(released), "the fields of {}", sentence.key);
 }
 
 /// The sentences of the diagnoses and verdicts that a script asks for.

@@ -15,6 +15,7 @@ mod levels;
 #[allow(dead_code, reason = "the tests in `it` use the rest")]
 #[path = "../it/lab/page.rs"]
 mod page;
+mod pseudo;
 mod scripts;
 
 use std::env;

@@ -13,7 +13,7 @@ use hashslot_tests::scripts::{OUTSIDE_SEEDS, ScriptFile, par_map, scripts};
 use hashslot_tests::{external_clients, root};
 use libtest_mimic::Trial;
 
-use crate::{determinism, digests, english, is_updating, trial};
+use crate::{determinism, digests, english, is_updating, pseudo, trial};
 
 struct Golden {
     file: ScriptFile,
@@ -29,7 +29,8 @@ pub fn trials() -> Vec<Trial> {
     let of_script = |golden: &'static Golden| trial(golden.name(), || golden.test());
     let of_outside = |seed| trial(format!("outside/seed_{seed}"), move || test_outside(seed));
     let trials = SCRIPTS.iter().map(of_script).chain(OUTSIDE_SEEDS.map(of_outside));
-    trials.chain([trial("every_template_is_used", every_template_is_used)]).collect()
+    let prose = trial("verbatim_prose_is_found", pseudo::prose_in_a_verbatim_argument_is_found);
+    trials.chain([prose, trial("every_template_is_used", every_template_is_used)]).collect()
 }
 
 impl Golden {

@@ -21,6 +21,7 @@ pub mod layouts;
 #[cfg(unix)]
 pub mod live;
 pub mod mann_whitney;
+pub mod messages;
 pub mod path_proxy;
 pub mod ports;
 pub mod random_steps;
