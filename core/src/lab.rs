@@ -9,7 +9,7 @@ pub use hashslot_lab::{
 };
 #[doc(inline)]
 pub use hashslot_lesson::{
-    LessonState, Pause, Player, StepRecord, goal::Check, inspect, perform, setup_of,
+    LessonState, Pause, Player, Refusal, StepRecord, goal::Check, inspect, perform, setup_of,
 };
 #[doc(inline)]
 pub use hashslot_sim::session::{lines_of, printed};

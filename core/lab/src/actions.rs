@@ -11,7 +11,7 @@ use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::level::LevelRequest;
-use crate::request::RequestKind;
+use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest, TypedLine};
 
 /// A recorded state-changing request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -70,27 +70,34 @@ const ACTIONS_MAX: usize = 5_000;
 const INCIDENT_WEIGHT: usize = 40;
 
 impl ActionLog {
-    /// Records `request` if it changes state. `past` is the displayed time, or `None` at the
+    /// Records `request`, unless it is a query. `past` is the displayed time, or `None` at the
     /// present.
-    pub fn record(&mut self, request: &RequestKind, past: Option<SimDuration>) {
+    pub fn record(&mut self, request: PlayRequest, past: Option<SimDuration>) {
         let action = match request {
-            RequestKind::Continue => Action::Continue(1),
-            RequestKind::ContinueWithResult => Action::ContinueWithResult,
-            RequestKind::Choose { option } => Action::Choose(*option),
-            RequestKind::ChooseAll { options } => Action::ChooseAll(options.clone()),
-            RequestKind::WhatIf { option } => Action::WhatIf(*option),
-            RequestKind::Do { line } if matches!(Line::parse(line), Ok(Line::Ask(_))) => return,
-            RequestKind::Do { line } if has_ids(line) => Action::DoWithIds(past, line.clone()),
-            RequestKind::Do { line } => Action::Do(past, line.clone()),
-            RequestKind::PlayOn => Action::PlayOn(past),
-            RequestKind::BackToLesson => Action::BackToLesson,
-            RequestKind::Switch { branch } => Action::Switch(*branch),
-            RequestKind::Drop { branch } => Action::Drop(*branch),
-            RequestKind::Try { lines } => Action::Try(past, lines.clone()),
-            RequestKind::Elapse { span } => Action::Elapse(*span),
-            RequestKind::Incident(request) => Action::Incident(*request),
-            RequestKind::Level(request) => Action::Level(request.clone()),
-            _ => return,
+            PlayRequest::Lesson(request) => match request {
+                LessonRequest::Continue => Action::Continue(1),
+                LessonRequest::ContinueWithResult => Action::ContinueWithResult,
+                LessonRequest::Choose(option) => Action::Choose(option),
+                LessonRequest::ChooseAll(options) => Action::ChooseAll(options),
+                LessonRequest::WhatIf(option) => Action::WhatIf(option),
+                // Each of its steps is recorded as `Continue`.
+                LessonRequest::RunBlock(_) => return,
+            },
+            PlayRequest::Do(line) => match line.step() {
+                None => return,
+                Some(Step::Command { ids, .. }) if !ids.is_empty() => {
+                    Action::DoWithIds(past, line.text)
+                }
+                Some(_) => Action::Do(past, line.text),
+            },
+            PlayRequest::PlayOn => Action::PlayOn(past),
+            PlayRequest::BackToLesson => Action::BackToLesson,
+            PlayRequest::Switch(branch) => Action::Switch(branch),
+            PlayRequest::Drop(branch) => Action::Drop(branch),
+            PlayRequest::Try(lines) => Action::Try(past, lines),
+            PlayRequest::Elapse(span) => Action::Elapse(span),
+            PlayRequest::Incident(request) => Action::Incident(request),
+            PlayRequest::Level(request) => Action::Level(request),
         };
         match (self.0.last_mut(), action) {
             (Some(Action::Continue(times)), Action::Continue(_)) => *times += 1,
@@ -100,15 +107,16 @@ impl ActionLog {
     }
 
     /// Like [`ActionLog::record`], during an incident. There, reading a log changes the state too.
-    pub fn record_in_incident(&mut self, request: &RequestKind) {
-        match request {
-            RequestKind::Do { line } => self.0.push(Action::DoWithIds(None, line.clone())),
-            _ => self.record(request, None),
+    pub fn record_in_incident(&mut self, request: PlayRequest) {
+        if let PlayRequest::Do(line) = request {
+            self.0.push(Action::DoWithIds(None, line.text));
+        } else {
+            self.record(request, None);
         }
     }
 
     /// Returns the requests that replay the log; `None` if there are too many.
-    pub fn requests(&self) -> Option<Vec<RequestKind>> {
+    pub fn requests(&self) -> Option<Vec<RunRequest>> {
         let times = |action: &Action| match action {
             Action::Continue(times) => *times as usize,
             Action::Try(_, lines) => 2 * lines.len(),
@@ -121,10 +129,6 @@ impl ActionLog {
     }
 }
 
-fn has_ids(line: &str) -> bool {
-    matches!(Line::parse(line), Ok(Line::Step(Step::Command { ids, .. })) if !ids.is_empty())
-}
-
 /// Converts a line recorded by the first release to the current syntax.
 fn upgrade_line(line: &str) -> String {
     match Line::parse_recorded(line) {
@@ -133,26 +137,31 @@ fn upgrade_line(line: &str) -> String {
     }
 }
 
-fn requests_of(action: &Action) -> Vec<RequestKind> {
-    let at = |past: &Option<SimDuration>, request: RequestKind| {
-        vec![RequestKind::Seek { elapsed: past.unwrap_or(SimDuration::MAX) }, request]
+fn requests_of(action: &Action) -> Vec<RunRequest> {
+    let play = |request| vec![RunRequest::Play(request)];
+    let lesson = |request| play(PlayRequest::Lesson(request));
+    let at = |past: Option<SimDuration>, request| {
+        let seek = CursorRequest::Seek(past.unwrap_or(SimDuration::MAX));
+        vec![RunRequest::Cursor(seek), RunRequest::Play(request)]
     };
-    match action {
-        Action::Continue(times) => vec![RequestKind::Continue; *times as usize],
-        Action::ContinueWithResult => vec![RequestKind::ContinueWithResult],
-        Action::Choose(option) => vec![RequestKind::Choose { option: *option }],
-        Action::ChooseAll(options) => vec![RequestKind::ChooseAll { options: options.clone() }],
-        Action::WhatIf(option) => vec![RequestKind::WhatIf { option: *option }],
-        Action::Do(past, line) => at(past, RequestKind::Do { line: upgrade_line(line) }),
-        Action::DoWithIds(past, line) => at(past, RequestKind::Do { line: line.clone() }),
-        Action::PlayOn(past) => at(past, RequestKind::PlayOn),
-        Action::Try(past, lines) => at(past, RequestKind::Try { lines: lines.clone() }),
-        Action::Elapse(span) => vec![RequestKind::Elapse { span: *span }],
-        Action::Incident(request) => vec![RequestKind::Incident(*request)],
-        Action::Level(request) => vec![RequestKind::Level(request.clone())],
-        Action::BackToLesson => vec![RequestKind::BackToLesson],
-        Action::Switch(branch) => vec![RequestKind::Switch { branch: *branch }],
-        Action::Drop(branch) => vec![RequestKind::Drop { branch: *branch }],
+    match action.clone() {
+        Action::Continue(times) => {
+            vec![RunRequest::Play(PlayRequest::Lesson(LessonRequest::Continue)); times as usize]
+        }
+        Action::ContinueWithResult => lesson(LessonRequest::ContinueWithResult),
+        Action::Choose(option) => lesson(LessonRequest::Choose(option)),
+        Action::ChooseAll(options) => lesson(LessonRequest::ChooseAll(options)),
+        Action::WhatIf(option) => lesson(LessonRequest::WhatIf(option)),
+        Action::Do(past, line) => at(past, PlayRequest::Do(TypedLine::parse(upgrade_line(&line)))),
+        Action::DoWithIds(past, line) => at(past, PlayRequest::Do(TypedLine::parse(line))),
+        Action::PlayOn(past) => at(past, PlayRequest::PlayOn),
+        Action::Try(past, lines) => at(past, PlayRequest::Try(lines)),
+        Action::Elapse(span) => play(PlayRequest::Elapse(span)),
+        Action::Incident(request) => play(PlayRequest::Incident(request)),
+        Action::Level(request) => play(PlayRequest::Level(request)),
+        Action::BackToLesson => play(PlayRequest::BackToLesson),
+        Action::Switch(branch) => play(PlayRequest::Switch(branch)),
+        Action::Drop(branch) => play(PlayRequest::Drop(branch)),
     }
 }
 
@@ -160,38 +169,42 @@ fn requests_of(action: &Action) -> Vec<RequestKind> {
 mod tests {
     use super::*;
 
+    const CONTINUE: PlayRequest = PlayRequest::Lesson(LessonRequest::Continue);
+
+    fn typed(line: &str) -> PlayRequest {
+        PlayRequest::Do(TypedLine::parse(line.to_owned()))
+    }
+
     #[test]
     fn recorded_requests_can_be_replayed() {
         let mut actions = ActionLog::default();
-        actions.record(&RequestKind::Continue, None);
-        actions.record(&RequestKind::Show, None);
-        actions.record(&RequestKind::Do { line: "$ digest".to_owned() }, None);
-        actions.record(&RequestKind::Continue, None);
-        let kill = RequestKind::Do { line: "$ kill 7001".to_owned() };
-        actions.record(&kill, Some(SimDuration::from_secs(3)));
+        actions.record(CONTINUE, None);
+        actions.record(typed("$ digest"), None);
+        actions.record(CONTINUE, None);
+        actions.record(typed("$ kill 7001"), Some(SimDuration::from_secs(3)));
         assert_eq!(actions.0.len(), 2);
-        let seek = RequestKind::Seek { elapsed: SimDuration::from_secs(3) };
-        assert_eq!(
-            actions.requests(),
-            Some(vec![RequestKind::Continue, RequestKind::Continue, seek, kill])
-        );
+
+        let seek = RunRequest::Cursor(CursorRequest::Seek(SimDuration::from_secs(3)));
+        let [go_on, kill] = [CONTINUE, typed("$ kill 7001")].map(RunRequest::Play);
+        assert_eq!(actions.requests(), Some(vec![go_on.clone(), go_on, seek, kill]));
         let text = serde_json::to_string(&actions).unwrap();
         assert_eq!(serde_json::from_str::<ActionLog>(&text).unwrap(), actions);
     }
 
     #[test]
     fn the_id_of_a_node_is_one_only_in_links_that_know_it() {
-        let line = "7000> CLUSTER FORGET <id 7001>".to_owned();
+        let line = "7000> CLUSTER FORGET <id 7001>";
         let asked = |actions: &ActionLog| actions.requests().unwrap().pop().unwrap();
         let mut actions = ActionLog::default();
-        actions.record(&RequestKind::Do { line: line.clone() }, None);
-        assert_eq!(asked(&actions), RequestKind::Do { line: line.clone() });
+        actions.record(typed(line), None);
+        assert_eq!(asked(&actions), RunRequest::Play(typed(line)));
+
         let old: ActionLog =
             serde_json::from_str(&format!(r#"[{{"d":[null,"{line}"]}}]"#)).unwrap();
-        let two_words = "7000> CLUSTER FORGET \"<id\" 7001>".to_owned();
-        assert_eq!(asked(&old), RequestKind::Do { line: two_words.clone() });
-        actions.record(&RequestKind::Do { line: two_words.clone() }, None);
-        assert_eq!(asked(&actions), RequestKind::Do { line: two_words });
+        let two_words = typed("7000> CLUSTER FORGET \"<id\" 7001>");
+        assert_eq!(asked(&old), RunRequest::Play(two_words.clone()));
+        actions.record(two_words.clone(), None);
+        assert_eq!(asked(&actions), RunRequest::Play(two_words));
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! The course: the built-in lessons by chapter.
 
+use hashslot_message::translatable;
+
 /// A chapter of the course.
 pub struct Chapter {
     /// The chapter's title.
@@ -12,11 +14,11 @@ pub struct Chapter {
 /// still open by name, number and link.
 pub const CHAPTERS: &[Chapter] = &[
     Chapter {
-        title: "Where a key lives",
+        title: translatable!("Where a key lives"),
         lessons: &["hash-slots", "create-a-cluster", "redirects", "from-outside"],
     },
     Chapter {
-        title: "When a node fails",
+        title: translatable!("When a node fails"),
         lessons: &[
             "replication",
             "gossip",
@@ -26,7 +28,7 @@ pub const CHAPTERS: &[Chapter] = &[
         ],
     },
     Chapter {
-        title: "Change and repair",
+        title: translatable!("Change and repair"),
         lessons: &[
             "moving-slots",
             "growing-and-shrinking",
@@ -36,7 +38,7 @@ pub const CHAPTERS: &[Chapter] = &[
         ],
     },
     Chapter {
-        title: "Work with data",
+        title: translatable!("Work with data"),
         lessons: &[
             "data-types",
             "transactions-and-scripts",
@@ -47,7 +49,7 @@ pub const CHAPTERS: &[Chapter] = &[
         ],
     },
     Chapter {
-        title: "In production",
+        title: translatable!("In production"),
         lessons: &[
             "clients-in-production",
             "security",

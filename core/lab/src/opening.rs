@@ -1,22 +1,20 @@
 //! Opening a lab from a built-in lesson, a custom lesson, a saved run or a shared link.
 
 use hashslot_base::Digest;
-use hashslot_lesson::Player;
 use hashslot_lesson::format::{Colour, Lesson};
 use hashslot_lesson::incident::IncidentRequest;
-use hashslot_sim::session::Session;
+use hashslot_lesson::{Player, Refusal, refusal};
+use hashslot_message::{Message, message};
+use hashslot_sim::session::{Ending, Session};
 
 use crate::builtin::{find_version, lesson_ids};
+use crate::request::{PlayRequest, RunRequest};
 use crate::sandbox::SANDBOX_KEY;
 use crate::share_link::{self, LabSource, LinkError, Saved};
-use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Viewpoint, Workspace};
+use crate::{Lab, LabResult, ResponseKind, Viewpoint, Workspace, nothing_open};
 
 /// The maximum size of a text that can be opened, in bytes.
 const TEXT_MAX: usize = 8 << 20;
-/// The error when a lesson cannot be fetched: the web app's server is gone or has a different
-/// build.
-pub(super) const NO_TEXT: &str =
-    "this lesson cannot be loaded: reload the page, and check that its server runs";
 /// The prefix of a saved run.
 const SESSION_PREFIX: &str = "hashslot session";
 
@@ -30,9 +28,13 @@ impl Lab {
     /// one.
     fn open_builtin_version(&mut self, id: &str, sum: &str) -> LabResult {
         let builtin = find_version(id, sum).ok_or_else(|| {
-            format!("there is no lesson {id}; the lessons are {}", lesson_ids().join(", "))
+            refusal!(
+                "there is no lesson {id}; the lessons are {ids}",
+                id,
+                ids = lesson_ids().join(", ")
+            )
         })?;
-        let text = builtin.text(self.fetch).ok_or(NO_TEXT)?;
+        let text = builtin.text(self.fetch).ok_or_else(no_text)?;
         let opened = LabSource::Shelved { id: id.to_owned(), sum: builtin.sum() };
         Ok(self.open(opened, builtin.file, &text))
     }
@@ -40,11 +42,12 @@ impl Lab {
     /// Opens a lesson, saved run or link, detected from the content.
     pub(super) fn open_text(&mut self, file: &str, source: &str) -> LabResult {
         if source.len() > TEXT_MAX {
-            return Err(format!(
-                "{file} has {} KB: a lesson has at most 1,024 KB, a saved run {} KB; \
+            return Err(refusal!(
+                "{file} has {size} KB: a lesson has at most 1,024 KB, a saved run {limit} KB; \
                  `hashslot run` plays longer ones",
-                source.len() / 1024,
-                TEXT_MAX / 1024
+                file,
+                size = source.len() / 1024,
+                limit = TEXT_MAX / 1024,
             ));
         }
         if is_link(source) {
@@ -56,9 +59,9 @@ impl Lab {
 
     /// Reopens the current lesson or run from the start.
     pub(super) fn open_again(&mut self) -> LabResult {
-        let workspace = self.workspace.as_mut().ok_or(NOTHING_OPEN)?;
+        let workspace = self.workspace.as_mut().ok_or_else(nothing_open)?;
         if let Some(seed) = workspace.player.incident_attempt().map(|attempt| attempt.seed) {
-            let start = RequestKind::Incident(IncidentRequest::Start { seed });
+            let start = RunRequest::Play(PlayRequest::Incident(IncidentRequest::Start { seed }));
             return workspace.handle(start, &mut self.viewpoint);
         }
         match workspace.opened.clone() {
@@ -71,14 +74,14 @@ impl Lab {
     /// Opens an edited text and replays the learner's actions, as far as they still apply. A file
     /// that was not open starts from the beginning.
     pub(super) fn open_rewritten(&mut self, file: &str, source: &str) -> LabResult {
-        let is_it = |workspace: &&Workspace| match &workspace.opened {
+        let is_same_file = |workspace: &&Workspace| match &workspace.opened {
             LabSource::Text { file: open, .. } => open == file,
             LabSource::Shelved { .. } | LabSource::Sandbox(_) => false,
         };
         let asks = self
             .workspace
             .as_ref()
-            .filter(is_it)
+            .filter(is_same_file)
             .and_then(|workspace| workspace.actions.requests());
         let answer = self.open_text(file, source)?;
         let (ResponseKind::Opened { .. }, Some(asks), Some(workspace)) =
@@ -99,7 +102,7 @@ impl Lab {
             Err(diagnostics) => return ResponseKind::Broken { diagnostics },
         };
         let ignored = player.lesson().front.config_note().filter(|_| player.incident().is_none());
-        let note = note.or(ignored.map(|it| format!("Some settings have {it}.")));
+        let note = note.or(ignored.map(|note| message!("Some settings have {note}.", note)));
         let at = player.session().world().now();
         let mut workspace = Workspace::new(opened, player, at, None);
         workspace.player.play_to_pause();
@@ -114,7 +117,7 @@ impl Lab {
     pub(super) fn set_workspace(
         &mut self,
         mut workspace: Workspace,
-        note: Option<String>,
+        note: Option<Message>,
     ) -> ResponseKind {
         self.viewpoint.by = None;
         let answer = workspace.opened(&self.viewpoint, note);
@@ -152,7 +155,7 @@ impl Lab {
 }
 
 impl Workspace {
-    pub(super) fn opened(&mut self, viewpoint: &Viewpoint, note: Option<String>) -> ResponseKind {
+    pub(super) fn opened(&mut self, viewpoint: &Viewpoint, note: Option<Message>) -> ResponseKind {
         let (id, key) = match &self.opened {
             LabSource::Shelved { id, .. } => (Some(id.clone()), id.clone()),
             LabSource::Text { source, .. } => (None, own_key(source)),
@@ -160,12 +163,15 @@ impl Workspace {
         };
         let lesson = self.player.lesson();
         let lesson = lesson.incident_cover().map_or_else(|| lesson.clone(), Into::into);
-        ResponseKind::Opened { lesson, id, key, shown: Box::new(self.view_state(viewpoint)), note }
+        let shown = Box::new(self.view_state(viewpoint));
+        self.note = note;
+        let note = self.note.as_ref().map(Message::english);
+        ResponseKind::Opened { lesson, id, key, shown, note }
     }
 
     /// Replays `asks` and returns how many were rejected; `None` if the simulated time limit is
     /// exceeded.
-    fn replay(&mut self, asks: &[RequestKind], viewpoint: &mut Viewpoint) -> Option<usize> {
+    fn replay(&mut self, asks: &[RunRequest], viewpoint: &mut Viewpoint) -> Option<usize> {
         let nodes = u64::from(self.player.session().setup().nodes());
         let time_max = Session::node_time_max(nodes);
         let mut refused = 0;
@@ -195,25 +201,39 @@ impl Workspace {
     }
 
     /// Returns a notice if the replay differs from the run that was shared.
-    fn difference(&self, saved: &Saved, refused: usize) -> Option<String> {
+    fn difference(&self, saved: &Saved, refused: usize) -> Option<Message> {
         if refused == 0 && self.digest() == saved.digest {
             return None;
         }
         let (then, now) = (&saved.version, env!("CARGO_PKG_VERSION"));
-        let why = match (&saved.opened, &self.opened) {
-            (LabSource::Shelved { sum: old, .. }, LabSource::Shelved { sum: new, .. })
-                if old != new =>
-            {
-                "the lesson was changed since"
-            }
-            _ if then != now => "the simulator was changed since",
-            _ => "the simulator or the link was changed since",
-        };
-        let this = if then == now { String::new() } else { format!(", and this is {now}") };
-        Some(format!(
-            "This link was made with hashslot {then}{this}: {why}, so what you see may be \
-             different now."
-        ))
+        let is_lesson_changed = matches!(
+            (&saved.opened, &self.opened),
+            (LabSource::Shelved { sum: old, .. }, LabSource::Shelved { sum: new, .. }) if old != new
+        );
+        Some(match (is_lesson_changed, then == now) {
+            (true, true) => message!(
+                "This link was made with hashslot {then}: the lesson was changed since, so what \
+                 you see may be different now.",
+                then,
+            ),
+            (true, false) => message!(
+                "This link was made with hashslot {then}, and this is {now}: the lesson was \
+                 changed since, so what you see may be different now.",
+                then,
+                now,
+            ),
+            (false, true) => message!(
+                "This link was made with hashslot {then}: the simulator or the link was changed \
+                 since, so what you see may be different now.",
+                then,
+            ),
+            (false, false) => message!(
+                "This link was made with hashslot {then}, and this is {now}: the simulator was \
+                 changed since, so what you see may be different now.",
+                then,
+                now,
+            ),
+        })
     }
 }
 
@@ -223,11 +243,11 @@ fn is_link(source: &str) -> bool {
 
 /// Creates a player for a lesson or a saved or recorded run, with an optional notice. On failure,
 /// returns the rendered diagnostics.
-fn player_of(file: &str, source: &str) -> Result<(Player, Option<String>), Vec<String>> {
+fn player_of(file: &str, source: &str) -> Result<(Player, Option<Message>), Vec<String>> {
     if source.starts_with(SESSION_PREFIX) {
         let (session, ending) =
             Session::open(source).map_err(|error| vec![format!("{file}: {error}")])?;
-        return Ok((Player::of_run(session), ending.remark()));
+        return Ok((Player::of_run(session), remark_on(ending)));
     }
     match Lesson::parse(file, source) {
         Ok(lesson) => match Player::try_new(lesson.into()) {
@@ -246,4 +266,25 @@ pub fn own_key(source: &str) -> String {
     let mut digest = Digest::new();
     digest.bytes(source.as_bytes());
     format!("own-{:016x}", digest.value())
+}
+
+/// The error when a lesson cannot be fetched: the web app's server is gone or has another build.
+pub(super) fn no_text() -> Refusal {
+    refusal!("this lesson cannot be loaded: reload the page, and check that its server runs")
+}
+
+/// The notice about a saved run that does not end as its file says.
+fn remark_on(ending: Ending) -> Option<Message> {
+    match ending {
+        Ending::Same => None,
+        Ending::Differs { said } => Some(message!(
+            "The file says {digest}: this version of hashslot plays the run differently, or the \
+             file was changed. The version that wrote it plays it as it was.",
+            digest = format!("{said:016x}"),
+        )),
+        Ending::Missing => Some(message!(
+            "The last line of the file is missing, perhaps because its writer was killed: it was \
+             played as far as it goes."
+        )),
+    }
 }

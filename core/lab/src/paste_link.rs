@@ -7,6 +7,9 @@
 //! The encoding is that of a shared lab. The link has no report: opening it diagnoses the text
 //! again.
 
+use hashslot_lesson::Refusal;
+
+pub use crate::compat::read_paste_link as read;
 use crate::share_link::{self, LinkError};
 
 /// The prefix of such a fragment.
@@ -25,7 +28,7 @@ pub fn write(text: &str) -> String {
 /// # Errors
 ///
 /// If the link is damaged, too large or of another format; the text says what to do.
-pub fn read(fragment: &str) -> Result<String, String> {
+pub fn decode(fragment: &str) -> Result<String, Refusal> {
     let bytes = share_link::decode(PREFIX, FORMAT, fragment)?;
     String::from_utf8(bytes).map_err(|_| LinkError::Damaged.into())
 }

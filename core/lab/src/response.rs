@@ -5,9 +5,10 @@ use std::sync::Arc;
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::Diagnosis;
 use hashslot_diagnosis::survival::Survival;
-use hashslot_lesson::LessonState;
 use hashslot_lesson::format::Lesson;
 use hashslot_lesson::incident::IncidentState;
+use hashslot_lesson::{LessonState, Refusal};
+use hashslot_message::{Locale, Message};
 use hashslot_view::scene::Scene;
 use hashslot_view::{
     Beliefs, EventDescription, EventList, Flight, Milestone, Reason, Redirected, SlotMap, Stage,
@@ -27,14 +28,39 @@ pub struct Response {
     pub id: u64,
     /// The payload.
     pub answer: ResponseKind,
+    /// The message behind the English `hint` or `note` of the payload.
+    #[serde(default)]
+    pub message: Option<Message>,
 }
 
-/// A response payload, or a hint that explains why the request was rejected.
-pub(super) type LabResult = Result<ResponseKind, String>;
+/// A response payload, or the reason why the request was rejected.
+pub(super) type LabResult = Result<ResponseKind, Refusal>;
 
 impl Response {
-    pub(super) fn new(id: u64, answered: LabResult) -> Response {
-        Response { id, answer: answered.unwrap_or_else(|hint| ResponseKind::Refused { hint }) }
+    /// `note` is that of an opened lesson.
+    pub(super) fn new(id: u64, result: LabResult, note: Option<Message>) -> Response {
+        match result {
+            Ok(answer) => Response { id, answer, message: note },
+            Err(refusal) => Response::refused(id, refusal.message()),
+        }
+    }
+
+    /// Creates the response to a request that is rejected for `reason`.
+    pub fn refused(id: u64, reason: Message) -> Response {
+        let answer = ResponseKind::Refused { hint: reason.english() };
+        Response { id, answer, message: Some(reason) }
+    }
+
+    /// Returns the payload, with its `hint` or `note` rendered in `locale`.
+    pub fn localized(mut self, locale: &dyn Locale) -> ResponseKind {
+        if let (
+            Some(message),
+            ResponseKind::Refused { hint: text } | ResponseKind::Opened { note: Some(text), .. },
+        ) = (&self.message, &mut self.answer)
+        {
+            *text = message.render(locale);
+        }
+        self.answer
     }
 }
 

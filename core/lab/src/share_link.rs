@@ -15,6 +15,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use hashslot_base::{Digest, SimDuration};
+use hashslot_lesson::{Refusal, refusal};
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::stream::{InflateState, inflate};
 use miniz_oxide::{DataFormat, MZFlush, MZStatus};
@@ -78,21 +79,33 @@ impl LabSource {
 }
 
 /// An error in opening a link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkError {
-    #[error("this link was made by another version of hashslot, which writes them differently")]
     Version,
-    #[error("this link is damaged: a letter is missing or was changed; copy the whole link again")]
     Damaged,
-    #[error("this link would take hours to play, so it does not open")]
     Endless,
-    #[error("this link unpacks to more than 4 MB, which is too large to open; ask for a new link")]
     TooLarge,
 }
 
-impl From<LinkError> for String {
-    fn from(error: LinkError) -> String {
-        error.to_string()
+impl From<LinkError> for Refusal {
+    fn from(error: LinkError) -> Refusal {
+        match error {
+            LinkError::Version => refusal!(
+                "this link was made by another version of hashslot, which writes them \
+                 differently"
+            ),
+            LinkError::Damaged => refusal!(
+                "this link is damaged: a letter is missing or was changed; copy the \
+                 whole link again"
+            ),
+            LinkError::Endless => {
+                refusal!("this link would take hours to play, so it does not open")
+            }
+            LinkError::TooLarge => refusal!(
+                "this link unpacks to more than 4 MB, which is too large to open; ask \
+                 for a new link"
+            ),
+        }
     }
 }
 

@@ -15,11 +15,13 @@ pub mod incident;
 mod inspect;
 pub mod level;
 mod player;
+mod refusal;
 mod runner;
 pub mod transcript;
 
 pub use format::setup_of;
 pub use inspect::inspect;
 pub use player::{Horizon, LESSON, LessonState, Pause, Player, STEP_GAP, StepRecord};
+pub use refusal::Refusal;
 pub use runner::{CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected};
 pub use transcript::perform;

@@ -31,6 +31,16 @@ macro_rules! sentence {
     };
 }
 
+/// Marks the English text of a constant as a message without arguments, and returns the `&str`.
+/// [`Message::plain`](crate::Message::plain) makes the message from it.
+#[macro_export]
+macro_rules! translatable {
+    ($text:literal) => {{
+        const _: () = $crate::template::check(&[$text], &[]);
+        $text
+    }};
+}
+
 #[doc(hidden)]
 #[macro_export]
 macro_rules! named_arg {

@@ -74,6 +74,17 @@ impl Message {
         Message { template: Template::Plural { one: one.into(), other: other.into(), count }, args }
     }
 
+    /// Makes the message of a constant that [`translatable!`](crate::translatable!) has marked.
+    pub fn plain(text: &'static str) -> Message {
+        Message::from_macro(text, Vec::new())
+    }
+
+    /// Appends the whole sentence `next`. The locale decides whether a space separates them.
+    #[must_use]
+    pub fn then(self, next: Message) -> Message {
+        crate::message!("{first} {next}", first = self, next)
+    }
+
     /// Wraps text that is not ours to translate, such as a reply or an author's words.
     pub fn verbatim(text: impl Into<String>) -> Message {
         Message::from_macro("{text}", vec![("text".into(), Arg::Verbatim(text.into()))])

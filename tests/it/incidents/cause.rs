@@ -45,7 +45,10 @@ fn the_debrief_has_the_choice_and_the_cause_and_punishes_nothing() {
         let verdict = verdict_after_choosing(text);
         assert!(verdict.is_clean());
         let cause = verdict.cause.unwrap();
-        assert_eq!((cause.rows(), cause.is_right), (rows, text == Some(RIGHT)));
+        let english: Vec<_> =
+            cause.rows().into_iter().map(|(label, text)| (label.english(), text)).collect();
+        let rows: Vec<_> = rows.into_iter().map(|(label, text)| (label.to_owned(), text)).collect();
+        assert_eq!((english, cause.is_right), (rows, text == Some(RIGHT)));
     }
 }
 

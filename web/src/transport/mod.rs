@@ -202,7 +202,7 @@ impl Connection {
     fn on_response(&self, response: Response) {
         let pending = self.state.borrow_mut().pending.remove(&response.id);
         if let Some(pending) = pending {
-            (pending.on_answer)(response.answer);
+            (pending.on_answer)(response.localized(crate::locale::current()));
         }
     }
 

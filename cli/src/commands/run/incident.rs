@@ -53,7 +53,7 @@ impl Play {
         let count = question.options.len();
         self.screen.show(&Item::Cause(Question {
             line: self.lesson.blocks.last().map_or(0, Block::line),
-            question: Prose(Markdown::parse(CauseQuestion::TEXT)),
+            question: Prose(Markdown::parse(&CauseQuestion::text().english())),
             several: false,
             options: question.options.into_iter().map(Prose).collect(),
         }))?;

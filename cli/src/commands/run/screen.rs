@@ -180,6 +180,7 @@ impl Text<'_> {
         let mut lines = Vec::new();
         if let Some(cause) = &verdict.cause {
             for (label, text) in cause.rows() {
+                let label = label.english();
                 lines.extend(prose::hanging(
                     &format!("{label} {text}"),
                     self.terminal,

@@ -1,6 +1,7 @@
 //! The server-side lab of one web app instance that watches the served cluster.
 
 use hashslot_core::lab::{Clock, Lab, Request, RequestKind, Response, ResponseKind, ServedStatus};
+use hashslot_message::Message;
 
 use crate::serve::resp::clock::{ClockState, is_speed};
 use crate::serve::resp::control::{ClockChange, Control, Snapshot, ThreadEnded};
@@ -22,10 +23,7 @@ impl Watcher {
             Ok(request) => request,
             Err(why) => {
                 let hint = format!("this is not a request: {why}");
-                return vec![
-                    message
-                        .encode_like(&Response { id: 0, answer: ResponseKind::Refused { hint } }),
-                ];
+                return vec![message.encode_like(&Response::refused(0, Message::verbatim(hint)))];
             }
         };
         let id = request.id;
@@ -33,7 +31,7 @@ impl Watcher {
             Ok(responses) => responses,
             Err(ThreadEnded) => {
                 let hint = "the cluster is not served any more: start it again".to_owned();
-                vec![Response { id, answer: ResponseKind::Refused { hint } }]
+                vec![Response::refused(id, Message::verbatim(hint))]
             }
         };
         responses.iter().map(|answer| message.encode_like(answer)).collect()

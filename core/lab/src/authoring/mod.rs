@@ -144,7 +144,7 @@ pub fn link(file: &str, text: &str) -> Result<String, String> {
     parse(text)?;
     let mut lab = Lab::new();
     lab.open_text(file, text)?;
-    match lab.dispatch(RequestKind::Link)? {
+    match lab.dispatch(RequestKind::Link.into())? {
         ResponseKind::Link { text } => Ok(text),
         _ => Err("This lesson has no link.".to_owned()),
     }

@@ -1,7 +1,8 @@
 //! The requests of the editor to a lab.
 
 use hashslot_lesson::format::{Block, Lesson};
-use hashslot_lesson::{LESSON, Observation, RunnerRequest};
+use hashslot_lesson::{LESSON, Observation, Refusal, RunnerRequest};
+use hashslot_message::Message;
 use hashslot_sim::session::Entry;
 use serde::{Deserialize, Serialize};
 
@@ -9,9 +10,10 @@ use super::place::Place;
 use super::recording::{self, IdleTime, Queries};
 use super::{changes, runs, sandbox};
 use crate::builtin::find_version;
-use crate::opening::NO_TEXT;
+use crate::opening::no_text;
+use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
 use crate::share_link::LabSource;
-use crate::{Lab, LabResult, NOTHING_OPEN, RequestKind, ResponseKind, Workspace};
+use crate::{Lab, LabResult, ResponseKind, Workspace, nothing_open};
 
 /// The file name of a draft in a lab.
 const FILE: &str = "draft.md";
@@ -42,14 +44,15 @@ impl Lab {
             AuthorRequest::Record { text, line } => {
                 let before = Place::at(&text, line).before;
                 if Lesson::parse(FILE, &text).is_ok_and(|lesson| lesson.incident().is_some()) {
-                    return Err(runs::IN_INCIDENT.to_owned());
+                    return Err(untranslated(runs::IN_INCIDENT));
                 }
-                runs::lesson_before(before)?;
+                runs::lesson_before(before).map_err(untranslated)?;
                 let opened = self.preview(before, usize::MAX)?;
-                self.workspace.as_mut().ok_or(NOTHING_OPEN)?.queries = Some(Queries::default());
+                self.workspace.as_mut().ok_or_else(nothing_open)?.queries =
+                    Some(Queries::default());
                 Ok(opened)
             }
-            AuthorRequest::Recorded => self.workspace.as_ref().ok_or(NOTHING_OPEN)?.recorded(),
+            AuthorRequest::Recorded => self.workspace.as_ref().ok_or_else(nothing_open)?.recorded(),
             AuthorRequest::Wait => self.wait_for_effect(),
             AuthorRequest::Source => self.source(),
         }
@@ -57,63 +60,65 @@ impl Lab {
 
     fn preview(&mut self, text: &str, line: usize) -> LabResult {
         let opened = self.open_text(FILE, text)?;
-        let (ResponseKind::Opened { note, .. }, Some(workspace)) = (&opened, &mut self.workspace)
-        else {
+        let (ResponseKind::Opened { .. }, Some(workspace)) = (&opened, &mut self.workspace) else {
             return Ok(opened);
         };
         while let Some((request, observation)) = workspace.next_input(line) {
             workspace.player.seek_present();
-            workspace.player.observe(observation)?;
+            workspace.player.answer(observation)?;
             workspace.player.play_to_pause();
-            workspace.actions.record(&request, None);
+            workspace.actions.record(PlayRequest::Lesson(request), None);
         }
         workspace.catch_up();
         workspace.previous = None;
-        Ok(workspace.opened(&self.viewpoint, note.clone()))
+        let note = workspace.note.take();
+        Ok(workspace.opened(&self.viewpoint, note))
     }
 
     fn wait_for_effect(&mut self) -> LabResult {
-        let workspace = self.workspace.as_mut().ok_or(NOTHING_OPEN)?;
+        let workspace = self.workspace.as_mut().ok_or_else(nothing_open)?;
         let (cursor, viewpoint) = (workspace.cursor, &mut self.viewpoint);
         workspace.show_present();
         let waits = changes::waits(workspace.player.session(), changes::WITHIN);
         if waits.is_empty() {
-            return Err(NO_EFFECT.to_owned());
+            return Err(untranslated(NO_EFFECT));
         }
         for wait in waits {
-            workspace.handle(RequestKind::Do { line: wait.to_string() }, viewpoint)?;
+            workspace.handle(wait.into(), viewpoint)?;
             workspace.show_present();
         }
         // The front end plays what has happened.
         workspace.move_cursor(cursor);
-        workspace.handle(RequestKind::Show, viewpoint)
+        workspace.handle(RunRequest::Cursor(CursorRequest::Show), viewpoint)
     }
 
     fn source(&self) -> LabResult {
-        let workspace = self.workspace.as_ref().ok_or(NOTHING_OPEN)?;
+        let workspace = self.workspace.as_ref().ok_or_else(nothing_open)?;
         let (file, text) = match &workspace.opened {
             LabSource::Shelved { id, sum } => {
-                let lesson = find_version(id, sum).ok_or(NO_TEXT)?;
-                (lesson.file.to_owned(), lesson.text(self.fetch).ok_or(NO_TEXT)?.into_owned())
+                let lesson = find_version(id, sum).ok_or_else(no_text)?;
+                (lesson.file.to_owned(), lesson.text(self.fetch).ok_or_else(no_text)?.into_owned())
             }
             LabSource::Text { .. } if workspace.player.lesson().file.is_empty() => {
-                return Err("This is a saved run, not a lesson.".to_owned());
+                return Err(untranslated("This is a saved run, not a lesson."));
             }
             LabSource::Text { file, source } => (file.clone(), source.clone()),
-            LabSource::Sandbox(start) => {
-                (String::new(), sandbox::lesson(start, workspace.player.session().branch())?)
-            }
+            LabSource::Sandbox(start) => (
+                String::new(),
+                sandbox::lesson(start, workspace.player.session().branch())
+                    .map_err(untranslated)?,
+            ),
         };
         Ok(ResponseKind::Saved { file, text })
     }
 }
 
 impl Workspace {
-    /// Returns what a learner who knows all answers does next; `None` if `line` is reached.
-    fn next_input(&self, line: usize) -> Option<(RequestKind, Observation)> {
+    /// Returns the next input of a learner who knows all answers; `None` if `line` is reached.
+    fn next_input(&self, line: usize) -> Option<(LessonRequest, Observation)> {
         let (blocks, index) = (&self.player.lesson().blocks, self.player.block());
         let is_passed = blocks.get(index + 1).map_or(usize::MAX, Block::line) <= line;
-        let go_on = (RequestKind::Continue, Observation::Seen);
+        let go_on = (LessonRequest::Continue, Observation::Seen);
         match (blocks.get(index)?, self.player.next()) {
             (Block::Prose(_) | Block::Look(_), _) => Some(go_on),
             (Block::Lab(lab), _) => (lab.line <= line || lab.is_setup()).then_some(go_on),
@@ -121,24 +126,23 @@ impl Workspace {
             _ if !is_passed => None,
             (Block::Predict(predict), RunnerRequest::Predict { .. }) => {
                 let mut options = predict.options.iter();
-                let option = options.position(|it| it.counters.is_empty() && it.never.is_none());
+                let option =
+                    options.position(|choice| choice.counters.is_empty() && choice.never.is_none());
                 let option = option.unwrap_or(0);
-                Some((RequestKind::Choose { option }, Observation::Chosen(option)))
+                Some((LessonRequest::Choose(option), Observation::Chosen(option)))
             }
             (Block::Quiz(quiz), RunnerRequest::Quiz { .. }) => {
                 let options: Vec<usize> =
-                    (0..quiz.options.len()).filter(|&it| quiz.options[it].is_right).collect();
-                Some((
-                    RequestKind::ChooseAll { options: options.clone() },
-                    Observation::ChosenAll(options),
-                ))
+                    (0..quiz.options.len()).filter(|&index| quiz.options[index].is_right).collect();
+                Some((LessonRequest::ChooseAll(options.clone()), Observation::ChosenAll(options)))
             }
             _ => Some(go_on),
         }
     }
 
     fn recorded(&self) -> LabResult {
-        let queries = self.queries.as_ref().ok_or("nothing is being recorded")?;
+        let queries =
+            self.queries.as_ref().ok_or_else(|| untranslated("nothing is being recorded"))?;
         let mut start = self.player.session().clone();
         start.switch(LESSON);
         let (lesson, branch) = (start.branch().script(), self.player.session().branch());
@@ -146,9 +150,14 @@ impl Workspace {
         let is_continued = lesson.iter().eq(branch.script().iter().take(first))
             && !matches!(branch.script().get(first), Some(Entry::Break(_)));
         if !is_continued {
-            return Err(TOO_EARLY.to_owned());
+            return Err(untranslated(TOO_EARLY));
         }
         let steps = recording::steps(start, (branch, first), queries, IdleTime::Kept);
         Ok(ResponseKind::Recorded(steps))
     }
+}
+
+/// The editor is in English only.
+fn untranslated(reason: impl Into<String>) -> Refusal {
+    Message::verbatim(reason).into()
 }

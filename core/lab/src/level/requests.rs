@@ -1,15 +1,16 @@
 //! The lab's requests in a level, and the playback of an action.
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::{Observation, RunnerRequest};
+use hashslot_lesson::{Observation, Refusal, RunnerRequest, refusal};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{Line, MachineStep, Step};
 use hashslot_view::Milestone;
 use serde::{Deserialize, Serialize};
 
-use crate::response::{LabResult, ResponseKind};
+use crate::Workspace;
+use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
+use crate::response::LabResult;
 use crate::viewpoint::Viewpoint;
-use crate::{RequestKind, Workspace};
 
 /// The number of frames in which a reshard is shown.
 const FRAMES: u64 = 12;
@@ -29,32 +30,50 @@ impl Workspace {
     /// Handles a request while a level is open.
     pub(crate) fn execute_in_level(
         &mut self,
-        ask: &RequestKind,
+        request: &RunRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
-        match ask {
-            RequestKind::Level(LevelRequest::Act(lines)) => return self.act(lines, viewpoint),
-            RequestKind::Do { line } if matches!(Line::parse(line), Ok(Line::Step(_))) => {
-                return self.act(std::slice::from_ref(line), viewpoint);
+        if let Some(step) = request.step() {
+            return self.act(std::slice::from_ref(step), viewpoint);
+        }
+        match request {
+            RunRequest::Play(PlayRequest::Level(LevelRequest::Act(lines))) => {
+                return self.act(&steps_of(lines)?, viewpoint);
             }
-            RequestKind::Level(LevelRequest::Undo) => {
+            RunRequest::Play(PlayRequest::Level(LevelRequest::Undo)) => {
                 self.player.undo()?;
                 self.milestones.clear();
                 self.play_to_task();
             }
-            RequestKind::ChooseAll { options } => {
-                self.player.observe(Observation::ChosenAll(options.clone()))?;
+            RunRequest::Play(PlayRequest::Lesson(LessonRequest::ChooseAll(options))) => {
+                self.player.answer(Observation::ChosenAll(options.clone()))?;
                 self.play_to_task();
             }
-            RequestKind::Advance => self.advance_in_level(),
-            RequestKind::Continue | RequestKind::RunBlock { .. } => {}
-            RequestKind::PlayOn | RequestKind::Try { .. } => {
-                return Err("in a level, time passes after each of your actions".to_owned());
+            RunRequest::Play(PlayRequest::Lesson(
+                LessonRequest::Continue | LessonRequest::RunBlock(_),
+            )) => {}
+            RunRequest::Play(PlayRequest::PlayOn | PlayRequest::Try(_)) => {
+                return Err(refusal!("in a level, time passes after each of your actions"));
             }
-            _ => return self.execute(ask, viewpoint),
+            RunRequest::Cursor(CursorRequest::Advance) => self.advance_in_level(),
+            RunRequest::Play(
+                PlayRequest::Lesson(
+                    LessonRequest::Choose(_)
+                    | LessonRequest::WhatIf(_)
+                    | LessonRequest::ContinueWithResult,
+                )
+                | PlayRequest::Do(_)
+                | PlayRequest::Elapse(_)
+                | PlayRequest::BackToLesson
+                | PlayRequest::Switch(_)
+                | PlayRequest::Drop(_)
+                | PlayRequest::Incident(_),
+            )
+            | RunRequest::Cursor(_)
+            | RunRequest::Query(_) => return self.execute(request, viewpoint),
         }
         self.previous = None;
-        Ok(ResponseKind::Shown(Box::new(self.view_state(viewpoint))))
+        Ok(self.shown(viewpoint))
     }
 
     /// Passes everything that needs no action of the learner, and shows the present.
@@ -64,22 +83,16 @@ impl Workspace {
             self.player.next(),
             RunnerRequest::Task { .. } | RunnerRequest::Quiz { .. } | RunnerRequest::Done
         ) {
-            self.player.observe(Observation::Seen).expect("a level has no other questions");
+            self.player.answer(Observation::Seen).expect("a level has no other questions");
         }
         self.show_present();
     }
 
     /// Runs an action. The cursor stays before it: the front end catches up at its own pace.
-    fn act(&mut self, lines: &[String], viewpoint: &Viewpoint) -> LabResult {
-        let step = |line: &String| match Line::parse(line) {
-            Ok(Line::Step(step)) => Ok(step),
-            Ok(Line::Ask(_)) => Err(format!("`{line}` is not a step")),
-            Err(error) => Err(format!("{}; {}", error.message, error.help)),
-        };
-        let steps = lines.iter().map(step).collect::<Result<Vec<Step>, String>>()?;
+    fn act(&mut self, steps: &[Step], viewpoint: &Viewpoint) -> LabResult {
         self.show_present();
         let before = self.cursor;
-        let printed = self.player.act(&steps)?;
+        let printed = self.player.act(steps)?;
         self.play_to_task();
         self.move_cursor(before);
         self.advance_in_level();
@@ -128,4 +141,12 @@ impl Workspace {
             None => self.show_present(),
         }
     }
+}
+
+fn steps_of(lines: &[String]) -> Result<Vec<Step>, Refusal> {
+    let step = |line: &String| match Line::parse(line)? {
+        Line::Step(step) => Ok(step),
+        Line::Ask(_) => Err(refusal!("`{line}` is not a step", line)),
+    };
+    lines.iter().map(step).collect()
 }

@@ -5,57 +5,55 @@
 
 use std::net::Ipv4Addr;
 
+use hashslot_lesson::{Refusal, refusal};
+use hashslot_message::Arg;
 use hashslot_sim::World;
 use hashslot_sim::redis_cli::{Address, Mode, Options, Subcommand};
-use hashslot_sim::step::{Line, Port, Step};
+use hashslot_sim::step::{Port, Step};
 use hashslot_view::strangers;
 
 use super::NODES_MAX;
+use crate::Workspace;
+use crate::request::RunRequest;
 use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
-use crate::{RequestKind, Workspace};
 
 /// The IP address for the first host name. The others get the next ones.
 const FIRST_IP: Ipv4Addr = Ipv4Addr::new(198, 51, 100, 11);
-const NEEDS_EMPTY_NODES: &str =
-    "this line needs empty nodes: choose New, and start with Empty nodes";
 
 impl Workspace {
     /// Handles a request of the sandbox's user, after the steps that it needs.
     pub(crate) fn handle_in_sandbox(
         &mut self,
-        ask: RequestKind,
+        request: RunRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
-        let steps = match redis_cli_options(&ask) {
+        let steps = match redis_cli_options(&request) {
             Some(options) => preparation(self.player.session().world(), &options)?,
             None => Vec::new(),
         };
-        let mut lines = Vec::new();
-        for line in steps {
-            self.handle(RequestKind::Do { line: line.clone() }, viewpoint)?;
-            lines.push(format!("# {line}"));
+        for step in &steps {
+            self.handle(step.clone().into(), viewpoint)?;
         }
-        let mut answer = self.handle(ask, viewpoint)?;
-        if let ResponseKind::Did { printed, .. } = &mut answer
-            && !lines.is_empty()
+        let mut response = self.handle(request, viewpoint)?;
+        if let ResponseKind::Did { printed, .. } = &mut response
+            && !steps.is_empty()
         {
             let lead = "# First, the sandbox starts its nodes at these addresses:".to_owned();
-            let moves = lines.into_iter().filter(|line| !line.starts_with("# $ kill"));
-            printed.splice(..0, [lead].into_iter().chain(moves));
+            let moves = steps.iter().filter(|step| !matches!(step, Step::Kill(_)));
+            printed.splice(..0, [lead].into_iter().chain(moves.map(|step| format!("# {step}"))));
         }
-        Ok(answer)
+        Ok(response)
     }
 }
 
-fn redis_cli_options(ask: &RequestKind) -> Option<Options> {
-    let RequestKind::Do { line } = ask else { return None };
-    let Ok(Line::Step(Step::RedisCli(call))) = Line::parse(line) else { return None };
+fn redis_cli_options(request: &RunRequest) -> Option<Options> {
+    let Step::RedisCli(call) = request.step()? else { return None };
     call.options().ok()
 }
 
 /// Returns the steps that a call of redis-cli needs first, or why it cannot work.
-fn preparation(world: &World, options: &Options) -> Result<Vec<String>, String> {
+fn preparation(world: &World, options: &Options) -> Result<Vec<Step>, Refusal> {
     match &options.mode {
         Mode::Cluster(Subcommand::Create(addresses)) if names_containers(world, addresses) => {
             moves(world, addresses)
@@ -64,10 +62,13 @@ fn preparation(world: &World, options: &Options) -> Result<Vec<String>, String> 
             let addrs = world.servers().filter_map(|(_, node, _)| world.addr_of(node));
             let same_port: Vec<_> = addrs.filter(|addr| addr.port == options.server.port).collect();
             match same_port.first() {
-                Some(first) if same_port.iter().all(|addr| !addr.ip.is_loopback()) => Err(format!(
-                    "each node has an address of its own: name one, as in redis-cli -h {} -p {}",
-                    first.ip, first.port
-                )),
+                Some(first) if same_port.iter().all(|addr| !addr.ip.is_loopback()) => {
+                    Err(refusal!(
+                        "each node has an address of its own: name one, as in redis-cli -h {ip} -p {port}",
+                        ip = Arg::verbatim(first.ip),
+                        port = Arg::verbatim(first.port),
+                    ))
+                }
                 _ => Ok(Vec::new()),
             }
         }
@@ -94,10 +95,12 @@ fn names_containers(world: &World, addresses: &[Address]) -> bool {
 }
 
 /// Returns the steps that put an empty node at each address. Missing nodes are added.
-fn moves(world: &World, addresses: &[Address]) -> Result<Vec<String>, String> {
+fn moves(world: &World, addresses: &[Address]) -> Result<Vec<Step>, Refusal> {
     let (empty, count) = (strangers(world), world.servers().count());
     if empty.len() < addresses.len().min(count) {
-        return Err(NEEDS_EMPTY_NODES.to_owned());
+        return Err(refusal!(
+            "this line needs empty nodes: choose New, and start with Empty nodes"
+        ));
     }
     let last = world.servers().map(|(_, node, _)| node.number()).max();
     let free = last.map_or(world.setup().first_port, |last| last + 1);
@@ -121,8 +124,6 @@ fn moves(world: &World, addresses: &[Address]) -> Result<Vec<String>, String> {
             steps.push(format!("$ name {host} for {ip}"));
         }
     }
-    match steps.iter().find_map(|step| Step::parse(step).err()) {
-        Some(error) => Err(format!("{}; {}", error.message, error.help)),
-        None => Ok(steps),
-    }
+    // The grammar rejects the host names and ports that a step cannot have.
+    steps.iter().map(|step| Ok(Step::parse(step)?)).collect()
 }

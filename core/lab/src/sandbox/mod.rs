@@ -10,7 +10,8 @@ mod real_command;
 mod state;
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::{Observation, Player};
+use hashslot_lesson::{Observation, Player, Refusal, refusal};
+use hashslot_message::Arg;
 use hashslot_node::{Switch, Version};
 use hashslot_sim::bootstrap::sentinels::COUNT_MAX;
 use hashslot_sim::session::printed;
@@ -18,7 +19,7 @@ use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, Setup};
 use serde::{Deserialize, Serialize};
 
-use crate::response::{LabResult, ResponseKind};
+use crate::response::LabResult;
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
@@ -41,7 +42,7 @@ const IDLE_AFTER: SimDuration = SimDuration::from_secs(120);
 /// The longest span for which the messages in flight are shown.
 const ANIMATED_MAX: SimDuration = SimDuration::from_millis(250);
 
-/// What a sandbox starts with.
+/// The initial state of a sandbox.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sandbox {
     /// The nodes.
@@ -80,28 +81,35 @@ impl Sandbox {
     /// # Errors
     ///
     /// If there are too few or too many nodes, or no ports for them; the text says what would do.
-    pub fn setup(&self) -> Result<Setup, String> {
+    pub fn to_setup(&self) -> Result<Setup, Refusal> {
         let (masters, replicas, empty, sentinels) = match self.shape {
-            Shape::Cluster { masters: 0, .. } => return Err("a cluster needs a master".to_owned()),
+            Shape::Cluster { masters: 0, .. } => return Err(refusal!("a cluster needs a master")),
             Shape::Cluster { masters, replicas } => (masters, replicas, 0, 0),
             Shape::Empty { nodes } => (0, 0, nodes, 0),
             Shape::Server => (0, 0, 1, 0),
             Shape::Sentinel { replicas, sentinels: count @ 1..=COUNT_MAX } => {
                 (1, replicas, 0, count)
             }
-            Shape::Sentinel { .. } => return Err(format!("choose 1 to {COUNT_MAX} Sentinels")),
+            Shape::Sentinel { .. } => {
+                return Err(refusal!("choose 1 to {most} Sentinels", most = u64::from(COUNT_MAX)));
+            }
         };
         let nodes = u64::from(masters) * (1 + u64::from(replicas))
             + u64::from(empty)
             + u64::from(sentinels);
         if nodes > NODES_MAX.into() {
-            return Err(format!(
-                "these are {nodes} nodes: a sandbox starts with at most {NODES_MAX}"
+            return Err(refusal!(
+                "these are {nodes} nodes: a sandbox starts with at most {most}",
+                nodes,
+                most = NODES_MAX,
             ));
         }
         let last_first_port = Port::MAX - NODES_MAX as u16;
         if !(1..=last_first_port).contains(&self.first_port) {
-            return Err(format!("choose a first port from 1 to {last_first_port}"));
+            return Err(refusal!(
+                "choose a first port from 1 to {last}",
+                last = u64::from(last_first_port)
+            ));
         }
         let (first_port, seed) = (self.first_port, SEED);
         let setup =
@@ -117,10 +125,11 @@ impl Sandbox {
 
 impl Lab {
     pub(super) fn open_sandbox(&mut self, sandbox: Sandbox) -> LabResult {
-        let session = Session::try_new(sandbox.setup()?).ok_or("these nodes form no cluster")?;
+        let session = Session::try_new(sandbox.to_setup()?)
+            .ok_or_else(|| refusal!("these nodes form no cluster"))?;
         let at = session.now();
         let mut player = Player::of_session(session, "Sandbox", "A cluster of your own.");
-        player.observe(Observation::Seen)?;
+        player.answer(Observation::Seen)?;
         Ok(self.set_workspace(Workspace::new(LabSource::Sandbox(sandbox), player, at, None), None))
     }
 }
@@ -141,7 +150,7 @@ impl Workspace {
 
     /// Lets `span` pass at the end of the current branch, and shows the new present.
     pub(super) fn elapse(&mut self, span: SimDuration, viewpoint: &Viewpoint) -> LabResult {
-        self.sandbox().ok_or("time runs by itself only in the sandbox")?;
+        self.sandbox().ok_or_else(|| refusal!("time runs by itself only in the sandbox"))?;
         self.check_time_left(span)?;
         if self.past().is_some() {
             self.show_present();
@@ -160,18 +169,16 @@ impl Workspace {
     }
 
     /// Refuses to simulate more than a link can restore.
-    fn check_time_left(&self, span: SimDuration) -> Result<(), String> {
+    fn check_time_left(&self, span: SimDuration) -> Result<(), Refusal> {
         let session = self.player.session();
         let time_max = Session::node_time_max(session.setup().nodes().into());
         match span.micros() < time_max.saturating_sub(session.time_played() + STEP_GAP).micros() {
             true => Ok(()),
-            false => Err(format!("a sandbox runs for at most {time_max}: start a new one")),
+            false => Err(refusal!(
+                "a sandbox runs for at most {limit}: start a new one",
+                limit = Arg::verbatim(time_max)
+            )),
         }
-    }
-
-    pub(super) fn did(&mut self, printed: Vec<String>, viewpoint: &Viewpoint) -> ResponseKind {
-        let shown = Box::new(self.view_state(viewpoint));
-        ResponseKind::Did { printed, cli_at: shown.cli_at, shown }
     }
 
     /// Returns the log of the current branch, brought up to date.

@@ -11,11 +11,15 @@
 //! other request goes to [`Lab::handle`].
 
 use hashslot_base::{SimDuration, Time};
-use hashslot_lesson::Player;
+use hashslot_lesson::{Player, Refusal, refusal};
+use hashslot_message::Message;
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{ClientName, Line};
 use serde::{Deserialize, Serialize};
 
+use crate::request::{
+    CursorRequest, LabRequest, PlayRequest, QueryRequest, RunRequest, ServedRequest,
+};
 use crate::response::{LabResult, ResponseKind};
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
@@ -72,8 +76,14 @@ pub(super) struct Snapshot {
 const TITLE: &str = "A served cluster";
 const TEXT: &str = "Real clients use this cluster while you watch it. What you do in the \
                     present affects them. If you go back in time, what you do there does not.";
-const NOT_WATCHED: &str = "watch the cluster first";
-const NOT_SERVED: &str = "no cluster is served here: start one with `hashslot serve --redis`";
+
+fn not_watched() -> Refusal {
+    refusal!("watch the cluster first")
+}
+
+fn not_served() -> Refusal {
+    refusal!("no cluster is served here: start one with `hashslot serve --redis`")
+}
 
 impl Lab {
     /// Creates a lab that watches a served cluster, given its first snapshot.
@@ -92,10 +102,13 @@ impl Lab {
     /// Whether this request must be executed on the served cluster itself.
     pub fn is_for_served(&self, request: &RequestKind) -> bool {
         let is_live = self.workspace.as_ref().is_some_and(Workspace::is_live);
-        match request {
-            RequestKind::Clock { .. } => self.served.is_some(),
-            RequestKind::Do { line } => is_live && matches!(Line::parse(line), Ok(Line::Step(_))),
-            _ => false,
+        match LabRequest::from(request.clone()) {
+            LabRequest::Served(request) => request == ServedRequest::Clock && self.served.is_some(),
+            LabRequest::Run(request) => is_live && request.step().is_some(),
+            LabRequest::Version
+            | LabRequest::Lessons
+            | LabRequest::Open(_)
+            | LabRequest::Author(_) => false,
         }
     }
 
@@ -124,22 +137,19 @@ impl Lab {
         request: &RequestKind,
         done: Result<Vec<String>, String>,
     ) -> Response {
-        let answered = done.and_then(|printed| {
-            let workspace = self.workspace.as_mut().ok_or(NOT_WATCHED)?;
-            let shown = Box::new(workspace.view_state(&self.viewpoint));
-            Ok(match request {
-                RequestKind::Do { .. } => {
-                    ResponseKind::Did { printed, cli_at: workspace.cli_at(), shown }
-                }
-                _ => ResponseKind::Shown(shown),
+        let answered = done.map_err(|hint| Message::verbatim(hint).into()).and_then(|printed| {
+            let workspace = self.workspace.as_mut().ok_or_else(not_watched)?;
+            Ok(match matches!(request, RequestKind::Do { .. }) {
+                true => workspace.did(printed, &self.viewpoint),
+                false => workspace.shown(&self.viewpoint),
             })
         });
-        Response::new(id, answered)
+        Response::new(id, answered, None)
     }
 
     /// Opens the served cluster in live mode.
     pub(super) fn watch(&mut self) -> LabResult {
-        let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
+        let Snapshot { session, served } = self.served.as_ref().ok_or_else(not_served)?;
         let at = session.ends_at();
         let opened = LabSource::Text { file: String::new(), source: String::new() };
         let player = Player::of_session(session.clone(), TITLE, TEXT);
@@ -151,33 +161,19 @@ impl Lab {
 
     /// Returns to the served cluster's present.
     pub(super) fn go_live(&mut self) -> LabResult {
-        let workspace = self.workspace.as_mut().ok_or(NOT_SERVED)?;
-        let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
-        workspace.watch.ok_or(NOT_WATCHED)?;
+        let workspace = self.workspace.as_mut().ok_or_else(not_served)?;
+        let Snapshot { session, served } = self.served.as_ref().ok_or_else(not_served)?;
+        workspace.watch.ok_or_else(not_watched)?;
         workspace.renew(session.clone(), *served);
         workspace.previous = None;
-        Ok(ResponseKind::Shown(Box::new(workspace.view_state(&self.viewpoint))))
+        Ok(workspace.shown(&self.viewpoint))
     }
 
-    /// Rejects requests that this lab cannot handle: setting the clock, or opening a lesson while
-    /// watching.
-    pub(super) fn allow(&self, request: &RequestKind) -> Result<(), &'static str> {
-        match request {
-            RequestKind::Clock { .. } if self.served.is_none() => Err(NOT_SERVED),
-            RequestKind::Clock { .. } => {
-                Err("only the server can set the clock of the served cluster")
-            }
-            RequestKind::Open { .. }
-            | RequestKind::OpenText { .. }
-            | RequestKind::OpenRewritten { .. }
-            | RequestKind::OpenSandbox(_)
-            | RequestKind::Author(_)
-            | RequestKind::Again
-                if self.served.is_some() =>
-            {
-                Err("only the served cluster is shown here: open lessons in the page itself")
-            }
-            _ => Ok(()),
+    /// Explains why this lab does not set the clock.
+    pub(super) fn refuse_clock(&self) -> Refusal {
+        match self.served {
+            Some(_) => refusal!("only the server can set the clock of the served cluster"),
+            None => not_served(),
         }
     }
 }
@@ -212,28 +208,20 @@ impl Workspace {
 
     /// Rejects requests that are invalid for a watcher, and leaves live mode on navigation
     /// requests.
-    pub(super) fn prepare_to_watch(&mut self, request: &RequestKind) -> Result<(), &'static str> {
+    pub(super) fn prepare_to_watch(&mut self, request: &RunRequest) -> Result<(), Refusal> {
         let Some(watching) = &mut self.watch else { return Ok(()) };
-        match request {
-            RequestKind::Link => {
-                Err("a link cannot contain a served cluster: save the run as a file instead")
-            }
-            RequestKind::Do { line }
-                if watching.view == WatchMode::Live
-                    && matches!(Line::parse(line), Ok(Line::Step(_))) =>
-            {
-                Err("the served cluster is to do this, and nobody asked it to")
-            }
-            RequestKind::Step { .. }
-            | RequestKind::Seek { .. }
-            | RequestKind::ShowEvent { .. }
-            | RequestKind::Try { .. }
-            | RequestKind::Pass { .. } => {
-                watching.view = WatchMode::Behind;
-                Ok(())
-            }
-            _ => Ok(()),
+        if *request == RunRequest::Query(QueryRequest::Link) {
+            return Err(refusal!(
+                "a link cannot contain a served cluster: save the run as a file instead"
+            ));
         }
+        if watching.view == WatchMode::Live && request.step().is_some() {
+            return Err(refusal!("the served cluster is to do this, and nobody asked it to"));
+        }
+        if leaves_present(request) {
+            watching.view = WatchMode::Behind;
+        }
+        Ok(())
     }
 
     pub(super) fn live(&self) -> Option<Live> {
@@ -248,6 +236,27 @@ impl Workspace {
         cli.map_or(world.setup().first_port, |(_, client)| {
             world.directory().port_at(client.at(), hashslot_base::Time::MAX)
         })
+    }
+}
+
+/// Whether `request` takes a watcher away from the served cluster's present.
+fn leaves_present(request: &RunRequest) -> bool {
+    match request {
+        RunRequest::Cursor(
+            CursorRequest::Step { .. }
+            | CursorRequest::Seek(_)
+            | CursorRequest::ShowEvent(_)
+            | CursorRequest::Pass(_),
+        ) => true,
+        RunRequest::Cursor(
+            CursorRequest::Show
+            | CursorRequest::Advance
+            | CursorRequest::CatchUp
+            | CursorRequest::See(_)
+            | CursorRequest::ShowTraffic(_),
+        )
+        | RunRequest::Query(_) => false,
+        RunRequest::Play(request) => matches!(request, PlayRequest::Try(_)),
     }
 }
 

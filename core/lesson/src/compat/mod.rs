@@ -1,7 +1,8 @@
-//! Deprecated names of earlier releases. Nothing in hashslot uses them; `hashslot-core` exports
-//! them at their old paths.
+//! Names of earlier releases: deprecated aliases, and methods that return English text.
 
 #![allow(deprecated, missing_docs)]
+
+mod english;
 
 use std::ops::Deref;
 

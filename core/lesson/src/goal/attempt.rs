@@ -18,6 +18,7 @@ use hashslot_sim::session::{Branch, Session, lines_of};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
+use crate::Refusal;
 use crate::format::{ConditionKind, Goal, GoalCondition, StepUse, error_of};
 
 /// The interval at which conditions are polled.
@@ -162,8 +163,8 @@ impl<'a> Attempt<'a> {
     }
 
     /// Returns an error message and help text if the goal does not allow `line` now.
-    pub fn refusal(&self, line: &Line) -> Option<(String, String)> {
-        self.goal.refusal(line, self.spent())
+    pub fn check_allowed(&self, line: &Line) -> Result<(), Refusal> {
+        self.goal.check_allowed(line, self.spent())
     }
 
     /// Returns the conditions that are unmet at the end of the run; empty if all of them held

@@ -3,28 +3,32 @@
 use std::sync::Arc;
 
 use hashslot_base::Time;
+use hashslot_message::{Message, message};
 use hashslot_sim::step::Line;
 use hashslot_sim::{Session, World};
 
 use super::cause::CauseQuestion;
-use super::checks::{self, Assessment, CheckResult};
+use super::checks::{self, Assessment, Outcome};
 use super::knowledge::Knowledge;
 use super::run::{Run, prompt_of};
 use super::start::Start;
 use super::verdict::{Effort, Verdict};
 use super::{Debrief, IncidentState, Typed};
-use crate::StepRecord;
 use crate::format::{Lesson, Recurring};
+use crate::{Refusal, StepRecord, refusal};
 
 /// The number of lines that the transcript keeps.
 const TRANSCRIPT_MAX: usize = 200;
 /// The advice for a request that comes while the question for the cause waits.
-pub const NAME_THE_CAUSE: &str = "choose a cause first, or pass";
+pub fn name_the_cause() -> Message {
+    message!("choose a cause first, or pass")
+}
 
 /// An attempt at an incident.
 pub struct Attempt {
     /// The lesson as written, before the seed has chosen a variant.
     pub original: Arc<Lesson>,
+    /// The seed that has chosen the variant.
     pub seed: u32,
     /// The time at which the learner began.
     pub began: Time,
@@ -35,7 +39,7 @@ pub struct Attempt {
     transcript: Vec<Typed>,
     effort: Effort,
     declarations: u32,
-    results: Vec<CheckResult>,
+    results: Vec<Outcome>,
     verdict: Option<Verdict>,
     /// The unanswered question for the cause, which holds back the verdict.
     question: Option<CauseQuestion>,
@@ -72,14 +76,10 @@ impl Attempt {
         self.question.is_some()
     }
 
-    /// Executes a line of the learner and returns its output, or else a message and a help text.
-    pub fn perform(
-        &mut self,
-        session: &mut Session,
-        line: &Line,
-    ) -> Result<Vec<String>, (String, String)> {
+    /// Executes a line of the learner and returns its output.
+    pub fn perform(&mut self, session: &mut Session, line: &Line) -> Result<Vec<String>, Refusal> {
         if self.is_asking() {
-            return Err(("the incident has ended".to_owned(), NAME_THE_CAUSE.to_owned()));
+            return Err(Refusal::with_help(message!("the incident has ended"), name_the_cause()));
         }
         if let Some(refusal) = self.run.refusal(session, line) {
             return Err(refusal);
@@ -101,9 +101,9 @@ impl Attempt {
     }
 
     /// Reveals one more hint; fails if there is none.
-    pub fn hint(&mut self) -> Result<(), String> {
+    pub fn hint(&mut self) -> Result<(), Refusal> {
         if self.effort.hints as usize >= self.run.incident.hints.len() {
-            return Err("there are no more hints: go on, or give up to see the solution".into());
+            return Err(refusal!("there are no more hints: go on, or give up to see the solution"));
         }
         self.effort.hints += 1;
         Ok(())
@@ -120,6 +120,7 @@ impl Attempt {
         self.results = assessment.results;
     }
 
+    /// Ends the attempt unsolved.
     pub fn give_up(&mut self, session: &Session) {
         let assessment = Assessment::of(session, &self.run, &self.start);
         self.verdict = Some(Verdict::unsolved(&self.start, &assessment, self.effort));
@@ -134,11 +135,11 @@ impl Attempt {
     }
 
     /// Answers the question for the cause; fails if there is none, or no such option.
-    pub fn name_cause(&mut self, option: Option<usize>) -> Result<(), String> {
+    pub fn name_cause(&mut self, option: Option<usize>) -> Result<(), Refusal> {
         let (Some(question), Some(causes), Some(verdict)) =
             (&self.question, &self.run.incident.causes, &mut self.verdict)
         else {
-            return Err("you name the cause at the end: declare it repaired, or give up".into());
+            return Err(refusal!("you name the cause at the end: declare it repaired, or give up"));
         };
         verdict.cause = Some(question.answer(causes, option)?);
         self.question = None;

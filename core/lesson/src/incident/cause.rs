@@ -1,9 +1,11 @@
 //! The question for the cause, which comes between the end of an incident and its debrief.
 
 use hashslot_base::SimRng;
+use hashslot_message::{Message, message};
 use serde::{Deserialize, Serialize};
 
 use crate::format::{Causes, Markdown};
+use crate::{Refusal, refusal};
 
 /// The question for the cause. Nothing in it says which option is true.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,8 +30,10 @@ pub struct NamedCause {
 }
 
 impl CauseQuestion {
-    /// The question, in English.
-    pub const TEXT: &str = "What do you think was the cause?";
+    /// The question.
+    pub fn text() -> Message {
+        message!("What do you think was the cause?")
+    }
 
     /// Shuffles the options. Their order depends only on `seed` and on their texts.
     pub(super) fn new(causes: &Causes, seed: u32, is_solved: bool) -> CauseQuestion {
@@ -44,8 +48,9 @@ impl CauseQuestion {
         &self,
         causes: &Causes,
         option: Option<usize>,
-    ) -> Result<NamedCause, String> {
-        let missing = || format!("choose one of the {} causes, or pass", self.options.len());
+    ) -> Result<NamedCause, Refusal> {
+        let missing =
+            || refusal!("choose one of the {count} causes, or pass", count = self.options.len());
         let chosen = option.map(|index| self.options.get(index).ok_or_else(missing)).transpose()?;
         Ok(NamedCause {
             chosen: chosen.map(Markdown::plain_text),
@@ -56,14 +61,17 @@ impl CauseQuestion {
 }
 
 impl NamedCause {
-    /// Returns the causes that a debrief shows, each after its English label. The last is true.
-    pub fn rows(&self) -> Vec<(&'static str, &str)> {
+    /// Returns the causes that a debrief shows, each after its label. The last is true.
+    pub fn rows(&self) -> Vec<(Message, &str)> {
         match &self.chosen {
-            Some(_) if self.is_right => vec![("Yes, you found the cause:", &self.right)],
+            Some(_) if self.is_right => vec![(message!("Yes, you found the cause:"), &self.right)],
             Some(chosen) => {
-                vec![("You chose:", chosen), ("This time, the cause was another one:", &self.right)]
+                vec![
+                    (message!("You chose:"), chosen),
+                    (message!("This time, the cause was another one:"), &self.right),
+                ]
             }
-            None => vec![("The cause was:", &self.right)],
+            None => vec![(message!("The cause was:"), &self.right)],
         }
     }
 }

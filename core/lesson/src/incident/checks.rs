@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Arg, Message, message};
 use hashslot_sim::Session;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::session::lines_of;
@@ -24,8 +25,6 @@ pub const LASTS: SimDuration = SimDuration::from_secs(30);
 const GAP: SimDuration = SimDuration::from_millis(100);
 /// The number of lines of a wrong reply that a result quotes.
 const QUOTED_LINES_MAX: usize = 3;
-const STILL_WAITING: &str = "This client still waits for an earlier answer. Let time pass, or \
-    start it again with `$ client`.";
 
 /// One thing that must work again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,6 +36,10 @@ pub struct IncidentCheck {
     pub is_command: bool,
     /// The result of the last declaration.
     pub result: CheckResult,
+    /// `text` as a message.
+    pub label: Message,
+    /// The text of a failed `result` as a message.
+    pub failure: Option<Message>,
 }
 
 /// The result of a check.
@@ -50,10 +53,53 @@ pub enum CheckResult {
     Failed(String),
 }
 
+/// The reason why a check fails.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Failure {
+    /// The first lines of a wrong reply.
+    Reply(Vec<String>),
+    NoAnswer,
+    /// The client waited for an answer before the check began.
+    StillWaiting,
+    LossNotSurvived,
+    Disagreement,
+    /// The check passes now, but fails after [`LASTS`].
+    Relapse(Box<Failure>),
+    /// The list of the missing data.
+    DataMissing(Message),
+}
+
+/// The result of playing a check.
+pub type Outcome = Result<(), Failure>;
+
+impl Failure {
+    pub fn message(&self) -> Message {
+        match self {
+            Failure::Reply(lines) => Message::verbatim(lines.join("\n")),
+            Failure::NoAnswer => message!("No answer within one second."),
+            Failure::StillWaiting => message!(
+                "This client still waits for an earlier answer. Let time pass, or start it again \
+                 with `$ client`."
+            ),
+            Failure::LossNotSurvived => message!("Such a loss would stop it, or lose data."),
+            Failure::Disagreement => message!("They do not agree yet."),
+            Failure::Relapse(later) => message!(
+                "It works now, but not {span} later: {failure}",
+                span = Arg::verbatim(LASTS),
+                failure = later.message(),
+            ),
+            Failure::DataMissing(data) => message!(
+                "This data is missing: {data}. If no node has it any more, give up or start again.",
+                data,
+            ),
+        }
+    }
+}
+
 /// The results of all checks at one moment.
 pub struct Assessment {
     /// A result for each `when:` line, and then one for the data.
-    pub results: Vec<CheckResult>,
+    pub results: Vec<Outcome>,
     /// Whether each `when:` line holds.
     pub serves: bool,
     /// The data that is missing in `later`.
@@ -69,39 +115,54 @@ impl Assessment {
         let (mut copy, mut run) = (session.clone(), run.clone());
         run.wait(&mut copy, LASTS);
         let missing = run.written.missing(copy.world());
-        if results.iter().all(|result| *result == CheckResult::Passed) {
+        if results.iter().all(Result::is_ok) {
+            let relapsed = |later: Outcome| later.map_err(|why| Failure::Relapse(Box::new(why)));
             results = round(copy.clone(), run.clone()).into_iter().map(relapsed).collect();
         }
-        let serves = results.iter().all(|result| *result == CheckResult::Passed);
+        let serves = results.iter().all(Result::is_ok);
         results.push(data_result(session, &run, start, &missing));
         Assessment { results, serves, missing, later: (copy, run) }
     }
 
     pub fn is_solved(&self) -> bool {
-        self.results.iter().all(|result| *result == CheckResult::Passed)
+        self.results.iter().all(Result::is_ok)
+    }
+}
+
+/// Names a check: its command, or a statement without a full stop.
+pub fn title(kind: &RequirementKind) -> Message {
+    match kind {
+        RequirementKind::Answer { step, .. } => Message::verbatim(step.to_string()),
+        RequirementKind::Survives(losses) => message!(
+            "All data is still served after the loss of {losses}",
+            losses = Arg::verbatim(losses),
+        ),
+        RequirementKind::Settled => message!("All running nodes agree"),
     }
 }
 
 /// Describes the checks of an incident, in the order of [`Assessment::results`].
-pub fn described(incident: &Incident, results: &[CheckResult]) -> Vec<IncidentCheck> {
+pub fn described(incident: &Incident, results: &[Outcome]) -> Vec<IncidentCheck> {
     let wanted = incident.wanted.iter().map(|wanted| match &wanted.kind {
-        RequirementKind::Answer { step, .. } => (step.to_string(), true),
-        RequirementKind::Survives(losses) => {
-            (format!("All data is still served after the loss of {losses}."), false)
-        }
-        RequirementKind::Settled => ("All running nodes agree.".to_owned(), false),
+        kind @ RequirementKind::Answer { .. } => (title(kind), true),
+        kind => (message!("{statement}.", statement = title(kind)), false),
     });
-    let kept = ("No important data is lost.".to_owned(), false);
-    let texts = wanted.chain([kept]);
-    let check = |(index, (text, is_command)): (usize, _)| {
-        let result = results.get(index).cloned().unwrap_or(CheckResult::Untried);
-        IncidentCheck { text, is_command, result }
+    let kept = (message!("No important data is lost."), false);
+    let check = |(index, (label, is_command)): (usize, (Message, bool))| {
+        let outcome = results.get(index);
+        let failure = outcome.and_then(|outcome| outcome.as_ref().err()).map(Failure::message);
+        let result = match (outcome, &failure) {
+            (None, _) => CheckResult::Untried,
+            (Some(_), None) => CheckResult::Passed,
+            (Some(_), Some(failure)) => CheckResult::Failed(failure.english()),
+        };
+        IncidentCheck { text: label.english(), is_command, result, label, failure }
     };
-    texts.enumerate().map(check).collect()
+    wanted.chain([kept]).enumerate().map(check).collect()
 }
 
 /// Plays each `when:` line once, in order.
-pub fn round(mut session: Session, mut run: Run) -> Vec<CheckResult> {
+pub fn round(mut session: Session, mut run: Run) -> Vec<Outcome> {
     let (incident, before) = (run.incident.clone(), session.world().clone());
     let mut connections = BTreeMap::new();
     run.send_recurring(&mut session);
@@ -111,12 +172,10 @@ pub fn round(mut session: Session, mut run: Run) -> Vec<CheckResult> {
             let step = on_new_connection(&mut session, run.redirected(step), &mut connections);
             probe(&mut session, step, output)
         }
-        RequirementKind::Survives(losses) if losses.is_met(&before) => CheckResult::Passed,
-        RequirementKind::Survives(_) => {
-            CheckResult::Failed("Such a loss would stop it, or lose data.".to_owned())
-        }
-        RequirementKind::Settled if before.holds(&Condition::Settled) => CheckResult::Passed,
-        RequirementKind::Settled => CheckResult::Failed("They do not agree yet.".to_owned()),
+        RequirementKind::Survives(losses) if losses.is_met(&before) => Ok(()),
+        RequirementKind::Survives(_) => Err(Failure::LossNotSurvived),
+        RequirementKind::Settled if before.holds(&Condition::Settled) => Ok(()),
+        RequirementKind::Settled => Err(Failure::Disagreement),
     };
     incident.wanted.iter().map(|wanted| &wanted.kind).map(result).collect()
 }
@@ -144,7 +203,7 @@ fn on_new_connection(
 }
 
 /// Sends a command, and compares the output of its client with `expected`.
-fn probe(session: &mut Session, step: Step, expected: &[ExpectedLine]) -> CheckResult {
+fn probe(session: &mut Session, step: Step, expected: &[ExpectedLine]) -> Outcome {
     let (from, prompt) = (session.trace().len(), prompt_of(&step));
     let client = prompt.as_ref().and_then(|prompt| session.world().client(prompt));
     let was_waiting = client.is_some_and(|(_, client)| client.unanswered() > 0);
@@ -154,39 +213,23 @@ fn probe(session: &mut Session, step: Step, expected: &[ExpectedLine]) -> CheckR
     let own = session.trace().from(from).filter(|event| Some(event.id.owner) == actor);
     let mut printed: Vec<String> = own.flat_map(|event| lines_of(world, event)).collect();
     if is_answer(expected, &printed, &mut Ids::default()) {
-        return CheckResult::Passed;
+        return Ok(());
     }
     if printed.iter().all(|line| line == "(waiting)") {
-        let result = if was_waiting { STILL_WAITING } else { "No answer within one second." };
-        return CheckResult::Failed(result.to_owned());
+        return Err(if was_waiting { Failure::StillWaiting } else { Failure::NoAnswer });
     }
     printed.truncate(QUOTED_LINES_MAX);
-    CheckResult::Failed(printed.join("\n"))
-}
-
-fn relapsed(result: CheckResult) -> CheckResult {
-    match result {
-        CheckResult::Failed(got) => {
-            CheckResult::Failed(format!("It works now, but not {LASTS} later: {got}"))
-        }
-        CheckResult::Passed | CheckResult::Untried => result,
-    }
+    Err(Failure::Reply(printed))
 }
 
 /// Fails if a key of `keep:` is missing, or if the learner has destroyed more data than the
 /// reference solution does.
-fn data_result(session: &Session, run: &Run, start: &Start, missing: &Missing) -> CheckResult {
+fn data_result(session: &Session, run: &Run, start: &Start, missing: &Missing) -> Outcome {
     let mut wanted = run.written.destroyed(missing);
     if !wanted.is_empty() {
         let allowed = &start.solved(session).destroyed;
         wanted = if wanted.exceeds(allowed) { wanted.without(allowed) } else { Missing::default() };
     }
     wanted.keys.extend(run.written.kept_among(missing));
-    match wanted.is_empty() {
-        true => CheckResult::Passed,
-        false => CheckResult::Failed(format!(
-            "This data is missing: {}. If no node has it any more, give up or start again.",
-            wanted.describe()
-        )),
-    }
+    wanted.describe().map_or(Ok(()), |data| Err(Failure::DataMissing(data)))
 }

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use hashslot_base::{ActorId, SimDuration, SlotRange};
+use hashslot_message::{Arg, Message, message};
 use hashslot_node::{Health, Opinion, spec_of};
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
@@ -38,7 +39,7 @@ pub struct Seen<T> {
     pub elapsed: SimDuration,
 }
 
-/// What a learner knows about a node.
+/// The knowledge of a learner about one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct KnownNode {
@@ -78,56 +79,79 @@ pub enum Contact {
 }
 
 impl KnownNode {
-    /// Returns short English lines for a card, each with the time at which it was seen.
-    pub fn lines(&self) -> Vec<(String, SimDuration)> {
-        let lines = [
-            self.line(&self.contact, |contact| match contact {
-                Contact::Answers => Some("answers".to_owned()),
-                Contact::Error(code) => Some(format!("answers {code}")),
-                Contact::Refuses => Some("refuses connections".to_owned()),
-                Contact::Silent => Some("does not answer".to_owned()),
+    /// Returns short lines for a card, each with the time at which it was seen.
+    pub fn facts(&self) -> Vec<(Message, SimDuration)> {
+        let facts = [
+            self.fact(&self.contact, |contact| {
+                Some(match contact {
+                    Contact::Answers => message!("answers"),
+                    Contact::Error(code) => message!("answers {code}", code),
+                    Contact::Refuses => message!("refuses connections"),
+                    Contact::Silent => message!("does not answer"),
+                })
             }),
-            self.line(&self.role, |role| match role {
-                RoleOnStage::Master => Some("master".to_owned()),
-                RoleOnStage::Replica { of: Some(of) } => Some(format!("replica of {of}")),
-                RoleOnStage::Replica { of: None } => Some("replica".to_owned()),
-                RoleOnStage::Sentinel => Some("Sentinel".to_owned()),
+            self.fact(&self.role, |role| {
+                Some(match *role {
+                    RoleOnStage::Master => message!("master"),
+                    RoleOnStage::Replica { of: Some(master) } => {
+                        message!("replica of {master}", master = Arg::Node(master))
+                    }
+                    RoleOnStage::Replica { of: None } => message!("replica"),
+                    RoleOnStage::Sentinel => message!("Sentinel"),
+                })
             }),
-            self.line(&self.opinion, |opinion| {
-                (*opinion != Opinion::Ok).then(|| format!("{opinion:?}").to_uppercase())
+            self.fact(&self.opinion, |&opinion| {
+                (opinion != Opinion::Ok).then(|| Message::verbatim(flag_of(opinion)))
             }),
-            self.line(&self.slots, |slots| listed("slots", slots)),
-            self.line(&self.open_slots, |slots| listed("open:", slots)),
-            self.line(&self.health, |health| match health {
-                Health::Ok => Some("cluster_state:ok".to_owned()),
-                Health::Fail => Some("cluster_state:fail".to_owned()),
+            self.fact(&self.slots, |slots| {
+                Some(message!("slots {slots}", slots = first_of(slots)?))
             }),
-            self.line(&self.is_linked, |&is_up| {
-                Some(format!("link to master {}", if is_up { "up" } else { "down" }))
+            self.fact(&self.open_slots, |slots| {
+                Some(message!("open: {slots}", slots = first_of(slots)?))
             }),
-            self.line(&self.log, |message| Some(format!("log: {message}"))),
+            self.fact(&self.health, |health| match health {
+                Health::Ok => Some(Message::verbatim("cluster_state:ok")),
+                Health::Fail => Some(Message::verbatim("cluster_state:fail")),
+            }),
+            self.fact(&self.is_linked, |is_up| match is_up {
+                true => Some(message!("link to master up")),
+                false => Some(message!("link to master down")),
+            }),
+            self.fact(&self.log, |line| Some(message!("log: {line}", line))),
         ];
-        lines.into_iter().flatten().collect()
+        facts.into_iter().flatten().collect()
     }
 
-    fn line<T>(
+    fn fact<T>(
         &self,
         seen: &Option<Seen<T>>,
-        wording: impl Fn(&T) -> Option<String>,
-    ) -> Option<(String, SimDuration)> {
+        describe: impl Fn(&T) -> Option<Message>,
+    ) -> Option<(Message, SimDuration)> {
         let Seen { value, by, elapsed } = seen.as_ref()?;
-        let text = wording(value)?;
-        Some((if *by == self.port { text } else { format!("{text}, says {by}") }, *elapsed))
+        let fact = describe(value)?;
+        match *by == self.port {
+            true => Some((fact, *elapsed)),
+            false => Some((message!("{fact}, says {by}", fact, by = Arg::Node(*by)), *elapsed)),
+        }
     }
 }
 
-pub(super) fn listed(label: &str, items: &[impl ToString]) -> Option<String> {
-    let first: Vec<String> = items.iter().take(RANGES_MAX).map(ToString::to_string).collect();
-    let more = if items.len() > RANGES_MAX { " and more" } else { "" };
-    (!items.is_empty()).then(|| format!("{label} {}{more}", first.join(" ")))
+/// The name of a flag in upper case, such as `PFAIL`.
+pub(super) fn flag_of(opinion: Opinion) -> String {
+    format!("{opinion:?}").to_uppercase()
 }
 
-/// What a learner knows about all nodes.
+/// Lists the first slots or ranges; `None` if there are none.
+pub(super) fn first_of(slots: &[impl ToString]) -> Option<Message> {
+    let first: Vec<String> = slots.iter().take(RANGES_MAX).map(ToString::to_string).collect();
+    match slots.len() {
+        0 => None,
+        1..=RANGES_MAX => Some(Message::verbatim(first.join(" "))),
+        _ => Some(message!("{slots} and more", slots = first.join(" "))),
+    }
+}
+
+/// The knowledge of a learner about all nodes.
 #[derive(Default)]
 pub struct Knowledge {
     nodes: BTreeMap<u16, KnownNode>,

@@ -12,6 +12,7 @@
 //! | `knowledge`, `replies` | what the replies have shown about each node |
 //! | `surprise`, `signs` | which of that a healthy cluster would not show |
 //! | `checks`, `next_failure` | whether it works again and will last, tried on copies of the run |
+//! | `harm` | the damage that such a trial finds, and its wording |
 //! | `settings` | the settings that the learner has left in a bad state |
 //! | `verdict` | the result, and its wording |
 //! | `cause` | the question for the cause, before the debrief |
@@ -21,6 +22,7 @@
 mod attempt;
 mod cause;
 mod checks;
+mod harm;
 mod knowledge;
 mod next_failure;
 mod replies;
@@ -34,11 +36,12 @@ mod verdict;
 mod written;
 
 use hashslot_base::{Layers, SimDuration};
+use hashslot_message::translatable;
 use serde::{Deserialize, Serialize};
 
 use crate::StepRecord;
 use crate::format::Markdown;
-pub use attempt::{Attempt, NAME_THE_CAUSE};
+pub use attempt::{Attempt, name_the_cause};
 pub use cause::{CauseQuestion, NamedCause};
 pub use checks::{CheckResult, IncidentCheck};
 pub use knowledge::{Contact, KnownNode, Seen};
@@ -46,23 +49,32 @@ pub use next_failure::{NextFailure, TriedFailure};
 pub use settings::{SettingFlaw, SettingFlawKind};
 pub use surprise::Surprise;
 pub(crate) use validation::flaws;
-pub use verdict::Verdict;
+pub use verdict::{Verdict, VerdictRow};
 
 /// An example of each common tool of an incident, with what it does.
 pub const TOOLS: &[(&str, &str)] = &[
-    ("7000> CLUSTER NODES", "sends any command to one node: also INFO, SLOWLOG, CLIENT or ACL"),
-    ("7000> CONFIG GET *", "shows its settings; CONFIG SET changes one, CONFIG REWRITE saves"),
-    ("> GET key", "sends a command as redis-cli -c does"),
-    ("redis-cli --cluster check 127.0.0.1:7000", "runs redis-cli"),
-    ("$ log 7000", "shows the log of a node"),
-    ("$ run 10s", "lets time pass"),
-    ("$ terminate 7000", "stops a node"),
-    ("$ restart 7000", "starts a stopped node"),
-    ("$ add node 7006", "starts an empty node"),
-    ("$ client app aware via 7000", "starts a program, or starts it again with other settings"),
-    ("$ open 7000", "opens the ports of a node in its firewall"),
-    ("$ heal 7000 <-> 7001", "has the link between two nodes repaired"),
-    ("$ disk 7000 free", "makes room on the disk of a node"),
+    (
+        "7000> CLUSTER NODES",
+        translatable!("sends any command to one node: also INFO, SLOWLOG, CLIENT or ACL"),
+    ),
+    (
+        "7000> CONFIG GET *",
+        translatable!("shows its settings; CONFIG SET changes one, CONFIG REWRITE saves"),
+    ),
+    ("> GET key", translatable!("sends a command as redis-cli -c does")),
+    ("redis-cli --cluster check 127.0.0.1:7000", translatable!("runs redis-cli")),
+    ("$ log 7000", translatable!("shows the log of a node")),
+    ("$ run 10s", translatable!("lets time pass")),
+    ("$ terminate 7000", translatable!("stops a node")),
+    ("$ restart 7000", translatable!("starts a stopped node")),
+    ("$ add node 7006", translatable!("starts an empty node")),
+    (
+        "$ client app aware via 7000",
+        translatable!("starts a program, or starts it again with other settings"),
+    ),
+    ("$ open 7000", translatable!("opens the ports of a node in its firewall")),
+    ("$ heal 7000 <-> 7001", translatable!("has the link between two nodes repaired")),
+    ("$ disk 7000 free", translatable!("makes room on the disk of a node")),
 ];
 
 /// What a learner can do with an incident, apart from typing lines.

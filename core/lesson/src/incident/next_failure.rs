@@ -8,7 +8,8 @@
 //! setting of both nodes shows only at the second restart.
 
 use hashslot_base::SimDuration;
-use hashslot_diagnosis::{failure_timeout, listed, longest_wait, survival};
+use hashslot_diagnosis::{failure_timeout, longest_wait, survival};
+use hashslot_message::{Arg, Message, message};
 use hashslot_node::{Health, Node};
 use hashslot_sim::actor::Process;
 use hashslot_sim::condition::Condition;
@@ -16,7 +17,8 @@ use hashslot_sim::step::{DiskState, Port, Step};
 use hashslot_sim::{Session, World};
 use serde::{Deserialize, Serialize};
 
-use super::checks::{CheckResult, LASTS, described, round};
+use super::checks::{LASTS, round, title};
+use super::harm::Harm;
 use super::run::Run;
 use super::written::{alive, serves};
 
@@ -54,20 +56,26 @@ struct Trial {
     run: Run,
 }
 
-/// Plays failures until the cluster does not survive one. Returns the result and these failures.
-pub fn try_all(session: &Session, run: &Run) -> (NextFailure, Vec<TriedFailure>) {
+/// The result of playing the next failures.
+pub struct Trials {
+    /// The failures, in order.
+    pub tried: Vec<TriedFailure>,
+    /// The damage that the last one did; `None` if the cluster has survived all.
+    pub harm: Option<Message>,
+}
+
+/// Plays failures until the cluster does not survive one; `None` if the cluster is too large.
+pub fn try_all(session: &Session, run: &Run) -> Option<Trials> {
     let mut repaired = Trial { session: session.clone(), run: run.clone() };
     // A node that is busy with a slow command would count as lost.
     repaired.wait_until(LASTS, |world| {
         world.servers().all(|(.., server)| !matches!(server.process, Process::Busy(_)))
     });
-    let Ok(losses) = survival::without_repair(repaired.world()) else {
-        return (NextFailure::Unknown, Vec::new());
-    };
+    let losses = survival::without_repair(repaired.world()).ok()?;
     let mut tried = vec![TriedFailure::Losses];
     if let Some(worst) = losses.worst() {
-        let why = format!("{} {}", losses.headline().english(), worst.reason.english());
-        return (NextFailure::Fails(why), tried);
+        let harm = Message::from(losses.headline()).then(worst.reason.clone().into());
+        return Some(Trials { tried, harm: Some(harm) });
     }
     let nodes = repaired.nodes_to_try();
     let masters = nodes.iter().filter(|(_, node)| serves(repaired.world(), node));
@@ -82,14 +90,14 @@ pub fn try_all(session: &Session, run: &Run) -> (NextFailure, Vec<TriedFailure>)
             let (node, restarted) = (nodes[count - 1].0, nodes[..count].iter().map(|node| node.0));
             tried.push(TriedFailure::Restart(node));
             let harm = trial.harm_of_restart(node, &repaired)?;
-            Some(format!("After a restart of {}, {harm}", listed(restarted)))
+            Some(harm.after_restarts(Arg::nodes(restarted)))
         })
     });
-    (harm.map_or(NextFailure::Survives, NextFailure::Fails), tried)
+    Some(Trials { tried, harm })
 }
 
 /// Says in a sentence which failures were tried.
-pub fn describe(tried: &[TriedFailure]) -> String {
+pub fn describe(tried: &[TriedFailure]) -> Message {
     let (mut masters, mut nodes) = (Vec::new(), Vec::new());
     for failure in tried {
         match *failure {
@@ -98,13 +106,22 @@ pub fn describe(tried: &[TriedFailure]) -> String {
             TriedFailure::Restart(node) => nodes.push(node),
         }
     }
-    let mut text = "The check tried the loss of each node".to_owned();
-    for (failure, ports) in [("a failover", masters), ("a restart", nodes)] {
-        if !ports.is_empty() {
-            text += &format!("; {failure} of {}", listed(ports));
+    let has_tried = (!masters.is_empty(), !nodes.is_empty());
+    let (masters, nodes) = (Arg::nodes(masters), Arg::nodes(nodes));
+    match has_tried {
+        (false, false) => message!("The check tried the loss of each node."),
+        (true, false) => {
+            message!("The check tried the loss of each node; a failover of {masters}.", masters)
         }
+        (false, true) => {
+            message!("The check tried the loss of each node; a restart of {nodes}.", nodes)
+        }
+        (true, true) => message!(
+            "The check tried the loss of each node; a failover of {masters}; a restart of {nodes}.",
+            masters,
+            nodes,
+        ),
     }
-    text + "."
 }
 
 impl Trial {
@@ -124,7 +141,7 @@ impl Trial {
         nodes
     }
 
-    fn harm_of_failover(&self, master: Port) -> Option<String> {
+    fn harm_of_failover(&self, master: Port) -> Option<Message> {
         let id = self.world().node(master)?.known_as();
         let replicas = running(self.world()).filter(|(_, node)| node.master() == Some(id));
         let replicas: Vec<Port> = replicas.map(|(port, _)| port).collect();
@@ -135,16 +152,16 @@ impl Trial {
         trial.session.apply(&Step::Kill(master));
         trial.wait_until(longest_wait(self.world()), |world| promoted(world).is_some());
         let Some(successor) = promoted(trial.world()) else {
-            return Some(format!("If {master} fails, no replica takes over."));
+            return Some(message!("If {master} fails, no replica takes over.", master));
         };
         trial.run.wait(&mut trial.session, failure_timeout(self.world()));
         trial.session.apply(&Step::Restart { node: master, data: DiskState::Keep });
         let harm = trial.harm_since(self, Some(master))?;
-        Some(format!("If {successor} takes over from {master}, {harm}"))
+        Some(harm.after_failover(master, successor))
     }
 
     /// Restarts a node as a service manager does: with SIGTERM, and if necessary with SIGKILL.
-    fn harm_of_restart(&mut self, node: Port, before: &Trial) -> Option<String> {
+    fn harm_of_restart(&mut self, node: Port, before: &Trial) -> Option<Harm> {
         let master = self.world().holds(&Condition::IsMaster(node)).then_some(node);
         self.session.apply(&Step::Terminate(node));
         let has_ended = |world: &World| alive(world).all(|(port, _)| port != node);
@@ -157,15 +174,15 @@ impl Trial {
     }
 
     /// Lets the nodes recover, and lets the clients of `master` follow if it has become a replica.
-    /// Returns the end of a sentence if anything is worse than `before`.
-    fn harm_since(&mut self, before: &Trial, master: Option<Port>) -> Option<String> {
+    /// Returns the harm if anything is worse than `before`.
+    fn harm_since(&mut self, before: &Trial, master: Option<Port>) -> Option<Harm> {
         self.run.wait(&mut self.session, SimDuration::from_secs(1));
         let limit = longest_wait(before.world());
         self.wait_until(limit, |world| setback(before.world(), world).is_none());
         let written = &self.run.written;
         let lost = written.missing(self.world()).without(&written.missing(before.world()));
-        if !lost.is_empty() {
-            return Some(format!("this data is lost: {}.", lost.describe()));
+        if let Some(data) = lost.describe() {
+            return Some(Harm::DataLost(data));
         }
         if let Some(setback) = setback(before.world(), self.world()) {
             return Some(setback);
@@ -177,12 +194,8 @@ impl Trial {
         }
         self.run.reconnect(&mut self.session);
         let results = round(self.session.clone(), self.run.clone());
-        described(&before.run.incident, &results).into_iter().find_map(|check| match check.result {
-            CheckResult::Failed(got) => {
-                let got = got.lines().last().unwrap_or_default().trim_end_matches('.');
-                Some(format!("the check \"{}\" fails: {got}.", check.text.trim_end_matches('.')))
-            }
-            CheckResult::Passed | CheckResult::Untried => None,
+        before.run.incident.wanted.iter().zip(results).find_map(|(wanted, outcome)| {
+            Some(Harm::CheckFails { check: title(&wanted.kind), failure: outcome.err()? })
         })
     }
 
@@ -194,25 +207,25 @@ impl Trial {
     }
 }
 
-/// Returns the end of a sentence if a node has not come back to the state that it had `before`.
-fn setback(before: &World, world: &World) -> Option<String> {
+/// Returns the harm if a node has not come back to the state that it had `before`.
+fn setback(before: &World, world: &World) -> Option<Harm> {
     let lacks_copy = |node: &Node| node.master().is_some() && !node.replication().is_connected();
     for (port, old) in running(before) {
         let server = world.server(world.find(port)?)?;
         if !server.is_running() || world.work_status(server).loading.is_some() {
-            return Some(format!("{port} does not answer again."));
+            return Some(Harm::Silent(port));
         }
         if lacks_copy(&server.node) && !lacks_copy(old) {
-            return Some(format!("the replica {port} gets no copy of its master's data."));
+            return Some(Harm::NoCopy(port));
         }
         if server.node.health() != Health::Ok && old.health() == Health::Ok {
-            return Some(format!("{port} keeps answering CLUSTERDOWN."));
+            return Some(Harm::ClusterDown(port));
         }
     }
     let masters = |world: &World| running(world).filter(|(_, node)| node.is_master()).count();
     let disagree = masters(world) > masters(before)
         || !world.holds(&Condition::Settled) && before.holds(&Condition::Settled);
-    disagree.then(|| "the nodes do not agree on their roles again.".to_owned())
+    disagree.then_some(Harm::RolesDisputed)
 }
 
 fn running(world: &World) -> impl Iterator<Item = (Port, &Node)> {

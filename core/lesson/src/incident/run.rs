@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_message::{Arg, message};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::session::lines_of;
 use hashslot_sim::step::{
@@ -17,7 +18,7 @@ use hashslot_sim::{Session, World};
 
 use super::written::Written;
 use crate::format::{Finding, Incident, IncidentFlaw, RequirementKind, incident_refusal};
-use crate::{StepRecord, transcript};
+use crate::{Refusal, StepRecord, transcript};
 
 /// The time that passes after each step of an operator.
 const STEP_TIME: SimDuration = SimDuration::from_secs(1);
@@ -79,21 +80,26 @@ impl Run {
         (run, records, flaws)
     }
 
-    /// Returns a message and a help text if an operator cannot use `line` now.
-    pub fn refusal(&self, session: &Session, line: &Line) -> Option<(String, String)> {
-        if let Some((message, help)) = incident_refusal(line) {
-            return Some((message.to_owned(), help.to_owned()));
+    /// Returns the reason why an operator cannot use `line` now, if any.
+    pub fn refusal(&self, session: &Session, line: &Line) -> Option<Refusal> {
+        if let Some(refusal) = incident_refusal(line) {
+            return Some(refusal);
         }
         let Line::Step(step) = line else { return None };
         let is_gone = |node: &Port| self.incident.gone.contains(node);
         if let Some(node) = started_by(session.world(), step).into_iter().find(is_gone) {
-            let message = format!("the machine of {node} is broken, and does not come back today");
-            return Some((message, "repair the cluster without it".to_owned()));
+            return Some(Refusal::with_help(
+                message!("the machine of {node} is broken, and does not come back today", node),
+                message!("repair the cluster without it"),
+            ));
         }
         let time_max = Session::node_time_max(session.setup().nodes().into());
-        let message = || format!("an incident lasts at most {time_max}");
-        (session.time_played() + step.time_max() + STEP_TIME > time_max)
-            .then(|| (message(), "declare it repaired, or give up".to_owned()))
+        (session.time_played() + step.time_max() + STEP_TIME > time_max).then(|| {
+            Refusal::with_help(
+                message!("an incident lasts at most {limit}", limit = Arg::verbatim(time_max)),
+                message!("declare it repaired, or give up"),
+            )
+        })
     }
 
     /// Executes a line of the operator, and returns what the operator sees.

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_base::NodeId;
-use hashslot_diagnosis::listed;
+use hashslot_message::{Arg, Message, message};
 use hashslot_node::{Config, Fsync, Node};
 use hashslot_sim::step::{ClientName, Port, Step};
 use hashslot_sim::{Level, Session, Trace, World};
@@ -133,17 +133,23 @@ pub fn flaws(session: &Session, start: &Start) -> Vec<SettingFlaw> {
 }
 
 /// Describes the flaws, with one sentence for each setting and kind.
-pub fn sentences(flaws: &[SettingFlaw]) -> Vec<String> {
+pub fn sentences(flaws: &[SettingFlaw]) -> Vec<Message> {
     let sentence = |same: &[SettingFlaw]| {
-        let (name, nodes) = (&same[0].name, listed(same.iter().map(|flaw| flaw.node)));
+        let (name, nodes) = (&same[0].name, Arg::nodes(same.iter().map(|flaw| flaw.node)));
         match same[0].kind {
             SettingFlawKind::SwitchedOff => {
-                format!("Your change of {name} switches off a protection on {nodes}.")
+                message!("Your change of {name} switches off a protection on {nodes}.", name, nodes)
             }
             SettingFlawKind::Unsaved => {
-                format!("Your change of {name} is not saved with CONFIG REWRITE on {nodes}.")
+                message!(
+                    "Your change of {name} is not saved with CONFIG REWRITE on {nodes}.",
+                    name,
+                    nodes
+                )
             }
-            SettingFlawKind::Outdated => format!("Your change of {name} is missing on {nodes}."),
+            SettingFlawKind::Outdated => {
+                message!("Your change of {name} is missing on {nodes}.", name, nodes)
+            }
         }
     };
     let groups = flaws.chunk_by(|one, next| (one.kind, &one.name) == (next.kind, &next.name));

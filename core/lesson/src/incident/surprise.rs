@@ -4,10 +4,11 @@
 //! until the learner has seen it, and a mark stays until the learner looks again.
 
 use hashslot_base::SimDuration;
+use hashslot_message::{Arg, Message, message, plural};
 use hashslot_node::{Health, Opinion};
 use serde::{Deserialize, Serialize};
 
-use super::knowledge::{Contact, KnownNode, Seen, listed};
+use super::knowledge::{Contact, KnownNode, Seen, first_of, flag_of};
 
 /// The error codes that report the state of a node. Others report a mistake in the command.
 const TROUBLE_CODES: [&str; 11] = [
@@ -63,48 +64,51 @@ pub enum Surprise {
 }
 
 impl Surprise {
-    /// Returns a few English words for the card of the node.
-    pub fn text(&self) -> String {
-        let text = match self {
-            Surprise::Silent => "does not answer",
-            Surprise::Refuses => "refuses connections",
-            Surprise::Error(code) => return format!("answers with the error {code}"),
+    /// Returns a few words for the card of the node.
+    pub fn text(&self) -> Message {
+        match self {
+            Surprise::Silent => message!("does not answer"),
+            Surprise::Refuses => message!("refuses connections"),
+            Surprise::Error(code) => message!("answers with the error {code}", code),
             Surprise::Flagged(opinion) => {
-                let meaning = match opinion {
-                    Opinion::Fail | Opinion::Odown => "has failed",
-                    Opinion::Handshake => "has not joined yet",
-                    _ => "may have failed",
-                };
-                return format!("{meaning} ({})", format!("{opinion:?}").to_uppercase());
+                let flag = flag_of(*opinion);
+                match opinion {
+                    Opinion::Fail | Opinion::Odown => message!("has failed ({flag})", flag),
+                    Opinion::Handshake => message!("has not joined yet ({flag})", flag),
+                    _ => message!("may have failed ({flag})", flag),
+                }
             }
-            Surprise::ClusterDown => "says that the cluster is down",
-            Surprise::LinkDown => "has no link to its master",
-            Surprise::OpenSlots(slots) => {
-                let label = if slots.len() == 1 { "slot" } else { "slots" };
-                return format!("unfinished move of {}", listed(label, slots).unwrap_or_default());
-            }
-            Surprise::NoAddress => "has no known address (noaddr)",
-            Surprise::Disconnected => "is not connected",
-            Surprise::UnownedSlots => "knows no owner for some slots",
-            Surprise::Disputed(one, other) => {
-                return format!("{one} and {other} disagree about this node");
-            }
-            Surprise::TablesDiffer => "the nodes disagree about the slots",
-            Surprise::ReplicaNotReady => "a replica still waits for its copy",
-            Surprise::DiskError => "cannot write to its disk",
-            Surprise::MemoryFull => "is over its memory limit",
-            Surprise::TooManyClients => "has no room for more clients",
-        };
-        text.to_owned()
+            Surprise::ClusterDown => message!("says that the cluster is down"),
+            Surprise::LinkDown => message!("has no link to its master"),
+            Surprise::OpenSlots(slots) => plural!(
+                slots.len(),
+                "unfinished move of slot {slots}",
+                "unfinished move of slots {slots}",
+                slots = first_of(slots).unwrap_or_else(|| Message::verbatim("")),
+            ),
+            Surprise::NoAddress => message!("has no known address (noaddr)"),
+            Surprise::Disconnected => message!("is not connected"),
+            Surprise::UnownedSlots => message!("knows no owner for some slots"),
+            Surprise::Disputed(one, other) => message!(
+                "{one} and {other} disagree about this node",
+                one = Arg::Node(*one),
+                other = Arg::Node(*other),
+            ),
+            Surprise::TablesDiffer => message!("the nodes disagree about the slots"),
+            Surprise::ReplicaNotReady => message!("a replica still waits for its copy"),
+            Surprise::DiskError => message!("cannot write to its disk"),
+            Surprise::MemoryFull => message!("is over its memory limit"),
+            Surprise::TooManyClients => message!("has no room for more clients"),
+        }
     }
 }
 
 impl KnownNode {
-    /// Returns those of [`KnownNode::lines`] that `surprises` does not repeat.
-    pub fn ordinary_lines(&self) -> Vec<(String, SimDuration)> {
+    /// Returns those of [`KnownNode::facts`] that `surprises` does not repeat.
+    pub fn ordinary_facts(&self) -> Vec<(Message, SimDuration)> {
         let mut ordinary = self.clone();
         ordinary.take_surprising_facts();
-        ordinary.lines()
+        ordinary.facts()
     }
 
     /// Adds the surprising ones among the other fields to `surprises`.

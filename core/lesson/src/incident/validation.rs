@@ -7,7 +7,7 @@ use hashslot_sim::actor::Process;
 use hashslot_sim::redis_cli::Status;
 use hashslot_sim::step::{DiskState, Line, Port, Step};
 
-use super::checks::{Assessment, CheckResult};
+use super::checks::{Assessment, Failure};
 use super::run::{Run, refusal_in};
 use super::start::Start;
 use crate::format::{Finding, Incident, IncidentFlaw};
@@ -79,17 +79,18 @@ fn flaws_of_solution(mut session: Session, mut run: Run, start: &Start) -> Vec<F
     }
     let lines = incident.wanted.iter().map(|wanted| wanted.line).chain([incident.line]);
     let flaw = |(line, result)| match result {
-        CheckResult::Failed(got) => {
+        Err(failure) => {
+            let got = Failure::message(&failure).english();
             Some(Finding::Incident { line, flaw: IncidentFlaw::Unsolved(got) })
         }
-        CheckResult::Passed | CheckResult::Untried => None,
+        Ok(()) => None,
     };
     lines.zip(Assessment::of(&session, &run, start).results).filter_map(flaw).collect()
 }
 
 /// Performs a line as a learner would, and returns the reason if it is rejected.
 fn refusal_of(session: &mut Session, run: &mut Run, line: &Line) -> Option<String> {
-    let refusal = run.refusal(session, line).map(|(message, _)| message);
+    let refusal = run.refusal(session, line).map(|refusal| refusal.reason.english());
     refusal.or_else(|| refusal_in(&run.perform(session, line)))
 }
 

@@ -1,7 +1,7 @@
 //! The verdict on an incident that has ended, and its wording.
 
 use hashslot_base::SimDuration;
-use hashslot_message::compat::counted;
+use hashslot_message::{Message, message, plural};
 use serde::{Deserialize, Serialize};
 
 use super::cause::NamedCause;
@@ -39,9 +39,23 @@ pub struct Verdict {
     pub settings: Vec<SettingFlaw>,
     /// The cause that the learner has named; `None` if the question was not asked.
     pub cause: Option<NamedCause>,
+    /// The text of [`NextFailure::Fails`] as a message.
+    #[serde(default)]
+    pub harm: Option<Message>,
 }
 
-/// What a learner has spent on an incident.
+/// A question about an incident that has ended, with its answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VerdictRow {
+    /// The question.
+    pub question: Message,
+    /// The answer, in whole sentences.
+    pub answer: Message,
+    /// Whether the answer is the desirable one.
+    pub is_good: bool,
+}
+
+/// The time, steps and hints that a learner has spent on an incident.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Effort {
     pub took: SimDuration,
@@ -54,10 +68,13 @@ impl Verdict {
     pub(super) fn unsolved(start: &Start, assessment: &Assessment, effort: Effort) -> Verdict {
         let Effort { took, steps, hints } = effort;
         let Assessment { serves, missing, later: (session, run), .. } = assessment;
-        let (next_failure, tried) = match serves {
-            true => next_failure::try_all(session, run),
-            false => (NextFailure::Unknown, Vec::new()),
+        let trials = serves.then(|| next_failure::try_all(session, run)).flatten();
+        let next_failure = match trials.as_ref().map(|trials| &trials.harm) {
+            None => NextFailure::Unknown,
+            Some(None) => NextFailure::Survives,
+            Some(Some(harm)) => NextFailure::Fails(harm.english()),
         };
+        let (tried, harm) = trials.map(|trials| (trials.tried, trials.harm)).unwrap_or_default();
         // The hazards do not have the writes that a command has deleted.
         let lost_writes = session.world().hazards().lost().count().max(missing.workload_keys.len());
         Verdict {
@@ -73,44 +90,56 @@ impl Verdict {
             lost_bytes: missing.declared_bytes,
             settings: settings::flaws(session, start),
             cause: None,
+            harm,
         }
     }
 
-    /// Whether it is solved, and each answer of [`Verdict::rows`] is good.
+    /// Whether it is solved, and each answer of [`Verdict::report`] is good.
     pub fn is_clean(&self) -> bool {
-        self.is_solved && self.rows().iter().all(|(.., is_good)| *is_good)
+        self.is_solved && self.report().iter().all(|row| row.is_good)
     }
 
-    /// Returns the questions in English, each with its answer and whether that is good.
-    pub fn rows(&self) -> Vec<(&'static str, String, bool)> {
+    /// Returns the questions of the debrief, with their answers.
+    pub fn report(&self) -> Vec<VerdictRow> {
+        let row = |question, answer, is_good| VerdictRow { question, answer, is_good };
         let losses = describe_loss(&self.lost_keys, self.lost_workload_writes, self.lost_bytes);
-        let tried = next_failure::describe(&self.tried);
-        let next = match &self.next_failure {
-            NextFailure::Survives => format!("Yes. {tried}"),
-            NextFailure::Fails(why) => format!("No. {why} {tried}"),
-            NextFailure::Unknown if self.serves => {
-                "This was not tried: the cluster is too large, or does not serve all keys."
-                    .to_owned()
-            }
-            NextFailure::Unknown => "This is tried only when it works again.".to_owned(),
-        };
-        let effort = format!(
-            "{} of simulated time, {} and {}.",
-            counted(self.took.millis() / 1_000, "second"),
-            counted(self.steps.into(), "step"),
-            counted(self.hints.into(), "hint")
+        let flaws = settings::sentences(&self.settings).into_iter().reduce(Message::then);
+        let effort = message!(
+            "{time} of simulated time, {steps} and {hints}.",
+            time = plural!(self.took.millis() / 1_000, "{count} second", "{count} seconds"),
+            steps = plural!(self.steps, "{count} step", "{count} steps"),
+            hints = plural!(self.hints, "{count} hint", "{count} hints"),
         );
-        let lost = if losses.is_empty() { "None.".to_owned() } else { format!("{losses}.") };
-        let settings = match self.settings.is_empty() {
-            true => "None.".to_owned(),
-            false => settings::sentences(&self.settings).join(" "),
-        };
+        let serves = if self.serves { message!("Yes.") } else { message!("No.") };
+        let lost = losses.as_ref().map(|losses| message!("{statement}.", statement = losses));
+        let or_none = |answer: Option<Message>| answer.unwrap_or_else(|| message!("None."));
+        let survives = self.next_failure == NextFailure::Survives;
+        let is_safe = self.settings.is_empty();
         vec![
-            ("Does it work again?", if self.serves { "Yes." } else { "No." }.into(), self.serves),
-            ("Which acknowledged writes are missing?", lost, losses.is_empty()),
-            ("How long did it take?", effort, self.is_solved),
-            ("Does it survive the next failure?", next, self.next_failure == NextFailure::Survives),
-            ("Which of your settings are a risk?", settings, self.settings.is_empty()),
+            row(message!("Does it work again?"), serves, self.serves),
+            row(
+                message!("Which acknowledged writes are missing?"),
+                or_none(lost),
+                losses.is_none(),
+            ),
+            row(message!("How long did it take?"), effort, self.is_solved),
+            row(message!("Does it survive the next failure?"), self.survival_answer(), survives),
+            row(message!("Which of your settings are a risk?"), or_none(flaws), is_safe),
         ]
+    }
+
+    fn survival_answer(&self) -> Message {
+        let tried = next_failure::describe(&self.tried);
+        match &self.next_failure {
+            NextFailure::Survives => message!("Yes.").then(tried),
+            NextFailure::Fails(english) => {
+                let harm = self.harm.clone().unwrap_or_else(|| Message::verbatim(english));
+                message!("No.").then(harm).then(tried)
+            }
+            NextFailure::Unknown if self.serves => message!(
+                "This was not tried: the cluster is too large, or does not serve all keys."
+            ),
+            NextFailure::Unknown => message!("This is tried only when it works again."),
+        }
     }
 }

@@ -9,8 +9,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use hashslot_base::{NodeId, Slot, quote_arg, slot_of_key};
-use hashslot_message::compat::counted;
-use hashslot_message::format_bytes;
+use hashslot_message::{Arg, Message, message, plural};
 use hashslot_node::{Node, spec_of};
 use hashslot_sim::actor::Process;
 use hashslot_sim::checker::ledger::key_name;
@@ -79,25 +78,27 @@ impl Missing {
         self.keys.iter().map(|key| quote_arg(key)).collect()
     }
 
-    pub fn describe(&self) -> String {
+    /// Lists the missing data; `None` if there is none.
+    pub fn describe(&self) -> Option<Message> {
         describe_loss(&self.quoted_keys(), self.workload_keys.len() as u64, self.declared_bytes)
     }
 }
 
-/// Lists lost data, as in `order:1, 3 writes of the users, 2 GB of older data`.
-pub fn describe_loss(keys: &[String], workload_writes: u64, declared_bytes: u64) -> String {
-    let mut parts: Vec<String> = keys.iter().take(NAMED_KEYS_MAX).cloned().collect();
+/// Lists lost data, as in `order:1, 3 writes of the users, 2 GB of older data`; `None` if there is
+/// none.
+pub fn describe_loss(keys: &[String], writes: u64, declared_bytes: u64) -> Option<Message> {
+    let mut parts: Vec<Message> = keys.iter().take(NAMED_KEYS_MAX).map(Message::verbatim).collect();
     let others = keys.len() - parts.len();
     if others > 0 {
-        parts.push(counted(others as u64, "more key"));
+        parts.push(plural!(others, "{count} more key", "{count} more keys"));
     }
-    if workload_writes > 0 {
-        parts.push(counted(workload_writes, "write") + " of the users");
+    if writes > 0 {
+        parts.push(plural!(writes, "{count} write of the users", "{count} writes of the users"));
     }
     if declared_bytes > 0 {
-        parts.push(format_bytes(declared_bytes) + " of older data");
+        parts.push(message!("{size} of older data", size = Arg::Bytes(declared_bytes)));
     }
-    parts.join(", ")
+    parts.into_iter().reduce(|first, next| message!("{first}, {next}", first, next))
 }
 
 impl Written {

@@ -7,7 +7,7 @@ use hashslot_sim::step::Line;
 use super::{LESSON, Player};
 use crate::format::{Block, Goal};
 use crate::goal::attempt::Attempt;
-use crate::{Observation, RunnerRequest, transcript};
+use crate::{Observation, Refusal, RunnerRequest, refusal, transcript};
 
 /// The name of a branch that shows a goal's solution. It does not count as an attempt.
 const SOLUTION: &str = "a solution";
@@ -78,15 +78,15 @@ impl Player {
     /// Goes on after the verdict on a goal. If the current branch has reached the goal, it stays
     /// the current one.
     #[doc(hidden)]
-    pub fn continue_with_result(&mut self) -> Result<(), String> {
+    pub fn continue_with_result(&mut self) -> Result<(), Refusal> {
         if !matches!(self.next(), RunnerRequest::GoalVerdict { .. }) {
-            return Err("the lesson shows no verdict on a goal".to_owned());
+            return Err(refusal!("the lesson shows no verdict on a goal"));
         }
         self.seek_present();
         let has_reached =
             self.is_at_attempt() && self.attempt().is_some_and(|run| run.is_reached());
         let branch = self.session.current();
-        self.observe(Observation::Seen)?;
+        self.answer(Observation::Seen)?;
         self.play_to_pause();
         if has_reached {
             self.session.switch(branch);

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::Player;
 use crate::format::Lesson;
-use crate::incident::{Attempt, IncidentRequest, IncidentState, NAME_THE_CAUSE};
-use crate::{Observation, RunnerRequest};
+use crate::incident::{Attempt, IncidentRequest, IncidentState, name_the_cause};
+use crate::{Observation, Refusal, RunnerRequest, refusal};
 
 impl Player {
     /// Creates a player for a learner, at the start of an incident with this seed.
@@ -13,10 +13,11 @@ impl Player {
     /// # Errors
     ///
     /// If `lesson` is no incident, or its variant for this seed cannot be played.
-    pub fn of_incident(lesson: Arc<Lesson>, seed: u32) -> Result<Player, String> {
-        let broken =
-            || format!("this incident has a mistake with seed {seed}: `hashslot test` shows it");
-        lesson.incident().ok_or("this lesson is not an incident")?;
+    pub fn start_incident(lesson: Arc<Lesson>, seed: u32) -> Result<Player, Refusal> {
+        let broken = || {
+            refusal!("this incident has a mistake with seed {seed}: `hashslot test` shows it", seed)
+        };
+        lesson.incident().ok_or_else(|| refusal!("this lesson is not an incident"))?;
         let variant = lesson.incident_with_seed(seed.into()).map_err(|_| broken())?;
         let mut player = Player::try_new(variant.into()).ok_or_else(broken)?;
         let attempt = player.incident.as_mut().ok_or_else(broken)?;
@@ -41,24 +42,27 @@ impl Player {
     ///
     /// # Errors
     ///
-    /// A hint, if the lesson is no incident or the request does not fit its state.
-    pub fn on_incident(&mut self, request: IncidentRequest) -> Result<(), String> {
-        let attempt = self.incident.as_mut().ok_or("this lesson is not an incident")?;
+    /// If the lesson is no incident or the request does not fit its state.
+    pub fn handle_incident(&mut self, request: IncidentRequest) -> Result<(), Refusal> {
+        let attempt =
+            self.incident.as_mut().ok_or_else(|| refusal!("this lesson is not an incident"))?;
         match (request, attempt.is_open()) {
             (IncidentRequest::Start { seed }, _) => {
-                *self = Player::of_incident(Arc::clone(&attempt.original), seed)?;
+                *self = Player::start_incident(Arc::clone(&attempt.original), seed)?;
                 return Ok(());
             }
             (IncidentRequest::NameCause { option }, true) => attempt.name_cause(option)?,
-            _ if attempt.is_asking() => return Err(NAME_THE_CAUSE.into()),
+            _ if attempt.is_asking() => return Err(name_the_cause().into()),
             (IncidentRequest::PlaySolution, false) => {
                 attempt.play_solution(&mut self.session);
                 return Ok(());
             }
             (IncidentRequest::PlaySolution, true) => {
-                return Err("the solution opens after the incident: take a hint, or give up".into());
+                return Err(refusal!(
+                    "the solution opens after the incident: take a hint, or give up"
+                ));
             }
-            (_, false) => return Err("this incident has ended: start a new attempt".into()),
+            (_, false) => return Err(refusal!("this incident has ended: start a new attempt")),
             (IncidentRequest::Hint, true) => attempt.hint()?,
             (IncidentRequest::Declare, true) => attempt.declare(&self.session),
             (IncidentRequest::GiveUp, true) => attempt.give_up(&self.session),

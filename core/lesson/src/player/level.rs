@@ -4,13 +4,16 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use hashslot_base::SimDuration;
+use hashslot_message::Message;
 use hashslot_sim::step::{Line, Port, Step};
 use hashslot_sim::{Session, World};
 
 use super::Player;
 use crate::format::{Finding, Flaw, Task, TaskFlaw};
 use crate::level::{Action, Evidence, time_to_rest};
-use crate::{Observation, Runner, RunnerRequest, STEP_GAP, StepRecord, transcript};
+use crate::{
+    Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal, transcript,
+};
 
 /// The most actions in a level. It bounds the memory for undo, and the time to open a link.
 const ACTIONS_MAX: usize = 300;
@@ -48,17 +51,17 @@ impl Player {
     ///
     /// If the task does not allow a step, or the simulator refuses it. Nothing has changed then.
     #[doc(hidden)]
-    pub fn act(&mut self, steps: &[Step]) -> Result<Vec<String>, String> {
+    pub fn act(&mut self, steps: &[Step]) -> Result<Vec<String>, Refusal> {
         let (lesson, block) = (self.lesson().clone(), self.block());
-        let task = lesson.task(block).ok_or(match self.next() {
-            RunnerRequest::Done => "this level is won: go on, or try more in the sandbox",
-            _ => "guess first",
+        let task = lesson.task(block).ok_or_else(|| match self.next() {
+            RunnerRequest::Done => refusal!("this level is won: go on, or try more in the sandbox"),
+            _ => refusal!("guess first"),
         })?;
         if !steps.iter().all(|step| task.allows(step)) {
-            return Err("this task does not need that; the sandbox allows everything".to_owned());
+            return Err(refusal!("this task does not need that; the sandbox allows everything"));
         }
         if self.actions.len() >= ACTIONS_MAX {
-            return Err("these are too many actions: undo some, or start again".to_owned());
+            return Err(refusal!("these are too many actions: undo some, or start again"));
         }
         self.seek_present();
         let mut session = self.session.clone();
@@ -94,8 +97,8 @@ impl Player {
     /// # Errors
     ///
     /// If there is none.
-    pub fn undo(&mut self) -> Result<(), String> {
-        let before = self.snapshots.pop().ok_or("there is nothing to undo")?;
+    pub fn undo(&mut self) -> Result<(), Refusal> {
+        let before = self.snapshots.pop().ok_or_else(|| refusal!("there is nothing to undo"))?;
         self.actions.pop();
         (self.session, self.runner) = (before.session, before.runner);
         (self.done, self.verdicts) = (before.done, before.verdicts);
@@ -126,7 +129,8 @@ impl Player {
         let mut finding = Finding::Task { line: task.line, flaw: TaskFlaw::Missed };
         for written in &task.solution {
             if let Err(hint) = self.act(std::slice::from_ref(&written.step)) {
-                finding = Finding::Goal { line: written.line, flaw: Flaw::Refused(hint) };
+                finding =
+                    Finding::Goal { line: written.line, flaw: Flaw::Refused(hint.to_string()) };
                 break;
             }
             if self.block() != block {
@@ -142,14 +146,14 @@ fn perform(
     task: &Task,
     block: usize,
     steps: &[Step],
-) -> Result<Action, String> {
+) -> Result<Action, Refusal> {
     session.run_for(STEP_GAP);
     let (before, began) = (session.world().clone(), session.now());
     let mut played = Vec::new();
     for step in steps {
         let printed = transcript::perform(session, &Line::Step(step.clone()));
         if let Some(hint) = printed.iter().find_map(|line| line.strip_prefix("(refused) ")) {
-            return Err(hint.to_owned());
+            return Err(Message::verbatim(hint).into());
         }
         played.push((step.clone(), printed));
     }

@@ -20,14 +20,17 @@ mod state;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hashslot_base::{SimDuration, TextError, Time};
+use hashslot_base::{SimDuration, Time};
+use hashslot_message::{Message, message, plural};
 use hashslot_sim::session::{Bookmark, Session};
 use hashslot_sim::step::{Line, Query};
 use serde::{Deserialize, Serialize};
 
 use crate::format::{Block, Finding, Lesson, Stage};
 use crate::goal::validation as goal_validation;
-use crate::{Mode, Observation, Runner, RunnerRequest, Target, transcript};
+use crate::{
+    Mode, Observation, Refusal, Runner, RunnerRequest, Target, Unexpected, refusal, transcript,
+};
 pub use horizon::Horizon;
 pub use state::{LessonState, StepRecord};
 
@@ -110,7 +113,7 @@ impl Player {
     pub fn of_run(session: Session) -> Player {
         let count = session.branch().script().len();
         let text = saved_run_text(count, session.branch().digest());
-        Player::of_session(session, "A saved run", &text)
+        Player::of_session(session, "A saved run", &text.english())
     }
 
     /// Creates a player for an existing session, with a lesson of only `title` and `text`.
@@ -193,7 +196,7 @@ impl Player {
             None => self.goal().map(|goal| goal_validation::flaws(&self.session, goal)),
         };
         let observation = flaws.map_or(Observation::Seen, Observation::Tried);
-        self.observe(observation).expect("a test waits for nobody");
+        self.answer(observation).expect("a test waits for nobody");
     }
 
     /// Plays a whole lesson in test mode, with `seed` instead of its own.
@@ -282,12 +285,12 @@ impl Player {
 
     /// Passes the learner's input to the runner, or runs its next step. Fails if the learner has
     /// left the lesson or the input does not fit.
-    pub fn observe(&mut self, observation: Observation) -> Result<(), String> {
+    pub fn answer(&mut self, observation: Observation) -> Result<(), Refusal> {
         if self.open_incident().is_some() {
-            return Err("the incident is still open: declare it repaired, or give up".to_owned());
+            return Err(refusal!("the incident is still open: declare it repaired, or give up"));
         }
         if self.is_away() {
-            return Err("you have left the lesson's run: go back to the lesson first".to_owned());
+            return Err(refusal!("you have left the lesson's run: go back to the lesson first"));
         }
         if !self.shows_result {
             self.back_to_lesson();
@@ -305,42 +308,43 @@ impl Player {
             return Ok(());
         }
         note_verdict(&mut self.verdicts, &ask);
-        self.runner.answer(observation).map_err(|error| error.to_string())
+        self.runner.answer(observation).map_err(|Unexpected { block }| {
+            refusal!("block {block} of the lesson asks for something else", block)
+        })
     }
 
     /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
     /// forks a branch first.
-    pub fn do_line(&mut self, line: &str) -> Result<Vec<String>, TextError> {
-        let (length, line) = (line.chars().count(), Line::parse(line)?);
+    pub fn execute(&mut self, line: &Line) -> Result<Vec<String>, Refusal> {
         if let Some(attempt) = self.incident.as_mut().filter(|attempt| attempt.is_open()) {
-            let done = attempt.perform(&mut self.session, &line);
-            return done.map_err(|(message, help)| TextError::new(1, length, message, help));
+            return attempt.perform(&mut self.session, line);
         }
-        if let (Line::Step(step), true) = (&line, self.lesson().is_level()) {
-            let done = self.act(std::slice::from_ref(step));
-            return done.map_err(|help| TextError::new(1, length, "this step cannot run", help));
+        if let (Line::Step(step), true) = (line, self.lesson().is_level()) {
+            return self.act(std::slice::from_ref(step)).map_err(|refusal| {
+                Refusal::with_help(message!("this step cannot run"), refusal.message())
+            });
         }
-        let refusal = self.attempt().and_then(|attempt| attempt.refusal(&line));
-        if let Some((message, help)) = refusal {
-            return Err(TextError::new(1, length, message, help));
+        if let Some(attempt) = self.attempt() {
+            attempt.check_allowed(line)?;
         }
-        if let Line::Ask(Query::Why(node)) = line
+        if let Line::Ask(Query::Why(node)) = *line
             && let Some(diagnosis) = self.diagnose(node)
         {
             return Ok(diagnosis.lines());
         }
-        if line == Line::Ask(Query::Survival) {
-            return Ok(self.survival().map_or_else(|why| vec![why], |found| found.lines()));
+        if *line == Line::Ask(Query::Survival) {
+            let losses = self.play_losses();
+            return Ok(losses.map_or_else(|why| vec![why.to_string()], |found| found.lines()));
         }
         let since = self.session.now();
-        if let Line::Step(step) = &line
+        if let Line::Step(step) = line
             && self.session.current() == LESSON
             && self.session.world().with_ids(step).is_ok()
         {
             let name = self.session.name_of(step);
             self.session.fork(name);
         }
-        let printed = transcript::perform(&mut self.session, &line);
+        let printed = transcript::perform(&mut self.session, line);
         self.check_goal(since);
         Ok(printed)
     }
@@ -361,22 +365,22 @@ impl Player {
     }
 
     /// Switches to the end of `branch`; fails if there is no such branch.
-    pub fn switch(&mut self, branch: usize) -> Result<(), String> {
+    pub fn switch_branch(&mut self, branch: usize) -> Result<(), Refusal> {
         let before = self.session.current();
         if !self.session.switch(branch) {
-            return Err(format!("there is no run {branch}"));
+            return Err(no_such_run(branch));
         }
         self.shows_result &= branch == before;
         Ok(())
     }
 
     /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
-    pub fn drop_branch(&mut self, branch: usize) -> Result<(), String> {
+    pub fn delete_branch(&mut self, branch: usize) -> Result<(), Refusal> {
         self.shows_result &= branch != self.session.current();
         match branch {
-            LESSON => Err("the lesson's own run stays".to_owned()),
+            LESSON => Err(refusal!("the lesson's own run stays")),
             other if self.session.drop_branch(other) => Ok(()),
-            other => Err(format!("there is no run {other}")),
+            other => Err(no_such_run(other)),
         }
     }
 
@@ -465,11 +469,17 @@ fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerRequest>, ask: &RunnerReque
     }
 }
 
-fn saved_run_text(steps: usize, digest: u64) -> String {
-    let steps =
-        hashslot_message::compat::counted(steps as u64, "entry").replace("entrys", "entries");
-    format!(
-        "The script of this run has {steps}, and it ends exactly as before: digest \
-         `{digest:016x}`. Step through it, ask why, do something else."
+fn no_such_run(branch: usize) -> Refusal {
+    refusal!("there is no run {branch}", branch)
+}
+
+fn saved_run_text(entries: usize, digest: u64) -> Message {
+    plural!(
+        entries,
+        "The script of this run has {count} entry, and it ends exactly as before: digest \
+         `{digest}`. Step through it, ask why, do something else.",
+        "The script of this run has {count} entries, and it ends exactly as before: digest \
+         `{digest}`. Step through it, ask why, do something else.",
+        digest = format!("{digest:016x}"),
     )
 }

@@ -2,11 +2,11 @@
 
 use hashslot_diagnosis::survival::{self, Survival};
 use hashslot_diagnosis::{self as diagnosis, Diagnosis};
-use hashslot_message::Sentence;
+use hashslot_message::{Message, sentence};
 use hashslot_sim::step::{Line, Port, Step};
 
 use super::Player;
-use crate::{RunnerRequest, transcript};
+use crate::{Refusal, RunnerRequest, refusal, transcript};
 
 impl Player {
     /// Explains the state of a node. While a goal is open, finding the remedy is the learner's
@@ -15,32 +15,31 @@ impl Player {
         let mut diagnosis = diagnosis::diagnose(&self.session, node)?;
         if let Some(finding) = diagnosis.finding.as_mut().filter(|_| self.has_open_goal()) {
             finding.remedies.clear();
-            finding.advice = Some(Sentence::new("advice-goal"));
+            finding.advice =
+                Some(sentence!("advice-goal", "The repair is your task in this goal."));
         }
         Some(diagnosis)
     }
 
     /// Plays every single loss. While a goal is open, the result has no repair.
-    pub fn survival(&self) -> Result<Survival, String> {
-        let mut found = survival::survival(self.session.world()).map_err(|why| why.english())?;
+    pub fn play_losses(&self) -> Result<Survival, Refusal> {
+        let mut found = survival::survival(self.session.world()).map_err(Message::from)?;
         if self.has_open_goal() {
             (found.repair, found.advice) = (None, None);
         }
         Ok(found)
     }
 
-    /// Plays steps on a new branch that forks at the present. Fails during a goal, or if a line is
-    /// no step.
-    pub fn try_on_branch(&mut self, lines: &[String]) -> Result<(), String> {
+    /// Plays steps on a new branch that forks at the present. Fails during a goal, or without a
+    /// step.
+    pub fn try_remedy(&mut self, steps: &[Step]) -> Result<(), Refusal> {
         if self.has_open_goal() {
-            return Err("reach the goal first, or ask for its solution".to_owned());
+            return Err(refusal!("reach the goal first, or ask for its solution"));
         }
-        let steps: Result<Vec<Step>, _> = lines.iter().map(|line| Step::parse(line)).collect();
-        let steps = steps.map_err(|error| format!("{}; {}", error.message, error.help))?;
-        let first = steps.first().ok_or("there is no step to try")?;
+        let first = steps.first().ok_or_else(|| refusal!("there is no step to try"))?;
         self.session.fork(format!("remedy: {}", self.session.name_of(first)));
         for step in steps {
-            transcript::perform(&mut self.session, &Line::Step(step));
+            transcript::perform(&mut self.session, &Line::Step(step.clone()));
         }
         Ok(())
     }

@@ -12,6 +12,7 @@ mod tool;
 
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::survival::Demand;
+use hashslot_message::{Arg, Message, message, plural};
 use hashslot_sim::condition::Condition;
 use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{ClientName, Line, Port, Step};
@@ -21,6 +22,7 @@ use super::answer::{is_answer, is_redirect_note};
 use super::expected::{ExpectedLine, Ids};
 use super::markdown::Markdown;
 use super::predict::LessonStep;
+use crate::Refusal;
 pub(super) use read::{parse_condition, read};
 pub use tool::Tool;
 pub use tool::is_free_step;
@@ -65,13 +67,12 @@ pub enum Unit {
 }
 
 impl Unit {
-    /// Formats `count` with this unit: `1 fault`, `2 steps`.
-    pub fn counted(self, count: u32) -> String {
-        let word = match self {
-            Unit::Faults => "fault",
-            Unit::Steps => "step",
-        };
-        format!("{count} {word}{}", if count == 1 { "" } else { "s" })
+    /// Describes `count` of this unit: `1 fault`, `2 steps`.
+    pub fn amount(self, count: u32) -> Message {
+        match self {
+            Unit::Faults => plural!(count, "{count} fault", "{count} faults"),
+            Unit::Steps => plural!(count, "{count} step", "{count} steps"),
+        }
     }
 }
 
@@ -136,33 +137,27 @@ impl Goal {
         1 + printed.iter().filter(|line| is_redirect_note(line)).count() as u32
     }
 
-    /// Returns an error message and help text if `line` is not allowed after `spent` steps; `None`
-    /// if it is allowed.
-    pub fn refusal(&self, line: &Line, spent: u32) -> Option<(String, String)> {
-        let Line::Step(step) = line else { return None };
+    /// Fails if `line` is not allowed after `spent` steps.
+    pub fn check_allowed(&self, line: &Line, spent: u32) -> Result<(), Refusal> {
+        let Line::Step(step) = line else { return Ok(()) };
+        let Budget { most, unit, .. } = self.budget;
         match self.use_of(step) {
-            StepUse::Free => None,
-            StepUse::Tool if spent < self.budget.most => None,
-            StepUse::Tool => {
-                let all = self.budget.unit.counted(self.budget.most);
-                let help = "begin it again, or go back in time";
-                Some((format!("this goal allows only {all}"), help.to_owned()))
-            }
-            StepUse::Forbidden => {
-                let help = format!("use {}, let time pass, or look", self.tools_in_words());
-                Some(("this goal does not allow that".to_owned(), help))
-            }
+            StepUse::Free => Ok(()),
+            StepUse::Tool if spent < most => Ok(()),
+            StepUse::Tool => Err(Refusal::with_help(
+                message!("this goal allows only {budget}", budget = unit.amount(most)),
+                message!("begin it again, or go back in time"),
+            )),
+            StepUse::Forbidden => Err(Refusal::with_help(
+                message!("this goal does not allow that"),
+                message!("use {tools}, let time pass, or look", tools = self.tool_list()),
+            )),
         }
     }
 
-    /// Formats the tools as an English list, such as "kill, cut and MSET".
-    pub fn tools_in_words(&self) -> String {
-        let names: Vec<String> = self.tools.iter().map(|tool| format!("`{tool}`")).collect();
-        match names.split_last() {
-            Some((last, [])) => last.clone(),
-            Some((last, others)) => format!("{} and {last}", others.join(", ")),
-            None => String::new(),
-        }
+    /// Lists the tools, each in backticks.
+    pub fn tool_list(&self) -> Arg {
+        Arg::list(self.tools.iter().map(|tool| format!("`{tool}`")))
     }
 
     /// The cost of the reference solution, which must be minimal.

@@ -6,6 +6,7 @@ use hashslot_sim::step::{ClientName, Line, Port, Step};
 
 use super::causes::{self, CauseLine};
 use super::{Incident, Recurring, Requirement, RequirementKind, SolutionLine, tools};
+use crate::Refusal;
 use crate::format::Block;
 use crate::format::blocks::{Fence, SourceLine};
 use crate::format::diagnostic::Diagnostics;
@@ -220,8 +221,10 @@ fn read_solution<'a>(
     text: &str,
 ) -> Result<(), TextError> {
     let action = Line::parse_bare(text)?;
-    if let Some((reason, help)) = tools::refusal(&action) {
-        return Err(whole(text, &format!("a learner cannot do this: {reason}"), help));
+    if let Some(Refusal { reason, help }) = tools::refusal(&action) {
+        let (reason, help) =
+            (reason.english(), help.map(|help| help.english()).unwrap_or_default());
+        return Err(whole(text, &format!("a learner cannot do this: {reason}"), &help));
     }
     draft.uses.push((row, action.clone()));
     draft.incident.solution.push(SolutionLine { line: row.number, action });

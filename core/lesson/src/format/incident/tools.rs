@@ -1,12 +1,9 @@
 //! The tools of an incident: what an operator of real machines can do, and nothing else.
 
+use hashslot_message::message;
 use hashslot_sim::step::{DiskState, DomainAction, Line, MachineStep, Query, Step, WorkStep};
 
-/// A message and its help text.
-type Refusal = (&'static str, &'static str);
-
-const BREAKS: Refusal =
-    ("only a simulator can do that", "use commands, redis-cli, logs and restarts");
+use crate::Refusal;
 
 /// Returns why a learner may not use `line` during an incident; `None` if it is allowed.
 pub fn refusal(line: &Line) -> Option<Refusal> {
@@ -22,37 +19,39 @@ pub fn refusal(line: &Line) -> Option<Refusal> {
             | Query::Digest
             | Query::Facts(_)
             | Query::Survival,
-        ) => Some((
-            "only a simulator can show that, so it opens after the incident",
-            "ask a node with INFO or CLUSTER NODES, or read its log with `$ log PORT`",
+        ) => Some(Refusal::with_help(
+            message!("only a simulator can show that, so it opens after the incident"),
+            message!("ask a node with INFO or CLUSTER NODES, or read its log with `$ log PORT`"),
         )),
     }
 }
 
 fn refusal_of_step(step: &Step) -> Option<Refusal> {
     match &*step.without_address() {
-        Step::RunUntil { .. } => Some((
-            "only a simulator knows when a condition is true",
-            "wait with `$ run 10s`, and then ask a node",
+        Step::RunUntil { .. } => Some(Refusal::with_help(
+            message!("only a simulator knows when a condition is true"),
+            message!("wait with `$ run 10s`, and then ask a node"),
         )),
-        Step::Heal(None) | Step::Undrop => Some((
-            "the network team must know which link to repair",
-            "name both ends: `$ heal PORT <-> PORT`",
+        Step::Heal(None) | Step::Undrop => Some(Refusal::with_help(
+            message!("the network team must know which link to repair"),
+            message!("name both ends: `$ heal PORT <-> PORT`"),
         )),
-        Step::Config { .. } => {
-            Some(("a setting changes only if you reach the node", "send it CONFIG SET"))
-        }
-        Step::Workload { .. } | Step::WorkloadOff => {
-            Some(("the users decide how much they send", "send commands of your own"))
-        }
+        Step::Config { .. } => Some(Refusal::with_help(
+            message!("a setting changes only if you reach the node"),
+            message!("send it CONFIG SET"),
+        )),
+        Step::Workload { .. } | Step::WorkloadOff => Some(Refusal::with_help(
+            message!("the users decide how much they send"),
+            message!("send commands of your own"),
+        )),
         Step::Restart { data: DiskState::TornConfig, .. }
         | Step::Machine(MachineStep::Act { action: DomainAction::Isolate, .. })
         | Step::Cut { .. }
         | Step::Partition(_)
         | Step::Slow { .. }
         | Step::Drop { .. }
-        | Step::Roll { .. } => Some(BREAKS),
-        Step::Work(work) => (!is_repair(work)).then_some(BREAKS),
+        | Step::Roll { .. } => Some(simulator_only()),
+        Step::Work(work) => (!is_repair(work)).then(simulator_only),
         Step::Command { .. }
         | Step::Client { .. }
         | Step::RedisCli(_)
@@ -73,6 +72,13 @@ fn refusal_of_step(step: &Step) -> Option<Refusal> {
         | Step::Clock { .. }
         | Step::Heal(Some(_)) => None,
     }
+}
+
+fn simulator_only() -> Refusal {
+    Refusal::with_help(
+        message!("only a simulator can do that"),
+        message!("use commands, redis-cli, logs and restarts"),
+    )
 }
 
 /// Whether `step` returns a disk or a link to its normal state.

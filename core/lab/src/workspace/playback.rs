@@ -4,19 +4,19 @@
 //! *horizon* if going further would give away the open prediction.
 
 use hashslot_lesson::format::Block;
-use hashslot_lesson::{Horizon, Observation, RunnerRequest};
+use hashslot_lesson::{Horizon, Observation, Refusal, RunnerRequest};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::Step;
 use hashslot_view as view;
 
 use crate::Workspace;
-use crate::request::RequestKind;
+use crate::request::{LessonRequest, PlayRequest};
 use crate::view_state::ViewCursor;
 
 impl Workspace {
-    /// Runs the remaining steps of a `lab` block. Each is recorded as [`RequestKind::Continue`], so
+    /// Runs the remaining steps of a `lab` block. Each is recorded as `Continue`, so
     /// links keep their format. Does nothing unless `block` is the current block.
-    pub(super) fn run_block(&mut self, block: usize) -> Result<(), String> {
+    pub(crate) fn run_block(&mut self, block: usize) -> Result<(), Refusal> {
         let is_setup = match self.player.lesson().blocks.get(block) {
             Some(Block::Lab(lab)) => lab.is_setup(),
             _ => return Ok(()),
@@ -31,10 +31,10 @@ impl Workspace {
         self.player.seek_present();
         let mut result = Ok(());
         while result.is_ok() && is_due(self) {
-            result = self.player.observe(Observation::Seen);
+            result = self.player.answer(Observation::Seen);
             if result.is_ok() {
                 self.player.play_to_pause();
-                self.actions.record(&RequestKind::Continue, None);
+                self.actions.record(PlayRequest::Lesson(LessonRequest::Continue), None);
             }
         }
         self.player.seek(self.cursor.at);
@@ -46,7 +46,7 @@ impl Workspace {
     }
 
     /// Shows the next story event before the horizon, or catches up if there is none.
-    pub(super) fn advance(&mut self) {
+    pub(crate) fn advance(&mut self) {
         self.index_milestones();
         let session = self.player.session();
         let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
@@ -62,7 +62,7 @@ impl Workspace {
     }
 
     /// Moves the cursor to the horizon, or to the present if there is none. Never moves back.
-    pub(super) fn catch_up(&mut self) {
+    pub(crate) fn catch_up(&mut self) {
         match self.player.horizon() {
             None => self.show_present(),
             Some(_) if self.is_at_horizon() => {}
@@ -73,7 +73,7 @@ impl Workspace {
         }
     }
 
-    pub(super) fn is_at_horizon(&self) -> bool {
+    pub(crate) fn is_at_horizon(&self) -> bool {
         self.player.horizon().is_some_and(|horizon| {
             self.cursor.at >= horizon.at && self.cursor.position >= self.last_news(horizon.position)
         })

@@ -2,24 +2,51 @@
 //! present.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_sim::step::Port;
 use hashslot_view::{self as view, Direction, Filter};
 
 use crate::Workspace;
+use crate::request::CursorRequest;
+use crate::response::LabResult;
 use crate::view_state::ViewCursor;
+use crate::viewpoint::Viewpoint;
 
 /// How many simulated seconds to wait for a milestone before reporting that the cluster is idle.
 const IDLE_TIMEOUT_S: u32 = 60;
 
 impl Workspace {
+    pub(super) fn navigate(
+        &mut self,
+        request: CursorRequest,
+        viewpoint: &mut Viewpoint,
+    ) -> LabResult {
+        match request {
+            CursorRequest::Show => {}
+            CursorRequest::Step { direction, filter } => self.step(direction, filter),
+            CursorRequest::Seek(elapsed) => self.seek(elapsed),
+            CursorRequest::ShowEvent(position) => self.show_event(position),
+            CursorRequest::Pass(span) => self.pass(span),
+            CursorRequest::Advance => self.advance(),
+            CursorRequest::CatchUp => self.catch_up(),
+            CursorRequest::See(by) => {
+                let port = by.and_then(Port::new);
+                port.map(|port| self.actor(port.number())).transpose()?;
+                viewpoint.by = port;
+            }
+            CursorRequest::ShowTraffic(traffic) => viewpoint.traffic = traffic,
+        }
+        Ok(self.shown(viewpoint))
+    }
+
     /// The displayed time if it is in the past; `None` at the present.
-    pub(super) fn past(&self) -> Option<SimDuration> {
+    pub(crate) fn past(&self) -> Option<SimDuration> {
         let is_past = self.cursor.at < self.player.session().ends_at();
         is_past.then(|| self.cursor.at.since(self.origin()))
     }
 
     /// Shows the next or previous event that passes `filter`. If there is none, shows the present
     /// (forward) or the start (back).
-    pub(super) fn step(&mut self, direction: Direction, filter: Filter) {
+    pub(crate) fn step(&mut self, direction: Direction, filter: Filter) {
         self.index_milestones();
         let session = self.player.session();
         let trace = session.trace();
@@ -48,7 +75,7 @@ impl Workspace {
         }
     }
 
-    pub(super) fn show_event(&mut self, position: usize) {
+    pub(crate) fn show_event(&mut self, position: usize) {
         if let Some(event) = self.player.session().trace().get(position) {
             let at = event.at;
             self.move_cursor(ViewCursor { position: Some(position), at });
@@ -56,7 +83,7 @@ impl Workspace {
     }
 
     /// Moves the cursor to `elapsed`, showing the last notable event up to then.
-    pub(super) fn seek(&mut self, elapsed: SimDuration) {
+    pub(crate) fn seek(&mut self, elapsed: SimDuration) {
         let at = self.origin() + elapsed;
         let at = at.min(self.player.session().ends_at());
         let position = self.notable_before(at);
@@ -64,7 +91,7 @@ impl Workspace {
     }
 
     /// Restores a saved cursor. `position` is dropped unless that event exists by `elapsed`.
-    pub(super) fn restore_cursor(&mut self, elapsed: SimDuration, position: Option<usize>) {
+    pub(crate) fn restore_cursor(&mut self, elapsed: SimDuration, position: Option<usize>) {
         let session = self.player.session();
         let at = (self.origin() + elapsed).min(session.ends_at());
         let is_past =
@@ -74,12 +101,12 @@ impl Workspace {
         self.previous = None;
     }
 
-    pub(super) fn show_present(&mut self) {
+    pub(crate) fn show_present(&mut self) {
         self.seek(SimDuration::MAX);
     }
 
     /// Advances the cursor by `span` within the simulated history, stopping at the next milestone.
-    pub(super) fn pass(&mut self, span: SimDuration) {
+    pub(crate) fn pass(&mut self, span: SimDuration) {
         self.index_milestones();
         let session = self.player.session();
         let until = (self.cursor.at + span).min(session.ends_at());
@@ -100,7 +127,7 @@ impl Workspace {
 
     /// Simulates beyond the present until a milestone occurs, for at most a minute. The cursor
     /// stays put: the front end catches up at its own pace.
-    pub(super) fn play_on(&mut self) {
+    pub(crate) fn play_on(&mut self) {
         self.index_milestones();
         self.player.leave_lesson("time passes");
         let since = self.player.session().now();
@@ -129,7 +156,7 @@ impl Workspace {
     }
 
     /// Returns the position of the last notable event at or after `position`.
-    pub(super) fn notable_since(&self, position: usize) -> Option<usize> {
+    pub(crate) fn notable_since(&self, position: usize) -> Option<usize> {
         let trace = self.player.session().trace();
         let is_news = |&position: &usize| trace.get(position).is_some_and(view::is_notable);
         (position.max(trace.start())..trace.len()).rev().find(is_news)
@@ -137,7 +164,7 @@ impl Workspace {
 
     /// Moves the cursor to `place`, clamped to the earliest retained time. During an incident, it
     /// stays at the present.
-    pub(super) fn move_cursor(&mut self, place: ViewCursor) {
+    pub(crate) fn move_cursor(&mut self, place: ViewCursor) {
         if self.player.open_incident().is_some() {
             return;
         }

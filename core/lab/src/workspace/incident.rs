@@ -1,59 +1,75 @@
 //! The lab's answers during an incident.
 //!
-//! While it is open, a request is refused unless it is listed here, and the view state is built
+//! While it is open, a request is refused unless it is allowed here, and the view state is built
 //! from nothing instead of being censored. So a new request or field shows nothing by accident.
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::Player;
-use hashslot_lesson::incident::{Attempt, IncidentRequest, NAME_THE_CAUSE};
+use hashslot_lesson::incident::{Attempt, IncidentRequest, name_the_cause};
+use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_view::Stage;
 use hashslot_view::scene::Scene;
 
+use crate::request::{CursorRequest, PlayRequest, QueryRequest, RunRequest};
 use crate::response::LabResult;
 use crate::sandbox::RedisCliState;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
-use crate::{Lane, RequestKind, ResponseKind, ViewState, Workspace};
+use crate::{Lane, ViewState, Workspace};
 
 impl Workspace {
     /// Handles a request while an incident is open.
-    pub(crate) fn execute_in_incident(
+    pub(super) fn execute_in_incident(
         &mut self,
-        ask: &RequestKind,
+        request: &RunRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
-        match ask {
-            RequestKind::Incident(request) => return self.on_incident(*request, viewpoint),
-            RequestKind::Link => return self.look_up(ask, viewpoint),
-            RequestKind::Do { line } => {
-                let done = self.player.do_line(line);
-                let printed = done.map_err(|error| format!("{}; {}", error.message, error.help))?;
-                self.cursor = ViewCursor { position: None, at: self.player.session().now() };
-                return Ok(self.did(printed, viewpoint));
+        match request {
+            RunRequest::Play(request) => self.play_in_incident(request, viewpoint),
+            RunRequest::Cursor(CursorRequest::ShowTraffic(traffic)) => {
+                viewpoint.traffic = *traffic;
+                Ok(self.shown(viewpoint))
             }
-            RequestKind::ShowTraffic { traffic } => viewpoint.traffic = *traffic,
             // The view stays at the present.
-            RequestKind::Show
-            | RequestKind::Seek { .. }
-            | RequestKind::Step { .. }
-            | RequestKind::ShowEvent { .. }
-            | RequestKind::Pass { .. }
-            | RequestKind::Advance
-            | RequestKind::CatchUp
-            | RequestKind::BackToLesson
-            | RequestKind::See { by: None } => {}
-            _ if self.player.incident_attempt().is_some_and(Attempt::is_asking) => {
-                return Err(NAME_THE_CAUSE.to_owned());
-            }
-            RequestKind::PlayOn | RequestKind::Elapse { .. } => {
-                return Err("during an incident, let time pass with `$ run 10s`".to_owned());
-            }
-            _ => {
-                let hint = "this opens after the incident: declare it repaired, or give up";
-                return Err(hint.to_owned());
-            }
+            RunRequest::Cursor(
+                CursorRequest::Show
+                | CursorRequest::Seek(_)
+                | CursorRequest::Step { .. }
+                | CursorRequest::ShowEvent(_)
+                | CursorRequest::Pass(_)
+                | CursorRequest::Advance
+                | CursorRequest::CatchUp
+                | CursorRequest::See(None),
+            ) => Ok(self.shown(viewpoint)),
+            RunRequest::Query(request @ QueryRequest::Link) => self.query(request, viewpoint),
+            RunRequest::Cursor(CursorRequest::See(Some(_)))
+            | RunRequest::Query(QueryRequest::Inspect(_)) => Err(self.refuse(opens_later())),
         }
-        Ok(ResponseKind::Shown(Box::new(self.view_state(viewpoint))))
+    }
+
+    fn play_in_incident(&mut self, request: &PlayRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        match request {
+            PlayRequest::Incident(request) => self.on_incident(*request, viewpoint),
+            PlayRequest::Do(line) => {
+                let printed = self.player.execute(&line.parsed.clone()?)?;
+                self.cursor = ViewCursor { position: None, at: self.player.session().now() };
+                Ok(self.did(printed, viewpoint))
+            }
+            PlayRequest::BackToLesson => Ok(self.shown(viewpoint)),
+            PlayRequest::PlayOn | PlayRequest::Elapse(_) => {
+                Err(self.refuse(refusal!("during an incident, let time pass with `$ run 10s`")))
+            }
+            PlayRequest::Lesson(_)
+            | PlayRequest::Try(_)
+            | PlayRequest::Switch(_)
+            | PlayRequest::Drop(_)
+            | PlayRequest::Level(_) => Err(self.refuse(opens_later())),
+        }
+    }
+
+    /// Returns `refusal`, unless the learner must first answer the question for the cause.
+    fn refuse(&self, refusal: Refusal) -> Refusal {
+        let is_asking = self.player.incident_attempt().is_some_and(Attempt::is_asking);
+        if is_asking { name_the_cause().into() } else { refusal }
     }
 
     /// Handles a request about the incident itself, during it or afterwards.
@@ -62,23 +78,26 @@ impl Workspace {
         request: IncidentRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
-        let attempt = self.player.incident_attempt().ok_or("this lesson is not an incident")?;
+        let attempt = self
+            .player
+            .incident_attempt()
+            .ok_or_else(|| refusal!("this lesson is not an incident"))?;
         let began = attempt.began;
         if let IncidentRequest::Start { seed } = request {
-            let player = Player::of_incident(attempt.original.clone(), seed)?;
+            let player = Player::start_incident(attempt.original.clone(), seed)?;
             let at = player.session().now();
             *self = Workspace::new(self.opened.clone(), player, at, None);
             viewpoint.by = None;
             return Ok(self.opened(viewpoint, None));
         }
-        self.player.on_incident(request)?;
+        self.player.handle_incident(request)?;
         if request == IncidentRequest::PlaySolution {
             self.seek(began.since(self.origin()));
         } else if self.player.open_incident().is_none() {
             self.show_present();
         }
         self.previous = None;
-        Ok(ResponseKind::Shown(Box::new(self.view_state(viewpoint))))
+        Ok(self.shown(viewpoint))
     }
 
     /// Builds the view state of an open incident.
@@ -135,4 +154,8 @@ impl Workspace {
             strangers: Vec::new(),
         }
     }
+}
+
+fn opens_later() -> Refusal {
+    refusal!("this opens after the incident: declare it repaired, or give up")
 }

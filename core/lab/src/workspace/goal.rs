@@ -1,34 +1,33 @@
 //! Requests at a goal: time passes by itself after the learner's step.
 
 use hashslot_lesson::goal::{Trigger, useful_wait};
-use hashslot_sim::step::{Line, Step};
+use hashslot_sim::step::Step;
 
+use super::Workspace;
+use crate::request::{CursorRequest, PlayRequest, RunRequest};
 use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
-use crate::{RequestKind, Workspace};
 
 impl Workspace {
     /// Handles a request of the learner at a goal, and lets time pass after it if that is of use.
     pub(super) fn handle_at_goal(
         &mut self,
-        ask: RequestKind,
+        request: RunRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
-        match &ask {
-            RequestKind::Do { line } if matches!(Line::parse(line), Ok(Line::Step(_))) => {
-                let answer = self.handle(ask, viewpoint)?;
-                let ResponseKind::Did { printed, .. } = &answer else { return Ok(answer) };
-                Ok(match self.wait_at_goal(Trigger::Step, viewpoint) {
-                    Some(later) => self.did([printed.clone(), later].concat(), viewpoint),
-                    None => answer,
-                })
-            }
-            RequestKind::PlayOn => match self.wait_at_goal(Trigger::Request, viewpoint) {
-                Some(_) => self.handle(RequestKind::Show, viewpoint),
-                None => self.handle(ask, viewpoint),
-            },
-            _ => self.handle(ask, viewpoint),
+        if request == RunRequest::Play(PlayRequest::PlayOn)
+            && self.wait_at_goal(Trigger::Request, viewpoint).is_some()
+        {
+            return self.handle(RunRequest::Cursor(CursorRequest::Show), viewpoint);
         }
+        let is_step = request.step().is_some();
+        let response = self.handle(request, viewpoint)?;
+        if let (true, ResponseKind::Did { printed, .. }) = (is_step, &response)
+            && let Some(later) = self.wait_at_goal(Trigger::Step, viewpoint)
+        {
+            return Ok(self.did([printed.clone(), later].concat(), viewpoint));
+        }
+        Ok(response)
     }
 
     /// Lets time pass at the end of the attempt, and returns what was printed; `None` if there is
@@ -38,7 +37,7 @@ impl Workspace {
         self.show_present();
         let goal = self.player.goal().filter(|_| self.player.is_at_goal());
         let span = goal.and_then(|goal| useful_wait(self.player.session(), goal, trigger));
-        let request = span.map(|span| RequestKind::Do { line: Step::Run(span).to_string() });
+        let request = span.map(|span| RunRequest::from(Step::Run(span)));
         let answer = request.map(|request| self.handle(request, viewpoint));
         self.move_cursor(cursor);
         self.previous = None;

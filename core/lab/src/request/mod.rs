@@ -1,4 +1,8 @@
 //! Lab protocol requests: plain serializable data.
+//!
+//! [`RequestKind`] is flat, because that is its released JSON. The lab handles its `groups`.
+
+mod groups;
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::incident::IncidentRequest;
@@ -8,6 +12,10 @@ use serde::{Deserialize, Serialize};
 use crate::authoring::AuthorRequest;
 use crate::level::LevelRequest;
 use crate::sandbox::Sandbox;
+pub(crate) use groups::{
+    CursorRequest, Inspection, LabRequest, LessonRequest, OpenRequest, PlayRequest, QueryRequest,
+    RunRequest, ServedRequest, TypedLine,
+};
 
 /// A request to a lab.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -1,0 +1,183 @@
+//! The open lesson or run, and the dispatch of its requests by mode.
+//!
+//! | module | requests |
+//! |---|---|
+//! | `play` | steps, answers and branches, in an ordinary lesson |
+//! | `navigation`, `playback` | the displayed time |
+//! | `queries` | Why, the lists of the dock, and links |
+//! | `goal`, `incident` | these modes; levels, the sandbox and served clusters have their own folders |
+
+mod goal;
+mod incident;
+mod navigation;
+mod play;
+mod playback;
+mod queries;
+
+use hashslot_base::Time;
+use hashslot_lesson::Player;
+use hashslot_message::Message;
+use hashslot_view::Milestones;
+
+use crate::actions::ActionLog;
+use crate::request::{CursorRequest, RunRequest};
+use crate::response::{LabResult, ResponseKind, ViewState};
+use crate::served::WatchState;
+use crate::share_link::LabSource;
+use crate::view_state::{self, ViewCursor};
+use crate::viewpoint::Viewpoint;
+use crate::{authoring, sandbox};
+
+/// The state of the open lesson or run.
+pub(crate) struct Workspace {
+    pub opened: LabSource,
+    pub player: Player,
+    pub cursor: ViewCursor,
+    /// The previous cursor, if the current one continues from it.
+    pub previous: Option<ViewCursor>,
+    /// The milestone index of each branch.
+    pub milestones: Vec<Milestones>,
+    /// The log of each branch, if this is a sandbox.
+    pub logs: Vec<sandbox::Log>,
+    pub actions: ActionLog,
+    /// The end of the last simulated minute that had no milestone.
+    pub idle_until: Option<Time>,
+    /// The watch state, if this is a served cluster.
+    pub watch: Option<WatchState>,
+    /// The queries so far, while the editor records.
+    pub queries: Option<authoring::Queries>,
+    /// The message of the note in the last `Opened`, until the response has taken it.
+    pub note: Option<Message>,
+}
+
+impl Workspace {
+    /// Creates the state with the cursor at `at` and an empty action log.
+    pub fn new(
+        opened: LabSource,
+        player: Player,
+        at: Time,
+        watch: Option<WatchState>,
+    ) -> Workspace {
+        Workspace {
+            opened,
+            player,
+            cursor: ViewCursor { position: None, at },
+            previous: None,
+            milestones: Vec::new(),
+            logs: Vec::new(),
+            actions: ActionLog::default(),
+            idle_until: None,
+            watch,
+            queries: None,
+            note: None,
+        }
+    }
+
+    /// Handles a request of the user, with the steps that a sandbox or a goal adds by itself.
+    pub fn respond(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        if self.sandbox().is_some() {
+            self.handle_in_sandbox(request, viewpoint)
+        } else if self.player.is_at_goal() {
+            self.handle_at_goal(request, viewpoint)
+        } else {
+            self.handle(request, viewpoint)
+        }
+    }
+
+    /// Handles exactly this request, and records it. The replay of a link calls this.
+    pub fn handle(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        self.prepare_to_watch(&request)?;
+        let past = self.past();
+        let is_incident = self.player.open_incident().is_some();
+        let response = if is_incident {
+            self.execute_in_incident(&request, viewpoint)?
+        } else if self.player.lesson().is_level() {
+            self.execute_in_level(&request, viewpoint)?
+        } else {
+            self.execute(&request, viewpoint)?
+        };
+        match request {
+            RunRequest::Play(request) if is_incident => self.actions.record_in_incident(request),
+            RunRequest::Play(request) if self.watch.is_none() => self.actions.record(request, past),
+            RunRequest::Play(_) | RunRequest::Cursor(_) | RunRequest::Query(_) => {}
+        }
+        Ok(response)
+    }
+
+    /// Executes a request as in an ordinary lesson.
+    pub fn execute(&mut self, request: &RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        // A live view advances by itself, so `Show` continues from the previous cursor.
+        if !(*request == RunRequest::Cursor(CursorRequest::Show) && self.is_live()) {
+            self.previous = None;
+        }
+        match request {
+            RunRequest::Play(request) => self.play(request, viewpoint),
+            RunRequest::Cursor(request) => self.navigate(*request, viewpoint),
+            RunRequest::Query(request) => self.query(request, viewpoint),
+        }
+    }
+
+    /// The response with the view state at the cursor.
+    pub fn shown(&mut self, viewpoint: &Viewpoint) -> ResponseKind {
+        ResponseKind::Shown(Box::new(self.view_state(viewpoint)))
+    }
+
+    /// The response with the output of a line, and the view state at the cursor.
+    pub fn did(&mut self, printed: Vec<String>, viewpoint: &Viewpoint) -> ResponseKind {
+        let shown = Box::new(self.view_state(viewpoint));
+        ResponseKind::Did { printed, cli_at: shown.cli_at, shown }
+    }
+
+    /// Builds the view state at the cursor.
+    pub fn view_state(&mut self, viewpoint: &Viewpoint) -> ViewState {
+        if let Some(attempt) = self.player.open_incident() {
+            return self.view_of_incident(attempt, viewpoint);
+        }
+        self.index_milestones();
+        let mut shown = view_state::build(
+            &self.player,
+            &self.milestones,
+            viewpoint,
+            self.cursor,
+            self.previous,
+        );
+        let end = self.player.session().ends_at();
+        shown.live = self.live();
+        shown.cli_at = self.cli_at();
+        shown.is_caught_up = shown.is_present || self.is_at_horizon();
+        self.add_sandbox(&mut shown);
+        self.add_level(&mut shown);
+        if shown.live.is_some() || shown.sandbox.is_some() {
+            // A cluster that runs for long has too many milestones to display.
+            keep_last(&mut shown.marks, WATCHED_MARKS_MAX);
+            shown.lanes.iter_mut().for_each(|lane| keep_last(&mut lane.moments, WATCHED_MARKS_MAX));
+        }
+        shown.is_idle = shown.is_present && self.idle_until == Some(end);
+        shown
+    }
+
+    pub fn index_milestones(&mut self) {
+        let branches = self.player.session().branches();
+        self.milestones.resize_with(branches.len(), Milestones::default);
+        for (branch, moments) in branches.iter().zip(&mut self.milestones) {
+            moments.read(branch.trace());
+        }
+    }
+
+    /// The number of events up to and including the displayed one.
+    pub fn until(&self) -> usize {
+        let trace = self.player.session().trace();
+        self.cursor.position.map_or_else(|| trace.at(self.cursor.at), |position| position + 1)
+    }
+
+    pub fn origin(&self) -> Time {
+        self.player.session().world().origin()
+    }
+}
+
+/// The maximum number of milestones displayed for a served cluster.
+const WATCHED_MARKS_MAX: usize = 60;
+
+fn keep_last<T>(all: &mut Vec<T>, count: usize) {
+    all.drain(..all.len().saturating_sub(count));
+}

@@ -1,0 +1,96 @@
+//! The requests that change the run of an ordinary lesson.
+
+use hashslot_lesson::{Observation, Refusal, refusal};
+use hashslot_sim::step::{Line, Step};
+
+use super::Workspace;
+use crate::request::{LessonRequest, PlayRequest};
+use crate::response::{LabResult, ResponseKind};
+use crate::viewpoint::Viewpoint;
+
+impl Workspace {
+    pub(super) fn play(&mut self, request: &PlayRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        match request {
+            PlayRequest::Lesson(request) => self.play_lesson(request)?,
+            PlayRequest::Do(line) => return self.do_line(line.parsed.clone()?, viewpoint),
+            PlayRequest::Incident(request) => return self.on_incident(*request, viewpoint),
+            PlayRequest::Elapse(span) => return self.elapse(*span, viewpoint),
+            PlayRequest::Level(_) => {
+                return Err(refusal!("this cannot be asked of an open lesson"));
+            }
+            PlayRequest::Try(lines) => {
+                let steps: Result<Vec<_>, _> = lines.iter().map(|line| Step::parse(line)).collect();
+                self.player.try_remedy(&steps?)?;
+                self.player.seek(self.cursor.at);
+            }
+            // A live cluster advances by itself.
+            PlayRequest::PlayOn if self.is_live() => {}
+            PlayRequest::PlayOn => self.play_on(),
+            PlayRequest::BackToLesson => {
+                self.player.back_to_lesson();
+                self.show_present();
+            }
+            PlayRequest::Switch(branch) => {
+                self.player.switch_branch(*branch)?;
+                self.show_present();
+            }
+            PlayRequest::Drop(branch) => {
+                self.player.delete_branch(*branch)?;
+                self.milestones.remove(*branch);
+                self.logs.clear();
+                self.show_present();
+            }
+        }
+        Ok(self.shown(viewpoint))
+    }
+
+    fn play_lesson(&mut self, request: &LessonRequest) -> Result<(), Refusal> {
+        match request {
+            LessonRequest::Continue => self.feed_runner(Observation::Seen),
+            LessonRequest::Choose(option) => self.feed_runner(Observation::Chosen(*option)),
+            LessonRequest::ChooseAll(all) => self.feed_runner(Observation::ChosenAll(all.clone())),
+            LessonRequest::WhatIf(option) => self.feed_runner(Observation::WhatIf(*option)),
+            LessonRequest::RunBlock(block) => self.run_block(*block),
+            LessonRequest::ContinueWithResult => {
+                self.player.continue_with_result()?;
+                self.show_present();
+                Ok(())
+            }
+        }
+    }
+
+    /// Passes the learner's input to the runner and plays to the next pause. The cursor stays put:
+    /// the front end catches up at its own pace.
+    fn feed_runner(&mut self, observation: Observation) -> Result<(), Refusal> {
+        if self.player.is_at_goal() {
+            self.player.back_to_lesson();
+            self.show_present();
+        }
+        self.player.seek_present();
+        let result = self.player.answer(observation);
+        if result.is_ok() {
+            self.player.play_to_pause();
+        }
+        self.player.seek(self.cursor.at);
+        result
+    }
+
+    fn do_line(&mut self, line: Line, viewpoint: &Viewpoint) -> LabResult {
+        if let Line::Step(step) = &line {
+            if self.sandbox().is_some() {
+                return self.do_in_sandbox(step.clone(), viewpoint);
+            }
+            // An attempt starts at the end of the lesson's main run, wherever the cursor is.
+            if self.player.is_before_attempt() {
+                self.show_present();
+            }
+        }
+        let printed = self.player.execute(&line)?;
+        if let (Some(queries), Line::Ask(_)) = (&mut self.queries, &line) {
+            queries.add(line, self.player.session().branch());
+        }
+        let cli_at = self.cli_at();
+        self.player.seek(self.cursor.at);
+        Ok(ResponseKind::Did { printed, cli_at, shown: Box::new(self.view_state(viewpoint)) })
+    }
+}

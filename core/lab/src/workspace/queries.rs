@@ -1,0 +1,80 @@
+//! The read-only requests: Why, the lists of the dock, links and saved runs.
+
+use hashslot_base::ActorId;
+use hashslot_lesson::{Refusal, refusal};
+use hashslot_message::{Arg, Message};
+use hashslot_sim::step::Port;
+use hashslot_view::{self as view, Names, Reason};
+
+use super::Workspace;
+use crate::request::{Inspection, QueryRequest};
+use crate::response::{LabResult, ResponseKind};
+use crate::viewpoint::Viewpoint;
+use crate::{share_link, view_state};
+
+impl Workspace {
+    pub(super) fn query(&self, request: &QueryRequest, viewpoint: &Viewpoint) -> LabResult {
+        match request {
+            QueryRequest::Inspect(request) => self.inspect(request, viewpoint),
+            QueryRequest::Link if self.opened.embedded_bytes() > share_link::EMBEDDED_MAX => {
+                Err(refusal!("this run is too long for a link: share the file that it came from"))
+            }
+            QueryRequest::Link => Ok(ResponseKind::Link { text: share_link::write(&self.saved()) }),
+        }
+    }
+
+    fn inspect(&self, request: &Inspection, viewpoint: &Viewpoint) -> LabResult {
+        let session = self.player.session();
+        let (world, trace) = (session.world(), session.trace());
+        let names = Names::of(world);
+        Ok(match request {
+            Inspection::Why(position) => self.why(&names, Some(*position)),
+            Inspection::WhyNode(node) => {
+                let owner = self.actor(*node)?;
+                self.why(&names, view::why_node(trace, owner, self.until()))
+            }
+            Inspection::WhyBelief { by, of } => {
+                let pair = (self.actor(*by)?, self.actor(*of)?);
+                self.why(&names, view::why_belief(trace, &names, pair, self.until()))
+            }
+            Inspection::Diagnose(node) => {
+                let found = Port::new(*node).and_then(|port| self.player.diagnose(port));
+                ResponseKind::Diagnosis(found.ok_or_else(|| no_such_node(*node))?.into())
+            }
+            Inspection::Survival => ResponseKind::Survival(self.player.play_losses()?.into()),
+            Inspection::Beliefs => ResponseKind::Beliefs(view::beliefs(world)),
+            Inspection::Events { kinds, of, text } => {
+                let filter = (*kinds, of.as_deref(), text.as_str());
+                let here = self.until().saturating_sub(1);
+                ResponseKind::Events(view::event_list(trace, &names, world.origin(), here, filter))
+            }
+            Inspection::Slots => {
+                ResponseKind::Slots(view::slot_map(world, &view_state::stage(world, viewpoint)))
+            }
+            Inspection::Writes => {
+                let here = self.until().saturating_sub(1);
+                ResponseKind::Writes(view::writes(world, trace, &view::stage(world), here))
+            }
+            Inspection::SaveRun => {
+                let file = format!("{}.session", session.branch().name().replace(' ', "-"));
+                let text = session.save().map_err(|error| Message::verbatim(error.to_string()))?;
+                ResponseKind::Saved { file, text }
+            }
+        })
+    }
+
+    /// Returns the causal chain of the event at `position`; empty for `None`.
+    fn why(&self, names: &Names, position: Option<usize>) -> ResponseKind {
+        let chain = position.map(|at| Reason::chain(self.player.session(), names, at));
+        ResponseKind::Why(chain.unwrap_or_default())
+    }
+
+    pub(super) fn actor(&self, node: u16) -> Result<ActorId, Refusal> {
+        let found = Port::new(node).and_then(|port| self.player.session().world().find(port));
+        found.ok_or_else(|| no_such_node(node))
+    }
+}
+
+fn no_such_node(port: u16) -> Refusal {
+    refusal!("there is no node {node}", node = Arg::Node(port))
+}
