@@ -110,7 +110,8 @@ fn a_mark_replaces_its_line_and_stays_until_a_reply_shows_the_opposite() {
     let mut page = opened(&format!("{FULL}\nfault: 7000> CLUSTER DELSLOTS 5\nfault: run 1s"));
     page.print("7000> CLUSTER INFO");
     let node = state(page.show()).nodes.remove(0);
-    let lines: Vec<String> = node.ordinary_facts().iter().map(|(fact, _)| fact.english()).collect();
+    let lines: Vec<String> =
+        node.ordinary_facts().iter().map(|fact| fact.value.english()).collect();
     assert_eq!(lines, ["answers"]);
     assert_eq!(node.surprises[0].value.text().english(), "says that the cluster is down");
     for line in ["7000> CLUSTER ADDSLOTS 5", "$ run 10s", "7000> INFO replication"] {

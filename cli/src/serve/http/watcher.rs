@@ -1,6 +1,6 @@
 //! The server-side lab of one web app instance that watches the served cluster.
 
-use hashslot_core::lab::{Clock, Lab, Request, RequestKind, Response, ResponseKind, ServedStatus};
+use hashslot_core::lab::{Clock, Lab, Request, RequestKind, Response, ServedStatus};
 use hashslot_message::Message;
 
 use crate::serve::resp::clock::{ClockState, is_speed};

@@ -14,13 +14,13 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_message::Message;
 use hashslot_sim::session::Session;
-use hashslot_sim::step::{ClientName, Line};
+use hashslot_sim::step::ClientName;
 use serde::{Deserialize, Serialize};
 
 use crate::request::{
     CursorRequest, LabRequest, PlayRequest, QueryRequest, RunRequest, ServedRequest,
 };
-use crate::response::{LabResult, ResponseKind};
+use crate::response::LabResult;
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::{Lab, RequestKind, Response, Workspace};

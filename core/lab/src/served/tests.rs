@@ -9,6 +9,7 @@ use hashslot_view::{Direction, Filter};
 
 use super::*;
 use crate::Request;
+use crate::ResponseKind;
 use crate::response::ViewState;
 
 /// A test front end: a served cluster and a lab that watches it.
@@ -136,6 +137,6 @@ fn nobody_watches_what_is_not_served() {
         assert!(!lab.is_for_served(&ask) && !lab.wants_snapshot(&ask));
         let answer = lab.handle(Request { id: 1, ask }).remove(0).answer;
         let ResponseKind::Refused { hint } = answer else { panic!("{answer:?}") };
-        assert_eq!(hint, NOT_SERVED);
+        assert_eq!(hint, not_served().to_string());
     }
 }

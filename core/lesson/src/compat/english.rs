@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use hashslot_base::{SimDuration, TextError};
 use hashslot_diagnosis::survival::Survival;
-use hashslot_message::{English, Template};
+use hashslot_message::{English, Message, Template};
 use hashslot_sim::step::{Line, Step};
 
 use crate::format::{Goal, Lesson, Unit};
-use crate::incident::{IncidentRequest, KnownNode, Verdict, VerdictRow};
+use crate::incident::{IncidentRequest, KnownNode, Seen, Verdict, VerdictRow};
 use crate::{Observation, Player, Refusal};
 
 /// Splits a refusal into the message and the help of a [`TextError`].
@@ -83,7 +83,11 @@ impl Unit {
 impl KnownNode {
     /// [`KnownNode::facts`] in English.
     pub fn lines(&self) -> Vec<(String, SimDuration)> {
-        self.facts().into_iter().map(|(fact, elapsed)| (fact.english(), elapsed)).collect()
+        let line = |fact: Seen<Message>| match fact.by == self.port {
+            true => (fact.value.english(), fact.elapsed),
+            false => (format!("{}, says {}", fact.value.english(), fact.by), fact.elapsed),
+        };
+        self.facts().into_iter().map(line).collect()
     }
 }
 

@@ -79,10 +79,10 @@ pub enum Contact {
 }
 
 impl KnownNode {
-    /// Returns short lines for a card, each with the time at which it was seen.
-    pub fn facts(&self) -> Vec<(Message, SimDuration)> {
+    /// Returns short lines for a card, each with its source and time.
+    pub fn facts(&self) -> Vec<Seen<Message>> {
         let facts = [
-            self.fact(&self.contact, |contact| {
+            fact(&self.contact, |contact| {
                 Some(match contact {
                     Contact::Answers => message!("answers"),
                     Contact::Error(code) => message!("answers {code}", code),
@@ -90,7 +90,7 @@ impl KnownNode {
                     Contact::Silent => message!("does not answer"),
                 })
             }),
-            self.fact(&self.role, |role| {
+            fact(&self.role, |role| {
                 Some(match *role {
                     RoleOnStage::Master => message!("master"),
                     RoleOnStage::Replica { of: Some(master) } => {
@@ -100,40 +100,33 @@ impl KnownNode {
                     RoleOnStage::Sentinel => message!("Sentinel"),
                 })
             }),
-            self.fact(&self.opinion, |&opinion| {
+            fact(&self.opinion, |&opinion| {
                 (opinion != Opinion::Ok).then(|| Message::verbatim(flag_of(opinion)))
             }),
-            self.fact(&self.slots, |slots| {
-                Some(message!("slots {slots}", slots = first_of(slots)?))
-            }),
-            self.fact(&self.open_slots, |slots| {
+            fact(&self.slots, |slots| Some(message!("slots {slots}", slots = first_of(slots)?))),
+            fact(&self.open_slots, |slots| {
                 Some(message!("open: {slots}", slots = first_of(slots)?))
             }),
-            self.fact(&self.health, |health| match health {
+            fact(&self.health, |health| match health {
                 Health::Ok => Some(Message::verbatim("cluster_state:ok")),
                 Health::Fail => Some(Message::verbatim("cluster_state:fail")),
             }),
-            self.fact(&self.is_linked, |is_up| match is_up {
+            fact(&self.is_linked, |is_up| match is_up {
                 true => Some(message!("link to master up")),
                 false => Some(message!("link to master down")),
             }),
-            self.fact(&self.log, |line| Some(message!("log: {line}", line))),
+            fact(&self.log, |line| Some(message!("log: {line}", line))),
         ];
         facts.into_iter().flatten().collect()
     }
+}
 
-    fn fact<T>(
-        &self,
-        seen: &Option<Seen<T>>,
-        describe: impl Fn(&T) -> Option<Message>,
-    ) -> Option<(Message, SimDuration)> {
-        let Seen { value, by, elapsed } = seen.as_ref()?;
-        let fact = describe(value)?;
-        match *by == self.port {
-            true => Some((fact, *elapsed)),
-            false => Some((message!("{fact}, says {by}", fact, by = Arg::Node(*by)), *elapsed)),
-        }
-    }
+fn fact<T>(
+    seen: &Option<Seen<T>>,
+    describe: impl Fn(&T) -> Option<Message>,
+) -> Option<Seen<Message>> {
+    let Seen { value, by, elapsed } = seen.as_ref()?;
+    Some(Seen { value: describe(value)?, by: *by, elapsed: *elapsed })
 }
 
 /// The name of a flag in upper case, such as `PFAIL`.

@@ -3,7 +3,6 @@
 //! They are derived from printed text alone, like all else on the board. So a fault has no mark
 //! until the learner has seen it, and a mark stays until the learner looks again.
 
-use hashslot_base::SimDuration;
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_node::{Health, Opinion};
 use serde::{Deserialize, Serialize};
@@ -105,7 +104,7 @@ impl Surprise {
 
 impl KnownNode {
     /// Returns those of [`KnownNode::facts`] that `surprises` does not repeat.
-    pub fn ordinary_facts(&self) -> Vec<(Message, SimDuration)> {
+    pub fn ordinary_facts(&self) -> Vec<Seen<Message>> {
         let mut ordinary = self.clone();
         ordinary.take_surprising_facts();
         ordinary.facts()
