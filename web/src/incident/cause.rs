@@ -1,12 +1,13 @@
 //! The question for the cause before the debrief, and its answer in the debrief.
 
 use hashslot_core::lab::incident::{CauseQuestion, IncidentRequest, NamedCause};
+use hashslot_message::Message;
 use yew::prelude::*;
 
 use crate::components::prose::inline_md;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
-use crate::locale::t;
+use crate::locale::{render, t};
 
 /// Renders the options as buttons: one click answers.
 pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
@@ -27,7 +28,7 @@ pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
             <span class="kind">
                 { kind }
             </span>
-            <h2 id="cause-title">{ CauseQuestion::TEXT }</h2>
+            <h2 id="cause-title">{ render(&CauseQuestion::text()) }</h2>
             <p class="dim">{ t!("A wrong guess costs nothing.") }</p>
             { for options }
             <p class="buttons">
@@ -41,8 +42,8 @@ pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
 
 /// Renders the learner's answer and the real cause.
 pub fn answer(named: &NamedCause) -> Html {
-    let row = |(label, text): (&str, &str)| {
-        html! { <p><span class="dim">{ label }</span>{ " " }{ text }</p> }
+    let row = |(label, text): (Message, &str)| {
+        html! { <p><span class="dim">{ render(&label) }</span>{ " " }{ text }</p> }
     };
     html! {
         <section id="named-cause" class="card" aria-label={t!("The cause")}

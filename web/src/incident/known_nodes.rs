@@ -8,13 +8,14 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{KnownNode, Seen, Surprise};
 use hashslot_core::sim::step::{ClientName, Line, Port, Query, Step};
 use hashslot_core::view::RoleOnStage;
+use hashslot_message::{Arg, Message};
 use yew::prelude::*;
 
 use super::enter;
 use crate::components::stage::duration;
 use crate::lab::{Lesson, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{self, markup, t};
+use crate::locale::{self, markup, render, t};
 
 /// The age from which a card says how old an observation is.
 const STALE_AFTER: SimDuration = SimDuration::from_secs(10);
@@ -81,25 +82,26 @@ fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<Mo
             if age >= STALE_AFTER { <small>{ t!("{age} ago", age = duration(age)) }</small> }
         }
     };
+    let source_of = |by: u16| (by != node.port).then(|| t!(", says {node}", node = Arg::Node(by)));
     let surprise = |seen: &Seen<Surprise>| {
-        let source = (seen.by != node.port).then(|| format!(", says {}", seen.by));
+        let source = source_of(seen.by);
         html! {
             <span class="seen surprise">
                 <span class="sign-of-surprise" role="img" aria-label={t!("Surprising:")}>
                     { "!" }
                 </span>
-                <span>{ seen.value.text() }<span class="source">{ source }</span></span>
+                <span>{ render(&seen.value.text()) }<span class="source">{ source }</span></span>
                 { age(seen.elapsed) }
             </span>
         }
     };
-    let lines = node.ordinary_lines();
-    let line = |(text, seen_at): &(String, SimDuration)| {
-        let (fact, source) = text.split_at(text.rfind(", says ").unwrap_or(text.len()));
+    let lines = node.ordinary_facts();
+    let line = |seen: &Seen<Message>| {
+        let (fact, source) = (render(&seen.value), source_of(seen.by).unwrap_or_default());
         html! {
-            <span class="seen" title={text.clone()}>
+            <span class="seen" title={fact.clone() + &source}>
                 <span>{ fact }<span class="source">{ source }</span></span>
-                { age(*seen_at) }
+                { age(seen.elapsed) }
             </span>
         }
     };
