@@ -1,6 +1,7 @@
 //! The Events tab: one sentence per event, filtered by kind, node and text. The shown event is
 //! highlighted and kept in view; a click seeks to another.
 
+use crate::locale::render;
 use std::rc::Rc;
 
 use hashslot_core::view::{EventDescription, EventKinds, EventList};
@@ -87,7 +88,7 @@ fn rows_of(found: &EventList, here: Option<usize>, client: &LabClient) -> Html {
                 <button type="button" class="told" onclick={on_click}
                     aria-current={(here == Some(position)).then_some("step")}>
                     <time>{ format_time(entry.elapsed) }</time>
-                    <span>{ &entry.text }</span>
+                    <span>{ render(entry.sentence.message()) }</span>
                 </button>
             </li>
         }

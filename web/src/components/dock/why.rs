@@ -1,11 +1,13 @@
 //! The Why tab: a node's diagnosis, or the causal chain of an event in either direction.
 //! Selecting a line seeks to its event and highlights the nodes involved.
 
+use crate::locale::{self, render, tn};
+use hashslot_message::ToArg;
+use hashslot_view::{Actor, EventCategory};
 use std::rc::Rc;
 
 use hashslot_core::lesson::LookTarget;
 use hashslot_core::node::Health;
-use hashslot_core::sim::step::Port;
 use hashslot_core::view::{EventDescription, NodeOnStage, ProcessStatus};
 use hashslot_message::Arg;
 use yew::prelude::*;
@@ -183,7 +185,7 @@ pub(super) fn event_button(
             <time>{ format_time(entry.elapsed) }</time>
             <span>
                 if !lead.is_empty() { <em>{ lead }{ " " }</em> }
-                { &entry.text }
+                { render(entry.sentence.message()) }
             </span>
         </button>
     }
@@ -210,35 +212,52 @@ fn other_causes(also: &[EventDescription], shown: Option<usize>, client: &LabCli
 
 /// The nodes to highlight for an event: the node where it happened, and the sender.
 fn sights(entry: &EventDescription) -> Vec<LookTarget> {
-    let names = [Some(&entry.node), entry.from.as_ref()];
-    names.into_iter().flatten().filter_map(|name| Port::parse(name)).map(LookTarget::Node).collect()
+    let actors = [&entry.actor].into_iter().chain(&entry.sender);
+    actors.filter_map(Actor::port).map(LookTarget::Node).collect()
+}
+
+/// The kinds of parallel causes that a summary counts separately.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CauseKind {
+    Vote,
+    Refusal,
+    Other,
 }
 
 /// Summarizes parallel causes in one line, e.g. `2 votes: 7000, 7002`.
 fn summarize(many: &[EventDescription]) -> String {
-    let kinds = [("vote-received", "vote", "peer"), ("vote-refused", "refusal", "node")];
-    let rest = ("", "more reason", "node");
-    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    let mut groups: Vec<(CauseKind, Vec<Arg>)> = Vec::new();
     for entry in many {
-        let is_kind = |(lead, ..): &&(&str, &str, &str)| entry.sentence.key.starts_with(lead);
-        let (_, noun, field) = kinds.iter().find(is_kind).copied().unwrap_or(rest);
-        let mut fields = entry.sentence.fields.iter();
-        let who =
-            fields.find(|(name, _)| name == field).map_or(entry.node.as_str(), |(_, who)| who);
-        match groups.iter_mut().find(|(known, _)| *known == noun) {
-            Some((_, names)) => names.push(who),
-            None => groups.push((noun, vec![who])),
+        let (kind, node) = match &entry.category {
+            EventCategory::VoteReceived { voter } => (CauseKind::Vote, voter.clone()),
+            EventCategory::VoteRefused => (CauseKind::Refusal, entry.actor.to_arg()),
+            _ => (CauseKind::Other, entry.actor.to_arg()),
+        };
+        match groups.iter_mut().find(|(known, _)| *known == kind) {
+            Some((_, nodes)) => nodes.push(node),
+            None => groups.push((kind, vec![node])),
         }
     }
-    let describe = |(noun, names): &(&str, Vec<&str>)| {
-        let counted = hashslot_core::view::counted(names.len() as u64, noun);
-        format!("{counted}: {}", names.join(", "))
+    let describe = |(kind, nodes): &(CauseKind, Vec<Arg>)| {
+        let count = nodes.len();
+        let nodes = locale::series(nodes.iter().map(|node| node.render(locale::current())));
+        match kind {
+            CauseKind::Vote => tn!(count, "{count} vote: {nodes}", "{count} votes: {nodes}", nodes),
+            CauseKind::Refusal => {
+                tn!(count, "{count} refusal: {nodes}", "{count} refusals: {nodes}", nodes)
+            }
+            CauseKind::Other => {
+                tn!(count, "{count} more reason: {nodes}", "{count} more reasons: {nodes}", nodes)
+            }
+        }
     };
     groups.iter().map(describe).collect::<Vec<_>>().join("; ")
 }
 
 #[cfg(test)]
 mod tests {
+    use hashslot_core::sim::step::Port;
+
     use super::*;
     use crate::lab::{Lab, Request, ResponseKind};
 

@@ -1,5 +1,7 @@
 //! The Data tab: acknowledged and lost writes, the nodes that hold each key, and replica lag.
 
+use crate::locale::render;
+use hashslot_message::Message;
 use std::rc::Rc;
 
 use hashslot_core::view::{
@@ -44,7 +46,7 @@ fn own_writes(writes: &Writes, client: &LabClient) -> Html {
         let position = write.position;
         let client = client.clone();
         let on_click = move |_: MouseEvent| client.look(RequestKind::ShowEvent { position });
-        let (class, outcome) = describe_outcome(&write.fate);
+        let (class, outcome) = describe_outcome(write);
         html! {
             <li key={position} class={class}>
                 <button type="button" class="told" onclick={on_click}>
@@ -79,10 +81,10 @@ fn own_writes(writes: &Writes, client: &LabClient) -> Html {
 }
 
 /// The CSS class and the description of a write's outcome.
-fn describe_outcome(fate: &WriteStatus) -> (&'static str, String) {
-    match fate {
+fn describe_outcome(write: &OwnWrite) -> (&'static str, String) {
+    match &write.fate {
         WriteStatus::Open => ("open", t!("No answer yet.")),
-        WriteStatus::Refused(reply) => ("refused", t!("Not written: {reply}", reply)),
+        WriteStatus::Refused(_) => ("refused", write.refusal.iter().map(render).collect()),
         WriteStatus::Unanswered => {
             ("open", t!("The connection ended first: the write may or may not have happened."))
         }
@@ -157,7 +159,8 @@ fn workload(writes: &Writes, client: &LabClient) -> Html {
         html! {
             <li key={position} class="lost">
                 <button type="button" class="told" onclick={on_click}>
-                    <time>{ format_time(entry.elapsed) }</time><span>{ &entry.text }</span>
+                    <time>{ format_time(entry.elapsed) }</time>
+                    <span>{ render(entry.sentence.message()) }</span>
                 </button>
             </li>
         }
@@ -250,16 +253,16 @@ fn describe_key(nature: &KeyInfo) -> String {
 /// Renders each key with its value on every node that holds it.
 fn keys(writes: &Writes) -> Html {
     let row = |copies: &KeyCopies| {
-        let owners = copies.held.iter().find(|(port, _)| Some(*port) == copies.owner);
+        let owners = copies.previews.iter().find(|(port, _)| Some(*port) == copies.owner);
         let value = owners.map(|(_, value)| value);
-        let holder = |(port, held): &(u16, String)| {
+        let holder = |(port, held): &(u16, Message)| {
             let is_owner = Some(*port) == copies.owner;
             let differs = value.is_some_and(|value| value != held);
             html! {
                 <li class={classes!(is_owner.then_some("owner"), differs.then_some("differs"))}>
                     <b>{ port }</b>{ " " }
                     if is_owner { { t!("(owner)") }{ " " } }
-                    <code>{ held }</code>
+                    <code>{ render(held) }</code>
                 </li>
             }
         };
@@ -271,7 +274,7 @@ fn keys(writes: &Writes) -> Html {
                     if let Some(nature) = &copies.nature { <span>{ describe_key(nature) }</span> }
                 </th>
                 <td>
-                    <ul>{ for copies.held.iter().map(holder) }</ul>
+                    <ul>{ for copies.previews.iter().map(holder) }</ul>
                     if value.is_none() {
                         <p class="differs">{ match copies.owner.map(Arg::Node) {
                             Some(owner) => t!("{owner} owns the slot but lacks the key", owner),

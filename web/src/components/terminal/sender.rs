@@ -1,10 +1,12 @@
 //! The sender of terminal input (`redis-cli -c`, a plain client of one node, a named client, or the
 //! `$` prompt), with tab completion, hints and help.
 
+use crate::locale;
+use hashslot_view::help::{of_command, of_verb};
 use hashslot_core::sim::redis_cli::Mode;
 use hashslot_core::sim::step::{Line, Step, VERBS};
 use hashslot_core::view::typing::{
-    command_help, command_usage, command_words, verb, verb_help, verb_usage, verb_words,
+    command_usage, command_words, verb, verb_usage, verb_words,
     with_prefix,
 };
 
@@ -223,13 +225,12 @@ pub fn help(name: &str) -> Vec<String> {
             t!("clear (or Ctrl-L) empties the screen; exit (or Escape) closes the terminal."),
         ];
     }
-    verb_help(name)
-        .filter(|_| name == name.to_ascii_lowercase() && !is_command_too(name))
-        .or_else(|| command_help(name))
-        .unwrap_or_else(|| {
-            let error = t!("there is no command or verb called `{name}`; type help", name);
-            vec![format!("(error) {error}")]
-        })
+    let is_verb = name == name.to_ascii_lowercase() && !is_command_too(name);
+    let Some(lines) = of_verb(name).filter(|_| is_verb).or_else(|| of_command(name)) else {
+        let error = t!("there is no command or verb called `{name}`; type help", name);
+        return vec![format!("(error) {error}")];
+    };
+    lines.iter().map(|line| line.render(locale::current())).collect()
 }
 
 /// Whether a verb is also a Redis command; the command then takes precedence.
