@@ -11,8 +11,8 @@ use hashslot_lesson::{LessonState, Refusal};
 use hashslot_message::{Locale, Message};
 use hashslot_view::scene::Scene;
 use hashslot_view::{
-    Beliefs, EventDescription, EventList, Flight, Milestone, Reason, Redirected, SlotMap, Stage,
-    Traffic, Writes,
+    Actor, Beliefs, EventDescription, EventList, Flight, Milestone, Reason, Redirected, SlotMap,
+    Stage, Traffic, Writes,
 };
 use serde::{Deserialize, Serialize};
 
@@ -174,6 +174,9 @@ pub struct ViewState {
     pub ports: Vec<u16>,
     /// The names of the clients used so far.
     pub clients: Vec<String>,
+    /// The typed form of `clients`, in the same order.
+    #[doc(hidden)]
+    pub client_actors: Vec<Actor>,
     /// The last redirects of external clients, oldest first.
     pub redirects: Vec<Redirected>,
     /// The earliest time that can be displayed; above zero if older history was trimmed.

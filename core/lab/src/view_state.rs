@@ -1,6 +1,6 @@
 //! Builds the view state for one instant of a session.
 
-use hashslot_base::{SimDuration, Time};
+use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_lesson::Player;
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
@@ -8,7 +8,7 @@ use hashslot_sim::event::{EventKind, PacketSummary};
 use hashslot_sim::session::{Branch, Session};
 use hashslot_sim::step::{MachineStep, Step};
 use hashslot_sim::trace::Trace;
-use hashslot_view::{self as view, EventDescription, Milestone, Milestones, Names};
+use hashslot_view::{self as view, Actor, EventDescription, Milestone, Milestones, Names};
 
 use crate::response::{Arrow, Lane, Mark, ViewState};
 use crate::sandbox::RedisCliState;
@@ -49,6 +49,7 @@ pub fn build(
     let mut commands = commands(trace, own, until, origin);
     let lost = |&position: &usize| mark(trace, (position, Milestone::Lost), origin, &names);
     commands.extend(scene.lost_writes.iter().filter_map(lost));
+    let (clients, client_actors) = name_clients(world, &names, &used_clients(world));
     ViewState {
         scene,
         commands,
@@ -84,7 +85,8 @@ pub fn build(
         lanes: lanes(session, moments),
         is_idle: false,
         ports: view::ports(world),
-        clients: clients(world),
+        clients,
+        client_actors,
         redirects: redirects(session, &names, place.at),
         begins: session.begins_at().since(origin),
         live: None,
@@ -163,9 +165,18 @@ fn label_of(step: &Step) -> String {
     }
 }
 
-fn clients(world: &World) -> Vec<String> {
-    let used = world.clients().iter().map(|&(_, actor)| actor);
-    used.chain(world.external_actor()).map(|actor| world.name(actor).to_owned()).collect()
+/// The clients used so far, and the external ones of a served cluster.
+fn used_clients(world: &World) -> Vec<ActorId> {
+    world.clients().iter().map(|&(_, actor)| actor).chain(world.external_actor()).collect()
+}
+
+/// Returns the values of `ViewState::clients` and `ViewState::client_actors`.
+pub fn name_clients(
+    world: &World,
+    names: &Names,
+    clients: &[ActorId],
+) -> (Vec<String>, Vec<Actor>) {
+    clients.iter().map(|&client| (world.name(client).to_owned(), names.typed(client))).unzip()
 }
 
 fn lanes(session: &Session, moments: &[Milestones]) -> Vec<Lane> {

@@ -2,13 +2,14 @@
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{Debrief, IncidentRequest, IncidentState};
+use hashslot_message::Message;
 use yew::prelude::*;
 
 use super::cause;
 use crate::components::prose::Prose;
 use crate::lab::{LessonInfo, RequestKind};
 use crate::lab_client::LabClient;
-use crate::locale::t;
+use crate::locale::{render, t};
 use crate::model::Action;
 
 /// Renders the debrief. `next` is the built-in incident after this one.
@@ -18,12 +19,12 @@ pub fn view(
     next: Option<&LessonInfo>,
     client: &LabClient,
 ) -> Html {
-    let row = |(question, answer, is_good): (&str, String, bool)| {
+    let item = |question: &Message, answer: &Message, is_good: bool| {
         let (class, sign) = if is_good { ("met", "\u{2713}") } else { ("broken", "\u{2717}") };
         html! {
             <li {class}>
                 <span class="box" aria-hidden="true">{ sign }</span>
-                <div><span class="dim">{ question }</span><p>{ answer }</p></div>
+                <div><span class="dim">{ render(question) }</span><p>{ render(answer) }</p></div>
             </li>
         }
     };
@@ -38,7 +39,8 @@ pub fn view(
         None => ("lessons.html".to_owned(), t!("Back to the course")),
     };
     let is_solved = debrief.verdict.is_solved;
-    let rows = debrief.verdict.rows();
+    let report = debrief.verdict.report();
+    let items = report.iter().map(|row| item(&row.question, &row.answer, row.is_good));
     let heading = match is_solved {
         true if debrief.verdict.is_clean() => t!("Solved"),
         true => t!("Solved, but not perfectly"),
@@ -50,7 +52,7 @@ pub fn view(
             { for debrief.verdict.cause.iter().map(cause::answer) }
             <section id="verdict" class="card" data-solved={is_solved.to_string()} role="status">
                 <h2>{ heading }</h2>
-                <ul class="checks">{ for rows.into_iter().map(row) }</ul>
+                <ul class="checks">{ for items }</ul>
             </section>
             <p class="buttons">
                 <button id="watch-incident" type="button"

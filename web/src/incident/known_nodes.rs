@@ -8,7 +8,7 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{KnownNode, Seen, Surprise};
 use hashslot_core::sim::step::{ClientName, Line, Port, Query, Step};
 use hashslot_core::view::RoleOnStage;
-use hashslot_message::{Arg, Message};
+use hashslot_message::{Arg, Message, Piece, message};
 use yew::prelude::*;
 
 use super::enter;
@@ -82,25 +82,28 @@ fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<Mo
             if age >= STALE_AFTER { <small>{ t!("{age} ago", age = duration(age)) }</small> }
         }
     };
-    let source_of = |by: u16| (by != node.port).then(|| t!(", says {node}", node = Arg::Node(by)));
+    let with_source = |fact: &Message, by: u16| match by == node.port {
+        true => message!("{fact}", fact),
+        false => message!("{fact}, says {node}", fact, node = Arg::Node(by)),
+    };
     let surprise = |seen: &Seen<Surprise>| {
-        let source = source_of(seen.by);
+        let statement = with_source(&seen.value.text(), seen.by);
         html! {
             <span class="seen surprise">
                 <span class="sign-of-surprise" role="img" aria-label={t!("Surprising:")}>
                     { "!" }
                 </span>
-                <span>{ render(&seen.value.text()) }<span class="source">{ source }</span></span>
+                { observation(&statement) }
                 { age(seen.elapsed) }
             </span>
         }
     };
     let lines = node.ordinary_facts();
     let line = |seen: &Seen<Message>| {
-        let (fact, source) = (render(&seen.value), source_of(seen.by).unwrap_or_default());
+        let statement = with_source(&seen.value, seen.by);
         html! {
-            <span class="seen" title={fact.clone() + &source}>
-                <span>{ fact }<span class="source">{ source }</span></span>
+            <span class="seen" title={render(&statement)}>
+                { observation(&statement) }
                 { age(seen.elapsed) }
             </span>
         }
@@ -120,5 +123,26 @@ fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<Mo
             { for node.surprises.iter().map(surprise) }
             { for lines.iter().map(line) }
         </button>
+    }
+}
+
+/// Renders a statement about a node. The words around its `{fact}` name the source, and have their
+/// own class.
+fn observation(statement: &Message) -> Html {
+    let locale = locale::current();
+    let (mut before, mut fact, mut after) = (String::new(), None, String::new());
+    for piece in statement.pieces(locale) {
+        let source = if fact.is_none() { &mut before } else { &mut after };
+        match piece {
+            Piece::Arg("fact", arg) => fact = Some(arg.render(locale)),
+            Piece::Arg(_, arg) => source.push_str(&arg.render(locale)),
+            Piece::Text(text) => source.push_str(&text),
+        }
+    }
+    html! {
+        <span>
+            if !before.is_empty() { <span class="source">{ before }</span> }
+            { fact }<span class="source">{ after }</span>
+        </span>
     }
 }

@@ -3,13 +3,14 @@
 use hashslot_core::lab::incident::{
     CheckResult, IncidentCheck, IncidentRequest, IncidentState, TOOLS,
 };
+use hashslot_message::Message;
 use yew::prelude::*;
 
 use super::enter;
 use crate::components::prose::prose;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
-use crate::locale::t;
+use crate::locale::{render, t};
 
 /// Renders the task of an open incident.
 pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
@@ -44,7 +45,10 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
                 <summary>{ t!("What you can type") }</summary>
                 <dl>
                     { for TOOLS.iter().map(|&(line, effect)| html! {
-                        <div><dt><code>{ line }</code></dt><dd>{ effect }</dd></div>
+                        <div>
+                            <dt><code>{ line }</code></dt>
+                            <dd>{ render(&Message::plain(effect)) }</dd>
+                        </div>
                     }) }
                 </dl>
             </details>
@@ -84,10 +88,10 @@ fn check(check: &IncidentCheck, client: &LabClient) -> Html {
                         aria-label={t!("Send {command}", command = check.text)}
                         onclick={enter(client, check.text.clone())}>{ t!("Send") }</button>
                 } else {
-                    { &check.text }
+                    { render(&check.label) }
                 }
-                if let CheckResult::Failed(result) = &check.result {
-                    <p class="result-of-check">{ result }</p>
+                if let Some(failure) = &check.failure {
+                    <p class="result-of-check">{ render(failure) }</p>
                 }
             </div>
         </li>

@@ -6,13 +6,13 @@
 use hashslot_base::SimDuration;
 use hashslot_lesson::incident::{Attempt, IncidentRequest, name_the_cause};
 use hashslot_lesson::{Player, Refusal, refusal};
-use hashslot_view::Stage;
 use hashslot_view::scene::Scene;
+use hashslot_view::{Names, Stage};
 
 use crate::request::{CursorRequest, PlayRequest, QueryRequest, RunRequest};
 use crate::response::LabResult;
 use crate::sandbox::RedisCliState;
-use crate::view_state::ViewCursor;
+use crate::view_state::{ViewCursor, name_clients};
 use crate::viewpoint::Viewpoint;
 use crate::{Lane, ViewState, Workspace};
 
@@ -121,6 +121,8 @@ impl Workspace {
             ring: Vec::new(),
             faults: Vec::new(),
         };
+        let (clients, client_actors) =
+            name_clients(world, &Names::of(world), &attempt.known_clients(world));
         ViewState {
             level: None,
             elapsed,
@@ -135,7 +137,8 @@ impl Workspace {
             lesson: self.player.state().into(),
             incident: self.player.incident(),
             ports: hashslot_view::ports(world),
-            clients: attempt.known_clients(world),
+            clients,
+            client_actors,
             cli_at: self.cli_at(),
             redis_cli: RedisCliState::of(session),
             until: 0,

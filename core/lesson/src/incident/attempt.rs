@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hashslot_base::Time;
+use hashslot_base::{ActorId, Time};
 use hashslot_message::{Message, message};
 use hashslot_sim::step::Line;
 use hashslot_sim::{Session, World};
@@ -151,8 +151,8 @@ impl Attempt {
         self.start.play_solution(session);
     }
 
-    /// The names of the clients that the learner knows.
-    pub fn known_clients(&self, world: &World) -> Vec<String> {
+    /// The clients that the learner knows.
+    pub fn known_clients(&self, world: &World) -> Vec<ActorId> {
         self.run.known_clients(world)
     }
 

@@ -285,10 +285,10 @@ impl Run {
         session.trace().from(from).filter(|event| !hidden.contains(&event.id.owner)).collect()
     }
 
-    /// The names of the clients that the operator knows.
-    pub fn known_clients(&self, world: &World) -> Vec<String> {
+    /// The clients that the operator knows.
+    pub fn known_clients(&self, world: &World) -> Vec<ActorId> {
         let clients = self.prompts.iter().filter_map(|prompt| world.client(prompt));
-        clients.map(|(actor, _)| world.name(actor).to_owned()).collect()
+        clients.map(|(actor, _)| actor).collect()
     }
 }
 

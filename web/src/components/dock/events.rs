@@ -1,10 +1,11 @@
 //! The Events tab: one sentence per event, filtered by kind, node and text. The shown event is
 //! highlighted and kept in view; a click seeks to another.
 
-use crate::locale::render;
 use std::rc::Rc;
 
 use hashslot_core::view::{EventDescription, EventKinds, EventList};
+use hashslot_message::ToArg;
+use hashslot_view::Actor;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
@@ -13,7 +14,8 @@ use super::moment;
 use crate::components::{format_time, selected_value};
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
-use crate::locale::{t, tn};
+use crate::locale;
+use crate::locale::{render, t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -164,17 +166,19 @@ fn Filters(props: &FilterProps) -> Html {
             }
         }
     };
-    let names = shown.ports.iter().map(u16::to_string).chain(shown.clients.iter().cloned());
-    let option = |name: String| {
+    let nodes = shown.ports.iter().map(|&port| (port.to_string(), Actor::Node(port)));
+    let clients = shown.clients.iter().cloned().zip(shown.client_actors.iter().cloned());
+    let option = |(name, actor): (String, Actor)| {
         let is_chosen = wanted.of.as_ref() == Some(&name);
-        html! { <option value={name.clone()} selected={is_chosen}>{ name }</option> }
+        let label = actor.to_arg().render(locale::current());
+        html! { <option value={name} selected={is_chosen}>{ label }</option> }
     };
     html! {
         <div class="filters" role="group" aria-label={t!("Filter")}>
             <div class="chips">{ for EventKinds::ALL.iter().map(chip) }</div>
             <select aria-label={t!("Node or client")} onchange={on_of}>
                 <option value="" selected={wanted.of.is_none()}>{ t!("everybody") }</option>
-                { for names.map(option) }
+                { for nodes.chain(clients).map(option) }
             </select>
             <input type="text" aria-label={t!("With these words")}
                 placeholder={t!("with these words")} value={wanted.text.clone()}

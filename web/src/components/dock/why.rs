@@ -1,22 +1,20 @@
 //! The Why tab: a node's diagnosis, or the causal chain of an event in either direction.
 //! Selecting a line seeks to its event and highlights the nodes involved.
 
-use crate::locale::{self, render, tn};
-use hashslot_message::ToArg;
-use hashslot_view::{Actor, EventCategory};
 use std::rc::Rc;
 
 use hashslot_core::lesson::LookTarget;
 use hashslot_core::node::Health;
 use hashslot_core::view::{EventDescription, NodeOnStage, ProcessStatus};
-use hashslot_message::Arg;
+use hashslot_message::{Arg, ToArg};
+use hashslot_view::{Actor, EventCategory};
 use yew::prelude::*;
 
 use super::diagnosis;
 use crate::components::format_time;
 use crate::lab::{Reason, RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{markup, t};
+use crate::locale::{self, markup, render, t, tn};
 use crate::model::{Action, Explanation};
 
 #[derive(Properties, PartialEq)]

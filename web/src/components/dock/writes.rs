@@ -1,21 +1,19 @@
 //! The Data tab: acknowledged and lost writes, the nodes that hold each key, and replica lag.
 
-use crate::locale::render;
-use hashslot_message::Message;
 use std::rc::Rc;
 
 use hashslot_core::view::{
     EventDescription, KeyCopies, KeyInfo, OwnWrite, ProcessStatus, ReplStream, ReplicaProgress,
     WriteStatus, Writes,
 };
-use hashslot_message::Arg;
+use hashslot_message::{Arg, Message};
 use yew::prelude::*;
 
 use super::moment;
 use crate::components::format_time;
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
-use crate::locale::{self, markup, t, tn};
+use crate::locale::{self, markup, render, t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

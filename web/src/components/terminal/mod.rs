@@ -14,7 +14,8 @@ use std::rc::Rc;
 use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use hashslot_core::lab::sandbox::RedisCliState;
-use hashslot_core::sim::step::{Line, Party, Step};
+use hashslot_core::sim::step::{Line, Step};
+use hashslot_view::Actor;
 use wasm_bindgen::JsCast;
 use web_sys::{
     ClipboardEvent, HtmlElement, HtmlInputElement, KeyboardEvent, ScrollLogicalPosition,
@@ -225,17 +226,16 @@ fn focus(field: &NodeRef) {
 
 /// Renders the options of the client selector.
 fn sender_options(shown: &ViewState, current: &Sender) -> Vec<Html> {
-    let is_own = |name: &&String| {
-        let is_port = name.parse::<u16>().is_ok() || name.starts_with("client of");
-        !is_port && !matches!(name.as_str(), "cli" | Party::OUTSIDE)
-    };
     let mut all = vec![(Sender::Follow, "redis-cli -c".to_owned())];
     all.push((Sender::World, t!("$ the world")));
     let plain =
         shown.ports.iter().map(|&port| (Sender::Node(port), format!("redis-cli -p {port}")));
     all.extend(plain);
-    let named = shown.clients.iter().filter(is_own);
-    all.extend(named.map(|name| (Sender::Named(name.clone()), t!("client {name}", name))));
+    for client in &shown.client_actors {
+        if let Actor::Named(name) = client {
+            all.push((Sender::Named(name.clone()), t!("client {name}", name)));
+        }
+    }
     let option = |(speaker, text): (Sender, String)| {
         let is_chosen = speaker == *current;
         html! { <option value={speaker.value()} selected={is_chosen}>{ text }</option> }

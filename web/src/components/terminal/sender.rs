@@ -1,16 +1,15 @@
 //! The sender of terminal input (`redis-cli -c`, a plain client of one node, a named client, or the
 //! `$` prompt), with tab completion, hints and help.
 
-use crate::locale;
-use hashslot_view::help::{of_command, of_verb};
 use hashslot_core::sim::redis_cli::Mode;
 use hashslot_core::sim::step::{Line, Step, VERBS};
 use hashslot_core::view::typing::{
-    command_usage, command_words, verb, verb_usage, verb_words,
-    with_prefix,
+    command_usage, command_words, verb, verb_usage, verb_words, with_prefix,
 };
+use hashslot_view::help::{of_command, of_verb};
 
 use crate::lab::ViewState;
+use crate::locale;
 use crate::locale::t;
 
 /// The client or prompt to which typed lines are attributed.
