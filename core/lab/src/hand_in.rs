@@ -85,7 +85,9 @@ pub fn embedded_text(lab: &str) -> Option<String> {
 pub fn lesson_text(lab: &str) -> Option<String> {
     match share_link::read(lab).ok()?.opened {
         LabSource::Text { source, .. } => Some(source),
-        LabSource::Shelved { id, sum } => find_version(&id, &sum).map(|it| it.source.to_owned()),
+        LabSource::Shelved { id, sum } => {
+            find_version(&id, &sum).map(|lesson| lesson.source.to_owned())
+        }
         LabSource::Sandbox(_) => None,
     }
 }

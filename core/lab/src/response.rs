@@ -257,4 +257,6 @@ pub struct Lane {
     pub is_current: bool,
     /// The milestones after the fork, with their times.
     pub moments: Vec<(SimDuration, Milestone)>,
+    /// `name` as a message.
+    pub label: Message,
 }

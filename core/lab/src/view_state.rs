@@ -82,7 +82,7 @@ pub fn build(
         since_fault: since_fault(trace, &marks, elapsed),
         marks,
         lesson: player.state().into(),
-        lanes: lanes(session, moments),
+        lanes: lanes(player, moments),
         is_idle: false,
         ports: view::ports(world),
         clients,
@@ -179,7 +179,8 @@ pub fn name_clients(
     clients.iter().map(|&client| (world.name(client).to_owned(), names.typed(client))).unzip()
 }
 
-fn lanes(session: &Session, moments: &[Milestones]) -> Vec<Lane> {
+fn lanes(player: &Player, moments: &[Milestones]) -> Vec<Lane> {
+    let session = player.session();
     let origin = session.world().origin();
     let lane = |(number, (branch, moments)): (usize, (&Branch, &Milestones))| {
         let from = branch.from().map_or(origin, |(_, at)| at);
@@ -194,6 +195,7 @@ fn lanes(session: &Session, moments: &[Milestones]) -> Vec<Lane> {
             until: branch.ends_at().since(origin),
             is_current: number == session.current(),
             moments: moments.all().iter().filter_map(after_fork).collect(),
+            label: player.branch_label(number),
         }
     };
     session.branches().iter().zip(moments).enumerate().map(lane).collect()

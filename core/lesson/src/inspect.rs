@@ -14,20 +14,20 @@ use hashslot_view::{self as view, BeliefOf, Names, ProcessStatus, RoleOnStage};
 
 /// Runs a query and returns its output lines. A failure is a single `(refused)` line.
 pub fn inspect(session: &Session, ask: &Query) -> Vec<String> {
-    let lines = match ask {
-        Query::Events { node, last } => events(session, *node, *last as usize),
-        Query::Why(node) => diagnose(session, *node).map(|it| it.lines()).ok_or(NO_NODE),
-        Query::Survival => {
-            Ok(survival(session.world()).map_or_else(|why| vec![why.english()], |it| it.lines()))
-        }
-        Query::Beliefs(node) => Ok(beliefs(session, *node)),
-        Query::Writes => Ok(writes(session)),
-        Query::Invariants => Ok(invariants(session)),
-        Query::Digest => Ok(vec![format!("{:016x}", session.world().digest())]),
-        Query::NodesConf(node) => nodes_conf(session, *node),
-        Query::Facts(node) => facts(session, *node),
-        Query::Log(node) => log(session, *node),
-    };
+    let lines =
+        match ask {
+            Query::Events { node, last } => events(session, *node, *last as usize),
+            Query::Why(node) => diagnose(session, *node).map(|found| found.lines()).ok_or(NO_NODE),
+            Query::Survival => Ok(survival(session.world())
+                .map_or_else(|why| vec![why.english()], |found| found.lines())),
+            Query::Beliefs(node) => Ok(beliefs(session, *node)),
+            Query::Writes => Ok(writes(session)),
+            Query::Invariants => Ok(invariants(session)),
+            Query::Digest => Ok(vec![format!("{:016x}", session.world().digest())]),
+            Query::NodesConf(node) => nodes_conf(session, *node),
+            Query::Facts(node) => facts(session, *node),
+            Query::Log(node) => log(session, *node),
+        };
     lines.unwrap_or_else(|hint| vec![format!("(refused) {hint}")])
 }
 

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::header::close_menu;
 use super::track::tone;
 use crate::lab::{Lane, ViewState};
-use crate::locale::{t, tn};
+use crate::locale::{render, t, tn};
 use crate::model::Activity;
 use crate::playback::Control;
 
@@ -36,7 +36,7 @@ pub fn Lanes(props: &Props) -> Html {
         control
     });
     let name = match props.shown.branch() {
-        Some(lane) => lane.name.clone(),
+        Some(lane) => render(&lane.label),
         None => tn!(lanes.len(), "{count} run", "{count} runs"),
     };
     html! {
@@ -58,12 +58,12 @@ fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Control>) -
         }
     };
     let on_drop = on_move.reform(move |_: MouseEvent| Control::Drop(branch));
-    let name = if branch == 0 { own } else { lane.name.as_str() };
+    let name = if branch == 0 { own.to_owned() } else { render(&lane.label) };
     let place = |at: SimDuration| format!("{:.2}%", 100.0 * at.micros() as f64 / longest as f64);
     html! {
         <div class="lane">
             <button class="name" type="button" onclick={on_switch}
-                aria-current={lane.is_current.then_some("true")}>{ name }</button>
+                aria-current={lane.is_current.then_some("true")}>{ name.clone() }</button>
             <svg aria-hidden="true">
                 <line class="rail" x1={place(lane.from)} x2={place(lane.until)} y1="10" y2="10" />
                 { for lane.moments.iter().map(|&(at, moment)| html! {

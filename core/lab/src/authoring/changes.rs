@@ -65,7 +65,8 @@ pub fn waits(session: &Session, span: SimDuration) -> Vec<Step> {
     let mut later = session.clone();
     later.run_for(span);
     let changes = between(session.world(), later.world());
-    let links = changes.iter().filter(|it| matches!(it, Condition::Linked { .. })).take(LINKS_MAX);
+    let links =
+        changes.iter().filter(|change| matches!(change, Condition::Linked { .. })).take(LINKS_MAX);
     // Nodes also agree for a moment in the middle of a failover, which real nodes may not show.
     let mut much_later = later.clone();
     much_later.run_for(STABLE_FOR);

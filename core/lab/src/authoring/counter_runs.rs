@@ -33,9 +33,9 @@ fn play(mut session: Session, lines: &[String], asked: &Step) -> Option<CounterR
     let mut steps = Vec::new();
     for line in lines {
         let waits =
-            Some(line).filter(|it| *it == WAIT).map(|_| changes::waits(&session, WAIT_SPAN));
+            Some(line).filter(|line| *line == WAIT).map(|_| changes::waits(&session, WAIT_SPAN));
         let next =
-            waits.filter(|it| !it.is_empty()).or_else(|| Some(vec![Step::parse(line).ok()?]));
+            waits.filter(|steps| !steps.is_empty()).or_else(|| Some(vec![Step::parse(line).ok()?]));
         for step in next? {
             let printed = perform(&mut session, &Line::Step(step.clone()));
             let is_late = match &step {
@@ -120,7 +120,7 @@ impl<'a> Scene<'a> {
     /// A command on the key, sent to its master.
     fn on_key(&self, name: &'static str, rest: &[&'static str]) -> Option<String> {
         let args =
-            [name.into(), self.key.clone()?].into_iter().chain(rest.iter().map(|&it| it.into()));
+            [name.into(), self.key.clone()?].into_iter().chain(rest.iter().map(|&arg| arg.into()));
         Some(Step::command(ClientName::Node(self.owner), args.collect()).to_string())
     }
 

@@ -78,8 +78,9 @@ impl Draft {
 
     /// The bytes of the file: in its own encoding, or in UTF-8 if that lacks a character.
     pub fn bytes(&self) -> Vec<u8> {
-        let is_readable =
-            |bytes: &Vec<u8>| Document::read(bytes).is_ok_and(|it| it.text == self.source);
+        let is_readable = |bytes: &Vec<u8>| {
+            Document::read(bytes).is_ok_and(|document| document.text == self.source)
+        };
         let own = self.format.and_then(|format| format.write(&self.source));
         own.filter(is_readable).unwrap_or_else(|| self.source.clone().into_bytes())
     }
@@ -97,7 +98,8 @@ impl Draft {
             return self.name.clone();
         }
         let title = self.title().to_lowercase();
-        let words = title.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
+        let words =
+            title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
         let name = words.take(8).collect::<Vec<_>>().join("-");
         format!("{}.md", if name.is_empty() { "lesson" } else { &name })
     }

@@ -13,7 +13,7 @@ use super::place::Place;
 use super::runs::Runs;
 use super::{Edit, changes, fenced, keyed, output};
 
-/// How long to wait for the effect of the steps, if the author has not.
+/// The timeout for the effect of the steps, if the author has not waited.
 const EFFECT_WITHIN: SimDuration = SimDuration::from_secs(30);
 /// The number of changes that are tried as the condition.
 const CONDITIONS_TRIED: usize = 4;
@@ -39,7 +39,9 @@ struct Answer {
 
 pub fn of_recording(place: &Place, lines: &[Line]) -> Result<Edit, String> {
     let runs = Runs::after(place.before)?;
-    let changes = |it: &Candidate| it.solution.iter().filter(|step| !is_free_step(step)).count();
+    let changes = |candidate: &Candidate| {
+        candidate.solution.iter().filter(|step| !is_free_step(step)).count()
+    };
     let mut shortened = None;
     // A restarted master is a master for a moment. A goal that needs every step is better.
     let whole = candidates(runs.own(), lines).into_iter().find_map(|candidate| {
@@ -62,7 +64,8 @@ fn candidates(start: &Session, lines: &[Line]) -> Vec<Candidate> {
         changes::between(start.world(), end.world()).into_iter().take(CONDITIONS_TRIED)
     };
     let candidate = |state, answer| Candidate { state, answer, solution: solution.clone() };
-    let mut all: Vec<_> = changed(&session).map(|it| candidate(Some(it), read.clone())).collect();
+    let mut all: Vec<_> =
+        changed(&session).map(|condition| candidate(Some(condition), read.clone())).collect();
     all.extend(read.map(|answer| candidate(None, Some(answer))));
     session.run_for(EFFECT_WITHIN);
     for condition in changed(&session) {
@@ -99,14 +102,18 @@ fn redirect_target(printed: &[String], session: &Session) -> Option<Port> {
     let mut ports = session.world().servers().map(|(_, port, _)| port);
     ports.find(|&port| {
         let address = session.world().addr_of(port);
-        address.is_some_and(|it| note.ends_with(&format!(" {}:{}", it.ip, it.port)))
+        address.is_some_and(|address| note.ends_with(&format!(" {}:{}", address.ip, address.port)))
     })
 }
 
 impl Answer {
     /// The command, without its prompt.
     fn command(&self) -> String {
-        self.step.to_string().split_once("> ").map(|(_, it)| it.to_owned()).unwrap_or_default()
+        self.step
+            .to_string()
+            .split_once("> ")
+            .map(|(_, command)| command.to_owned())
+            .unwrap_or_default()
     }
 }
 
@@ -119,7 +126,8 @@ impl Candidate {
         match goal_validation::flaws(start, goal)[..] {
             [] => Some(self),
             [Finding::Goal { line, flaw: Flaw::Needless }] => {
-                self.solution.truncate(goal.solution.iter().position(|it| it.line == line)?);
+                self.solution
+                    .truncate(goal.solution.iter().position(|written| written.line == line)?);
                 self.validated(place, start)
             }
             _ => None,
@@ -127,13 +135,14 @@ impl Candidate {
     }
 
     fn block(&self) -> String {
-        let mut counted: Vec<&Step> = self.solution.iter().filter(|it| !is_free_step(it)).collect();
+        let mut counted: Vec<&Step> =
+            self.solution.iter().filter(|step| !is_free_step(step)).collect();
         if let Some(answer) = self.answer.as_ref().filter(|_| counted.is_empty()) {
             let is_same = |step: &&Step| Tool::of(step) == Tool::of(&answer.step);
             counted = self.solution.iter().filter(is_same).collect();
         }
         let mut tools: Vec<String> =
-            counted.iter().filter_map(|it| Some(Tool::of(it)?.to_string())).collect();
+            counted.iter().filter_map(|step| Some(Tool::of(step)?.to_string())).collect();
         tools.sort();
         tools.dedup();
         let mut rows = vec![self.task(), format!("tools: {}", tools.join(", "))];

@@ -64,7 +64,9 @@ pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
             continue;
         }
         let mut solutions = repairs::candidates(&session, &faults, gone).into_iter();
-        match solutions.find(|it| outline.findings(it).is_some_and(|found| found.is_empty())) {
+        match solutions
+            .find(|solution| outline.findings(solution).is_some_and(|found| found.is_empty()))
+        {
             Some(solution) => return Ok(outline.with_kept_key(&solution).edit(&solution)),
             None => unsolved = unsolved.or_else(|| Some(outline.edit(&[]))),
         }
@@ -77,7 +79,7 @@ pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
 fn play(lesson: &Lesson, lines: &[Line]) -> Result<(Session, Vec<Step>, ClientName), String> {
     let mut session = runs::start(lesson, 0)?;
     let is_taken = |name: &Name| {
-        lines.iter().any(|it| it.to_string().starts_with(&format!("$ client {name} ")))
+        lines.iter().any(|line| line.to_string().starts_with(&format!("$ client {name} ")))
     };
     let mut names = ["app", "shop", "application"].into_iter().filter_map(Name::parse);
     let name = names.find(|name| !is_taken(name)).ok_or("Rename the client \"app\" first.")?;
@@ -99,11 +101,11 @@ fn play(lesson: &Lesson, lines: &[Line]) -> Result<(Session, Vec<Step>, ClientNa
     for mut step in steps.chain([Step::Run(AFTERMATH)]) {
         if let Step::Command { client: client @ ClientName::Cli, .. } = &mut step {
             *client = app.clone();
-            connect(&session).into_iter().for_each(|it| apply(&mut session, it));
+            connect(&session).into_iter().for_each(|line| apply(&mut session, line));
         }
         apply(&mut session, step);
     }
-    connect(&session).into_iter().for_each(|it| apply(&mut session, it));
+    connect(&session).into_iter().for_each(|line| apply(&mut session, line));
     Ok((session, faults, app))
 }
 
@@ -115,7 +117,7 @@ fn failing_writes(session: &Session, faults: &[Step], client: &ClientName) -> Ve
     let named = faults.iter().rev().filter_map(slot_in).map(|slot| (slot, slot));
     // The keys look like the author's, without a hash tag.
     let own = last_key(faults).unwrap_or_default().replace(['{', '}'], "");
-    let prefix = own.split(':').next().filter(|it| !it.is_empty()).unwrap_or("order");
+    let prefix = own.split(':').next().filter(|prefix| !prefix.is_empty()).unwrap_or("order");
     let key_in = |(first, last): (Slot, Slot)| {
         let mut keys = (100..1_000_000).map(|number| format!("{prefix}:{number}"));
         keys.find(|key| (first..=last).contains(&slot_of_key(key.as_bytes())))
@@ -128,7 +130,9 @@ fn failing_writes(session: &Session, faults: &[Step], client: &ClientName) -> Ve
         let line = format!("{client}> SET {key} new");
         let printed = Line::parse(&line).map(|line| perform(&mut session.clone(), &line));
         let requirement = format!("when: {line} answers OK");
-        if printed.is_ok_and(|it| reply_in(&it) != ["OK"]) && !failing.contains(&requirement) {
+        if printed.is_ok_and(|output| reply_in(&output) != ["OK"])
+            && !failing.contains(&requirement)
+        {
             failing.push(requirement);
         }
     }
@@ -151,7 +155,7 @@ fn last_key(faults: &[Step]) -> Option<String> {
         let args = step.sent_command()?;
         String::from_utf8(spec_of(&args)?.keys_of(&args).next()?.to_vec()).ok()
     };
-    let is_plain = |it: char| it.is_ascii_alphanumeric() || ":-_{}".contains(it);
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || ":-_{}".contains(letter);
     faults.iter().rev().filter_map(key).find(|key| !key.is_empty() && key.chars().all(is_plain))
 }
 

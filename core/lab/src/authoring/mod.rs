@@ -94,7 +94,8 @@ pub fn check(text: &str) -> Report {
     if mistakes.is_empty() {
         mistakes = lesson.mistakes_of_variants(false);
     }
-    let is_output = |it: &Finding| matches!(it, Finding::Output(_)) && !it.is_wording();
+    let is_output =
+        |finding: &Finding| matches!(finding, Finding::Output(_)) && !finding.is_wording();
     Report {
         mistakes,
         has_other_output: findings.iter().any(is_output),
@@ -162,7 +163,8 @@ fn first_mistake(mistakes: &[Diagnostic]) -> String {
 }
 
 fn parse_lines(lines: &[String]) -> Result<Vec<Line>, String> {
-    let parse = |line: &String| Line::parse(line).map_err(|it| format!("{line}: {}.", it.message));
+    let parse =
+        |line: &String| Line::parse(line).map_err(|error| format!("{line}: {}.", error.message));
     lines.iter().map(parse).collect()
 }
 

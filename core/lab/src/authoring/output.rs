@@ -53,10 +53,11 @@ fn common_ends(outputs: &[Vec<String>]) -> Vec<String> {
     if own.len() <= LINES_KEPT {
         return own.clone();
     }
-    let is_head = |&count: &usize| outputs.iter().all(|it| it.starts_with(&own[..count]));
+    let is_head = |&count: &usize| outputs.iter().all(|output| output.starts_with(&own[..count]));
     let head = (1..own.len()).take_while(is_head).count();
-    let is_tail =
-        |&count: &usize| outputs.iter().all(|it| it[head..].ends_with(&own[own.len() - count..]));
+    let is_tail = |&count: &usize| {
+        outputs.iter().all(|output| output[head..].ends_with(&own[own.len() - count..]))
+    };
     let tail = (1..own.len() - head).take_while(is_tail).count();
     [&own[..head], &["...".to_owned()], &own[own.len() - tail..]].concat()
 }
@@ -72,14 +73,17 @@ fn shortened(mut lines: Vec<String>) -> Vec<String> {
 
 /// Merges outputs line by line; `None` unless they differ only in numbers.
 pub fn merged(outputs: &[Vec<String>]) -> Option<Vec<String>> {
-    let own = outputs.first().filter(|own| outputs.iter().all(|it| it.len() == own.len()))?;
+    let own =
+        outputs.first().filter(|own| outputs.iter().all(|output| output.len() == own.len()))?;
     let merge = |index: usize| {
         let all: Vec<Vec<&str>> = outputs.iter().map(|lines| tokens(&lines[index])).collect();
-        let first = all.first().filter(|first| all.iter().all(|it| it.len() == first.len()))?;
-        let token = |(at, &token): (usize, &&str)| match all.iter().all(|it| it[at] == token) {
-            true => Some(token.to_owned()),
-            false => all.iter().all(|it| is_number(it[at])).then(|| "<int>".to_owned()),
-        };
+        let first =
+            all.first().filter(|first| all.iter().all(|tokens| tokens.len() == first.len()))?;
+        let token =
+            |(at, &token): (usize, &&str)| match all.iter().all(|tokens| tokens[at] == token) {
+                true => Some(token.to_owned()),
+                false => all.iter().all(|tokens| is_number(tokens[at])).then(|| "<int>".to_owned()),
+            };
         first.iter().enumerate().map(token).collect::<Option<String>>()
     };
     (0..own.len()).map(merge).collect()
@@ -99,7 +103,7 @@ fn tokens(mut line: &str) -> Vec<&str> {
     let mut tokens = Vec::new();
     while let Some(first) = line.chars().next() {
         let length = match first {
-            '0'..='9' => line.find(|it: char| !it.is_ascii_digit()).unwrap_or(line.len()),
+            '0'..='9' => line.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(line.len()),
             _ if line.starts_with("<id ") => line.find('>').map_or(line.len(), |at| at + 1),
             _ => first.len_utf8(),
         };

@@ -43,7 +43,8 @@ impl<'a> Place<'a> {
         let head = format!("{}{}", self.before, "\n".repeat(missing.unwrap_or(2)));
         let gap = if self.after.starts_with('\n') { "\n" } else { "\n\n" };
         let end = head.len() + block.len() + if self.after.trim().is_empty() { 2 } else { 1 };
-        let found = sample.and_then(|it| Some((head.len() + block.rfind(it)?, it.len())));
+        let found =
+            sample.and_then(|sample| Some((head.len() + block.rfind(sample)?, sample.len())));
         Edit {
             text: format!("{head}{block}{gap}{}", self.after),
             selection: Some(found.map_or(end..end, |(start, length)| start..start + length)),

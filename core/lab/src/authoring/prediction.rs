@@ -115,11 +115,13 @@ fn block(runs: &mut Runs, step: &Step) -> Result<String, String> {
     let mut options = vec![Choice::new(&start, step, excerpt(&reply, shown), Vec::new())];
     for CounterRun { steps, reply } in found {
         let lines = excerpt(&reply, shown);
-        if options.len() > WRONG_OPTIONS_MAX || options.iter().any(|it| it.lines == lines) {
+        if options.len() > WRONG_OPTIONS_MAX || options.iter().any(|option| option.lines == lines) {
             continue;
         }
         let new = Choice::new(&start, step, lines, steps);
-        if new.matches(&new) && options.iter().all(|it| !it.matches(&new) && !new.matches(it)) {
+        if new.matches(&new)
+            && options.iter().all(|option| !option.matches(&new) && !new.matches(option))
+        {
             options.push(new);
         }
     }
@@ -139,9 +141,12 @@ fn distinguishing_line(reply: &[String], found: &[CounterRun]) -> Option<usize> 
     let differs = |(own, other): (&String, &String)| {
         !own.contains("<int>") && output::without_numbers(own) != output::without_numbers(other)
     };
-    let others = || found.iter().map(|it| &it.reply[..]).filter(|other| other.len() > 1);
+    let others = || found.iter().map(|run| &run.reply[..]).filter(|other| other.len() > 1);
     let first = others().filter_map(|other| reply.iter().zip(other).position(differs)).min();
-    others().chain([reply]).any(|it| it.len() > OPTION_LINES_MAX).then_some(first.unwrap_or(0))
+    others()
+        .chain([reply])
+        .any(|lines| lines.len() > OPTION_LINES_MAX)
+        .then_some(first.unwrap_or(0))
 }
 
 /// Returns the line `shown` of a reply between wildcards, or all of it.

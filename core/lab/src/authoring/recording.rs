@@ -50,7 +50,11 @@ impl Queries {
             (Some(Entry::Pass(then)), Some(Entry::Pass(now))) => then <= now,
             (then, now) => then == now,
         };
-        self.0.iter().filter(move |it| it.entries == entries).filter(is_here).map(|it| &it.line)
+        self.0
+            .iter()
+            .filter(move |query| query.entries == entries)
+            .filter(is_here)
+            .map(|query| &query.line)
     }
 }
 
@@ -116,7 +120,8 @@ impl Replay {
 
     fn step(&mut self, step: &Step, original: &Branch) {
         let worlds = [self.session.world(), original.world()];
-        let text = worlds.iter().fold(step.to_string(), |text, it| with_id_wildcards(&text, it));
+        let text =
+            worlds.iter().fold(step.to_string(), |text, world| with_id_wildcards(&text, world));
         let since = self.session.now();
         self.perform(&Line::parse(&text).unwrap_or_else(|_| Line::Step(step.clone())));
         self.clock = self.clock + self.session.now().since(since);

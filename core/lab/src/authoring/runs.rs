@@ -29,7 +29,7 @@ pub const IN_INCIDENT: &str =
 /// The lines of a lesson's own run, in order.
 pub fn lines_of(lesson: &Lesson) -> Vec<Line> {
     let of_block = |block: &Block| match block {
-        Block::Lab(lab) => lab.exchanges.iter().map(|it| it.action.clone()).collect(),
+        Block::Lab(lab) => lab.exchanges.iter().map(|exchange| exchange.action.clone()).collect(),
         Block::Predict(predict) => vec![Line::Step(predict.step.clone())],
         _ => Vec::new(),
     };

@@ -47,7 +47,8 @@ pub fn lesson(sandbox: &Sandbox, branch: &Branch) -> Result<String, String> {
     let steps = recording::steps(start, (branch, first), &Queries::default(), IdleTime::Shortened);
     let lines = parse_lines(&steps.into_iter().map(|step| step.line).collect::<Vec<_>>())?;
     let block = Runs::after(&text)?.lab_block(&lines);
-    Ok(block.map_or(text.clone(), |it| Place { before: &text, after: "" }.insert(&it, None).text))
+    Ok(block
+        .map_or(text.clone(), |block| Place { before: &text, after: "" }.insert(&block, None).text))
 }
 
 /// Counts the nodes that were added to empty ones before any other step, since a lesson needs a

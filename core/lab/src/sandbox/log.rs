@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::real_command::{real_command, starts_cluster_node, with_newer_servers};
 
-/// How many steps a view has, and how many of the last lines of each one's output.
+/// The most steps in a view, and the most final lines of each one's output.
 const STEPS_MAX: usize = 100;
 const LINES_MAX: usize = 3;
 /// The longest line of output that a view has in full, in characters.
@@ -21,7 +21,7 @@ pub struct LogEntry {
     pub elapsed: SimDuration,
     /// The step as a line of a script, with the ids of nodes filled in.
     pub step: String,
-    /// What the step stands for on a real machine, unless it is a call of redis-cli.
+    /// The equivalent of the step on a real machine, unless it is a call of redis-cli.
     pub real_command: Option<String>,
     /// The last lines that were printed before the next step.
     pub printed: Vec<String>,

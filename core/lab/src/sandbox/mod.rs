@@ -11,7 +11,7 @@ mod state;
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::{Observation, Player, Refusal, refusal};
-use hashslot_message::Arg;
+use hashslot_message::{Arg, translatable};
 use hashslot_node::{Switch, Version};
 use hashslot_sim::bootstrap::sentinels::COUNT_MAX;
 use hashslot_sim::session::printed;
@@ -128,7 +128,11 @@ impl Lab {
         let session = Session::try_new(sandbox.to_setup()?)
             .ok_or_else(|| refusal!("these nodes form no cluster"))?;
         let at = session.now();
-        let mut player = Player::of_session(session, "Sandbox", "A cluster of your own.");
+        let mut player = Player::of_session(
+            session,
+            translatable!("Sandbox"),
+            translatable!("A cluster of your own."),
+        );
         player.answer(Observation::Seen)?;
         Ok(self.set_workspace(Workspace::new(LabSource::Sandbox(sandbox), player, at, None), None))
     }

@@ -12,7 +12,7 @@ use crate::{ViewState, Workspace};
 /// The state of a sandbox at the displayed time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SandboxState {
-    /// What it has started with.
+    /// The initial state of the sandbox.
     pub start: Sandbox,
     /// The last steps, oldest first.
     pub log: Vec<LogEntry>,
@@ -37,7 +37,8 @@ pub struct RedisCliState {
 impl RedisCliState {
     pub(crate) fn of(session: &Session) -> RedisCliState {
         let mut processes = session.world().redis_clis().map(|(_, process)| process);
-        let working = processes.find(|it| matches!(it.status(), Status::Working | Status::Stalled));
+        let working =
+            processes.find(|process| matches!(process.status(), Status::Working | Status::Stalled));
         RedisCliState {
             is_asking: session.branch().world().is_asked_by_redis_cli(),
             work: working.map(|process| process.progress()),

@@ -12,7 +12,7 @@
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_lesson::{Player, Refusal, refusal};
-use hashslot_message::Message;
+use hashslot_message::{Message, translatable};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::ClientName;
 use serde::{Deserialize, Serialize};
@@ -73,9 +73,11 @@ pub(super) struct Snapshot {
     served: ServedStatus,
 }
 
-const TITLE: &str = "A served cluster";
-const TEXT: &str = "Real clients use this cluster while you watch it. What you do in the \
-                    present affects them. If you go back in time, what you do there does not.";
+const TITLE: &str = translatable!("A served cluster");
+const TEXT: &str = translatable!(
+    "Real clients use this cluster while you watch it. What you do in the present affects them. \
+     If you go back in time, what you do there does not."
+);
 
 fn not_watched() -> Refusal {
     refusal!("watch the cluster first")

@@ -112,6 +112,7 @@ impl Workspace {
             until: elapsed,
             is_current: true,
             moments: Vec::new(),
+            label: self.player.branch_label(session.current()),
         };
         let stage = Stage {
             seen_by: None,

@@ -2,6 +2,7 @@
 //! present.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_message::message;
 use hashslot_sim::step::Port;
 use hashslot_view::{self as view, Direction, Filter};
 
@@ -11,7 +12,7 @@ use crate::response::LabResult;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
 
-/// How many simulated seconds to wait for a milestone before reporting that the cluster is idle.
+/// The simulated seconds to wait for a milestone before the cluster counts as idle.
 const IDLE_TIMEOUT_S: u32 = 60;
 
 impl Workspace {
@@ -129,7 +130,7 @@ impl Workspace {
     /// stays put: the front end catches up at its own pace.
     pub(crate) fn play_on(&mut self) {
         self.index_milestones();
-        self.player.leave_lesson("time passes");
+        self.player.fork_from_lesson(message!("time passes"));
         let since = self.player.session().now();
         self.index_milestones();
         let known = self.milestones[self.player.session().current()].count();

@@ -16,7 +16,8 @@ impl Lesson {
     pub fn mistakes_of_variants(&self, is_strict: bool) -> Vec<Diagnostic> {
         let test = |row: usize| {
             let variant = Lesson::parse(&self.file, &self.variant(row));
-            let mut found = variant.map_or_else(|found| found, |it| it.own_mistakes(is_strict));
+            let mut found =
+                variant.map_or_else(|found| found, |lesson| lesson.own_mistakes(is_strict));
             let words = self.front.variants[row].join(", ");
             found.iter_mut().for_each(|one| one.message.push_str(&format!(", with {words}")));
             found

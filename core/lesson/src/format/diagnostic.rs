@@ -71,7 +71,7 @@ impl Diagnostic {
         let length = self.length.clamp(1, SHOWN_MAX);
         // A terminal gives a CJK character two columns.
         let width = |skipped: usize, count: usize| {
-            count + shown.chars().skip(skipped).take(count).filter(|&it| is_cjk(it)).count()
+            count + shown.chars().skip(skipped).take(count).filter(|&letter| is_cjk(letter)).count()
         };
         let marks = paint(level_code, &"^".repeat(width(column - 1, length)));
         let marks = format!("{}{marks}", " ".repeat(width(0, column - 1)));

@@ -259,10 +259,12 @@ fn read_settings(
 
 fn check_lang(tag: Located<String>, diagnostics: &mut Diagnostics) -> String {
     let mut parts = tag.value.split('-');
-    let is_language =
-        |it: &str| (2..=3).contains(&it.len()) && it.bytes().all(|b| b.is_ascii_alphabetic());
-    let is_subtag =
-        |it: &str| (1..=8).contains(&it.len()) && it.bytes().all(|b| b.is_ascii_alphanumeric());
+    let is_language = |subtag: &str| {
+        (2..=3).contains(&subtag.len()) && subtag.bytes().all(|b| b.is_ascii_alphabetic())
+    };
+    let is_subtag = |subtag: &str| {
+        (1..=8).contains(&subtag.len()) && subtag.bytes().all(|b| b.is_ascii_alphanumeric())
+    };
     if !(parts.next().is_some_and(is_language) && parts.all(is_subtag)) {
         let message = format!("`{}` is not the code of a language", tag.value);
         report_invalid(&tag, &message, "write a code such as de, zh or pt-BR", diagnostics);

@@ -79,7 +79,7 @@ pub(super) fn read(
         if Line::has_prompt(text) {
             let mut whole = text.to_owned();
             while let Some((start, next)) =
-                Line::continued(&whole).and_then(|it| Some((it, rows.next()?)))
+                Line::continued(&whole).and_then(|start| Some((start, rows.next()?)))
             {
                 whole = format!("{start} {}", next.text);
             }

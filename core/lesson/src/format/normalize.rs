@@ -67,7 +67,7 @@ pub(super) fn markdown_line(line: &str) -> Cow<'_, str> {
         |text: &str, test: fn(&u8) -> bool| !text.is_empty() && text.as_bytes().iter().all(test);
     let is_marker = matches!(marker, "-" | "*" | "+")
         || is_all(marker, |&byte| byte == b'#')
-        || marker.strip_suffix(['.', ')']).is_some_and(|it| is_all(it, u8::is_ascii_digit));
+        || marker.strip_suffix(['.', ')']).is_some_and(|number| is_all(number, u8::is_ascii_digit));
     let rest = match is_marker {
         true => content[marker.len()..].trim_start_matches(' '),
         false if text.starts_with('>') => content,

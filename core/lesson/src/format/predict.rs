@@ -54,7 +54,10 @@ impl Predict {
         let Step::Command { args, .. } = &self.step else { return false };
         COMMANDS.iter().any(|words| {
             args.len() == words.len()
-                && args.iter().zip(*words).all(|(arg, it)| arg.eq_ignore_ascii_case(it.as_bytes()))
+                && args
+                    .iter()
+                    .zip(*words)
+                    .all(|(arg, word)| arg.eq_ignore_ascii_case(word.as_bytes()))
         })
     }
 

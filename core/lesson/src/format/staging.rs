@@ -41,7 +41,10 @@ pub(super) fn read(
     Ok(Staging {
         layers: settings.text("layers")?.map(|written| read_layers(&written, diagnostics)),
         follow: settings.text("follow")?.map(|keys| split_list(&keys.value)).unwrap_or_default(),
-        names: settings.text("names")?.map(|it| read_names(&it, diagnostics)).unwrap_or_default(),
+        names: settings
+            .text("names")?
+            .map(|value| read_names(&value, diagnostics))
+            .unwrap_or_default(),
     })
 }
 
@@ -161,7 +164,7 @@ fn command_layers(args: &[Bytes]) -> Vec<Layer> {
 
 fn keyword_layers(word: &[u8]) -> impl Iterator<Item = Layer> + use<> {
     let is_listed =
-        |words: &[&str]| words.iter().any(|it| word.eq_ignore_ascii_case(it.as_bytes()));
+        |words: &[&str]| words.iter().any(|known| word.eq_ignore_ascii_case(known.as_bytes()));
     let rows = KEYWORDS.iter().filter(|(words, _)| is_listed(words));
     rows.map(|&(_, layer)| layer).collect::<Layers>().iter()
 }

@@ -47,8 +47,10 @@ impl Lesson {
         let mut lines: Vec<&str> = text.split('\n').collect();
         for block in &self.blocks {
             let options: Vec<usize> = match block {
-                Block::Predict(predict) => predict.options.iter().map(|it| it.line).collect(),
-                Block::Quiz(quiz) => quiz.options.iter().map(|it| it.line).collect(),
+                Block::Predict(predict) => {
+                    predict.options.iter().map(|option| option.line).collect()
+                }
+                Block::Quiz(quiz) => quiz.options.iter().map(|option| option.line).collect(),
                 _ => continue,
             };
             shuffle(&mut lines, &options, student);
@@ -60,7 +62,8 @@ impl Lesson {
 /// Returns the 0-based line range of the `variants` setting.
 fn variants_range(source: &str) -> Range<usize> {
     let mut lines = source.split('\n').enumerate();
-    let is_key = |line: &str| line.strip_prefix(KEY).is_some_and(|it| it.starts_with([':', '：']));
+    let is_key =
+        |line: &str| line.strip_prefix(KEY).is_some_and(|rest| rest.starts_with([':', '：']));
     let Some((first, _)) = lines.find(|(_, line)| is_key(line)) else { return 0..0 };
     let is_after = |(_, line): &(usize, &str)| !line.starts_with([' ', '\t']);
     first..lines.find(is_after).map_or(first + 1, |(number, _)| number)

@@ -57,7 +57,10 @@ impl ExecutedStep<'_> {
             }
             _ => None,
         };
-        [self.step].into_iter().chain(&as_plain).any(|it| wanted.is_answered_by(it, &self.printed))
+        [self.step]
+            .into_iter()
+            .chain(&as_plain)
+            .any(|step| wanted.is_answered_by(step, &self.printed))
     }
 }
 
@@ -171,17 +174,19 @@ impl<'a> Attempt<'a> {
     /// together at some instant from `since` on.
     pub fn missing(&self, since: Time) -> Vec<&'a GoalCondition> {
         let steps = self.steps();
-        let is_missing = |it: &&GoalCondition| {
-            let is_answer = matches!(it.what, ConditionKind::Answer { .. });
-            is_answer && !steps.iter().any(|done| done.answers(it))
+        let is_missing = |wanted: &&GoalCondition| {
+            let is_answer = matches!(wanted.what, ConditionKind::Answer { .. });
+            is_answer && !steps.iter().any(|done| done.answers(wanted))
         };
         let answers = self.goal.wanted.iter().filter(is_missing);
         let states = self.states_hold_at(since).err().unwrap_or_default();
         let mut missing: Vec<&GoalCondition> = answers.chain(states).collect();
         let world = self.session.world();
-        missing.extend(self.goal.wanted.iter().filter(
-            |it| matches!(&it.what, ConditionKind::Survives(losses) if !losses.is_met(world)),
-        ));
+        let is_not_survived = |wanted: &&GoalCondition| {
+            let ConditionKind::Survives(losses) = &wanted.what else { return false };
+            !losses.is_met(world)
+        };
+        missing.extend(self.goal.wanted.iter().filter(is_not_survived));
         missing
     }
 
@@ -246,7 +251,9 @@ impl<'a> Attempt<'a> {
             |world| {
                 at = world.now();
                 let states = states.iter_mut();
-                untrue = states.filter_map(|it| (!it.holds(world)).then_some(it.wanted)).collect();
+                untrue = states
+                    .filter_map(|state| (!state.holds(world)).then_some(state.wanted))
+                    .collect();
                 match untrue.is_empty() && world.now() >= since {
                     true => ControlFlow::Break(()),
                     false => ControlFlow::Continue(()),

@@ -18,7 +18,7 @@ use crate::goal::attempt::Attempt;
 use crate::player::LESSON;
 use crate::{Mode, Observation, Player, RunnerRequest, transcript};
 
-/// How long to wait for a goal's state to come about.
+/// The timeout for a goal's state to come about.
 pub(super) const GOAL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
 /// The optional wait between two steps of a search.
 const PAUSE: SimDuration = SimDuration::from_secs(10);
@@ -49,7 +49,7 @@ fn reaches_goal(session: &mut Session, goal: &Goal, since: Time) -> bool {
 
 /// The longest duration for which a state must hold; `None` if the goal has no state conditions.
 pub(super) fn longest(goal: &Goal) -> Option<SimDuration> {
-    let held = goal.wanted.iter().filter_map(|it| match it.what {
+    let held = goal.wanted.iter().filter_map(|wanted| match wanted.what {
         ConditionKind::State { held, .. } => Some(held),
         ConditionKind::Survives(_) => Some(SimDuration::ZERO),
         ConditionKind::Answer { .. } => None,
@@ -78,7 +78,7 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
             return wrong(counter.line, Flaw::Refused(hint.to_owned()));
         }
         if error.is_none()
-            && !goal.wanted.iter().any(|it| it.is_answered_by(&counter.step, &printed))
+            && !goal.wanted.iter().any(|wanted| wanted.is_answered_by(&counter.step, &printed))
         {
             error =
                 error_of(&counter.step, &printed).map(|help| (counter.line, Flaw::Refused(help)));
@@ -206,7 +206,7 @@ fn steps_of(block: &Block) -> Vec<Step> {
         }
         Block::Predict(predict) => {
             let counters = predict.options.iter().flat_map(|option| &option.counters);
-            counters.map(|it| it.step.clone()).chain([predict.step.clone()]).collect()
+            counters.map(|counter| counter.step.clone()).chain([predict.step.clone()]).collect()
         }
         Block::Goal(goal) => goal.solution.iter().map(|counter| counter.step.clone()).collect(),
         Block::Prose(_) | Block::Quiz(_) | Block::Look(_) | Block::Incident(_) | Block::Task(_) => {

@@ -156,11 +156,12 @@ impl Attempt {
         self.run.known_clients(world)
     }
 
-    /// Returns what the learner may see. `lesson` is the variant that is being played.
+    /// Returns the state that the learner may see. `lesson` is the variant that is being played.
     pub fn state(&self, world: &World, lesson: &Lesson) -> IncidentState {
         let incident = &self.run.incident;
         let (shown, left) = incident.hints.split_at(self.effort.hints as usize);
-        let every = |it: &Recurring| format!("every {}: {}", it.period, it.step);
+        let every =
+            |recurring: &Recurring| format!("every {}: {}", recurring.period, recurring.step);
         let debrief = self.verdict.clone().filter(|_| !self.is_asking()).map(|verdict| Debrief {
             verdict,
             faults: self.faults.clone(),

@@ -19,7 +19,7 @@ use super::written::Missing;
 use crate::format::{ExpectedLine, Ids, Incident, RequirementKind, is_answer};
 use crate::transcript;
 
-/// How long a repair must last.
+/// The time for which a repair must last.
 pub const LASTS: SimDuration = SimDuration::from_secs(30);
 /// The time before each command of a round of checks.
 const GAP: SimDuration = SimDuration::from_millis(100);

@@ -1,4 +1,4 @@
-//! What a learner has found out about each node during an incident.
+//! The knowledge that a learner has gathered about each node during an incident.
 //!
 //! It is read from the text that the learner has seen, never from the nodes. So it can be out of
 //! date, or be one node's wrong opinion of another; each item says who said it, and when.
@@ -31,7 +31,7 @@ const LOOKS: [&str; 7] =
 /// Something that a reply showed, as of that moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seen<T> {
-    /// What it showed.
+    /// The observed value.
     pub value: T,
     /// The port of the node that said so.
     pub by: u16,
@@ -53,7 +53,7 @@ pub struct KnownNode {
     pub slots: Option<Seen<Vec<SlotRange>>>,
     /// Its `cluster_state`.
     pub health: Option<Seen<Health>>,
-    /// How another node has flagged it.
+    /// The flag that another node has set for it.
     pub opinion: Option<Seen<Opinion>>,
     /// Whether the link to its master is up.
     pub is_linked: Option<Seen<bool>>,
@@ -207,7 +207,9 @@ impl Knowledge {
     /// Reads the note of a client. An application does not show which node has answered it.
     fn read_note(&mut self, world: &World, event: &Event, note: &ClientNote) {
         let actor = event.id.owner;
-        let Some((name, _)) = world.clients().iter().find(|it| it.1 == actor) else { return };
+        let Some((name, _)) = world.clients().iter().find(|client| client.1 == actor) else {
+            return;
+        };
         let (nodes, tables) = (&mut self.nodes, &mut self.tables);
         let mut reader = Reader { world, at: event.at, source: Source::Prompt, nodes, tables };
         let unprefixed = |line: String| line.strip_prefix("< ").map_or(line.clone(), String::from);
@@ -220,10 +222,12 @@ impl Knowledge {
                 return;
             }
             (_, ClientNote::Answered { node, .. }) => (Some(*node), self.commands.get(&actor)),
-            (_, ClientNote::Waiting { .. }) => (world.client(name).map(|it| it.1.at()), None),
+            (_, ClientNote::Waiting { .. }) => {
+                (world.client(name).map(|client| client.1.at()), None)
+            }
             _ => return,
         };
-        if let Some(node) = endpoint.and_then(|it| reader.node_at(&it.to_string())) {
+        if let Some(node) = endpoint.and_then(|endpoint| reader.node_at(&endpoint.to_string())) {
             reader.reply(node, command.map_or(&[], Vec::as_slice), &lines);
         }
     }

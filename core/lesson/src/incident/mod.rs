@@ -77,7 +77,7 @@ pub const TOOLS: &[(&str, &str)] = &[
     ("$ disk 7000 free", translatable!("makes room on the disk of a node")),
 ];
 
-/// What a learner can do with an incident, apart from typing lines.
+/// A learner's action in an incident, other than a typed line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "fields are described with their variant")]
@@ -106,15 +106,15 @@ pub enum IncidentRequest {
 pub struct IncidentState {
     /// The seed of this attempt.
     pub seed: u32,
-    /// What the users report.
+    /// The report of the users.
     pub symptom: Markdown,
     /// The hints that the learner has asked for.
     pub hints: Vec<Markdown>,
     /// The number of further hints.
     pub hints_left: usize,
-    /// What must work again, with the results of the last declaration.
+    /// The requirements for a repair, with the results of the last declaration.
     pub checks: Vec<IncidentCheck>,
-    /// How often the learner has declared it repaired.
+    /// The number of times that the learner has declared the incident repaired.
     pub declarations: u32,
     /// The number of the learner's lines.
     pub steps: u32,
@@ -122,9 +122,9 @@ pub struct IncidentState {
     pub took: SimDuration,
     /// The learner's last lines with their output, oldest first.
     pub transcript: Vec<Typed>,
-    /// What the learner has found out about each node, sorted by port.
+    /// The learner's knowledge about each node, sorted by port.
     pub nodes: Vec<KnownNode>,
-    /// What is revealed at the end; `None` while the incident is open.
+    /// The explanation at the end; `None` while the incident is open.
     pub debrief: Option<Debrief>,
     /// The question that the learner must answer or pass before the debrief.
     pub question: Option<CauseQuestion>,
@@ -139,11 +139,11 @@ pub struct Typed {
     pub printed: Vec<String>,
 }
 
-/// What an incident reveals when it has ended.
+/// The hidden steps, solution and verdict that an incident reveals when it has ended.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Debrief {
-    /// How it went.
+    /// The outcome.
     pub verdict: Verdict,
     /// The hidden steps.
     pub faults: Vec<StepRecord>,

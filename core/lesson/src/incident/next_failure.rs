@@ -26,7 +26,7 @@ use super::written::{alive, serves};
 const TRIED_NODES_MAX: usize = 12;
 const POLL_INTERVAL: SimDuration = SimDuration::from_millis(250);
 
-/// What the next failure would do.
+/// The effect of the next failure on a repaired cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NextFailure {
     /// The cluster survives each failure that was tried.
@@ -96,7 +96,7 @@ pub fn try_all(session: &Session, run: &Run) -> Option<Trials> {
     Some(Trials { tried, harm })
 }
 
-/// Says in a sentence which failures were tried.
+/// Lists the tried failures in a sentence.
 pub fn describe(tried: &[TriedFailure]) -> Message {
     let (mut masters, mut nodes) = (Vec::new(), Vec::new());
     for failure in tried {

@@ -43,7 +43,7 @@ impl Reader<'_> {
     /// Reads the output of `command` at `node`.
     pub fn reply(&mut self, node: u16, command: &[Bytes], lines: &[String]) {
         let is_of_tool = |line: &&String| line.starts_with("Warning: ") || *line == "^C";
-        let lines: Vec<String> = lines.iter().filter(|it| !is_of_tool(it)).cloned().collect();
+        let lines: Vec<String> = lines.iter().filter(|line| !is_of_tool(line)).cloned().collect();
         let Some(last) = lines.last().filter(|line| !line.starts_with("Error: ")) else { return };
         let code = last.strip_prefix("(error) ").and_then(|error| error.split(' ').next());
         let contact = match code {
@@ -66,9 +66,10 @@ impl Reader<'_> {
     pub fn connection_errors(&mut self, lines: &[String]) {
         for line in lines {
             let place =
-                line.strip_prefix("Could not connect to ").and_then(|it| it.split_once(": "));
+                line.strip_prefix("Could not connect to ").and_then(|rest| rest.split_once(": "));
             let Some((place, reason)) = place else { continue };
-            let Some(node) = place.rsplit(' ').next().and_then(|it| self.node_at(it)) else {
+            let Some(node) = place.rsplit(' ').next().and_then(|address| self.node_at(address))
+            else {
                 continue;
             };
             let contact =
@@ -78,8 +79,10 @@ impl Reader<'_> {
     }
 
     fn role(&mut self, node: u16, lines: &[String]) {
-        let words: Vec<&str> =
-            lines.iter().filter_map(|it| Some(it.rsplit(' ').next()?.trim_matches('"'))).collect();
+        let words: Vec<&str> = lines
+            .iter()
+            .filter_map(|line| Some(line.rsplit(' ').next()?.trim_matches('"')))
+            .collect();
         match words[..] {
             ["master", ..] => self.set_role(node, RoleOnStage::Master, node),
             ["sentinel", ..] => self.set_role(node, RoleOnStage::Sentinel, node),
@@ -94,7 +97,7 @@ impl Reader<'_> {
 
     fn info(&mut self, node: u16, lines: &[String]) {
         let fields: BTreeMap<&str, &str> =
-            lines.iter().filter_map(|it| it.split_once(':')).collect();
+            lines.iter().filter_map(|line| line.split_once(':')).collect();
         let master = fields.get("master_host").zip(fields.get("master_port"));
         let of = master.and_then(|(host, port)| self.node_at(&format!("{host}:{port}")));
         match fields.get("role").copied() {
@@ -125,20 +128,22 @@ impl Reader<'_> {
         let rows: Vec<(u16, Vec<&str>)> = rows.filter_map(with_node).collect();
         for (node, row) in &rows {
             let (node, slots) = (*node, &row[8..]);
-            let has_flag = |flag| row[2].split(',').any(|it| it == flag);
+            let has_flag = |flag| row[2].split(',').any(|listed| listed == flag);
             if node == by {
-                let open = slots.iter().filter_map(|it| it.strip_prefix('[')?.split('-').next());
+                let open =
+                    slots.iter().filter_map(|slot| slot.strip_prefix('[')?.split('-').next());
                 let open = open.filter_map(|slot| slot.parse().ok()).collect();
                 self.node(node).open_slots = self.seen(open, by);
             } else {
                 let flagged = OPINIONS.into_iter().find(|(flag, _)| has_flag(*flag));
-                self.node(node).opinion = self.seen(flagged.map_or(Opinion::Ok, |it| it.1), by);
+                self.node(node).opinion =
+                    self.seen(flagged.map_or(Opinion::Ok, |found| found.1), by);
             }
             if has_flag("master") {
                 self.set_role(node, RoleOnStage::Master, by);
                 self.node(node).slots = self.seen(ranges(slots.iter().copied()), by);
             } else if has_flag("slave") {
-                let of = rows.iter().find(|(_, master)| master[0] == row[3]).map(|it| it.0);
+                let of = rows.iter().find(|(_, master)| master[0] == row[3]).map(|entry| entry.0);
                 self.set_role(node, RoleOnStage::Replica { of }, by);
             }
         }
@@ -147,9 +152,10 @@ impl Reader<'_> {
 
     /// Reads the output of `redis-cli --cluster check`, which asks each node about itself.
     pub fn check(&mut self, lines: &[String]) {
-        let rows: Vec<Vec<&str>> = lines.iter().map(|it| it.split_whitespace().collect()).collect();
+        let rows: Vec<Vec<&str>> =
+            lines.iter().map(|line| line.split_whitespace().collect()).collect();
         let address_of =
-            |id| rows.iter().find(|row| row.len() == 3 && row[1] == id).map(|it| it[2]);
+            |id| rows.iter().find(|row| row.len() == 3 && row[1] == id).map(|row| row[2]);
         let mut current = None;
         for row in &rows {
             match (&row[..], current) {
@@ -179,7 +185,7 @@ impl Reader<'_> {
                 (&["[WARNING]", "Node", address, "has", "slots", .., slots], _) => {
                     let Some(node) = self.node_at(address) else { continue };
                     let known =
-                        self.node(node).open_slots.take().into_iter().flat_map(|it| it.value);
+                        self.node(node).open_slots.take().into_iter().flat_map(|seen| seen.value);
                     let open = slots.split([',', '.']).filter_map(|slot| slot.parse().ok());
                     self.node(node).open_slots = self.seen(known.chain(open).collect(), node);
                 }

@@ -70,7 +70,7 @@ impl Run {
             written,
             due: vec![session.now(); incident.recurring.len()],
             restarted: BTreeMap::new(),
-            prompts: prompts.filter(|it| matches!(it, ClientName::Named(_))).collect(),
+            prompts: prompts.filter(|prompt| matches!(prompt, ClientName::Named(_))).collect(),
             handshakes: Vec::new(),
             failovers: Vec::new(),
         };
@@ -136,8 +136,9 @@ impl Run {
     fn apply(&mut self, session: &mut Session, step: &Step) -> Vec<String> {
         let from = session.trace().len();
         let replacement = self.replacement(session.world(), step);
-        let effective =
-            replacement.as_ref().map_or_else(|| self.redirected(step), |it| it.1.clone());
+        let effective = replacement
+            .as_ref()
+            .map_or_else(|| self.redirected(step), |replacement| replacement.1.clone());
         let printed = transcript::perform(session, &Line::Step(effective.clone()));
         match (replacement, prompt_of(&effective)) {
             _ if session.trace().len() == from => printed,
@@ -161,7 +162,7 @@ impl Run {
         let prompt = ClientName::Named(old.clone());
         world.client(&prompt)?;
         let mut hidden = self.incident.faults.iter().map(|fault| &fault.step);
-        let first = hidden.find(|it| prompt_of(it).as_ref() == Some(&prompt)).unwrap_or(step);
+        let first = hidden.find(|fault| prompt_of(fault).as_ref() == Some(&prompt)).unwrap_or(step);
         let name = free_name(world, old.as_str());
         let new = match *first {
             Step::Address(AddressStep::Client { place, .. }) => {
@@ -277,8 +278,8 @@ impl Run {
         used: Option<&ClientName>,
     ) -> Vec<&'a Event> {
         let recurring = self.incident.recurring.iter();
-        let recurring: Vec<_> = recurring.filter_map(|it| prompt_of(&it.step)).collect();
-        let known = self.prompts.iter().filter(|it| !recurring.contains(it)).chain(used);
+        let recurring: Vec<_> = recurring.filter_map(|every| prompt_of(&every.step)).collect();
+        let known = self.prompts.iter().filter(|prompt| !recurring.contains(prompt)).chain(used);
         let known: Vec<ClientName> = known.map(|prompt| self.client_of(prompt)).collect();
         let hidden = session.world().clients().iter().filter(|(name, _)| !known.contains(name));
         let hidden: Vec<_> = hidden.map(|&(_, actor)| actor).collect();

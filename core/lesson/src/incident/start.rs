@@ -11,9 +11,7 @@ use hashslot_sim::{Session, World};
 use super::checks::LASTS;
 use super::run::Run;
 use super::written::Missing;
-
-/// The name of the branch that shows the solution.
-const SOLUTION: &str = "a solution";
+use crate::player::SOLUTION;
 
 /// The run after the hidden steps.
 pub struct Start {

@@ -30,7 +30,7 @@ pub fn flaws(session: &mut Session, incident: &Incident) -> Vec<Finding> {
 
 fn flaws_of_start(session: &Session, run: &Run) -> Vec<IncidentFlaw> {
     let mut processes = session.world().redis_clis();
-    let is_running = processes.any(|(_, it)| !matches!(it.status(), Status::Exited(_)));
+    let is_running = processes.any(|(_, process)| !matches!(process.status(), Status::Exited(_)));
     let present = alive(session).into_iter().filter(|node| run.incident.gone.contains(node));
     let unwritten = run.incident.kept.iter().filter(|key| !run.written.has(key)).cloned();
     (is_running.then_some(IncidentFlaw::RedisCliRuns).into_iter())
@@ -96,5 +96,8 @@ fn refusal_of(session: &mut Session, run: &mut Run, line: &Line) -> Option<Strin
 
 fn alive(session: &Session) -> Vec<Port> {
     let servers = session.world().servers();
-    servers.filter(|(.., it)| !matches!(it.process, Process::Ended)).map(|it| it.1).collect()
+    servers
+        .filter(|(.., server)| !matches!(server.process, Process::Ended))
+        .map(|(_, port, _)| port)
+        .collect()
 }

@@ -11,7 +11,7 @@ use super::settings::{self, SettingFlaw};
 use super::start::Start;
 use super::written::describe_loss;
 
-/// How an incident went.
+/// The outcome of an incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Verdict {

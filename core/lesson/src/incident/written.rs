@@ -104,7 +104,11 @@ pub fn describe_loss(keys: &[String], writes: u64, declared_bytes: u64) -> Optio
 impl Written {
     pub fn new(incident: &Incident) -> Written {
         Written {
-            changing: incident.recurring.iter().flat_map(|it| keys_written(&it.step)).collect(),
+            changing: incident
+                .recurring
+                .iter()
+                .flat_map(|recurring| keys_written(&recurring.step))
+                .collect(),
             kept: incident.kept.iter().map(|key| Bytes::from(key.clone())).collect(),
             ..Written::default()
         }
@@ -171,7 +175,8 @@ impl Written {
             },
             _ => None,
         });
-        let Some((node, reply)) = answer.filter(|it| !matches!(it.1, Reply::Error(_))) else {
+        let Some((node, reply)) = answer.filter(|answer| !matches!(answer.1, Reply::Error(_)))
+        else {
             return Vec::new();
         };
         let mut keys = keys_written(step);
@@ -266,7 +271,8 @@ fn owner(world: &World, slot: Slot) -> Option<&Node> {
     let named = nodes().flat_map(Node::monitored_masters).next();
     let named = named.map(|master| NodeId::at(master.addr));
     let masters = nodes().filter(|node| node.is_master() && !node.is_sentinel());
-    let (servers, members): (Vec<&Node>, Vec<&Node>) = masters.partition(|it| it.is_standalone());
+    let (servers, members): (Vec<&Node>, Vec<&Node>) =
+        masters.partition(|master| master.is_standalone());
     let claimants = members.into_iter().filter(|node| node.own_slots().contains(slot));
     claimants.max_by_key(|node| node.config_epoch()).or_else(|| match servers[..] {
         [only] => Some(only),

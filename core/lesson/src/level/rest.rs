@@ -15,7 +15,7 @@ const QUIET_MIN: SimDuration = SimDuration::from_secs(8);
 /// The time in which a workload notices new nodes.
 const WORKLOAD_DELAY: SimDuration = SimDuration::from_secs(2);
 
-/// What a running node knows, without counters and timers.
+/// The view of a running node, without counters and timers.
 #[derive(PartialEq)]
 struct Signature {
     health: Health,

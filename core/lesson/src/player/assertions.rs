@@ -7,7 +7,7 @@ use super::Player;
 use crate::format::{Assertion, AssertionFlaw, Block, Claim, Finding, Ids, Mismatch};
 use crate::transcript;
 
-/// How long to wait for a false condition, to tell the author when it becomes true.
+/// The timeout for a false condition, to tell the author when it becomes true.
 const WAIT_MAX: SimDuration = SimDuration::from_secs(60);
 
 impl Player {

@@ -4,13 +4,10 @@
 use hashslot_base::Time;
 use hashslot_sim::step::Line;
 
-use super::{LESSON, Player};
+use super::{LESSON, Player, SOLUTION};
 use crate::format::{Block, Goal};
 use crate::goal::attempt::Attempt;
 use crate::{Observation, Refusal, RunnerRequest, refusal, transcript};
-
-/// The name of a branch that shows a goal's solution. It does not count as an attempt.
-const SOLUTION: &str = "a solution";
 
 impl Player {
     /// The current block, if it is a goal.

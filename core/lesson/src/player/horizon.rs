@@ -30,9 +30,12 @@ impl Player {
         if !is_open || !predict.asks_for_state() || self.session.current() != LESSON {
             return None;
         }
-        let Block::Lab(lab) = blocks[..next].iter().rfind(|it| is_live(it))? else { return None };
-        let is_wait =
-            |it: &&Exchange| matches!(it.action, Line::Step(Step::Run(_) | Step::RunUntil { .. }));
+        let Block::Lab(lab) = blocks[..next].iter().rfind(|block| is_live(block))? else {
+            return None;
+        };
+        let is_wait = |exchange: &&Exchange| {
+            matches!(exchange.action, Line::Step(Step::Run(_) | Step::RunUntil { .. }))
+        };
         let waits = lab.exchanges.iter().rev().take_while(is_wait).count();
         let is_fault =
             matches!(&lab.exchanges.last()?.action, Line::Step(step) if view::is_fault(step));

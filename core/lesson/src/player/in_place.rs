@@ -27,7 +27,9 @@ impl Player {
 
 fn starts_manager(step: &Step) -> bool {
     match step {
-        Step::RedisCli(call) => call.options().is_ok_and(|it| matches!(it.mode, Mode::Cluster(_))),
+        Step::RedisCli(call) => {
+            call.options().is_ok_and(|options| matches!(options.mode, Mode::Cluster(_)))
+        }
         _ => matches!(step, Step::Answer(_)),
     }
 }

@@ -33,7 +33,7 @@ impl Player {
         }
     }
 
-    /// Returns what the learner may see of the incident, if the lesson is one.
+    /// Returns the state of the incident that the learner may see, if the lesson is one.
     pub fn incident(&self) -> Option<IncidentState> {
         Some(self.incident.as_ref()?.state(self.session.world(), self.lesson()))
     }

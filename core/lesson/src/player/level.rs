@@ -17,7 +17,7 @@ use crate::{
 
 /// The most actions in a level. It bounds the memory for undo, and the time to open a link.
 const ACTIONS_MAX: usize = 300;
-/// How long a test waits to see that a task does not finish by itself.
+/// The time for which a test waits to see that a task does not finish by itself.
 const IDLE_WAIT: SimDuration = SimDuration::from_secs(30);
 
 /// The state of a player before an action.

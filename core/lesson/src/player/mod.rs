@@ -8,6 +8,7 @@
 //! lesson.
 
 mod assertions;
+mod branches;
 mod goal;
 mod horizon;
 mod in_place;
@@ -21,7 +22,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hashslot_base::{SimDuration, Time};
-use hashslot_message::{Message, message, plural};
+use hashslot_message::{Message, message, plural, translatable};
 use hashslot_sim::session::{Bookmark, Session};
 use hashslot_sim::step::{Line, Query};
 use serde::{Deserialize, Serialize};
@@ -38,6 +39,9 @@ pub use state::{LessonState, StepRecord};
 pub const STEP_GAP: SimDuration = SimDuration::from_millis(1);
 /// The index of the branch that holds the lesson's main run.
 pub const LESSON: usize = 0;
+
+/// The name of a branch that shows a reference solution. It does not count as an attempt.
+pub(crate) const SOLUTION: &str = translatable!("a solution");
 
 /// The reason why a lesson is not advancing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,6 +73,8 @@ pub struct Player {
     actions: Vec<crate::level::Action>,
     /// The state before each of the last actions.
     snapshots: Vec<level::Snapshot>,
+    /// The messages behind the English names of branches.
+    branch_labels: BTreeMap<String, Message>,
 }
 
 impl Player {
@@ -102,6 +108,7 @@ impl Player {
             shows_result: false,
             actions: Vec::new(),
             snapshots: Vec::new(),
+            branch_labels: BTreeMap::from([(SOLUTION.to_owned(), Message::plain(SOLUTION))]),
         };
         if mode == Mode::Learn {
             player.begin_incident();
@@ -113,7 +120,7 @@ impl Player {
     pub fn of_run(session: Session) -> Player {
         let count = session.branch().script().len();
         let text = saved_run_text(count, session.branch().digest());
-        Player::of_session(session, "A saved run", &text.english())
+        Player::of_session(session, translatable!("A saved run"), &text.english())
     }
 
     /// Creates a player for an existing session, with a lesson of only `title` and `text`.
@@ -267,20 +274,13 @@ impl Player {
             let prints = |&at: &usize| {
                 trace
                     .get(at)
-                    .is_some_and(|it| !hashslot_sim::session::lines_of(world, it).is_empty())
+                    .is_some_and(|event| !hashslot_sim::session::lines_of(world, event).is_empty())
             };
             let printed_until = (position..trace.len()).rfind(prints).map_or(0, |at| at + 1);
             let printed = printed.clone();
             self.done.push(StepRecord { line, step, printed, elapsed, position, printed_until });
         }
         Observation::Printed(printed)
-    }
-
-    fn fork_at_mark(&mut self, option: usize) -> Observation {
-        let Some(mark) = &self.mark else { return Observation::Impossible };
-        let name = self.counter_name(option);
-        self.session.fork_at(mark, name);
-        Observation::Seen
     }
 
     /// Passes the learner's input to the runner, or runs its next step. Fails if the learner has
@@ -349,46 +349,10 @@ impl Player {
         Ok(printed)
     }
 
-    /// Seeks to the present and forks a branch, unless the learner is already on one.
-    pub fn leave_lesson(&mut self, name: &str) {
-        self.seek_present();
-        if self.session.current() == LESSON {
-            let millis = self.session.world().elapsed().millis();
-            self.session.fork(format!("{name} at +{}.{} s", millis / 1000, millis % 1000 / 100));
-        }
-    }
-
     /// Simulates `span` beyond the present.
     pub fn run(&mut self, span: SimDuration) {
         self.seek_present();
         self.session.run_for(span);
-    }
-
-    /// Switches to the end of `branch`; fails if there is no such branch.
-    pub fn switch_branch(&mut self, branch: usize) -> Result<(), Refusal> {
-        let before = self.session.current();
-        if !self.session.switch(branch) {
-            return Err(no_such_run(branch));
-        }
-        self.shows_result &= branch == before;
-        Ok(())
-    }
-
-    /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
-    pub fn delete_branch(&mut self, branch: usize) -> Result<(), Refusal> {
-        self.shows_result &= branch != self.session.current();
-        match branch {
-            LESSON => Err(refusal!("the lesson's own run stays")),
-            other if self.session.drop_branch(other) => Ok(()),
-            other => Err(no_such_run(other)),
-        }
-    }
-
-    /// Returns to the end of the lesson's main run.
-    pub fn back_to_lesson(&mut self) {
-        self.shows_result = false;
-        self.session.switch(LESSON);
-        self.seek_present();
     }
 
     /// Moves the session to the time `at`, in the past or at the present.
@@ -400,23 +364,6 @@ impl Player {
     pub fn seek_present(&mut self) {
         let present = self.session.ends_at();
         self.session.seek(present);
-    }
-
-    /// Returns the branch name for an option's counter-run, made from its steps.
-    fn counter_name(&self, option: usize) -> String {
-        let block = self.lesson().blocks.get(self.runner.block());
-        let Some(Block::Predict(predict)) = block else { return "what if".to_owned() };
-        let counters = predict.options.get(option).map_or(&[][..], |choice| &choice.counters);
-        let steps: Vec<String> = counters
-            .iter()
-            .map(|counter| counter.step.to_string().trim_start_matches("$ ").to_owned())
-            .collect();
-        format!("what if: {}", steps.join(", "))
-    }
-
-    /// The name of the learner's own branch, if they are on one.
-    pub fn branch(&self) -> Option<String> {
-        self.is_away().then(|| self.session.branch().name().to_owned())
     }
 
     /// Whether the learner has left the lesson. A goal attempt does not count as leaving, nor
@@ -467,10 +414,6 @@ fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerRequest>, ask: &RunnerReque
     {
         verdicts.insert(*block, ask.clone());
     }
-}
-
-fn no_such_run(branch: usize) -> Refusal {
-    refusal!("there is no run {branch}", branch)
 }
 
 fn saved_run_text(entries: usize, digest: u64) -> Message {

@@ -2,7 +2,7 @@
 
 use hashslot_diagnosis::survival::{self, Survival};
 use hashslot_diagnosis::{self as diagnosis, Diagnosis};
-use hashslot_message::{Message, sentence};
+use hashslot_message::{Message, message, sentence};
 use hashslot_sim::step::{Line, Port, Step};
 
 use super::Player;
@@ -37,7 +37,8 @@ impl Player {
             return Err(refusal!("reach the goal first, or ask for its solution"));
         }
         let first = steps.first().ok_or_else(|| refusal!("there is no step to try"))?;
-        self.session.fork(format!("remedy: {}", self.session.name_of(first)));
+        let name = self.name_branch(message!("remedy: {step}", step = self.session.name_of(first)));
+        self.session.fork(name);
         for step in steps {
             transcript::perform(&mut self.session, &Line::Step(step.clone()));
         }

@@ -100,7 +100,7 @@ pub enum ConditionKind {
     Survives(Demand),
 }
 
-/// How a goal treats a step.
+/// The role of a step in a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StepUse {
     /// The step uses a tool and counts against the budget.
@@ -129,8 +129,9 @@ impl Goal {
         }
         // If the goal names the node that must reply, finding that node is not the task, so
         // redirects are free.
-        let names_node =
-            |it: &GoalCondition| matches!(it.what, ConditionKind::Answer { client: Some(_), .. });
+        let names_node = |wanted: &GoalCondition| {
+            matches!(wanted.what, ConditionKind::Answer { client: Some(_), .. })
+        };
         if self.wanted.iter().any(names_node) {
             return 1;
         }
@@ -194,7 +195,8 @@ fn sender_of(step: &Step) -> Option<ClientName> {
     match step {
         Step::Command { client, .. } => Some(client.clone()),
         Step::RedisCli(call) => {
-            let options = call.options().ok().filter(|it| matches!(it.mode, Mode::Command(_)))?;
+            let options =
+                call.options().ok().filter(|options| matches!(options.mode, Mode::Command(_)))?;
             match options.follows_redirects {
                 true => Some(ClientName::Cli),
                 false => Port::new(options.server.port).map(ClientName::Node),

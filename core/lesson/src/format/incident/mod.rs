@@ -27,7 +27,7 @@ pub use tools::refusal;
 pub struct Incident {
     /// The 1-based line number of the opening fence.
     pub line: usize,
-    /// What the users report.
+    /// The report of the users.
     pub symptom: Markdown,
     /// The hidden steps that lead to the symptom.
     pub faults: Vec<LessonStep>,
@@ -35,7 +35,7 @@ pub struct Incident {
     pub recurring: Vec<Recurring>,
     /// The nodes that cannot be started again.
     pub gone: Vec<Port>,
-    /// What must work again.
+    /// The requirements for a repair.
     pub wanted: Vec<Requirement>,
     /// The keys that must keep the values that the hidden steps gave them.
     pub kept: Vec<String>,
@@ -63,11 +63,11 @@ pub struct Recurring {
 pub struct Requirement {
     /// The 1-based line number.
     pub line: usize,
-    /// What is required.
+    /// The kind of requirement.
     pub kind: RequirementKind,
 }
 
-/// What an incident requires of the repaired cluster.
+/// A property that the repaired cluster must have.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum RequirementKind {
@@ -113,7 +113,7 @@ impl Lesson {
         Ok(lesson)
     }
 
-    /// Returns what a front end may know of an incident: its title, its first prose and its
+    /// Returns the public part of an incident: its title, its first prose and its
     /// symptom. `None` for other lessons.
     #[doc(hidden)]
     pub fn incident_cover(&self) -> Option<Lesson> {
@@ -135,7 +135,9 @@ impl Lesson {
 /// If `blocks` has an incident, makes the prose after it its debrief, and reports other live
 /// blocks.
 pub(super) fn take_debrief(blocks: &mut Vec<Block>, diagnostics: &mut Diagnostics) {
-    let Some(at) = blocks.iter().position(|it| matches!(it, Block::Incident(_))) else { return };
+    let Some(at) = blocks.iter().position(|block| matches!(block, Block::Incident(_))) else {
+        return;
+    };
     for (index, block) in blocks.iter().enumerate() {
         if index != at && !matches!(block, Block::Prose(_)) {
             let help = "write its steps as `fault:` lines, or move it to another lesson";

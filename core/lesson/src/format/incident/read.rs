@@ -132,7 +132,7 @@ fn read_fault<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, text: &str) -> Res
         return Err(TextError::new(1, 1, "the prompt `>` is the learner's", help));
     }
     let faults = &mut draft.incident.faults;
-    let before = faults.iter().fold(SimDuration::ZERO, |sum, it| sum + it.step.time_max());
+    let before = faults.iter().fold(SimDuration::ZERO, |sum, fault| sum + fault.step.time_max());
     if before + step.time_max() > Step::RUN_MAX {
         return Err(whole(text, "the hidden steps can take more than 1h", "wait less"));
     }
@@ -161,7 +161,7 @@ fn read_every<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, text: &str) -> Res
 }
 
 fn read_gone<'a>(draft: &mut Draft<'a>, row: SourceLine<'a>, text: &str) -> Result<(), TextError> {
-    let ports: Option<Vec<Port>> = split_list(text).iter().map(|it| Port::parse(it)).collect();
+    let ports: Option<Vec<Port>> = split_list(text).iter().map(|port| Port::parse(port)).collect();
     let wrong = || whole(text, "these are not ports", "write it as in `gone: 7002, 7005`");
     for port in ports.filter(|ports| !ports.is_empty()).ok_or_else(wrong)? {
         draft.uses.push((row, Line::Step(Step::Crash(port))));

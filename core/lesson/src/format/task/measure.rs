@@ -64,7 +64,7 @@ const NAMES: [(&str, Measure); 14] = [
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Comparison {
-    /// What is measured.
+    /// The measured quantity.
     pub measure: Measure,
     /// The accepted values.
     pub range: RangeInclusive<u64>,

@@ -25,7 +25,7 @@ pub(super) use read::{KEY_NAMES, read};
 pub struct Task {
     /// The 1-based line number of the opening fence.
     pub line: usize,
-    /// What the learner is asked to do.
+    /// The instruction for the learner.
     pub text: Markdown,
     /// The gestures that the stage offers.
     pub tools: Vec<GestureTool>,
@@ -67,7 +67,7 @@ pub enum TaskCondition {
     Count(Comparison),
 }
 
-/// What stands for the text of a field.
+/// The placeholder that the text of a field replaces.
 const BLANK: &str = "___";
 
 impl Task {

@@ -1,0 +1,95 @@
+//! The learner's branches: forking, naming, switching and deleting them.
+
+use hashslot_message::{Message, message};
+
+use super::{LESSON, Player};
+use crate::format::Block;
+use crate::{Observation, Refusal, refusal};
+
+impl Player {
+    /// The name of `branch` as a message. A branch that is named after a step is not translated.
+    #[doc(hidden)]
+    pub fn branch_label(&self, branch: usize) -> Message {
+        let name = self.session.branches()[branch].name();
+        self.branch_labels.get(name).cloned().unwrap_or_else(|| Message::verbatim(name))
+    }
+
+    /// Registers the label of a new branch, and returns its English name.
+    pub(super) fn name_branch(&mut self, label: Message) -> String {
+        let name = label.english();
+        self.branch_labels.insert(name.clone(), label);
+        name
+    }
+
+    /// Seeks to the present and forks a branch, unless the learner is already on one.
+    pub fn leave_lesson(&mut self, name: &str) {
+        self.fork_from_lesson(Message::verbatim(name));
+    }
+
+    /// Like [`Player::leave_lesson`], with a name that can be translated.
+    #[doc(hidden)]
+    pub fn fork_from_lesson(&mut self, action: Message) {
+        self.seek_present();
+        if self.session.current() == LESSON {
+            let millis = self.session.world().elapsed().millis();
+            let time = format!("+{}.{} s", millis / 1000, millis % 1000 / 100);
+            let name = self.name_branch(message!("{action} at {time}", action, time));
+            self.session.fork(name);
+        }
+    }
+
+    /// Switches to the end of `branch`; fails if there is no such branch.
+    pub fn switch_branch(&mut self, branch: usize) -> Result<(), Refusal> {
+        let before = self.session.current();
+        if !self.session.switch(branch) {
+            return Err(no_such_run(branch));
+        }
+        self.shows_result &= branch == before;
+        Ok(())
+    }
+
+    /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
+    pub fn delete_branch(&mut self, branch: usize) -> Result<(), Refusal> {
+        self.shows_result &= branch != self.session.current();
+        match branch {
+            LESSON => Err(refusal!("the lesson's own run stays")),
+            other if self.session.drop_branch(other) => Ok(()),
+            other => Err(no_such_run(other)),
+        }
+    }
+
+    /// Returns to the end of the lesson's main run.
+    pub fn back_to_lesson(&mut self) {
+        self.shows_result = false;
+        self.session.switch(LESSON);
+        self.seek_present();
+    }
+
+    pub(super) fn fork_at_mark(&mut self, option: usize) -> Observation {
+        let name = self.name_branch(self.counter_label(option));
+        let Some(mark) = &self.mark else { return Observation::Impossible };
+        self.session.fork_at(mark, name);
+        Observation::Seen
+    }
+
+    /// Returns the label for an option's counter-run, made from its steps.
+    fn counter_label(&self, option: usize) -> Message {
+        let block = self.lesson().blocks.get(self.runner.block());
+        let Some(Block::Predict(predict)) = block else { return message!("what if") };
+        let counters = predict.options.get(option).map_or(&[][..], |choice| &choice.counters);
+        let steps: Vec<String> = counters
+            .iter()
+            .map(|counter| counter.step.to_string().trim_start_matches("$ ").to_owned())
+            .collect();
+        message!("what if: {steps}", steps = steps.join(", "))
+    }
+
+    /// The name of the learner's own branch, if they are on one.
+    pub fn branch(&self) -> Option<String> {
+        self.is_away().then(|| self.session.branch().name().to_owned())
+    }
+}
+
+fn no_such_run(branch: usize) -> Refusal {
+    refusal!("there is no run {branch}", branch)
+}
