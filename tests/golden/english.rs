@@ -33,12 +33,19 @@ static RELEASED_FIELDS: LazyLock<BTreeMap<String, BTreeSet<String>>> = LazyLock:
     rows.map(|(key, template)| (key.to_owned(), fields_of(template))).collect()
 });
 
-/// Checks all sentences of a run, and returns their keys.
-pub fn checked_templates(player: &Player) -> BTreeSet<String> {
+/// The sentences of a run.
+pub struct Usage {
+    keys: BTreeSet<String>,
+    /// For each key whose verbatim arguments have English words, a description of the first case.
+    prose: BTreeMap<String, String>,
+}
+
+/// Checks the fields and the translation of all sentences of a run.
+pub fn checked_usage(player: &Player) -> Usage {
     let (names, trace) = (Names::of(player.session().world()), player.session().trace());
     let of_events = trace.from(trace.start()).map(|event| sentence_of(event, &names));
     let typed = Vocabulary::of(player.done().iter().map(|done| done.step.as_str()));
-    checked_keys(of_events.chain(answers_in(player)), &typed)
+    checked(of_events.chain(answers_in(player)), &typed)
 }
 
 /// Asserts that no event says that something has lasted for longer than the run.
@@ -56,25 +63,44 @@ pub fn assert_spans_fit_the_run(session: &Session) {
 
 /// Asserts that the views and the diagnosis have no keyed sentences but those `in_scripts` and
 /// those of rare events.
-pub fn assert_all_used(in_scripts: BTreeSet<String>) {
-    let rare = sentences_of_rare_events().into_iter();
-    let used = &in_scripts | &checked_keys(rare, &Vocabulary::of(["price lock one two"]));
+pub fn assert_all_used(in_scripts: &[&Usage]) {
+    let rare = usage_of_rare_events();
+    let all = in_scripts.iter().copied().chain([&rare]);
+    let used: BTreeSet<String> = all.flat_map(|usage| usage.keys.clone()).collect();
     let calls = ["core/view", "core/diagnosis"].into_iter().flat_map(calls_below);
     let in_source: BTreeSet<String> = calls.filter_map(|call| call.key).collect();
     let unscanned: Vec<&String> = used.difference(&in_source).collect();
-    assert!(unscanned.is_empty(), "no call of `sentence!` has these keys: {unscanned:#?}");
     // The tests of diagnoses and goals cover these sentences, which have no fields.
     let elsewhere = ["advice-goal", "outlook-unknown", "remedy-untried"];
     let unused: Vec<&String> =
         in_source.difference(&used).filter(|key| !elsewhere.contains(&key.as_str())).collect();
-    assert!(unused.is_empty(), "no script reaches these sentences: {unused:#?}");
+    assert!(
+        unused.is_empty() && unscanned.is_empty(),
+        "reached by no script: {unused:?}\nin no call of `sentence!`: {unscanned:?}"
+    );
 }
 
-/// Checks the arguments of every sentence, and each combination of key and field names once.
-fn checked_keys(sentences: impl Iterator<Item = Sentence>, typed: &Vocabulary) -> BTreeSet<String> {
+/// Asserts that no sentence of a script or of a rare event has English in a verbatim argument.
+pub fn assert_no_verbatim_prose(in_scripts: &[&Usage]) {
+    let rare = usage_of_rare_events();
+    let all = in_scripts.iter().copied().chain([&rare]);
+    let prose: BTreeMap<&String, &String> = all.flat_map(|usage| &usage.prose).collect();
+    assert!(prose.is_empty(), "these words bypass the locale: {prose:#?}");
+}
+
+fn usage_of_rare_events() -> Usage {
+    checked(sentences_of_rare_events().into_iter(), &Vocabulary::of(["price lock one two"]))
+}
+
+/// Reads the arguments of every sentence, and checks each combination of key and field names once.
+fn checked(sentences: impl Iterator<Item = Sentence>, typed: &Vocabulary) -> Usage {
+    let mut prose = BTreeMap::new();
     let mut checked: BTreeMap<String, Sentence> = BTreeMap::new();
     for sentence in sentences {
-        typed.assert_no_prose_in_arguments(&sentence);
+        if let Some(word) = typed.prose_in(&sentence) {
+            let describe = || format!("`{word}` in: {}", sentence.english());
+            prose.entry(sentence.key.clone()).or_insert_with(describe);
+        }
         if checked.get(&sentence.key).is_some_and(|known| has_same_fields(known, &sentence)) {
             continue;
         }
@@ -82,7 +108,7 @@ fn checked_keys(sentences: impl Iterator<Item = Sentence>, typed: &Vocabulary) -
         crate::pseudo::assert_translated(sentence.message());
         checked.insert(sentence.key.clone(), sentence);
     }
-    checked.into_keys().collect()
+    Usage { keys: checked.into_keys().collect(), prose }
 }
 
 fn has_same_fields(one: &Sentence, other: &Sentence) -> bool {

@@ -33,19 +33,8 @@ impl Vocabulary {
         Vocabulary(words.map(str::to_ascii_lowercase).collect())
     }
 
-    /// Asserts that the verbatim arguments, except quotations, have no word of our own.
-    pub fn assert_no_prose_in_arguments(&self, sentence: &Sentence) {
-        let word = self.prose_in(sentence);
-        assert_eq!(
-            word,
-            None,
-            "in a verbatim argument of {}: {}",
-            sentence.key,
-            sentence.english()
-        );
-    }
-
-    fn prose_in<'a>(&self, sentence: &'a Sentence) -> Option<&'a str> {
+    /// Finds a word of our own in the verbatim arguments, except in quotations.
+    pub fn prose_in<'a>(&self, sentence: &'a Sentence) -> Option<&'a str> {
         let mut args = sentence.message().args();
         args.find_map(|(name, arg)| match arg {
             Arg::Verbatim(_) if QUOTATIONS.contains(&(&sentence.key, name)) => None,

@@ -2,7 +2,6 @@
 //!
 //! A script must print the output in its file. The crate `hashslot_digest` describes the format.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::sync::{LazyLock, OnceLock};
 
@@ -13,24 +12,29 @@ use hashslot_tests::scripts::{OUTSIDE_SEEDS, ScriptFile, par_map, scripts};
 use hashslot_tests::{external_clients, root};
 use libtest_mimic::Trial;
 
+use crate::english::Usage;
 use crate::{determinism, digests, english, is_updating, pseudo, trial};
 
 struct Golden {
     file: ScriptFile,
-    /// The keys of the sentence templates that the run uses, once it has been played.
-    templates: OnceLock<BTreeSet<String>>,
+    /// The sentences of the run, once it has been played.
+    usage: OnceLock<Usage>,
 }
 
 static SCRIPTS: LazyLock<Vec<Golden>> = LazyLock::new(|| {
-    scripts().into_iter().map(|file| Golden { file, templates: OnceLock::new() }).collect()
+    scripts().into_iter().map(|file| Golden { file, usage: OnceLock::new() }).collect()
 });
 
 pub fn trials() -> Vec<Trial> {
     let of_script = |golden: &'static Golden| trial(golden.name(), || golden.test());
     let of_outside = |seed| trial(format!("outside/seed_{seed}"), move || test_outside(seed));
     let trials = SCRIPTS.iter().map(of_script).chain(OUTSIDE_SEEDS.map(of_outside));
-    let prose = trial("verbatim_prose_is_found", pseudo::prose_in_a_verbatim_argument_is_found);
-    trials.chain([prose, trial("every_template_is_used", every_template_is_used)]).collect()
+    let of_all = [
+        trial("every_template_is_used", || english::assert_all_used(&usages())),
+        trial("no_argument_bypasses_the_locale", || english::assert_no_verbatim_prose(&usages())),
+        trial("verbatim_prose_is_found", pseudo::prose_in_a_verbatim_argument_is_found),
+    ];
+    trials.chain(of_all).collect()
 }
 
 impl Golden {
@@ -48,7 +52,7 @@ impl Golden {
             fs::write(root().join("tests").join(self.name()), updated).unwrap();
         }
         digests::assert_listed(&self.name(), played.player.session());
-        self.templates.get_or_init(|| english::checked_templates(&played.player));
+        self.usage.get_or_init(|| english::checked_usage(&played.player));
         determinism::assert_repeatable(played.player.session(), &self.file.name);
     }
 
@@ -64,13 +68,12 @@ fn test_outside(seed: u64) {
     determinism::assert_repeatable(&session, &format!("outside, seed {seed}"));
 }
 
-/// Comes after the scripts, and plays only those whose tests have not run.
-fn every_template_is_used() {
-    let used = par_map(&SCRIPTS, |golden| {
-        let play = || english::checked_templates(&golden.parse().play().player);
-        golden.templates.get_or_init(play).clone()
+/// Returns the sentences of every script. It plays only those whose tests have not run.
+fn usages() -> Vec<&'static Usage> {
+    par_map(&SCRIPTS, |golden| {
+        golden.usage.get_or_init(|| english::checked_usage(&golden.parse().play().player));
     });
-    english::assert_all_used(used.into_iter().flatten().collect());
+    SCRIPTS.iter().filter_map(|golden| golden.usage.get()).collect()
 }
 
 fn assert_form(ScriptFile { name, source }: &ScriptFile) {

@@ -55,13 +55,13 @@ fn a_text_of_a_table_has_no_braces() {
     assert_eq!(table_texts().into_iter().find(|text| text.contains(['{', '}'])), None);
 }
 
-/// The doctor words some keys of the diagnosis for real clusters, so its keys count apart.
+/// The doctor is left out: its keys are kinds, whose text depends on the names that a paste gives.
 #[test]
 fn a_key_has_one_text() {
-    let mut first_calls: BTreeMap<(bool, &str), &MacroCall> = BTreeMap::new();
-    for call in CALLS.iter() {
+    let mut first_calls: BTreeMap<&str, &MacroCall> = BTreeMap::new();
+    for call in CALLS.iter().filter(|call| !call.path.starts_with("core/doctor/")) {
         let Some(key) = &call.key else { continue };
-        let first = first_calls.entry((call.path.starts_with("core/doctor/"), key)).or_insert(call);
+        let first = first_calls.entry(key).or_insert(call);
         assert!(first.forms == call.forms, "{first:#?}\n{call:#?}");
     }
 }
