@@ -13,11 +13,12 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{Line, Step};
 use hashslot_core::view::owner_in;
 use hashslot_message::{Arg, Message, Piece};
+use hashslot_stage::{Columns, hue_class};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::stage::{Columns, hue_class};
+use super::stage::snapshot;
 use crate::lab::{Lesson, ViewState};
 use crate::locale;
 
@@ -32,8 +33,8 @@ pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&ViewState>) -> P
     let Some((lesson, shown)) = lesson.zip(shown).filter(|(_, shown)| shown.live.is_none()) else {
         return Palette::default();
     };
-    let columns = Columns::of(shown, &lesson.front.cluster);
-    let nodes = columns.entries().map(|seat| (seat.port.to_string(), seat.hue));
+    let columns = Columns::of(&snapshot(shown), &lesson.front.cluster);
+    let nodes = columns.entries().map(|entry| (entry.port.to_string(), entry.hue));
     let hue = |slot: Slot| columns.hue(owner_in(&shown.stage.ring, slot)?);
     let keys = keys.iter().map(|(name, slot)| (format!("key {name}"), hue(*slot)));
     Palette(Rc::new(nodes.chain(keys).collect()))

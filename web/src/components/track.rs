@@ -9,10 +9,11 @@ use std::rc::Rc;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::view::{Direction, Filter, Milestone};
+use hashslot_stage::{Font, TextMeasure};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::stage::{Font, use_size};
+use super::stage::{BrowserFonts, use_size};
 use crate::lab::{Mark, ViewState};
 use crate::locale::{render, t};
 use crate::playback::Control;
@@ -124,7 +125,8 @@ fn labels(marks: &[&Mark], places: &[f64], cursor: f64, width: f64) -> Vec<Optio
     });
     let (mut labels, mut taken) = (vec![None; marks.len()], Vec::<(f64, f64)>::new());
     for index in order {
-        let half = 100.0 * (Font::Sans.width(&marks[index].label, FONT) / 2.0 + 4.0) / width;
+        let half =
+            100.0 * (BrowserFonts.width(Font::Sans, &marks[index].label, FONT) / 2.0 + 4.0) / width;
         let centre = places[index].min(100.0 - half).max(half);
         if half < 50.0 && taken.iter().all(|&(other, reach)| (other - centre).abs() > reach + half)
         {

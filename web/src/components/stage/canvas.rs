@@ -8,12 +8,12 @@ use std::f64::consts::TAU;
 use std::rc::Rc;
 
 use gloo::utils::window;
+use hashslot_stage::geometry::Size;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
-use super::geometry::Size;
 use super::sprites::{SPRITES_MAX, Sprite};
 
 /// The animation state, shared by clones. The stage adds sprites and the canvas paints them.
@@ -102,7 +102,7 @@ impl AnimatorState {
         let canvas = self.canvas.borrow();
         let Some(canvas) = &*canvas else { return };
         let context = canvas.get_context("2d").ok().flatten();
-        let Some(context) = context.and_then(|it| it.dyn_into().ok()) else { return };
+        let Some(context) = context.and_then(|context| context.dyn_into().ok()) else { return };
         let context: CanvasRenderingContext2d = context;
         let mut sprites = self.sprites.borrow_mut();
         sprites.retain(|sprite| !sprite.is_over(now_ms));

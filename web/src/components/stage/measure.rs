@@ -1,11 +1,10 @@
 //! Tracks the size of the stage, so that one SVG unit is always one CSS pixel.
 
+use hashslot_stage::geometry::{Point, Size};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{Element, FocusOptions, HtmlElement, ResizeObserver};
 use yew::prelude::*;
-
-use super::geometry::{Point, Size};
 
 /// Hook: the size of an element, updated on resize; `None` until it has been measured.
 #[hook]
@@ -39,7 +38,7 @@ pub fn use_size(node: &NodeRef) -> Option<Size> {
 
 /// Focuses the first descendant of `inside` that matches `selector`.
 pub fn focus(inside: Option<Element>, selector: &str) {
-    let found = inside.and_then(|it| it.query_selector(selector).ok().flatten());
+    let found = inside.and_then(|parent| parent.query_selector(selector).ok().flatten());
     if let Some(found) = found {
         // SVG elements have the same `focus` method as HTML elements.
         let found: &HtmlElement = found.unchecked_ref();

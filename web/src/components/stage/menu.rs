@@ -5,18 +5,20 @@
 //! attributes, so the position is set through the CSSOM.
 
 use gloo::utils::{document, window};
+use hashslot_message::Message;
+use hashslot_stage::geometry::Rect;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::geometry::Rect;
 use super::measure::focus;
 use super::menu_items::{Item, MenuAction};
+use crate::locale::render;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub title: AttrValue,
-    pub facts: Vec<(&'static str, String)>,
+    pub facts: Vec<(Message, Message)>,
     pub items: Vec<Item>,
     /// The area on the stage that the menu belongs to.
     pub anchor: Rect,
@@ -52,8 +54,8 @@ pub fn Menu(props: &Props) -> Html {
             event.prevent_default();
         })
     };
-    let fact = |(name, value): &(&'static str, String)| {
-        html! { <div><dt>{ *name }</dt><dd>{ value }</dd></div> }
+    let fact = |(name, value): &(Message, Message)| {
+        html! { <div><dt>{ render(name) }</dt><dd>{ render(value) }</dd></div> }
     };
     let item = |item: &Item| {
         let action = item.action.clone();
@@ -61,7 +63,7 @@ pub fn Menu(props: &Props) -> Html {
         let class = classes!(item.is_first.then_some("first"));
         html! {
             <button type="button" role="menuitem" tabindex="-1" {class} {onclick}>
-                { &item.text }
+                { render(&item.text) }
             </button>
         }
     };
@@ -107,7 +109,8 @@ const NARROW: f64 = 760.0;
 /// Positions the menu to the right of its anchor, or else to the left, within the viewport.
 fn place(menu: &NodeRef, anchor: Rect) {
     let Some(menu) = menu.cast::<HtmlElement>() else { return };
-    let number = |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|it| it.as_f64());
+    let number =
+        |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|number| number.as_f64());
     let page = number(window().inner_width()).zip(number(window().inner_height()));
     let Some((page_width, page_height)) = page.filter(|(width, _)| *width > NARROW) else { return };
     let Some(stage) = menu.closest(".stage").ok().flatten() else { return };

@@ -4,19 +4,14 @@
 //! a process's actual state are offered. When the stage shows one node's view, that state is hidden
 //! and all actions are offered; the lab rejects an impossible one with a reason.
 
-use hashslot_core::base::SlotRange;
-use hashslot_core::node::Health;
-use hashslot_core::view::{NodeOnStage, ProcessStatus, Stage};
-use yew::AttrValue;
+use hashslot_core::view::{ProcessStatus, Stage};
+use hashslot_message::{Arg, Message, message};
 
-use super::card::describe_role;
-use super::layers::flag_name;
 use super::role_items;
 use crate::lab::ViewState;
 use crate::sandbox::Form;
-use crate::sandbox::gestures::slot_count;
 
-/// Which menu is open.
+/// A menu of the stage, with the ports of the nodes that it is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MenuKind {
     Node(u16),
@@ -43,21 +38,30 @@ pub enum MenuAction {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
-    pub text: AttrValue,
+    pub text: Message,
+    /// The text on a narrow card, where a level shows the item as an invitation to click.
+    pub short: Option<Message>,
     pub action: MenuAction,
     /// Whether the item starts a new section of the menu.
     pub is_first: bool,
 }
 
-pub fn item(text: impl Into<AttrValue>, action: MenuAction) -> Item {
-    Item { text: text.into(), action, is_first: false }
+impl Item {
+    /// Sets the text for a narrow card.
+    pub fn or(self, short: Message) -> Item {
+        Item { short: Some(short), ..self }
+    }
 }
 
-pub fn line(text: impl Into<AttrValue>, line: String) -> Item {
+pub fn item(text: Message, action: MenuAction) -> Item {
+    Item { text, short: None, action, is_first: false }
+}
+
+pub fn line(text: Message, line: String) -> Item {
     item(text, MenuAction::Line(line))
 }
 
-pub fn lines(text: impl Into<AttrValue>, lines: Vec<String>) -> Item {
+pub fn lines(text: Message, lines: Vec<String>) -> Item {
     item(text, MenuAction::Lines(lines))
 }
 
@@ -73,66 +77,77 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     let (stage, ports) = (&shown.stage, &shown.ports[..]);
     let truth = stage.nodes.iter().find(|node| node.port == port).map(|node| node.truth);
     let truth = truth.filter(|_| stage.seen_by.is_none_or(|viewer| viewer == port));
+    let node = Arg::Node(port);
     let mut views = Vec::new();
     if stage.seen_by != Some(port) && truth != Some(ProcessStatus::Gone) {
-        views.push(item(format!("See as {port} sees it"), MenuAction::See(Some(port))));
+        views.push(item(message!("See as {node} sees it", node), MenuAction::See(Some(port))));
     }
     if stage.seen_by.is_some() {
-        views.push(item("Show the real state", MenuAction::See(None)));
+        views.push(item(message!("Show the real state"), MenuAction::See(None)));
     }
-    views.push(item("Why is it in this state?", MenuAction::Why(port)));
-    let offered: &[(&str, &str)] = match truth {
-        Some(ProcessStatus::Running) => {
-            &[("Stop process", "kill"), ("Power off", "crash"), ("Pause", "pause")]
-        }
-        Some(ProcessStatus::Paused) => {
-            &[("Resume", "resume"), ("Stop process", "kill"), ("Power off", "crash")]
-        }
-        Some(ProcessStatus::Gone) => &[("Restart", "restart")],
-        None => &[
-            ("Stop process", "kill"),
-            ("Power off", "crash"),
-            ("Restart", "restart"),
-            ("Pause", "pause"),
-            ("Resume", "resume"),
-        ],
-    };
-    let process = offered.iter().map(|(text, verb)| line(*text, format!("$ {verb} {port}")));
+    views.push(item(message!("Why is it in this state?"), MenuAction::Why(port)));
     let mut network = Vec::new();
     if ports.len() > 1 {
-        network.push(line("Cut off from all", partition(&[port], ports)));
-        network.push(item(format!("Links of {port} ..."), MenuAction::Open(MenuKind::Peers(port))));
+        network.push(line(message!("Cut off from all"), partition(&[port], ports)));
+        network.push(item(
+            message!("Links of {node} ...", node),
+            MenuAction::Open(MenuKind::Peers(port)),
+        ));
     }
     if shown.sandbox.is_none() {
         let free = ports.iter().max().map_or(7000, |last| last.saturating_add(1));
-        network.push(line(format!("Add a node, {free}"), format!("$ add node {free}")));
+        network.push(line(
+            message!("Add a node, {node}", node = Arg::Node(free)),
+            format!("$ add node {free}"),
+        ));
     }
-    let process = process.chain(role_items::rare_faults(shown, port)).collect();
+    let process = [of_process(truth, port), role_items::rare_faults(shown, port)].concat();
     let (roles, keys) = (role_items::of_node(shown, port), role_items::of_keys(shown, port));
     [roles, keys, views, process, of_location(shown, port), network].map(section).concat()
+}
+
+/// The items that change a process in the state `truth`; all of them if its state is not known.
+fn of_process(truth: Option<ProcessStatus>, port: u16) -> Vec<Item> {
+    let step = |text, verb| line(text, format!("$ {verb} {port}"));
+    let (kill, crash) =
+        (step(message!("Stop process"), "kill"), step(message!("Power off"), "crash"));
+    let (pause, resume) = (step(message!("Pause"), "pause"), step(message!("Resume"), "resume"));
+    let restart = step(message!("Restart"), "restart");
+    match truth {
+        Some(ProcessStatus::Running) => vec![kill, crash, pause],
+        Some(ProcessStatus::Paused) => vec![resume, kill, crash],
+        Some(ProcessStatus::Gone) => vec![restart],
+        None => vec![kill, crash, restart, pause, resume],
+    }
 }
 
 /// The faults of a node's machine and zone. The node's own "Power off" takes its machine.
 fn of_location(shown: &ViewState, port: u16) -> Vec<Item> {
     let Some(location) = shown.scene.location(port) else { return Vec::new() };
     let stage = &shown.stage;
-    let is_gone = stage.nodes.iter().any(|it| it.port == port && it.truth == ProcessStatus::Gone);
-    let is_cut = stage.faults.iter().any(|it| it.is_cut && it.from == port);
-    let title = "Move to a machine ...";
+    let is_gone =
+        stage.nodes.iter().any(|node| node.port == port && node.truth == ProcessStatus::Gone);
+    let is_cut = stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
+    let title = message!("Move to a machine ...");
     let places =
         shown.sandbox.as_ref().map(|_| item(title, MenuAction::Open(MenuKind::Machines(port))));
     let mut items = Vec::from_iter(places);
-    for (kind, name) in [("machine", &location.machine), ("zone", &location.zone)] {
-        let offered: &[(&str, &str)] = match kind {
-            _ if is_gone || is_cut => &[("Restore", "restore")],
-            "zone" => &[("Power off", "crash"), ("Cut off", "isolate")],
-            _ => &[("Cut off", "isolate")],
-        };
-        items.extend(name.iter().flat_map(|name| {
-            offered.iter().map(move |(text, verb)| {
-                line(format!("{text} {kind} {name}"), format!("$ {verb} {kind} {name}"))
-            })
-        }));
+    let is_lost = is_gone || is_cut;
+    if let Some(name) = &location.machine {
+        let step = |text, verb| line(text, format!("$ {verb} machine {name}"));
+        items.push(match is_lost {
+            true => step(message!("Restore machine {name}", name), "restore"),
+            false => step(message!("Cut off machine {name}", name), "isolate"),
+        });
+    }
+    if let Some(name) = &location.zone {
+        let step = |text, verb| line(text, format!("$ {verb} zone {name}"));
+        if is_lost {
+            items.push(step(message!("Restore zone {name}", name), "restore"));
+        } else {
+            items.push(step(message!("Power off zone {name}", name), "crash"));
+            items.push(step(message!("Cut off zone {name}", name), "isolate"));
+        }
     }
     items
 }
@@ -153,97 +168,55 @@ pub fn partition(group: &[u16], ports: &[u16]) -> String {
 pub fn of_peers(ports: &[u16], port: u16) -> Vec<Item> {
     let others = ports.iter().filter(|other| **other != port);
     let open = |other: &u16| {
-        item(format!("{port} and {other}"), MenuAction::Open(MenuKind::Link(port, *other)))
+        let text = message!("{one} and {other}", one = Arg::Node(port), other = Arg::Node(*other));
+        item(text, MenuAction::Open(MenuKind::Link(port, *other)))
     };
     others.map(open).collect()
 }
 
 /// The message types that a link's menu can drop: the label and the name in the `drop` step.
-const DROPPED: &[(&str, &str)] = &[("FAIL", "fail"), ("votes", "auth-ack"), ("pings", "ping")];
+fn droppable(from: u16, to: u16) -> [(Message, &'static str); 3] {
+    let (from, to) = (Arg::Node(from), Arg::Node(to));
+    [
+        (message!("Drop FAIL {from} \u{2192} {to}", from, to), "fail"),
+        (message!("Drop votes {from} \u{2192} {to}", from, to), "auth-ack"),
+        (message!("Drop pings {from} \u{2192} {to}", from, to), "ping"),
+    ]
+}
 
 /// The items of a link's menu.
 pub fn of_link(stage: &Stage, one: u16, other: u16) -> Vec<Item> {
-    let fault = |from, to| stage.faults.iter().find(|it| (it.from, it.to) == (from, to));
+    let fault = |from, to| stage.faults.iter().find(|fault| (fault.from, fault.to) == (from, to));
     let is_cut = |from, to| fault(from, to).is_some_and(|fault| fault.is_cut);
     let mut cuts = Vec::new();
     if !is_cut(one, other) || !is_cut(other, one) {
-        cuts.push(line("Cut both ways", format!("$ cut {one} <-> {other}")));
+        cuts.push(line(message!("Cut both ways"), format!("$ cut {one} <-> {other}")));
     }
     let mut drops = Vec::new();
     for (from, to) in [(one, other), (other, one)] {
         if !is_cut(from, to) {
-            let text = format!("Cut {from} \u{2192} {to}");
+            let text =
+                message!("Cut {from} \u{2192} {to}", from = Arg::Node(from), to = Arg::Node(to));
             cuts.push(line(text, format!("$ cut {from} -> {to}")));
         }
-        for (said, kind) in DROPPED {
+        for (text, kind) in droppable(from, to) {
             let is_dropped =
-                fault(from, to).is_some_and(|it| it.drops.iter().any(|drop| drop == kind));
+                fault(from, to).is_some_and(|fault| fault.drops.iter().any(|drop| drop == kind));
             if !is_dropped {
-                let text = format!("Drop {said} {from} \u{2192} {to}");
                 drops.push(line(text, format!("$ drop {kind} {from} -> {to}")));
             }
         }
     }
-    cuts.push(line("Slow by 50 ms", format!("$ slow {one} <-> {other} 50ms")));
+    cuts.push(line(message!("Slow by 50 ms"), format!("$ slow {one} <-> {other} 50ms")));
     let faults = || [fault(one, other), fault(other, one)].into_iter().flatten();
     let mut heals = Vec::new();
     if faults().any(|fault| fault.is_cut || fault.latency.is_some()) {
-        heals.push(line("Heal", format!("$ heal {one} <-> {other}")));
+        heals.push(line(message!("Heal"), format!("$ heal {one} <-> {other}")));
     }
     if stage.faults.iter().any(|fault| !fault.drops.is_empty()) {
-        heals.push(line("Stop dropping messages", "$ drop none".to_owned()));
+        heals.push(line(message!("Stop dropping messages"), "$ drop none".to_owned()));
     }
     [section(heals), section(cuts), section(drops)].concat()
-}
-
-/// The properties shown in a node's menu, as name/value pairs.
-pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(&'static str, String)> {
-    let is_known = stage.seen_by.is_none_or(|viewer| viewer == node.port);
-    let truth = match node.truth {
-        ProcessStatus::Running => "runs",
-        ProcessStatus::Paused => "is paused",
-        ProcessStatus::Gone => "is stopped",
-    };
-    let mut facts = Vec::new();
-    match (is_known, node.opinions.first()) {
-        (true, _) => facts.push(("process", truth.to_owned())),
-        (false, Some(opinion)) => {
-            let held = flag_name(opinion.opinion).to_owned();
-            facts.push(("believed to be", held));
-        }
-        (false, None) => {}
-    }
-    facts.push(("role", describe_role(node.role)));
-    facts.extend(node.version.map(|version| ("version", version.title().to_owned())));
-    let is_in_cluster = !stage.ring.is_empty();
-    if is_in_cluster {
-        facts.push(("slots", slots(&node.slots)));
-        facts.push(("config epoch", node.config_epoch.to_string()));
-    }
-    facts.push(("offset", node.offset.to_string()));
-    if is_known {
-        facts.push(("keys", node.keys.to_string()));
-    }
-    if is_known && is_in_cluster {
-        facts.push(("current epoch", node.current_epoch.to_string()));
-        let health = match node.health {
-            Health::Ok => "ok",
-            Health::Fail => "fail",
-        };
-        facts.push(("cluster state", health.to_owned()));
-    }
-    facts
-}
-
-/// Formats slot ranges, e.g. `0-5460`; with more than two, the first two and the total slot count.
-fn slots(ranges: &[SlotRange]) -> String {
-    let total = slot_count(ranges);
-    let shown: Vec<String> = ranges.iter().take(2).map(SlotRange::to_string).collect();
-    match ranges.len() {
-        0 => "none".to_owned(),
-        1 | 2 => shown.join(" "),
-        _ => format!("{} ..., {total} in all", shown.join(" ")),
-    }
 }
 
 #[cfg(test)]
@@ -251,6 +224,7 @@ mod tests {
     use hashslot_core::sim::step::Line;
 
     use super::*;
+    use crate::components::stage::node_facts::facts;
     use crate::components::stage::tests::shown;
 
     fn lines(items: &[Item]) -> Vec<String> {
@@ -296,6 +270,6 @@ mod tests {
         assert_eq!(offered(&believed, 7001).len(), 5, "nobody told 7000 that it is gone");
         shown.stage.seen_by = Some(7000);
         let dead = shown.stage.nodes.iter().find(|node| node.port == 7001).unwrap();
-        assert!(facts(&shown.stage, dead).iter().all(|(name, _)| *name != "process"));
+        assert!(facts(&shown.stage, dead).iter().all(|(name, _)| name.english() != "process"));
     }
 }

@@ -5,15 +5,17 @@
 use std::rc::Rc;
 
 use gloo::utils::document;
+use hashslot_message::Arg;
+use hashslot_stage::Layout;
 use yew::prelude::*;
 
-use super::layout::Layout;
 use super::measure::focus;
 use super::menu::Menu;
 use super::menu_items::{self, Item, MenuAction, MenuKind};
-use super::role_items;
+use super::{node_facts, role_items};
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::t;
 use crate::model::{Action, Sheet};
 use crate::sandbox;
 
@@ -38,23 +40,34 @@ pub fn OpenMenu(props: &Props) -> Html {
         MenuKind::Node(port) if offered.is_some() => {
             (port.to_string(), Vec::new(), offered.clone().unwrap_or_default(), port)
         }
-        MenuKind::Machines(port) => {
-            (format!("Machine of {port}"), Vec::new(), role_items::places(shown, port), port)
-        }
+        MenuKind::Machines(port) => (
+            t!("Machine of {node}", node = Arg::Node(port)),
+            Vec::new(),
+            role_items::places(shown, port),
+            port,
+        ),
         MenuKind::Node(port) => {
-            let facts = node(port).map_or_else(Vec::new, |node| menu_items::facts(stage, node));
+            let facts = node(port).map_or_else(Vec::new, |node| node_facts::facts(stage, node));
             (port.to_string(), facts, menu_items::of_node(shown, port), port)
         }
         MenuKind::Masters(port) => {
             let items = role_items::of_masters(shown, port);
-            (format!("{port} becomes a replica of"), Vec::new(), items, port)
+            (t!("{node} becomes a replica of", node = Arg::Node(port)), Vec::new(), items, port)
         }
-        MenuKind::Peers(port) => {
-            (format!("Links of {port}"), Vec::new(), menu_items::of_peers(ports, port), port)
-        }
+        MenuKind::Peers(port) => (
+            t!("Links of {node}", node = Arg::Node(port)),
+            Vec::new(),
+            menu_items::of_peers(ports, port),
+            port,
+        ),
         MenuKind::Link(one, other) => {
             let items = menu_items::of_link(stage, one, other);
-            (format!("{one} and {other}"), Vec::new(), items, one)
+            (
+                t!("{one} and {other}", one = Arg::Node(one), other = Arg::Node(other)),
+                Vec::new(),
+                items,
+                one,
+            )
         }
     };
     let anchor = layout.area(back).unwrap_or_default();

@@ -1,43 +1,29 @@
-//! The stage: a bar of slots, shards as columns of cards, clients, and the messages between them.
+//! The stage in the page: its state, menus, tools and gestures, and the canvas with moving dots.
 //!
-//! The frame of a card shows the actual state of its process. The views of other nodes appear in
-//! its rows, so a stopped node turns red only after another node has flagged it.
+//! The crate `hashslot_stage` lays out and draws the picture; `markup` turns it into Yew nodes.
 
-mod bar;
 mod canvas;
-mod card;
-mod columns;
-mod cover;
-mod geometry;
-mod labels;
-mod layers;
-mod layout;
-mod links;
+mod fonts;
+mod markup;
 mod measure;
 mod menu;
 mod menu_items;
 mod menus;
-mod messages;
-mod moves;
-mod network;
 mod node_drag;
+mod node_facts;
 mod offers;
-mod picture;
 mod placement;
+mod redirects;
 mod repairs;
 mod role_items;
-mod routes;
-mod rows;
 mod slot_drag;
 mod slot_selection;
 mod sprites;
 mod survival;
 #[cfg(test)]
 mod tests;
-mod text;
 mod toolbar;
 mod tools;
-mod zones;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -45,33 +31,31 @@ use std::sync::Arc;
 use gloo::utils::window;
 use hashslot_core::base::{Layer, Layers, Slot};
 use hashslot_core::lesson::{Block, LookTarget, Predict};
-use hashslot_core::sim::step::{AddressStep, ClientPlace, Line, Step};
-use hashslot_core::view::scene::{ClientRole, DETAILED_NODES_MAX, Message};
+use hashslot_core::view::scene;
+use hashslot_stage::{
+    Cover, Layout, LayoutPlan, LessonNeeds, Picture, RealNode, Snapshot, Sources, visible_messages,
+};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use crate::doctor::Aliases;
 use crate::lab::{Lesson, Redirected, RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::t;
 use crate::model::{Action, Pace, Playback};
 use crate::polling::live_status;
 use canvas::{Animator, Canvas};
-pub use columns::{Columns, hue_class};
-use cover::Cover;
-use geometry::Size;
-use layers::Sources;
-pub use layers::duration;
-use layout::{Density, Layout, LayoutOptions};
+pub use fonts::BrowserFonts;
+pub use hashslot_stage::duration;
+use markup::Handlers;
 pub use measure::use_size;
 use menu_items::MenuKind;
 use menus::{OpenMenu, focus_node};
 use node_drag::use_node_drag;
 use offers::Offers;
-use picture::Picture;
 use placement::PlacementPanel;
 use slot_drag::SlotDrag;
 use survival::{SurvivalPanel, use_survival};
-pub use text::Font;
 use toolbar::Toolbar;
 use tools::Tools;
 
@@ -102,15 +86,10 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_splitting = use_state_eq(|| false);
     let sky = use_memo((), |()| Animator::default());
     let identity = props.lesson.as_ref().map(|lesson| Arc::as_ptr(lesson) as usize);
-    let (initial, has_client_rows, has_caches) = *use_memo(identity, |_| {
-        props
-            .lesson
-            .as_ref()
-            .map(|it| (it.layers(), has_client_state(it), it.source.contains("CLIENT TRACKING")))
-            .unwrap_or_default()
+    let (initial, needs) = *use_memo(identity, |_| {
+        let lesson = props.lesson.as_ref();
+        lesson.map(|lesson| (lesson.layers(), LessonNeeds::of(lesson))).unwrap_or_default()
     });
-    let will_publish =
-        *use_memo(identity, |_| props.lesson.as_deref().is_some_and(has_outer_network));
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
@@ -126,28 +105,12 @@ pub fn StagePanel(props: &Props) -> Html {
     let actions = found.and_then(|(shown, _)| Some(shown.level.as_ref()?.actions));
     let last_slot = selected.filter(|&(_, at)| Some(at) == actions).map(|(slot, _)| slot);
     let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, last_slot));
-    let inputs = found.zip(size).map(|((shown, lesson), size)| {
-        let has_state = |role| !matches!(role, ClientRole::Prompt | ClientRole::Outside);
-        let shards = Columns::of(shown, &lesson.front.cluster);
-        let zones = has_machines.then(|| zones::columns(&shards, &shown.scene)).flatten();
-        let has_network = (will_publish || network::exists(&shown.scene))
-            && layers.has(Layer::Clients)
-            && zones.is_none()
-            && shown.stage.nodes.len() <= DETAILED_NODES_MAX;
-        let needs = LayoutOptions {
-            has_network,
-            has_zones: zones.is_some(),
-            has_survival: has_verdict,
-            // The ports take the place of the bar, except where slots are dragged from it.
-            has_bar: !shown.stage.ring.is_empty() && (!has_network || shown.sandbox.is_some()),
-            has_clients: layers.has(Layer::Clients),
-            has_client_rows: has_client_rows
-                || shown.scene.clients.iter().any(|it| has_state(it.role)),
-        };
-        (zones.unwrap_or(shards), needs, size)
+    let plan = found.map(|(shown, lesson)| {
+        LayoutPlan::of(&snapshot(shown), &lesson.front.cluster, needs, layers)
+            .with_survival_panel(has_verdict)
     });
-    let layout = use_memo(inputs, |inputs| {
-        inputs.as_ref().map(|(columns, needs, size)| Rc::new(Layout::of(columns, *needs, *size)))
+    let layout = use_memo(plan.zip(size), |inputs| {
+        inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))
     });
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
@@ -174,7 +137,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let painted = use_mut_ref(|| (None::<Rc<ViewState>>, Playback::Paused));
 
     let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
-        return html! { <section class="stage" aria-label="Stage" ref={root} /> };
+        return html! { <section class="stage" aria-label={t!("Stage")} ref={root} /> };
     };
     let on_node = match offers.clone() {
         Some(offers) => on_offered_node(offers, shown, &client, open.setter()),
@@ -182,39 +145,31 @@ pub fn StagePanel(props: &Props) -> Html {
     };
     let on_select = Callback::from(move |slot| selected.set(Some(slot).zip(actions)));
     let last_slot = offers.as_ref().and_then(|offers| offers.last_slot);
-    let cover = question.map(|predict| Cover::of(predict, shown));
-    let alarmed = survival::alarmed(survival.as_deref());
+    let snapshot = snapshot(shown);
+    let cover = question.map(|predict| Cover::of(predict, &snapshot));
+    let level = offers.as_ref().map(Offers::overlay);
+    let speaker = shown.now.as_ref().and_then(|entry| entry.actor.port()).map(|port| port.number());
+    let staging = (&lesson.front.staging, layers);
     let sources = Sources {
-        stage: &shown.stage,
-        scene: &shown.scene,
-        layers,
-        staging: &lesson.front.staging,
+        messages: &arrows(props, shown, layers),
         cover: cover.as_ref(),
-        sights: &props.ringed,
-        is_narrow: layout.is_narrow(),
-        has_network: layout.network.is_some(),
-        has_caches,
-        alarmed: &alarmed,
-        aliases: &props.aliases,
-        offers: offers.as_ref(),
+        highlights: &props.ringed,
+        has_caches: needs.has_caches,
+        alarmed: &survival::alarmed(survival.as_deref()),
+        real_nodes: &real_nodes(&props.aliases, shown),
+        level: level.as_ref(),
+        connections: shown.live.map(|live| live.served.clients),
+        chosen: chosen.or(speaker),
+        ..Sources::new(&snapshot, staging, layout, &props.aliases, &BrowserFonts)
     };
-    let outside = shown.live.map(|live| live.served.clients);
-    let speaker = shown.now.as_ref().and_then(|entry| entry.node.parse().ok());
-    let picture = Picture::of(&sources, layout, outside, chosen.or(speaker));
-    // The commands of a running reshard change too fast to be read; a pause shows them.
-    let is_resharding = shown.sandbox.is_some()
-        && props.motion != Playback::Paused
-        && shown.redis_cli.work.is_some_and(|work| work.planned > 0);
-    let messages = match is_resharding {
-        true => Vec::new(),
-        false => messages::visible(shown, layers, &props.redirects),
-    };
+    let picture = Picture::of(&sources);
     let (before, motion) = painted.replace((Some(shown.clone()), props.motion));
     if before.is_none_or(|before| !Rc::ptr_eq(&before, shown)) {
         start_sprites(&sky, shown, &picture, motion, props.pace);
     }
 
-    let Size { width, height } = layout.size;
+    let drawing = picture.draw(&sources);
+    let handlers = Handlers { on_node: Some(on_node), ..Handlers::default() };
     // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
     let offered = |which| match (which, &offers) {
@@ -222,16 +177,15 @@ pub fn StagePanel(props: &Props) -> Html {
         _ => None,
     };
     let placing = node_drag.on_down.is_some().then_some("placing");
-    let is_large = layout.density != Density::Cards;
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
-            aria-label="Stage" ref={root}>
-            <svg id="stage" class={classes!("picture", is_large.then_some("large"), placing)}
+            aria-label={t!("Stage")} ref={root}>
+            <svg id="stage" class={classes!(drawing.class, placing)}
                 onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
                 onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
-                viewBox={format!("0 0 {width} {height}")} role="group"
-                aria-label={describe(shown, &messages)} onkeydown={on_arrow_key(layout)}>
-                { picture.draw(&sources, &messages, &on_node) }
+                viewBox={drawing.view_box} role="group"
+                aria-label={drawing.description} onkeydown={on_arrow_key(layout)}>
+                { handlers.html(drawing.content) }
             </svg>
             <Canvas sky={(*sky).clone()} size={layout.size} />
             if last_slot.is_some() || shown.sandbox.is_some() && !shown.stage.ring.is_empty() {
@@ -265,6 +219,44 @@ pub fn StagePanel(props: &Props) -> Html {
     }
 }
 
+/// The part of a view state that the picture shows.
+pub fn snapshot(shown: &ViewState) -> Snapshot<'_> {
+    Snapshot {
+        stage: &shown.stage,
+        scene: &shown.scene,
+        first_port: shown.ports.first().copied().unwrap_or_default(),
+        cli_at: shown.cli_at,
+        is_sandbox: shown.sandbox.is_some(),
+        key_slots: shown.level.as_ref().map_or(&[], |level| &level.key_slots),
+    }
+}
+
+/// The messages that are drawn as arrows.
+fn arrows(props: &Props, shown: &ViewState, layers: Layers) -> Vec<scene::Message> {
+    // The commands of a running reshard change too fast to be read; a pause shows them.
+    let is_resharding = shown.sandbox.is_some()
+        && props.motion != Playback::Paused
+        && shown.redis_cli.work.is_some_and(|work| work.planned > 0);
+    if is_resharding {
+        return Vec::new();
+    }
+    let mut messages = visible_messages(&shown.scene, layers);
+    if layers.has(Layer::Clients) {
+        redirects::add_recent(&mut messages, shown, &props.redirects);
+    }
+    messages
+}
+
+/// The real nodes of which the shown ones are copies.
+fn real_nodes<'a>(aliases: &'a Aliases, shown: &ViewState) -> Vec<RealNode<'a>> {
+    let real = |port: u16| {
+        let node = aliases.node(port)?;
+        let address = node.address.as_deref().filter(|address| *address != node.name);
+        Some(RealNode { port, id: &node.id, address })
+    };
+    shown.stage.nodes.iter().filter_map(|node| real(node.port)).collect()
+}
+
 /// The handler of a click on a node in a level.
 fn on_offered_node(
     offers: Offers,
@@ -286,40 +278,6 @@ fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {
         Block::Predict(predict) => Some(predict),
         _ => None,
     }
-}
-
-fn lab_steps(lesson: &Lesson) -> impl Iterator<Item = &Step> {
-    let labs = lesson.blocks.iter().filter_map(|block| match block {
-        Block::Lab(lab) => Some(&lab.exchanges),
-        _ => None,
-    });
-    labs.flatten().filter_map(|exchange| match &exchange.action {
-        Line::Step(step) => Some(step),
-        Line::Ask(_) => None,
-    })
-}
-
-/// Whether any client of the lesson will have rows, so that space is reserved from the start.
-fn has_client_state(lesson: &Lesson) -> bool {
-    lab_steps(lesson).any(|step| {
-        matches!(
-            step,
-            Step::Client { .. } | Step::Workload { .. } | Step::Address(AddressStep::Client { .. })
-        )
-    })
-}
-
-/// Whether the lesson will use the outer network, so that it is drawn from the start.
-fn has_outer_network(lesson: &Lesson) -> bool {
-    lab_steps(lesson).any(|step| {
-        matches!(
-            step,
-            Step::Address(
-                AddressStep::Publish { .. }
-                    | AddressStep::Client { place: ClientPlace::Outside, .. }
-            )
-        )
-    })
 }
 
 /// Starts the sprites for a newly shown state during playback; clears them if paused or if the user
@@ -357,41 +315,10 @@ fn on_arrow_key(layout: &Rc<Layout>) -> Callback<KeyboardEvent> {
             _ => return,
         };
         let target = event.target_dyn_into::<web_sys::Element>();
-        let port = target.and_then(|it| it.get_attribute("data-port")?.parse().ok());
+        let port = target.and_then(|card| card.get_attribute("data-port")?.parse().ok());
         let Some(next) = port.and_then(|port| layout.neighbour(port, x, y)) else { return };
         event.prevent_default();
         event.stop_propagation();
         focus_node(next);
     })
-}
-
-/// The stage's `aria-label`: the information that the cards' own labels do not cover.
-fn describe(shown: &ViewState, messages: &[Message]) -> String {
-    const LISTED_MAX: usize = 12;
-    let stage = &shown.stage;
-    let whose = stage.seen_by.map_or(String::new(), |port| format!(", as {port} sees them"));
-    let mut parts = vec![format!("{} nodes{whose}.", stage.nodes.len())];
-    parts.extend(stage.ring.iter().take(LISTED_MAX).map(|arc| match arc.owner {
-        Some(owner) => format!("Slots {} belong to {owner}.", arc.slots),
-        None => format!("Slots {} have no owner.", arc.slots),
-    }));
-    parts.extend(
-        shown.scene.focus.iter().map(|key| format!("{} is in slot {}.", key.name, key.slot)),
-    );
-    parts.extend(messages.iter().map(|it| {
-        format!("{} to {}: {}.", messages::name(&it.from), messages::name(&it.to), it.text)
-    }));
-    parts.extend(shown.scene.locations.iter().take(LISTED_MAX).filter_map(|it| {
-        let zone = it.zone.as_ref().map_or(String::new(), |zone| format!(", in zone {zone}"));
-        Some(format!("{} runs on {}{zone}.", it.port, it.machine.as_ref()?))
-    }));
-    parts.extend(shown.scene.locations.iter().take(LISTED_MAX).filter_map(|location| {
-        let (ip, port) = location.published?;
-        Some(format!("From outside the container network, {ip}:{port} leads to {}.", location.port))
-    }));
-    let cuts = stage.faults.iter().filter(|fault| fault.is_cut && stage.seen_by.is_none());
-    parts.extend(
-        cuts.take(LISTED_MAX).map(|it| format!("The path from {} to {} is cut.", it.from, it.to)),
-    );
-    parts.join(" ")
 }

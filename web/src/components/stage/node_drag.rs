@@ -2,17 +2,19 @@
 
 use std::rc::Rc;
 
+use hashslot_message::Arg;
+use hashslot_stage::geometry::{Point, Rect};
+use hashslot_stage::{Font, Layout, TextMeasure};
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
-use super::geometry::{Point, Rect};
-use super::labels::{rect, text};
-use super::layout::Layout;
+use super::fonts::BrowserFonts;
+use super::markup::{label, rect};
 use super::measure::pointer_in;
 use super::slot_drag::DRAG_MIN;
-use super::text::Font;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::sandbox::gestures::Nodes;
 use crate::sandbox::perform_all;
 
@@ -23,7 +25,7 @@ struct Drag {
     at: Point,
 }
 
-/// The listeners for the picture, and what is drawn over it during a drag.
+/// The listeners for the picture, and the overlay during a drag.
 #[derive(Default)]
 pub struct NodeDrag {
     pub on_down: Option<Callback<PointerEvent>>,
@@ -104,19 +106,22 @@ impl Drag {
     }
 
     fn feedback(self, shown: &ViewState, layout: &Layout) -> Option<Html> {
-        let label = match self.machine(shown, layout) {
-            Some(machine) => format!("{} to machine {machine}", self.node),
+        let text = match self.machine(shown, layout) {
+            Some(machine) => {
+                t!("{node} to machine {machine}", node = Arg::Node(self.node), machine)
+            }
             None => self.node.to_string(),
         };
         let (font, size) = (layout.metrics.font + 2.0, layout.size);
         let centre = self.at.plus(0.0, -24.0);
-        let chip = Rect::around(centre, Font::Bold.width(&label, font) + 20.0, font + 14.0);
+        let chip =
+            Rect::around(centre, BrowserFonts.width(Font::Bold, &text, font) + 20.0, font + 14.0);
         (self.start.distance(self.at) >= DRAG_MIN).then(|| {
             html! {
                 <svg class="slot-drag" aria-hidden="true"
                     viewBox={format!("0 0 {} {}", size.width, size.height)}>
                     { rect("chip", chip, 8.0) }
-                    { text(&label, Font::Bold, font, centre, "middle") }
+                    { label(&text, font, centre) }
                 </svg>
             }
         })

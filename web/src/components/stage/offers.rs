@@ -2,7 +2,9 @@
 
 use hashslot_core::base::{Slot, quote_arg};
 use hashslot_core::lesson::{Gesture, Task};
-use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage, counted};
+use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
+use hashslot_message::{Message, message, plural};
+use hashslot_stage::{Invitation, LevelOverlay};
 
 use super::menu_items::{Item, lines, partition};
 use super::role_items;
@@ -11,7 +13,7 @@ use crate::lab::{Lesson, ViewState};
 use crate::level::current_task;
 use crate::sandbox::gestures::{Nodes, slot_count};
 
-/// What a level adds to the stage.
+/// The gestures and menu items of a level's current task.
 #[derive(Clone, Default, PartialEq)]
 pub struct Offers {
     /// The items of each node that has some. A click runs a single one, or else opens a menu.
@@ -21,20 +23,15 @@ pub struct Offers {
     /// Whether nodes can be dragged onto machines.
     pub can_place: bool,
     pub hides_slots: bool,
-    /// The slots of the keys, which are drawn as dots on the bar.
-    pub key_slots: Vec<Slot>,
 }
 
 impl Offers {
     /// `chosen` is the last slot to move, if the learner has chosen one. `None` outside a level.
     pub fn of(lesson: &Lesson, shown: &ViewState, chosen: Option<Slot>) -> Option<Offers> {
-        let level = shown.level.as_ref()?;
+        shown.level.as_ref()?;
         let task = current_task(lesson, shown);
-        let mut offers = Offers {
-            hides_slots: task.is_some_and(|task| task.hides_slots),
-            key_slots: level.key_slots.clone(),
-            ..Offers::default()
-        };
+        let mut offers =
+            Offers { hides_slots: task.is_some_and(|task| task.hides_slots), ..Offers::default() };
         let Some(task) = task.filter(|_| shown.is_caught_up) else { return Some(offers) };
         offers.can_place = task.tool(Gesture::Place).is_some();
         offers.last_slot =
@@ -54,14 +51,16 @@ impl Offers {
         self.nodes.iter().find(|(known, _)| *known == port).map_or(&[], |(_, items)| items)
     }
 
-    /// The words that invite a click on the node.
-    pub fn call(&self, port: u16) -> Option<&str> {
-        match self.of_node(port) {
-            [] => None,
-            _ if self.can_place => None,
-            [item] => Some(&item.text),
-            _ => Some("Choose ..."),
-        }
+    /// The parts of the offers that the picture shows.
+    pub fn overlay(&self) -> LevelOverlay {
+        let invitation = |&(port, ref items): &(u16, Vec<Item>)| match &items[..] {
+            [item] => Invitation { port, label: item.text.clone(), short: item.short.clone() },
+            _ => {
+                Invitation { port, label: message!("Choose ..."), short: Some(message!("Choose")) }
+            }
+        };
+        let nodes = self.nodes.iter().filter(|_| !self.can_place);
+        LevelOverlay { hides_slots: self.hides_slots, invitations: nodes.map(invitation).collect() }
     }
 }
 
@@ -72,43 +71,50 @@ fn items(
     selection: Option<&Selection>,
 ) -> Vec<Item> {
     let (nodes, port) = (Nodes(shown), node.port);
-    let line = |text: &str, line: String| Some(lines(text.to_owned(), vec![line]));
+    let line = |text: Message, line: String| lines(text, vec![line]);
     let machine = shown.scene.location(port).and_then(|location| location.machine.as_ref());
     let is_cut = shown.stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
     let item = match (gesture, node.role) {
         (Gesture::Start, _) if node.truth == ProcessStatus::Gone => {
-            line("Start", format!("$ restart {port}"))
+            Some(line(message!("Start"), format!("$ restart {port}")))
         }
         (Gesture::PowerOn, _) if node.truth == ProcessStatus::Gone => {
             let first = shown.scene.locations.iter().find(|at| at.machine.as_ref() == machine);
-            machine.filter(|_| first.is_some_and(|at| at.port == port)).and_then(|name| {
-                line(&format!("Switch {name} on"), format!("$ restore machine {name}"))
+            machine.filter(|_| first.is_some_and(|at| at.port == port)).map(|name| {
+                line(message!("Switch {name} on", name), format!("$ restore machine {name}"))
+                    .or(message!("Switch"))
             })
         }
         _ if node.truth == ProcessStatus::Gone => None,
-        (Gesture::Stop, _) => line("Stop", format!("$ kill {port}")),
-        (Gesture::PowerOff, RoleOnStage::Master) => machine.and_then(|name| {
-            line(&format!("Switch {name} off"), format!("$ crash machine {name}"))
+        (Gesture::Stop, _) => Some(line(message!("Stop"), format!("$ kill {port}"))),
+        (Gesture::PowerOff, RoleOnStage::Master) => machine.map(|name| {
+            line(message!("Switch {name} off", name), format!("$ crash machine {name}"))
+                .or(message!("Switch"))
         }),
-        (Gesture::AddReplica, RoleOnStage::Master) => {
-            nodes.add_replica(port).map(|steps| lines("Add a replica", steps))
+        (Gesture::AddReplica, RoleOnStage::Master) => nodes
+            .add_replica(port)
+            .map(|steps| lines(message!("Add a replica"), steps).or(message!("+ Replica"))),
+        (Gesture::CutLink, RoleOnStage::Replica { of: Some(master) }) if !is_cut => Some(
+            line(message!("Cut the link"), format!("$ cut {master} <-> {port}"))
+                .or(message!("Cut")),
+        ),
+        (Gesture::CutOff, _) if !is_cut => {
+            Some(line(message!("Cut off"), partition(&[port], &shown.ports)).or(message!("Cut")))
         }
-        (Gesture::CutLink, RoleOnStage::Replica { of: Some(master) }) if !is_cut => {
-            line("Cut the link", format!("$ cut {master} <-> {port}"))
-        }
-        (Gesture::CutOff, _) if !is_cut => line("Cut off", partition(&[port], &shown.ports)),
-        (Gesture::FailOver, RoleOnStage::Replica { .. }) => {
-            line("Take over", format!("{port}> CLUSTER FAILOVER"))
-        }
+        (Gesture::FailOver, RoleOnStage::Replica { .. }) => Some(
+            line(message!("Take over"), format!("{port}> CLUSTER FAILOVER")).or(message!("Take")),
+        ),
         (Gesture::Ask, _) => shown.level.as_ref().and_then(|level| {
             let words: Vec<String> =
                 task.question(&level.met)?.iter().map(|word| quote_arg(word)).collect();
-            let text = match (&words[..], shown.scene.focus.first()) {
-                (_, Some(key)) => format!("Ask for {}", key.name),
-                ([_, what], None) if what.eq_ignore_ascii_case("slots") => "Get its map".to_owned(),
-                (_, None) => "Ask".to_owned(),
+            let (text, short) = match (&words[..], shown.scene.focus.first()) {
+                (_, Some(key)) => (message!("Ask for {key}", key = key.name), message!("Ask")),
+                ([_, what], None) if what.eq_ignore_ascii_case("slots") => {
+                    (message!("Get its map"), message!("Get"))
+                }
+                (_, None) => (message!("Ask"), message!("Ask")),
             };
-            line(&text, format!("{port}> {}", words.join(" ")))
+            Some(line(text, format!("{port}> {}", words.join(" "))).or(short))
         }),
         (Gesture::MoveSlots, RoleOnStage::Master) => {
             selection.and_then(|selection| drop_item(shown, selection, port))
@@ -125,7 +131,7 @@ fn drop_item(shown: &ViewState, selection: &Selection, target: u16) -> Option<It
     let count = slot_count(&selection.ranges).to_string();
     let line = Nodes(shown).reshard(&selection.source.to_string(), &target.to_string(), &count)?;
     let slots = shown.level.as_ref().map_or(&[][..], |level| &level.key_slots);
-    let keys = slots.iter().filter(|&&slot| selection.contains(slot)).count() as u64;
-    let text = format!("Drop here: {}", counted(keys, "key"));
-    (target != selection.source).then(|| lines(text, vec![line]))
+    let keys = slots.iter().filter(|&&slot| selection.contains(slot)).count();
+    let text = plural!(keys, "Drop here: {count} key", "Drop here: {count} keys");
+    (target != selection.source).then(|| lines(text, vec![line]).or(message!("Drop")))
 }

@@ -2,6 +2,7 @@
 
 use hashslot_core::view::scene::{KeyChip, KeyState, OpenSlot};
 use hashslot_core::view::{ProcessStatus, RoleOnStage};
+use hashslot_message::{Arg, Message, message};
 
 use super::menu_items::{Item, MenuAction, MenuKind, item, line, lines};
 use crate::lab::ViewState;
@@ -14,7 +15,7 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     let is_sandbox = shown.sandbox.is_some();
     let node = nodes.find(port).filter(|_| is_sandbox || nodes.is_stranger(port));
     let Some(node) = node.filter(|_| shown.stage.seen_by.is_none()) else { return Vec::new() };
-    let offer = |text: &'static str, step: Option<String>| step.map(|step| line(text, step));
+    let offer = |text: Message, step: Option<String>| step.map(|step| line(text, step));
     let command = |text, command| offer(text, Some(nodes.send(port, command)));
     let form = |text, form| is_sandbox.then(|| item(text, MenuAction::Form(form)));
     let follow = |text| {
@@ -24,29 +25,37 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     let has_other_owner = nodes.owners().iter().any(|&owner| owner != port);
     let items = match node.role {
         RoleOnStage::Sentinel => {
-            return Vec::from_iter(command("Fail over the master", "SENTINEL FAILOVER mymaster"));
+            return Vec::from_iter(command(
+                message!("Fail over the master"),
+                "SENTINEL FAILOVER mymaster",
+            ));
         }
         _ if nodes.is_stranger(port) => vec![
-            offer("Join as a master", nodes.join(port)),
-            follow("Join as a replica of ..."),
-            command("Shut down and take away", "SHUTDOWN NOSAVE").filter(|_| is_sandbox),
+            offer(message!("Join as a master"), nodes.join(port)),
+            follow(message!("Join as a replica of ...")),
+            command(message!("Shut down and take away"), "SHUTDOWN NOSAVE").filter(|_| is_sandbox),
         ],
-        RoleOnStage::Master if !nodes.is_cluster() => vec![follow("Become a replica of ...")],
+        RoleOnStage::Master if !nodes.is_cluster() => {
+            vec![follow(message!("Become a replica of ..."))]
+        }
         RoleOnStage::Replica { .. } if !nodes.is_cluster() => {
-            vec![command("Become a master", "REPLICAOF NO ONE"), follow("Become a replica of ...")]
+            vec![
+                command(message!("Become a master"), "REPLICAOF NO ONE"),
+                follow(message!("Become a replica of ...")),
+            ]
         }
         RoleOnStage::Master if !node.slots.is_empty() => vec![
-            form("Move slots ...", Form::Move { source: port, count: None }),
-            offer("Give all slots away", nodes.drain(port).filter(|_| has_other_owner)),
+            form(message!("Move slots ..."), Form::Move { source: port, count: None }),
+            offer(message!("Give all slots away"), nodes.drain(port).filter(|_| has_other_owner)),
         ],
         role => vec![
-            command("Fail over to this replica", "CLUSTER FAILOVER")
+            command(message!("Fail over to this replica"), "CLUSTER FAILOVER")
                 .filter(|_| role != RoleOnStage::Master),
-            follow("Become a replica of ..."),
-            offer("Remove from the cluster", nodes.remove(port)),
+            follow(message!("Become a replica of ...")),
+            offer(message!("Remove from the cluster"), nodes.remove(port)),
         ],
     };
-    let setting = form("Change a setting ...", Form::Setting(Some(port)));
+    let setting = form(message!("Change a setting ..."), Form::Setting(Some(port)));
     items.into_iter().chain([setting]).flatten().collect()
 }
 
@@ -56,7 +65,9 @@ pub fn of_masters(shown: &ViewState, port: u16) -> Vec<Item> {
     let role = nodes.find(port).map(|node| node.role);
     let is_new =
         |&master: &u16| master != port && role != Some(RoleOnStage::Replica { of: Some(master) });
-    let follow = |master: u16| Some(line(master.to_string(), nodes.replicate(port, master)?));
+    let follow = |master: u16| {
+        Some(line(message!("{node}", node = Arg::Node(master)), nodes.replicate(port, master)?))
+    };
     nodes.masters().into_iter().filter(is_new).filter_map(follow).collect()
 }
 
@@ -71,10 +82,14 @@ pub fn of_keys(shown: &ViewState, port: u16) -> Vec<Item> {
     let target = nodes.masters().into_iter().find(|&other| other != port);
     let key = stored_keys(shown, port).next().filter(|_| !node.slots.is_empty());
     let open = key.zip(target).filter(|_| migrating(shown, port).is_none()).map(|(key, target)| {
-        let text = format!("Begin to move the slot of {} to {target}", key.name);
+        let text = message!(
+            "Begin to move the slot of {key} to {target}",
+            key = key.name,
+            target = Arg::Node(target)
+        );
         lines(text, nodes.open_slot(key.slot, port, target))
     });
-    let ask = item("Ask for a key ...", MenuAction::Form(Form::Ask(port)));
+    let ask = item(message!("Ask for a key ..."), MenuAction::Form(Form::Ask(port)));
     [ask]
         .into_iter()
         .chain(open)
@@ -99,7 +114,8 @@ pub fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
     let mut keys: Vec<_> = stored_keys(shown, port).filter(|key| key.slot == open.slot).collect();
     keys.sort_by_key(|key| key.order);
     let migrate = |key: &KeyChip| {
-        line(format!("Move {}", key.name), Nodes(shown).move_key(&key.name, port, target))
+        let step = Nodes(shown).move_key(&key.name, port, target);
+        line(message!("Move {key}", key = key.name), step).or(message!("Move"))
     };
     keys.into_iter().map(migrate).collect()
 }
@@ -110,8 +126,10 @@ pub fn hand_over(shown: &ViewState, port: u16) -> Option<Item> {
     let (open, target) = migrating(shown, port).filter(|_| move_keys(shown, port).is_empty())?;
     let has_hidden_keys =
         shown.scene.node(port)?.keys.count > stored_keys(shown, port).count() as u64;
-    (!has_hidden_keys)
-        .then(|| lines("Hand the slot over", Nodes(shown).hand_over(open.slot, port, target)))
+    (!has_hidden_keys).then(|| {
+        lines(message!("Hand the slot over"), Nodes(shown).hand_over(open.slot, port, target))
+            .or(message!("Hand over"))
+    })
 }
 
 /// The machines to which the node at `port` can move. The sandbox also offers a new one.
@@ -120,8 +138,9 @@ pub fn places(shown: &ViewState, port: u16) -> Vec<Item> {
     let own = shown.scene.location(port).and_then(|location| location.machine.as_ref());
     let others = nodes.machines().into_iter().filter(|&machine| Some(machine) != own).cloned();
     let new = shown.sandbox.as_ref().map(|_| nodes.new_machine());
-    let place =
-        |machine: String| lines(format!("Move to machine {machine}"), nodes.place(port, &machine));
+    let place = |machine: String| {
+        lines(message!("Move to machine {machine}", machine), nodes.place(port, &machine))
+    };
     others.chain(new).map(place).collect()
 }
 
@@ -130,13 +149,19 @@ pub fn rare_faults(shown: &ViewState, port: u16) -> Vec<Item> {
     let node = shown.stage.nodes.iter().find(|node| node.port == port);
     match node.filter(|_| shown.sandbox.is_some()).map(|node| node.truth) {
         Some(ProcessStatus::Running) => vec![
-            line("Block for 10 s", format!("{} &", Nodes(shown).send(port, "DEBUG SLEEP 10"))),
-            line("Set its clock 10 s ahead", format!("$ clock {port} +10s")),
+            line(
+                message!("Block for 10 s"),
+                format!("{} &", Nodes(shown).send(port, "DEBUG SLEEP 10")),
+            ),
+            line(message!("Set its clock 10 s ahead"), format!("$ clock {port} +10s")),
         ],
         Some(ProcessStatus::Gone) => {
-            let empty = line("Restart without its data", format!("$ restart {port} empty"));
+            let empty =
+                line(message!("Restart without its data"), format!("$ restart {port} empty"));
             let step = format!("$ restart {port} without nodes.conf");
-            let new = Nodes(shown).is_cluster().then(|| line("Restart with an empty disk", step));
+            let new = Nodes(shown)
+                .is_cluster()
+                .then(|| line(message!("Restart with an empty disk"), step));
             [empty].into_iter().chain(new).collect()
         }
         Some(ProcessStatus::Paused) | None => Vec::new(),

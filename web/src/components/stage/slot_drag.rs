@@ -8,17 +8,19 @@ use std::rc::Rc;
 
 use hashslot_core::base::{SLOT_COUNT, Slot, SlotRange};
 use hashslot_core::view::owner_in;
+use hashslot_message::Arg;
+use hashslot_stage::geometry::{Point, Rect};
+use hashslot_stage::{Font, Layout, TextMeasure};
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
-use super::geometry::{Point, Rect};
-use super::labels::{rect, text};
-use super::layout::Layout;
+use super::fonts::BrowserFonts;
+use super::markup::{label, rect};
 use super::measure::pointer_in;
 use super::slot_selection::Selection;
-use super::text::Font;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
+use crate::locale::{t, tn};
 use crate::model::{Action, Sheet};
 use crate::sandbox::gestures::{Nodes, slot_count};
 use crate::sandbox::{Form, perform};
@@ -156,11 +158,20 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
     let Selection { source, ranges } = Selection::up_to(shown, last)?;
     let target = pointer.filter(|_| is_dragged).and_then(|at| target(shown, layout, source, at));
     let count = slot_count(&ranges);
-    let label = match (target, pointer) {
-        (Some(target), _) => format!("{count} slots to {target}"),
-        (None, Some(_)) => format!("{count} slots of {source}"),
-        (None, None) if layout.is_narrow() => "Drag me".to_owned(),
-        (None, None) => format!("Drag these {count} slots"),
+    let text = match (target.map(Arg::Node), pointer) {
+        (Some(target), _) => {
+            tn!(count, "{count} slot to {target}", "{count} slots to {target}", target)
+        }
+        (None, Some(_)) => {
+            tn!(
+                count,
+                "{count} slot of {source}",
+                "{count} slots of {source}",
+                source = Arg::Node(source)
+            )
+        }
+        (None, None) if layout.is_narrow() => t!("Drag me"),
+        (None, None) => tn!(count, "Drag this slot", "Drag these {count} slots"),
     };
     let area = |range: &SlotRange| {
         let left = layout.slot_x(range.first.number().into());
@@ -171,7 +182,7 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
         None => area(ranges.last()?).centre(),
     };
     let font = layout.metrics.font;
-    let width = Font::Bold.width(&label, font) + 16.0;
+    let width = BrowserFonts.width(Font::Bold, &text, font) + 16.0;
     let centre =
         Point { x: centre.x.max(width / 2.0).min(layout.size.width - width / 2.0), ..centre };
     Some(html! {
@@ -179,7 +190,7 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
             { for ranges.iter().map(|range| rect("selected", area(range), 4.0)) }
             { for target.and_then(|port| layout.area(port)).map(|area| rect("target", area, 10.0)) }
             { rect("chip", Rect::around(centre, width, font + 10.0), 6.0) }
-            { text(&label, Font::Bold, font, centre, "middle") }
+            { label(&text, font, centre) }
         </g>
     })
 }
@@ -199,8 +210,8 @@ fn grip(props: &Props, last: Slot) -> Html {
     let bar = props.layout.bar;
     let centre = Point::new(end_x(&props.layout, last), bar.centre().y);
     html! {
-        <g id="slot-grip" role="slider" tabindex="0" aria-label="Last slot to move" {onkeydown}
-            aria-valuemin="0" aria-valuemax={(SLOT_COUNT - 1).to_string()}
+        <g id="slot-grip" role="slider" tabindex="0" aria-label={t!("Last slot to move")}
+            {onkeydown} aria-valuemin="0" aria-valuemax={(SLOT_COUNT - 1).to_string()}
             aria-valuenow={last.to_string()}>
             { rect("grip", Rect::around(centre, 10.0, bar.height() + 12.0), 5.0) }
         </g>

@@ -5,10 +5,9 @@
 use hashslot_core::base::SimDuration;
 use hashslot_core::view::Flight;
 use hashslot_core::view::scene::Party;
+use hashslot_stage::Picture;
+use hashslot_stage::geometry::{Point, Route};
 
-use super::geometry::{Point, Route};
-use super::messages::route;
-use super::picture::Picture;
 use crate::lab::ViewState;
 
 /// The shortest time that a dot travels.
@@ -51,7 +50,7 @@ pub fn sprites(shown: &ViewState, picture: &Picture, now_ms: f64, length_ms: f64
         viewer.is_none_or(|viewer| viewer == from || viewer == to).then_some(())?;
         let part = flight.left.micros().saturating_sub(begin) as f64 / passed as f64;
         Some(Sprite {
-            route: route(&picture.layout, &picture.clients, &from, &to)?,
+            route: picture.route(&from, &to)?,
             start_ms: now_ms + part.min(1.0) * length_ms,
             is_lost: flight.arrived.is_none(),
         })

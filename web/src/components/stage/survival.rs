@@ -2,17 +2,18 @@
 
 use std::rc::Rc;
 
-use hashslot_core::lab::survival::{Outcome, Survival, Verdict};
+use hashslot_core::lab::survival::{Outcome, Repair, Scope, Survival, Verdict};
 use hashslot_core::lesson::{ConditionKind, TaskCondition};
 use hashslot_core::view::ProcessStatus;
+use hashslot_message::plural;
+use hashslot_stage::FailureDomain;
 use yew::prelude::*;
 
 use crate::lab::{Lesson, RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
+use crate::locale::{self, markup, render, render_markup, t};
 use crate::model::Playback;
 
-/// The height that the layout leaves for the panel.
-pub const HEIGHT: f64 = 104.0;
 /// The commands of a repair that the summary shows.
 const COMMANDS_MAX: usize = 2;
 
@@ -31,7 +32,7 @@ pub struct Props {
 #[hook]
 pub fn use_survival(shown: Option<&ViewState>, motion: Playback) -> Option<Rc<ResponseKind>> {
     let moment = shown.map(|shown| {
-        let nodes = shown.stage.nodes.iter().map(|it| (it.role, it.truth, it.health));
+        let nodes = shown.stage.nodes.iter().map(|node| (node.role, node.truth, node.health));
         let is_resting = motion == Playback::Paused && shown.live.is_none();
         (
             nodes.collect::<Vec<_>>(),
@@ -57,18 +58,25 @@ pub fn is_asked_for(lesson: &Lesson, shown: &ViewState) -> bool {
 }
 
 /// The machines and zones whose loss the cluster does not survive.
-pub fn alarmed(answer: Option<&ResponseKind>) -> Vec<String> {
+pub fn alarmed(answer: Option<&ResponseKind>) -> Vec<FailureDomain> {
     let Some(ResponseKind::Survival(found)) = answer else { return Vec::new() };
-    let fatal = found.verdicts.iter().filter(|it| it.outcome != Outcome::Survives);
-    fatal.map(Verdict::subject).collect()
+    let fatal = found.verdicts.iter().filter(|verdict| verdict.outcome != Outcome::Survives);
+    let domain = |verdict: &Verdict| match verdict.scope {
+        Scope::Node => None,
+        Scope::Machine => Some(FailureDomain::Machine(verdict.name.clone())),
+        Scope::Zone => Some(FailureDomain::Zone(verdict.name.clone())),
+    };
+    fatal.filter_map(domain).collect()
 }
 
 #[component]
 pub fn SurvivalPanel(props: &Props) -> Html {
     let client = use_lab_client();
-    let note = |text: &str| ("none", html! { <p class="dim">{ text.to_owned() }</p> });
+    let note = |text: String| ("none", html! { <p class="dim">{ text }</p> });
     let (state, content) = match props.answer.as_deref() {
-        _ if props.is_covered => note("What does this cluster survive? Answer the question first."),
+        _ if props.is_covered => {
+            note(t!("What does this cluster survive? Answer the question first."))
+        }
         Some(ResponseKind::Survival(found)) => {
             let state = if found.worst().is_some() { "fatal" } else { "safe" };
             match props.is_brief {
@@ -76,11 +84,11 @@ pub fn SurvivalPanel(props: &Props) -> Html {
                 false => (state, summary(found, props.is_placed, &client)),
             }
         }
-        Some(ResponseKind::Refused { hint }) => note(hint),
-        _ => note("Trying each loss ..."),
+        Some(ResponseKind::Refused { hint }) => note(hint.clone()),
+        _ => note(t!("Trying each loss ...")),
     };
     html! {
-        <section id="survival" data-state={state} aria-label="What this cluster survives">
+        <section id="survival" data-state={state} aria-label={t!("What this cluster survives")}>
             { content }
         </section>
     }
@@ -89,45 +97,41 @@ pub fn SurvivalPanel(props: &Props) -> Html {
 fn verdict(found: &Survival) -> Html {
     html! {
         <p role="status">
-            <strong>{ found.headline().english() }</strong>
-            { " " }{ found.worst().map(|worst| worst.reason.english()) }
+            <strong>{ render(found.headline().message()) }</strong>
+            { " " }{ found.worst().map(|worst| render(worst.reason.message())) }
         </p>
     }
 }
 
 fn summary(found: &Survival, is_placed: bool, client: &LabClient) -> Html {
     let worst = found.worst();
-    let survived = Some(found.survived()).filter(|it| worst.is_some() && !it.is_empty());
-    let commands: Vec<&str> = found.repair.iter().flat_map(|it| it.commands()).collect();
-    let command = |it: &&str| html! { <><code>{ (*it).to_owned() }</code>{ " " }</> };
+    let survived = Some(found.survived()).filter(|losses| worst.is_some() && !losses.is_empty());
+    let survived = survived.map(|losses| losses.join(locale::current().list_separator()));
+    let example = html! { <code>{ "place 7000 7004 on m1 in zone a" }</code> };
+    let sentences = [
+        survived.map(|losses| t!("It survives: {losses}.", losses).into()),
+        found.repair.as_ref().and_then(commands),
+        found.repair.as_ref().and_then(Repair::caveat).map(Html::from),
+        found.advice.as_ref().map(|advice| render(advice.message()).into()),
+        worst.is_none().then(|| match is_placed {
+            true => t!("Each loss was played on a copy of this cluster.").into(),
+            false => markup!("To put nodes on a machine, type {step}", step = example),
+        }),
+    ];
+    let watch =
+        worst.map(|worst| try_button(client, "watch-loss", t!("Watch it fail"), &worst.steps));
+    let repair = (found.repair.as_ref())
+        .map(|repair| try_button(client, "try-repair", t!("Try the repair"), &repair.steps));
     html! {
         <>
             { verdict(found) }
             <div class="rest">
-                <p class="dim">
-                    { survived.map(|it| format!("It survives: {}. ", it.join(", "))) }
-                    if !commands.is_empty() {
-                        { "Repair: " }{ for commands.iter().take(COMMANDS_MAX).map(command) }
-                    }
-                    if commands.len() > COMMANDS_MAX {
-                        { format!("and {} more. ", commands.len() - COMMANDS_MAX) }
-                    }
-                    { found.repair.as_ref().and_then(|it| it.caveat()).map(|it| it + " ") }
-                    { found.advice.as_ref().map(|it| it.english()) }
-                    if is_placed && worst.is_none() {
-                        { "Each loss was played on a copy of this cluster." }
-                    } else if worst.is_none() {
-                        { "To put nodes on a machine, type " }
-                        <code>{ "place 7000 7004 on m1 in zone a" }</code>
-                    }
-                </p>
+                <p class="dim">{ spaced(sentences.into_iter().flatten()) }</p>
                 <div class="buttons">
-                    { for worst
-                        .map(|it| try_button(client, "watch-loss", "Watch it fail", &it.steps)) }
-                    { for found.repair.iter()
-                        .map(|it| try_button(client, "try-repair", "Try the repair", &it.steps)) }
+                    { for watch }
+                    { for repair }
                     <details class="menu" id="losses">
-                        <summary>{ "All losses" }</summary>
+                        <summary>{ t!("All losses") }</summary>
                         <div class="panel" tabindex="0">
                             <table>{ for found.verdicts.iter().map(row) }</table>
                         </div>
@@ -138,19 +142,43 @@ fn summary(found: &Survival, is_placed: bool, client: &LabClient) -> Html {
     }
 }
 
+/// The sentence with the first commands of a repair; `None` if it has no command.
+fn commands(repair: &Repair) -> Option<Html> {
+    let all: Vec<&str> = repair.commands().collect();
+    let code = |command: &&str| html! { <code>{ (*command).to_owned() }</code> };
+    let shown = spaced(all.iter().take(COMMANDS_MAX).map(code));
+    match all.len() {
+        0 => None,
+        ..=COMMANDS_MAX => Some(markup!("Repair: {commands}", commands = shown)),
+        count => {
+            let sentence = plural!(
+                count - COMMANDS_MAX,
+                "Repair: {commands} and {count} more.",
+                "Repair: {commands} and {count} more.",
+                commands = ""
+            );
+            Some(render_markup(&sentence, &[("commands", shown)]))
+        }
+    }
+}
+
+fn spaced(parts: impl Iterator<Item = Html>) -> Html {
+    parts.flat_map(|part| [Html::from(" "), part]).skip(1).collect()
+}
+
 fn row(verdict: &Verdict) -> Html {
     let tone = if verdict.outcome == Outcome::Survives { "tone-good" } else { "tone-warn" };
     html! {
         <tr>
             <th scope="row">{ verdict.subject() }</th>
             <td class={tone}>{ verdict.outcome.name() }</td>
-            <td>{ verdict.reason.english() }</td>
+            <td>{ render(verdict.reason.message()) }</td>
         </tr>
     }
 }
 
 /// Renders a button that plays `steps` on a new branch.
-fn try_button(client: &LabClient, id: &'static str, text: &'static str, steps: &[String]) -> Html {
+fn try_button(client: &LabClient, id: &'static str, text: String, steps: &[String]) -> Html {
     let (client, lines) = (client.clone(), steps.to_vec());
     let onclick = move |_: MouseEvent| client.act(RequestKind::Try { lines: lines.clone() });
     html! { <button {id} type="button" {onclick}>{ text }</button> }

@@ -5,17 +5,20 @@ use std::rc::Rc;
 
 use hashslot_core::base::{Layer, Layers};
 use hashslot_core::view::Traffic;
+use hashslot_message::Arg;
 use yew::prelude::*;
 
 use crate::components::header::close_menu;
 use crate::components::selected_value;
 use crate::lab::RequestKind;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::model::Action;
 
 /// The number of layer buttons in the toolbar; the rest are only in the panel.
 const CHIPS_MAX: usize = 3;
 
+/// The filters for moving messages, each with the value of its option.
 const TRAFFICS: [(&str, Traffic); 3] =
     [("none", Traffic::Quiet), ("important", Traffic::News), ("all", Traffic::All)];
 
@@ -42,7 +45,7 @@ pub fn Toolbar(props: &Props) -> Html {
             <button type="button" class="layer" data-layer={name}
                 aria-pressed={props.layers.has(layer).to_string()}
                 onclick={move |_| client.dispatch(Action::ShowLayers(layers))}>
-                { name[..1].to_ascii_uppercase() + &name[1..] }
+                { layer_label(layer) }
             </button>
         }
     };
@@ -50,7 +53,7 @@ pub fn Toolbar(props: &Props) -> Html {
         let client = client.clone();
         move |event: Event| {
             client.play(RequestKind::See {
-                by: selected_value(&event).and_then(|it| it.parse().ok()),
+                by: selected_value(&event).and_then(|port| port.parse().ok()),
             })
         }
     };
@@ -68,43 +71,72 @@ pub fn Toolbar(props: &Props) -> Html {
     let view = |port: &u16| {
         let selected = props.seen_by == Some(*port);
         html! {
-            <option value={port.to_string()} {selected}>{ format!("as {port} sees it") }</option>
+            <option value={port.to_string()} {selected}>
+                { t!("as {node} sees it", node = Arg::Node(*port)) }
+            </option>
         }
     };
     let traffic = |&(name, traffic): &(&'static str, Traffic)| {
-        html! { <option value={name} selected={props.traffic == traffic}>{ name }</option> }
+        let selected = props.traffic == traffic;
+        html! { <option value={name} {selected}>{ traffic_label(traffic) }</option> }
     };
     html! {
-        <div class="layers" role="group" aria-label="What the stage shows">
-            <span class="wide" aria-hidden="true">{ "Show" }</span>
+        <div class="layers" role="group" aria-label={t!("What the stage shows")}>
+            <span class="wide" aria-hidden="true">{ t!("Show") }</span>
             <span class="wide chips">{ for props.initial.iter().take(CHIPS_MAX).map(toggle) }</span>
             <details class="menu" id="view">
-                <summary aria-label="More layers and views" title="More layers and views">
+                <summary aria-label={t!("More layers and views")}
+                    title={t!("More layers and views")}>
                     { "+" }
                 </summary>
                 <div class="panel">
                     <p class="chips">{ for Layer::ALL.map(toggle) }</p>
                     <label>
-                        { "View" }
+                        { t!("View") }
                         <select id="seen-by" onchange={on_see}>
                             <option value="" selected={props.seen_by.is_none()}>
-                                { "reality" }
+                                { t!("reality") }
                             </option>
                             { for props.ports.iter().map(view) }
                         </select>
                     </label>
                     <label>
-                        { "Moving messages" }
+                        { t!("Moving messages") }
                         <select id="traffic" onchange={on_traffic}>
                             { for TRAFFICS.iter().map(traffic) }
                         </select>
                     </label>
-                    <button type="button" id="cut" title="Split network (X)" onclick={on_split}>
-                        { "Split network" }
+                    <button type="button" id="cut" title={t!("Split network (X)")}
+                        onclick={on_split}>
+                        { t!("Split network") }
                     </button>
                     { props.children.clone() }
                 </div>
             </details>
         </div>
+    }
+}
+
+fn layer_label(layer: Layer) -> String {
+    match layer {
+        Layer::Keys => t!("Keys"),
+        Layer::Clients => t!("Clients"),
+        Layer::Messages => t!("Messages"),
+        Layer::Opinions => t!("Opinions"),
+        Layer::Replication => t!("Replication"),
+        Layer::Disk => t!("Disk"),
+        Layer::Memory => t!("Memory"),
+        Layer::Channels => t!("Channels"),
+        Layer::Machines => t!("Machines"),
+        Layer::Requests => t!("Requests"),
+        Layer::Placement => t!("Placement"),
+    }
+}
+
+fn traffic_label(traffic: Traffic) -> String {
+    match traffic {
+        Traffic::Quiet => t!("none"),
+        Traffic::News => t!("important"),
+        Traffic::All => t!("all"),
     }
 }

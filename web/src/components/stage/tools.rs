@@ -8,17 +8,19 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::document;
+use hashslot_message::Arg;
+use hashslot_stage::Layout;
+use hashslot_stage::geometry::{Point, px};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
-use super::geometry::{Point, px};
-use super::layout::Layout;
 use super::measure::{focus, pointer_in};
 use super::menu_items::partition;
 use crate::hooks::is_for_text;
 use crate::lab::RequestKind;
 use crate::lab_client::use_lab_client;
+use crate::locale::t;
 use crate::sandbox::refusal;
 
 #[derive(Properties, PartialEq)]
@@ -94,11 +96,11 @@ pub fn Tools(props: &Props) -> Html {
             }
             <div class="corner">
                 if *is_cutting {
-                    <button type="button" {onclick}>{ "Cancel" }</button>
+                    <button type="button" {onclick}>{ t!("Cancel") }</button>
                 }
                 if let Some(port) = props.seen_by {
                     <button type="button" class="caption" onclick={on_reality}>
-                        { format!("As {port} sees it. Show reality") }
+                        { t!("As {node} sees it. Show reality", node = Arg::Node(port)) }
                     </button>
                 }
                 { props.children.clone() }
@@ -135,12 +137,14 @@ fn form(
     };
     html! {
         <form class="cut-form" {onsubmit}>
-            <label for="cut-groups">{ "Draw a line between nodes, or write the groups:" }</label>
+            <label for="cut-groups">
+                { t!("Draw a line between nodes, or write the groups:") }
+            </label>
             <div>
                 <input type="text" id="cut-groups" value={(**text).clone()} {oninput}
                     autocomplete="off" spellcheck="false" placeholder="7001 | 7000 7002"
                     aria-describedby="cut-trouble" aria-invalid={error.is_some().to_string()} />
-                <button type="submit">{ "Split" }</button>
+                <button type="submit">{ t!("Split") }</button>
             </div>
             <p id="cut-trouble" role="status">{ for (**error).iter().cloned() }</p>
         </form>
@@ -175,7 +179,7 @@ fn use_key(is_cutting: bool, toggle: &Callback<bool>) {
 
 fn is_in_menu(event: &KeyboardEvent) -> bool {
     let target = event.target_dyn_into::<Element>();
-    target.is_some_and(|it| it.matches("[role=menuitem]").unwrap_or(false))
+    target.is_some_and(|element| element.matches("[role=menuitem]").unwrap_or(false))
 }
 
 #[derive(Properties, PartialEq)]
@@ -233,7 +237,7 @@ fn Drawing(props: &DrawingProps) -> Html {
             match split_step(from, to, &layout, &ports) {
                 Some(line) => on_draw.emit(line),
                 None => on_trouble.emit(Some(
-                    "All nodes are on one side of that line: draw it between them.".into(),
+                    t!("All nodes are on one side of that line: draw it between them.").into(),
                 )),
             }
         })
@@ -258,7 +262,7 @@ fn Drawing(props: &DrawingProps) -> Html {
 /// The step that partitions the nodes along a line; `None` if all are on one side.
 fn split_step(from: Point, to: Point, layout: &Layout, ports: &[u16]) -> Option<String> {
     let is_left =
-        |port: &u16| layout.area(*port).is_some_and(|it| it.centre().is_left_of(from, to));
+        |port: &u16| layout.area(*port).is_some_and(|area| area.centre().is_left_of(from, to));
     let placed: Vec<u16> =
         ports.iter().copied().filter(|port| layout.area(*port).is_some()).collect();
     let left: Vec<u16> = placed.iter().copied().filter(is_left).collect();
@@ -269,25 +273,19 @@ fn split_step(from: Point, to: Point, layout: &Layout, ports: &[u16]) -> Option<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::components::stage::columns::Columns;
-    use crate::components::stage::geometry::Size;
-    use crate::components::stage::layout::LayoutOptions;
+    use crate::components::stage::snapshot;
     use crate::components::stage::tests::shown;
     use crate::lab::ResponseKind;
+    use hashslot_core::base::Layers;
+    use hashslot_stage::geometry::Size;
+    use hashslot_stage::{LayoutPlan, LessonNeeds};
 
     #[test]
     fn a_line_across_the_stage_parts_who_is_on_either_side() {
         let (shown, founding) = shown(3, 1, &[]);
         let size = Size { width: 1000.0, height: 660.0 };
-        let needs = LayoutOptions {
-            has_bar: true,
-            has_clients: true,
-            has_client_rows: false,
-            has_zones: false,
-            has_survival: false,
-            has_network: false,
-        };
-        let layout = Layout::of(&Columns::of(&shown, &founding), needs, size);
+        let (needs, layers) = (LessonNeeds::default(), Layers::default());
+        let layout = LayoutPlan::of(&snapshot(&shown), &founding, needs, layers).layout(size);
         let x = layout.area(7000).unwrap().right + 5.0;
         let across = (Point::new(x, 10.0), Point::new(x, 600.0));
         let line = split_step(across.0, across.1, &layout, &shown.ports);

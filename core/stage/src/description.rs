@@ -1,0 +1,155 @@
+//! The text twin of the picture, for screen readers and static pages.
+
+use hashslot_message::{Arg, Message, message, plural};
+use hashslot_view::scene::{self, KeyFocus, Location, Party};
+use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
+
+use crate::Sources;
+use crate::rows::RenderedRow;
+
+/// The most sentences of one kind.
+const LISTED_MAX: usize = 12;
+
+/// Describes everything that the descriptions of the cards do not cover.
+pub fn of_stage(sources: &Sources) -> String {
+    let (stage, scene) = (sources.stage, sources.scene);
+    let count = stage.nodes.len();
+    let mut sentences = vec![match stage.seen_by.map(Arg::Node) {
+        Some(viewer) => plural!(
+            count,
+            "{count} node, as {viewer} sees it.",
+            "{count} nodes, as {viewer} sees them.",
+            viewer
+        ),
+        None => plural!(count, "{count} node.", "{count} nodes."),
+    }];
+    sentences.extend(stage.ring.iter().take(LISTED_MAX).map(owner));
+    sentences.extend(scene.focus.iter().map(key));
+    sentences.extend(sources.messages.iter().map(arrow));
+    sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(machine));
+    sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(published_port));
+    let cuts = stage.faults.iter().filter(|fault| fault.is_cut && stage.seen_by.is_none());
+    sentences.extend(cuts.take(LISTED_MAX).map(cut));
+    paragraph(sources, sentences)
+}
+
+/// Describes a node with all its `rows`, also those for which its card has no room. `name` is the
+/// lesson's name for it.
+pub fn of_node(
+    sources: &Sources,
+    node: &NodeOnStage,
+    name: Option<&str>,
+    rows: &[RenderedRow],
+) -> String {
+    let port = Arg::Node(node.port);
+    let called = match name {
+        Some(name) => Arg::Message(Box::new(message!("{node} ({name})", node = port, name))),
+        None => port,
+    };
+    let lead = node_state(called, sources.truth_of(node), node.role);
+    paragraph(sources, [lead].into_iter().chain(rows.iter().map(row)))
+}
+
+/// Describes a client by the `title` and the `note` of its header, and by all its `rows`.
+pub fn of_client(sources: &Sources, title: &str, note: &str, rows: &[RenderedRow]) -> String {
+    let lead = match note.is_empty() {
+        true => message!("{name}.", name = title),
+        false => message!("{client}, {note}.", client = title, note),
+    };
+    paragraph(sources, [lead].into_iter().chain(rows.iter().map(row)))
+}
+
+/// Renders whole sentences in a row.
+pub fn join(sentences: impl IntoIterator<Item = String>) -> String {
+    sentences.into_iter().collect::<Vec<_>>().join(" ")
+}
+
+fn paragraph(sources: &Sources, sentences: impl IntoIterator<Item = Message>) -> String {
+    join(sentences.into_iter().map(|sentence| sources.render(&sentence)))
+}
+
+fn row(RenderedRow { name, value, .. }: &RenderedRow) -> Message {
+    if value.is_empty() {
+        message!("{name}.", name)
+    } else {
+        message!("{name} {value}.", name, value)
+    }
+}
+
+fn node_state(node: Arg, truth: Option<ProcessStatus>, role: RoleOnStage) -> Message {
+    use ProcessStatus::{Gone, Paused, Running};
+    match role {
+        RoleOnStage::Master => match truth {
+            Some(Running) => message!("{node} is running, a master.", node),
+            Some(Paused) => message!("{node} is paused, a master.", node),
+            Some(Gone) => message!("The process of {node} is stopped; it was a master.", node),
+            None => message!("{node}, believed to be a master.", node),
+        },
+        RoleOnStage::Replica { of: Some(master) } => {
+            let master = Arg::Node(master);
+            match truth {
+                Some(Running) => {
+                    message!("{node} is running, a replica of {master}.", node, master)
+                }
+                Some(Paused) => message!("{node} is paused, a replica of {master}.", node, master),
+                Some(Gone) => message!(
+                    "The process of {node} is stopped; it was a replica of {master}.",
+                    node,
+                    master
+                ),
+                None => message!("{node}, believed to be a replica of {master}.", node, master),
+            }
+        }
+        RoleOnStage::Replica { of: None } => match truth {
+            Some(Running) => message!("{node} is running, a replica.", node),
+            Some(Paused) => message!("{node} is paused, a replica.", node),
+            Some(Gone) => message!("The process of {node} is stopped; it was a replica.", node),
+            None => message!("{node}, believed to be a replica.", node),
+        },
+        RoleOnStage::Sentinel => match truth {
+            Some(Running) => message!("{node} is running, a Sentinel.", node),
+            Some(Paused) => message!("{node} is paused, a Sentinel.", node),
+            Some(Gone) => message!("The process of {node} is stopped; it was a Sentinel.", node),
+            None => message!("{node}, believed to be a Sentinel.", node),
+        },
+    }
+}
+
+fn owner(arc: &SlotArc) -> Message {
+    let slots = Arg::verbatim(arc.slots);
+    match arc.owner.map(Arg::Node) {
+        Some(owner) => message!("Slots {slots} belong to {owner}.", slots, owner),
+        None => message!("Slots {slots} have no owner.", slots),
+    }
+}
+
+fn key(key: &KeyFocus) -> Message {
+    message!("{key} is in slot {slot}.", key = key.name, slot = key.slot)
+}
+
+fn arrow(sent: &scene::Message) -> Message {
+    let [from, to] = [&sent.from, &sent.to].map(|party| match party {
+        Party::Node(port) => Arg::Node(*port),
+        Party::Client(name) => Arg::verbatim(name),
+    });
+    message!("{from} to {to}: {label}.", from, to, label = sent.label)
+}
+
+fn machine(location: &Location) -> Option<Message> {
+    let (node, machine) = (Arg::Node(location.port), location.machine.as_ref()?);
+    Some(match &location.zone {
+        Some(zone) => message!("{node} runs on {machine}, in zone {zone}.", node, machine, zone),
+        None => message!("{node} runs on {machine}.", node, machine),
+    })
+}
+
+fn published_port(location: &Location) -> Option<Message> {
+    let (ip, port) = location.published?;
+    let (address, node) = (format!("{ip}:{port}"), Arg::Node(location.port));
+    Some(message!("From outside the container network, {address} leads to {node}.", address, node))
+}
+
+fn cut(fault: &Fault) -> Message {
+    let (from, to) = (Arg::Node(fault.from), Arg::Node(fault.to));
+    message!("The path from {from} to {to} is cut.", from, to)
+}

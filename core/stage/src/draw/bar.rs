@@ -1,0 +1,196 @@
+//! The bar of 16,384 slots, the funnels that join it to the masters, and the pins of keys.
+
+use hashslot_base::{Layer, Slot};
+use hashslot_message::{Arg, Message, message};
+use hashslot_view::scene::{KeyFocus, MessageKind, MigrationPhase};
+use hashslot_view::{ProcessStatus, SlotArc, owner_in};
+
+use super::shapes::{circle, decorative, group, path, rect, text};
+use crate::geometry::{Point, Rect, px};
+use crate::layout::labels::Labels;
+use crate::markup::{Attribute, Element, Markup};
+use crate::units::slots_name;
+use crate::{Font, Layout, Sources, hue_class};
+
+/// The minimum width of a slot range, in pixels, so that a single slot is visible.
+const RANGE_WIDTH_MIN: f64 = 4.0;
+const FUNNELS_MAX: usize = 24;
+const PINS_MAX: usize = 3;
+
+pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Element {
+    let ring = &sources.stage.ring;
+    if sources.level.is_some_and(|level| level.hides_slots) {
+        let (size, centre) = (layout.metrics.font - 0.5, layout.bar.centre());
+        let question = sources.render(&message!("who owns which slots?"));
+        let width = sources.measure.width(Font::Bold, &question, size);
+        let is_clear = !labels.is_crossed(Rect::around(centre, width, size), None);
+        return group(&["hidden-slots"])
+            .decorative()
+            .child(rect("run", layout.bar, 5.0))
+            .child(is_clear.then(|| text(&question, Font::Bold, size, centre, "middle")));
+    }
+    let has_funnels = layout.is_one_band && !layout.has_zones && ring.len() <= FUNNELS_MAX;
+    let width = |arc: &&SlotArc| arc.slots.last.number() - arc.slots.first.number();
+    let mut arcs: Vec<&SlotArc> = ring.iter().collect();
+    // Narrow ranges are drawn last, on top of their neighbours.
+    arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
+    let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, labels, arc, has_funnels));
+    let dot = |slot: &Slot| {
+        let hue = owner_in(ring, *slot).and_then(|owner| layout.hue(owner));
+        circle(&["dot", hue_class(hue)], above_bar(layout, *slot), 4.5)
+    };
+    group(&["slots"]).decorative().children(runs).children(sources.key_slots.iter().map(dot))
+}
+
+/// The centre of a dot or of the head of a pin.
+fn above_bar(layout: &Layout, slot: Slot) -> Point {
+    Point::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0)
+}
+
+fn slot_range(
+    sources: &Sources,
+    layout: &Layout,
+    labels: &Labels,
+    arc: &SlotArc,
+    has_funnel: bool,
+) -> Element {
+    let (first, last) = (arc.slots.first.number(), arc.slots.last.number());
+    let (left, right) = (layout.slot_x(first.into()), layout.slot_x(u32::from(last) + 1));
+    let area = Rect::around(
+        Rect { left, right, ..layout.bar }.centre(),
+        (right - left - 2.0).max(RANGE_WIDTH_MIN),
+        layout.bar.height(),
+    );
+    let owner = arc.owner.and_then(|owner| sources.node(owner));
+    let is_down = owner.is_some_and(|node| sources.truth_of(node) == Some(ProcessStatus::Gone));
+    let (range, size) = (format!("{first}\u{2013}{last}"), layout.metrics.font - 0.5);
+    let [long, short] = match owner {
+        None => [message!("slots {range}: no owner", range), message!("{range}: no owner", range)],
+        Some(_) if is_down => [
+            message!("slots {range}: owner is down", range),
+            message!("{range}: owner is down", range),
+        ],
+        Some(_) => [message!("slots {range}", range), Message::verbatim(&range)],
+    };
+    let wordings = [sources.render(&long), sources.render(&short), range];
+    let class = (owner.is_none() || is_down).then_some("unowned");
+    let fitting = || {
+        let width = |words: &str| sources.measure.width(Font::Bold, words, size) + 8.0;
+        let widths = wordings.iter().map(move |words| (words, width(words)));
+        widths.filter(|&(_, width)| width <= area.width())
+    };
+    let clear = fitting().find_map(|(words, width)| {
+        let mut places = [0.0, -0.2, 0.2, -0.4, 0.4, -0.7, 0.7, -1.0, 1.0]
+            .into_iter()
+            .map(|shift| area.centre().plus(shift * (area.width() - width) / 2.0, 0.0));
+        let place =
+            places.find(|&place| !labels.is_crossed(Rect::around(place, width, size), None));
+        Some((words, place?))
+    });
+    // A label that an arrow would cross is left out, unless it warns.
+    let label =
+        clear.or_else(|| class.and(fitting().next()).map(|(words, _)| (words, area.centre())));
+    let funnel = arc
+        .owner
+        .and_then(|owner| layout.spots.get(&owner))
+        .filter(|spot| has_funnel && spot.row == 0);
+    let funnel = funnel.map(|spot| {
+        let card = spot.area;
+        let corners = [
+            (area.left, area.bottom),
+            (area.right, area.bottom),
+            (card.right - 6.0, card.top),
+            (card.left + 6.0, card.top),
+        ];
+        format!("M{}z", corners.map(|(x, y)| format!("{} {}", px(x), px(y))).join(" "))
+    });
+    let hue = hue_class(arc.owner.and_then(|owner| layout.hue(owner)));
+    group(&["slots-run", hue, class.unwrap_or_default()])
+        .child(funnel.map(|outline| path(&["funnel"], outline)))
+        .child(rect("run", area, 5.0_f64.min(area.width() / 2.0)))
+        .child(label.map(|(words, place)| text(words, Font::Bold, size, place, "middle")))
+}
+
+/// A marked slot, with a long and a short label.
+type Pin = (Slot, [Message; 2]);
+
+/// Marks the slots that are moving, and the slots of the shown command's keys.
+pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
+    let (pins, size, measure) = (chosen_pins(sources), layout.metrics.font, sources.measure);
+    for (slot, _) in &pins {
+        labels.reserve(Rect::around(above_bar(layout, *slot), 8.0, 8.0));
+    }
+    let pin = |(slot, wordings): &Pin| {
+        let head = above_bar(layout, *slot);
+        let choices = wordings.iter().skip(usize::from(layout.is_narrow()));
+        // A shorter wording is better than one that an arrow crosses.
+        let mut tries = [true, false]
+            .into_iter()
+            .flat_map(|clear| choices.clone().map(move |wording| (clear, wording)));
+        let label = tries.find_map(|(is_clear, wording)| {
+            let room = layout.bar.width() * 0.7;
+            let wording = measure.fit(Font::Bold, &sources.render(wording), size, room);
+            let width = measure.width(Font::Bold, &wording, size);
+            let beside = [1.0, -1.0].map(|side| head.plus(side * (width / 2.0 + 9.0), -1.0));
+            let fits = |at: &Point| (width / 2.0..layout.size.width - width / 2.0).contains(&at.x);
+            let places = beside.into_iter().filter(fits).chain([head.plus(0.0, -size - 6.0)]);
+            let area = match is_clear {
+                true => labels.place_clear((width, size + 4.0), places, None),
+                false => labels.place((width, size + 4.0), places),
+            }?;
+            Some(text(&wording, Font::Bold, size, area.centre(), "middle"))
+        });
+        let gap = px(layout.bar.height() - 4.0);
+        group(&["pin"])
+            .with(Attribute::DataSlot, slot.to_string())
+            .child(path(&[], format!("M{} {}v12m0 {gap}v7", px(head.x), px(head.y))))
+            .child(circle(&[], head, 4.0))
+            .child(label)
+    };
+    decorative(pins.iter().map(pin))
+}
+
+/// The first pins of distinct slots.
+fn chosen_pins(sources: &Sources) -> Vec<Pin> {
+    let scene = sources.scene;
+    let open =
+        scene.nodes.iter().flat_map(|node| node.keys.open.iter().map(|open| (node.port, open)));
+    let open = open.filter_map(|(port, open)| {
+        let (slot, target) =
+            (open.slot, Arg::Node(if open.is_importing { port } else { open.peer? }));
+        let long = message!("slot {slot} is moving to {target}", slot, target);
+        Some((slot, [long, message!("slot {slot}", slot)]))
+    });
+    let atomic = scene.moves.iter().filter(|migration| migration.phase > MigrationPhase::Done);
+    let atomic = atomic.filter_map(|migration| {
+        let (slots, target) = (slots_name(&migration.slots), Arg::Node(migration.target));
+        let long = message!("{slots}: on the way to {target}", slots, target);
+        Some((migration.slots.first()?.first, [long, slots]))
+    });
+    let is_exchange = scene.messages.iter().any(|sent| sent.kind == MessageKind::Command);
+    let has_keys = sources.level.is_some() || is_exchange && sources.layers.has(Layer::Keys);
+    let keys = scene.focus.iter().filter(|_| has_keys).map(|key| key_pin(key, &scene.focus));
+    let mut pins: Vec<Pin> = Vec::new();
+    for pin in open.chain(atomic).chain(keys) {
+        if pins.len() < PINS_MAX && pins.iter().all(|(slot, _)| *slot != pin.0) {
+            pins.push(pin);
+        }
+    }
+    pins
+}
+
+fn key_pin(focus: &KeyFocus, all: &[KeyFocus]) -> Pin {
+    let (key, slot, crc) = (&focus.name, focus.slot, u32::from(focus.crc));
+    let hashed = focus.tag.as_ref().unwrap_or(key);
+    let shares_slot = all.iter().any(|other| other.slot == slot && other.name != *key);
+    let long = match &focus.tag {
+        _ if focus.is_asked => {
+            message!("CRC16({hashed}) = {crc}, mod 16384 = slot {slot}", hashed, crc, slot)
+        }
+        Some(tag) if shares_slot => {
+            message!("all keys with {{{tag}}} are in slot {slot}", tag, slot)
+        }
+        _ => message!("{key} is in slot {slot}", key, slot),
+    };
+    (slot, [long, message!("{hashed}: {slot}", hashed, slot)])
+}

@@ -1,0 +1,125 @@
+//! The cards of the clients: their selection, their places and their elements.
+
+use hashslot_message::message;
+use hashslot_view::scene::{ClientCard, ClientRole};
+
+use super::shapes::{group, rect, text, translate};
+use super::{network, row};
+use crate::geometry::{Point, Rect};
+use crate::layout::side_by_side;
+use crate::markup::{Attribute, Element};
+use crate::rows::{self, RenderedRow, clients};
+use crate::{Font, Metrics, Sources, TextMeasure, description};
+
+/// The minimum width of a client card on a narrow and on a wide stage. The least recently used
+/// clients are left out to keep it.
+const WIDTH_MIN: [f64; 2] = [104.0, 170.0];
+
+/// The card of a client, at its place.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Client {
+    /// The name by which messages refer to the client.
+    pub id: String,
+    pub area: Rect,
+    pub is_outside: bool,
+    /// The card's `aria-label`, which includes the rows that do not fit.
+    pub description: String,
+    is_map_stale: bool,
+    title: String,
+    /// The rest of the header, and a shorter wording.
+    note: [String; 2],
+    rows: Vec<RenderedRow>,
+}
+
+/// The cards of the clients. Before any client has connected, there is one without a state.
+pub fn cards(sources: &Sources) -> Vec<Client> {
+    let layout = sources.layout;
+    let unused = match sources.connections {
+        Some(_) => ClientCard { role: ClientRole::Outside, ..ClientCard::default() },
+        None => ClientCard { name: "client".to_owned(), ..ClientCard::default() },
+    };
+    let mut shown: Vec<&ClientCard> = sources.scene.clients.iter().collect();
+    if shown.is_empty() {
+        shown.push(&unused);
+    }
+    let (inner, mut outer): (Vec<&ClientCard>, Vec<&ClientCard>) =
+        shown.into_iter().partition(|client| layout.network.is_some() && !client.is_outside);
+    let room = (layout.clients.width() / WIDTH_MIN[usize::from(!layout.is_narrow())]).max(1.0);
+    outer = most_recent(outer, room as usize);
+    let outer_areas = side_by_side(layout.clients, outer.len());
+    let inner_areas = network::client_areas(layout);
+    let inner = most_recent(inner, inner_areas.len());
+    let placed = outer.into_iter().zip(outer_areas).chain(inner.into_iter().zip(inner_areas));
+    placed.map(|(client, area)| Client::of(sources, client, area)).collect()
+}
+
+/// The `count` most recently used clients, in their original order.
+fn most_recent(mut clients: Vec<&ClientCard>, count: usize) -> Vec<&ClientCard> {
+    while clients.len() > count {
+        // A client that was just created has not sent a command yet.
+        let age = |index: &usize| {
+            let last_call = clients[*index].last_call;
+            (*index + 1 == clients.len() && last_call == 0, last_call)
+        };
+        let oldest = (0..clients.len()).min_by_key(age).unwrap_or_default();
+        clients.remove(oldest);
+    }
+    clients
+}
+
+/// A row on one line, with its long and its short name.
+fn row_as_note(sources: &Sources, row: &RenderedRow) -> [String; 2] {
+    let value = &row.value;
+    [&row.name, &row.short].map(|name| match (name.is_empty(), value.is_empty()) {
+        (_, true) => name.clone(),
+        (true, false) => value.clone(),
+        (false, false) => sources.render(&message!("{name} {value}", name, value)),
+    })
+}
+
+impl Client {
+    fn of(sources: &Sources, client: &ClientCard, area: Rect) -> Client {
+        let metrics = sources.layout.metrics;
+        let all = clients::rows(sources, client).into_iter().map(|row| row.render(sources.locale));
+        let all: Vec<RenderedRow> = all.collect();
+        let rows = rows::most_important(&all, metrics.rows(area.height()));
+        // If no row fits, the header shows the most important one.
+        let hidden = all.iter().min_by_key(|row| row.rank);
+        let note = match hidden.filter(|_| rows.is_empty() && client.role != ClientRole::Outside) {
+            Some(row) => row_as_note(sources, row),
+            None => clients::note(sources, client)
+                .map(|note| note.map(|text| sources.render(&text)))
+                .unwrap_or_default(),
+        };
+        let title = sources.render(&clients::title(sources, client));
+        Client {
+            id: client.name.clone(),
+            area: Rect { bottom: area.top + metrics.height(rows.len()), ..area },
+            is_outside: client.is_outside,
+            description: description::of_client(sources, &title, &note[0], &all),
+            is_map_stale: client.is_map_stale,
+            title,
+            note,
+            rows,
+        }
+    }
+
+    pub fn draw(&self, metrics: Metrics, measure: &dyn TextMeasure) -> Element {
+        let Metrics { font: size, header, padding, .. } = metrics;
+        let (y, width) = (header / 2.0, self.area.width());
+        let title = measure.fit(Font::Bold, &self.title, size + 2.0, width - 2.0 * padding);
+        let x = padding + measure.width(Font::Bold, &title, size + 2.0) + size / 2.0;
+        let wordings = [&self.note[0], &self.note[1], ""];
+        let note = measure.choose(Font::Sans, &wordings, size, width - padding - x);
+        group(&["client", if self.is_map_stale { "outdated" } else { "" }])
+            .keyed(self.id.clone())
+            .with(Attribute::Transform, translate(self.area))
+            .with(Attribute::Role, "img")
+            .with(Attribute::AriaLabel, &self.description)
+            .with(Attribute::DataClient, &self.id)
+            .child(rect("frame", Rect::at(0.0, 0.0, width, self.area.height()), padding))
+            .child(text(&title, Font::Bold, size + 2.0, Point::new(padding, y), ""))
+            .child(text(&note, Font::Sans, size, Point::new(x, y), "note"))
+            .child(row::rows(&self.rows, width, metrics, measure))
+    }
+}

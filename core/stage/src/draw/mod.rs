@@ -1,0 +1,22 @@
+//! Turns the layout and the rows into [`Markup`](crate::Markup). `picture` has the paint order.
+//!
+//! A part with labels returns its lines and its labels separately, since all labels are painted
+//! above the cards.
+
+mod bar;
+mod client_card;
+mod links;
+mod messages;
+mod moves;
+mod network;
+mod node_card;
+mod picture;
+mod placement;
+mod row;
+pub mod shapes;
+mod zones;
+
+pub use messages::visible_messages;
+pub use node_card::NodeCard;
+pub use picture::{Drawing, Picture};
+pub use placement::placement_panel;

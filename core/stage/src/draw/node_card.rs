@@ -1,0 +1,275 @@
+//! The card of a node. Its frame and header show the actual state of the process; its rows come
+//! from the layers. When the stage shows one node's view, the other cards show only that view.
+//!
+//! The views of other nodes appear in the rows, so a stopped node turns red only after another node
+//! has flagged it.
+
+use hashslot_message::{Arg, Message, message, plural};
+use hashslot_node::Opinion;
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
+
+use super::row;
+use super::shapes::{group, path, rect, text, translate};
+use crate::geometry::{Point, Rect, px};
+use crate::layout::LABELLED_MIN;
+use crate::markup::{Attribute, Element, Markup};
+use crate::rows::{self, RenderedRow};
+use crate::units::slot_count;
+use crate::{Font, Metrics, Placement, Sources, TextMeasure, description, hue_class};
+
+/// The longest title that is drawn larger than the rest of the header.
+const SHORT_TITLE_MAX: usize = 8;
+
+/// Everything that the card of a node shows. Equal cards have equal markup.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NodeCard {
+    /// The node's port.
+    pub port: u16,
+    pub(crate) area: Rect,
+    /// The card's `aria-label`, which includes the rows that do not fit.
+    pub(crate) description: String,
+    /// Whether the Tab key stops at the card. The arrow keys reach every card.
+    pub(crate) is_tab_stop: bool,
+    /// The port, or the name of the real node of which this is a copy.
+    title: String,
+    /// The lesson's name for the node, or else its role.
+    subtitle: String,
+    /// Whether `subtitle` is a name, which is truncated rather than left out.
+    is_named: bool,
+    /// The right part of the header, and a shorter wording.
+    note: [String; 2],
+    rows: Vec<RenderedRow>,
+    hue: Option<u16>,
+    role: RoleOnStage,
+    /// The actual process state; `None` if the stage shows another node's view.
+    truth: Option<ProcessStatus>,
+    /// The nodes that flag it PFAIL or SDOWN, and those that flag it FAIL or ODOWN.
+    flagged_by: [Vec<u16>; 2],
+    is_marked: bool,
+    /// Whether the node is drawn as a tile or a cell, without a header.
+    is_tile: bool,
+    metrics: Metrics,
+}
+
+impl NodeCard {
+    pub(crate) fn of(
+        sources: &Sources,
+        node: &NodeOnStage,
+        spot: Placement,
+        is_tile: bool,
+    ) -> Self {
+        let (metrics, truth) = (sources.layout.metrics, sources.truth_of(node));
+        let all = rows::of_node(sources, node).into_iter().map(|row| row.render(sources.locale));
+        let all: Vec<RenderedRow> = all.collect();
+        let room = if is_tile { 0 } else { metrics.rows(spot.area.height()) };
+        let rows = rows::most_important(&all, room);
+        let height = if is_tile { spot.area.height() } else { metrics.height(rows.len()) };
+        let flagged = |flags: [Opinion; 2]| {
+            let views = node.opinions.iter().filter(|view| flags.contains(&view.opinion));
+            views.map(|view| view.by).collect()
+        };
+        let name = name(sources, node);
+        let note = note(sources, node, truth).map(|note| note.map(|text| sources.render(&text)));
+        NodeCard {
+            port: node.port,
+            area: Rect { bottom: spot.area.top + height, ..spot.area },
+            description: description::of_node(sources, node, name.as_deref(), &all),
+            is_tab_stop: !is_tile,
+            title: sources.locale.node(node.port),
+            is_named: name.is_some(),
+            subtitle: name.unwrap_or_else(|| sources.render(&role_name(node.role))),
+            note: note.unwrap_or_default(),
+            rows,
+            hue: spot.hue,
+            role: node.role,
+            truth,
+            flagged_by: [[Opinion::Pfail, Opinion::Sdown], [Opinion::Fail, Opinion::Odown]]
+                .map(flagged),
+            is_marked: sources.is_marked(node.port),
+            is_tile,
+            metrics,
+        }
+    }
+
+    /// Draws the card as a button that opens the node's menu. The caller adds the listeners.
+    pub fn button(&self, measure: &dyn TextMeasure) -> Element {
+        self.labelled(measure)
+            .with(Attribute::Role, "button")
+            .with(Attribute::Tabindex, if self.is_tab_stop { "0" } else { "-1" })
+            .with(Attribute::AriaHaspopup, "menu")
+    }
+
+    /// Draws the card for a static page.
+    pub(crate) fn image(&self, measure: &dyn TextMeasure) -> Element {
+        self.labelled(measure).with(Attribute::Role, "img")
+    }
+
+    /// Draws a second, inert card of a node that is also drawn as a cell.
+    pub(crate) fn detail(&self, measure: &dyn TextMeasure) -> Element {
+        self.positioned("").child(self.body(measure))
+    }
+
+    fn labelled(&self, measure: &dyn TextMeasure) -> Element {
+        let [pfail, fail] = (self.flagged_by.each_ref())
+            .map(|ports| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "));
+        let ring = Rect::at(0.0, 0.0, self.area.width(), self.area.height()).grown(3.5);
+        self.positioned("node")
+            .with(Attribute::AriaLabel, &self.description)
+            .with(Attribute::DataPort, self.port.to_string())
+            .with(Attribute::DataRef, self.port.to_string())
+            .with(Attribute::DataTruth, truth_class(self.truth))
+            .with(Attribute::DataRole, role_class(self.role))
+            .with(Attribute::DataPfail, pfail)
+            .with(Attribute::DataFail, fail)
+            .child(rect("ring", ring, self.metrics.padding + 3.0))
+            .child(self.body(measure))
+    }
+
+    /// An empty group whose origin is the card's top left corner.
+    fn positioned(&self, class: &str) -> Element {
+        let (role, truth) = (role_class(self.role), truth_class(self.truth));
+        let marked = if self.is_marked { "marked" } else { "" };
+        group(&[class, "card-shape", hue_class(self.hue), role, truth, marked])
+            .with(Attribute::Transform, translate(self.area))
+    }
+
+    fn body(&self, measure: &dyn TextMeasure) -> Markup {
+        let whole = Rect::at(0.0, 0.0, self.area.width(), self.area.height());
+        if self.is_tile {
+            return self.tile(whole, measure);
+        }
+        let (radius, width) = (self.metrics.padding, whole.width());
+        let corner = |x: f64, y: f64| format!("a{0} {0} 0 0 1 {1} {2}", px(radius), px(x), px(y));
+        let head = match self.rows.is_empty() {
+            true => rect("head", whole, radius),
+            false => {
+                let outline = format!(
+                    "M0 {}V{}{}H{}{}V{0}z",
+                    px(self.metrics.header),
+                    px(radius),
+                    corner(radius, -radius),
+                    px(width - radius),
+                    corner(radius, radius),
+                );
+                path(&["head"], outline).into()
+            }
+        };
+        let rows = row::rows(&self.rows, width, self.metrics, measure);
+        Markup::List(vec![rect("frame", whole, radius), head, self.header(measure).into(), rows])
+    }
+
+    fn tile(&self, whole: Rect, measure: &dyn TextMeasure) -> Markup {
+        let size = (whole.width() / 3.4).min(15.0);
+        let [is_suspected, is_failed] = self.flagged_by.each_ref().map(|by| !by.is_empty());
+        let flag = if is_failed { "flag tone-bad" } else { "flag tone-warn" };
+        let header = (whole.width() >= LABELLED_MIN).then(|| {
+            let title = self.fitted_title(size, whole.width(), measure);
+            group(&["header"]).child(text(&title, Font::Bold, size, whole.centre(), "port middle"))
+        });
+        Markup::List(vec![
+            rect("frame head", whole, (whole.height() / 4.0).min(7.0)),
+            header.into(),
+            (is_failed || is_suspected).then(|| rect(flag, whole.grown(1.5), 4.0)).into(),
+        ])
+    }
+
+    fn header(&self, measure: &dyn TextMeasure) -> Element {
+        let Metrics { font: size, header, padding, .. } = self.metrics;
+        let (y, end) = (header / 2.0, self.area.width() - padding);
+        let width = |text: &str| measure.width(Font::Sans, text, size);
+        let title_size = if self.title.len() > SHORT_TITLE_MAX { size } else { size + 4.0 };
+        let title = self.fitted_title(title_size, end - padding, measure);
+        let mut x = padding + measure.width(Font::Bold, &title, title_size) + size / 2.0;
+        // A stopped or paused process matters more than the role.
+        let is_halted = matches!(self.truth, Some(ProcessStatus::Gone | ProcessStatus::Paused));
+        let both = width(&self.subtitle) + width(&self.note[1]) + size;
+        let subtitle = if is_halted && x + both > end { "" } else { &self.subtitle };
+        let wordings = [subtitle, if self.is_named { subtitle } else { "" }];
+        let subtitle = measure.choose(Font::Sans, &wordings, size, end - x);
+        let subtitle_at = Point::new(x, y);
+        x += if subtitle.is_empty() { 0.0 } else { width(&subtitle) + size * 0.8 };
+        let note = measure.choose(Font::Sans, &[&self.note[0], &self.note[1], ""], size, end - x);
+        group(&["header"])
+            .child(text(&title, Font::Bold, title_size, Point::new(padding, y), "port"))
+            .child(text(&subtitle, Font::Sans, size, subtitle_at, "role"))
+            .child(text(&note, Font::Sans, size, Point::new(end, y), "end"))
+    }
+
+    /// Shortens a long title at its start, since names and addresses of nodes differ at their end.
+    fn fitted_title(&self, size: f64, room: f64, measure: &dyn TextMeasure) -> String {
+        let title = &self.title;
+        let fits = |text: &String| measure.width(Font::Bold, text, size) <= room;
+        if title.len() <= SHORT_TITLE_MAX || fits(title) {
+            return title.clone();
+        }
+        let mut endings = title.char_indices().map(|(at, _)| format!("\u{2026}{}", &title[at..]));
+        endings.find(fits).unwrap_or_default()
+    }
+}
+
+/// The lesson's name for the node; `server` for a standalone node without one.
+fn name(sources: &Sources, node: &NodeOnStage) -> Option<String> {
+    let follows = |other: &NodeOnStage| other.role == RoleOnStage::Replica { of: Some(node.port) };
+    let is_alone = sources.stage.ring.is_empty()
+        && node.role == RoleOnStage::Master
+        && node.opinions.is_empty()
+        && !sources.stage.nodes.iter().any(follows);
+    let given = sources.staging.name_of(&node.port.to_string()).map(str::to_owned);
+    given.or_else(|| is_alone.then(|| sources.render(&message!("server"))))
+}
+
+fn note(
+    sources: &Sources,
+    node: &NodeOnStage,
+    truth: Option<ProcessStatus>,
+) -> Option<[Message; 2]> {
+    let scene = sources.scene.node(node.port);
+    let is_busy = scene.is_some_and(|scene| scene.opinions.is_busy);
+    let is_loading = scene.is_some_and(|scene| scene.work.loading.is_some());
+    let same = |text: Message| [text.clone(), text];
+    Some(match (truth, node.role) {
+        (Some(ProcessStatus::Gone), _) => [message!("process stopped"), message!("stopped")],
+        (Some(ProcessStatus::Paused), _) if is_busy && is_loading => {
+            [message!("busy with loading"), message!("loading")]
+        }
+        (Some(ProcessStatus::Paused), _) if is_busy => {
+            [message!("busy with one command"), message!("busy")]
+        }
+        (Some(ProcessStatus::Paused), _) => same(message!("paused")),
+        (_, RoleOnStage::Replica { of: Some(master) }) => {
+            same(message!("of {master}", master = Arg::Node(master)))
+        }
+        (_, RoleOnStage::Master) if !sources.stage.ring.is_empty() => {
+            same(match slot_count(&node.slots) {
+                0 => message!("no slots"),
+                count => plural!(count, "{count} slot", "{count} slots"),
+            })
+        }
+        _ => return None,
+    })
+}
+
+fn role_name(role: RoleOnStage) -> Message {
+    match role {
+        RoleOnStage::Master => message!("master"),
+        RoleOnStage::Replica { .. } => message!("replica"),
+        RoleOnStage::Sentinel => message!("sentinel"),
+    }
+}
+
+fn role_class(role: RoleOnStage) -> &'static str {
+    match role {
+        RoleOnStage::Master => "master",
+        RoleOnStage::Replica { .. } => "replica",
+        RoleOnStage::Sentinel => "sentinel",
+    }
+}
+
+fn truth_class(truth: Option<ProcessStatus>) -> &'static str {
+    match truth {
+        Some(ProcessStatus::Running) => "running",
+        Some(ProcessStatus::Paused) => "paused",
+        Some(ProcessStatus::Gone) => "gone",
+        None => "unknown",
+    }
+}

@@ -1,0 +1,224 @@
+//! Draws one state of the stage as SVG: the bar, links, messages and cards, in paint order.
+
+use hashslot_base::Layer;
+use hashslot_view::NodeOnStage;
+use hashslot_view::scene::{Message, MessageKind, Party};
+
+use super::client_card::{self, Client};
+use super::shapes::group;
+use super::{NodeCard, bar, links, messages, moves, network, zones};
+use crate::geometry::{Rect, Route, Size};
+use crate::layout::labels::Labels;
+use crate::layout::side_by_side;
+use crate::{Density, Layout, Markup, Placement, Sources, description};
+
+/// The height reserved for the buttons in the stage's top corners.
+const TOOLBAR_HEIGHT: f64 = 40.0;
+/// The height of the lane between masters and replicas during an election, in rows.
+const VOTE_LANE_ROWS: f64 = 3.7;
+const DETAILS_MAX: usize = 4;
+
+/// The cards of one state, and a layout in which each has its actual height.
+pub struct Picture {
+    layout: Layout,
+    clients: Vec<Client>,
+    cards: Vec<NodeCard>,
+    /// The cards of the chosen shard, below the cells of a large cluster.
+    details: Vec<NodeCard>,
+}
+
+/// The parts of the picture's `svg` element.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Drawing {
+    /// The `class`.
+    pub class: &'static str,
+    /// The `viewBox`.
+    pub view_box: String,
+    /// The `aria-label`. The cards have labels of their own.
+    pub description: String,
+    /// The children.
+    pub content: Markup,
+}
+
+impl Picture {
+    /// Builds the cards.
+    pub fn of(sources: &Sources) -> Picture {
+        let mut layout = sources.layout.clone();
+        let is_tile = layout.density != Density::Cards;
+        let card = |node: &NodeOnStage| {
+            let spot = with_lane_for_votes(sources, *layout.spots.get(&node.port)?);
+            Some(NodeCard::of(sources, node, spot, is_tile))
+        };
+        let mut cards: Vec<NodeCard> = sources.stage.nodes.iter().filter_map(card).collect();
+        if let Some(first) = cards.first_mut() {
+            first.is_tab_stop = true;
+        }
+        for card in &cards {
+            layout.spots.entry(card.port).and_modify(|spot| spot.area = card.area);
+        }
+        let has_clients = sources.layers.has(Layer::Clients);
+        let clients = if has_clients { client_card::cards(sources) } else { Vec::new() };
+        Picture { layout, clients, cards, details: details(sources) }
+    }
+
+    /// The route of a message; `None` if one of its ends is not on the stage.
+    pub fn route(&self, from: &Party, to: &Party) -> Option<Route> {
+        messages::route(&self.layout, &self.clients, from, to)
+    }
+
+    /// The text twins of the clients and of the nodes.
+    pub fn card_descriptions(&self) -> impl Iterator<Item = String> + '_ {
+        let clients = self.clients.iter().map(|client| client.description.clone());
+        clients.chain(self.cards.iter().map(|card| card.description.clone()))
+    }
+
+    /// Draws the picture. `sources` must be those from which it was built.
+    pub fn draw(&self, sources: &Sources) -> Drawing {
+        let Size { width, height } = self.layout.size;
+        Drawing {
+            class: if self.layout.density == Density::Cards { "picture" } else { "picture large" },
+            view_box: format!("0 0 {width} {height}"),
+            description: description::of_stage(sources),
+            content: self.content(sources),
+        }
+    }
+
+    fn content(&self, sources: &Sources) -> Markup {
+        let (layout, metrics, measure) = (&self.layout, self.layout.metrics, sources.measure);
+        let mut labels = Labels::new(Rect::of(layout.size).grown(-3.0), metrics.font, measure);
+        let toolbar = match layout.is_narrow() {
+            true => Rect::at(layout.size.width - 48.0, 0.0, 48.0, 48.0),
+            false => Rect::at(0.0, 0.0, layout.size.width, TOOLBAR_HEIGHT),
+        };
+        let cards = self.cards.iter().chain(&self.details).map(|card| card.area);
+        let clients = self.clients.iter().map(|client| client.area);
+        let bar = (layout.bar.height() > 0.0).then_some(layout.bar);
+        cards.chain(clients).chain(bar).chain([toolbar]).for_each(|area| labels.reserve(area));
+
+        let routed = messages::routed(sources, layout, &self.clients);
+        let moving = moves::routed(sources, layout);
+        let (network, ports) = network::frame(sources, layout, &mut labels);
+        routed.iter().for_each(|message| labels.avoid(&message.route));
+        moving.iter().for_each(|(_, route)| labels.avoid(route));
+
+        let frames = layout.has_zones.then(|| zones::frames(sources, layout, &mut labels));
+        let pins = bar.map(|_| bar::pins(sources, layout, &mut labels));
+        let (replication, link_labels) = links::replication(sources, layout, &mut labels);
+        let (faults, fault_labels) = links::faults(sources, layout, &mut labels);
+        let (moves, move_labels) = moves::draw(sources, &moving, &mut labels);
+        let (arrows, arrow_labels) = messages::draw(&routed, &mut labels);
+        let clients = self.clients.iter().map(|client| client.draw(metrics, measure));
+        let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
+        let details = self.details.iter().map(|card| card.detail(measure));
+        Markup::List(vec![
+            frames.into(),
+            network,
+            bar.map(|_| bar::bar(sources, layout, &labels)).into(),
+            replication,
+            faults,
+            moves,
+            arrows,
+            group(&["clients"]).children(clients).into(),
+            group(&["nodes"]).children(nodes).into(),
+            group(&["details"]).decorative().children(details).into(),
+            pins.into(),
+            ports,
+            link_labels,
+            fault_labels,
+            move_labels,
+            arrow_labels,
+        ])
+    }
+}
+
+/// Shortens the room of a master while votes are drawn, so that its least important rows make way
+/// for their arrows.
+fn with_lane_for_votes(sources: &Sources, mut spot: Placement) -> Placement {
+    let layout = sources.layout;
+    let is_vote =
+        |message: &Message| matches!(message.kind, MessageKind::VoteRequest | MessageKind::Vote);
+    let has_votes = sources.scene.messages.iter().any(is_vote)
+        && (sources.layers.has(Layer::Messages) || sources.layers.has(Layer::Opinions));
+    let is_master = spot.row == 0 && layout.density == Density::Cards && !layout.has_zones;
+    let below = layout.spots.values().find(|other| other.row == 1);
+    if let Some(below) = below.filter(|_| has_votes && is_master && !sources.stage.ring.is_empty())
+    {
+        let least = spot.area.top + layout.metrics.height(2);
+        let wanted = below.area.top - VOTE_LANE_ROWS * layout.metrics.pitch;
+        spot.area.bottom = spot.area.bottom.min(wanted.max(least));
+    }
+    spot
+}
+
+fn details(sources: &Sources) -> Vec<NodeCard> {
+    let (shards, layout) = (&sources.scene.shards, sources.layout);
+    let found = shards.iter().find(|(port, _)| Some(*port) == sources.chosen).or(shards.first());
+    let Some(&(_, chosen)) = found.filter(|_| layout.detail.height() > 0.0) else {
+        return Vec::new();
+    };
+    let members = shards.iter().filter(|(_, shard)| *shard == chosen);
+    let members = members.filter_map(|&(port, _)| sources.node(port));
+    let members: Vec<&NodeOnStage> = members.take(DETAILS_MAX).collect();
+    let areas = side_by_side(layout.detail, members.len());
+    let card = |(node, area): (&NodeOnStage, Rect)| {
+        NodeCard::of(sources, node, Placement { area, hue: layout.hue(node.port), row: 0 }, false)
+    };
+    members.into_iter().zip(areas).map(card).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_message::English;
+
+    use super::*;
+    use crate::tests::{Monospace, Run};
+    use crate::{Cover, LayoutPlan, LessonNeeds};
+
+    /// The picture of four shards after `lines`, with all layers.
+    fn picture(lines: &[&str], cover: Option<&Cover>) -> Picture {
+        let run = Run::of(4, 1, lines);
+        let (snapshot, front) = (run.snapshot(), &run.lesson.front);
+        let needs = LessonNeeds { has_client_rows: true, ..LessonNeeds::default() };
+        let layers = Layer::ALL.into_iter().collect();
+        let size = Size { width: 1020.0, height: 730.0 };
+        let layout = LayoutPlan::of(&snapshot, &front.cluster, needs, layers).layout(size);
+        let sources =
+            Sources::new(&snapshot, (&front.staging, layers), &layout, &English, &Monospace);
+        Picture::of(&Sources { cover, ..sources })
+    }
+
+    #[test]
+    fn masters_make_room_for_the_votes() {
+        let lines =
+            ["$ workload 50/s keys 100", "$ run 2s", "$ kill 7000", "$ run until 7004 is master"];
+        let lane = |lines: &[&str]| {
+            let layout = picture(lines, None).layout;
+            layout.area(7005).unwrap().top - layout.area(7001).unwrap().bottom
+        };
+        let (before, during) = (lane(&lines[..2]), lane(&lines));
+        assert!(before < 70.0 && during >= 100.0, "{before} {during}");
+    }
+
+    #[test]
+    fn only_a_client_outside_is_above_the_frame_of_the_network() {
+        let lines = [
+            "7000> PING",
+            "$ publish 7000 at 192.0.2.10:7000",
+            "$ client far plain via 7000 outside",
+        ];
+        let picture = picture(&lines, None);
+        let frame = picture.layout.network.unwrap();
+        let inside =
+            picture.clients.iter().map(|client| (&*client.id, client.area.is_inside(frame)));
+        assert_eq!(inside.collect::<Vec<_>>(), [("far", false), ("client", true)]);
+        assert!(picture.cards.iter().all(|card| card.area.is_inside(frame)));
+    }
+
+    #[test]
+    fn an_open_prediction_hides_who_has_an_old_address() {
+        let lines = ["$ kill 7001", "$ restart 7001 at 192.0.2.50"];
+        let cover = Cover::default();
+        let says = |cover| picture(&lines, cover).cards[0].description.contains("address of 7001");
+        assert!(says(None) && !says(Some(&cover)));
+    }
+}

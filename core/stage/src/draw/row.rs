@@ -1,0 +1,165 @@
+//! Fits the rows of a card into its width, and draws them.
+
+use super::shapes::{cross, group, rect, text};
+use crate::geometry::{Point, Rect};
+use crate::markup::{Attribute, Element, Markup};
+use crate::rows::{Kind, RenderedRow, SlotStrip, Tone};
+use crate::{Font, Metrics, TextMeasure, hue_class};
+
+/// The width of a short range of a slot map, so that a single slot is visible.
+const RANGE_WIDTH_MIN: f64 = 6.0;
+
+/// Draws rows below the header of a card whose top left corner is the origin.
+pub fn rows(
+    rows: &[RenderedRow],
+    width: f64,
+    metrics: Metrics,
+    measure: &dyn TextMeasure,
+) -> Markup {
+    let gap = (metrics.pitch / 7.0).round();
+    let row = |(index, row): (usize, &RenderedRow)| {
+        let top = metrics.header + metrics.padding / 2.0 + index as f64 * metrics.pitch + gap / 2.0;
+        let area =
+            Rect::at(metrics.padding, top, width - 2.0 * metrics.padding, metrics.pitch - gap);
+        draw(row, area, metrics, measure)
+    };
+    rows.iter().enumerate().map(row).collect()
+}
+
+/// The fonts of the name and of the value.
+fn fonts(row: &RenderedRow) -> (Font, Font) {
+    match row.kind {
+        Kind::Key(_) => (Font::Mono, Font::Mono),
+        Kind::Tag | Kind::Crosses(_) => (Font::Bold, Font::Bold),
+        _ if row.tone == Tone::Plain => (Font::Sans, Font::Sans),
+        _ => (Font::Sans, Font::Bold),
+    }
+}
+
+/// The name and the value, shortened to fit into `room`.
+fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) -> (String, String) {
+    let (name_font, value_font) = fonts(row);
+    let name_width = |name: &str| measure.width(name_font, name, size);
+    let value_width = |value: &str| measure.width(value_font, value, size);
+    let gap = if row.value.is_empty() { 0.0 } else { size * 0.4 };
+    let needed = value_width(&row.value) + gap;
+    let short = if row.short.is_empty() { &row.name } else { &row.short };
+    if let Some(name) =
+        [&row.name, short].into_iter().find(|name| name_width(name) + needed <= room)
+    {
+        return (name.clone(), row.value.clone());
+    }
+    // A key row keeps its name; any other row keeps its value.
+    if matches!(row.kind, Kind::Key(_)) && (row.tone == Tone::Plain || needed > room / 2.0) {
+        let name = measure.fit(name_font, short, size, room);
+        let rest = room - name_width(&name) - gap;
+        // `"moon" old` is shortened to the value, since the colour shows the state.
+        let value = if row.quoted.is_empty() { &row.value } else { &row.quoted };
+        let may_truncate =
+            rest >= 3.0 * size && (!row.quoted.is_empty() || row.tone != Tone::Plain);
+        let is_shown = value_width(value) <= rest || may_truncate;
+        let value = is_shown.then(|| measure.fit(value_font, value, size, rest));
+        return (name, value.unwrap_or_default());
+    }
+    let kept = name_width(short).min(room * 0.45);
+    let value = measure.fit(value_font, &row.value, size, room - kept - gap);
+    (measure.fit(name_font, short, size, room - value_width(&value) - gap), value)
+}
+
+fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasure) -> Element {
+    let size = metrics.font;
+    let is_boxed = matches!(row.kind, Kind::Tag | Kind::Key(_));
+    let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
+    let (radius, pitch) = (size * 0.55, size * 1.25);
+    let crosses = match row.kind {
+        Kind::Crosses(count) => count.min((area.width() * 0.5 / pitch) as u32),
+        _ => 0,
+    };
+    let room = area.width() - 2.0 * inner - f64::from(crosses) * pitch;
+    let (name, value) = fitted(row, size, room, measure);
+    let (name_font, value_font) = fonts(row);
+    let mut y = area.centre().y;
+    let (class, state, background) = match &row.kind {
+        Kind::Pair => ("pair", "", Markup::default()),
+        Kind::Tag => ("tag", "", rect("box", area, 6.0)),
+        Kind::Key(state) => ("key", *state, rect("box", area, 6.0)),
+        Kind::Gauge(percent) => {
+            y -= 3.0;
+            let rail = Rect { top: area.bottom - 3.0, bottom: area.bottom + 1.0, ..area };
+            let level = Rect { right: rail.x_at(f64::from(*percent) / 100.0), ..rail };
+            ("gauge", "", Markup::List(vec![rect("rail", rail, 2.0), rect("level", level, 2.0)]))
+        }
+        Kind::Map(map) => {
+            let taken = measure.width(name_font, &name, size) + size / 2.0;
+            let strip = Rect { left: area.left + taken, top: y - 5.0, bottom: y + 5.0, ..area };
+            ("map", "", slot_strip(map, strip))
+        }
+        Kind::Crosses(_) => {
+            let centre = |index| Point::new(area.right - radius - f64::from(index) * pitch, y);
+            ("crosses", "", (0..crosses).map(|index| cross(centre(index), radius)).collect())
+        }
+    };
+    let element = group(&["row", class, state, row.tone.class()])
+        .child(background)
+        .child(text(&name, name_font, size, Point::new(area.left + inner, y), "left"))
+        .child(text(&value, value_font, size, Point::new(area.right - inner, y), "end"));
+    match row.kind {
+        Kind::Key(_) => element.with(Attribute::DataRef, format!("key {}", row.name)),
+        _ => element,
+    }
+}
+
+fn slot_strip(map: &SlotStrip, strip: Rect) -> Markup {
+    let area = |(from, to): (f64, f64), least: f64| {
+        let exact = Rect { left: strip.x_at(from), right: strip.x_at(to) - 1.5, ..strip };
+        Rect::around(exact.centre(), exact.width().max(least), strip.height())
+    };
+    let mut runs = map.runs.clone();
+    // Short ranges are drawn last, on top of their neighbours.
+    runs.sort_by(|(one, _), (other, _)| (other.1 - other.0).total_cmp(&(one.1 - one.0)));
+    let runs = runs.into_iter().map(|(range, hue)| {
+        group(&[hue_class(hue)]).child(rect("run", area(range, RANGE_WIDTH_MIN), 3.0)).into()
+    });
+    let stale = map.stale.iter().map(|&range| {
+        let area = area(range, strip.height());
+        Markup::List(vec![
+            rect("gap", area, 3.0),
+            cross(area.centre(), strip.height() * 0.7).into(),
+        ])
+    });
+    Markup::List(runs.chain(stale).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_message::{English, Message};
+
+    use super::*;
+    use crate::rows::Row;
+    use crate::tests::Monospace;
+
+    fn fit(row: Row, room: f64) -> [String; 2] {
+        fitted(&row.render(&English), 10.0, room, &Monospace).into()
+    }
+
+    fn key(name: &str, value: &str) -> Row {
+        Row::new(Kind::Key(""), 0, Message::verbatim(name), Some(Message::verbatim(value)))
+    }
+
+    #[test]
+    fn a_narrow_row_uses_its_short_wording_and_a_key_keeps_its_name() {
+        let [name, value, short] = ["sees 7001 as", "FAIL", "7001"].map(Message::verbatim);
+        assert_eq!(fit(Row::pair(0, name, value).or(short), 70.0), ["7001", "FAIL"]);
+        assert_eq!(fit(key("user:1000", "\"alice\""), 70.0), ["user:1000", ""]);
+    }
+
+    #[test]
+    fn a_quoted_value_is_truncated_and_a_size_is_not() {
+        let quoted = Some(Message::verbatim("\"a long text\""));
+        assert_eq!(
+            fit(Row { quoted, ..key("k", "\"a long text\"") }, 45.0),
+            ["k", "\"a l\u{2026}"]
+        );
+        assert_eq!(fit(key("k", "9999 bytes"), 45.0), ["k", ""]);
+    }
+}

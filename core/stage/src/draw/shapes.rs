@@ -1,0 +1,77 @@
+//! The basic SVG elements of the stage.
+
+use crate::Font;
+use crate::geometry::{Point, Rect, px};
+use crate::layout::labels::Pill;
+use crate::markup::{Attribute, Element, Markup};
+
+/// A rectangle with rounded corners.
+pub fn rect(class: &str, area: Rect, radius: f64) -> Markup {
+    Element::new("rect")
+        .classes(&[class])
+        .with(Attribute::X, px(area.left))
+        .with(Attribute::Y, px(area.top))
+        .with(Attribute::Width, px(area.width().max(0.0)))
+        .with(Attribute::Height, px(area.height().max(0.0)))
+        .with(Attribute::Rx, px(radius))
+        .into()
+}
+
+/// A line of text, vertically centred on `at`. `classes` may include `middle` or `end` to set the
+/// anchor. An empty text has no element.
+pub fn text(text: &str, font: Font, size: f64, at: Point, classes: &str) -> Markup {
+    if text.is_empty() {
+        return Markup::default();
+    }
+    Element::new("text")
+        .classes(&[font.class(), classes])
+        .with(Attribute::X, px(at.x))
+        .with(Attribute::Y, px(at.y + size * 0.35))
+        .with(Attribute::FontSize, px(size))
+        .child(text.to_owned())
+        .into()
+}
+
+pub(crate) fn group(classes: &[&str]) -> Element {
+    Element::new("g").classes(classes)
+}
+
+/// A group without a class that screen readers skip.
+pub(crate) fn decorative(parts: impl IntoIterator<Item = impl Into<Markup>>) -> Markup {
+    group(&[]).decorative().children(parts).into()
+}
+
+pub(crate) fn path(classes: &[&str], outline: String) -> Element {
+    Element::new("path").classes(classes).with(Attribute::D, outline)
+}
+
+pub(crate) fn circle(classes: &[&str], centre: Point, radius: f64) -> Element {
+    Element::new("circle")
+        .classes(classes)
+        .with(Attribute::Cx, px(centre.x))
+        .with(Attribute::Cy, px(centre.y))
+        .with(Attribute::R, px(radius))
+}
+
+/// A disc with a cross, in the current tone.
+pub(crate) fn cross(centre: Point, radius: f64) -> Element {
+    let (corner, side) = (centre.plus(-0.4 * radius, -0.4 * radius), px(0.8 * radius));
+    let lines =
+        format!("M{} {}l{side} {side}m0 -{side}l-{side} {side}", px(corner.x), px(corner.y));
+    group(&["cross"]).child(circle(&[], centre, radius)).child(path(&[], lines))
+}
+
+pub(crate) fn pill(pill: &Pill) -> Element {
+    group(&["pill"]).child(rect("", pill.area, pill.area.height() / 2.0)).child(text(
+        &pill.text,
+        Font::Mono,
+        pill.font,
+        pill.area.centre(),
+        "middle",
+    ))
+}
+
+/// The `transform` that moves the origin to the top left corner of `area`.
+pub(crate) fn translate(area: Rect) -> String {
+    format!("translate({} {})", px(area.left), px(area.top))
+}

@@ -1,0 +1,52 @@
+//! A picture of the stage for a static page, with its text twin.
+
+use hashslot_base::Layer;
+use hashslot_lesson::format::Lesson;
+use hashslot_message::Locale;
+
+use crate::geometry::Size;
+use crate::markup::{Attribute, Element};
+use crate::{
+    EstimatedWidths, LayoutPlan, LessonNeeds, Markup, Picture, Snapshot, Sources, placement_panel,
+    visible_messages,
+};
+
+/// One instant of a lesson as text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Figure {
+    /// An `svg` element. It needs the rules of the page's `picture.css`.
+    pub svg: String,
+    /// The HTML that covers the picture if the lesson has the placement layer.
+    pub placement: Option<String>,
+    /// The text twin, as paragraphs without markup: the stage, each client, and each node.
+    pub text: Vec<String>,
+}
+
+impl Figure {
+    /// Draws `snapshot` with the layers of `lesson`, with estimated widths of text.
+    pub fn of(snapshot: &Snapshot, lesson: &Lesson, size: Size, locale: &dyn Locale) -> Figure {
+        let (layers, needs, front) = (lesson.layers(), LessonNeeds::of(lesson), &lesson.front);
+        let layout = LayoutPlan::of(snapshot, &front.cluster, needs, layers).layout(size);
+        let sources = Sources {
+            messages: &visible_messages(snapshot.scene, layers),
+            has_caches: needs.has_caches,
+            ..Sources::new(snapshot, (&front.staging, layers), &layout, locale, &EstimatedWidths)
+        };
+        let picture = Picture::of(&sources);
+        let drawing = picture.draw(&sources);
+        let text = [drawing.description.clone()].into_iter().chain(picture.card_descriptions());
+        let svg = Element::new("svg")
+            .with(Attribute::Xmlns, "http://www.w3.org/2000/svg")
+            .classes(&[drawing.class])
+            .with(Attribute::ViewBox, drawing.view_box)
+            .with(Attribute::Role, "group")
+            .with(Attribute::AriaLabel, drawing.description)
+            .child(drawing.content);
+        let panel = || placement_panel(snapshot, &front.cluster, false, locale);
+        Figure {
+            svg: Markup::from(svg).serialize(&EstimatedWidths),
+            placement: layers.has(Layer::Placement).then(|| panel().serialize(&EstimatedWidths)),
+            text: text.collect(),
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! Arranges shards as columns, and assigns each node its position and colour.
+
+use hashslot_lesson::format::Stage as LessonStage;
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, Stage};
+
+use crate::Snapshot;
+
+/// The number of shard colours. Further shards repeat them.
+const HUES: u16 = 6;
+/// Up to this many nodes, every node without a shard has a column of its own.
+const UNWRAPPED_MAX: usize = 4;
+
+/// A node in its column.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ColumnEntry {
+    /// The node's port.
+    pub port: u16,
+    /// The shard colour; `None` for a Sentinel, and for a new cluster node until it owns slots.
+    pub hue: Option<u16>,
+}
+
+/// The columns from left to right. In each, the owner of the slots comes first.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Columns(pub(crate) Vec<Vec<ColumnEntry>>);
+
+/// The sort key of a node. A stopped master that was replaced comes below its successor.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Member {
+    shard: u16,
+    owns_none: bool,
+    is_replica: bool,
+    is_replaced: bool,
+    port: u16,
+}
+
+impl Columns {
+    /// Arranges the nodes by shard. `founding` is the cluster with which the run began.
+    pub fn of(snapshot: &Snapshot, founding: &LessonStage) -> Columns {
+        let stage = snapshot.stage;
+        let owns = |port: u16| stage.ring.iter().any(|arc| arc.owner == Some(port));
+        let sentinel = stage.nodes.iter().find(|node| node.role == RoleOnStage::Sentinel);
+        let shard_of = |node: &NodeOnStage| match (node.role, sentinel) {
+            (RoleOnStage::Sentinel, Some(first)) => first.port,
+            _ => (snapshot.scene.shards.iter().find(|(port, _)| *port == node.port))
+                .map_or(node.port, |&(_, shard)| shard),
+        };
+        let member = |node: &NodeOnStage| Member {
+            shard: shard_of(node),
+            owns_none: !owns(node.port),
+            is_replica: node.role != RoleOnStage::Master,
+            is_replaced: stage.ring.is_empty() && is_replaced(stage, node),
+            port: node.port,
+        };
+        let mut nodes: Vec<Member> = stage.nodes.iter().map(member).collect();
+        nodes.sort();
+        let founded = founding.masters.saturating_mul(founding.replicas.saturating_add(1));
+        let owners_before =
+            |shard: u16| nodes.iter().filter(|node| node.shard < shard && !node.owns_none).count();
+        let column = |members: &[Member]| {
+            let Member { shard, owns_none, .. } = members[0];
+            let index = shard.saturating_sub(snapshot.first_port);
+            let hue = match index.checked_sub(founded) {
+                // In a sandbox any node may found a shard, so ports would repeat the colours.
+                Some(_) if snapshot.is_sandbox && !owns_none => Some(owners_before(shard) as u16),
+                None => Some(index),
+                Some(added) => {
+                    let is_server =
+                        stage.ring.is_empty() && sentinel.is_none_or(|first| first.port != shard);
+                    (!owns_none || is_server).then(|| founding.masters.saturating_add(added))
+                }
+            };
+            let hue = hue.map(|hue| hue % HUES);
+            members.iter().map(|member| ColumnEntry { port: member.port, hue }).collect()
+        };
+        let shards = nodes.chunk_by(|one, other| one.shard == other.shard);
+        let mut columns = Columns(shards.map(column).collect());
+        if !snapshot.key_slots.is_empty() {
+            columns.sort_by_slots(stage);
+        }
+        if stage.nodes.len() > UNWRAPPED_MAX {
+            columns.fill_second_row(owns);
+        }
+        columns
+    }
+
+    /// Puts each column below its slots. Columns without slots stand before the last owner, whose
+    /// lowest slots they will get.
+    fn sort_by_slots(&mut self, stage: &Stage) {
+        let ring = &stage.ring;
+        self.0.sort_by_key(|column| {
+            let first = ring.iter().position(|arc| arc.owner == Some(column[0].port));
+            first.map_or((ring.len().saturating_sub(1), false), |arc| (arc, true))
+        });
+    }
+
+    /// Moves single nodes without slots from the right into free places of the second row, which
+    /// keeps the cards wide.
+    fn fill_second_row(&mut self, owns: impl Fn(u16) -> bool) {
+        let kept = self.0.len().div_ceil(2).max(3);
+        let mut index = kept;
+        while index < self.0.len() {
+            let free = self.0[..kept].iter().position(|column| column.len() == 1);
+            match (free, &self.0[index][..]) {
+                (Some(free), &[entry]) if !owns(entry.port) => {
+                    self.0.remove(index);
+                    self.0[free].push(entry);
+                }
+                _ => index += 1,
+            }
+        }
+    }
+
+    /// All nodes, column by column.
+    pub fn entries(&self) -> impl Iterator<Item = ColumnEntry> + '_ {
+        self.0.iter().flatten().copied()
+    }
+
+    /// The shard colour of a node, if it has one.
+    pub fn hue(&self, port: u16) -> Option<u16> {
+        self.entries().find(|entry| entry.port == port)?.hue
+    }
+}
+
+/// Whether a master outside of a cluster has no replica while another master of its shard has been
+/// promoted: then it is stopped, or about to be demoted.
+fn is_replaced(stage: &Stage, node: &NodeOnStage) -> bool {
+    let follows = |other: &NodeOnStage| other.role == RoleOnStage::Replica { of: Some(node.port) };
+    node.truth == ProcessStatus::Gone || !stage.nodes.iter().any(follows)
+}
+
+/// The class that gives an element the colour of a shard.
+pub fn hue_class(hue: Option<u16>) -> &'static str {
+    const CLASSES: [&str; HUES as usize] =
+        ["shard-0", "shard-1", "shard-2", "shard-3", "shard-4", "shard-5"];
+    hue.map_or("shard-none", |hue| CLASSES[usize::from(hue % HUES)])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::Run;
+
+    fn entries(lines: &[&str]) -> Vec<Vec<(u16, Option<u16>)>> {
+        let column = |column: &Vec<ColumnEntry>| {
+            column.iter().map(|entry| (entry.port, entry.hue)).collect()
+        };
+        Run::of(3, 1, lines).columns().0.iter().map(column).collect()
+    }
+
+    #[test]
+    fn a_failover_swaps_two_cards_and_changes_nothing_else() {
+        let mut expected = entries(&[]);
+        assert_eq!(expected[1], [(7001, Some(1)), (7004, Some(1))]);
+        expected[1].reverse();
+        assert_eq!(entries(&["$ kill 7001", "$ run until 7004 is master"]), expected);
+    }
+
+    #[test]
+    fn a_new_node_has_a_column_without_a_colour() {
+        assert_eq!(entries(&["$ add node 7006"])[3], [(7006, None)]);
+    }
+}

@@ -1,0 +1,394 @@
+//! The layout of the stage. One unit is one CSS pixel.
+//!
+//! From the top: clients, a lane for their messages, the bar of slots, masters, replicas. Places
+//! depend on the size of the stage and on the columns, never on the contents of a card, so nothing
+//! moves while keys come and go.
+
+mod columns;
+pub(crate) mod labels;
+mod plan;
+pub(crate) mod routes;
+pub(crate) mod zones;
+
+use std::collections::BTreeMap;
+
+use hashslot_base::SLOT_COUNT;
+use hashslot_view::scene::DETAILED_NODES_MAX;
+
+use crate::geometry::{Point, Rect, Size};
+pub use columns::{ColumnEntry, Columns, hue_class};
+use plan::LayoutOptions;
+pub use plan::{LayoutPlan, LessonNeeds};
+pub use zones::FailureDomain;
+
+/// The level of detail at which nodes are drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Density {
+    /// A header and rows.
+    Cards,
+    /// The port only.
+    Tiles,
+    /// No text. The chosen shard is drawn as cards below.
+    Cells,
+}
+
+/// The sizes within a card.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Metrics {
+    /// The font size.
+    pub font: f64,
+    /// The height of the header.
+    pub header: f64,
+    /// The distance between two rows.
+    pub pitch: f64,
+    /// The margin inside the frame.
+    pub padding: f64,
+}
+
+impl Metrics {
+    const LARGE: Metrics = Metrics { font: 13.0, header: 38.0, pitch: 28.0, padding: 11.0 };
+    const MEDIUM: Metrics = Metrics { font: 12.0, header: 29.0, pitch: 22.0, padding: 8.0 };
+    const SMALL: Metrics = Metrics { font: 11.0, header: 24.0, pitch: 19.0, padding: 5.0 };
+
+    /// The height of a card with `rows` rows.
+    pub fn height(&self, rows: usize) -> f64 {
+        self.header + if rows == 0 { 0.0 } else { rows as f64 * self.pitch + self.padding }
+    }
+
+    /// The height of the inner network's title, below the lowest card.
+    pub(crate) fn network_title_height(&self) -> f64 {
+        self.pitch
+    }
+
+    /// The number of rows that fit into a card of this height.
+    pub fn rows(&self, height: f64) -> usize {
+        ((height - self.header - self.padding + 0.01) / self.pitch).max(0.0) as usize
+    }
+}
+
+/// The area and colour assigned to a node.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Placement {
+    /// The room for its card, which may use less of the height.
+    pub area: Rect,
+    /// The shard colour; see [`hue_class`].
+    pub hue: Option<u16>,
+    /// The index in its column, from the top.
+    pub row: usize,
+}
+
+/// The places of all parts of the stage. [`LayoutPlan::layout`] computes it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Layout {
+    /// The size of the stage.
+    pub size: Size,
+    /// The level of detail of all nodes.
+    pub density: Density,
+    /// The sizes within every card.
+    pub metrics: Metrics,
+    /// The place of each node, by port.
+    pub spots: BTreeMap<u16, Placement>,
+    /// The band of the client cards.
+    pub clients: Rect,
+    /// The frame of the inner network, if it is drawn.
+    pub network: Option<Rect>,
+    /// The band of the clients in the inner network.
+    pub inner_clients: Rect,
+    /// The bar of slots. Its height is 0 if it is not drawn.
+    pub bar: Rect,
+    /// The band for the selected shard's cards, used with [`Density::Cells`].
+    pub detail: Rect,
+    /// The distance between two columns.
+    pub gutter: f64,
+    /// The bottom of the lowest node, if its card is full.
+    pub floor: f64,
+    /// Whether all columns fit side by side, so that each can be joined to its slots.
+    pub is_one_band: bool,
+    /// Whether the columns are machines and zones, not shards.
+    pub has_zones: bool,
+}
+
+/// The height that is left free for the panel of survival verdicts.
+const SURVIVAL_HEIGHT: f64 = 104.0;
+const NARROW: f64 = 620.0;
+const WIDTH_MAX: f64 = 1_240.0;
+const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
+const MASTER_ROWS_MAX: usize = 6;
+const REPLICA_ROWS_MAX: usize = 4;
+/// In a zone, masters and replicas are mixed, so all cards have the same room.
+const ZONED_ROWS_MAX: usize = 4;
+const TILED_NODES_MAX: usize = 60;
+/// The sizes of tiles and cells, in the order in which they are tried.
+const TILES: [(f64, f64); 9] = [
+    (84.0, 40.0),
+    (64.0, 32.0),
+    (50.0, 26.0),
+    (38.0, 20.0),
+    (26.0, 20.0),
+    (18.0, 15.0),
+    (12.0, 11.0),
+    (8.0, 7.0),
+    (4.0, 4.0),
+];
+/// A narrower tile has no room for its port.
+pub(crate) const LABELLED_MIN: f64 = 36.0;
+
+impl Layout {
+    fn of(columns: &Columns, options: LayoutOptions, size: Size) -> Layout {
+        let is_narrow = size.width < NARROW;
+        let height = size.height - if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
+        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
+        let metrics = match height {
+            height if is_narrow || height < 380.0 => Metrics::SMALL,
+            height if height < 600.0 || depth > 2 => Metrics::MEDIUM,
+            _ => Metrics::LARGE,
+        };
+        let ease = ((height - 150.0 * depth as f64 - 120.0) / 380.0).clamp(0.0, 1.0);
+        let eased = |least: f64, most: f64| (least + (most - least) * ease).round();
+        let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
+        let margin = margin.max((size.width - WIDTH_MAX) / 2.0).round();
+        let (left, right) = (margin, size.width - margin);
+        let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
+
+        let top = if is_narrow { 6.0 } else { eased(40.0, 48.0) };
+        let is_tall = size.height > 420.0 && !options.has_network;
+        let client_rows = if options.has_client_rows { 1 + usize::from(is_tall) } else { 0 };
+        let mut clients =
+            band(top, if options.has_clients { metrics.height(client_rows) } else { 0.0 });
+        if is_narrow {
+            // Leave space for the layers button in the corner.
+            (clients.left, clients.right) = (left, right - 40.0);
+        }
+        let wall = clients.bottom + eased(if is_narrow { 44.0 } else { 62.0 }, 124.0);
+        let inner_clients = band(wall + eased(16.0, 28.0), metrics.header);
+        let above = if options.has_network { inner_clients } else { clients };
+        let lane = match (options.has_clients, options.has_bar) {
+            _ if options.has_network => eased(if is_narrow { 22.0 } else { 32.0 }, 56.0),
+            (true, true) => eased(58.0, 140.0),
+            (true, false) => eased(44.0, 90.0),
+            (false, _) => eased(if is_narrow { 42.0 } else { 24.0 }, 44.0),
+        };
+        let bar = band(above.bottom + lane, if options.has_bar { metrics.font + 9.0 } else { 0.0 });
+        let funnel = match options.has_network {
+            true => 10.0,
+            false => eased(if is_narrow { 12.0 } else { 26.0 }, 48.0),
+        };
+        let mut room = Rect { left, right, top: bar.bottom + funnel, bottom: height - 8.0 };
+        if options.has_zones {
+            let (above, inset) = if is_narrow { (12.0, 3.0) } else { (eased(24.0, 52.0), 12.0) };
+            room = room.grown(-inset);
+            room.top = bar.bottom + above + zones::TITLE_HEIGHT;
+        }
+        if options.has_network {
+            let inset = if is_narrow { 8.0 } else { 34.0 };
+            (room.left, room.right) = (left + inset, right - inset);
+            room.bottom -= metrics.network_title_height();
+        }
+        let mut layout = Layout {
+            size,
+            density: Density::Cards,
+            metrics,
+            spots: BTreeMap::new(),
+            clients,
+            network: None,
+            inner_clients,
+            bar,
+            detail: Rect::default(),
+            gutter: 0.0,
+            floor: 0.0,
+            is_one_band: true,
+            has_zones: options.has_zones,
+        };
+        let gap = match options.has_zones {
+            true => eased(6.0, 24.0),
+            false if options.has_network => eased(if is_narrow { 12.0 } else { 24.0 }, 40.0),
+            false => eased(if is_narrow { 16.0 } else { 28.0 }, 64.0),
+        };
+        if columns.entries().count() > DETAILED_NODES_MAX || !layout.place_cards(columns, room, gap)
+        {
+            layout.place_tiles(columns, room);
+        }
+        layout.floor = layout.spots.values().map(|spot| spot.area.bottom).fold(0.0, f64::max);
+        let bottom = layout.floor + metrics.network_title_height();
+        layout.network = options.has_network.then_some(Rect { left, top: wall, right, bottom });
+        layout
+    }
+
+    /// Places the nodes as cards. Returns `false` if they do not fit.
+    fn place_cards(&mut self, columns: &Columns, room: Rect, gap: f64) -> bool {
+        let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
+        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
+        let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
+        self.gutter = gutter.min(60.0).round();
+        let width =
+            ((room.width() - self.gutter * (count - 1.0)) / count).min(CARD_WIDTHS.1).floor();
+        let spare = room.height() - gap * (depth - 1) as f64 - metrics.header * depth as f64;
+        if width < CARD_WIDTHS.0 || spare < 0.0 {
+            return false;
+        }
+        let rows = ((spare - metrics.padding * depth as f64) / metrics.pitch).max(0.0) as usize;
+        let below = (rows * 9 / 10 / depth).min(REPLICA_ROWS_MAX);
+        let heights = match self.has_zones {
+            true => [(rows / depth).min(ZONED_ROWS_MAX); 2],
+            false => [(rows - below * (depth - 1)).min(MASTER_ROWS_MAX), below],
+        };
+        let heights = heights.map(|rows| metrics.height(rows));
+        // Each column is centred in its share of the width, below its part of the bar.
+        let step = match count {
+            1.0 => 0.0,
+            _ => ((room.width() - width) / (count - 1.0)).min(room.width() / count + self.gutter),
+        };
+        let first = room.left + (room.width() - width - step * (count - 1.0)) / 2.0;
+        for (index, column) in columns.0.iter().enumerate() {
+            let (left, mut top) = ((first + step * index as f64).round(), room.top);
+            for (row, &entry) in column.iter().enumerate() {
+                let height = heights[row.min(1)];
+                self.place(entry, Rect::at(left, top, width, height), row);
+                top += height + gap;
+            }
+        }
+        true
+    }
+
+    fn place_tiles(&mut self, columns: &Columns, mut room: Rect) {
+        let count = columns.entries().count();
+        self.density = if count > TILED_NODES_MAX { Density::Cells } else { Density::Tiles };
+        if self.density == Density::Cells && room.height() > 2.5 * self.metrics.height(2) {
+            self.detail = Rect { top: room.bottom - self.metrics.height(2), ..room };
+            room.bottom = self.detail.top - 10.0;
+        }
+        let singles = Columns(columns.entries().map(|entry| vec![entry]).collect());
+        let sizes = || TILES.into_iter();
+        let mut tries =
+            sizes().map(|tile| (columns, tile)).chain(sizes().map(|tile| (&singles, tile)));
+        if !tries.any(|(columns, tile)| self.place_bands(columns, room, tile, false)) {
+            self.place_bands(&singles, room, TILES[TILES.len() - 1], true);
+        }
+    }
+
+    /// Places the columns as wrapped bands of tiles. Returns `false` if they do not fit, unless
+    /// `must` is set.
+    fn place_bands(&mut self, columns: &Columns, room: Rect, tile: (f64, f64), must: bool) -> bool {
+        let ((width, height), count) = (tile, columns.0.len().max(1));
+        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1) as f64;
+        let space = (height / 6.0).ceil();
+        let bands = count.div_ceil((((room.width() + space) / (width + space)) as usize).max(1));
+        let band_height = depth * (height + space) + 2.0 * space;
+        if bands as f64 * band_height - 3.0 * space > room.height() && !must {
+            return false;
+        }
+        let per_band = count.div_ceil(bands);
+        let step = room.width() / per_band as f64;
+        (self.gutter, self.is_one_band) = (step - width, bands == 1);
+        for (index, column) in columns.0.iter().enumerate() {
+            let left = room.left + step * (index % per_band) as f64 + self.gutter / 2.0;
+            for (row, &entry) in column.iter().enumerate() {
+                let top = (index / per_band) as f64 * band_height + row as f64 * (height + space);
+                self.place(entry, Rect::at(left.round(), room.top + top, width, height), row);
+            }
+        }
+        true
+    }
+
+    fn place(&mut self, entry: ColumnEntry, area: Rect, row: usize) {
+        self.spots.insert(entry.port, Placement { area, hue: entry.hue, row });
+    }
+
+    /// The area of a node, if it is on the stage.
+    pub fn area(&self, port: u16) -> Option<Rect> {
+        self.spots.get(&port).map(|spot| spot.area)
+    }
+
+    /// The shard colour of a node, if it has one.
+    pub fn hue(&self, port: u16) -> Option<u16> {
+        self.spots.get(&port)?.hue
+    }
+
+    /// Whether the stage has the width of a phone.
+    pub fn is_narrow(&self) -> bool {
+        self.size.width < NARROW
+    }
+
+    /// The x coordinate at which a slot begins.
+    pub fn slot_x(&self, slot: u32) -> f64 {
+        self.bar.left + self.bar.width() * f64::from(slot) / f64::from(SLOT_COUNT)
+    }
+
+    /// The nearest node in a direction.
+    pub fn neighbour(&self, port: u16, x: f64, y: f64) -> Option<u16> {
+        let corner = |area: Rect| Point::new(area.left, area.top);
+        let from = corner(self.area(port)?);
+        let cost = |place: Point| {
+            let (dx, dy) = (place.x - from.x, place.y - from.y);
+            let (ahead, aside) = (dx * x + dy * y, (dx * y).abs() + (dy * x).abs());
+            (ahead > 1.0).then_some(ahead + 4.0 * aside)
+        };
+        let costs =
+            self.spots.iter().filter_map(|(&port, spot)| Some((port, cost(corner(spot.area))?)));
+        costs.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(port, _)| port)
+    }
+}
+
+/// `count` areas side by side, centred in a band and no wider than a card.
+pub(crate) fn side_by_side(band: Rect, count: usize) -> impl Iterator<Item = Rect> {
+    let (gap, cards) = (if band.width() < NARROW { 6.0 } else { 14.0 }, count.max(1) as f64);
+    let width = ((band.width() - gap * (cards - 1.0)) / cards).min(CARD_WIDTHS.1).floor();
+    let first = (band.left + (band.width() - width * cards - gap * (cards - 1.0)) / 2.0).round();
+    (0..count).map(move |index| {
+        Rect::at(first + (width + gap) * index as f64, band.top, width, band.height())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ALL: LayoutOptions = LayoutOptions {
+        has_bar: true,
+        has_clients: true,
+        has_client_rows: true,
+        has_zones: false,
+        has_survival: false,
+        has_network: false,
+    };
+    const SIZES: [(f64, f64); 4] =
+        [(1020.0, 726.0), (946.0, 480.0), (390.0, 340.0), (683.0, 240.0)];
+
+    fn layout(masters: u16, replicas: u16, (width, height): (f64, f64)) -> Layout {
+        let entry =
+            |index, row| ColumnEntry { port: 7000 + index + row * masters, hue: Some(index) };
+        let column = |index| (0..=replicas).map(|row| entry(index, row)).collect();
+        Layout::of(&Columns((0..masters).map(column).collect()), ALL, Size { width, height })
+    }
+
+    #[test]
+    fn nodes_never_overlap_and_never_leave_the_stage() {
+        let clusters = [(1, 0), (3, 1), (3, 2), (6, 1), (1, 9), (20, 2), (1, 50), (150, 1)];
+        for ((masters, replicas), size) in
+            clusters.iter().flat_map(|&cluster| SIZES.map(|size| (cluster, size)))
+        {
+            let layout = layout(masters, replicas, size);
+            let areas: Vec<Rect> = layout.spots.values().map(|spot| spot.area).collect();
+            assert_eq!(areas.len(), usize::from(masters * (replicas + 1)));
+            for (index, area) in areas.iter().enumerate() {
+                assert!(area.is_inside(Rect::of(layout.size)), "{masters}x{replicas} at {size:?}");
+                assert!(!areas[..index].iter().any(|other| other.overlaps(*area)));
+            }
+        }
+    }
+
+    #[test]
+    fn the_density_follows_the_number_of_nodes() {
+        let density = |masters| layout(masters, 1, SIZES[0]).density;
+        assert_eq!([6, 7, 30, 31].map(density), {
+            use Density::*;
+            [Cards, Tiles, Tiles, Cells]
+        });
+    }
+
+    #[test]
+    fn six_nodes_have_rows_on_a_phone() {
+        let layout = layout(3, 1, SIZES[2]);
+        assert!(layout.spots.values().all(|spot| layout.metrics.rows(spot.area.height()) >= 2));
+    }
+}

@@ -1,0 +1,162 @@
+//! The paths of messages and links between cards. They keep to the lanes and gutters.
+
+use super::{Layout, Placement};
+use crate::geometry::{Point, Rect, Route};
+
+/// The distance between an arrowhead and the card that it points at.
+const CLEARANCE: f64 = 2.0;
+
+/// The route from a client to a node. Requests use the left side of both cards, and replies the
+/// right.
+pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -> Route {
+    let side = if is_reply { 1.0 } else { -1.0 };
+    let lean =
+        (1.2 * (node.area.x_at(0.5) - client.x_at(0.5)) / layout.size.width).clamp(-0.38, 0.38);
+    let apart = if lean.abs() < 0.1 { 0.2 } else { 0.07 };
+    let start = Point::new(client.x_at(0.5 + lean + apart * side), client.bottom + CLEARANCE);
+    let route = Route::from(start);
+    if node.row == 0 {
+        let x = node.area.x_at(0.5 + 0.39 * side);
+        let above_bar = Point::new(x, layout.bar.top + 4.0);
+        return route.descend(above_bar).descend(Point::new(x, node.area.top - CLEARANCE));
+    }
+    let (gutter, edge) = beside(layout, node.area, side);
+    let route = route.descend(Point::new(gutter, layout.bar.top + 4.0));
+    route.turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
+}
+
+/// The x coordinate of a node's published port: above its card, or else above a gutter.
+pub fn port_x(layout: &Layout, node: Placement) -> f64 {
+    match node.row {
+        0 => node.area.x_at(0.5),
+        row => beside(layout, node.area, if row == 1 { 1.0 } else { -1.0 }).0,
+    }
+}
+
+/// The route from a published port in the frame of the inner network to its node.
+pub fn from_port(layout: &Layout, frame: Rect, node: Placement) -> Route {
+    let x = port_x(layout, node);
+    let route = Route::from(Point::new(x, frame.top));
+    match node.row {
+        0 => route.descend(Point::new(x, node.area.top)),
+        _ => route.turn(Point::new(
+            x.clamp(node.area.left, node.area.right),
+            node.area.top + layout.metrics.header / 2.0,
+        )),
+    }
+}
+
+/// The route from a client outside to a node's published port.
+pub fn to_port(
+    layout: &Layout,
+    frame: Rect,
+    client: Rect,
+    node: Placement,
+    is_reply: bool,
+) -> Route {
+    let side = if is_reply { 1.0 } else { -1.0 };
+    let x = port_x(layout, node) + side * (node.area.width() * 0.14).min(40.0);
+    to_frame(layout, frame, client, x, side)
+}
+
+/// The route from a client outside to the frame, where it ends beside the port of `node`.
+pub fn to_wall(layout: &Layout, frame: Rect, client: Rect, node: Option<Placement>) -> Route {
+    let x = node.map_or(frame.x_at(0.97), |node| node.area.x_at(0.95));
+    to_frame(layout, frame, client, x, 0.0)
+}
+
+/// The route from a client outside to the frame at `x`. `side` keeps a request and its reply apart.
+fn to_frame(layout: &Layout, frame: Rect, client: Rect, x: f64, side: f64) -> Route {
+    let lean = ((x - client.x_at(0.5)) / frame.width()).clamp(-0.3, 0.3);
+    let start = Point::new(client.x_at(0.5 + lean + 0.14 * side), client.bottom + CLEARANCE);
+    // The route leaves the band of the clients first, so that it passes below a taller card.
+    let from = Point::new(start.x, layout.clients.bottom + CLEARANCE);
+    let end = Point::new(x, frame.top - layout.metrics.font - 1.0);
+    // Of two routes that lean the same way, the outer one bends first.
+    let y = from.lerp(end, 0.5 - 0.3 * side * lean.signum()).y;
+    let route = Route::from(start);
+    let route = if from.y > start.y { route.descend(from) } else { route };
+    route.curve(Point::new(from.x, y), Point::new(x, y), end)
+}
+
+/// The route between two cards that runs below all cards; `None` if there is no room for it.
+pub fn below(layout: &Layout, from: Placement, to: Placement) -> Option<Route> {
+    let (a, b) = (from.area, to.area);
+    let span = Rect { top: 0.0, bottom: layout.size.height, ..a.union(b) };
+    let mut passed = layout.spots.values().filter(|spot| spot.area.overlaps(span));
+    let lowest =
+        passed.try_fold(0.0_f64, |y, spot| (spot.row == 0).then(|| y.max(spot.area.bottom)))?;
+    let y = (lowest + 2.0 * layout.metrics.pitch).min(layout.size.height - layout.metrics.pitch);
+    if y - lowest < layout.metrics.pitch || !layout.is_one_band {
+        return None;
+    }
+    let start = Point::new(a.x_at(0.5), a.bottom + CLEARANCE);
+    let end = Point::new(b.x_at(0.5), b.bottom + CLEARANCE);
+    let bend = (end.x - start.x).signum() * layout.metrics.pitch;
+    let (down, up) = (Point::new(start.x, y), Point::new(end.x, y));
+    let (first, second) = (down.plus(bend, 0.0), up.plus(-bend, 0.0));
+    let level = Route::from(start).curve(down, down, first).curve(first, second, second);
+    Some(level.curve(up, up, end))
+}
+
+/// The x coordinates of the gutter on one side of a card, and of that edge.
+fn beside(layout: &Layout, area: Rect, side: f64) -> (f64, f64) {
+    let edge = if side < 0.0 { area.left } else { area.right };
+    (edge + side * (layout.gutter / 2.0).clamp(6.0, 22.0), edge + side * CLEARANCE)
+}
+
+/// The route between two nodes.
+pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
+    let (a, b) = (from.area, to.area);
+    let toward = if (a.left - b.left).abs() < 1.0 { 0.0 } else { (b.left - a.left).signum() };
+    if a.top > b.top + 1.0 {
+        return down(layout, to, from, -toward, 1.0).reversed();
+    }
+    if a.top < b.top - 1.0 {
+        return down(layout, from, to, toward, -1.0);
+    }
+    let start = Point::new(a.x_at(0.5 + 0.22 * toward), a.top - CLEARANCE);
+    let end = Point::new(b.x_at(0.5 - 0.22 * toward), b.top - CLEARANCE);
+    let rise = (start.distance(end) / 6.0).clamp(14.0, 34.0);
+    Route::from(start).curve(start.plus(0.0, -rise), end.plus(0.0, -rise), end)
+}
+
+/// The route from an upper card to a lower one. Within a column, `side` keeps the two directions
+/// apart.
+fn down(layout: &Layout, upper: Placement, lower: Placement, toward: f64, side: f64) -> Route {
+    if toward == 0.0 && lower.row > upper.row + 1 {
+        return around(layout, upper, lower, 1.0);
+    }
+    let (out, into) = match toward {
+        0.0 => (-0.3 + 0.08 * side, -0.3 + 0.08 * side),
+        _ => {
+            // Routes to several columns leave the lower card side by side.
+            let columns = (upper.area.left - lower.area.left).abs() / lower.area.width().max(1.0);
+            (0.36 * toward, -(0.2 + 0.07 * columns).min(0.45) * toward)
+        }
+    };
+    let start = Point::new(upper.area.x_at(0.5 + out), upper.area.bottom + CLEARANCE);
+    Route::from(start).descend(Point::new(lower.area.x_at(0.5 + into), lower.area.top - CLEARANCE))
+}
+
+/// The route through the gutter between two non-adjacent cards of one column.
+fn around(layout: &Layout, upper: Placement, lower: Placement, side: f64) -> Route {
+    let (gutter, edge) = beside(layout, upper.area, side);
+    let [top, bottom] = [upper, lower].map(|card| card.area.top + layout.metrics.header / 2.0);
+    let (corner, middle) =
+        (Point::new(gutter, top), Point::new(gutter, f64::midpoint(top, bottom)));
+    Route::from(Point::new(edge, top)).curve(corner, corner, middle).turn(Point::new(edge, bottom))
+}
+
+/// The replication link from a master to a replica.
+pub fn replication(layout: &Layout, master: Placement, replica: Placement) -> Route {
+    if master.area.left != replica.area.left || master.row > replica.row {
+        return between(layout, master, replica);
+    }
+    if replica.row > master.row + 1 {
+        return around(layout, master, replica, -1.0);
+    }
+    let x = master.area.x_at(0.5);
+    Route::from(Point::new(x, master.area.bottom))
+        .descend(Point::new(x, replica.area.top - CLEARANCE))
+}

@@ -1,0 +1,78 @@
+//! Arranges the nodes by machine and zone.
+
+use hashslot_view::scene::{DETAILED_NODES_MAX, Location, Scene};
+
+use super::columns::{ColumnEntry, Columns};
+
+/// The height of a frame's title, above its first card.
+pub const TITLE_HEIGHT: f64 = 22.0;
+
+/// A machine or a zone, by name. Its nodes share a frame.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FailureDomain {
+    /// A machine.
+    Machine(String),
+    /// A zone.
+    Zone(String),
+}
+
+impl FailureDomain {
+    /// The zone of a node, or else its machine.
+    pub(crate) fn of(location: &Location) -> Option<FailureDomain> {
+        let zone = location.zone.clone().map(FailureDomain::Zone);
+        zone.or_else(|| location.machine.clone().map(FailureDomain::Machine))
+    }
+}
+
+/// The sort key of a node.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Position<'a> {
+    is_unplaced: bool,
+    domain: Option<FailureDomain>,
+    machine: Option<&'a String>,
+    port: u16,
+}
+
+/// Rearranges the columns of shards, and keeps their colours: each frame gets one column, or
+/// several if it has many nodes. `None` if no node has been placed.
+pub fn columns(shards: &Columns, scene: &Scene) -> Option<Columns> {
+    scene.locations.iter().find(|location| location.machine.is_some())?;
+    let position = |ColumnEntry { port, .. }| {
+        let location = scene.location(port);
+        let domain = location.and_then(FailureDomain::of);
+        let machine = location.and_then(|location| location.machine.as_ref());
+        Position { is_unplaced: domain.is_none(), domain, machine, port }
+    };
+    let mut entries: Vec<_> = shards.entries().map(|entry| (position(entry), entry)).collect();
+    entries.sort_by(|(one, _), (other, _)| one.cmp(other));
+    let depth_max = if scene.locations.len() > DETAILED_NODES_MAX { 5 } else { 4 };
+    let frames = entries.chunk_by(|(one, _), (other, _)| one.domain == other.domain);
+    let columns = frames.flat_map(|frame| {
+        let depth = if frame[0].0.is_unplaced { 2 } else { depth_max };
+        frame.chunks(frame.len().div_ceil(frame.len().div_ceil(depth)))
+    });
+    Some(Columns(columns.map(|column| column.iter().map(|&(_, entry)| entry).collect()).collect()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::Run;
+
+    fn ports(lines: &[&str]) -> Option<Vec<Vec<u16>>> {
+        let run = Run::of(3, 1, lines);
+        let ports = |column: &Vec<ColumnEntry>| column.iter().map(|entry| entry.port).collect();
+        Some(columns(&run.columns(), &run.scene)?.0.iter().map(ports).collect())
+    }
+
+    #[test]
+    fn each_zone_is_a_column_and_unplaced_nodes_come_last() {
+        assert_eq!(ports(&[]), None);
+        let placed = [
+            "$ place 7004 on m1 in zone b",
+            "$ place 7000 on m2 in zone b",
+            "$ place 7005 7001 on m3 in zone a",
+        ];
+        assert_eq!(ports(&placed).unwrap(), [[7001, 7005], [7004, 7000], [7002, 7003]]);
+    }
+}

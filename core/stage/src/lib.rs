@@ -1,0 +1,50 @@
+//! The stage: a bar of slots, shards as columns of cards, clients, and the messages between them.
+//!
+//! This crate lays out and draws one instant of a run, without a browser. The result is [`Markup`],
+//! which the page turns into DOM nodes and [`Markup::serialize`] turns into text. Colours and fonts
+//! come from the page's style sheets, by class.
+//!
+//! ```text
+//! Snapshot -> LayoutPlan -> Layout --+
+//!                                    +--> Picture -> Drawing -> Markup
+//! Snapshot -> Sources -> rows -------+
+//! ```
+//!
+//! [`Figure::of`] does all of these steps for a static page.
+//!
+//! | to change | see |
+//! |---|---|
+//! | the place of a card, an arrow or a label | `layout/` |
+//! | the rows of a card, and their words | `rows/`, one file for each layer |
+//! | elements, classes and the words of other labels | `draw/` |
+//! | the text twin, for screen readers | `description.rs` |
+//! | the parts that an open prediction hides | `cover.rs` |
+
+#![warn(missing_docs)]
+
+mod cover;
+mod description;
+mod draw;
+mod figure;
+pub mod geometry;
+mod layout;
+pub mod markup;
+mod rows;
+mod sources;
+#[cfg(test)]
+mod tests;
+mod text;
+mod units;
+
+pub use cover::Cover;
+pub use draw::{Drawing, NodeCard, Picture, placement_panel, shapes, visible_messages};
+pub use figure::Figure;
+pub use layout::{
+    ColumnEntry, Columns, Density, FailureDomain, Layout, LayoutPlan, LessonNeeds, Metrics,
+    Placement, hue_class,
+};
+pub use markup::Markup;
+pub use rows::flag_name;
+pub use sources::{Invitation, LevelOverlay, RealNode, Snapshot, Sources};
+pub use text::{EstimatedWidths, Font, TextMeasure};
+pub use units::duration;

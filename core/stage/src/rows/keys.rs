@@ -1,0 +1,117 @@
+//! The keys layer: chips with a value and a time to live, and open slots.
+
+use hashslot_base::Layer;
+use hashslot_message::{Arg, Message, message, plural};
+use hashslot_view::scene::{KeyChip, KeyState, Link, NodeScene, OpenSlot};
+use hashslot_view::{NodeOnStage, ProcessStatus, ValueSummary};
+
+use super::{Kind, Row, Tone, key_count, verbatim};
+use crate::{Sources, duration};
+
+/// A value longer than this is left out to make room for the time to live.
+const VALUE_WITH_TTL_MAX: usize = 9;
+
+pub fn open_slots(scene: &NodeScene) -> impl Iterator<Item = Row> + '_ {
+    scene.keys.open.iter().map(|&OpenSlot { slot, is_importing, peer }| {
+        let text = match (is_importing, peer.map(Arg::Node)) {
+            (true, Some(peer)) => message!("slot {slot} IMPORTING from {peer}", slot, peer),
+            (true, None) => message!("slot {slot} IMPORTING", slot),
+            (false, Some(peer)) => message!("slot {slot} MIGRATING to {peer}", slot, peer),
+            (false, None) => message!("slot {slot} MIGRATING", slot),
+        };
+        let state = if is_importing { "IMPORTING" } else { "MIGRATING" };
+        Row::tag(2, Tone::Warn, text).or(verbatim(state))
+    })
+}
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    // A stopped process has no keys in memory. The disk layer shows its persisted data.
+    if node.truth == ProcessStatus::Gone {
+        return Vec::new();
+    }
+    let cover = sources.cover_of(node.port);
+    let covered =
+        |name| Row::new(Kind::Key("covered"), 3, name, Some(message!("hidden"))).toned(Tone::Own);
+    if cover.is_some_and(|cover| cover.keys.is_empty()) {
+        return vec![covered(message!("keys"))];
+    }
+    let hidden = cover.map_or(&[][..], |cover| &cover.keys);
+    let is_shown = |chip: &&KeyChip| {
+        !hidden.contains(&chip.name) && (sources.cover.is_none() || chip.state != KeyState::Lost)
+    };
+    let mut chips: Vec<(usize, &KeyChip)> =
+        scene.keys.chips.iter().filter(is_shown).enumerate().collect();
+    chips.sort_by_key(|(_, chip)| chip.order);
+    let mut rows: Vec<Row> = hidden.iter().map(|name| covered(verbatim(name))).collect();
+    rows.extend(chips.iter().map(|&(place, chip)| key_row(sources, scene, chip, place as u8)));
+    let is_stored = |chip: &&KeyChip| matches!(chip.state, KeyState::Present | KeyState::Stale);
+    let count = scene.keys.count;
+    if cover.is_none()
+        && (count > 3 || count > scene.keys.chips.iter().filter(is_stored).count() as u64)
+    {
+        let total = plural!(count, "{count} key in all", "{count} keys in all");
+        rows.push(Row::plain(11, total).or(key_count(count)));
+    }
+    rows
+}
+
+/// The value for [`Row::quoted`].
+pub fn quoted(summary: Option<&ValueSummary>) -> Option<Message> {
+    summary.filter(|summary| matches!(summary, ValueSummary::Text(_))).map(ValueSummary::message)
+}
+
+/// The row of one key. `place` is 0 for the most relevant key.
+fn key_row(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> Row {
+    let is_used = sources.scene.focus.iter().any(|key| key.name == chip.name);
+    let is_linked = matches!(scene.replication.link, Some(Link::Up { .. }));
+    let value = chip.summary.as_ref().map_or_else(|| verbatim(&chip.value), ValueSummary::message);
+    let quoted = quoted(chip.summary.as_ref());
+    let (class, tone, (value, quoted)) = match chip.state {
+        KeyState::Present => {
+            (if is_used { "used" } else { "" }, Tone::Plain, present(sources, chip, value, quoted))
+        }
+        KeyState::Stale if is_linked => {
+            ("stale", Tone::Warn, (message!("{value} old", value), quoted))
+        }
+        // Without a link, the replica's copy may be the newer one.
+        KeyState::Stale => ("stale", Tone::Warn, (message!("{value} differs", value), quoted)),
+        KeyState::Stranded => ("stale", Tone::Bad, (message!("{value} only here", value), quoted)),
+        KeyState::Moved => ("absent", Tone::Own, (message!("sent"), None)),
+        KeyState::Deleted => ("absent", Tone::Own, (message!("deleted"), None)),
+        KeyState::Expired => ("absent", Tone::Warn, (message!("expired"), None)),
+        KeyState::Evicted => ("absent", Tone::Warn, (message!("evicted"), None)),
+        KeyState::Lost => ("absent lost", Tone::Bad, (message!("{value} lost", value), quoted)),
+    };
+    let mut moving = sources.scene.moves.iter().flat_map(|migration| &migration.slots);
+    let is_moving = moving.any(|slots| (slots.first..=slots.last).contains(&chip.slot));
+    let rank = match chip.state {
+        KeyState::Lost | KeyState::Stranded | KeyState::Evicted => 5,
+        _ if is_used => 4,
+        _ if is_moving => 9,
+        _ => 10 + 2 * place,
+    };
+    Row { quoted, tone, ..Row::new(Kind::Key(class), rank, verbatim(&chip.name), Some(value)) }
+}
+
+/// [`Row::value`] and [`Row::quoted`] of a stored key, with its time to live or its encoding.
+fn present(
+    sources: &Sources,
+    chip: &KeyChip,
+    value: Message,
+    quoted: Option<Message>,
+) -> (Message, Option<Message>) {
+    let is_collection = matches!(chip.summary, Some(ValueSummary::Collection { .. }));
+    match chip.ttl.map(duration) {
+        Some(time) if sources.render(&value).len() > VALUE_WITH_TTL_MAX => {
+            (message!("{time} left", time), None)
+        }
+        Some(time) => {
+            let both = message!("{value}, {time} left", value, time);
+            (both.clone(), quoted.and(Some(both)))
+        }
+        None if is_collection && sources.layers.has(Layer::Memory) => {
+            (verbatim(&chip.encoding), None)
+        }
+        None => (value, quoted),
+    }
+}

@@ -1,0 +1,108 @@
+//! The rows of the cards. Each layer turns its part of the scene into rows, and a card draws as
+//! many as it has room for.
+//!
+//! A layer shows nothing for normal state. Ranks decide which rows stay on a full card: 0 to 9 for
+//! current activity, 10 to 19 for the keys and gauges of the lesson, 20 and above for the rest.
+
+mod addresses;
+mod channels;
+pub mod clients;
+mod disk;
+mod keys;
+mod known_nodes;
+mod machines;
+mod memory;
+mod moves;
+mod opinions;
+mod real_node;
+mod replication;
+mod requests;
+mod row;
+mod slot_map;
+mod work;
+
+use hashslot_base::{Layer, SimDuration};
+use hashslot_message::{Arg, Message, message, plural};
+use hashslot_view::NodeOnStage;
+
+use crate::{Sources, duration};
+pub use opinions::flag_name;
+pub use replication::LinkState;
+pub use row::{Kind, RenderedRow, Row, SlotStrip, Tone, most_important};
+
+/// The order of the layers on a card.
+const ORDER: [Layer; 10] = {
+    use Layer::*;
+    [Machines, Opinions, Messages, Requests, Clients, Memory, Keys, Channels, Replication, Disk]
+};
+
+/// The rows of a node, from all active layers.
+pub fn of_node(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
+    let mut rows = simulated_rows(sources, node);
+    rows.extend(sources.real_node(node.port).into_iter().flat_map(real_node::rows));
+    let invitations = sources.level.into_iter().flat_map(|level| &level.invitations);
+    rows.extend(invitations.filter(|invitation| invitation.port == node.port).map(|invitation| {
+        Row { short: invitation.short.clone(), ..Row::tag(0, Tone::Call, invitation.label.clone()) }
+    }));
+    rows
+}
+
+fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
+    let mut rows = opinions::state(sources, node);
+    rows.extend(node.version.map(|version| Row::plain(5, verbatim(version.title()))));
+    let Some(scene) = sources.scene.node(node.port) else {
+        if sources.layers.has(Layer::Keys) && sources.truth_of(node).is_some() {
+            rows.push(Row::plain(20, key_count(node.keys)));
+        }
+        return rows;
+    };
+    rows.extend(addresses::own(sources, node));
+    rows.extend(addresses::wrong(sources, node, scene));
+    rows.extend(moves::rows(sources, node));
+    rows.extend(keys::open_slots(scene));
+    rows.extend(replication::state(sources, node, scene));
+    rows.extend(work::state(sources, node, scene));
+    for layer in ORDER.into_iter().filter(|&layer| sources.layers.has(layer)) {
+        rows.extend(match layer {
+            Layer::Keys => keys::rows(sources, node, scene),
+            Layer::Clients => clients::access(sources, scene),
+            Layer::Messages if sources.level.is_some() => Vec::new(),
+            Layer::Messages => known_nodes::rows(sources, node, scene),
+            Layer::Opinions => opinions::rows(sources, node, scene),
+            Layer::Replication => replication::rows(sources, node, scene),
+            Layer::Disk => disk::rows(sources, node, scene),
+            Layer::Memory => memory::rows(sources, node, scene),
+            Layer::Machines => machines::rows(sources, node),
+            Layer::Channels => channels::rows(node, scene),
+            Layer::Requests => requests::rows(scene),
+            Layer::Placement => Vec::new(),
+        });
+    }
+    rows
+}
+
+/// A label that is never translated: a number, a name, or a word of Redis.
+fn verbatim(value: impl ToString) -> Message {
+    Message::verbatim(value.to_string())
+}
+
+fn node_name(port: u16) -> Message {
+    message!("{node}", node = Arg::Node(port))
+}
+
+fn time(span: SimDuration) -> Message {
+    Message::verbatim(duration(span))
+}
+
+fn key_count(count: u64) -> Message {
+    plural!(count, "{count} key", "{count} keys")
+}
+
+fn node_count(count: usize) -> Message {
+    plural!(count, "{count} node", "{count} nodes")
+}
+
+/// The value of a gauge, from two amounts with their units.
+fn part_of(part: String, whole: String) -> Message {
+    message!("{part} of {whole}", part, whole)
+}

@@ -1,0 +1,18 @@
+//! The rows of a node that is the copy of a real one.
+
+use hashslot_message::message;
+
+use super::{Row, verbatim};
+use crate::RealNode;
+
+/// The number of leading characters by which Redis's tools abbreviate an id.
+const SHORT_ID: usize = 8;
+
+pub fn rows(node: &RealNode) -> Vec<Row> {
+    let address =
+        node.address.map(|address| Row::pair(10, message!("listed at"), verbatim(address)));
+    let id: String = node.id.chars().take(SHORT_ID).collect();
+    let id = Row::pair(12, message!("id"), verbatim(id));
+    let port = Row::pair(11, message!("port in the copy"), verbatim(node.port));
+    address.into_iter().chain([id, port]).collect()
+}

@@ -1,0 +1,107 @@
+//! The replication layer: the state of each link, offsets, and the backlog.
+
+use hashslot_base::Layer;
+use hashslot_message::{Message, message, plural};
+use hashslot_view::scene::{Link, NodeScene, Resync};
+use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage};
+
+use super::{Row, Tone, part_of, verbatim, work};
+use crate::Sources;
+use crate::units::bytes;
+
+/// The state of a replica's link to its master, in three lengths.
+pub struct LinkState {
+    pub label: Message,
+    /// The label for a link beside which a message needs the room.
+    pub short: Message,
+    /// The label for a row of a narrow card.
+    word: Message,
+    pub tone: Tone,
+}
+
+impl LinkState {
+    /// `None` if `node` is no replica, or its link is not known.
+    pub fn of(sources: &Sources, node: &NodeOnStage) -> Option<LinkState> {
+        let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
+        let replication = &sources.scene.node(node.port)?.replication;
+        let cuts = |fault: &Fault| fault.is_cut && (fault.from, fault.to) == (master, node.port);
+        let is_cut = sources.stage.faults.iter().any(cuts) && sources.stage.seen_by.is_none();
+        // The lag would give away the value of the hidden key, or the reply to WAIT.
+        let is_covered = sources.cover_of(node.port).is_some()
+            || sources.cover.is_some_and(|cover| cover.hides_links);
+        let down = || (message!("link down"), message!("down"), Tone::Bad);
+        let (label, word, tone) = match (replication.link?, replication.resync) {
+            _ if node.truth == ProcessStatus::Gone => down(),
+            _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
+            (Link::Down, _) => down(),
+            (Link::Syncing, _) => {
+                (work::sync_label(sources, node), message!("syncing"), Tone::Warn)
+            }
+            (Link::Up { writes: None }, _) => {
+                (message!("far behind"), message!("behind"), Tone::Warn)
+            }
+            (Link::Up { writes: Some(writes @ 1..) }, _) => {
+                let label = plural!(writes, "{count} write behind", "{count} writes behind");
+                (label, message!("behind"), Tone::Warn)
+            }
+            _ if is_cut => {
+                let [label, short, word] = [(); 3].map(|()| message!("cut"));
+                return Some(LinkState { label, short, word, tone: Tone::Bad });
+            }
+            (_, Some(resync)) if sources.layers.has(Layer::Replication) => {
+                let label = match resync == Resync::Full {
+                    true => message!("full resync done"),
+                    false => message!("partial resync done"),
+                };
+                (label, message!("synced"), Tone::Good)
+            }
+            _ => (message!("in sync"), message!("in sync"), Tone::Plain),
+        };
+        Some(match is_cut {
+            true => {
+                let label = message!("cut, {state}", state = label);
+                LinkState { label, short: message!("cut"), word, tone: Tone::Bad }
+            }
+            false => LinkState { short: label.clone(), label, word, tone },
+        })
+    }
+}
+
+/// The replication rows shown regardless of the active layers: paused writes and, on a narrow
+/// stage, the link state.
+pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    if node.truth == ProcessStatus::Gone {
+        return Vec::new();
+    }
+    let is_hidden = sources.cover.is_some_and(|cover| cover.hides_pause);
+    let paused = (scene.replication.are_writes_paused && !is_hidden).then(|| {
+        Row::tag(1, Tone::Warn, message!("writes are paused")).or(message!("writes wait"))
+    });
+    let link = sources.is_narrow().then(|| LinkState::of(sources, node)).flatten();
+    let link = link.filter(|link| link.tone != Tone::Plain);
+    paused
+        .into_iter()
+        .chain(link.map(|link| Row::tag(12, link.tone, link.label).or(link.word)))
+        .collect()
+}
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    if node.truth == ProcessStatus::Gone {
+        return Vec::new();
+    }
+    let mut rows = work::buffers(sources, scene);
+    // The offset of an idle shard only counts pings.
+    if scene.keys.count == 0 {
+        return rows;
+    }
+    rows.push(Row::pair(13, message!("offset"), verbatim(scene.replication.offset)));
+    let (used, size) = scene.replication.backlog;
+    if node.role == RoleOnStage::Master && used > 0 {
+        let amounts = match sources.is_narrow() {
+            true => verbatim(bytes(used)),
+            false => part_of(bytes(used), bytes(size)),
+        };
+        rows.push(Row::gauge(17, message!("backlog"), amounts, (used, size)));
+    }
+    rows
+}

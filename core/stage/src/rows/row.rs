@@ -1,0 +1,157 @@
+//! A row of a card: a name on the left, and a value on the right.
+
+use hashslot_message::{Locale, Message};
+
+/// A row as a layer makes it, with its text as messages.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Row {
+    pub kind: Kind,
+    pub name: Message,
+    /// Replaces `name` on a narrow card.
+    pub short: Option<Message>,
+    pub value: Option<Message>,
+    /// Replaces the value of a key on a narrow card, if it is a quoted string. Only that may be
+    /// truncated: `10…` for `10 MB` would mislead.
+    pub quoted: Option<Message>,
+    pub tone: Tone,
+    /// Rows with a lower rank are kept when the card is full.
+    pub rank: u8,
+}
+
+/// A [`Row`] in a locale. An absent text is empty.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RenderedRow {
+    pub kind: Kind,
+    pub name: String,
+    pub short: String,
+    pub value: String,
+    pub quoted: String,
+    pub tone: Tone,
+    pub rank: u8,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Kind {
+    /// A name and a value.
+    Pair,
+    /// A state label on a coloured background.
+    Tag,
+    /// A key, with classes for its state.
+    Key(&'static str),
+    /// A name and a value above a bar that is filled to this percentage.
+    Gauge(u8),
+    /// A name and a client's slot map.
+    Map(SlotStrip),
+    /// A name, and one cross for each of this many failures.
+    Crosses(u32),
+}
+
+/// A slot map. Each range is its start and its end, as fractions of all slots.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SlotStrip {
+    /// The ranges, with the colours of their owners.
+    pub runs: Vec<((f64, f64), Option<u16>)>,
+    /// The ranges whose owner is wrong.
+    pub stale: Vec<(f64, f64)>,
+}
+
+/// The colour of a row or a link, by its meaning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    Plain,
+    /// The colour of the card's shard.
+    Own,
+    Good,
+    Warn,
+    Bad,
+    /// An invitation to click.
+    Call,
+}
+
+impl Tone {
+    pub fn class(self) -> &'static str {
+        match self {
+            Tone::Plain => "tone-plain",
+            Tone::Own => "tone-own",
+            Tone::Good => "tone-good",
+            Tone::Warn => "tone-warn",
+            Tone::Bad => "tone-bad",
+            Tone::Call => "tone-call",
+        }
+    }
+}
+
+impl Row {
+    pub fn new(kind: Kind, rank: u8, name: Message, value: Option<Message>) -> Row {
+        Row { kind, name, short: None, value, quoted: None, tone: Tone::Plain, rank }
+    }
+
+    /// A row without a value or a background.
+    pub fn plain(rank: u8, name: Message) -> Row {
+        Row::new(Kind::Pair, rank, name, None)
+    }
+
+    pub fn pair(rank: u8, name: Message, value: Message) -> Row {
+        Row::new(Kind::Pair, rank, name, Some(value))
+    }
+
+    pub fn tag(rank: u8, tone: Tone, text: Message) -> Row {
+        Row::new(Kind::Tag, rank, text, None).toned(tone)
+    }
+
+    pub fn gauge(rank: u8, name: Message, value: Message, (part, all): (u64, u64)) -> Row {
+        let percent = (part.saturating_mul(100) / all.max(1)).min(100);
+        Row::new(Kind::Gauge(percent as u8), rank, name, Some(value))
+    }
+
+    pub fn toned(self, tone: Tone) -> Row {
+        Row { tone, ..self }
+    }
+
+    /// Sets the name for a narrow card.
+    pub fn or(self, short: Message) -> Row {
+        Row { short: Some(short), ..self }
+    }
+
+    /// Lets a narrow card show only the value.
+    pub fn or_blank(self) -> Row {
+        self.or(Message::verbatim(" "))
+    }
+
+    pub fn render(self, locale: &dyn Locale) -> RenderedRow {
+        let render =
+            |text: Option<Message>| text.map(|text| text.render(locale)).unwrap_or_default();
+        RenderedRow {
+            kind: self.kind,
+            name: self.name.render(locale),
+            short: render(self.short),
+            value: render(self.value),
+            quoted: render(self.quoted),
+            tone: self.tone,
+            rank: self.rank,
+        }
+    }
+}
+
+/// The `count` most important rows, in their original order.
+pub fn most_important(rows: &[RenderedRow], count: usize) -> Vec<RenderedRow> {
+    let mut order: Vec<usize> = (0..rows.len()).collect();
+    order.sort_by_key(|&index| rows[index].rank);
+    order.truncate(count);
+    order.sort();
+    order.into_iter().map(|index| rows[index].clone()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_message::English;
+
+    use super::*;
+
+    #[test]
+    fn a_full_card_keeps_its_most_important_rows_in_order() {
+        let rows = [(5, "a"), (9, "b"), (1, "c")]
+            .map(|(rank, name)| Row::plain(rank, Message::verbatim(name)).render(&English));
+        assert_eq!(most_important(&rows, 2), [rows[0].clone(), rows[2].clone()]);
+    }
+}

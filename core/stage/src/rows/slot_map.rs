@@ -1,0 +1,70 @@
+//! The slot map on the card of a cluster-aware client.
+
+use hashslot_base::{SLOT_COUNT, Slot, SlotRange};
+use hashslot_message::{Arg, Message, message};
+use hashslot_sim::client::Redirect;
+use hashslot_view::owner_in;
+use hashslot_view::scene::ClientCard;
+
+use super::{Kind, Row, SlotStrip, Tone, node_name};
+use crate::Sources;
+use crate::units::slots_name;
+
+/// The maximum number of ranges drawn of a client's slot map.
+const RUNS_MAX: usize = 48;
+
+/// The note in the card's header, and a shorter wording.
+pub fn note(client: &ClientCard) -> [Message; 2] {
+    match client.map_entry.and_then(|entry| entry.redirect) {
+        Some(Redirect::Ask) => [message!("ASK does not change its map"), message!("ASK: same map")],
+        Some(Redirect::Moved) => [message!("MOVED corrects its map"), message!("MOVED: new map")],
+        None if client.is_map_stale => [message!("its map is out of date"), message!("old map")],
+        None => [message!("knows the cluster"), message!("cluster-aware")],
+    }
+}
+
+pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
+    if client.map.is_empty() {
+        return Vec::new();
+    }
+    let part = |slot: u16| f64::from(slot) / f64::from(SLOT_COUNT);
+    let parts = |slots: &SlotRange| (part(slots.first.number()), part(slots.last.number() + 1));
+    let runs = client.map.iter().take(RUNS_MAX);
+    let strip = SlotStrip {
+        runs: runs
+            .map(|arc| (parts(&arc.slots), arc.owner.and_then(|port| sources.layout.hue(port))))
+            .collect(),
+        stale: client.stale_slots.iter().take(RUNS_MAX).map(parts).collect(),
+    };
+    let (name, tone) = match client.is_map_stale {
+        true => (message!("old map"), Tone::Warn),
+        false => (message!("its map"), Tone::Plain),
+    };
+    let strip = Row::new(Kind::Map(strip), 3, name, None).toned(tone);
+    // The entry tells where the next command goes, which a prediction may ask.
+    let entry = sources.cover.is_none().then(|| entry(sources, client)).flatten();
+    [strip].into_iter().chain(entry).collect()
+}
+
+/// The entry that a redirect was about, or else a wrong one, or else the one used last.
+fn entry(sources: &Sources, client: &ClientCard) -> Option<Row> {
+    let redirect = client.map_entry.and_then(|entry| entry.redirect);
+    let cached = |slot: Slot| owner_in(&client.map, slot);
+    if let Some(slots) = client.stale_slots.first().filter(|_| redirect.is_none()) {
+        let port = cached(slots.first)?;
+        let node = Arg::Node(port);
+        let text = match owner_in(&sources.stage.ring, slots.first) == Some(port) {
+            true => message!("has the old address of {peer}", peer = node),
+            false => message!("wrong: {slots} at {node}", slots = slots_name(&[*slots]), node),
+        };
+        return Some(Row::tag(7, Tone::Warn, text).or(message!("wrong: {node}", node)));
+    }
+    let slot = client.map_entry?.slot;
+    let (name, tone) = match redirect {
+        Some(Redirect::Ask) => (message!("slot {slot} is still at", slot), Tone::Own),
+        Some(Redirect::Moved) => (message!("slot {slot} is now at", slot), Tone::Good),
+        None => (message!("slot {slot} is at", slot), Tone::Plain),
+    };
+    let row = Row::pair(7, name, node_name(cached(slot)?));
+    Some(row.or(message!("{slot} at", slot)).toned(tone))
+}

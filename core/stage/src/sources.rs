@@ -1,0 +1,165 @@
+//! The inputs of a picture.
+
+use hashslot_base::{Layers, Slot};
+use hashslot_lesson::format::{LookTarget, Staging};
+use hashslot_message::{Locale, Message};
+use hashslot_view::scene::{self, Scene};
+use hashslot_view::{NodeOnStage, ProcessStatus, Stage};
+
+use crate::{Cover, FailureDomain, Layout, TextMeasure};
+
+/// The state of a run at the instant that is drawn.
+#[derive(Clone, Copy, Debug)]
+pub struct Snapshot<'a> {
+    /// The nodes, slot owners and network faults.
+    pub stage: &'a Stage,
+    /// The contents of the layers.
+    pub scene: &'a Scene,
+    /// The lowest port of the run, even if the stage shows the view of a node that does not know
+    /// it. Shard colours count from it.
+    pub first_port: u16,
+    /// The port of the node to which the `redis-cli -c` client is connected.
+    pub cli_at: u16,
+    /// Whether the run is a sandbox, in which any node may found a shard and slots are dragged.
+    pub is_sandbox: bool,
+    /// The slots of a level's keys, which are drawn as dots on the bar.
+    pub key_slots: &'a [Slot],
+}
+
+/// The additions of a level to the picture.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct LevelOverlay {
+    /// Whether the bar hides the owners of the slots.
+    pub hides_slots: bool,
+    /// The rows that invite a click, at most one for each node.
+    pub invitations: Vec<Invitation>,
+}
+
+/// A row that invites a click on a node.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Invitation {
+    /// The node's port.
+    pub port: u16,
+    /// The action of the click.
+    pub label: Message,
+    /// A shorter label, for a narrow card.
+    pub short: Option<Message>,
+}
+
+/// The identity of a real node of which a simulated one is the copy. The locale has its name.
+#[derive(Clone, Copy, Debug)]
+pub struct RealNode<'a> {
+    /// The port of the copy.
+    pub port: u16,
+    /// The real node id.
+    pub id: &'a str,
+    /// The real address, unless it is the node's name.
+    pub address: Option<&'a str>,
+}
+
+/// Everything that decides the contents of a picture. [`Layout`] decides their places.
+#[derive(Clone, Copy)]
+pub struct Sources<'a> {
+    /// The nodes, slot owners and network faults.
+    pub stage: &'a Stage,
+    /// The contents of the layers.
+    pub scene: &'a Scene,
+    /// See [`Snapshot::key_slots`].
+    pub key_slots: &'a [Slot],
+    /// The active layers.
+    pub layers: Layers,
+    /// The lesson's names for nodes and clients.
+    pub staging: &'a Staging,
+    /// The layout for the same snapshot and layers.
+    pub layout: &'a Layout,
+    /// The language of all text, and the names of the nodes.
+    pub locale: &'a dyn Locale,
+    /// The widths of glyphs.
+    pub measure: &'a dyn TextMeasure,
+    /// The messages to draw as arrows; see [`visible_messages`](crate::visible_messages).
+    pub messages: &'a [scene::Message],
+    /// The information that an open prediction hides.
+    pub cover: Option<&'a Cover>,
+    /// The targets that the lesson highlights.
+    pub highlights: &'a [LookTarget],
+    /// Whether the lesson is about the local caches of clients.
+    pub has_caches: bool,
+    /// The machines and zones whose loss the cluster does not survive.
+    pub alarmed: &'a [FailureDomain],
+    /// The real nodes, if the cluster is a copy.
+    pub real_nodes: &'a [RealNode<'a>],
+    /// The additions of the level, if the lesson is one.
+    pub level: Option<&'a LevelOverlay>,
+    /// The number of external connections, if the cluster is served.
+    pub connections: Option<u32>,
+    /// A node of the shard that a large cluster shows in detail; `None` for the first shard.
+    pub chosen: Option<u16>,
+}
+
+impl<'a> Sources<'a> {
+    /// The sources of a picture without arrows, highlights or any other optional part.
+    pub fn new(
+        snapshot: &Snapshot<'a>,
+        (staging, layers): (&'a Staging, Layers),
+        layout: &'a Layout,
+        locale: &'a dyn Locale,
+        measure: &'a dyn TextMeasure,
+    ) -> Sources<'a> {
+        Sources {
+            stage: snapshot.stage,
+            scene: snapshot.scene,
+            key_slots: snapshot.key_slots,
+            layers,
+            staging,
+            layout,
+            locale,
+            measure,
+            messages: &[],
+            cover: None,
+            highlights: &[],
+            has_caches: false,
+            alarmed: &[],
+            real_nodes: &[],
+            level: None,
+            connections: None,
+            chosen: None,
+        }
+    }
+
+    pub(crate) fn render(&self, message: &Message) -> String {
+        message.render(self.locale)
+    }
+
+    pub(crate) fn is_narrow(&self) -> bool {
+        self.layout.is_narrow()
+    }
+
+    /// Whether the frame of the inner network is drawn.
+    pub(crate) fn has_network(&self) -> bool {
+        self.layout.network.is_some()
+    }
+
+    /// The actual process state of `node`; `None` if the stage shows another node's view.
+    pub(crate) fn truth_of(&self, node: &NodeOnStage) -> Option<ProcessStatus> {
+        self.stage.seen_by.is_none_or(|viewer| viewer == node.port).then_some(node.truth)
+    }
+
+    pub(crate) fn node(&self, port: u16) -> Option<&'a NodeOnStage> {
+        self.stage.nodes.iter().find(|node| node.port == port)
+    }
+
+    pub(crate) fn real_node(&self, port: u16) -> Option<&RealNode<'a>> {
+        self.real_nodes.iter().find(|node| node.port == port)
+    }
+
+    /// The cover of an open prediction, if it hides keys of this node.
+    pub(crate) fn cover_of(&self, port: u16) -> Option<&Cover> {
+        self.cover.filter(|cover| cover.ports.contains(&port))
+    }
+
+    /// Whether the lesson highlights the node, or the stage shows its view.
+    pub(crate) fn is_marked(&self, port: u16) -> bool {
+        let mut ports = self.highlights.iter().flat_map(LookTarget::ports);
+        self.stage.seen_by == Some(port) || ports.any(|marked| marked.number() == port)
+    }
+}

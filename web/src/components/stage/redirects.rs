@@ -1,0 +1,27 @@
+//! The arrows for the redirects that real clients of a served cluster have just received.
+
+use hashslot_core::view::scene::{Message, MessageKind, Party};
+
+use crate::lab::{Redirected, ViewState};
+use crate::polling::live_status;
+
+/// The time for which a redirect is shown, in microseconds of real time.
+const REDIRECT_SHOWN: u64 = 1_500_000;
+
+/// Adds a recent redirect from each node that sends none of `messages`, if the view is live.
+pub fn add_recent(messages: &mut Vec<Message>, shown: &ViewState, redirects: &[Redirected]) {
+    let Some(served) = live_status(shown) else { return };
+    let age_max = REDIRECT_SHOWN * u64::from(served.speed_percent) / 100;
+    let is_fresh = |redirect: &&Redirected| {
+        shown.elapsed.micros().saturating_sub(redirect.elapsed.micros()) < age_max
+    };
+    let outside = shown.scene.clients.last().map(|card| card.name.clone()).unwrap_or_default();
+    for redirect in redirects.iter().filter(is_fresh) {
+        let from = redirect.by.as_ref().and_then(|by| by.parse().ok()).map(Party::Node);
+        if let Some(from) = from.filter(|from| messages.iter().all(|known| known.from != *from)) {
+            let ends = (from, Party::Client(outside.clone()));
+            let label = hashslot_message::Message::verbatim(&redirect.text);
+            messages.push(Message::new(redirect.position, ends, MessageKind::Redirect, label));
+        }
+    }
+}
