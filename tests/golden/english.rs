@@ -173,7 +173,7 @@ fn sentences_of_diagnosis(diagnosis: &Diagnosis) -> Vec<Sentence> {
 }
 
 fn id() -> NodeId {
-    NodeId::parse(&[b'a'; 40]).unwrap()
+    NodeId::parse(&[b'1'; 40]).unwrap()
 }
 
 /// Facts that no golden script produces.
