@@ -13,7 +13,19 @@ use crate::{cargo, execute, root};
 
 /// The crates whose paths are listed, and the crates whose items they re-export.
 const CRATES: [&str; 2] = ["hashslot_core", "hashslot"];
-const LAYERS: [&str; 7] = ["base", "store", "node", "sim", "lab", "analysis", "doctor"];
+const LAYERS: [&str; 11] = [
+    "base",
+    "store",
+    "node",
+    "sim",
+    "message",
+    "view",
+    "diagnosis",
+    "lesson",
+    "lab",
+    "analysis",
+    "doctor",
+];
 const HEAD: &str = "\
 # Every released Rust name, after the release that first had it. README.md describes the format.
 ";
