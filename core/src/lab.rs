@@ -39,9 +39,8 @@ pub mod diagnosis {
     //! Diagnosis: what is wrong at a node, what caused it, why it persists, and what would repair it.
 
     #[doc(inline)]
-    pub use hashslot_diagnosis::{
-        ClusterFinding, Diagnosis, Finding, Obstacle, Outlook, Remedy, compat::Severity, diagnose,
-        overview,
+    pub use hashslot_diagnosis::report::{
+        ClusterFinding, Diagnosis, Finding, Obstacle, Outlook, Remedy, Severity, diagnose, overview,
     };
 }
 

@@ -33,6 +33,27 @@ static RELEASED_FIELDS: LazyLock<BTreeMap<String, BTreeSet<String>>> = LazyLock:
     rows.map(|(key, template)| (key.to_owned(), fields_of(template))).collect()
 });
 
+/// The sentences that only the tables of a real cluster produce. The doctor's tests cover them.
+const ONLY_IN_PASTES: [&str; 15] = [
+    "action-cover",
+    "advice-both-ends",
+    "advice-create",
+    "advice-fix",
+    "advice-forget",
+    "advice-handshake",
+    "advice-loopback-listed",
+    "advice-move-first",
+    "advice-rest",
+    "advice-separate",
+    "obstacle-gossip",
+    "obstacle-no-answer",
+    "obstacle-no-election",
+    "problem-loopback-listed",
+    "problem-separate",
+];
+/// The actions of survival and of the editor, whose plans are shown as steps.
+const ONLY_AS_STEPS: [&str; 3] = ["action-failover", "action-open-ports", "action-replicate"];
+
 /// The sentences of a run.
 pub struct Usage {
     keys: BTreeSet<String>,
@@ -72,8 +93,9 @@ pub fn assert_all_used(in_scripts: &[&Usage]) {
     let unscanned: Vec<&String> = used.difference(&in_source).collect();
     // The tests of diagnoses and goals cover these sentences, which have no fields.
     let elsewhere = ["advice-goal", "outlook-unknown", "remedy-untried"];
-    let unused: Vec<&String> =
-        in_source.difference(&used).filter(|key| !elsewhere.contains(&key.as_str())).collect();
+    let is_exempt =
+        |key: &str| [&elsewhere[..], &ONLY_IN_PASTES, &ONLY_AS_STEPS].concat().contains(&key);
+    let unused: Vec<&String> = in_source.difference(&used).filter(|key| !is_exempt(key)).collect();
     assert!(
         unused.is_empty() && unscanned.is_empty(),
         "reached by no script: {unused:?}\nin no call of `sentence!`: {unscanned:?}"

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hashslot_message::{Arg, Message, Piece, Pseudo, Sentence, message, sentence};
+use hashslot_message::{Arg, English, Message, Piece, Pseudo, Sentence, message, sentence};
 
 /// The arguments that quote text of Redis, of redis-cli or of a step, by key and name.
 const QUOTATIONS: [(&str, &str); 10] = [
@@ -33,12 +33,14 @@ impl Vocabulary {
         Vocabulary(words.map(str::to_ascii_lowercase).collect())
     }
 
-    /// Finds a word of our own in the verbatim arguments, except in quotations.
+    /// Finds a word of our own in the shown verbatim arguments, except in quotations.
     pub fn prose_in<'a>(&self, sentence: &'a Sentence) -> Option<&'a str> {
-        let mut args = sentence.message().args();
-        args.find_map(|(name, arg)| match arg {
-            Arg::Verbatim(_) if QUOTATIONS.contains(&(&sentence.key, name)) => None,
-            _ => self.prose_in_arg(arg),
+        sentence.message().pieces(&English).into_iter().find_map(|piece| match piece {
+            Piece::Text(_) => None,
+            Piece::Arg(name, Arg::Verbatim(_)) if QUOTATIONS.contains(&(&sentence.key, name)) => {
+                None
+            }
+            Piece::Arg(_, arg) => self.prose_in_arg(arg),
         })
     }
 

@@ -55,15 +55,26 @@ fn a_text_of_a_table_has_no_braces() {
     assert_eq!(table_texts().into_iter().find(|text| text.contains(['{', '}'])), None);
 }
 
-/// The doctor is left out: its keys are kinds, whose text depends on the names that a paste gives.
+/// The wordings of one key, such as those for a world and for a paste, stand side by side in one
+/// file. Any other file repeats one of them. The doctor is left out: its keys are kinds, whose text
+/// depends on the names that a paste gives.
 #[test]
-fn a_key_has_one_text() {
-    let mut first_calls: BTreeMap<&str, &MacroCall> = BTreeMap::new();
+fn a_key_is_worded_in_one_file() {
+    // Released JSON gives these keys to a failed MEET in a world, and to a stuck one in a paste.
+    const OF_TWO_PROBLEMS: [&str; 2] = ["obstacle-no-node-at", "problem-handshake"];
+    let mut by_key: BTreeMap<&str, Vec<&MacroCall>> = BTreeMap::new();
     for call in CALLS.iter().filter(|call| !call.path.starts_with("core/doctor/")) {
         let Some(key) = &call.key else { continue };
-        let first = first_calls.entry(key).or_insert(call);
-        assert!(first.forms == call.forms, "{first:#?}\n{call:#?}");
+        by_key.entry(key).or_default().push(call);
     }
+    by_key.retain(|key, calls| {
+        let has_wording = |path: &str, call: &MacroCall| {
+            calls.iter().any(|own| own.path == path && own.forms == call.forms)
+        };
+        let has_all = |home: &&MacroCall| calls.iter().all(|call| has_wording(&home.path, call));
+        !calls.iter().any(has_all) && !OF_TWO_PROBLEMS.contains(key)
+    });
+    assert!(by_key.is_empty(), "{by_key:#?}");
 }
 
 #[test]

@@ -48,7 +48,7 @@ pub fn run_job(task: &JsValue) -> JsValue {
     std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_str(&panic.to_string())));
     match wire::decode(task) {
         Task::Study(job) => wire::encode(&job.run()),
-        Task::Examine(texts) => wire::encode(&doctor::examine(&texts)),
+        Task::Examine(texts) => wire::encode(&Ok::<_, String>(doctor::examine(&texts))),
         Task::Check(text) => wire::encode(&Ok::<_, String>(authoring::check(&text))),
         Task::Edit { text, line, action } => wire::encode(&authoring::edit(&text, line, &action)),
         Task::Link { file, text } => wire::encode(&authoring::link(&file, &text)),

@@ -1,6 +1,9 @@
-//! Adapters between typed findings and the released form of Why's answer.
+//! Adapters for the released forms of Why's answer and of survival.
 
+use hashslot_message::{English, Message};
 use serde::{Deserialize, Serialize};
+
+use crate::survival::{Demand, Outcome, Repair, Survival, Verdict};
 
 /// How a problem affects clients.
 ///
@@ -25,6 +28,48 @@ impl From<crate::Severity> for Severity {
             crate::Severity::Loss => Severity::Loss,
             crate::Severity::Warning => Severity::Warning,
             crate::Severity::Risk => Severity::Risk,
+        }
+    }
+}
+
+/// Reads the released field `unsolved`, which has its losses in the grammar of goals.
+pub(crate) fn unsolved_losses(repair: &Repair) -> impl Iterator<Item = Demand> {
+    repair.unsolved.iter().filter_map(|loss| Demand::parse(loss))
+}
+
+impl Survival {
+    /// Summarises the losses that the cluster survives, in English: `any one machine`, `zone b`.
+    pub fn survived(&self) -> Vec<String> {
+        self.survived_losses().iter().map(Message::english).collect()
+    }
+}
+
+impl Repair {
+    /// The commands, without the waits.
+    pub fn commands(&self) -> impl Iterator<Item = &str> {
+        self.steps.iter().map(String::as_str).filter(|step| !step.starts_with('$'))
+    }
+
+    /// Names the losses that the repair does not help against, and its risk, in English.
+    pub fn caveat(&self) -> Option<String> {
+        self.caveat_in(&English)
+    }
+}
+
+impl Verdict {
+    /// Names the loss in English: `zone a`, `machine m1`, `node 7000`.
+    pub fn subject(&self) -> String {
+        self.loss().english()
+    }
+}
+
+impl Outcome {
+    /// The outcome in one or two English words.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Outcome::LosesData => "loses data",
+            Outcome::Stops => "stops",
+            Outcome::Survives => "survives",
         }
     }
 }

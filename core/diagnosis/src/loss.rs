@@ -6,20 +6,19 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use hashslot_base::slot_of_key;
-use hashslot_message::Sentence;
-use hashslot_message::compat::counted;
+use hashslot_message::{Message, plural};
 use hashslot_node::FailureScope;
 use hashslot_sim::checker::ledger::{key_number, read_value};
 use hashslot_sim::step::Port;
 use hashslot_store::{Keyspace, Value};
 
-use crate::members::{Cluster, Member};
-use crate::outage;
-use crate::problem::listed;
+use crate::evidence::past::Past;
+use crate::evidence::world::{Cluster, Member};
 
 /// The keys that a repair deletes or sets back.
 #[derive(Clone, Debug, Default)]
 pub struct Loss {
+    /// The number of keys.
     pub keys: usize,
     /// The nodes that have them before the repair.
     pub holders: Vec<Port>,
@@ -33,22 +32,30 @@ pub enum Compare {
     Values,
 }
 
-impl Loss {
-    /// Describes the loss with the template `key`; `None` if nothing is lost.
-    pub fn sentence(&self, key: &str) -> Option<Sentence> {
-        let sentence = Sentence::new(key).with("keys", counted(self.keys as u64, "key"));
-        (self.keys > 0).then(|| sentence.with("node", listed(self.holders.iter().copied())))
-    }
+/// A number of keys with its noun.
+pub fn key_count(keys: usize) -> Message {
+    plural!(keys, "{count} key", "{count} keys")
+}
+
+/// The number of keys that `member` had before the event at `position`, and that no master had
+/// after it; `None` if there are none.
+pub fn at_event(member: Member, position: usize, past: &Past) -> Option<usize> {
+    let before = past.world_before(position)?;
+    let after = past.world_at(past.trace().get(position)?.at)?;
+    let had = before.node(member.port)?.keyspace();
+    let lost = lost_keys(had, &Cluster::around(&after, member.port)?, Compare::Names);
+    Some(lost.len()).filter(|&count| count > 0)
 }
 
 /// Compares the data that could still be saved in `before` with that of the masters in `after`.
 pub fn of_repair(before: &Cluster, after: &Cluster) -> Loss {
     let (mut keys, mut holders) = (BTreeSet::new(), Vec::new());
-    let is_member = |it: Member| before.contains(it.port) || after.contains(it.port);
+    let is_member = |member: Member| before.contains(member.port) || after.contains(member.port);
     // A replica keeps copying the address of a master that has come back as a stranger.
-    let is_replica =
-        |it: Member| it.node().master().and_then(|id| before.holder(id)).is_some_and(is_member);
-    for member in before.everyone().filter(|&it| is_member(it) || is_replica(it)) {
+    let is_replica = |member: Member| {
+        member.node().master().and_then(|id| before.holder(id)).is_some_and(is_member)
+    };
+    for member in before.everyone().filter(|&node| is_member(node) || is_replica(node)) {
         let Some(compare) = comparison(before, member, after) else { continue };
         let lost = lost_keys(&data_of(before, member), after, compare);
         holders.extend((!lost.is_empty()).then_some(member.port));
@@ -59,18 +66,20 @@ pub fn of_repair(before: &Cluster, after: &Cluster) -> Loss {
 
 /// The keys of `data` that no running master of `after` serves.
 pub fn lost_keys(data: &Keyspace, after: &Cluster, compare: Compare) -> Vec<Bytes> {
-    let masters: Vec<Member> = after.running().filter(|it| it.node().is_master()).collect();
+    let masters: Vec<Member> = after.running().filter(|member| member.node().is_master()).collect();
     let has_workload = after.world.workload().is_some();
     let is_kept = |key: &Bytes, value: &Value| {
         let slot = slot_of_key(key);
-        let serves = |it: &&Member| {
-            let node = it.node();
+        let serves = |master: &&Member| {
+            let node = master.node();
             node.is_standalone()
                 || node.own_slots().contains(slot)
                 || node.open_slots().any(|(open, _)| open == slot)
         };
-        let mut copies =
-            masters.iter().filter(serves).filter_map(|it| it.node().keyspace().get_stored(key));
+        let mut copies = masters
+            .iter()
+            .filter(serves)
+            .filter_map(|master| master.node().keyspace().get_stored(key));
         copies.any(|copy| {
             compare == Compare::Names
                 || copy == value
@@ -87,14 +96,14 @@ fn is_overwritten(key: &[u8], value: &Value, copy: &Value) -> bool {
     key_number(key).is_some() && number(copy) >= number(value)
 }
 
-/// How to compare a node's keys; `None` if a newer copy supersedes them, or if they stay on the
+/// The comparison for a node's keys; `None` if a newer copy supersedes them, or if they stay on the
 /// disk of a node that is not needed.
 fn comparison(before: &Cluster, member: Member, after: &Cluster) -> Option<Compare> {
     let node = member.node();
     let is_kept_on_disk = !after.member(member.port)?.is_alive();
     let Some(id) = node.master() else {
-        let is_owner = |it: Member| {
-            node.is_standalone() || outage::owners(it).any(|view| view.id == node.id())
+        let is_owner = |observer: Member| {
+            node.is_standalone() || observer.owners().any(|view| view.id == node.id())
         };
         let is_current = member.is_alive() || before.running().all(is_owner);
         return if is_current {

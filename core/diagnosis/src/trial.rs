@@ -10,7 +10,7 @@ use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Level, Trace, World};
 use hashslot_view::lookback::fact_of;
 
-use crate::problem::Detected;
+use crate::detect::Detected;
 
 /// The events that all trials of a diagnosis may simulate. The forecast gets half.
 const EVENTS_MAX: u64 = 1_500_000;
@@ -79,16 +79,16 @@ impl Later {
         Later { world: world.clone(), trace: Trace::new(Level::Facts) }
     }
 
-    /// Applies one line of a remedy.
-    pub fn apply(&mut self, line: &str, budget: &mut Budget) {
-        match Step::parse(line).expect("remedies are written in the grammar of steps") {
+    /// Applies one step of a plan. A wait ends early when the budget is spent.
+    pub fn apply(&mut self, step: &Step, budget: &mut Budget) {
+        match step {
             Step::Run(span) => {
-                let until = self.world.now() + span;
+                let until = self.world.now() + *span;
                 while self.world.now() < until && !budget.is_spent() {
                     self.run(POLL_INTERVAL.min(until.since(self.world.now())), budget);
                 }
             }
-            step => drop(self.world.apply(&step, &mut self.trace)),
+            step => drop(self.world.apply(step, &mut self.trace)),
         }
     }
 
@@ -111,7 +111,7 @@ impl Later {
         }
     }
 
-    /// How the node at `port` judges the node `id`.
+    /// The opinion of the node at `port` on the node `id`.
     pub fn opinion(&self, port: Port, id: NodeId) -> Option<Opinion> {
         Some(self.world.node(port)?.peer_view(id)?.opinion)
     }
@@ -131,7 +131,7 @@ impl Later {
 /// The longest time after which a node suspects a silent peer.
 pub fn failure_timeout(world: &World) -> SimDuration {
     let of_node = |node: &hashslot_node::Node| match node.is_standalone() {
-        true => node.monitored_masters().iter().map(|it| it.down_after_ms).max().unwrap_or(0),
+        true => node.monitored_masters().iter().map(|group| group.down_after_ms).max().unwrap_or(0),
         false => node.config().node_timeout_ms,
     };
     let longest = world.servers().map(|(_, _, server)| of_node(&server.node)).max();
@@ -143,7 +143,8 @@ pub fn failure_timeout(world: &World) -> SimDuration {
 pub fn longest_wait(world: &World) -> SimDuration {
     let pending = world.servers().map(|(_, _, server)| {
         let groups = server.node.monitored_masters();
-        let retry_ms = groups.iter().map(|it| it.failover_timeout_ms.min(WAIT_MAX.millis())).max();
+        let retry_ms =
+            groups.iter().map(|group| group.failover_timeout_ms.min(WAIT_MAX.millis())).max();
         let blocked = match &server.process {
             Process::Busy(busy) => busy.until.since(world.now()).min(WAIT_MAX),
             Process::Running | Process::Paused { .. } | Process::Ended => SimDuration::ZERO,

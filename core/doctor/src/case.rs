@@ -26,6 +26,7 @@ const TIMEOUTS: RangeInclusive<SimDuration> =
     SimDuration::from_millis(500)..=SimDuration::from_secs(60);
 const DIFFERENCES_MAX: usize = 10;
 
+/// The tables of one cluster, the names of its nodes, and its copy.
 pub struct Case<'a> {
     pub layout: Layout<'a>,
     /// The real name of each member.
@@ -61,6 +62,25 @@ impl<'a> Case<'a> {
         Some(Case { layout, names, copy, differences, other_copies: OnceCell::new() })
     }
 
+    /// The member that has `port` in the copy; `None` for a helper node that only the copy has.
+    pub fn index(&self, port: Port) -> Option<usize> {
+        self.layout.index_at(port.number().into())
+    }
+
+    /// The members among `ports`.
+    pub fn indices(&self, ports: &[Port]) -> Vec<usize> {
+        ports.iter().filter_map(|&port| self.index(port)).collect()
+    }
+
+    /// Replaces the nodes in `message` by their real names.
+    pub fn with_real_names(&self, mut message: Message) -> Message {
+        message.name_nodes(&|port| match self.layout.index_at(port.into()) {
+            Some(node) => self.names[node].clone(),
+            None => port.to_string(),
+        });
+        message
+    }
+
     /// Whether there is a copy, and it shows what the text shows.
     pub fn is_faithful(&self) -> bool {
         self.copy.is_some() && self.differences.is_empty()
@@ -69,7 +89,9 @@ impl<'a> Case<'a> {
     /// The copy, unless it may have other problems than the real cluster.
     pub fn diagnosable_copy(&self) -> Option<&Played> {
         let is_whole = !self.layout.snapshot.view().is_partial;
-        self.copy.as_ref().filter(|it| is_whole && it.differences(Weight::Essential).count() == 0)
+        self.copy
+            .as_ref()
+            .filter(|copy| is_whole && copy.differences(Weight::Essential).count() == 0)
     }
 
     /// Copies under the rules of the other servers that the cluster may run: those that the text
@@ -96,6 +118,7 @@ impl<'a> Case<'a> {
         self.layout.snapshot.view().kind != PartKind::NodesConf
     }
 
+    /// The copy as a lesson; `None` if there is none.
     pub fn simulated_copy(&self) -> Option<SimulatedCopy<Text>> {
         let head = play::front_matter(&self.layout, "A copy of your cluster");
         let steps = self.copy.as_ref()?.transcript.join("\n");
@@ -142,7 +165,7 @@ fn make_copy(layout: &Layout, names: &[String]) -> Option<Played> {
         let member = &layout.members[node];
         member.successor.is_none()
             && member.moved.is_none()
-            && server.is_some_and(|it| it.is_running())
+            && server.is_some_and(|server| server.is_running())
     };
     let unknown = layout.select(|row| row.has("noaddr")).into_iter().filter(is_unknown);
     let mut last: Vec<Scripted> =

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use hashslot_base::{SLOT_COUNT, Slot, SlotSet};
+use hashslot_diagnosis::slot_ranges;
 use hashslot_message::{Message, message};
 
 use crate::copy::layout::Layout;
 use crate::copy::snapshot::View;
-use crate::findings::slot_list;
 use crate::nodes::{address, short_id};
 use crate::paste::Row;
 use crate::report::{Disagreement, Opinion, Text};
@@ -40,7 +40,7 @@ pub fn list(layout: &Layout, names: &[String]) -> Vec<Disagreement<Text>> {
             Some(node) => Some(Message::verbatim(&names[node])),
             None => (!view.is_partial).then(|| message!("nobody")),
         };
-        let subject = message!("The owner of {slots}", slots = slot_list(&slots));
+        let subject = message!("The owner of {slots}", slots = slot_ranges(&slots));
         among(subject, views.iter().zip(owners).map(name).collect())
     });
     let role = |row: &Row| match row.master {

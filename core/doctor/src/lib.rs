@@ -25,30 +25,33 @@ pub use paste::{Paste, ReadError};
 pub use release::Release;
 pub use report::Report;
 
-use case::Case;
 use hashslot_message::English;
 
-/// Diagnoses the cluster that `paste` describes.
+use case::Case;
+use report::{Severity, Text};
+
+/// Diagnoses the cluster that `paste` describes, in English.
 pub fn examine(paste: &Paste) -> Report {
-    let mut report = Report { parts: paste.parts.clone(), ..Report::default() };
+    diagnose(paste).render(&English)
+}
+
+/// Like [`examine`], with messages that a front end renders in its locale.
+pub fn diagnose(paste: &Paste) -> Report<Text> {
+    let mut report = Report { parts: paste.parts.clone(), ..Report::empty() };
     let evidence = symptoms::Evidence::read(paste);
-    let mut symptoms = symptoms::findings(&evidence);
+    let (mut symptoms, mut of_tables) = (symptoms::findings(&evidence), Vec::new());
     if let Some(case) = Case::new(paste) {
         report.nodes = nodes::list(&case);
-        let points = disagreements::list(&case.layout, &case.names);
-        report.disagreements = points.iter().map(|point| point.render(&English)).collect();
-        report.copy = case.simulated_copy().map(|copy| report::SimulatedCopy {
-            lesson: copy.lesson,
-            differences: copy.differences.iter().map(|text| text.render(&English)).collect(),
-        });
-        (report.findings, report.questions) = findings::find(&case);
+        report.disagreements = disagreements::list(&case.layout, &case.names);
+        report.copy = case.simulated_copy();
+        (of_tables, report.questions) = findings::find(&case);
         // The tables show that the cluster has recovered. The timeline still has these events.
-        if case.is_live() && !report.has_fault() {
+        if case.is_live() && of_tables.iter().all(|found| found.finding.severity == Severity::Risk)
+        {
             symptoms.retain(|symptom| !findings::is_routine(symptom));
         }
     }
-    report.findings = findings::merge(report.findings, symptoms);
-    report.timeline =
-        symptoms::timeline(&evidence).iter().map(|entry| entry.render(&English)).collect();
+    report.findings = findings::merge(of_tables, symptoms);
+    report.timeline = symptoms::timeline(&evidence);
     report
 }

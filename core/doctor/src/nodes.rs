@@ -15,7 +15,8 @@ use crate::report::Node;
 
 /// Names each member by its host if that tells it apart, else by its address, else by its id.
 pub fn names(layout: &Layout) -> Vec<String> {
-    let short: Vec<Option<&str>> = layout.members.iter().map(|it| host_name(layout, it)).collect();
+    let short: Vec<Option<&str>> =
+        layout.members.iter().map(|member| host_name(layout, member)).collect();
     let uses = count(short.iter().flatten().copied());
     let name = |(member, short): (&Member, &Option<&str>)| {
         let short = short.filter(|name| uses[name] == 1).map(str::to_owned);
@@ -39,7 +40,9 @@ pub fn list(case: &Case) -> Vec<Node> {
     let member = |index: usize| {
         let row = layout.row(index);
         Node {
-            master: master_of(index).map(|it| names[it].clone()).or(row.master.map(short_id)),
+            master: master_of(index)
+                .map(|master| names[master].clone())
+                .or(row.master.map(short_id)),
             port_in_copy: copy.as_ref().and(port_in_copy(index)).map(Port::number),
             ..node(row, names[index].clone())
         }
@@ -64,6 +67,7 @@ pub fn client_port(row: &Row) -> u16 {
     if row.port == 0 { row.tls_port.unwrap_or(0) } else { row.port }
 }
 
+/// The first eight digits of an id.
 pub fn short_id(id: NodeId) -> String {
     id.to_string().chars().take(8).collect()
 }

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Locale, Message, Sentence, format_bytes, format_ms, message, plural};
 
-/// The most nodes that a list names before it ends with a count.
-const NODES_NAMED_MAX: usize = 5;
+/// The most items that an abridged list names before it ends with a count.
+const NAMED_MAX: usize = 5;
 
 /// The value of a placeholder.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -34,12 +34,17 @@ impl Arg {
     /// Lists distinct nodes in order. A long list ends with a count.
     pub fn nodes(ports: impl IntoIterator<Item = Port>) -> Arg {
         let sorted: BTreeSet<Port> = ports.into_iter().collect();
-        let mut nodes: Vec<Arg> = sorted.iter().map(ToArg::to_arg).collect();
-        if nodes.len() > NODES_NAMED_MAX + 1 {
-            let rest = nodes.split_off(NODES_NAMED_MAX).len();
-            nodes.push(plural!(rest, "{count} more", "{count} more").to_arg());
+        Arg::abridged(sorted)
+    }
+
+    /// Lists `items` in their order. A long list ends with a count.
+    pub fn abridged(items: impl IntoIterator<Item = impl ToArg>) -> Arg {
+        let mut items: Vec<Arg> = items.into_iter().map(|item| item.to_arg()).collect();
+        if items.len() > NAMED_MAX + 1 {
+            let rest = items.split_off(NAMED_MAX).len();
+            items.push(plural!(rest, "{count} more", "{count} more").to_arg());
         }
-        Arg::List(nodes)
+        Arg::List(items)
     }
 
     /// Lists `items` in their order.
@@ -50,6 +55,15 @@ impl Arg {
     /// Wraps the text of a value that is never translated, such as a step or a version.
     pub fn verbatim(value: impl ToString) -> Arg {
         Arg::Verbatim(value.to_string())
+    }
+
+    pub(crate) fn name_nodes(&mut self, name: &dyn Fn(u16) -> String) {
+        match self {
+            Arg::Node(port) => *self = Arg::Verbatim(name(*port)),
+            Arg::Message(message) => message.name_nodes(name),
+            Arg::List(items) => items.iter_mut().for_each(|item| item.name_nodes(name)),
+            Arg::Verbatim(_) | Arg::Number(_) | Arg::Millis(_) | Arg::Bytes(_) => {}
+        }
     }
 
     /// Renders the value.

@@ -104,6 +104,11 @@ impl Message {
         self
     }
 
+    /// Replaces each node, also in lists and phrases, by the name that `name` gives its port.
+    pub fn name_nodes(&mut self, name: &dyn Fn(u16) -> String) {
+        self.args.iter_mut().for_each(|(_, arg)| arg.name_nodes(name));
+    }
+
     /// The English template.
     pub fn template(&self) -> &Template {
         &self.template

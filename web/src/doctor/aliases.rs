@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use hashslot_core::doctor::Report;
 use hashslot_core::doctor::report::Node;
 use hashslot_message::{Locale, Message, Template};
 
@@ -15,9 +14,10 @@ use crate::locale;
 pub struct Aliases(Rc<BTreeMap<u16, Node>>);
 
 impl Aliases {
-    pub fn of(report: &Report) -> Aliases {
+    /// Collects the nodes that have a port in the copy.
+    pub fn of(nodes: &[Node]) -> Aliases {
         let entry = |node: &Node| Some((node.port_in_copy?, node.clone()));
-        Aliases(Rc::new(report.nodes.iter().filter_map(entry).collect()))
+        Aliases(Rc::new(nodes.iter().filter_map(entry).collect()))
     }
 
     pub fn is_empty(&self) -> bool {
@@ -83,7 +83,7 @@ mod tests {
             port_in_copy: Some(port),
         };
         let nodes = vec![node("7001", 7000), node("kv-1", 7001)];
-        let aliases = Aliases::of(&Report { nodes, ..Report::default() });
+        let aliases = Aliases::of(&nodes);
         assert_eq!(aliases.rename("7000 votes for 7001."), "7001 votes for kv-1.");
         for kept in ["slot 7000 is open", "7001 slots", "at 127.0.0.1:7000", "7000-7001", "7002"] {
             assert_eq!(aliases.rename(kept), kept);

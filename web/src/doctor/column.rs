@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use hashslot_core::lab::paste_link;
+use hashslot_message::Message;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -12,6 +13,7 @@ use super::report::ReportView;
 use super::{ADDRESS, Doctor};
 use crate::lab::RequestKind;
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{render, t};
 use crate::model::{Action, Arrival};
 use crate::storage;
 use crate::task::{RunningTask, Task};
@@ -36,9 +38,9 @@ pub fn DoctorColumn(props: &Props) -> Html {
     let on_end = {
         let (client, link) = (client.clone(), link.clone());
         let (is_working, error) = (is_working.setter(), error.setter());
-        Callback::from(move |result: Result<Examination, String>| {
+        Callback::from(move |result: Result<Result<Examination, Message>, String>| {
             is_working.set(false);
-            match result {
+            match result.and_then(|examined| examined.map_err(|why| render(&why))) {
                 Ok(examination) => show(examination, link.clone(), &client),
                 Err(why) => error.set(Some(why.into())),
             }
@@ -87,7 +89,7 @@ pub fn DoctorColumn(props: &Props) -> Html {
     let initial = (*shared).clone().and_then(Result::ok).map(AttrValue::from);
     // The form stays mounted, so that it keeps the text and the files.
     html! {
-        <main class="lesson doctor" aria-label="Diagnose" tabindex="-1" ref={root}>
+        <main class="lesson doctor" aria-label={t!("Diagnose")} tabindex="-1" ref={root}>
             <Form is_hidden={props.doctor.examination.is_some()} is_working={*is_working}
                 error={(*error).clone()} {initial} {on_submit} {on_stop}
                 on_show={on_edit.clone()} />

@@ -1,8 +1,9 @@
 //! The examination of a text, which a task worker runs.
 
 use hashslot_core::doctor::paste::{Input, anonymized, without_passwords};
-use hashslot_core::doctor::{self, Paste, Report};
+use hashslot_core::doctor::{Paste, Report, report};
 use hashslot_core::lab::paste_link;
+use hashslot_message::Message;
 use serde::{Deserialize, Serialize};
 
 /// The pasted text, whose name is empty, or a file.
@@ -15,7 +16,8 @@ pub struct Text {
 /// The result of an examination.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub struct Examination {
-    pub report: Report,
+    /// The report with its messages, which the page renders in its locale.
+    pub report: Report<report::Text>,
     /// `None` if the text is too long for a link.
     pub links: Option<Links>,
 }
@@ -28,19 +30,19 @@ pub struct Links {
 }
 
 /// Reads and diagnoses `texts`. An error is a message for the user.
-pub fn examine(texts: &[Text]) -> Result<Examination, String> {
+pub fn examine(texts: &[Text]) -> Result<Examination, Message> {
     let inputs: Vec<Input> =
-        texts.iter().map(|it| Input { name: &it.name, text: &it.text }).collect();
-    let paste = Paste::read(&inputs).map_err(|error| error.to_string())?;
-    Ok(Examination { report: doctor::examine(&paste), links: links(texts) })
+        texts.iter().map(|file| Input { name: &file.name, text: &file.text }).collect();
+    let paste = Paste::read(&inputs).map_err(|error| error.message())?;
+    Ok(Examination { report: hashslot_doctor::diagnose(&paste), links: links(texts) })
 }
 
 fn links(texts: &[Text]) -> Option<Links> {
-    let with_heading = |it: &Text| match it.name.is_empty() {
-        true => it.text.clone(),
-        false => format!("==> {} <==\n{}", it.name, it.text),
+    let with_heading = |file: &Text| match file.name.is_empty() {
+        true => file.text.clone(),
+        false => format!("==> {} <==\n{}", file.name, file.text),
     };
-    if texts.iter().map(|it| it.text.len()).sum::<usize>() > paste_link::TEXT_MAX {
+    if texts.iter().map(|file| file.text.len()).sum::<usize>() > paste_link::TEXT_MAX {
         return None;
     }
     let whole = texts.iter().map(with_heading).collect::<Vec<_>>().join("\n");

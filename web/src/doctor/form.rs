@@ -9,19 +9,22 @@ use yew::prelude::*;
 
 use super::examination::Text;
 use crate::files;
+use crate::locale::{sentences, t};
 
 /// The most bytes in all files; the browser holds several copies of them.
 const FILES_BYTES_MAX: usize = 32_000_000;
 
 const EXAMPLE: &str = include_str!("example.txt");
 
-/// Commands whose output is worth pasting, each with the place to run it.
-const COMMANDS: [(&str, &str); 4] = [
-    ("redis-cli CLUSTER NODES", "best from every node that answers"),
-    ("redis-cli --cluster check HOST:PORT", "for the slots"),
-    ("redis-cli INFO", "for memory, disk and replication"),
-    ("tail -n 200 redis.log", "from servers or Sentinels"),
-];
+/// Commands whose output is worth pasting, each with a note on its use.
+fn commands() -> [(&'static str, String); 4] {
+    [
+        ("redis-cli CLUSTER NODES", t!("best from every node that answers")),
+        ("redis-cli --cluster check HOST:PORT", t!("for the slots")),
+        ("redis-cli INFO", t!("for memory, disk and replication")),
+        ("tail -n 200 redis.log", t!("from servers or Sentinels")),
+    ]
+}
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -29,7 +32,7 @@ pub struct Props {
     pub is_working: bool,
     /// The text of a shared link.
     pub initial: Option<AttrValue>,
-    /// Why the last examination failed.
+    /// The error of the last examination.
     pub error: Option<AttrValue>,
     pub on_submit: Callback<Vec<Text>>,
     pub on_stop: Callback<()>,
@@ -44,7 +47,7 @@ pub fn Form(props: &Props) -> Html {
     let file_error = use_state(|| None::<AttrValue>);
     let set_text = {
         let field = field.clone();
-        move |text: &str| field.cast::<HtmlTextAreaElement>().inspect(|it| it.set_value(text))
+        move |text: &str| field.cast::<HtmlTextAreaElement>().inspect(|area| area.set_value(text))
     };
     use_effect_with(props.initial.clone(), {
         let set_text = set_text.clone();
@@ -54,10 +57,12 @@ pub fn Form(props: &Props) -> Html {
         let (field, files) = (field.clone(), files.clone());
         let (on_submit, file_error) = (props.on_submit.clone(), file_error.setter());
         Callback::from(move |()| {
-            let text = field.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
+            let text =
+                field.cast::<HtmlTextAreaElement>().map(|area| area.value()).unwrap_or_default();
             let pasted = (!text.trim().is_empty()).then(|| Text { name: String::new(), text });
             let texts: Vec<Text> = pasted.into_iter().chain(files.borrow().clone()).collect();
-            file_error.set(texts.is_empty().then(|| "paste a text first, or add a file".into()));
+            file_error
+                .set(texts.is_empty().then(|| t!("paste a text first, or add a file").into()));
             if !texts.is_empty() {
                 on_submit.emit(texts);
             }
@@ -67,7 +72,8 @@ pub fn Form(props: &Props) -> Html {
         let field = field.clone();
         // The example is appended, so that it cannot replace a text of the user.
         submit.reform(move |_: MouseEvent| {
-            let text = field.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
+            let text =
+                field.cast::<HtmlTextAreaElement>().map(|area| area.value()).unwrap_or_default();
             if !text.contains(EXAMPLE) {
                 set_text(&(text + EXAMPLE));
             }
@@ -108,23 +114,25 @@ pub fn Form(props: &Props) -> Html {
         html! {
             <li>
                 <code>{ &file.name }</code>
-                <button class="close" type="button" aria-label={format!("Remove {}", file.name)}
-                    {onclick}>{ "\u{d7}" }</button>
+                <button class="close" type="button" {onclick}
+                    aria-label={t!("Remove {name}", name = file.name)}>{ '\u{d7}' }</button>
             </li>
         }
     };
     let listed: Html = files.borrow().iter().enumerate().map(file_item).collect();
     html! {
         <section class="paste" hidden={props.is_hidden}>
-            <h2>{ "What is wrong with my cluster?" }</h2>
+            <h2>{ t!("What is wrong with my cluster?") }</h2>
             <p>
-                { "Paste what your nodes print, as it is. You get the cause, and a repair or \
-                   advice. The report says whether a repair was tried on a simulated copy. " }
-                <strong>{ "Your text stays in this browser." }</strong>
+                { t!("Paste what your nodes print, as it is. You get the cause, and a repair or \
+                      advice. The report says whether a repair was tried on a simulated copy.") }
+                { ' ' }
+                <strong>{ t!("Your text stays in this browser.") }</strong>
             </p>
-            <textarea id="paste" ref={field} aria-label="The output of your nodes" {onkeydown}
+            <textarea id="paste" ref={field} {onkeydown} aria-label={t!("The output of your nodes")}
                 spellcheck="false" autocomplete="off" autocapitalize="off" wrap="off"
-                placeholder="CLUSTER NODES, a log, INFO, redis.conf or an error of a client" />
+                placeholder={t!("CLUSTER NODES, a log, INFO, redis.conf or an error of a client")}
+            />
             <ul id="pasted-files">{ listed }</ul>
             if let Some(error) = file_error.as_ref().or(props.error.as_ref()) {
                 <p class="trouble" role="alert">{ error }</p>
@@ -132,23 +140,23 @@ pub fn Form(props: &Props) -> Html {
             <p class="buttons">
                 if props.is_working {
                     <button id="stop-diagnosis" type="button"
-                        onclick={props.on_stop.reform(|_| ())}>{ "Stop" }</button>
-                    <span role="status">{ "Reading the text, and trying repairs ..." }</span>
+                        onclick={props.on_stop.reform(|_| ())}>{ t!("Stop") }</button>
+                    <span role="status">{ t!("Reading the text, and trying repairs ...") }</span>
                 } else {
                     <button id="diagnose" class="primary" type="button"
-                        onclick={submit.reform(|_| ())}>{ "Diagnose" }</button>
+                        onclick={submit.reform(|_| ())}>{ t!("Diagnose") }</button>
                     <label class="add-files">
-                        { "Add files ..." }
+                        { t!("Add files ...") }
                         <input id="add-files" type="file" multiple=true onchange={on_choice} />
                     </label>
                     <button id="example" type="button" onclick={on_example}>
-                        { "Try an example" }
+                        { t!("Try an example") }
                     </button>
                 }
             </p>
-            <h3>{ "What to paste" }</h3>
+            <h3>{ t!("What to paste") }</h3>
             <dl>
-                { for COMMANDS.map(|(command, place)| html! {
+                { for commands().map(|(command, place)| html! {
                     <div><dt><code>{ command }</code></dt><dd>{ place }</dd></div>
                 }) }
             </dl>
@@ -169,11 +177,13 @@ fn add_files(
     spawn_local(async move {
         let mut failures = Vec::new();
         for file in chosen {
-            let (name, used) = (file.name(), known.borrow().iter().map(|it| it.text.len()).sum());
+            let (name, used) =
+                (file.name(), known.borrow().iter().map(|added| added.text.len()).sum());
             if file.size() as usize > FILES_BYTES_MAX.saturating_sub(used) {
-                failures.push(format!(
+                failures.push(t!(
                     "This page reads 32 MB at most, so it cannot add {name}. Add only its end, or \
-                     use hashslot doctor in a terminal."
+                     use hashslot doctor in a terminal.",
+                    name
                 ));
                 continue;
             }
@@ -183,6 +193,6 @@ fn add_files(
                 Err(why) => failures.push(why),
             }
         }
-        error.set((!failures.is_empty()).then(|| failures.join(" ").into()));
+        error.set((!failures.is_empty()).then(|| sentences(failures).into()));
     });
 }

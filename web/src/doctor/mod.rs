@@ -38,12 +38,12 @@ pub struct Doctor {
 impl Doctor {
     /// Whether there is a simulated copy for the stage.
     pub fn has_copy(&self) -> bool {
-        self.examination.as_ref().is_some_and(|it| it.report.copy.is_some())
+        self.examination.as_ref().is_some_and(|shown| shown.report.copy.is_some())
     }
 
     /// The real names of the copy's nodes.
     pub fn aliases(&self) -> Aliases {
-        self.examination.as_ref().map(|it| Aliases::of(&it.report)).unwrap_or_default()
+        self.examination.as_ref().map(|shown| Aliases::of(&shown.report.nodes)).unwrap_or_default()
     }
 }
 

@@ -3,16 +3,19 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use hashslot_core::doctor::Report;
 use hashslot_core::doctor::paste::PartKind;
-use hashslot_core::doctor::report::{Disagreement, Node, Severity, SimulatedCopy, TimelineEntry};
-use hashslot_core::view::counted;
+use hashslot_core::doctor::report::{self, Node, Severity, Text};
+use hashslot_message::plural;
 use yew::prelude::*;
 
 use super::examination::Examination;
 use super::finding::{FindingView, question, sentence};
 use crate::lab::RequestKind;
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::locale::{current, series, t, tn};
+
+type Report = report::Report<Text>;
+type TimelineEntry = report::TimelineEntry<Text>;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -34,21 +37,21 @@ pub fn ReportView(props: &Props) -> Html {
             <header>
                 <h2>{ verdict(report) }</h2>
                 <button id="edit-text" type="button" onclick={props.on_edit.reform(|_| ())}>
-                    { "Change the text" }
+                    { t!("Change the text") }
                 </button>
             </header>
             <p class="dim" id="was-read">{ was_read(report) }</p>
             { for findings }
             if !report.questions.is_empty() {
-                <h3>{ "What this text cannot show" }</h3>
+                <h3>{ t!("What this text cannot show") }</h3>
                 { for report.questions.iter().map(question) }
             }
             if !report.disagreements.is_empty() {
-                <h3>{ "Where the nodes disagree" }</h3>
+                <h3>{ t!("Where the nodes disagree") }</h3>
                 <dl id="disagreements">{ for report.disagreements.iter().map(disagreement) }</dl>
             }
             if !report.timeline.is_empty() {
-                <h3>{ "What the logs say, in order" }</h3>
+                <h3>{ t!("What the logs say, in order") }</h3>
                 { timeline(&report.timeline) }
             }
             if !report.nodes.is_empty() { { nodes(report) } }
@@ -59,13 +62,17 @@ pub fn ReportView(props: &Props) -> Html {
 }
 
 fn verdict(report: &Report) -> String {
-    let is_fault = |severity| severity != Severity::Risk;
-    let faults = report.findings.iter().filter(|it| is_fault(it.severity)).count() as u64;
-    match (faults, report.findings.len() as u64 - faults) {
-        (0, 0) => "This text shows no problem".to_owned(),
-        (0, risks) => format!("No failure, but {}", counted(risks, "risk")),
-        (faults, 0) => counted(faults, "problem"),
-        (faults, risks) => format!("{} and {}", counted(faults, "problem"), counted(risks, "risk")),
+    let risks = report.findings.iter().filter(|found| found.severity == Severity::Risk).count();
+    match (report.findings.len() - risks, risks) {
+        (0, 0) => t!("This text shows no problem"),
+        (0, _) => tn!(risks, "No failure, but {count} risk", "No failure, but {count} risks"),
+        (faults, 0) => tn!(faults, "{count} problem", "{count} problems"),
+        (faults, _) => tn!(
+            faults,
+            "{count} problem and {risks}",
+            "{count} problems and {risks}",
+            risks = plural!(risks, "{count} risk", "{count} risks")
+        ),
     }
 }
 
@@ -73,20 +80,23 @@ fn verdict(report: &Report) -> String {
 fn was_read(report: &Report) -> String {
     let kinds: BTreeSet<PartKind> = report.parts.iter().map(|part| part.kind).collect();
     let describe = |kind: PartKind| {
-        let lines = report.parts.iter().filter(|it| it.kind == kind).map(|it| it.lines as u64);
-        format!("{} ({})", kind.title(), counted(lines.sum(), "line"))
+        let parts = report.parts.iter().filter(|part| part.kind == kind);
+        let lines: usize = parts.map(|part| part.lines).sum();
+        tn!(lines, "{kind} ({count} line)", "{kind} ({count} lines)", kind = kind.label())
     };
-    format!("Read: {}.", kinds.into_iter().map(describe).collect::<Vec<_>>().join(", "))
+    t!("Read: {kinds}.", kinds = series(kinds.into_iter().map(describe)))
 }
 
-fn disagreement(disagreement: &Disagreement) -> Html {
+fn disagreement(disagreement: &report::Disagreement<Text>) -> Html {
     html! {
         <div>
-            <dt>{ &disagreement.subject }</dt>
+            <dt>{ disagreement.subject.render(current()) }</dt>
             { for disagreement.opinions.iter().map(|opinion| html! {
                 <dd>
-                    <strong>{ &opinion.value }</strong>
-                    <span class="dim">{ format!("seen by {}", opinion.nodes.join(", ")) }</span>
+                    <strong>{ opinion.value.render(current()) }</strong>
+                    <span class="dim">
+                        { t!("seen by {nodes}", nodes = series(opinion.nodes.clone())) }
+                    </span>
                 </dd>
             }) }
         </div>
@@ -103,9 +113,12 @@ fn timeline(entries: &[TimelineEntry]) -> Html {
             <li title={entry.quote.text.clone()}>
                 <time>{ split(entry).1 }</time>
                 <span>
-                    <strong>{ &entry.source }</strong>{ " " }{ sentence(&entry.text) }
+                    <strong>{ entry.source.render(current()) }</strong>
+                    { ' ' }{ sentence(&entry.text) }
                     if entry.count > 1 {
-                        <span class="dim">{ format!(" ({} times)", entry.count) }</span>
+                        <span class="dim">
+                            { ' ' }{ tn!(entry.count, "({count} time)", "({count} times)") }
+                        </span>
                     }
                 </span>
             </li>
@@ -120,11 +133,11 @@ fn timeline(entries: &[TimelineEntry]) -> Html {
 /// Renders the table of nodes, folded if the stage shows them.
 fn nodes(report: &Report) -> Html {
     let row = |node: &Node| {
-        let slots: u64 =
-            node.slots.iter().map(|it| u64::from(it.last.number() - it.first.number()) + 1).sum();
+        let slots: usize =
+            node.slots.iter().map(|range| range.last.index() - range.first.index() + 1).sum();
         let role = match &node.master {
-            Some(master) => format!("replica of {master}"),
-            None if slots > 0 => counted(slots, "slot"),
+            Some(master) => t!("replica of {master}", master),
+            None if slots > 0 => tn!(slots, "{count} slot", "{count} slots"),
             None => String::new(),
         };
         let address = node.address.as_ref().filter(|address| **address != node.name);
@@ -138,26 +151,30 @@ fn nodes(report: &Report) -> Html {
     };
     html! {
         <details id="real-nodes" open={report.copy.is_none()}>
-            <summary>{ counted(report.nodes.len() as u64, "node") }</summary>
+            <summary>{ tn!(report.nodes.len(), "{count} node", "{count} nodes") }</summary>
             <table>
-                <thead><tr><th>{ "node" }</th><th>{ "role" }</th><th>{ "flags" }</th></tr></thead>
+                <thead>
+                    <tr><th>{ t!("node") }</th><th>{ t!("role") }</th><th>{ t!("flags") }</th></tr>
+                </thead>
                 <tbody>{ for report.nodes.iter().map(row) }</tbody>
             </table>
         </details>
     }
 }
 
-fn about_copy(copy: &SimulatedCopy) -> Html {
+fn about_copy(copy: &report::SimulatedCopy<Text>) -> Html {
     let is_faithful = copy.differences.is_empty();
-    let heading = if is_faithful { "About the copy" } else { "The copy differs from your cluster" };
+    let heading =
+        if is_faithful { t!("About the copy") } else { t!("The copy differs from your cluster") };
+    let difference = |text| html! { <li>{ sentence(text) }</li> };
     html! {
         <details id="about-copy" open={!is_faithful}>
             <summary>{ heading }</summary>
-            <ul>{ for copy.differences.iter().map(|it| html! { <li>{ sentence(it) }</li> }) }</ul>
+            <ul>{ for copy.differences.iter().map(difference) }</ul>
             <p>
-                { "The stage shows a simulated copy without your keys. Your cluster may have come \
-                   to this state in another way. You can break or repair the copy as you like. In \
-                   the terminal and in Why, a node has the port that its card shows." }
+                { t!("The stage shows a simulated copy without your keys. Your cluster may have \
+                      come to this state in another way. You can break or repair the copy as you \
+                      like. In the terminal and in Why, a node has the port that its card shows.") }
             </p>
         </details>
     }
@@ -168,8 +185,10 @@ fn way_back(client: &LabClient) -> Html {
     let onclick = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
     html! {
         <p class="way-back">
-            <span>{ "You have changed the copy." }</span>
-            <button id="back-to-text" type="button" {onclick}>{ "Back to your cluster" }</button>
+            <span>{ t!("You have changed the copy.") }</span>
+            <button id="back-to-text" type="button" {onclick}>
+                { t!("Back to your cluster") }
+            </button>
         </p>
     }
 }

@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::examination::Examination;
 use crate::components::link_field::LinkField;
 use crate::components::sheet::SheetPanel;
+use crate::locale::t;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -17,10 +18,10 @@ pub struct Props {
 #[component]
 pub fn ShareDiagnosis(props: &Props) -> Html {
     let is_anonymous = use_state(|| true);
-    let content = match props.examination.as_ref().map(|it| &it.links) {
-        None => html! { <p>{ "Diagnose a text first. Then you can share it here." }</p> },
+    let content = match props.examination.as_ref().map(|shown| &shown.links) {
+        None => html! { <p>{ t!("Diagnose a text first. Then you can share it here.") }</p> },
         Some(None) => html! {
-            <p>{ "This text is too long for a link. Diagnose only the lines that matter." }</p>
+            <p>{ t!("This text is too long for a link. Diagnose only the lines that matter.") }</p>
         },
         Some(Some(links)) => {
             let fragment = if *is_anonymous { &links.anonymous } else { &links.named };
@@ -31,18 +32,18 @@ pub fn ShareDiagnosis(props: &Props) -> Html {
             html! {
                 <>
                     <p>
-                        { "This link opens your text and its diagnosis. The text is in the \
-                           link; nothing is sent to anybody. The passwords that hashslot \
-                           recognises are left out." }
+                        { t!("This link opens your text and its diagnosis. The text is in the \
+                              link; nothing is sent to anybody. The passwords that hashslot \
+                              recognises are left out.") }
                     </p>
                     <label class="story">
                         <input id="anonymous" type="checkbox" checked={*is_anonymous} {onchange} />
-                        { "Replace names, addresses and ids, and leave out all other lines" }
+                        { t!("Replace names, addresses and ids, and leave out all other lines") }
                     </label>
                     <LinkField fragment={fragment.clone()}
-                        if_long="Diagnose only the lines that matter, and share those." />
+                        if_long={t!("Diagnose only the lines that matter, and share those.")} />
                     <details class="shared-text">
-                        <summary>{ "Check the text before you share it" }</summary>
+                        <summary>{ t!("Check the text before you share it") }</summary>
                         <pre id="shared-text" tabindex="0">
                             { paste_link::read(fragment).unwrap_or_default() }
                         </pre>
@@ -51,5 +52,5 @@ pub fn ShareDiagnosis(props: &Props) -> Html {
             }
         }
     };
-    html! { <SheetPanel id="share-sheet" title="Share">{ content }</SheetPanel> }
+    html! { <SheetPanel id="share-sheet" title={t!("Share")}>{ content }</SheetPanel> }
 }

@@ -6,15 +6,15 @@
 use std::cmp::Reverse;
 
 use hashslot_base::{NodeId, SimDuration, SlotSet};
-use hashslot_message::{Sentence, format_ms};
+use hashslot_message::{Sentence, sentence};
 use hashslot_node::{Health, Node};
 use hashslot_sim::actor::Process;
-use hashslot_sim::step::{Port, Step};
+use hashslot_sim::step::{DomainAction, MachineStep, Port, Step};
 use hashslot_sim::{Level, Trace, World};
 
-use super::layout::{Layout, Shard};
-use super::{Loss, NODES_MAX, Outcome, Scope};
-use crate::{failure_timeout, listed};
+use super::{Loss, NODES_MAX, Reason};
+use crate::failure_timeout;
+use crate::planner::roles::{Layout, Shard};
 
 const POLL_INTERVAL: SimDuration = SimDuration::from_millis(250);
 /// The longest failure timeout for which losses are played.
@@ -34,7 +34,12 @@ impl Baseline {
     pub fn of(world: &World) -> Result<Baseline, Sentence> {
         let timeout = failure_timeout(world);
         if world.servers().count() > NODES_MAX || timeout > TIMEOUT_MAX {
-            return Err(Sentence::new("survival-too-large").with("nodes", NODES_MAX));
+            return Err(sentence!(
+                "survival-too-large",
+                "Losses are tried only with up to {nodes} nodes, and a node timeout of up to 2 \
+                 minutes.",
+                nodes = NODES_MAX
+            ));
         }
         let mut world = world.clone();
         if world.workload().is_some() {
@@ -42,16 +47,21 @@ impl Baseline {
         }
         let claims = world.servers().map(|(.., server)| server.node.own_slots());
         let slots = claims.fold(SlotSet::EMPTY, |all, own| all.with(own));
-        let sentinels = running(&world).filter(|it| it.1.is_sentinel()).map(|it| it.0).collect();
+        let sentinels =
+            running(&world).filter(|(_, node)| node.is_sentinel()).map(|(port, _)| port).collect();
         let layout = Layout { shards: shards(&world) };
         let baseline = Baseline { world, layout, slots, sentinels, timeout };
-        let is_writable = running(&baseline.world).all(|it| it.1.replica_shortage().is_none());
+        let is_writable =
+            running(&baseline.world).all(|(_, node)| node.replica_shortage().is_none());
         match is_writable
             && !baseline.layout.shards.is_empty()
             && baseline.is_served_in(&baseline.world)
         {
             true => Ok(baseline),
-            false => Err(Sentence::new("survival-not-working")),
+            false => Err(sentence!(
+                "survival-not-working",
+                "This cluster does not serve all keys now. Let it recover, or ask why it does not."
+            )),
         }
     }
 
@@ -63,22 +73,22 @@ impl Baseline {
             .collect();
         let domains = self.world.placement().domains().into_iter().map(|(domain, mut nodes)| {
             nodes.retain(|node| alive.contains(node));
-            Loss::of_domain(domain, nodes)
+            Loss { domain: Some(domain), nodes }
         });
-        let node = |&it: &Port| Loss { scope: Scope::Node, name: it.to_string(), nodes: vec![it] };
+        let node = |&port: &Port| Loss { domain: None, nodes: vec![port] };
         let mut losses: Vec<Loss> = domains.chain(alive.iter().map(node)).collect();
         losses.retain(|loss| !loss.nodes.is_empty());
-        losses.sort_by_key(|loss| Reverse(loss.scope));
+        losses.sort_by_key(|loss| Reverse(loss.scope()));
         losses
     }
 
     /// The step that causes a loss. `$ crash` of a node would take its whole machine.
-    pub fn step_of(&self, loss: &Loss) -> String {
-        let is_alone = |node: &Port| self.world.placement().neighbours(*node).is_empty();
-        match loss.scope {
-            Scope::Node if loss.nodes.iter().all(is_alone) => format!("$ crash {}", loss.name),
-            Scope::Node => format!("$ kill {}", loss.name),
-            Scope::Machine | Scope::Zone => format!("$ crash {} {}", loss.scope.name(), loss.name),
+    pub fn step_of(&self, loss: &Loss) -> Step {
+        let node = loss.nodes[0];
+        match &loss.domain {
+            None if self.world.placement().neighbours(node).is_empty() => Step::Crash(node),
+            None => Step::Kill(node),
+            Some(domain) => Step::Machine(MachineStep::act(DomainAction::Crash, domain.clone())),
         }
     }
 
@@ -94,42 +104,37 @@ impl Baseline {
         !self.sentinels.is_empty()
     }
 
-    /// Plays a loss. Returns its outcome, the reason, and the simulated time that shows it.
-    pub fn play(&self, loss: &Loss) -> (Outcome, Sentence, SimDuration) {
+    /// Plays a loss. Returns the reason for its outcome, and the simulated time that shows it.
+    pub fn play(&self, loss: &Loss) -> (Reason, SimDuration) {
         let lost: Vec<&Shard> =
-            self.layout.shards.iter().filter(|it| loss.nodes.contains(&it.master)).collect();
+            self.layout.shards.iter().filter(|shard| loss.nodes.contains(&shard.master)).collect();
         // The time after which every node has noticed the loss.
         let noticed = self.timeout * 2 + SimDuration::from_secs(1);
         if let Some(shard) = lost.iter().find(|shard| shard.is_within(&loss.nodes)) {
-            return (Outcome::LosesData, no_copy(shard), noticed);
+            return (no_copy(shard), noticed);
         }
         let no_majority = self.missing_majority(loss, lost.len());
         let limit = if no_majority.is_some() { noticed } else { self.two_elections() };
         let (later, outage) = self.run_without(loss, limit);
         let is_short = |(_, node): &(Port, &Node)| node.replica_shortage().is_some();
-        let short = listed(running(&later).filter(is_short).map(|it| it.0));
-        let (outcome, reason) = match outage {
-            None => {
-                let masters = listed(lost.iter().map(|shard| shard.master));
-                let unexplained = || Sentence::new("survival-no-failover").with("node", masters);
-                (Outcome::Stops, no_majority.unwrap_or_else(unexplained))
-            }
-            Some(_) if !short.is_empty() => {
-                (Outcome::Stops, Sentence::new("survival-too-few-replicas").with("node", short))
-            }
-            Some(_) if lost.is_empty() => (Outcome::Survives, Sentence::new("survival-idle")),
+        let short: Vec<Port> = running(&later).filter(is_short).map(|(port, _)| port).collect();
+        let reason = match outage {
+            None => no_majority.unwrap_or_else(|| {
+                Reason::NoFailover(lost.iter().map(|shard| shard.master).collect())
+            }),
+            Some(_) if !short.is_empty() => Reason::TooFewReplicas(short),
+            Some(_) if lost.is_empty() => Reason::NoMasterLost,
             Some(outage) => self.after_failovers(&lost, &later, outage),
         };
         let took = later.now().since(self.world.now());
-        (outcome, reason, SimDuration::from_secs(took.millis().div_ceil(1_000) + 1))
+        (reason, SimDuration::from_secs(took.millis().div_ceil(1_000) + 1))
     }
 
     /// Runs a copy of the world after a loss. Returns it, and the length of the outage; `None` if
     /// that has not ended within `limit`.
     fn run_without(&self, loss: &Loss, limit: SimDuration) -> (World, Option<SimDuration>) {
         let (mut later, mut trace) = (self.world.clone(), Trace::new(Level::Off));
-        let step = Step::parse(&self.step_of(loss)).expect("a loss is written as a step");
-        later.apply(&step, &mut trace);
+        later.apply(&self.step_of(loss), &mut trace);
         let elapsed = |later: &World| later.now().since(self.world.now());
         while !self.is_served_in(&later) {
             if elapsed(&later) >= limit {
@@ -146,33 +151,24 @@ impl Baseline {
     fn replica_timeout(&self) -> SimDuration {
         let configs = running(&self.world).map(|(_, node)| node.config());
         let lag = configs
-            .filter(|it| it.min_replicas_to_write > 0)
-            .map(|it| it.min_replicas_max_lag_s)
+            .filter(|config| config.min_replicas_to_write > 0)
+            .map(|config| config.min_replicas_max_lag_s)
             .max();
         SimDuration::from_secs(lag.map_or(1, |lag| lag.min(TIMEOUT_MAX.millis() / 1_000) + 3))
     }
 
     /// Judges the failovers of a trial: a promoted replica may have missed writes.
-    fn after_failovers(
-        &self,
-        lost: &[&Shard],
-        later: &World,
-        took: SimDuration,
-    ) -> (Outcome, Sentence) {
+    fn after_failovers(&self, lost: &[&Shard], later: &World, took: SimDuration) -> Reason {
         let is_promoted = |port: &&Port| later.node(**port).is_some_and(Node::is_master);
         let promoted = lost.iter().flat_map(|shard| {
             shard.replicas.iter().filter(is_promoted).map(|&replica| (replica, shard.master))
         });
         let promoted: Vec<(Port, Port)> = promoted.collect();
         match promoted.iter().find(|&&(replica, master)| self.is_behind(replica, master)) {
-            Some((replica, master)) => {
-                let reason = Sentence::new("survival-behind").with("node", replica);
-                (Outcome::LosesData, reason.with("peer", master))
-            }
+            Some(&(replica, master)) => Reason::ReplicaBehind { replica, master },
             None => {
-                let reason = Sentence::new("survival-failover")
-                    .with("node", listed(promoted.iter().map(|it| it.0)));
-                (Outcome::Survives, reason.with("span", format_ms(took.millis())))
+                let replicas = promoted.iter().map(|(replica, _)| *replica).collect();
+                Reason::FailedOver { replicas, outage: took }
             }
         }
     }
@@ -188,28 +184,27 @@ impl Baseline {
     }
 
     /// Explains why nobody can authorize a failover after a loss that takes `masters` masters.
-    fn missing_majority(&self, loss: &Loss, masters: usize) -> Option<Sentence> {
-        let say =
-            |key, lost: usize, all: usize| Sentence::new(key).with("lost", lost).with("all", all);
+    fn missing_majority(&self, loss: &Loss, masters: usize) -> Option<Reason> {
         if self.is_cluster() {
             let all = self.layout.shards.len();
-            return (masters * 2 >= all).then(|| say("survival-no-majority", masters, all));
+            return (masters * 2 >= all).then_some(Reason::NoMajority { lost: masters, all });
         }
         let Some(first) = self.sentinels.first().and_then(|&port| self.world.node(port)) else {
-            return Some(Sentence::new("survival-no-sentinel"));
+            return Some(Reason::NoSentinel);
         };
         let group = first.monitored_masters().into_iter().next()?;
         let known = group.sentinels.len() + 1;
-        let left = self.sentinels.iter().filter(|it| !loss.nodes.contains(it)).count();
+        let left = self.sentinels.iter().filter(|port| !loss.nodes.contains(port)).count();
         let is_enough = left as u64 >= group.quorum && left * 2 > known;
-        (!is_enough).then(|| say("survival-no-quorum", known.saturating_sub(left), known))
+        (!is_enough).then_some(Reason::NoQuorum { lost: known.saturating_sub(left), all: known })
     }
 
     /// The time within which a replica holds its second election, or a Sentinel's second attempt
     /// ends.
     fn two_elections(&self) -> SimDuration {
         let groups = running(&self.world).flat_map(|(_, node)| node.monitored_masters());
-        let retry_ms = groups.map(|it| it.failover_timeout_ms.min(TIMEOUT_MAX.millis() * 2)).max();
+        let retry_ms =
+            groups.map(|group| group.failover_timeout_ms.min(TIMEOUT_MAX.millis() * 2)).max();
         self.timeout * 7 + SimDuration::from_millis(2 * retry_ms.unwrap_or(0) + 10_000)
     }
 
@@ -218,30 +213,38 @@ impl Baseline {
         if self.is_cluster() {
             let serving = running(world).filter(|(_, node)| node.health() == Health::Ok);
             return serving
-                .fold(self.slots.clone(), |left, it| left.without(it.1.own_slots()))
+                .fold(self.slots.clone(), |left, (_, node)| left.without(node.own_slots()))
                 .is_empty();
         }
         if !self.has_sentinels() {
-            let is_running = |port| running(world).any(|it| it.0 == port);
+            let is_running = |port| running(world).any(|(own, _)| own == port);
             return self.layout.shards.iter().all(|shard| is_running(shard.master));
         }
-        let is_master = |id| running(world).any(|(_, it)| it.known_as() == id && it.is_master());
-        let is_intact =
-            self.layout.shards.iter().all(|it| running(world).any(|(port, _)| port == it.master));
+        let is_master =
+            |id| running(world).any(|(_, node)| node.known_as() == id && node.is_master());
+        let is_intact = self
+            .layout
+            .shards
+            .iter()
+            .all(|shard| running(world).any(|(port, _)| port == shard.master));
         let mut named = running(world).flat_map(|(_, node)| node.monitored_masters()).peekable();
-        (named.peek().is_some() || is_intact) && named.all(|it| is_master(NodeId::at(it.addr)))
+        (named.peek().is_some() || is_intact)
+            && named.all(|group| is_master(NodeId::at(group.addr)))
     }
 }
 
 fn running(world: &World) -> impl Iterator<Item = (Port, &Node)> {
-    world.servers().filter(|(.., it)| it.is_running()).map(|(_, port, it)| (port, &it.node))
+    world
+        .servers()
+        .filter(|(.., server)| server.is_running())
+        .map(|(_, port, server)| (port, &server.node))
 }
 
 /// The running masters that serve data, each with the running replicas that have a copy of it.
 fn shards(world: &World) -> Vec<Shard> {
     let monitored: Vec<NodeId> = running(world)
-        .flat_map(|it| it.1.monitored_masters())
-        .map(|it| NodeId::at(it.addr))
+        .flat_map(|(_, node)| node.monitored_masters())
+        .map(|group| NodeId::at(group.addr))
         .collect();
     let serves = |(_, node): &(Port, &Node)| match node.is_standalone() {
         true => node.is_master() && (monitored.is_empty() || monitored.contains(&node.known_as())),
@@ -254,16 +257,14 @@ fn shards(world: &World) -> Vec<Shard> {
                 && (node.replication().id() == source.replication().id()
                     || node.keyspace().used_slots().any(is_of_source))
         };
-        Shard { master, replicas: running(world).filter(has_copy).map(|it| it.0).collect() }
+        Shard { master, replicas: running(world).filter(has_copy).map(|(port, _)| port).collect() }
     };
     running(world).filter(serves).map(shard).collect()
 }
 
-fn no_copy(shard: &Shard) -> Sentence {
+fn no_copy(shard: &Shard) -> Reason {
     match shard.replicas.is_empty() {
-        true => Sentence::new("survival-no-replica").with("node", shard.master),
-        false => Sentence::new("survival-no-copy")
-            .with("node", shard.master)
-            .with("peer", listed(shard.replicas.iter().copied())),
+        true => Reason::NoReplica(vec![shard.master]),
+        false => Reason::NoCopy { master: shard.master, replicas: shard.replicas.clone() },
     }
 }

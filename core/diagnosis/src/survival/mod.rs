@@ -1,22 +1,24 @@
 //! Survival: what the loss of each node, machine and zone does to a cluster.
 //!
-//! Each loss is played on a copy of the world (`loss`). If the cluster does not survive them all,
-//! `repair` plans changes of roles on a static model (`layout`), plays them on a copy, and plays
-//! the losses again. `text` has the wording.
+//! Each loss is played on a copy of the world (`loss`), which gives a [`Reason`]. If the cluster
+//! does not survive them all, `repair` plays a plan of changed roles on a copy, and then the losses
+//! again. `text` has the wording.
 
-mod layout;
 mod loss;
+mod reason;
 mod repair;
 mod text;
 
 use std::fmt;
 
+use hashslot_base::SimDuration;
 use hashslot_message::Sentence;
 use hashslot_sim::World;
-use hashslot_sim::step::{Domain, Name, Port};
+use hashslot_sim::step::{Domain, Name, Port, Step};
 use serde::{Deserialize, Serialize};
 
 use loss::Baseline;
+pub use reason::Reason;
 
 /// The most nodes of a cluster whose losses are played. The work grows with the third power.
 pub const NODES_MAX: usize = 60;
@@ -77,7 +79,7 @@ pub enum Outcome {
 pub struct Repair {
     /// The steps, as lines of a script: the commands, each followed by a wait for its effect.
     pub steps: Vec<String>,
-    /// The losses that the cluster does not survive even then.
+    /// The losses that the cluster does not survive even then, as goals write them: `zone a`.
     pub unsolved: Vec<String>,
     /// Whether a replica changes its master.
     #[serde(default)]
@@ -96,9 +98,17 @@ pub struct Demand {
 /// The nodes that one loss takes.
 #[derive(Clone, Debug)]
 struct Loss {
-    scope: Scope,
-    name: String,
+    /// The machine or zone; `None` for a single node.
+    domain: Option<Domain>,
     nodes: Vec<Port>,
+}
+
+/// A loss that was played.
+struct Trial<'a> {
+    loss: &'a Loss,
+    reason: Reason,
+    /// The simulated time that shows the outcome.
+    takes: SimDuration,
 }
 
 /// Plays every single loss on copies of `world`, and looks for a repair.
@@ -110,7 +120,7 @@ struct Loss {
 /// # Examples
 ///
 /// ```
-/// # use hashslot_lab::survival::{Outcome, survival};
+/// # use hashslot_diagnosis::survival::{Outcome, survival};
 /// # use hashslot_sim::{Error, Session, Setup};
 /// let mut session = Session::start(Setup::default())?;
 /// session.execute("$ place 7000 7003 on m1")?;
@@ -123,52 +133,64 @@ struct Loss {
 pub fn survival(world: &World) -> Result<Survival, Sentence> {
     let baseline = Baseline::of(world)?;
     let losses = baseline.losses();
-    let verdicts = verdicts(&baseline, &losses);
-    let repair = repair::find(&baseline, &losses, &verdicts);
+    let trials = trials(&baseline, &losses);
+    let repair = repair::find(&baseline, &losses, &trials);
     let is_solved = repair.as_ref().is_some_and(|repair| repair.unsolved.is_empty());
-    let advice = worst(&verdicts).filter(|_| !is_solved).map(|it| repair::advice(&baseline, it));
-    Ok(Survival { verdicts, repair, advice })
+    let fatal = trials.iter().filter(|trial| trial.is_fatal() && !is_solved);
+    let worst = fatal.min_by_key(|trial| (trial.loss.scope(), trial.reason.outcome()));
+    let advice = worst.map(|worst| repair::advice(&baseline, worst).sentence());
+    Ok(Survival { verdicts: verdicts(&baseline, &trials), repair, advice })
 }
 
 /// Like [`survival`], without looking for a repair.
 pub fn without_repair(world: &World) -> Result<Survival, Sentence> {
     let baseline = Baseline::of(world)?;
-    Ok(Survival { verdicts: verdicts(&baseline, &baseline.losses()), repair: None, advice: None })
+    let verdicts = verdicts(&baseline, &trials(&baseline, &baseline.losses()));
+    Ok(Survival { verdicts, repair: None, advice: None })
 }
 
 /// Plays each loss, the largest first. A loss shares an earlier trial if it takes the same nodes,
 /// or if the cluster survived the loss of the same masters and of further replicas.
-fn verdicts(baseline: &Baseline, losses: &[Loss]) -> Vec<Verdict> {
-    let mut verdicts: Vec<Verdict> = Vec::new();
+fn trials<'a>(baseline: &Baseline, losses: &'a [Loss]) -> Vec<Trial<'a>> {
+    let mut trials: Vec<Trial> = Vec::new();
     for loss in losses {
-        let is_covered_by = |(earlier, verdict): &(&Loss, &Verdict)| {
-            earlier.nodes == loss.nodes
-                || verdict.outcome == Outcome::Survives
-                    && loss.nodes.iter().all(|node| earlier.nodes.contains(node))
-                    && baseline.masters_in(earlier) == baseline.masters_in(loss)
+        let covers = |earlier: &&Trial| {
+            earlier.loss.nodes == loss.nodes
+                || !earlier.is_fatal()
+                    && loss.nodes.iter().all(|node| earlier.loss.nodes.contains(node))
+                    && baseline.masters_in(earlier.loss) == baseline.masters_in(loss)
         };
-        let (outcome, reason, wait) = match losses.iter().zip(&verdicts).find(is_covered_by) {
-            Some((_, known)) => (known.outcome, known.reason.clone(), known.steps[1].clone()),
-            None => {
-                let (outcome, reason, took) = baseline.play(loss);
-                (outcome, reason, format!("$ run {took}"))
-            }
+        let (reason, takes) = match trials.iter().find(covers) {
+            Some(known) => (known.reason.clone(), known.takes),
+            None => baseline.play(loss),
         };
-        let (name, steps) = (loss.name.clone(), vec![baseline.step_of(loss), wait]);
-        verdicts.push(Verdict { scope: loss.scope, name, outcome, reason, steps });
+        trials.push(Trial { loss, reason, takes });
     }
-    verdicts
+    trials
 }
 
-fn worst(verdicts: &[Verdict]) -> Option<&Verdict> {
-    let failed = verdicts.iter().filter(|it| it.outcome != Outcome::Survives);
-    failed.min_by_key(|it| (it.scope, it.outcome))
+fn verdicts(baseline: &Baseline, trials: &[Trial]) -> Vec<Verdict> {
+    let verdict = |Trial { loss, reason, takes }: &Trial| Verdict {
+        scope: loss.scope(),
+        name: loss.name(),
+        outcome: reason.outcome(),
+        reason: reason.sentence(),
+        steps: [baseline.step_of(loss), Step::Run(*takes)].iter().map(Step::to_string).collect(),
+    };
+    trials.iter().map(verdict).collect()
+}
+
+impl Trial<'_> {
+    fn is_fatal(&self) -> bool {
+        self.reason.outcome() != Outcome::Survives
+    }
 }
 
 impl Survival {
     /// The smallest loss that the cluster does not survive; among equals, one that loses data.
     pub fn worst(&self) -> Option<&Verdict> {
-        worst(&self.verdicts)
+        let fatal = self.verdicts.iter().filter(|verdict| verdict.outcome != Outcome::Survives);
+        fatal.min_by_key(|verdict| (verdict.scope, verdict.outcome))
     }
 }
 
@@ -192,8 +214,10 @@ impl Demand {
     pub fn is_met(&self, world: &World) -> bool {
         let Ok(baseline) = Baseline::of(world) else { return false };
         let mut losses = baseline.losses();
-        losses.retain(|it| it.scope == self.scope && self.name.iter().all(|name| *name == it.name));
-        !losses.is_empty() && losses.iter().all(|it| baseline.play(it).0 == Outcome::Survives)
+        let is_named = |loss: &Loss| self.name.iter().all(|name| *name == loss.name());
+        losses.retain(|loss| loss.scope() == self.scope && is_named(loss));
+        let survives = |loss| baseline.play(loss).0.outcome() == Outcome::Survives;
+        !losses.is_empty() && losses.iter().all(survives)
     }
 }
 
@@ -221,11 +245,23 @@ impl Scope {
 }
 
 impl Loss {
-    fn of_domain(domain: Domain, nodes: Vec<Port>) -> Loss {
-        let (scope, name) = match domain {
-            Domain::Machine(name) => (Scope::Machine, name),
-            Domain::Zone(name) => (Scope::Zone, name),
-        };
-        Loss { scope, name: name.to_string(), nodes }
+    fn scope(&self) -> Scope {
+        match self.domain {
+            None => Scope::Node,
+            Some(Domain::Machine(_)) => Scope::Machine,
+            Some(Domain::Zone(_)) => Scope::Zone,
+        }
+    }
+
+    fn name(&self) -> String {
+        match &self.domain {
+            None => self.nodes[0].to_string(),
+            Some(Domain::Machine(name) | Domain::Zone(name)) => name.to_string(),
+        }
+    }
+
+    /// The demand to survive this one loss.
+    fn demand(&self) -> Demand {
+        Demand { scope: self.scope(), name: Some(self.name()) }
     }
 }

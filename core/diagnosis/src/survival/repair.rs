@@ -1,74 +1,46 @@
-//! Repairs: a plan of `layout` as real commands, proven on a copy of the world.
+//! Repairs: a plan of changed roles, proven on a copy of the world.
 
-use hashslot_message::Sentence;
-use hashslot_sim::step::Step;
+use hashslot_sim::step::Port;
 use hashslot_sim::{Level, Trace};
 
-use super::layout::Change;
 use super::loss::Baseline;
-use super::{Loss, Outcome, Repair, Scope, Verdict, verdicts};
+use super::{Loss, Reason, Repair, Scope, Trial, trials};
+use crate::action::NodeAction;
+use crate::planner::roles;
+use crate::{Action, Advice};
 
 /// Finds commands after which the cluster survives more losses, and all that it survives now.
-pub fn find(baseline: &Baseline, losses: &[Loss], before: &[Verdict]) -> Option<Repair> {
-    let is_fatal = |verdict: &Verdict| verdict.outcome != Outcome::Survives;
-    if !baseline.is_cluster() || !before.iter().any(is_fatal) {
+pub fn find(baseline: &Baseline, losses: &[Loss], before: &[Trial]) -> Option<Repair> {
+    if !baseline.is_cluster() || !before.iter().any(Trial::is_fatal) {
         return None;
     }
-    let plan = Some(baseline.layout.plan(losses)).filter(|plan| !plan.is_empty())?;
-    let steps = script(&plan);
+    let nodes: Vec<&[Port]> = losses.iter().map(|loss| &loss.nodes[..]).collect();
+    let plan = roles::plan(&baseline.layout, &nodes)?;
     let (mut world, mut trace) = (baseline.world.clone(), Trace::new(Level::Off));
-    for line in &steps {
-        world.apply(&Step::parse(line).expect("repairs are written as steps"), &mut trace);
+    for step in plan.steps() {
+        world.apply(&step, &mut trace);
     }
-    let after = verdicts(&Baseline::of(&world).ok()?, losses);
+    let after = trials(&Baseline::of(&world).ok()?, losses);
     let pairs = || before.iter().zip(&after);
-    let helps = pairs().any(|(before, after)| is_fatal(before) && !is_fatal(after))
-        && pairs().all(|(before, after)| is_fatal(before) || !is_fatal(after));
-    let unsolved = after.iter().filter(|it| is_fatal(it)).map(Verdict::subject).collect();
-    let moves_replicas = plan.iter().any(|change| matches!(change, Change::Replicate { .. }));
-    helps.then_some(Repair { steps, unsolved, moves_replicas })
+    let helps = pairs().any(|(before, after)| before.is_fatal() && !after.is_fatal())
+        && pairs().all(|(before, after)| before.is_fatal() || !after.is_fatal());
+    let unsolved = after.iter().filter(|trial| trial.is_fatal());
+    let unsolved = unsolved.map(|trial| trial.loss.demand().to_string()).collect();
+    let moves_replicas =
+        plan.actions().any(|action| matches!(action, Action::On(_, NodeAction::Replicate(_))));
+    helps.then(|| Repair { steps: plan.lines(), unsolved, moves_replicas })
 }
 
-/// Says what a cluster needs whose roles cannot be rearranged to survive every loss.
-pub fn advice(baseline: &Baseline, worst: &Verdict) -> Sentence {
-    let key = match worst.reason.key.as_str() {
-        "survival-no-failover" | "survival-behind" => return Sentence::new("survival-ask-why"),
-        "survival-too-few-replicas" => return Sentence::new("survival-more-replicas"),
-        _ if baseline.layout.shards.iter().any(|shard| shard.replicas.is_empty()) => {
-            return Sentence::new("survival-add-replicas");
-        }
-        "survival-no-sentinel" => return Sentence::new("survival-add-sentinels"),
-        _ if baseline.has_sentinels() => "survival-spread-sentinels",
-        _ if baseline.is_cluster() && baseline.layout.shards.len() < 3 => {
-            return Sentence::new("survival-add-masters");
-        }
-        _ => "survival-spread-nodes",
-    };
-    let scope = worst.scope.max(Scope::Machine);
-    Sentence::new(key).with("scope", scope.name())
-}
-
-/// Writes a plan as steps. Replicas change their masters together, because a master that is left
-/// without one for some seconds attracts another by replica migration.
-fn script(plan: &[Change]) -> Vec<String> {
-    let mut steps = Vec::new();
-    for round in plan.chunk_by(|one, next| one.moved().and(next.moved()).is_some()) {
-        let (commands, waits): (Vec<_>, Vec<_>) = round.iter().map(|&it| steps_of(it)).unzip();
-        steps.extend(commands.into_iter().chain(waits));
+/// The advice for a cluster whose roles cannot be rearranged to survive every loss.
+pub fn advice(baseline: &Baseline, worst: &Trial) -> Advice {
+    let (shards, scope) = (&baseline.layout.shards, worst.loss.scope().max(Scope::Machine));
+    match worst.reason {
+        Reason::NoFailover(_) | Reason::ReplicaBehind { .. } => Advice::AskWhy,
+        Reason::TooFewReplicas(_) => Advice::MoreReplicas,
+        _ if shards.iter().any(|shard| shard.replicas.is_empty()) => Advice::AddReplicas,
+        Reason::NoSentinel => Advice::AddSentinels,
+        _ if baseline.has_sentinels() => Advice::SpreadSentinels(scope),
+        _ if baseline.is_cluster() && shards.len() < 3 => Advice::AddMasters,
+        _ => Advice::SpreadNodes(scope),
     }
-    steps.push("$ run until settled".to_owned());
-    steps
-}
-
-/// The command for a change, and the wait for its effect.
-fn steps_of(change: Change) -> (String, String) {
-    let (command, replica, master) = match change {
-        Change::Failover { replica, master } => {
-            (format!("{replica}> CLUSTER FAILOVER"), master, replica)
-        }
-        Change::Replicate { replica, master } => {
-            (format!("{replica}> CLUSTER REPLICATE <id {master}>"), replica, master)
-        }
-    };
-    (command, format!("$ run until {replica} linked to {master}"))
 }

@@ -1,8 +1,10 @@
-//! The verdicts on losses in English, for the page and for terminals.
+//! The verdicts on losses as messages, and as lines for terminals.
 
-use hashslot_message::Sentence;
+use hashslot_message::{English, Locale, Message, Sentence, ToArg, message, plural, sentence};
+use hashslot_sim::step::Port;
 
 use super::{Demand, Outcome, Repair, Scope, Survival, Verdict};
+use crate::compat;
 
 /// The most machines or zones that a summary names.
 const NAMED_MAX: usize = 4;
@@ -10,86 +12,146 @@ const NAMED_MAX: usize = 4;
 impl Survival {
     /// Names the worst loss, or else the losses that the cluster survives.
     pub fn headline(&self) -> Sentence {
-        let (key, what) = match self.worst() {
-            Some(it) if it.outcome == Outcome::LosesData => ("survival-loses-data", it.subject()),
-            Some(it) => ("survival-stops", it.subject()),
-            None => ("survival-all", self.survived().join(" or ")),
+        let Some(worst) = self.worst() else {
+            let all = self.survived_losses().into_iter();
+            let what = all.reduce(|others, last| message!("{others} or {last}", others, last));
+            return sentence!(
+                "survival-all",
+                "This cluster survives the loss of {what}.",
+                what = what.unwrap_or_else(|| Message::verbatim(""))
+            );
         };
-        Sentence::new(key).with("what", what)
+        let what = worst.loss();
+        match worst.outcome {
+            Outcome::LosesData => sentence!(
+                "survival-loses-data",
+                "This cluster loses data if it loses {what}.",
+                what
+            ),
+            Outcome::Stops | Outcome::Survives => sentence!(
+                "survival-stops",
+                "This cluster does not survive the loss of {what}.",
+                what
+            ),
+        }
     }
 
     /// Summarises the losses that the cluster survives: `any one machine`, `zone b`.
-    pub fn survived(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn survived_losses(&self) -> Vec<Message> {
+        let split = |scope| -> (Vec<&Verdict>, Vec<&Verdict>) {
+            let all = self.verdicts.iter().filter(|verdict| verdict.scope == scope);
+            all.partition(|verdict| verdict.outcome == Outcome::Survives)
+        };
+        let survives_each =
+            |scope| matches!(split(scope), (good, bad) if !good.is_empty() && bad.is_empty());
+        // Surviving the loss of each machine says more than surviving that of each node.
+        let is_implied = survives_each(Scope::Node) && survives_each(Scope::Machine);
         let mut parts = Vec::new();
-        for scope in Scope::ALL {
-            let all = self.verdicts.iter().filter(|it| it.scope == scope);
-            let (good, bad): (Vec<_>, Vec<_>) = all.partition(|it| it.outcome == Outcome::Survives);
+        for scope in Scope::ALL.into_iter().skip(usize::from(is_implied)) {
+            let (good, bad) = split(scope);
             match (good.len(), bad.len()) {
                 (0, _) => {}
-                (_, 0) => parts.push(Demand { scope, name: None }.to_string()),
-                (..=NAMED_MAX, _) => parts.extend(good.iter().map(|it| it.subject())),
-                (count, rest) => {
-                    parts.push(format!("{count} of {} {}s", count + rest, scope.name()))
-                }
+                (_, 0) => parts.push(Demand { scope, name: None }.message()),
+                (..=NAMED_MAX, _) => parts.extend(good.into_iter().map(Verdict::loss)),
+                (some, rest) => parts.push(scope.share(some, some + rest)),
             }
-        }
-        if parts.len() > 1 && parts[1] == "any one machine" && parts[0] == "any one node" {
-            parts.remove(0);
         }
         parts
     }
 
-    /// Renders the headline, a line for each verdict, and the repair.
+    /// Renders the headline, a line for each verdict, and the repair, in English.
     pub fn lines(&self) -> Vec<String> {
-        let width = self.verdicts.iter().map(|it| it.subject().len()).max().unwrap_or(0);
-        let row = |it: &Verdict| {
-            format!("{:width$}  {:10}  {}", it.subject(), it.outcome.name(), it.reason.english())
+        self.lines_in(&English)
+    }
+
+    /// Like [`Survival::lines`], in any locale.
+    #[doc(hidden)]
+    pub fn lines_in(&self, locale: &dyn Locale) -> Vec<String> {
+        let loss = |verdict: &Verdict| verdict.loss().render(locale);
+        let width =
+            self.verdicts.iter().map(|verdict| loss(verdict).chars().count()).max().unwrap_or(0);
+        let row = |verdict: &Verdict| {
+            let outcome = verdict.outcome.message().render(locale);
+            format!("{:width$}  {outcome:10}  {}", loss(verdict), verdict.reason.render(locale))
         };
-        let mut lines = vec![self.headline().english()];
+        let mut lines = vec![self.headline().render(locale)];
         lines.extend(self.verdicts.iter().map(row));
         if let Some(repair) = &self.repair {
             let steps: Vec<String> = repair.steps.iter().map(|step| format!("`{step}`")).collect();
-            lines.push(format!("Repair: {}", steps.join(", ")));
-            lines.extend(repair.caveat());
+            lines.push(message!("Repair: {commands}", commands = steps.join(", ")).render(locale));
+            lines.extend(repair.caveat_in(locale));
         }
-        lines.extend(self.advice.iter().map(|it| format!("Advice: {}", it.english())));
+        let advice = self.advice.iter().map(|advice| message!("Advice: {advice}", advice));
+        lines.extend(advice.map(|advice| advice.render(locale)));
         lines
     }
 }
 
 impl Repair {
-    /// The commands, without the waits.
-    pub fn commands(&self) -> impl Iterator<Item = &str> {
-        self.steps.iter().map(String::as_str).filter(|step| !step.starts_with('$'))
-    }
-
     /// Names the losses that the repair does not help against, and its risk.
-    pub fn caveat(&self) -> Option<String> {
-        const RISK: &str =
-            "If a master fails before its new replica has a copy, its keys can be lost.";
-        let names = self.unsolved.join(", ");
-        let unsolved =
-            (!names.is_empty()).then(|| format!("Even then, it does not survive: {names}."));
-        let parts: Vec<&str> =
-            unsolved.as_deref().into_iter().chain(self.moves_replicas.then_some(RISK)).collect();
-        (!parts.is_empty()).then(|| parts.join(" "))
+    #[doc(hidden)]
+    pub fn caveat_in(&self, locale: &dyn Locale) -> Option<String> {
+        let unsolved = compat::unsolved_losses(self).map(|loss| loss.message().render(locale));
+        let losses = unsolved.collect::<Vec<_>>().join(locale.list_separator());
+        let unsolved = (!self.unsolved.is_empty())
+            .then(|| message!("Even then, it does not survive: {losses}.", losses));
+        let risk = self.moves_replicas.then(|| {
+            message!("If a master fails before its new replica has a copy, its keys can be lost.")
+        });
+        let caveats: Vec<String> =
+            unsolved.iter().chain(&risk).map(|caveat| caveat.render(locale)).collect();
+        (!caveats.is_empty()).then(|| caveats.join(" "))
     }
 }
 
 impl Verdict {
-    /// What is lost: `zone a`, `machine m1`, `node 7000`.
-    pub fn subject(&self) -> String {
-        format!("{} {}", self.scope.name(), self.name)
+    /// Names the loss: `zone a`, `machine m1`, `node 7000`.
+    #[doc(hidden)]
+    pub fn loss(&self) -> Message {
+        Demand { scope: self.scope, name: Some(self.name.clone()) }.message()
+    }
+}
+
+impl Demand {
+    /// Names the losses: `zone a`, `any one machine`.
+    #[doc(hidden)]
+    pub fn message(&self) -> Message {
+        match (self.scope, &self.name) {
+            (Scope::Node, Some(name)) => {
+                let node = Port::parse(name).map_or_else(|| name.to_arg(), |port| port.to_arg());
+                message!("node {node}", node)
+            }
+            (Scope::Machine, Some(name)) => message!("machine {name}", name),
+            (Scope::Zone, Some(name)) => message!("zone {name}", name),
+            (Scope::Node, None) => message!("any one node"),
+            (Scope::Machine, None) => message!("any one machine"),
+            (Scope::Zone, None) => message!("any one zone"),
+        }
+    }
+}
+
+impl Scope {
+    /// Counts `some` of `all` losses of this size.
+    fn share(self, some: usize, all: usize) -> Message {
+        match self {
+            Scope::Node => plural!(all, "{some} of {count} node", "{some} of {count} nodes", some),
+            Scope::Machine => {
+                plural!(all, "{some} of {count} machine", "{some} of {count} machines", some)
+            }
+            Scope::Zone => plural!(all, "{some} of {count} zone", "{some} of {count} zones", some),
+        }
     }
 }
 
 impl Outcome {
     /// The outcome in one or two words.
-    pub const fn name(self) -> &'static str {
+    #[doc(hidden)]
+    pub fn message(self) -> Message {
         match self {
-            Outcome::LosesData => "loses data",
-            Outcome::Stops => "stops",
-            Outcome::Survives => "survives",
+            Outcome::LosesData => message!("loses data"),
+            Outcome::Stops => message!("stops"),
+            Outcome::Survives => message!("survives"),
         }
     }
 }

@@ -92,10 +92,6 @@ impl<'a> Layout<'a> {
         (0..self.members.len()).filter(|&index| filter(self.row(index))).collect()
     }
 
-    pub fn replicas_of(&self, master: usize) -> Vec<usize> {
-        self.select(|row| row.master == Some(self.row(master).id))
-    }
-
     /// Returns `(replica, master)` for each live replica, without `nofailover`, whose master is in
     /// FAIL and owns slots. `CLUSTER NODES` does not show why these have not failed over.
     pub fn stuck_replicas(&self) -> Vec<(usize, usize)> {

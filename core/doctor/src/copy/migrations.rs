@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hashslot_base::{Slot, SlotSet, slot_of_key};
+use hashslot_diagnosis::evidence::MoveStage;
 
 use super::layout::Layout;
 use super::snapshot::slot_set;
@@ -17,18 +18,7 @@ pub struct Migration {
     pub slot: Slot,
     pub source: usize,
     pub target: usize,
-    pub stage: Stage,
-}
-
-/// How the target of a move sees the slot.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Stage {
-    /// It knows that the source is the owner.
-    Importing,
-    /// It has missed a failover of the source, because it ignores claims to a slot that it imports.
-    OwnerMissed,
-    /// It is the owner already.
-    Owned,
+    pub stage: MoveStage,
 }
 
 /// The keys of an open slot in a copy. Most have moved, as in the worst case of a repair.
@@ -86,9 +76,9 @@ pub fn of(layout: &Layout, slot: Slot) -> Option<Migration> {
     let knows_owner = named.is_none_or(|named| named == source)
         && believed.is_some_and(|row| slot_set(&row.slots).contains(slot));
     let stage = match knows_owner {
-        _ if owner == target => Stage::Owned,
-        true => Stage::Importing,
-        false => Stage::OwnerMissed,
+        _ if owner == target => MoveStage::Owned,
+        true => MoveStage::Importing,
+        false => MoveStage::OwnerMissed,
     };
     let are_up = layout.members[source].is_up() && layout.members[target].is_up();
     are_up.then_some(Migration { slot, source, target, stage })

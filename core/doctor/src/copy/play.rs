@@ -101,12 +101,7 @@ pub fn placement(layout: &Layout) -> Vec<Scripted> {
     machines.iter().enumerate().map(place).collect()
 }
 
-/// Performs one line, and returns its output; `None` if it is no step.
-pub fn step(session: &mut Session, line: &str) -> Option<Vec<String>> {
-    Some(perform(session, &Line::parse(line).ok()?))
-}
-
-fn output(session: &mut Session, step: Step) -> Vec<String> {
+pub fn output(session: &mut Session, step: Step) -> Vec<String> {
     perform(session, &Line::Step(step))
 }
 

@@ -1,117 +1,120 @@
-//! A finding whose sentences and steps still name nodes by their ports in the copy.
+//! A finding that still names nodes by their places in the copy.
 
-use hashslot_base::SlotSet;
-use hashslot_message::Sentence;
+use hashslot_base::SimDuration;
+use hashslot_diagnosis::paste::PasteFinding;
+use hashslot_diagnosis::planner::Plan;
+use hashslot_diagnosis::problem::Topic;
+use hashslot_diagnosis::{Action, Advice, Obstacle, Problem, Severity};
+use hashslot_sim::step::Port;
 
+use super::wording;
 use crate::case::Case;
-use crate::copy::layout::port;
-use crate::copy::migrations::Migration;
-use crate::paste::Quote;
-use crate::report::Severity;
 
-/// A finding in terms of the copy.
+/// A typed finding about the real cluster. A node is an index of the layout's members.
+#[derive(Clone)]
 pub struct Draft {
     pub severity: Severity,
-    pub problem: Sentence,
+    pub problem: Problem,
     /// The node whose view shows the problem.
     pub subject: usize,
     /// The nodes that the problem is about, the main one first.
     pub nodes: Vec<usize>,
     /// Further nodes with the same problem.
     pub others: Vec<usize>,
-    /// The slots that the problem is about.
-    pub slots: SlotSet,
-    /// Evidence other than the entries of `nodes`.
-    pub quotes: Vec<Quote>,
-    pub cause: Option<Sentence>,
-    pub plan: Option<Plan>,
-    pub advice: Option<Sentence>,
+    pub cause: Option<Cause>,
+    /// Whether the detector has found that the tables allow no other cause.
+    pub is_cause_certain: bool,
+    pub proposal: Option<Proposal>,
+    pub advice: Option<Advice>,
 }
 
-/// A repair in terms of the copy.
-pub struct Plan {
-    pub actions: Vec<Sentence>,
-    pub steps: Vec<String>,
-    /// Whether the steps have healed the copy.
+/// The reason why a real cluster is still in its state.
+#[derive(Clone)]
+pub enum Cause {
+    Obstacle(Obstacle),
+    /// The text was taken too early: in the copy, the problem ends after this time.
+    Heals(SimDuration),
+}
+
+/// A repair that addresses nodes by their simulated ports.
+#[derive(Clone)]
+pub struct Proposal {
+    pub plan: Plan,
+    /// Whether the plan has healed the copy.
     pub is_tried: bool,
-    /// The moves that the plan consists of, if any. Their steps name only the sample keys.
-    pub migrations: Vec<Migration>,
-}
-
-/// Problems of one topic can be the same problem.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Topic {
-    Reachability,
-    Ownership,
-    Migration,
-    Other,
+    /// The replicas that take over without being told to.
+    pub promoted: Vec<Port>,
 }
 
 impl Draft {
-    pub fn new(severity: Severity, problem: Sentence, subject: usize, nodes: Vec<usize>) -> Draft {
+    pub fn of(case: &Case, found: PasteFinding) -> Draft {
         Draft {
-            severity,
-            problem,
-            subject,
-            nodes,
-            others: Vec::new(),
-            slots: SlotSet::EMPTY,
-            quotes: Vec::new(),
-            cause: None,
-            plan: None,
-            advice: None,
-        }
-    }
-
-    fn topic(&self) -> Topic {
-        match self.problem.key.as_str() {
-            "problem-unassigned" | "problem-disowned" | "problem-superseded" => Topic::Ownership,
-            "problem-slot-open" => Topic::Migration,
-            "problem-handshake" | "problem-separate" => Topic::Other,
-            _ if self.severity == Severity::Risk => Topic::Other,
-            _ => Topic::Reachability,
+            severity: found.severity,
+            problem: found.problem,
+            subject: case.index(found.observer).expect("the roster has only members"),
+            nodes: case.indices(&found.nodes),
+            others: case.indices(&found.others),
+            cause: found.cause.map(Cause::Obstacle),
+            is_cause_certain: found.is_cause_certain,
+            proposal: Proposal::untried(found.actions),
+            advice: found.advice,
         }
     }
 
     /// Takes from the same problem in the tables what the trials on the copy have not found.
     pub fn complete_with(&mut self, other: Draft) {
-        if self.problem.key != other.problem.key || self.nodes.first() != other.nodes.first() {
+        if !self.problem.is_same_kind(&other.problem) || self.nodes.first() != other.nodes.first() {
             return;
         }
-        let heals = self.cause.take_if(|it| it.key == "outlook-heals" && other.cause.is_some());
+        if let (Some(Cause::Heals(after)), Some(_)) = (&self.cause, &other.cause) {
+            self.advice = Some(Advice::Specific(wording::heals(*after)));
+            self.cause = other.cause;
+            return;
+        }
         self.cause = self.cause.take().or(other.cause);
-        self.plan = self.plan.take().or(other.plan.filter(|_| heals.is_none()));
-        self.advice = heals.or(self.advice.take()).or(other.advice.filter(|_| self.plan.is_none()));
+        self.proposal = self.proposal.take().or(other.proposal);
+        self.advice = self.advice.take().or(other.advice.filter(|_| self.proposal.is_none()));
     }
 
     /// Whether `later` is the same problem, or follows from this one.
     pub fn covers(&self, later: &Draft) -> bool {
         let is_about = |node: &usize| self.nodes.contains(node) || self.others.contains(node);
-        self.topic() == later.topic()
-            && match self.topic() {
-                Topic::Reachability if self.problem.key == "problem-minority" => {
-                    later.problem.key != "problem-old-id"
+        self.problem.topic() == later.problem.topic()
+            && match self.problem.topic() {
+                Topic::Reachability if matches!(self.problem, Problem::Minority(_)) => {
+                    !matches!(later.problem, Problem::OldId(_))
                 }
                 Topic::Reachability => later.nodes.first().is_some_and(is_about),
-                Topic::Ownership => !self.slots.common_with(&later.slots).is_empty(),
+                Topic::Ownership => {
+                    !self.problem.slots().common_with(&later.problem.slots()).is_empty()
+                }
                 Topic::Migration => true,
                 Topic::Other => false,
             }
     }
+
+    /// Whether the problem is a master with slots that does not answer.
+    pub fn is_lost_master(&self) -> bool {
+        matches!(self.problem, Problem::MasterLost(_) | Problem::MasterUnlisted(_))
+    }
+
+    /// The id of the built-in lesson that explains the cause, or else the problem.
+    pub fn lesson(&self) -> &'static str {
+        match &self.cause {
+            Some(Cause::Obstacle(obstacle)) => obstacle.lesson(),
+            Some(Cause::Heals(_)) | None => None,
+        }
+        .unwrap_or_else(|| self.problem.lesson())
+    }
 }
 
-/// Starts a sentence about two members.
-pub fn about(key: &str, node: usize, peer: usize) -> Sentence {
-    Sentence::new(key).with("node", port(node)).with("peer", port(peer))
-}
-
-/// The value of a sentence's field.
-pub fn field<'a>(sentence: &'a Sentence, name: &str) -> Option<&'a str> {
-    sentence.fields.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
-}
-
-/// The members that a field of a sentence names.
-pub fn nodes_in(case: &Case, sentence: &Sentence, name: &str) -> Vec<usize> {
-    let words = field(sentence, name).unwrap_or_default().split([' ', ',']);
-    words.filter_map(|word| case.layout.index_at(word.parse().ok()?)).collect()
+impl Proposal {
+    /// Returns `None` if there are no actions.
+    pub fn untried(actions: Vec<Action>) -> Option<Proposal> {
+        (!actions.is_empty()).then(|| Proposal {
+            plan: Plan::of(actions),
+            is_tried: false,
+            promoted: Vec::new(),
+        })
+    }
 }

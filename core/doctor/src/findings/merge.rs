@@ -3,69 +3,79 @@
 //! A table shows the present state of the whole cluster, so its finding stays. A symptom of the
 //! same problem adds its lines, and its cause if the table leaves that open.
 
-use hashslot_message::English;
+use hashslot_diagnosis::evidence::Absence;
+use hashslot_diagnosis::{Obstacle, Problem};
 
-use super::evidence;
-use crate::report::{Certainty, Finding, Severity};
+use super::{Cause, quotes};
+use crate::report::{Certainty, Finding, Severity, Text};
 use crate::symptoms::{SymptomCause, SymptomFinding, SymptomKind};
 
-const LOST_MASTER: &[&str] = &[
-    "problem-minority",
-    "problem-master-ended",
-    "problem-master-new-id",
-    "problem-master-silent",
-    "problem-master-unreachable",
-];
-const LOST_NODE: &[&str] = &[
-    "problem-absent",
-    "problem-estranged",
-    "problem-own-master",
-    "problem-peer-unreachable",
-    "problem-port-closed",
-];
-const NEW_ID: &[&str] = &["problem-master-new-id", "problem-old-id"];
-const OWNERSHIP: &[&str] =
-    &["problem-alone", "problem-disowned", "problem-superseded", "problem-unassigned"];
+/// A finding of tables, with the types by which it is weighed against symptoms.
+pub struct TableFinding {
+    pub finding: Finding<Text>,
+    problem: Problem,
+    /// The symptom whose cause can replace the one that the table leaves open.
+    settled_by: Option<SymptomKind>,
+}
 
-/// The symptoms that say the same as a finding of tables, or follow from it.
-const SAME_PROBLEM: [(SymptomKind, &[&[&str]]); 14] = [
-    (SymptomKind::Alone, &[NEW_ID, &["problem-alone", "problem-separate"]]),
-    (SymptomKind::Disagreement, &[OWNERSHIP, LOST_MASTER, &["problem-slot-open"]]),
-    (SymptomKind::HandshakeFailed, &[&["problem-handshake"], LOST_MASTER, LOST_NODE]),
-    (SymptomKind::LinkTimeouts, &[LOST_MASTER, LOST_NODE]),
-    (SymptomKind::MarkedFailed, &[LOST_MASTER, LOST_NODE, NEW_ID]),
-    (SymptomKind::MigrateFailed, &[&["problem-slot-open"]]),
-    (SymptomKind::NotReplaced, &[LOST_MASTER]),
-    (SymptomKind::OldId, &[NEW_ID, LOST_MASTER]),
-    (SymptomKind::OwnMaster, &[&["problem-own-master", "problem-minority"]]),
-    (
-        SymptomKind::ReplicationDown,
-        &[LOST_MASTER, &["problem-estranged", "problem-peer-unreachable"]],
-    ),
-    (SymptomKind::SlotOpen, &[&["problem-slot-open"]]),
-    (SymptomKind::SlotsFailed, &[LOST_MASTER]),
-    (SymptomKind::Unassigned, &[OWNERSHIP, LOST_MASTER]),
-    (SymptomKind::ClusterDown, &[LOST_MASTER, OWNERSHIP, NEW_ID, &["problem-peer-unreachable"]]),
-];
+impl TableFinding {
+    pub(super) fn new(
+        problem: Problem,
+        cause: Option<&Cause>,
+        finding: Finding<Text>,
+    ) -> TableFinding {
+        let settled_by = match cause {
+            // A replica's log settles no other cause: without a majority, its data gets too old
+            // too.
+            Some(
+                Cause::Heals(_)
+                | Cause::Obstacle(Obstacle::NeverLinked { .. } | Obstacle::NoElection { .. }),
+            ) => Some(SymptomKind::NotReplaced),
+            Some(Cause::Obstacle(Obstacle::MoveInterrupted)) => Some(SymptomKind::MigrateFailed),
+            _ => None,
+        };
+        TableFinding { finding, problem, settled_by }
+    }
 
-/// The causes that a table leaves open, and the symptom that can settle each. A replica's log does
-/// not settle others: without a majority, its data becomes too old as well.
-const SETTLED_BY: [(&str, SymptomKind); 4] = [
-    ("obstacle-never-linked", SymptomKind::NotReplaced),
-    ("obstacle-no-election", SymptomKind::NotReplaced),
-    ("obstacle-slot-open", SymptomKind::MigrateFailed),
-    ("outlook-heals", SymptomKind::NotReplaced),
-];
+    fn explains(&self, symptom: &SymptomFinding) -> bool {
+        let certainty = symptom.finding.cause.as_ref().map(|cause| cause.certainty);
+        // A master that refuses its replica is a problem of its own.
+        let is_refusal =
+            symptom.kind == SymptomKind::ReplicationDown && certainty == Some(Certainty::Certain);
+        !is_refusal && !symptom.is_over && follows_from(symptom.kind, &self.problem)
+    }
 
-/// Returns all findings, the worst first. Among equals, those of tables come first.
-pub fn merge(mut findings: Vec<Finding>, symptoms: Vec<SymptomFinding>) -> Vec<Finding> {
-    let count = findings.len();
-    for symptom in symptoms {
-        match findings[..count].iter_mut().find(|finding| is_same_problem(finding, &symptom)) {
-            Some(finding) => absorb(finding, symptom.kind, symptom.finding.render(&English)),
-            None => findings.push(symptom.finding.render(&English)),
+    fn absorb(&mut self, SymptomFinding { kind, cause, finding: symptom, .. }: SymptomFinding) {
+        let finding = &mut self.finding;
+        let causes = finding.cause.as_ref().zip(symptom.cause.as_ref());
+        let settles = self.settled_by == Some(kind)
+            && causes.is_some_and(|(own, new)| new.certainty <= own.certainty);
+        let (own, new) = (std::mem::take(&mut finding.evidence), symptom.evidence);
+        let proof = new.iter().rev().take(if settles { 2 } else { 0 });
+        finding.evidence = quotes::distinct(proof.chain(&own).chain(new.last()));
+        if settles {
+            finding.cause = symptom.cause;
+            finding.question = symptom.question;
+            finding.advice = symptom.advice.or(finding.advice.take());
+            self.settled_by.take_if(|_| cause != Some(SymptomCause::NeverLinked));
         }
     }
+}
+
+/// Returns all findings, the worst first. Among equals, those of tables come first.
+pub fn merge(
+    mut of_tables: Vec<TableFinding>,
+    symptoms: Vec<SymptomFinding>,
+) -> Vec<Finding<Text>> {
+    let mut others = Vec::new();
+    for symptom in symptoms {
+        match of_tables.iter_mut().find(|found| found.explains(&symptom)) {
+            Some(found) => found.absorb(symptom),
+            None => others.push(symptom.finding),
+        }
+    }
+    let mut findings: Vec<_> =
+        of_tables.into_iter().map(|found| found.finding).chain(others).collect();
     findings.sort_by_key(|finding| finding.severity);
     findings
 }
@@ -80,28 +90,42 @@ pub fn is_routine(symptom: &SymptomFinding) -> bool {
         )
 }
 
-fn is_same_problem(finding: &Finding, symptom: &SymptomFinding) -> bool {
-    let certainty = symptom.finding.cause.as_ref().map(|cause| cause.certainty);
-    // A master that refuses its replica is a problem of its own.
-    let is_refusal =
-        symptom.kind == SymptomKind::ReplicationDown && certainty == Some(Certainty::Certain);
-    if is_refusal || symptom.is_over {
-        return false;
-    }
-    let related = SAME_PROBLEM.iter().filter(|(kind, _)| *kind == symptom.kind);
-    related.flat_map(|(_, groups)| *groups).any(|kinds| kinds.contains(&&*finding.problem.kind))
-}
-
-fn absorb(finding: &mut Finding, kind: SymptomKind, symptom: Finding) {
-    let settles = finding.cause.as_ref().zip(symptom.cause.as_ref()).is_some_and(|(own, new)| {
-        SETTLED_BY.contains(&(&own.statement.kind, kind)) && new.certainty <= own.certainty
-    });
-    let (own, new) = (std::mem::take(&mut finding.evidence), symptom.evidence);
-    let proof = new.iter().rev().take(if settles { 2 } else { 0 });
-    finding.evidence = evidence::distinct(proof.chain(&own).chain(new.last()));
-    if settles {
-        finding.cause = symptom.cause;
-        finding.question = symptom.question;
-        finding.advice = symptom.advice.or(finding.advice.take());
+/// Whether `symptom` says the same as `problem`, or follows from it.
+fn follows_from(symptom: SymptomKind, problem: &Problem) -> bool {
+    use Problem::{
+        Absent, Alone, Estranged, HandshakeStuck, MasterLost, MasterUnlisted, Minority, OldId,
+        PeerUnreachable, PortClosed, SeparateClusters, SlotOpen, SlotsDisowned, SlotsUnassigned,
+        Superseded,
+    };
+    let is_lost_master = matches!(problem, Minority(_) | MasterLost(_) | MasterUnlisted(_));
+    let is_lost_node =
+        matches!(problem, Absent(_) | Estranged(_) | PeerUnreachable(_) | PortClosed(_));
+    let is_new_id = matches!(problem, OldId(_))
+        || matches!(problem, MasterLost(lost) if lost.master.absence == Absence::NewId);
+    let is_ownership =
+        matches!(problem, Alone(_) | SlotsDisowned(_) | SlotsUnassigned(_) | Superseded(_));
+    let is_own_master = matches!(problem, Estranged(pair) if pair.is_own_master);
+    match symptom {
+        SymptomKind::Alone => is_new_id || matches!(problem, Alone(_) | SeparateClusters(_)),
+        SymptomKind::ClusterDown => {
+            is_lost_master || is_ownership || is_new_id || matches!(problem, PeerUnreachable(_))
+        }
+        SymptomKind::Disagreement => {
+            is_ownership || is_lost_master || matches!(problem, SlotOpen(_))
+        }
+        SymptomKind::HandshakeFailed => {
+            is_lost_master || is_lost_node || matches!(problem, HandshakeStuck(_))
+        }
+        SymptomKind::LinkTimeouts => is_lost_master || is_lost_node,
+        SymptomKind::MarkedFailed => is_lost_master || is_lost_node || is_new_id,
+        SymptomKind::MigrateFailed | SymptomKind::SlotOpen => matches!(problem, SlotOpen(_)),
+        SymptomKind::NotReplaced | SymptomKind::SlotsFailed => is_lost_master,
+        SymptomKind::OldId => is_new_id || is_lost_master,
+        SymptomKind::OwnMaster => is_own_master || matches!(problem, Minority(_)),
+        SymptomKind::ReplicationDown => {
+            is_lost_master || !is_own_master && matches!(problem, Estranged(_) | PeerUnreachable(_))
+        }
+        SymptomKind::Unassigned => is_ownership || is_lost_master,
+        _ => false,
     }
 }

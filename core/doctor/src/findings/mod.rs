@@ -1,75 +1,86 @@
 //! The findings of tables of nodes.
 //!
-//! `why` diagnoses the copy. `tables` reads the same problems directly from the tables, for what
-//! the copy does not cover, and `risks` adds the weaknesses of the topology. All three produce
-//! drafts, which name nodes by their ports in the copy. `causes`, `repair` and `wording` then
-//! restate a draft for the real cluster, and `trial` plays its repair under other servers' rules.
+//! The detectors of `hashslot_diagnosis` run twice: `why` runs them on the simulated copy, where
+//! repairs are tried, and `roster` gives them the tables themselves, for what the copy does not
+//! cover. Both yield drafts, which name nodes by their ports in the copy. `causes`, `repair` and
+//! `wording` then restate a draft for the real cluster, and `trial` plays its repair under the
+//! rules of other servers.
 
 mod causes;
 mod draft;
-mod evidence;
+mod losses;
 mod merge;
 mod open_slots;
-mod plans;
+mod quotes;
 mod repair;
-mod risks;
+mod roster;
 mod shell;
-mod tables;
 mod trial;
 mod why;
 mod wording;
 
-use crate::case::Case;
-use crate::report::{Finding, Question};
-use draft::{Draft, Plan, about, field, nodes_in};
+use hashslot_diagnosis::paste;
 
-pub use merge::{is_routine, merge};
-pub use wording::slot_list;
+use crate::case::Case;
+use crate::report::{Finding, Question, Text};
+use draft::{Cause, Draft, Proposal};
+
+pub use merge::{TableFinding, is_routine, merge};
 
 /// The most findings of one kind. The last one names the nodes of the others.
 const SAME_KIND_MAX: usize = 3;
 
 /// Returns the findings, and the questions that belong to none of them.
-pub fn find(case: &Case) -> (Vec<Finding>, Vec<Question>) {
+pub fn find(case: &Case) -> (Vec<TableFinding>, Vec<Question<Text>>) {
+    let roster = roster::read(&case.layout);
+    let in_tables = paste::findings(&roster, roster::tables(&case.layout, &roster));
+    let in_tables: Vec<Draft> = in_tables.into_iter().map(|found| Draft::of(case, found)).collect();
+    let mut drafts = distinct(why::drafts(case, &roster, &in_tables).into_iter().chain(in_tables));
+    let mut findings: Vec<TableFinding> = Vec::new();
+    for draft in &mut drafts {
+        open_slots::explain(case, &roster, draft);
+        open_slots::keep_marks(case, draft);
+        open_slots::try_moves(case, draft);
+        let mut found = finish(case, draft);
+        // A repair of Why heals the whole cluster, so several findings can get the same.
+        let repairs = || findings.iter().filter_map(|earlier| earlier.finding.repair.as_ref());
+        found.finding.repair.take_if(|new| repairs().any(|earlier| earlier == new));
+        findings.push(found);
+    }
+    (findings, causes::open_questions(case, &drafts))
+}
+
+/// Keeps one draft for each fault, and at most [`SAME_KIND_MAX`] of one kind.
+fn distinct(all: impl Iterator<Item = Draft>) -> Vec<Draft> {
     let mut drafts: Vec<Draft> = Vec::new();
-    for draft in
-        why::drafts(case).into_iter().chain(tables::drafts(case)).chain(risks::drafts(case))
-    {
+    for draft in all {
         if let Some(earlier) = drafts.iter_mut().find(|earlier| earlier.covers(&draft)) {
             earlier.complete_with(draft);
             continue;
         }
-        let mut same = drafts.iter_mut().filter(|it| it.problem.key == draft.problem.key);
+        let mut same = drafts.iter_mut().filter(|other| other.problem.is_same_kind(&draft.problem));
         match same.nth(SAME_KIND_MAX - 1) {
             Some(last) => last.others.extend(draft.nodes.first()),
             None => drafts.push(draft),
         }
     }
-    let mut findings: Vec<Finding> = Vec::new();
-    for draft in &mut drafts {
-        open_slots::explain(case, draft);
-        open_slots::keep_marks(case, draft);
-    }
-    for draft in &drafts {
-        let mut finding = finish(case, draft);
-        // A repair of Why heals the whole cluster, so several findings can get the same.
-        finding.repair.take_if(|new| findings.iter().any(|it| it.repair.as_ref() == Some(new)));
-        findings.push(finding);
-    }
-    (findings, causes::open_questions(case, &drafts))
+    drafts
 }
 
-fn finish(case: &Case, draft: &Draft) -> Finding {
-    let advice = draft.advice.clone().or_else(|| plans::remainder(case, draft));
-    let (cause, question) = causes::judge(case, draft);
-    Finding {
+fn finish(case: &Case, draft: &Draft) -> TableFinding {
+    let advice = draft.advice.clone().or_else(|| repair::remainder(case, draft));
+    let stated = draft.cause.as_ref().map(|cause| causes::generalized(case, cause));
+    let cause = stated.as_ref().map(|cause| causes::judge(case, draft, cause));
+    let certainty = cause.as_ref().map(|cause| cause.certainty);
+    let finding = Finding {
         severity: draft.severity,
         problem: wording::problem(case, draft),
-        evidence: evidence::of(case, draft),
-        lesson: Some(wording::lesson(draft).to_owned()),
-        repair: draft.plan.as_ref().and_then(|plan| repair::restate(case, draft, plan)),
-        advice: advice.map(|advice| wording::statement(case, &advice)),
+        evidence: quotes::of(case, draft),
         cause,
-        question,
-    }
+        lesson: Some(draft.lesson().to_owned()),
+        repair: draft.proposal.as_ref().and_then(|proposal| repair::restate(case, draft, proposal)),
+        advice: advice.map(|advice| wording::statement(case, advice.sentence(), [])),
+        question: causes::question(case, draft, stated.as_ref(), certainty),
+    };
+    TableFinding::new(draft.problem.clone(), stated.as_ref(), finding)
 }

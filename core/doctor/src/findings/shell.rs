@@ -1,8 +1,134 @@
-//! Lines for a POSIX shell. Names come from the user's text, so each word is quoted.
+//! Operations as lines for a POSIX shell. Names come from the user's text, so each word is quoted.
 
+use hashslot_diagnosis::action::{Operation, Word};
+use hashslot_diagnosis::evidence::{MoveStage, Peer, SlotMove};
+use hashslot_diagnosis::planner::migration::BATCH_KEYS_MAX;
+use hashslot_message::message;
+use hashslot_sim::step::{AddressStep, BUS_OFFSET, Port, Step};
+
+use crate::case::Case;
 use crate::copy::members::Member;
 use crate::nodes::client_port;
 use crate::paste::Row;
+use crate::report::Text;
+
+/// Translates operations, without the waits at their end. Returns `None` if one has no counterpart
+/// in a shell, or needs an address that the text does not have.
+pub fn lines(case: &Case, operations: &[Operation]) -> Option<Vec<Text>> {
+    let last = operations.iter().rposition(|operation| !operation.is_wait())?;
+    let lines = operations[..=last].iter().map(|operation| line(case, operation));
+    let mut lines: Vec<Text> = lines.collect::<Option<_>>()?;
+    lines.dedup();
+    Some(lines)
+}
+
+fn line(case: &Case, operation: &Operation) -> Option<Text> {
+    Some(Text::Verbatim(match operation {
+        Operation::Step(step) => return manual_step(case, step),
+        Operation::Send { node, words } => send(case, *node, words)?,
+        Operation::Manage { subcommand, via, words } => manage(case, subcommand, *via, words)?,
+        // A node whose table the text lacks can have an open slot.
+        Operation::Fix { via, gives_up_masters: false } => {
+            let call = |subcommand| manage(case, subcommand, *via, &[]);
+            format!("{} | grep 'slots are open' || yes yes | {}", call("check")?, call("fix")?)
+        }
+        // The doctor never advises to give up the keys of a master that may come back.
+        Operation::Fix { gives_up_masters: true, .. } => return None,
+        Operation::MoveKeys(open) => move_keys(case, open)?,
+        Operation::HandOver(open) => hand_over(case, open)?,
+    }))
+}
+
+/// A `sleep` for a wait, and a comment for what an operator does by other means than redis-cli.
+fn manual_step(case: &Case, step: &Step) -> Option<Text> {
+    let name = |node: Port| Some(&case.names[case.index(node)?]);
+    Some(match *step {
+        Step::Restart { node, .. } | Step::Resume(node) => {
+            Text::Comment(message!("Start {node} again, with its files.", node = name(node)?))
+        }
+        Step::Heal(None) | Step::Undrop => Text::Comment(message!(
+            "Repair the network, so that each node reaches the bus port of each other."
+        )),
+        Step::Address(AddressStep::Open { node, .. }) => {
+            Text::Comment(message!("Open the bus port of {node}.", node = name(node)?))
+        }
+        Step::RunUntil { .. } => Text::Verbatim("sleep 2".to_owned()),
+        Step::Run(span) => Text::Verbatim(format!("sleep {}", span.millis().div_ceil(1_000))),
+        _ => return None,
+    })
+}
+
+fn send(case: &Case, node: Port, words: &[Word]) -> Option<String> {
+    redis_cli(member(case, node)?, arguments(case, words)?.iter().map(String::as_str))
+}
+
+/// A call of `redis-cli --cluster`.
+fn manage(case: &Case, subcommand: &str, via: Peer, words: &[Word]) -> Option<String> {
+    let member = member(case, via.port)?;
+    let host = Some(member.host()).filter(|host| !host.starts_with('-'))?;
+    let host = if host.is_empty() { "127.0.0.1" } else { host };
+    let address = word(&format!("{host}:{}", client_port(member.process())));
+    let call = format!("{} --cluster {subcommand} {address}", program(member.process()));
+    Some(arguments(case, words)?.iter().fold(call, |line, next| format!("{line} {}", word(next))))
+}
+
+/// The unquoted arguments of a command, with real ids and addresses.
+fn arguments(case: &Case, words: &[Word]) -> Option<Vec<String>> {
+    let mut args = Vec::new();
+    for word in words {
+        match word {
+            Word::Literal(bytes) => args.push(String::from_utf8_lossy(bytes).into_owned()),
+            Word::Id(node) => args.push(member(case, *node)?.process().id.to_string()),
+            Word::OldId(_, node) => args.push(member(case, *node)?.row.id.to_string()),
+            Word::Address(peer) => {
+                let peer = member(case, peer.port).filter(|peer| !peer.host().is_empty())?;
+                let port = client_port(peer.process());
+                let bus = peer
+                    .process()
+                    .bus_port
+                    .filter(|&bus| port.checked_add(BUS_OFFSET) != Some(bus));
+                args.extend([peer.host().to_owned(), port.to_string()]);
+                args.extend(bus.map(|bus| bus.to_string()));
+            }
+        }
+    }
+    Some(args)
+}
+
+/// The loop that moves all keys of a slot. `--no-raw` quotes the keys as redis-cli reads them
+/// again, whatever their bytes.
+fn move_keys(case: &Case, SlotMove { slot, source, target, .. }: &SlotMove) -> Option<String> {
+    let (from, target) = (send(case, *source, &[])?, member(case, target.port)?);
+    let host = word(Some(target.host()).filter(|host| !host.is_empty())?);
+    let (port, timeout) = (client_port(target.process()), Operation::MIGRATE_TIMEOUT_MS);
+    Some(format!(
+        "while keys=$({from} --no-raw CLUSTER GETKEYSINSLOT {slot} {BATCH_KEYS_MAX} \
+         | sed -n 's/^ *[0-9]*) //p' | tr '\\n' ' '); [ -n \"$keys\" ]; do \
+         printf 'MIGRATE %s {port} \"\" 0 {timeout} KEYS %s\\n' {host} \"$keys\" \
+         | {from} | grep -vx -e OK -e NOKEY && break; done"
+    ))
+}
+
+/// Makes the target the owner, if the source still owns the slot and has no keys left. The slot may
+/// have moved on since the text was taken, and its present owner would delete its keys.
+fn hand_over(case: &Case, open: &SlotMove) -> Option<String> {
+    let (slot, source, target) = (open.slot, open.source, open.target.port);
+    let set_slot = |node, change| {
+        let words = Word::literals(["CLUSTER", "SETSLOT", &slot.to_string(), change]);
+        send(case, node, &[words, vec![Word::Id(target)]].concat())
+    };
+    // Only the owner accepts MIGRATING.
+    let is_owner = match open.stage {
+        MoveStage::Owned => String::new(),
+        _ => format!("[ \"$({})\" = OK ] && ", set_slot(source, "MIGRATING")?),
+    };
+    let count = format!("{} CLUSTER COUNTKEYSINSLOT {slot}", send(case, source, &[])?);
+    Some(format!("{is_owner}[ \"$({count})\" = 0 ] && {}", set_slot(target, "NODE")?))
+}
+
+fn member<'a>(case: &'a Case, node: Port) -> Option<&'a Member> {
+    Some(&case.layout.members[case.index(node)?])
+}
 
 /// The call of redis-cli that sends `words` to a node; `None` if it has no address.
 pub fn redis_cli<'a>(member: &Member, words: impl IntoIterator<Item = &'a str>) -> Option<String> {
@@ -17,23 +143,19 @@ pub fn redis_cli<'a>(member: &Member, words: impl IntoIterator<Item = &'a str>) 
 }
 
 /// `redis-cli`, with `--tls` for a node that has no plain port.
-pub fn program(row: &Row) -> &'static str {
+fn program(row: &Row) -> &'static str {
     if row.port == 0 { "redis-cli --tls" } else { "redis-cli" }
 }
 
 /// A command that tests whether the bus port of an entry accepts connections.
 pub fn probe_bus(row: &Row) -> Option<String> {
-    let port = row.bus_port.or(row.port.checked_add(10_000))?;
+    let port = row.bus_port.or(row.port.checked_add(BUS_OFFSET))?;
     let is_host = row.host.starts_with(|c: char| c.is_ascii_alphanumeric());
     is_host.then(|| format!("nc -vz {} {port}", word(&row.host)))
 }
 
-pub fn comment(text: &str) -> String {
-    format!("# {}", text.replace(char::is_control, "?"))
-}
-
 /// Quotes a word unless it has only characters that no shell treats specially.
-pub fn word(text: &str) -> String {
+fn word(text: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_.:/@,+".contains(c);
     match !text.is_empty() && text.chars().all(is_plain) {
         true => text.to_owned(),

@@ -2,9 +2,10 @@
 //!
 //! Plans are made on one copy. On each other copy, a plan must end in a state that is no worse.
 
-use hashslot_base::{SLOT_COUNT, SlotSet, slot_of_key};
+use hashslot_base::{SLOT_COUNT, SimDuration, SlotSet, slot_of_key};
 use hashslot_node::{Health, Node, Version};
 use hashslot_sim::Session;
+use hashslot_sim::step::Step;
 
 use crate::case::Case;
 use crate::copy::play;
@@ -26,8 +27,8 @@ struct Faults {
 }
 
 /// Whether, after `steps`, the running nodes of the copy serve all slots and have none open.
-pub fn heals(case: &Case, steps: &[String]) -> bool {
-    let after = case.diagnosable_copy().and_then(|copy| played(&copy.session, steps));
+pub fn heals(case: &Case, steps: &[Step]) -> bool {
+    let after = case.diagnosable_copy().map(|copy| played(&copy.session, steps));
     after.is_some_and(|after| {
         let Faults { unserved_slots, nodes_down, open_slots } = Faults::of(&after);
         unserved_slots + nodes_down + open_slots == 0
@@ -35,10 +36,10 @@ pub fn heals(case: &Case, steps: &[String]) -> bool {
 }
 
 /// Plays `steps`, which have healed the copy, on all copies.
-pub fn on_all_servers(case: &Case, steps: &[String]) -> Failures {
+pub fn on_all_servers(case: &Case, steps: &[Step]) -> Failures {
     let mut failures = Failures::default();
     let Some(copy) = &case.copy else { return failures };
-    let Some(healed) = played(&copy.session, steps) else { return failures };
+    let healed = played(&copy.session, steps);
     if loses_keys(&copy.session, &healed) {
         failures.lossy.push(case.layout.shape.version);
     }
@@ -46,7 +47,7 @@ pub fn on_all_servers(case: &Case, steps: &[String]) -> Failures {
     // The waits of the steps fit only the first copy. This one covers two more elections.
     let seconds_max = case.layout.timeout().millis() * 8 / 1_000 + 10;
     for (version, before) in case.other_copies() {
-        let after = before.as_ref().and_then(|before| played(before, steps));
+        let after = before.as_ref().map(|before| played(before, steps));
         let Some((before, mut after)) = before.as_ref().zip(after) else {
             failures.unhealed.push(*version);
             continue;
@@ -56,7 +57,7 @@ pub fn on_all_servers(case: &Case, steps: &[String]) -> Failures {
             if is_healed(&after) {
                 break;
             }
-            play::step(&mut after, "$ run 1s");
+            play::output(&mut after, Step::Run(SimDuration::from_secs(1)));
         }
         failures.unhealed.extend((!is_healed(&after)).then_some(*version));
         failures.lossy.extend(loses_keys(before, &after).then_some(*version));
@@ -87,9 +88,12 @@ fn running(session: &Session) -> impl Iterator<Item = &Node> {
     servers.filter(|server| server.is_running()).map(|server| &server.node)
 }
 
-fn played(before: &Session, steps: &[String]) -> Option<Session> {
+fn played(before: &Session, steps: &[Step]) -> Session {
     let mut session = before.clone();
-    steps.iter().all(|step| play::step(&mut session, step).is_some()).then_some(session)
+    for step in steps {
+        play::output(&mut session, step.clone());
+    }
+    session
 }
 
 fn loses_keys(before: &Session, after: &Session) -> bool {
@@ -113,7 +117,8 @@ mod tests {
     fn losses_of_fix(more: &str) -> Vec<Version> {
         let inputs = [Input { name: "check", text: OPEN_SLOT }, Input { name: "more", text: more }];
         let paste = Paste::read(&inputs).unwrap();
-        let steps = ["$ redis-cli --cluster fix 127.0.0.1:7000", "$ run 5s"].map(str::to_owned);
+        let steps = ["$ redis-cli --cluster fix 127.0.0.1:7000", "$ run 5s"]
+            .map(|line| Step::parse(line).unwrap());
         on_all_servers(&Case::new(&paste).unwrap(), &steps).lossy
     }
 

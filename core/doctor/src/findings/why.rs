@@ -2,38 +2,24 @@
 //!
 //! Their causes in the trace are dropped: these are the copy's steps, not what really happened.
 
-use hashslot_diagnosis::{self as diagnosis, ClusterFinding, Outlook, Remedy, overview};
-use hashslot_message::Sentence;
-use hashslot_sim::step::Port;
+use hashslot_diagnosis::action::{Failover, NodeAction};
+use hashslot_diagnosis::evidence::Roster;
+use hashslot_diagnosis::finding::{Finding, Outlook};
+use hashslot_diagnosis::paste::PasteFinding;
+use hashslot_diagnosis::planner::Remedy;
+use hashslot_diagnosis::{Action, Problem, Severity, overview};
+use hashslot_sim::step::{Port, Step};
 
-use super::{Draft, Plan, nodes_in, plans, tables};
+use super::roster::has_lost_its_address;
+use super::{Cause, Draft, Proposal, trial};
 use crate::case::{Case, port_in_copy};
 use crate::copy::snapshot::{is_flagged, slot_set};
-use crate::report::Severity;
 
 /// The most problems for which trials are run.
 const TRIED_MAX: usize = 4;
 
-/// The problems that tables show. Others, such as the wait after a restart, come from the steps.
-const SHOWN_BY_TABLES: [&str; 15] = [
-    "problem-absent",
-    "problem-disowned",
-    "problem-estranged",
-    "problem-master-ended",
-    "problem-master-new-id",
-    "problem-master-silent",
-    "problem-master-unreachable",
-    "problem-minority",
-    "problem-old-id",
-    "problem-own-master",
-    "problem-peer-unreachable",
-    "problem-port-closed",
-    "problem-slot-open",
-    "problem-superseded",
-    "problem-unassigned",
-];
-
-pub fn drafts(case: &Case) -> Vec<Draft> {
+/// Diagnoses the copy. `in_tables` are the drafts from the tables themselves.
+pub fn drafts(case: &Case, roster: &Roster, in_tables: &[Draft]) -> Vec<Draft> {
     let (layout, Some(copy)) = (&case.layout, case.diagnosable_copy()) else { return Vec::new() };
     // Why would give all slots to one node of a cluster that has not been created.
     if layout.shape.nodes.iter().all(|node| node.slots.is_empty()) {
@@ -42,8 +28,11 @@ pub fn drafts(case: &Case) -> Vec<Draft> {
     let migrating = layout.select(|row| !row.open_slots.is_empty());
     let observers: Vec<_> =
         layout.observers.iter().chain(&migrating).filter_map(|&node| port_in_copy(node)).collect();
-    let found = overview(&copy.session, &observers, TRIED_MAX);
-    let mut drafts: Vec<Draft> = found.into_iter().filter_map(|it| draft(case, it)).collect();
+    let found = overview::findings(&copy.session, &observers, TRIED_MAX).into_iter();
+    let restated = |(finding, nodes): (Finding, Vec<Port>)| {
+        restate(case, roster, in_tables, draft(case, roster, finding, &nodes)?)
+    };
+    let mut drafts: Vec<Draft> = found.filter_map(restated).collect();
     // The remedy of a lesser problem would also end the outage, and perhaps in another way.
     if drafts.iter().any(|draft| draft.severity == Severity::Outage) {
         drafts.retain(|draft| draft.severity == Severity::Outage);
@@ -51,87 +40,117 @@ pub fn drafts(case: &Case) -> Vec<Draft> {
     drafts
 }
 
-fn draft(case: &Case, found: ClusterFinding) -> Option<Draft> {
-    let (layout, finding) = (&case.layout, found.finding);
-    let index = |port: &Port| layout.index_at(port.number().into());
-    let (subject, key) = (index(&found.subject)?, finding.problem.key.clone());
-    let nodes: Vec<usize> = found.nodes.iter().filter_map(index).collect();
-    let main = *nodes.first()?;
+/// Returns `None` if the problem's main node is in another state in the text than in the copy.
+fn draft(case: &Case, roster: &Roster, finding: Finding, nodes: &[Port]) -> Option<Draft> {
+    let (layout, nodes) = (&case.layout, case.indices(nodes));
+    let (subject, main) = (case.index(finding.problem.subject())?, *nodes.first()?);
     // The copy has no two entries with one address: there, the old one could be started again.
-    if !SHOWN_BY_TABLES.contains(&key.as_str()) || tables::has_lost_its_address(layout, main) {
+    if has_lost_its_address(layout, main) {
         return None;
     }
     // The copy has stopped a node of which the text shows only a closed link.
     if !layout.members[main].is_up() && !is_flagged(layout.row(main)) {
         return None;
     }
-    let severity = match finding.severity {
-        diagnosis::compat::Severity::Outage if key != "problem-absent" => Severity::Outage,
-        _ => Severity::Warning,
-    };
-    let mut draft = Draft {
-        plan: choose(case, &finding.remedies),
-        cause: match &finding.outlook {
-            Outlook::Persists(obstacle) => obstacle.as_ref().map(|it| it.reason.clone()),
-            outlook @ Outlook::Heals(_) => outlook.sentence(),
-            _ => None,
+    Some(Draft {
+        severity: finding.severity,
+        proposal: choose(case, roster, &finding.remedies),
+        problem: finding.problem,
+        subject,
+        nodes,
+        others: Vec::new(),
+        cause: match finding.outlook {
+            Outlook::Blocked { obstacle, .. } => Some(Cause::Obstacle(obstacle)),
+            Outlook::Heals { after, .. } => Some(Cause::Heals(after)),
+            Outlook::Persists | Outlook::Unknown | Outlook::Over => None,
         },
+        is_cause_certain: false,
         advice: finding.advice,
-        ..Draft::new(severity, finding.problem, subject, nodes)
-    };
+    })
+}
+
+/// Takes the details of a problem from the text. Returns `None` for a problem that tables do not
+/// show, such as the wait after a restart: it comes from the steps of the copy.
+fn restate(case: &Case, roster: &Roster, in_tables: &[Draft], mut draft: Draft) -> Option<Draft> {
+    let (layout, main) = (&case.layout, draft.nodes[0]);
     let slots_of = |node: usize| slot_set(&layout.row(node).slots);
-    match key.as_str() {
-        "problem-absent" => return Some(Draft { plan: draft.plan, ..tables::absent(case, main) }),
-        "problem-old-id" => draft.others = tables::other_old_ids(layout, main),
-        "problem-slot-open" => return tables::open_slot(case),
-        "problem-unassigned" => draft.slots = layout.view_of(subject).unassigned(),
-        "problem-superseded" => draft.slots = slots_of(subject).common_with(&slots_of(main)),
-        "problem-disowned" => {
-            let believed = layout.view_of(subject).row(layout.row(main).id)?;
-            draft.slots = slot_set(&believed.slots).without(&slots_of(main));
+    let view = layout.view_of(draft.subject);
+    match &mut draft.problem {
+        Problem::Absent(_) => {
+            let found = PasteFinding::new(draft.problem, Severity::Warning, roster);
+            return Some(Draft { proposal: draft.proposal, ..Draft::of(case, found) });
         }
-        key if key.starts_with("problem-master-") => draft.slots = slots_of(main),
-        _ => {}
+        // Why's remedy names each key, which the copy does not have.
+        Problem::SlotOpen(_) => {
+            return in_tables
+                .iter()
+                .find(|own| matches!(own.problem, Problem::SlotOpen(_)))
+                .cloned();
+        }
+        Problem::OldId(old) => draft.others = case.indices(&old.others(roster)),
+        Problem::MasterLost(lost) => lost.master.slots = slots_of(main),
+        Problem::SlotsUnassigned(gap) => gap.slots = view.unassigned(),
+        Problem::Superseded(old) => {
+            old.slots = slots_of(draft.subject).common_with(&slots_of(main))
+        }
+        Problem::SlotsDisowned(wrong) => {
+            wrong.slots = slot_set(&view.row(layout.row(main).id)?.slots).without(&slots_of(main));
+        }
+        Problem::Estranged(_)
+        | Problem::Minority(_)
+        | Problem::PeerUnreachable(_)
+        | Problem::PortClosed(_) => {}
+        _ => return None,
     }
     Some(draft)
 }
 
 /// The copy lacks the real keys, so Why does not see that a master without files would empty its
 /// replicas. A failover is safer, unless the masters keep their data or the replica has none.
-fn choose(case: &Case, remedies: &[Remedy]) -> Option<Plan> {
+fn choose(case: &Case, roster: &Roster, remedies: &[Remedy]) -> Option<Proposal> {
     let snapshot = &case.layout.snapshot;
+    let mut aof_states =
+        snapshot.paste.infos.iter().filter_map(|info| info.fields.get("aof_enabled"));
     let has_aof = snapshot.directive("appendonly") == Some("yes")
-        || snapshot
-            .paste
-            .infos
-            .iter()
-            .any(|info| info.fields.get("aof_enabled").is_some_and(|field| field.value == "1"));
-    let is_safe_failover = |action: &Sentence| {
-        let has_data = |&node: &usize| !snapshot.was_never_linked(case.layout.row(node).id);
-        ["action-force", "action-takeover"].contains(&action.key.as_str())
-            && nodes_in(case, action, "node").iter().all(has_data)
+        || aof_states.any(|field| field.value == "1");
+    let has_data = |node: usize| !snapshot.was_never_linked(case.layout.row(node).id);
+    let has_safe_failover = |remedy: &&Remedy| {
+        remedy.plan.groups().any(|group| {
+            matches!(
+                group.action,
+                Action::On(_, NodeAction::Failover(Failover::Force | Failover::Takeover))
+            ) && case.indices(&group.nodes).into_iter().all(has_data)
+        })
     };
-    let failover = remedies.iter().find(|it| !has_aof && it.actions.iter().any(is_safe_failover));
+    let failover = remedies.iter().find(has_safe_failover).filter(|_| !has_aof);
     let remedy = failover.or(remedies.first()).filter(|remedy| remedy.is_tried)?;
-    let only_waits = remedy.steps.iter().all(|step| step.starts_with("$ run "));
+    let only_waits = remedy.plan.actions().all(|action| *action == Action::Wait);
     // Why's steps for an open slot depend on where the keys are. `open_slots` has a repair for any.
-    let ends_move =
-        |action: &Sentence| ["action-close-slot", "action-finish-move"].contains(&&*action.key);
-    if only_waits || remedy.actions.iter().any(ends_move) {
+    let ends_move = |action: &Action| {
+        matches!(action, Action::FinishMove { .. } | Action::On(_, NodeAction::CloseSlot(_)))
+    };
+    if only_waits || remedy.plan.actions().any(ends_move) {
         return None;
     }
-    let is_stated = |action: &&Sentence| match action.key.as_str() {
-        // Without a failover, whether a replica takes over meanwhile depends on the copy's timing.
-        "remedy-promotes" => failover.is_some(),
-        // This counts sample keys.
-        "remedy-no-wait" => false,
-        _ => true,
+    // Without a failover, whether a replica takes over meanwhile depends on the copy's timing.
+    let promoted = failover.map_or_else(Vec::new, |remedy| remedy.promoted.clone());
+    with_fix(case, roster, Proposal { plan: remedy.plan.clone(), is_tried: true, promoted })
+}
+
+/// Leaves the assignment of slots to `redis-cli --cluster fix`, which looks for their keys. Why
+/// knows where the keys are, but the copy has none. Returns `None` if a slot is open, because `fix`
+/// would also close that, and can lose its keys.
+fn with_fix(case: &Case, roster: &Roster, mut proposal: Proposal) -> Option<Proposal> {
+    let assigns = |action: &Action| matches!(action, Action::On(_, NodeAction::Assign { .. }));
+    let rounds = &mut proposal.plan.rounds;
+    let Some(first) =
+        rounds.iter_mut().flat_map(|round| &mut round.actions).find(|action| assigns(action))
+    else {
+        return Some(proposal);
     };
-    let plan = Plan {
-        actions: remedy.actions.iter().filter(is_stated).cloned().collect(),
-        steps: remedy.steps.clone(),
-        is_tried: true,
-        migrations: Vec::new(),
-    };
-    plans::with_fix(case, plan)
+    roster.marks.is_empty().then_some(())?;
+    *first = Action::Cover { via: roster.node(roster.myself()).peer, gives_up_masters: false };
+    rounds.iter_mut().for_each(|round| round.actions.retain(|action| !assigns(action)));
+    let plan = proposal.plan.then(Step::Run(case.layout.timeout()));
+    Some(Proposal { is_tried: trial::heals(case, &plan.steps()), plan, ..proposal })
 }

@@ -24,7 +24,8 @@ impl Text {
     pub fn render(&self, locale: &dyn Locale) -> String {
         match self {
             Text::Messages(messages) => {
-                messages.iter().map(|message| message.render(locale)).collect::<Vec<_>>().join(" ")
+                let all = messages.iter().cloned().reduce(Message::then);
+                all.map(|all| all.render(locale)).unwrap_or_default()
             }
             // A line break in a name would end the comment.
             Text::Comment(message) => {

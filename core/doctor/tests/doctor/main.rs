@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod locales;
 mod pasted;
 mod privacy;
 mod public_reports;

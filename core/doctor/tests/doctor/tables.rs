@@ -21,15 +21,15 @@ const HEALTHY: [&str; 6] = [
     "5 slave 2 connected",
     "6 slave 3 connected",
 ];
-const FAILED: &str = "2 master,fail - disconnected 5461-10922";
+pub const FAILED: &str = "2 master,fail - disconnected 5461-10922";
 
-fn id(node: &str) -> String {
+pub fn id(node: &str) -> String {
     format!("{node:0>4}").repeat(10).replacen('0', "c", 1)
 }
 
 /// The table of the node `myself`. A row is `NODE FLAGS MASTER LINK SLOT...`, and node N is at
 /// 192.0.2.N.
-fn table_of(myself: &str, rows: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+pub fn table_of(myself: &str, rows: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let line = |row: &str| {
         let words: Vec<&str> = row.split(' ').collect();
         let (node, rest) = (words[0], words[3..].join(" "));
@@ -47,7 +47,7 @@ fn table_of(myself: &str, rows: impl IntoIterator<Item = impl AsRef<str>>) -> St
 }
 
 /// [`HEALTHY`] with some rows replaced or added.
-fn table(myself: &str, changes: &[&str]) -> String {
+pub fn table(myself: &str, changes: &[&str]) -> String {
     let is_kept = |row: &&str| !changes.iter().any(|change| change[..1] == row[..1]);
     table_of(myself, HEALTHY.into_iter().filter(is_kept).chain(changes.iter().copied()))
 }

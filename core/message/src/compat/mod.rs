@@ -34,6 +34,17 @@ pub fn counted(count: u64, noun: &str) -> String {
 
 #[doc(hidden)]
 impl Sentence {
+    /// Inserts a field that released JSON has, although the sentence spells its value out.
+    pub fn with_released_field(
+        mut self,
+        index: usize,
+        name: &'static str,
+        value: &str,
+    ) -> Sentence {
+        self.message.args.insert(index, (name.into(), Arg::verbatim(value)));
+        Sentence::keyed(self.key, self.message)
+    }
+
     #[deprecated(note = "knows only the released keys")]
     pub fn new(key: &str) -> Sentence {
         let text = template(key).map_or_else(|| key.to_owned().into(), Into::into);

@@ -9,6 +9,7 @@ use super::why::event_button;
 use crate::components::format_time;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
+use crate::locale::{current, render, t};
 
 /// Renders a diagnosis. `shown` is the trace position of the displayed event.
 pub fn view(diagnosis: &Diagnosis, shown: Option<usize>, client: &LabClient) -> Html {
@@ -21,10 +22,10 @@ pub fn view(diagnosis: &Diagnosis, shown: Option<usize>, client: &LabClient) -> 
         <section id="diagnosis">
             <div class={classes!("finding", tone)} role="status">
                 <h3>
-                    { diagnosis.status.english() }
+                    { diagnosis.status.render(current()) }
                     <time>{ format_time(diagnosis.elapsed) }</time>
                 </h3>
-                <p>{ diagnosis.verdict().english() }</p>
+                <p>{ diagnosis.verdict().render(current()) }</p>
             </div>
             if let Some(finding) = &diagnosis.finding {
                 { details(finding, diagnosis.elapsed, shown, client) }
@@ -41,25 +42,25 @@ fn details(finding: &Finding, at: SimDuration, shown: Option<usize>, client: &La
     html! {
         <>
             if !finding.causes.is_empty() {
-                <h3 class="topic">{ "Cause" }</h3>
+                <h3 class="topic">{ t!("Cause") }</h3>
                 { causes(&finding.causes) }
             }
             if let Some(outlook) = finding.outlook.sentence() {
-                <h3 class="topic">{ outlook.english() }</h3>
+                <h3 class="topic">{ outlook.render(current()) }</h3>
             }
             if let Outlook::Persists(Some(obstacle)) = &finding.outlook {
-                <p>{ obstacle.reason.english() }</p>
+                <p>{ obstacle.reason.render(current()) }</p>
                 { causes(&obstacle.causes) }
             }
-            if let Some(delay) = &finding.delay {
-                <p>{ "It is slow: " }{ delay.english() }</p>
+            if let Some(delay) = finding.delay_message() {
+                <p>{ render(&delay) }</p>
             }
             if !finding.remedies.is_empty() || finding.advice.is_some() {
-                <h3 class="topic">{ "What helps" }</h3>
+                <h3 class="topic">{ t!("What helps") }</h3>
             }
-            { for finding.remedies.iter().map(|it| remedy(it, at, client)) }
+            { for finding.remedies.iter().map(|found| remedy(found, at, client)) }
             if let Some(advice) = &finding.advice {
-                <p class="advice">{ advice.english() }</p>
+                <p class="advice">{ advice.render(current()) }</p>
             }
         </>
     }
@@ -76,9 +77,9 @@ fn remedy(remedy: &Remedy, at: SimDuration, client: &LabClient) -> Html {
     let step = |step: &String| html! { <li><code>{ step }</code></li> };
     html! {
         <div class={classes!("remedy", remedy.loss.as_ref().map(|_| "lossy"))}>
-            <p>{ remedy.english() }</p>
+            <p>{ remedy.render(current()) }</p>
             <ul>{ for remedy.steps.iter().map(step) }</ul>
-            <button type="button" onclick={on_try}>{ "Try it on a branch" }</button>
+            <button type="button" onclick={on_try}>{ t!("Try it on a branch") }</button>
         </div>
     }
 }

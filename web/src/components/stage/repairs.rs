@@ -1,30 +1,32 @@
 //! The buttons that clear network faults.
 
+use hashslot_core::Step;
 use hashslot_core::view::Stage;
 use yew::prelude::*;
 
 use crate::components::header::close_menu;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
+use crate::locale::t;
 
 /// Renders one button for each kind of fault that is in effect.
 pub fn buttons(stage: &Stage, client: &LabClient) -> Html {
-    let repair = |line: &'static str| {
+    let repair = |step: Step| {
         let client = client.clone();
         move |_: MouseEvent| {
             close_menu();
-            client.act(RequestKind::Do { line: line.to_owned() });
+            client.act(RequestKind::Do { line: step.to_string() });
         }
     };
     html! {
         <>
-            if stage.faults.iter().any(|it| it.is_cut || it.latency.is_some()) {
-                <button type="button" id="heal" onclick={repair("$ heal")}
-                    title="End all cuts and delays">{ "Repair network" }</button>
+            if stage.faults.iter().any(|fault| fault.is_cut || fault.latency.is_some()) {
+                <button type="button" id="heal" onclick={repair(Step::Heal(None))}
+                    title={t!("End all cuts and delays")}>{ t!("Repair network") }</button>
             }
-            if stage.faults.iter().any(|it| !it.drops.is_empty()) {
-                <button type="button" id="undrop" onclick={repair("$ drop none")}
-                    title="Stop dropping messages">{ "Stop dropping" }</button>
+            if stage.faults.iter().any(|fault| !fault.drops.is_empty()) {
+                <button type="button" id="undrop" onclick={repair(Step::Undrop)}
+                    title={t!("Stop dropping messages")}>{ t!("Stop dropping") }</button>
             }
         </>
     }

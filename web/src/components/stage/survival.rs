@@ -105,13 +105,18 @@ fn verdict(found: &Survival) -> Html {
 
 fn summary(found: &Survival, is_placed: bool, client: &LabClient) -> Html {
     let worst = found.worst();
-    let survived = Some(found.survived()).filter(|losses| worst.is_some() && !losses.is_empty());
-    let survived = survived.map(|losses| losses.join(locale::current().list_separator()));
+    let survived =
+        Some(found.survived_losses()).filter(|losses| worst.is_some() && !losses.is_empty());
+    let survived = survived.map(|losses| locale::series(losses.iter().map(render)));
     let example = html! { <code>{ "place 7000 7004 on m1 in zone a" }</code> };
     let sentences = [
         survived.map(|losses| t!("It survives: {losses}.", losses).into()),
         found.repair.as_ref().and_then(commands),
-        found.repair.as_ref().and_then(Repair::caveat).map(Html::from),
+        found
+            .repair
+            .as_ref()
+            .and_then(|repair| repair.caveat_in(locale::current()))
+            .map(Html::from),
         found.advice.as_ref().map(|advice| render(advice.message()).into()),
         worst.is_none().then(|| match is_placed {
             true => t!("Each loss was played on a copy of this cluster.").into(),
@@ -170,8 +175,8 @@ fn row(verdict: &Verdict) -> Html {
     let tone = if verdict.outcome == Outcome::Survives { "tone-good" } else { "tone-warn" };
     html! {
         <tr>
-            <th scope="row">{ verdict.subject() }</th>
-            <td class={tone}>{ verdict.outcome.name() }</td>
+            <th scope="row">{ render(&verdict.loss()) }</th>
+            <td class={tone}>{ render(&verdict.outcome.message()) }</td>
             <td>{ render(verdict.reason.message()) }</td>
         </tr>
     }

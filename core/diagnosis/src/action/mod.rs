@@ -1,0 +1,152 @@
+//! Actions: the things that an operator does to repair a cluster.
+//!
+//! An action becomes a sentence (`text`), or [`Operation`]s. An operation becomes a step of the
+//! simulator, or, in the doctor, a line for a real shell.
+
+mod operation;
+mod text;
+
+use hashslot_base::{NodeId, Slot, SlotSet};
+use hashslot_message::Sentence;
+use hashslot_node::{Service, Version};
+use hashslot_sim::step::{ByteSize, ClockOffset, Port};
+
+use crate::evidence::{Peer, SlotMove};
+
+pub use operation::{Operation, Word};
+pub use text::ActionGroup;
+
+/// One thing that an operator does.
+#[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Action {
+    /// Lets the cluster settle.
+    Wait,
+    /// Ends all cuts and delays.
+    Heal,
+    /// Ends the faults of the path between two nodes.
+    HealPath(Port, Port),
+    /// Removes all message filters of the network.
+    Undrop,
+    /// Acts on one node.
+    On(Port, NodeAction),
+    /// Sends CLUSTER FORGET for old ids, each given with the node that had it.
+    Forget { ids: Vec<(NodeId, Port)>, at: Recipients },
+    /// Finishes the move of a slot whose keys are known.
+    FinishMove { slot: Slot, operations: Vec<Operation> },
+    /// Finishes moves wherever their keys are. `left_open` further slots stay open.
+    FinishMoves { moves: Vec<SlotMove>, left_open: usize },
+    /// Lets `redis-cli --cluster fix` give each slot an owner. If `gives_up_masters` is set, it
+    /// also takes the slots of masters that do not answer.
+    Cover { via: Peer, gives_up_masters: bool },
+    /// An action that only one problem has, made in the module of that problem.
+    Specific { description: Sentence, operations: Vec<Operation> },
+}
+
+/// An action on one node. Equal actions on several nodes are described together.
+#[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum NodeAction {
+    /// Starts the process again, with its files.
+    Restart,
+    /// Resumes the paused process.
+    Resume,
+    /// Starts the process with the program of this version.
+    Upgrade(Version),
+    /// Frees space on the disk.
+    FreeDisk,
+    /// Shifts the clock back to the true time.
+    ShiftClock(ClockOffset),
+    /// Opens one port, or both.
+    OpenPort(Option<Service>),
+    /// Resets this `cluster-announce-*` setting.
+    ResetAnnouncement(&'static str),
+    /// Sends SCRIPT KILL.
+    KillScript,
+    /// Removes the filter of DEBUG DROP-CLUSTER-PACKET-FILTER.
+    RemoveDebugFilter,
+    /// Sends BGSAVE.
+    Save,
+    /// Sets the hard limit of the output buffer of replicas.
+    RaiseBufferLimit(ByteSize),
+    /// Sets `min-replicas-to-write`.
+    LowerMinReplicas(u64),
+    /// Makes the replica take over from its master.
+    Failover(Failover),
+    /// Sends CLUSTER MEET for a node that it does not know.
+    Meet(Peer),
+    /// Sends CLUSTER MEET for known nodes that have moved.
+    Locate(Vec<Peer>),
+    /// Joins the cluster again, as a replica of this master.
+    Rejoin(Peer),
+    /// Starts as a new node, and joins the cluster as a replica of this master.
+    AddAsReplica(Peer),
+    /// Makes the replica follow another master.
+    Replicate(Port),
+    /// Takes `slots`, after deleting the part `bound`, for which it has another owner.
+    Assign { slots: SlotSet, bound: SlotSet },
+    /// Sends CLUSTER SETSLOT STABLE.
+    CloseSlot(Slot),
+    /// Sends SENTINEL FAILOVER for the master of this name.
+    SentinelFailover(String),
+    /// Sends SENTINEL RESET for the master of this name.
+    SentinelReset(String),
+}
+
+/// The variants of CLUSTER FAILOVER.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Failover {
+    /// The master hands over, and becomes a replica.
+    Planned,
+    /// The replica asks for votes without its master.
+    Force,
+    /// The replica takes over without votes.
+    Takeover,
+}
+
+/// The nodes that get a command.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Recipients {
+    /// Each of these nodes.
+    Nodes(Vec<Port>),
+    /// All nodes in the table of this one, through `redis-cli --cluster call`.
+    AllKnownTo(Peer),
+}
+
+impl Action {
+    /// The one node that is acted on, if there is one.
+    pub fn node(&self) -> Option<Port> {
+        match self {
+            Action::On(node, _) => Some(*node),
+            _ => None,
+        }
+    }
+
+    /// Whether the action stays in a remedy even if the cluster serves without it, because it
+    /// removes a lasting misconfiguration.
+    pub(crate) fn is_always_kept(&self) -> bool {
+        use NodeAction::{FreeDisk, Locate, Rejoin, ResetAnnouncement, SentinelReset};
+        matches!(
+            self,
+            Action::FinishMove { .. }
+                | Action::On(
+                    _,
+                    ResetAnnouncement(_) | FreeDisk | Locate(_) | Rejoin(_) | SentinelReset(_)
+                )
+        )
+    }
+}
+
+impl NodeAction {
+    /// Applies the action to `node`.
+    pub fn on(self, node: Port) -> Action {
+        Action::On(node, self)
+    }
+}
+
+impl Failover {
+    /// The action in which `replica` takes over in this way.
+    pub fn by(self, replica: Port) -> Action {
+        NodeAction::Failover(self).on(replica)
+    }
+}

@@ -1,0 +1,58 @@
+//! The evidence that detectors read. It holds observations, and no conclusions about problems.
+//!
+//! | evidence | from a world | from a paste |
+//! |---|---|---|
+//! | [`NodeTable`]: one node's view of the cluster | yes | yes |
+//! | `world`, `past`: processes, network, keys and the trace | yes | no |
+//! | [`Roster`]: all pasted tables together, with hosts and open slots | no | yes |
+
+pub(crate) mod past;
+mod roster;
+mod table;
+pub(crate) mod world;
+
+use std::cell::OnceCell;
+
+use hashslot_base::Addr;
+use hashslot_sim::step::Port;
+
+use past::Past;
+pub use roster::{Handshake, MoveStage, OpenMark, RealNode, Roster, SlotMove};
+pub use table::{Entry, NodeTable};
+pub use world::Absence;
+use world::{Cluster, Member};
+
+/// A node, with its address in the simulator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Peer {
+    /// The node's name.
+    pub port: Port,
+    /// The address at which it listens.
+    pub addr: Addr,
+}
+
+/// The present state of a world, as the detectors see it from one node.
+pub(crate) struct Observation<'a> {
+    pub cluster: &'a Cluster<'a>,
+    pub observer: Member<'a>,
+    table: OnceCell<NodeTable>,
+}
+
+/// A world with its history, and the node that has a problem.
+#[derive(Clone, Copy)]
+pub(crate) struct Context<'a> {
+    pub cluster: &'a Cluster<'a>,
+    pub subject: Member<'a>,
+    pub past: &'a Past<'a>,
+}
+
+impl<'a> Observation<'a> {
+    pub fn new(cluster: &'a Cluster<'a>, observer: Member<'a>) -> Observation<'a> {
+        Observation { cluster, observer, table: OnceCell::new() }
+    }
+
+    /// The observer's table, which is read at the first call.
+    pub fn table(&self) -> &NodeTable {
+        self.table.get_or_init(|| NodeTable::of_member(self.cluster, self.observer))
+    }
+}

@@ -1,0 +1,156 @@
+//! The roster: the nodes of a real cluster, merged from all pasted tables.
+
+use hashslot_base::{Addr, NodeId, Slot, SlotSet};
+use hashslot_sim::step::Port;
+
+use super::{Entry, NodeTable, Peer};
+
+/// Everything that the tables of a paste say about one cluster.
+#[derive(Clone, Debug)]
+pub struct Roster {
+    /// The most reliable entry of each node, by ascending port. Its observer has the largest table.
+    pub table: NodeTable,
+    /// Further facts about each node, in the order of the entries of `table`.
+    pub nodes: Vec<RealNode>,
+    /// The node of each pasted table, the largest table first.
+    pub observers: Vec<Port>,
+    /// Whether the largest table is an excerpt.
+    pub is_excerpt: bool,
+    /// Whether the tables are the output of `redis-cli --cluster check`.
+    pub is_check: bool,
+    /// The marks of all open slots, by node.
+    pub marks: Vec<OpenMark>,
+    /// The moves behind the first open slots, as far as the text shows both ends.
+    pub moves: Vec<SlotMove>,
+    /// The entries in handshake, table by table.
+    pub handshakes: Vec<Handshake>,
+    /// The names of the nodes whose tables have no node in common with the cluster.
+    pub outsiders: Vec<String>,
+}
+
+/// The facts about a real node that an [`Entry`] lacks.
+#[derive(Clone, Debug)]
+pub struct RealNode {
+    /// The node's name and present address in a simulated copy.
+    pub peer: Peer,
+    /// Its address in a copy before it moved; `None` if it is where the others look for it.
+    pub former_addr: Option<Addr>,
+    /// The master of a replica.
+    pub master: Option<NodeId>,
+    /// Whether the largest table has an entry of that master.
+    pub is_master_listed: bool,
+    /// The config epoch.
+    pub config_epoch: u64,
+    /// The host in its entry.
+    pub listed_host: String,
+    /// The host on which its process runs now; empty if it is unknown.
+    pub host: String,
+    /// Whether the link in its entry is connected.
+    pub is_linked: bool,
+    /// Whether it has the flag `nofailover`.
+    pub refuses_failover: bool,
+    /// Whether it has replaced a master that has not heard of the failover.
+    pub is_promoted: bool,
+    /// Whether it reaches the other observers, while none of them has a link to it.
+    pub has_only_outbound_links: bool,
+}
+
+/// The MIGRATING or IMPORTING state of a slot at one node.
+#[derive(Clone, Copy, Debug)]
+pub struct OpenMark {
+    /// The node that has the mark.
+    pub node: Port,
+    /// The slot.
+    pub slot: Slot,
+    /// The other end of the move, if the text shows it.
+    pub peer: Option<Port>,
+    /// Whether `node` is the target of the move.
+    pub is_importing: bool,
+}
+
+/// The unfinished move of a slot between two running masters.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SlotMove {
+    /// The slot.
+    pub slot: Slot,
+    /// The master that gives the slot away.
+    pub source: Port,
+    /// The master that gets it.
+    pub target: Peer,
+    /// The target's view of the slot.
+    pub stage: MoveStage,
+    /// The key that is left at the source in a simulated copy.
+    pub sample_key: String,
+}
+
+/// The view that the target of a move has of the slot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MoveStage {
+    /// It knows that the source is the owner.
+    Importing,
+    /// It has missed a failover of the source, because it ignores claims to a slot that it imports.
+    OwnerMissed,
+    /// It is the owner already.
+    Owned,
+}
+
+/// An entry in handshake.
+#[derive(Clone, Debug)]
+pub struct Handshake {
+    /// The index of its table in [`Roster::observers`].
+    pub table: usize,
+    /// Its address, or else its id.
+    pub name: String,
+    /// Whether its link is connected.
+    pub is_linked: bool,
+    /// The age of its unanswered ping; 0 if none is pending.
+    pub silence_ms: u64,
+    /// A flagged node whose entry has the same address.
+    pub listed_as: Option<Port>,
+}
+
+impl Roster {
+    /// The node that has the largest table.
+    pub fn myself(&self) -> Port {
+        self.table.observer
+    }
+
+    /// Each node with its entry.
+    pub fn all(&self) -> impl Iterator<Item = (&RealNode, &Entry)> {
+        self.nodes.iter().zip(&self.table.entries)
+    }
+
+    /// The nodes that satisfy `filter`, by ascending port.
+    pub fn select(&self, filter: impl Fn(&RealNode, &Entry) -> bool) -> Vec<Port> {
+        self.all()
+            .filter(|(node, entry)| filter(node, entry))
+            .map(|(node, _)| node.peer.port)
+            .collect()
+    }
+
+    /// The facts about the node at `port`, which must be in the roster.
+    pub fn node(&self, port: Port) -> &RealNode {
+        &self.nodes[self.index(port)]
+    }
+
+    /// The entry of the node at `port`, which must be in the roster.
+    pub fn entry(&self, port: Port) -> &Entry {
+        &self.table.entries[self.index(port)]
+    }
+
+    /// The replicas of the node at `master`.
+    pub fn replicas_of(&self, master: Port) -> Vec<Port> {
+        let id = self.entry(master).id;
+        self.select(|node, _| node.master == Some(id))
+    }
+
+    /// The slots that some node has open.
+    pub fn open_slots(&self) -> SlotSet {
+        self.marks.iter().map(|mark| mark.slot).collect()
+    }
+
+    fn index(&self, port: Port) -> usize {
+        let found = self.nodes.binary_search_by_key(&port, |node| node.peer.port);
+        found.expect("problems name only nodes of the roster")
+    }
+}

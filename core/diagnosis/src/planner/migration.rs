@@ -1,0 +1,117 @@
+//! The actions that close open slots.
+//!
+//! The keys move before the owner changes: a source that hears of a new owner deletes the keys that
+//! it still has in the slot (`clusterUpdateSlotsConfigWith` in `cluster.c`). `redis-cli --cluster
+//! fix` makes the node with most keys the owner first, which Redis 8.8 and Valkey broadcast at
+//! once.
+
+use hashslot_base::{Slot, SlotSet};
+use hashslot_node::Open;
+use hashslot_sim::step::Port;
+
+use crate::action::{NodeAction, Operation};
+use crate::evidence::world::{Cluster, Member};
+use crate::evidence::{MoveStage, Roster, SlotMove};
+use crate::problem::master_lost::LostMaster;
+use crate::{Action, Problem};
+
+/// The most keys of one MIGRATE.
+pub const BATCH_KEYS_MAX: usize = 100;
+/// The timeout of a MIGRATE in a world.
+const TIMEOUT_MS: u64 = 1_000;
+
+/// Finishes the moves that a paste shows both ends of; `None` if there is none.
+pub fn finish_in_paste(roster: &Roster) -> Option<Action> {
+    let left_open = usize::from(roster.open_slots().len()) - roster.moves.len();
+    (!roster.moves.is_empty())
+        .then(|| Action::FinishMoves { moves: roster.moves.clone(), left_open })
+}
+
+/// The operations of [`Action::FinishMoves`]. Each is safe even if an earlier one has failed.
+pub(crate) fn operations(moves: &[SlotMove]) -> Vec<Operation> {
+    // A target refuses all keys until it knows the owner of every slot.
+    let missed = moves.iter().filter(|open| open.stage == MoveStage::OwnerMissed);
+    let mut operations: Vec<Operation> = missed
+        .map(|open| Operation::set_slot(open.target.port, open.slot, "NODE", open.source))
+        .collect();
+    for open in moves {
+        let (slot, source, target) = (open.slot, open.source, open.target.port);
+        if open.stage != MoveStage::Owned {
+            operations.push(Operation::set_slot(target, slot, "IMPORTING", source));
+            operations.push(Operation::set_slot(source, slot, "MIGRATING", target));
+        }
+        operations.extend([Operation::MoveKeys(open.clone()), Operation::HandOver(open.clone())]);
+        operations.push(Operation::set_slot(source, slot, "NODE", target));
+    }
+    operations
+}
+
+/// Completes the move of `slot` between the present masters of `source` and `target`.
+pub(crate) fn finish(cluster: &Cluster, slot: Slot, source: Port, target: Port) -> Option<Action> {
+    let master = |port| {
+        let member = cluster.member(port)?;
+        member.node().master().map_or(Some(member), |id| cluster.current(id))
+    };
+    Some(finish_between(slot, master(source)?, master(target)?))
+}
+
+/// Ends the imports from a lost master that a replica has replaced. A restart of that master could
+/// end the outage too, but clients would still miss the keys that have moved.
+pub(crate) fn after_failover(cluster: &Cluster, problem: &Problem) -> Vec<Action> {
+    let Problem::MasterLost(lost) = problem else { return Vec::new() };
+    let subject = cluster.member(lost.node);
+    let subject = subject.filter(|&subject| has_missed_failover(cluster, subject, &lost.master));
+    subject.map_or_else(Vec::new, |subject| release(cluster, subject, &lost.master.slots))
+}
+
+/// Whether `subject` counts `lost` as an owner only for open slots that another master has now.
+pub(crate) fn has_missed_failover(cluster: &Cluster, subject: Member, lost: &LostMaster) -> bool {
+    let open: SlotSet = subject.node().open_slots().map(|(slot, _)| slot).collect();
+    lost.slots.without(&open).is_empty()
+        && cluster.claimant(&lost.slots).is_some_and(|owner| owner.node().id() != lost.id)
+}
+
+/// Ends the open ones of `slots` at `subject`, which ignores their owner. STABLE would strand the
+/// keys that `subject` has imported, so the move of such a slot is completed.
+pub(crate) fn release(cluster: &Cluster, subject: Member, slots: &SlotSet) -> Vec<Action> {
+    let (mut actions, mut owners) = (Vec::new(), Vec::new());
+    for (slot, open) in subject.node().open_slots().filter(|(slot, _)| slots.contains(*slot)) {
+        let has_imported = matches!(open, Open::ImportingFrom(_))
+            && !subject.node().keyspace().keys_in_slot(slot, 1).is_empty();
+        if !has_imported {
+            actions.push(NodeAction::CloseSlot(slot).on(subject.port));
+        } else if let Some(owner) = cluster.claimant(&[slot].into_iter().collect()) {
+            owners.push(Operation::set_slot(subject.port, slot, "NODE", owner.port));
+            actions.push(finish_between(slot, owner, subject));
+        }
+    }
+    // The subject refuses all keys until it knows the owner of every slot.
+    let first_move = actions.iter_mut().find(|action| matches!(action, Action::FinishMove { .. }));
+    if let Some(Action::FinishMove { operations, .. }) = first_move {
+        operations.splice(..0, owners);
+    }
+    actions
+}
+
+fn finish_between(slot: Slot, source: Member, target: Member) -> Action {
+    let is_owner = |member: Member| member.node().own_slots().contains(slot);
+    let has_mark =
+        |member: Member, mark| member.node().open_slots().any(|open| open == (slot, mark));
+    let mut operations = Vec::new();
+    if !is_owner(target) && !has_mark(target, Open::ImportingFrom(source.node().id())) {
+        operations.push(Operation::set_slot(target.port, slot, "IMPORTING", source.port));
+    }
+    if is_owner(source) && !has_mark(source, Open::MigratingTo(target.node().id())) {
+        operations.push(Operation::set_slot(source.port, slot, "MIGRATING", target.port));
+    }
+    for batch in source.node().keyspace().keys_in_slot(slot, u64::MAX).chunks(BATCH_KEYS_MAX) {
+        // Clients see the value of the source. If the other differs, the remedy counts it as lost.
+        let is_busy = batch.iter().any(|key| target.node().keyspace().get_stored(key).is_some());
+        let options: &[&str] = if is_busy { &["REPLACE"] } else { &[] };
+        let ends = (source.port, target.as_peer());
+        operations.push(Operation::migrate(ends, TIMEOUT_MS, options, batch.iter().cloned()));
+    }
+    let ends = [target.port, source.port];
+    operations.extend(ends.map(|node| Operation::set_slot(node, slot, "NODE", target.port)));
+    Action::FinishMove { slot, operations }
+}

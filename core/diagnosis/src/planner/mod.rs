@@ -1,0 +1,103 @@
+//! Plans: rounds of actions, with the waits between them.
+//!
+//! | module | job |
+//! |---|---|
+//! | `search` | finds the remedies of a problem, by trials on a copy of the world |
+//! | `faults`, `ownership`, [`migration`] | actions that several problems need |
+//! | `roles` | changes roles, so that a cluster survives more losses |
+//! | [`operator`] | lists the candidates for the solution of an incident |
+
+pub(crate) mod faults;
+pub mod migration;
+pub mod operator;
+pub(crate) mod ownership;
+pub(crate) mod roles;
+pub(crate) mod search;
+
+use hashslot_sim::condition::Condition;
+use hashslot_sim::step::{Port, Step};
+
+use crate::action::{ActionGroup, Operation};
+use crate::{Action, Loss};
+
+/// A sequence of rounds.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Plan {
+    /// The rounds, in order.
+    pub rounds: Vec<Round>,
+}
+
+/// Actions that follow each other at once, and the waits for their effect.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Round {
+    /// The actions, in order.
+    pub actions: Vec<Action>,
+    /// The `run` steps after them.
+    pub waits: Vec<Step>,
+}
+
+/// A plan after which every running node serves or redirects every slot.
+#[derive(Clone, Debug)]
+pub struct Remedy {
+    /// The plan. It ends with the wait until the repair has taken effect.
+    pub plan: Plan,
+    /// Whether the plan was played on a copy of the world. If the cluster is too large for that, it
+    /// only undoes the faults.
+    pub is_tried: bool,
+    /// The keys that the plan deletes.
+    pub loss: Loss,
+    /// The greater loss of doing nothing, if the problem would end by itself.
+    pub loss_of_waiting: Option<Loss>,
+    /// The replicas that become masters without being told to.
+    pub promoted: Vec<Port>,
+}
+
+impl Plan {
+    /// Makes a plan of one round without a wait.
+    pub fn of(actions: Vec<Action>) -> Plan {
+        Plan { rounds: vec![Round { actions, waits: Vec::new() }] }
+    }
+
+    /// Appends a wait.
+    pub fn then(mut self, wait: Step) -> Plan {
+        match self.rounds.last_mut() {
+            Some(last) => last.waits.push(wait),
+            None => self.rounds.push(Round { actions: Vec::new(), waits: vec![wait] }),
+        }
+        self
+    }
+
+    /// All actions, in order.
+    pub fn actions(&self) -> impl Iterator<Item = &Action> {
+        self.rounds.iter().flat_map(|round| &round.actions)
+    }
+
+    /// The actions, grouped for their sentences.
+    pub fn groups(&self) -> impl Iterator<Item = ActionGroup<'_>> {
+        self.rounds.iter().flat_map(|round| ActionGroup::of(&round.actions))
+    }
+
+    /// The operations of the actions, and the waits.
+    pub fn operations(&self) -> Vec<Operation> {
+        let of_round = |round: &Round| {
+            let waits = round.waits.iter().cloned().map(Operation::Step);
+            round.actions.iter().flat_map(Action::operations).chain(waits).collect::<Vec<_>>()
+        };
+        self.rounds.iter().flat_map(of_round).collect()
+    }
+
+    /// The plan as steps of the simulator.
+    pub fn steps(&self) -> Vec<Step> {
+        self.operations().iter().map(Operation::step).collect()
+    }
+
+    /// The plan as lines of a script.
+    pub fn lines(&self) -> Vec<String> {
+        self.operations().iter().map(Operation::line).collect()
+    }
+}
+
+/// The step that waits for `condition`, with the default timeout.
+pub(crate) fn run_until(condition: Condition) -> Step {
+    Step::RunUntil { condition, within: Step::WITHIN_DEFAULT }
+}

@@ -1,0 +1,61 @@
+//! An incident: a full resync has replaced a replica's keys with those of an empty master.
+
+use hashslot_message::{Sentence, sentence};
+use hashslot_node::Fact;
+use hashslot_sim::step::Port;
+
+use super::{Class, Problem, Rules};
+use crate::evidence::Context;
+use crate::evidence::world::Cluster;
+use crate::{Advice, Wording, loss};
+
+/// The subject has dropped its keys for the copy of a master that had restarted without them.
+#[derive(Clone, Debug)]
+pub struct EmptiedByMaster {
+    pub(super) node: Port,
+    master: Port,
+    lost_keys: usize,
+    causes: Vec<usize>,
+}
+
+pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> {
+    let mut back = past.at(subject);
+    let synced = back.own_fact(|fact| matches!(fact, Fact::FullSyncDone { .. }))?;
+    let master = cluster.holder(subject.node().master()?)?;
+    back.position = synced;
+    let restart = back.start_of_process(master.actor)?;
+    let is_sync =
+        |fact: &Fact| matches!(fact, Fact::FullSyncDone { .. } | Fact::PartialSyncDone { .. });
+    if back.own_fact(is_sync).max(past.last_new_role(subject)) > Some(restart) {
+        return None;
+    }
+    let lost_keys = loss::at_event(subject, synced, past)?;
+    let stop = past.with_root(back.stop_of(master.actor));
+    let causes = [vec![synced], stop, past.with_root(Some(restart))].concat();
+    Some(EmptiedByMaster { node: subject.port, master: master.port, lost_keys, causes }.into())
+}
+
+impl Rules for EmptiedByMaster {
+    fn class(&self) -> Class {
+        Class::separate(Class::GENERAL_LESSON)
+    }
+
+    fn sentence(&self, _: Wording) -> Sentence {
+        sentence!(
+            "problem-emptied",
+            "{node} dropped {keys} for a full copy: {peer} came back without its data, before a \
+             replica had replaced it.",
+            node = self.node,
+            peer = self.master,
+            keys = loss::key_count(self.lost_keys)
+        )
+    }
+
+    fn causes(&self, _: Context) -> Option<Vec<usize>> {
+        Some(self.causes.clone())
+    }
+
+    fn advice(&self, _: &Cluster) -> Option<Advice> {
+        Some(Advice::KeepData)
+    }
+}

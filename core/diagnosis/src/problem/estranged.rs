@@ -1,0 +1,78 @@
+//! Two running nodes have lost each other's address after a move.
+
+use hashslot_message::{Sentence, sentence};
+use hashslot_sim::directory::endpoint_of;
+use hashslot_sim::step::Port;
+
+use super::{Class, Problem, Rank, Rules};
+use crate::Wording;
+use crate::evidence::world::Member;
+use crate::evidence::{Context, Observation};
+use crate::obstacle::{Explained, addresses};
+use crate::trial::Later;
+
+/// Neither the subject nor a peer has a working address of the other.
+#[derive(Clone, Debug)]
+pub struct Estranged {
+    pub(super) node: Port,
+    peer: Port,
+    /// Whether the subject has taken the address of the peer, its master, and replicates itself.
+    pub is_own_master: bool,
+}
+
+/// Finds two members that have lost each other, preferably a replica first, or the observer.
+pub fn in_world(seen: &Observation) -> Option<Problem> {
+    let is_its_master = |one: Member, other: Member| one.node().master() == Some(other.node().id());
+    let pairs = addresses::lost_pairs(seen.cluster).into_iter();
+    let pairs = pairs.flat_map(|(one, other)| [(one, other), (other, one)]);
+    let (subject, peer) = pairs.min_by_key(|&(one, other)| {
+        (!is_its_master(one, other), ![one.port, other.port].contains(&seen.observer.port))
+    })?;
+    let own = (peer.port, endpoint_of(subject.addr));
+    let has_taken = seen.cluster.world.directory().history().any(|lease| lease == own);
+    let is_own_master = is_its_master(subject, peer) && has_taken;
+    Some(Estranged { node: subject.port, peer: peer.port, is_own_master }.into())
+}
+
+impl Rules for Estranged {
+    fn class(&self) -> Class {
+        Class::reachability(Rank::Membership, Class::GENERAL_LESSON)
+    }
+
+    fn sentence(&self, wording: Wording) -> Sentence {
+        let (node, peer) = (self.node, self.peer);
+        match (self.is_own_master, wording) {
+            (true, Wording::World) => sentence!(
+                "problem-own-master",
+                "{node} copies nothing: it has the old address of its master {peer}, so it \
+                 connects to itself.",
+                node,
+                peer
+            ),
+            (true, Wording::Paste) => sentence!(
+                "problem-own-master",
+                "{node} has taken the old address of its master {peer}, so it copies nothing.",
+                node,
+                peer
+            ),
+            (false, _) => sentence!(
+                "problem-estranged",
+                "{node} and {peer} have lost each other, although both are running.",
+                node,
+                peer
+            ),
+        }
+    }
+
+    fn nodes(&self) -> Option<Vec<Port>> {
+        Some(vec![self.peer, self.node])
+    }
+
+    fn causes(&self, Context { cluster, subject, past }: Context) -> Option<Vec<usize>> {
+        Some(addresses::moves(subject, cluster.member(self.peer)?, past))
+    }
+
+    fn obstacle(&self, context: Context, _: Option<&Later>) -> Option<Explained> {
+        Some(addresses::obstacle(context.subject, context.cluster.member(self.peer)?, context.past))
+    }
+}

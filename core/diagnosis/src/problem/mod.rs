@@ -1,0 +1,224 @@
+//! The problems. Each has a module with its detector, message, causes, obstacle and repair.
+//!
+//! A new problem needs such a module, a line in `problems!`, and a row in one of the lists of
+//! detectors. If its detector reads a [`NodeTable`], both Why and the doctor report it.
+
+pub(crate) mod absent;
+mod alone;
+mod blocked_into_failover;
+mod clusters_merged;
+mod emptied_by_master;
+pub(crate) mod estranged;
+pub(crate) mod handshake_failed;
+mod handshake_stuck;
+mod loopback_listed;
+pub(crate) mod master_lost;
+mod master_unlisted;
+mod minority;
+pub(crate) mod monitored_master_down;
+mod no_replica;
+mod old_id;
+mod peer_unreachable;
+mod port_closed;
+pub(crate) mod refusal;
+mod replaced_during_work;
+mod replica_dropped;
+mod replication_down;
+mod rules;
+mod separate_clusters;
+mod shared_host;
+mod slot_open;
+mod slots_disowned;
+pub(crate) mod slots_unassigned;
+mod started_empty;
+mod superseded;
+mod too_few_sentinels;
+mod waiting;
+mod writes_refused;
+
+use hashslot_base::SlotSet;
+use hashslot_message::Sentence;
+use hashslot_sim::step::Port;
+
+use crate::Severity::{self, Loss, Outage, Risk, Warning};
+use crate::Wording;
+use crate::evidence::{Context, NodeTable, Observation, Roster};
+use Detector::{Paste, Table, World};
+pub use master_lost::LostMaster;
+pub use rules::Topic;
+pub(crate) use rules::{Class, Rank, Rules};
+
+/// Declares [`Problem`], with a variant for each type. Each type implements [`Rules`], and has a
+/// field `node`: the subject.
+macro_rules! problems {
+    ($($module:ident::$name:ident,)+) => {
+        $(pub use $module::$name;)+
+
+        /// Something that is or was wrong at a node, the *subject*.
+        #[derive(Clone, Debug)]
+        #[allow(missing_docs, reason = "each variant is described at its type")]
+        pub enum Problem {
+            $($name($name),)+
+        }
+
+        $(impl From<$name> for Problem {
+            fn from(problem: $name) -> Problem {
+                Problem::$name(problem)
+            }
+        })+
+
+        impl Problem {
+            /// The node that has the problem.
+            pub fn subject(&self) -> Port {
+                match self {
+                    $(Problem::$name(problem) => problem.node,)+
+                }
+            }
+
+            pub(crate) fn rules(&self) -> &dyn Rules {
+                match self {
+                    $(Problem::$name(problem) => problem,)+
+                }
+            }
+        }
+    };
+}
+
+problems! {
+    absent::Absent,
+    alone::Alone,
+    blocked_into_failover::BlockedIntoFailover,
+    clusters_merged::ClustersMerged,
+    emptied_by_master::EmptiedByMaster,
+    estranged::Estranged,
+    handshake_failed::HandshakeFailed,
+    handshake_stuck::HandshakeStuck,
+    loopback_listed::LoopbackListed,
+    master_lost::MasterLost,
+    master_unlisted::MasterUnlisted,
+    minority::Minority,
+    monitored_master_down::MonitoredMasterDown,
+    no_replica::NoReplica,
+    old_id::OldId,
+    peer_unreachable::PeerUnreachable,
+    port_closed::PortClosed,
+    refusal::Refusal,
+    replaced_during_work::ReplacedDuringWork,
+    replica_dropped::ReplicaDropped,
+    replication_down::ReplicationDown,
+    separate_clusters::SeparateClusters,
+    shared_host::ShardOnOneHost,
+    shared_host::MajorityOnOneHost,
+    slot_open::SlotOpen,
+    slots_disowned::SlotsDisowned,
+    slots_unassigned::SlotsUnassigned,
+    started_empty::StartedEmpty,
+    superseded::Superseded,
+    too_few_sentinels::TooFewSentinels,
+    waiting::Waiting,
+    writes_refused::WritesRefused,
+}
+
+/// A rule that finds a problem, by the evidence that it reads.
+#[derive(Clone, Copy)]
+pub(crate) enum Detector {
+    /// A rule for Why and the doctor.
+    Table(fn(&NodeTable) -> Option<Problem>),
+    /// A rule for Why alone. It needs the state of processes or of the network.
+    World(fn(&Observation) -> Option<Problem>),
+    /// A rule for the doctor alone. It compares several tables, or reads hosts.
+    Paste(fn(&Roster) -> Vec<Problem>),
+}
+
+/// The detectors of states in which a node's clients cannot reach every slot, each cause before its
+/// consequences. A repair counts only if none of them finds anything afterwards.
+pub(crate) const SLOT_OUTAGES: &[Detector] = &[
+    Table(minority::in_table),
+    World(master_lost::in_world),
+    Paste(master_lost::in_paste),
+    Paste(master_unlisted::in_paste),
+    Table(slots_unassigned::in_table),
+    Paste(superseded::in_paste),
+    Table(slots_disowned::in_table),
+    World(superseded::in_world),
+    World(waiting::in_world),
+];
+
+/// The detectors of other present faults, the most severe first.
+pub(crate) const FAULTS: &[(Detector, Severity)] = &[
+    (World(port_closed::client_port), Outage),
+    (World(writes_refused::in_world), Outage),
+    (World(estranged::in_world), Warning),
+    (World(replication_down::at_replica), Warning),
+    (World(replication_down::at_master), Warning),
+    (World(port_closed::bus_port), Warning),
+    (World(too_few_sentinels::in_world), Warning),
+    (World(old_id::in_world), Warning),
+    (Paste(old_id::in_paste), Warning),
+    (Paste(absent::in_paste), Warning),
+    (Paste(port_closed::in_paste), Warning),
+    (Table(peer_unreachable::in_table), Warning),
+    (Paste(peer_unreachable::without_link), Warning),
+    (World(slot_open::in_world), Warning),
+    (Paste(slot_open::in_paste), Warning),
+    (Paste(handshake_stuck::in_paste), Warning),
+    (Paste(separate_clusters::in_paste), Warning),
+];
+
+/// A rule that finds an incident in the trace.
+type IncidentDetector = fn(Context) -> Option<Problem>;
+
+/// The detectors of incidents that are over, but have cost data or a master its role. Why reports
+/// one until the node's next restart or role change, if there is no present fault.
+pub(crate) const INCIDENTS: &[(IncidentDetector, Severity)] = &[
+    (clusters_merged::in_trace, Loss),
+    (blocked_into_failover::in_trace, Loss),
+    (emptied_by_master::in_trace, Loss),
+    (started_empty::in_trace, Loss),
+    (replaced_during_work::in_trace, Loss),
+    (replica_dropped::in_trace, Warning),
+];
+
+/// The detectors of weaknesses of the topology. Why reports one if it finds nothing else.
+pub(crate) const RISKS: &[(Detector, Severity)] = &[
+    (Paste(no_replica::in_paste), Risk),
+    (Paste(loopback_listed::in_paste), Risk),
+    (Paste(shared_host::in_paste), Risk),
+];
+
+impl Problem {
+    /// Describes the problem.
+    pub fn sentence(&self, wording: Wording) -> Sentence {
+        self.rules().sentence(wording)
+    }
+
+    /// The slots that the problem is about; empty if it is about nodes.
+    pub fn slots(&self) -> SlotSet {
+        self.rules().slots()
+    }
+
+    /// The group of problems that can stem from the same fault as this one.
+    pub fn topic(&self) -> Topic {
+        self.rules().class().topic
+    }
+
+    /// The id of the built-in lesson that explains the problem.
+    pub fn lesson(&self) -> &'static str {
+        self.rules().class().lesson
+    }
+
+    /// Whether both are the same problem, apart from their nodes and slots.
+    pub fn is_same_kind(&self, other: &Problem) -> bool {
+        match (self, other) {
+            (Problem::MasterLost(one), Problem::MasterLost(other)) => {
+                one.master.absence == other.master.absence
+            }
+            _ => std::mem::discriminant(self) == std::mem::discriminant(other),
+        }
+    }
+
+    /// The nodes whose absence or state the problem consists of, the main one first.
+    pub(crate) fn nodes(&self) -> Vec<Port> {
+        self.rules().nodes().unwrap_or_else(|| vec![self.subject()])
+    }
+}

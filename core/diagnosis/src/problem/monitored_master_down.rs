@@ -1,0 +1,88 @@
+//! The master that a Sentinel monitors does not answer, and has not been replaced.
+
+use hashslot_base::NodeId;
+use hashslot_message::{Sentence, sentence};
+use hashslot_node::Opinion;
+use hashslot_sim::step::Port;
+
+use super::{Class, Problem, Rank, Rules};
+use crate::action::{Failover, NodeAction};
+use crate::evidence::Context;
+use crate::evidence::world::{Absence, Cluster, Member};
+use crate::obstacle::{Explained, sentinel};
+use crate::trial::Later;
+use crate::{Action, Wording, cause};
+
+/// The subject, a Sentinel, finds no working master at the address that it announces.
+#[derive(Clone, Debug)]
+pub struct MonitoredMasterDown {
+    pub(super) node: Port,
+    /// The name under which the master is monitored.
+    name: String,
+    master: Port,
+    absence: Absence,
+}
+
+pub fn at_sentinel(cluster: &Cluster, sentinel: Member) -> Option<Problem> {
+    sentinel.node().monitored_masters().into_iter().find_map(|group| {
+        let id = NodeId::at(group.addr);
+        let master = cluster.current(id)?;
+        let is_down = sentinel.opinion_of(id) != Some(Opinion::Ok) || !master.node().is_master();
+        let absence = master.absence().or(is_down.then_some(Absence::Unreachable))?;
+        Some(
+            MonitoredMasterDown {
+                node: sentinel.port,
+                name: group.name,
+                master: master.port,
+                absence,
+            }
+            .into(),
+        )
+    })
+}
+
+impl Rules for MonitoredMasterDown {
+    fn class(&self) -> Class {
+        Class::reachability(Rank::Master, Class::GENERAL_LESSON)
+    }
+
+    fn sentence(&self, _: Wording) -> Sentence {
+        let (node, peer) = (self.node, self.master);
+        match self.absence {
+            Absence::Unreachable => sentence!(
+                "problem-monitored-unreachable",
+                "{node} finds no working master at {peer}, although {peer} is running.",
+                node,
+                peer
+            ),
+            _ => sentence!(
+                "problem-monitored-absent",
+                "The master {peer} does not answer, and {node} has not replaced it.",
+                node,
+                peer
+            ),
+        }
+    }
+
+    fn nodes(&self) -> Option<Vec<Port>> {
+        Some(vec![self.master])
+    }
+
+    fn causes(&self, Context { cluster, subject, past }: Context) -> Option<Vec<usize>> {
+        Some(cause::of_silence(cluster, subject, cluster.member(self.master)?, past))
+    }
+
+    fn obstacle(&self, context: Context, later: Option<&Later>) -> Option<Explained> {
+        sentinel::no_failover(context, (&self.name, context.cluster.member(self.master)?), later)
+    }
+
+    /// A failover is late if this Sentinel cannot win an election, and another must ask first.
+    fn delay(&self, context: Context) -> Option<Explained> {
+        sentinel::too_few_votes(context, &self.name)
+    }
+
+    fn replacement(&self, _: &Cluster, _: Member, _: Failover) -> Vec<Action> {
+        let failover = NodeAction::SentinelFailover(self.name.clone()).on(self.node);
+        Vec::from_iter((self.absence == Absence::Ended).then_some(failover))
+    }
+}

@@ -1,0 +1,53 @@
+//! An incident: a master has dropped a replica whose output buffer was full.
+
+use hashslot_message::{Sentence, sentence};
+use hashslot_sim::step::Port;
+
+use super::{Class, Problem, Rules};
+use crate::evidence::Context;
+use crate::evidence::world::Cluster;
+use crate::{Advice, Wording};
+
+/// The last interruption of the subject's stream was an overflow of its output buffer.
+#[derive(Clone, Debug)]
+pub struct ReplicaDropped {
+    pub(super) node: Port,
+    master: Port,
+    causes: Vec<usize>,
+}
+
+pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> {
+    let master = cluster.holder(subject.node().master()?)?;
+    let back = past.at(subject);
+    let overflow = back.overflow_at(master.actor)?;
+    let is_cause = past.chain(back.interruption_of_stream()?).contains(&overflow);
+    let causes = is_cause.then(|| past.with_root(Some(overflow)))?;
+    Some(ReplicaDropped { node: subject.port, master: master.port, causes }.into())
+}
+
+impl Rules for ReplicaDropped {
+    fn class(&self) -> Class {
+        Class::separate(Class::GENERAL_LESSON)
+    }
+
+    fn sentence(&self, _: Wording) -> Sentence {
+        sentence!(
+            "problem-dropped",
+            "{peer} dropped {node}, because its output buffer reached client-output-buffer-limit. \
+             {node} had to synchronize again.",
+            node = self.node,
+            peer = self.master
+        )
+    }
+
+    fn causes(&self, _: Context) -> Option<Vec<usize>> {
+        Some(self.causes.clone())
+    }
+
+    fn advice(&self, _: &Cluster) -> Option<Advice> {
+        Some(Advice::Specific(sentence!(
+            "advice-big-write",
+            "Set client-output-buffer-limit for replicas well above your largest burst of writes."
+        )))
+    }
+}

@@ -1,0 +1,126 @@
+//! The move of a slot is not finished.
+
+use hashslot_base::{Slot, SlotSet};
+use hashslot_message::{Sentence, sentence};
+use hashslot_node::{Fact, Open};
+use hashslot_sim::step::Port;
+
+use super::{Class, Problem, Rank, Rules, Topic};
+use crate::evidence::world::{Cluster, Member};
+use crate::evidence::{Context, NodeTable, Observation, OpenMark, Roster};
+use crate::obstacle::Explained;
+use crate::paste::Assessment;
+use crate::planner::migration;
+use crate::trial::Later;
+use crate::{Action, Advice, Obstacle, Wording};
+
+/// The subject has a slot in the state MIGRATING or IMPORTING.
+#[derive(Clone, Debug)]
+pub struct SlotOpen {
+    pub(super) node: Port,
+    slot: Slot,
+    /// The other end of the move; a paste may not show it.
+    peer: Option<Port>,
+    /// Whether the subject is the target.
+    is_importing: bool,
+    /// All open slots that the problem stands for.
+    slots: SlotSet,
+}
+
+pub fn in_world(seen: &Observation) -> Option<Problem> {
+    let node = seen.observer.node();
+    let (slot, open) = node.open_slots().next().filter(|_| node.is_master())?;
+    let (Open::MigratingTo(id) | Open::ImportingFrom(id)) = open;
+    let (peer, is_importing) =
+        (Some(seen.cluster.holder(id)?.port), matches!(open, Open::ImportingFrom(_)));
+    let slots = [slot].into_iter().collect();
+    Some(SlotOpen { node: seen.observer.port, slot, peer, is_importing, slots }.into())
+}
+
+/// Finds one problem for all open slots.
+pub fn in_paste(roster: &Roster) -> Vec<Problem> {
+    let problem = |&OpenMark { node, slot, peer, is_importing }| {
+        SlotOpen { node, slot, peer, is_importing, slots: roster.open_slots() }.into()
+    };
+    Vec::from_iter(roster.marks.first().map(problem))
+}
+
+impl SlotOpen {
+    /// The source and the target, if both are known.
+    fn ends(&self) -> Option<(Port, Port)> {
+        self.peer.map(|peer| if self.is_importing { (peer, self.node) } else { (self.node, peer) })
+    }
+}
+
+impl Rules for SlotOpen {
+    fn class(&self) -> Class {
+        Class { rank: Rank::Last, topic: Topic::Migration, lesson: "open-slots" }
+    }
+
+    fn sentence(&self, _: Wording) -> Sentence {
+        let (node, slot) = (self.node, self.slot);
+        match self.ends() {
+            Some((source, target)) => sentence!(
+                "problem-slot-open",
+                "The move of slot {slot} from {source} to {target} is not finished.",
+                slot,
+                source,
+                target
+            ),
+            None if self.is_importing => sentence!(
+                "problem-slot-open",
+                "The move of slot {slot} from another node to {node} is not finished.",
+                slot,
+                node
+            ),
+            None => sentence!(
+                "problem-slot-open",
+                "The move of slot {slot} from {node} to another node is not finished.",
+                slot,
+                node
+            ),
+        }
+    }
+
+    fn nodes(&self) -> Option<Vec<Port>> {
+        self.ends().map(|(source, target)| vec![source, target])
+    }
+
+    fn slots(&self) -> SlotSet {
+        self.slots.clone()
+    }
+
+    fn causes(&self, Context { subject, past, .. }: Context) -> Option<Vec<usize>> {
+        Some(past.fact(subject, |fact| match fact {
+            Fact::SlotMigrating { slot, .. } | Fact::SlotImporting { slot, .. } => {
+                *slot == self.slot
+            }
+            _ => false,
+        }))
+    }
+
+    fn obstacle(&self, _: Context, _: Option<&Later>) -> Option<Explained> {
+        Obstacle::MoveInterrupted.uncaused()
+    }
+
+    fn repair(&self, cluster: &Cluster, _: Member) -> Vec<Action> {
+        let finish = |(source, target)| migration::finish(cluster, self.slot, source, target);
+        Vec::from_iter(self.ends().and_then(finish))
+    }
+
+    fn assess(&self, _: &NodeTable, roster: &Roster) -> Assessment {
+        let mut nodes: Vec<Port> = roster.marks.iter().map(|mark| mark.node).collect();
+        nodes.dedup();
+        let finish = migration::finish_in_paste(roster);
+        let advice = finish.is_none().then(|| {
+            Advice::Specific(sentence!(
+                "advice-both-ends",
+                "When all masters answer, diagnose again with CLUSTER NODES of each. Bring all \
+                 keys of the slot to one master with MIGRATE before you change the owner. Do not \
+                 use redis-cli --cluster fix or SETSLOT STABLE: both can lose keys."
+            ))
+        });
+        let assessment = Assessment::new(Obstacle::MoveInterrupted, Vec::from_iter(finish));
+        Assessment { nodes: Some(nodes), advice, ..assessment }
+    }
+}

@@ -1,0 +1,56 @@
+//! A Sentinel reaches too few others to lead a failover.
+
+use hashslot_message::{Sentence, sentence};
+use hashslot_sim::step::Port;
+
+use super::{Class, Problem, Rank, Rules};
+use crate::action::{Failover, NodeAction};
+use crate::evidence::world::{Cluster, Member};
+use crate::evidence::{Context, Observation};
+use crate::obstacle::{Explained, SentinelVotes, sentinel};
+use crate::trial::Later;
+use crate::{Action, Wording};
+
+/// The subject, a Sentinel, could not be elected for a failover.
+#[derive(Clone, Debug)]
+pub struct TooFewSentinels {
+    pub(super) node: Port,
+    /// The name under which the master is monitored.
+    name: String,
+}
+
+pub fn in_world(seen: &Observation) -> Option<Problem> {
+    let mut groups = seen.observer.node().monitored_masters().into_iter();
+    let group =
+        groups.find(|group| !SentinelVotes::of(seen.cluster, seen.observer, group).are_enough())?;
+    Some(TooFewSentinels { node: seen.observer.port, name: group.name }.into())
+}
+
+impl Rules for TooFewSentinels {
+    fn class(&self) -> Class {
+        Class::reachability(Rank::Replication, Class::GENERAL_LESSON)
+    }
+
+    fn sentence(&self, _: Wording) -> Sentence {
+        sentence!(
+            "problem-few-sentinels",
+            "If the master fails, {node} cannot replace it.",
+            node = self.node
+        )
+    }
+
+    fn causes(&self, context: Context) -> Option<Vec<usize>> {
+        sentinel::too_few_votes(context, &self.name).map(|(_, causes)| causes)
+    }
+
+    fn obstacle(&self, context: Context, _: Option<&Later>) -> Option<Explained> {
+        sentinel::too_few_votes(context, &self.name)
+    }
+
+    fn replacement(&self, cluster: &Cluster, _: Member, _: Failover) -> Vec<Action> {
+        let sentinels = cluster.running().filter(|member| member.node().is_sentinel());
+        sentinels
+            .map(|member| NodeAction::SentinelReset(self.name.clone()).on(member.port))
+            .collect()
+    }
+}

@@ -1,0 +1,246 @@
+//! Why's answer for front ends and JSON: a typed finding, as sentences and lines of a script.
+//!
+//! Nothing in hashslot decides by these sentences or lines. Rules read [`crate::finding`].
+
+mod text;
+
+use hashslot_base::SimDuration;
+use hashslot_message::{Arg, Sentence, sentence};
+use hashslot_sim::Session;
+use hashslot_sim::step::Port;
+use hashslot_view::{self as view, EventDescription, Names, Reason};
+use serde::{Deserialize, Serialize};
+
+use crate::evidence::past::Past;
+use crate::evidence::world::{Cluster, Member};
+use crate::wording::process_state;
+use crate::{Cause, Loss, Wording, finding, key_count, planner};
+
+pub use crate::compat::Severity;
+pub use text::timed;
+
+/// The explanation of one node's state at one instant.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Diagnosis {
+    /// The node's port.
+    pub node: u16,
+    /// The instant, as the time since the cluster was formed.
+    pub elapsed: SimDuration,
+    /// The node's role and state.
+    pub status: Sentence,
+    /// The most severe problem that affects the node; `None` if there is none.
+    pub finding: Option<Finding>,
+    /// The causal chain of the node's last change, effect first; empty if there was no change.
+    pub last_change: Vec<Reason>,
+}
+
+/// A problem, with its evidence and remedies.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The effect on clients.
+    pub severity: Severity,
+    /// The problem. The sentence's key identifies the kind of problem.
+    pub problem: Sentence,
+    /// The events that caused the problem, back to the user's steps.
+    pub causes: Vec<EventDescription>,
+    /// Its course if nobody intervenes.
+    pub outlook: Outlook,
+    /// The reason why a problem that heals by itself takes longer than it should.
+    pub delay: Option<Sentence>,
+    /// The repairs, best first. One that deletes data is listed only if all do.
+    pub remedies: Vec<Remedy>,
+    /// Manual steps or prevention, as prose.
+    pub advice: Option<Sentence>,
+}
+
+/// The course of a problem if nobody intervenes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Outlook {
+    /// The problem ends by itself after this time.
+    Heals(SimDuration),
+    /// The problem persists; the obstacle is `None` if no rule explains why.
+    Persists(Option<Obstacle>),
+    /// The cluster is too large or too slow to simulate far enough.
+    Unknown,
+    /// The problem is over, and only its consequences remain.
+    Over,
+}
+
+/// The reason why a problem does not end by itself.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Obstacle {
+    /// The reason. The sentence's key identifies the kind of obstacle.
+    pub reason: Sentence,
+    /// The events that caused the obstacle, except those that caused the problem.
+    pub causes: Vec<EventDescription>,
+}
+
+/// A repair: steps after which every running node serves or redirects every slot.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Remedy {
+    /// The description of the steps, in order.
+    pub actions: Vec<Sentence>,
+    /// The steps, as lines of a script. They include the wait until the repair has taken effect.
+    pub steps: Vec<String>,
+    /// Whether the steps were played on a copy of the world. If the cluster is too large for that,
+    /// the remedy only undoes the faults.
+    pub is_tried: bool,
+    /// The data that the repair deletes, if any.
+    pub loss: Option<Sentence>,
+}
+
+/// One of a cluster's problems.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct ClusterFinding {
+    /// The node that has the problem.
+    pub subject: Port,
+    /// The nodes whose absence or state the problem consists of, the main one first.
+    pub nodes: Vec<Port>,
+    /// The problem, with its obstacle and remedies.
+    pub finding: Finding,
+}
+
+/// Explains the state of `node` at the session's present; `None` if there is no such node.
+///
+/// # Examples
+///
+/// ```
+/// # use hashslot_diagnosis::diagnose;
+/// # use hashslot_sim::{Error, Session, Setup, step::Port};
+/// let mut session = Session::start(Setup { replicas: 0, ..Setup::default() })?;
+/// session.execute("$ kill 7001")?;
+///
+/// let diagnosis = Port::new(7000).and_then(|node| diagnose(&session, node));
+/// let finding = diagnosis.and_then(|found| found.finding).expect("slots are not served");
+/// assert_eq!(finding.causes[0].text, "You: $ kill 7001");
+/// assert_eq!(finding.remedies[0].steps[0], "$ restart 7001");
+/// # Ok::<(), Error>(())
+/// ```
+pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
+    let cluster = Cluster::around(session.world(), node)?;
+    let (asked, names) = (cluster.member(node)?, Names::of(session.world()));
+    let found = finding::find(&cluster, asked, &Past::new(session, &names));
+    let change = view::why_node(session.trace(), asked.actor, session.position());
+    Some(Diagnosis {
+        node: node.number(),
+        elapsed: session.world().elapsed(),
+        status: status(&cluster, asked, &names),
+        finding: found.map(|found| Finding::of(&found, session, &names)),
+        last_change: change.map_or_else(Vec::new, |at| Reason::chain(session, &names, at)),
+    })
+}
+
+/// Finds up to `count_max` present problems that the nodes `observers` are affected by, or that
+/// members of their cluster have by not running. A cause comes before its consequences. All
+/// trials together get half the events of one [`diagnose`].
+pub fn overview(session: &Session, observers: &[Port], count_max: usize) -> Vec<ClusterFinding> {
+    let names = Names::of(session.world());
+    let describe = |(found, nodes): (finding::Finding, _)| ClusterFinding {
+        subject: found.problem.subject(),
+        nodes,
+        finding: Finding::of(&found, session, &names),
+    };
+    crate::overview::findings(session, observers, count_max).into_iter().map(describe).collect()
+}
+
+fn status(cluster: &Cluster, member: Member, names: &Names) -> Sentence {
+    let (node, state) = (member.port, member.node());
+    if !member.is_stopped() && cluster.work_status(member).loading.is_some() {
+        return sentence!("status-loading", "{node} answers LOADING.", node);
+    }
+    if let Some(absence) = member.absence() {
+        return process_state(node, absence);
+    }
+    match state.master() {
+        _ if state.is_sentinel() => sentence!("status-sentinel", "{node} is a Sentinel.", node),
+        _ if member.is_cluster_down() => {
+            sentence!("status-clusterdown", "{node} answers CLUSTERDOWN.", node)
+        }
+        Some(master) => sentence!(
+            "status-replica",
+            "{node} is a replica of {peer}.",
+            node,
+            peer = names.node_arg(master)
+        ),
+        None if state.is_standalone() => {
+            sentence!("status-standalone", "{node} is a master.", node)
+        }
+        None => sentence!(
+            "status-master",
+            "{node} is a master with {slots}.",
+            node,
+            slots = state.own_slots()
+        ),
+    }
+}
+
+impl Finding {
+    fn of(found: &finding::Finding, session: &Session, names: &Names) -> Finding {
+        let (trace, origin) = (session.trace(), session.world().origin());
+        let describe = |causes: &[Cause]| {
+            let event =
+                |cause: &Cause| view::describe_event(trace, cause.position(), origin, names);
+            causes.iter().filter_map(event).collect()
+        };
+        let (outlook, delay) = match &found.outlook {
+            finding::Outlook::Heals { after, delay } => (Outlook::Heals(*after), delay.as_ref()),
+            finding::Outlook::Blocked { obstacle, causes } => {
+                let obstacle = Obstacle { reason: obstacle.sentence(), causes: describe(causes) };
+                (Outlook::Persists(Some(obstacle)), None)
+            }
+            finding::Outlook::Persists => (Outlook::Persists(None), None),
+            finding::Outlook::Unknown => (Outlook::Unknown, None),
+            finding::Outlook::Over => (Outlook::Over, None),
+        };
+        Finding {
+            severity: found.severity.into(),
+            problem: found.problem.sentence(Wording::World),
+            causes: describe(&found.causes),
+            outlook,
+            delay: delay.map(crate::Obstacle::sentence),
+            remedies: found.remedies.iter().map(Remedy::of).collect(),
+            advice: found.advice.as_ref().map(crate::Advice::sentence),
+        }
+    }
+}
+
+impl Remedy {
+    fn of(remedy: &planner::Remedy) -> Remedy {
+        let args = |loss: &Loss| (key_count(loss.keys), Arg::nodes(loss.holders.clone()));
+        let no_wait = remedy.loss_of_waiting.as_ref().map(args).map(|(keys, node)| {
+            sentence!(
+                "remedy-no-wait",
+                "Do not wait: that loses the data of {keys} on {node}.",
+                keys,
+                node
+            )
+        });
+        let loss = (remedy.loss.keys > 0).then(|| args(&remedy.loss));
+        let actions = remedy.plan.groups().map(|group| group.sentence());
+        Remedy {
+            actions: no_wait
+                .into_iter()
+                .chain(actions)
+                .chain(promotion(&remedy.promoted))
+                .collect(),
+            steps: remedy.plan.lines(),
+            is_tried: remedy.is_tried,
+            loss: loss.map(|(keys, node)| {
+                sentence!("remedy-loss", "This loses the data of {keys} on {node}.", keys, node)
+            }),
+        }
+    }
+}
+
+/// Says that the replicas `promoted` take over after a repair; `None` if there are none.
+pub fn promotion(promoted: &[Port]) -> Option<Sentence> {
+    let node = Arg::nodes(promoted.iter().copied());
+    (!promoted.is_empty())
+        .then(|| sentence!("remedy-promotes", "Then {node} will take over.", node))
+}

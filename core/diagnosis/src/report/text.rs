@@ -1,0 +1,148 @@
+//! Why's answer as lines of text, for terminals and transcripts.
+
+use hashslot_base::SimDuration;
+use hashslot_message::{English, Locale, Message, Sentence, message, sentence};
+use hashslot_view::{EventCategory, EventDescription, Reason};
+
+use super::{Diagnosis, Finding, Outlook, Remedy};
+
+/// The most lines of a finding.
+const LINES_MAX: usize = 7;
+
+impl Diagnosis {
+    /// Renders the diagnosis in English. A finding takes at most seven lines. The last change
+    /// follows if there is no finding, or if it is about to heal and has no advice.
+    pub fn lines(&self) -> Vec<String> {
+        self.lines_in(&English)
+    }
+
+    /// Like [`Diagnosis::lines`], in any locale.
+    #[doc(hidden)]
+    pub fn lines_in(&self, locale: &dyn Locale) -> Vec<String> {
+        let headline = self.status.message().clone().then(self.verdict().into());
+        let mut lines = vec![headline.render(locale)];
+        lines.extend(self.finding.iter().flat_map(|finding| finding_lines(finding, locale)));
+        let is_passing = |finding: &Finding| {
+            matches!(finding.outlook, Outlook::Heals(_)) && finding.advice.is_none()
+        };
+        if self.finding.as_ref().is_none_or(is_passing) {
+            lines.extend(chain_lines(&self.last_change, locale));
+        }
+        lines
+    }
+
+    /// The finding's problem, or the statement that there is none.
+    pub fn verdict(&self) -> Sentence {
+        let problem = self.finding.as_ref().map(|finding| finding.problem.clone());
+        problem.unwrap_or_else(|| sentence!("nothing-wrong", "Nothing is wrong here."))
+    }
+}
+
+impl Finding {
+    /// Says why the problem heals late; `None` if it does not.
+    #[doc(hidden)]
+    pub fn delay_message(&self) -> Option<Message> {
+        self.delay.as_ref().map(|reason| message!("It is slow: {reason}", reason))
+    }
+}
+
+impl Outlook {
+    /// Says whether the problem heals by itself; `None` if it is over.
+    pub fn sentence(&self) -> Option<Sentence> {
+        Some(match self {
+            Outlook::Heals(span) => {
+                sentence!("outlook-heals", "This heals by itself in {span}.", span)
+            }
+            Outlook::Persists(_) => sentence!("outlook-persists", "This does not heal by itself."),
+            Outlook::Unknown => sentence!(
+                "outlook-unknown",
+                "The cluster is too large or too slow to find out whether this heals by itself."
+            ),
+            Outlook::Over => return None,
+        })
+    }
+}
+
+impl Remedy {
+    /// Renders the actions, the loss, and a note if the remedy is untried, in English.
+    pub fn english(&self) -> String {
+        self.render(&English)
+    }
+
+    /// Like [`Remedy::english`], in any locale.
+    #[doc(hidden)]
+    pub fn render(&self, locale: &dyn Locale) -> String {
+        let untried = (!self.is_tried).then(|| {
+            sentence!("remedy-untried", "This was not tried, because the cluster is too large.")
+        });
+        let sentences = self.actions.iter().chain(&self.loss).chain(&untried);
+        sentences.map(|sentence| sentence.render(locale)).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// Formats a timestamped line: `+6.310 s 7000 marks 7001 as PFAIL ...`
+pub fn timed(elapsed: SimDuration, text: &str) -> String {
+    let elapsed = elapsed.micros();
+    format!("+{}.{:03} s {text}", elapsed / 1_000_000, elapsed / 1_000 % 1_000)
+}
+
+/// Renders the lines below the headline.
+fn finding_lines(finding: &Finding, locale: &dyn Locale) -> Vec<String> {
+    let events_max = if finding.outlook == Outlook::Over { 2 } else { 1 };
+    let mut lines = cause_lines(&finding.causes, events_max, locale);
+    let outlook = finding.outlook.sentence().map(|sentence| sentence.render(locale));
+    match (outlook, &finding.outlook) {
+        (Some(outlook), Outlook::Persists(Some(obstacle))) => {
+            lines.push(format!("{outlook} {}", obstacle.reason.render(locale)));
+            lines.extend(cause_lines(&obstacle.causes, 0, locale));
+        }
+        (outlook, _) => lines.extend(outlook),
+    }
+    lines.extend(finding.delay_message().map(|delay| delay.render(locale)));
+    let advice = finding.advice.as_ref().map(|advice| message!("Advice: {advice}", advice));
+    let room = LINES_MAX - 1 - lines.len() - usize::from(advice.is_some());
+    for (index, remedy) in finding.remedies.iter().take(room.min(2)).enumerate() {
+        let steps: Vec<String> = remedy.steps.iter().map(|step| format!("`{step}`")).collect();
+        let (actions, steps) = (remedy.render(locale), steps.join(", "));
+        let line = match index {
+            0 => message!("Remedy: {actions} {steps}", actions, steps),
+            _ => message!("Or: {actions} {steps}", actions, steps),
+        };
+        lines.push(line.render(locale));
+    }
+    lines.extend(advice.map(|advice| advice.render(locale)));
+    lines
+}
+
+/// Renders up to `events_max` events on a line each, and then all steps on one line.
+fn cause_lines(causes: &[EventDescription], events_max: usize, locale: &dyn Locale) -> Vec<String> {
+    let (mut events, mut steps) = (Vec::new(), Vec::new());
+    for cause in causes {
+        match &cause.category {
+            EventCategory::Step(line) => steps.push((cause.elapsed, Message::verbatim(line))),
+            _ => events.push((cause.elapsed, cause.sentence.message().clone())),
+        }
+    }
+    events.truncate(events_max.max(usize::from(steps.is_empty())));
+    let steps = steps.into_iter().reduce(|(elapsed, steps), (_, next)| {
+        (elapsed, message!("{steps}, then {next}", steps, next))
+    });
+    let steps = steps.map(|(elapsed, text)| (elapsed, message!("You: {text}", text)));
+    let because =
+        |(elapsed, cause)| timed(elapsed, &message!("because: {cause}", cause).render(locale));
+    events.into_iter().chain(steps).map(because).collect()
+}
+
+fn chain_lines(chain: &[Reason], locale: &dyn Locale) -> Vec<String> {
+    let mut lines = Vec::new();
+    for Reason { told, also, .. } in chain {
+        let line = match lines.is_empty() {
+            true => message!("last change: {event}", event = told.sentence),
+            false => message!("because: {cause}", cause = told.sentence),
+        };
+        lines.push(timed(told.elapsed, &line.render(locale)));
+        let with = |event: &EventDescription| message!("with: {event}", event = event.sentence);
+        lines.extend(also.iter().map(|event| format!("    {}", with(event).render(locale))));
+    }
+    lines
+}

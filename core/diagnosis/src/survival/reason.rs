@@ -1,0 +1,107 @@
+//! The reasons for the outcome of a loss.
+
+use hashslot_base::SimDuration;
+use hashslot_message::{Arg, Sentence, sentence};
+use hashslot_sim::step::Port;
+
+use super::Outcome;
+
+/// The reason why a cluster survives a loss, or does not.
+#[derive(Clone, Debug)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Reason {
+    /// These masters have no replica.
+    NoReplica(Vec<Port>),
+    /// A master is lost together with all its replicas.
+    NoCopy { master: Port, replicas: Vec<Port> },
+    /// The promoted `replica` has missed writes of `master`.
+    ReplicaBehind { replica: Port, master: Port },
+    /// The loss takes `lost` of `all` masters, and leaves no majority.
+    NoMajority { lost: usize, all: usize },
+    /// The loss takes `lost` of `all` Sentinels, and leaves too few to vote.
+    NoQuorum { lost: usize, all: usize },
+    /// No Sentinel monitors the servers.
+    NoSentinel,
+    /// No replica replaces these masters, and no rule explains why.
+    NoFailover(Vec<Port>),
+    /// These masters are left with fewer replicas than `min-replicas-to-write`.
+    TooFewReplicas(Vec<Port>),
+    /// The loss takes no master.
+    NoMasterLost,
+    /// These `replicas` take over after an `outage`.
+    FailedOver { replicas: Vec<Port>, outage: SimDuration },
+}
+
+impl Reason {
+    /// The outcome that follows from the reason.
+    pub fn outcome(&self) -> Outcome {
+        match self {
+            Reason::NoReplica(_) | Reason::NoCopy { .. } | Reason::ReplicaBehind { .. } => {
+                Outcome::LosesData
+            }
+            Reason::NoMajority { .. }
+            | Reason::NoQuorum { .. }
+            | Reason::NoSentinel
+            | Reason::NoFailover(_)
+            | Reason::TooFewReplicas(_) => Outcome::Stops,
+            Reason::NoMasterLost | Reason::FailedOver { .. } => Outcome::Survives,
+        }
+    }
+
+    /// States the reason.
+    pub fn sentence(&self) -> Sentence {
+        let nodes = |ports: &[Port]| Arg::nodes(ports.iter().copied());
+        match self {
+            Reason::NoReplica(masters) => sentence!(
+                "survival-no-replica",
+                "No replica has a copy of the data of {node}.",
+                node = nodes(masters)
+            ),
+            Reason::NoCopy { master, replicas } => sentence!(
+                "survival-no-copy",
+                "{node} and every copy of its data ({peer}) are lost together.",
+                node = master,
+                peer = nodes(replicas)
+            ),
+            Reason::ReplicaBehind { replica, master } => sentence!(
+                "survival-behind",
+                "{node} takes over, but it has missed writes of {peer}.",
+                node = replica,
+                peer = master
+            ),
+            Reason::NoMajority { lost, all } => sentence!(
+                "survival-no-majority",
+                "{lost} of {all} masters would be gone, so no majority is left.",
+                lost,
+                all
+            ),
+            Reason::NoQuorum { lost, all } => sentence!(
+                "survival-no-quorum",
+                "{lost} of {all} Sentinels would be gone, so too few are left to vote.",
+                lost,
+                all
+            ),
+            Reason::NoSentinel => sentence!(
+                "survival-no-sentinel",
+                "Without Sentinel, no replica takes over by itself."
+            ),
+            Reason::NoFailover(masters) => sentence!(
+                "survival-no-failover",
+                "No replica takes over from {node}.",
+                node = nodes(masters)
+            ),
+            Reason::TooFewReplicas(masters) => sentence!(
+                "survival-too-few-replicas",
+                "{node} would refuse writes, because of min-replicas-to-write.",
+                node = nodes(masters)
+            ),
+            Reason::NoMasterLost => sentence!("survival-idle", "No master is lost."),
+            Reason::FailedOver { replicas, outage } => sentence!(
+                "survival-failover",
+                "{node} would take over within {span}.",
+                node = nodes(replicas),
+                span = outage
+            ),
+        }
+    }
+}
