@@ -113,7 +113,7 @@ fn actions(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
 
 /// Renders the switch of the workload, with its numbers.
 fn traffic(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Html {
-    let line = if sandbox.has_traffic { t!("$ workload off") } else { t!("$ workload 50/s") };
+    let line = if sandbox.has_traffic { "$ workload off" } else { "$ workload 50/s" };
     let can_switch = sandbox.has_traffic || !Nodes(shown).owners().is_empty();
     let onclick = handler(client, can_switch.then(|| Click::Run(line.to_owned())));
     let counts = shown.scene.clients.iter().find_map(|card| match card.role {
