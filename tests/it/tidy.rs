@@ -4,6 +4,8 @@ use std::fs;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 
+use hashslot_tests::messages::untranslated;
+
 /// A banned text, where the ban applies, and the advice to give.
 struct Ban {
     text: &'static str,
@@ -287,4 +289,64 @@ fn the_program_prints_and_writes_files_in_one_way() {
         let found = CALLS.iter().filter(|call| file.code().contains(**call));
         found.map(|call| format!("{}: {call}: use `output` or `file`", file.path)).collect()
     });
+}
+
+/// The HTML attributes whose values a user reads.
+const TEXT_ATTRIBUTES: [&str; 5] = ["alt", "aria-label", "aria-valuetext", "placeholder", "title"];
+
+#[test]
+fn the_page_shows_students_only_messages() {
+    /// The editor and the teacher's side of a class, which stay English.
+    const FOR_TEACHERS: [&str; 1] = ["web/src/editor/"];
+    for path in FOR_TEACHERS {
+        assert!(files().iter().any(|file| file.is_in(path)), "{path} is gone");
+    }
+    nothing(|file| {
+        let is_exempt = file.is_test() || FOR_TEACHERS.iter().any(|path| file.is_in(path));
+        if !file.is_in("web/src/") || !file.is_rust() || is_exempt {
+            return Vec::new();
+        }
+        let advise = |(line, text)| format!("{}:{line}: {text:?}: use `t!`", file.path);
+        untranslated(file.code(), &TEXT_ATTRIBUTES).into_iter().map(advise).collect()
+    });
+}
+
+#[test]
+fn the_page_renders_messages_in_its_locale() {
+    nothing(|file| {
+        let is_checked = file.is_in("web/src/") && file.is_rust() && !file.is_test();
+        let lines = file.code().lines().zip(1..).filter(|_| is_checked);
+        lines
+            .filter(|(line, _)| line.contains(".english()") || line.contains("::english"))
+            .map(|(_, number)| format!("{}:{number}: use `locale::render`", file.path))
+            .collect()
+    });
+}
+
+#[test]
+fn text_that_bypasses_messages_is_told_from_code() {
+    let bypassing = [
+        r#"html! { <p>{ "started" }</p> }"#,
+        r#"html! { <p>{ count }{ " keys" }</p> }"#,
+        r#"html! { <p>{ format!("{count} runs") }</p> }"#,
+        r#"html! { <input aria-label="key" class="no line" /> }"#,
+        r#"let button = button("undo", "Undo");"#,
+        r#"let label = name.unwrap_or_else(|| "Course");"#,
+        r#"let note = format!("{node} is down");"#,
+        r#"t!("It is {what}.", what = "a master")"#,
+    ];
+    for source in bypassing {
+        assert_eq!(untranslated(source, &TEXT_ATTRIBUTES).len(), 1, "{source}");
+    }
+    let accepted = [
+        r#"html! { <p title={t!("The key")}>{ tn!(n, "A key", "{count} keys") }{ " " }</p> }"#,
+        r#"html! { <p class={if lost { "lost" } else { "dim" }} id={format!("row-{n}")} /> }"#,
+        r#"html! { <code>{ format!("redis-cli -c -p {port}") }</code> }"#,
+        r#"perform("$ place 7000 on m1 in zone a")"#,
+        r#"element("button, a, input").expect("the page has a button")"#,
+        r#"match key { "Escape" | "Enter" => send("CLUSTER NODES") }"#,
+    ];
+    for source in accepted {
+        assert_eq!(untranslated(source, &TEXT_ATTRIBUTES), [], "{source}");
+    }
 }

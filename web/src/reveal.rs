@@ -6,6 +6,8 @@
 use std::sync::Arc;
 
 use hashslot_core::lesson::{Block, Node};
+use hashslot_message::sentence;
+use hashslot_view::EventCategory;
 
 use crate::lab::{Lesson, LessonState, Pause, RunnerRequest, StepRecord, ViewState};
 use crate::navigation::has_progress;
@@ -105,7 +107,10 @@ pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
     shown.scene.messages.clear();
     shown.scene.focus.clear();
     if has_progress(lesson, &shown.lesson) {
-        shown.now.iter_mut().for_each(|entry| entry.text = "Everything is set up.".to_owned());
+        if let Some(entry) = &mut shown.now {
+            entry.sentence = sentence!("set_up", "Everything is set up.");
+            entry.category = EventCategory::Other;
+        }
     } else {
         (shown.now, shown.since_fault) = (None, None);
         shown.marks.clear();

@@ -1,6 +1,7 @@
 //! The English templates of all messages, found by scanning the source for the message macros.
 
 mod tokens;
+mod untranslated;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,6 +14,7 @@ use hashslot_core::sim::step::VERBS;
 
 use crate::root;
 use tokens::{Token, tokenize};
+pub use untranslated::untranslated;
 
 /// The macros of `hashslot_message` and of the page's `locale` module.
 const MACROS: [&str; 6] = ["message", "plural", "sentence", "t", "tn", "markup"];

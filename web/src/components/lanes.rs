@@ -68,7 +68,7 @@ fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Control>) -
                 <line class="rail" x1={place(lane.from)} x2={place(lane.until)} y1="10" y2="10" />
                 { for lane.moments.iter().map(|&(at, moment)| html! {
                     <circle cx={place(at)} cy="10" r="4" class={tone(moment)}>
-                        <title>{ moment.label() }</title>
+                        <title>{ render(&moment.message()) }</title>
                     </circle>
                 }) }
             </svg>

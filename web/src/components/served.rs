@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::format_time;
 use crate::lab::{Clock, Redirected, ServedStatus, ViewState};
-use crate::locale::{t, tn};
+use crate::locale::{sentences, t, tn};
 use crate::model::ConnectionStatus;
 
 #[derive(Properties, PartialEq)]
@@ -80,7 +80,7 @@ fn status(far_end: ConnectionStatus, served: Option<&ServedStatus>) -> String {
             };
             match served.clock {
                 Clock::Running => clients,
-                Clock::Paused => [clients, t!("The clock is paused: they wait.")].join(" "),
+                Clock::Paused => sentences([clients, t!("The clock is paused: they wait.")]),
             }
         }
     }

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
-use hashslot_core::sim::step;
-use hashslot_core::view::EventDescription;
-use hashslot_core::view::scene::{Message, MessageKind, Party};
+use hashslot_core::sim::client::Redirect;
+use hashslot_message::{Arg, Message, message};
+use hashslot_view::scene::{self, MessageKind, Party, RedirectReply};
+use hashslot_view::{EventCategory, EventDescription};
 use yew::prelude::*;
 
 use super::stage::duration;
@@ -12,8 +13,8 @@ use crate::doctor::Aliases;
 use crate::incident;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::use_lab_client;
-use crate::locale::t;
-use crate::model::Action;
+use crate::locale::{render, t};
+use crate::model::{Action, Activity};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -32,21 +33,24 @@ pub struct Props {
 #[component]
 pub fn StatusLine(props: &Props) -> Html {
     let client = use_lab_client();
-    let entry = props.shown.as_deref().and_then(sentence).map(|it| props.aliases.rename(&it));
-    let level = props.shown.as_deref().and_then(|shown| Some((shown, shown.level.as_ref()?)));
+    let entry = props.shown.as_deref().and_then(|shown| sentence(shown, &props.aliases));
+    let level = props.shown.as_deref().and_then(|shown| match Activity::of(shown) {
+        Activity::Level(level) => Some((shown, level)),
+        Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => None,
+    });
     let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, entry) {
         // In a level, red is for the trouble of the cluster only.
         (Some(error), ..) if level.is_some() => ("note", error.clone()),
         (Some(error), ..) => ("alarm", error.clone()),
         (None, Some(how_far), ..) => ("note", how_far.clone()),
         (None, None, Some(note), _) => ("note", note.clone()),
-        (None, None, None, Some(entry)) => ("news", entry.into()),
+        (None, None, None, Some(entry)) => ("news", props.aliases.render(&entry).into()),
         (None, None, None, None) if !props.aliases.is_empty() => {
             ("quiet", t!("This is a simulated copy of your cluster.").into())
         }
         (None, None, None, None) => ("quiet", t!("Nothing has happened yet.").into()),
     };
-    let position = props.shown.as_ref().and_then(|it| Some(it.now.as_ref()?.position));
+    let position = props.shown.as_ref().and_then(|shown| Some(shown.now.as_ref()?.position));
     let position = position.filter(|_| level.is_none());
     let level = level.filter(|_| tone != "note");
     let tone = if level.is_some() { "of-level" } else { tone };
@@ -87,53 +91,51 @@ pub fn StatusLine(props: &Props) -> Html {
 }
 
 /// The sentence for the shown event. A redirect is explained rather than quoted.
-fn sentence(shown: &ViewState) -> Option<String> {
+fn sentence(shown: &ViewState, aliases: &Aliases) -> Option<Message> {
     if let Some(open) = incident::open_in(shown) {
         let since = duration(open.took);
-        return Some(t!("{since} since the call. Each command takes one second.", since));
+        return Some(message!("{since} since the call. Each command takes one second.", since));
     }
     let entry = shown.now.as_ref()?;
-    let redirect = shown.scene.messages.last().filter(|last| last.position == entry.position);
-    let explained = redirect.and_then(explain_redirect).or_else(|| summary(shown, entry));
-    // The stage shows the unnamed clients of all prompts as one.
-    let is_unnamed = entry.node == "cli" || entry.node.starts_with("client of ");
-    let rest = entry
-        .text
-        .strip_prefix(&entry.node)
-        .filter(|_| is_unnamed || entry.node == step::Party::OUTSIDE);
-    explained.or_else(|| {
-        Some(rest.map_or_else(|| entry.text.clone(), |rest| format!("The client{rest}")))
-    })
+    let sent = shown.scene.messages.last().filter(|last| last.position == entry.position);
+    let explained = sent.and_then(|sent| explain_redirect(sent).or_else(|| summary(sent, entry)));
+    Some(explained.unwrap_or_else(|| match &entry.category {
+        EventCategory::Step(line) => message!("You: {text}", text = aliases.rename(line)),
+        _ => entry.status_message(),
+    }))
 }
 
-/// Explains the last message on the stage, if it is a redirect.
-pub fn redirect_sentence(shown: &ViewState) -> Option<String> {
-    shown.scene.messages.last().and_then(explain_redirect)
-}
-
-fn explain_redirect(message: &Message) -> Option<String> {
-    if message.kind != MessageKind::Redirect {
-        return None;
-    }
-    let Party::Node(node) = message.from else { return None };
-    let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else {
-        return None;
-    };
-    let target = address.strip_prefix("127.0.0.1:").unwrap_or(address);
-    Some(match word {
-        "ASK" => format!(
-            "Slot {slot} is moving, and {node} does not have this key. \
-                 It says: ask {target}, this once."
+/// Explains a message on the stage, if it is a node's redirect.
+pub fn explain_redirect(sent: &scene::Message) -> Option<Message> {
+    let RedirectReply { kind, slot, target } = sent.redirect.as_ref()?;
+    let node = sender(sent)?;
+    Some(match kind {
+        Redirect::Ask => message!(
+            "Slot {slot} is moving, and {node} does not have this key. It says: ask {target}, this \
+             once.",
+            slot,
+            node,
+            target
         ),
-        _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
+        Redirect::Moved => message!(
+            "{node} does not serve slot {slot}, so it sends the client to {target}.",
+            node,
+            slot,
+            target
+        ),
     })
 }
 
 /// Shortens a long reply to its label on the stage. The lesson and the terminal print it in full.
-fn summary(shown: &ViewState, entry: &EventDescription) -> Option<String> {
+fn summary(sent: &scene::Message, entry: &EventDescription) -> Option<Message> {
     const QUOTED_MAX: usize = 100;
-    let message = shown.scene.messages.last().filter(|it| it.position == entry.position)?;
-    let Party::Node(node) = message.from else { return None };
-    (message.kind == MessageKind::Reply && entry.text.len() > QUOTED_MAX)
-        .then(|| format!("{node} answers: {}", message.text))
+    let node = sender(sent).filter(|_| sent.kind == MessageKind::Reply)?;
+    let is_long = render(entry.sentence.message()).len() > QUOTED_MAX;
+    is_long.then(|| message!("{node} answers: {reply}", node, reply = sent.label))
+}
+
+/// The sender of a message, if it is a node.
+fn sender(sent: &scene::Message) -> Option<Arg> {
+    let Party::Node(port) = sent.from else { return None };
+    Some(Arg::Node(port))
 }

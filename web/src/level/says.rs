@@ -5,11 +5,12 @@ use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::lab::level::LevelState;
 use hashslot_core::view::{Milestone, owner_in};
 use hashslot_message::Arg;
+use hashslot_view::Actor;
 use yew::prelude::*;
 
-use crate::components::status_line::redirect_sentence;
+use crate::components::status_line::explain_redirect;
 use crate::lab::ViewState;
-use crate::locale::{markup, t, tn};
+use crate::locale::{markup, render, t, tn};
 
 /// The most characters of one command that are shown.
 const STEP_MAX: usize = 150;
@@ -45,9 +46,10 @@ fn outcome(shown: &ViewState, level: &LevelState) -> String {
         }
         (false, None) => {
             let entry = shown.now.as_ref();
-            entry.and_then(|entry| milestone(entry.moment?, &entry.node)).unwrap_or_default()
+            entry.and_then(|entry| milestone(entry.moment?, &entry.actor)).unwrap_or_default()
         }
-        (true, None) => (redirect_sentence(shown))
+        (true, None) => (shown.scene.messages.last().and_then(explain_redirect))
+            .map(|redirect| render(&redirect))
             .or_else(|| hashing(shown))
             .or_else(|| reply.map(|reply| t!("The answer: {reply}", reply)))
             .or_else(|| result(shown))
@@ -81,7 +83,7 @@ fn hashing(shown: &ViewState) -> Option<String> {
     })
 }
 
-fn milestone(moment: Milestone, node: &str) -> Option<String> {
+fn milestone(moment: Milestone, node: &Actor) -> Option<String> {
     Some(match moment {
         Milestone::Pfail => t!("{node} gets no answer from another server.", node),
         Milestone::Fail => t!("Most masters agree that this server is gone."),
