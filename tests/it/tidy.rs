@@ -297,7 +297,20 @@ const TEXT_ATTRIBUTES: [&str; 5] = ["alt", "aria-label", "aria-valuetext", "plac
 #[test]
 fn the_page_shows_students_only_messages() {
     /// The editor and the teacher's side of a class, which stay English.
-    const FOR_TEACHERS: [&str; 1] = ["web/src/editor/"];
+    const FOR_TEACHERS: [&str; 3] =
+        ["web/src/editor/", "web/src/class/roster.rs", "web/src/class/student_form.rs"];
+    /// Texts that read as English, but are never translated.
+    const VERBATIM: [&str; 6] = [
+        // The output of redis-cli.
+        "Could not connect",
+        "*** Please",
+        // A condition in the syntax of steps.
+        "7004 is master",
+        // Errors for the browser's console.
+        "it is gone",
+        "no canvas",
+        "no style",
+    ];
     for path in FOR_TEACHERS {
         assert!(files().iter().any(|file| file.is_in(path)), "{path} is gone");
     }
@@ -307,7 +320,8 @@ fn the_page_shows_students_only_messages() {
             return Vec::new();
         }
         let advise = |(line, text)| format!("{}:{line}: {text:?}: use `t!`", file.path);
-        untranslated(file.code(), &TEXT_ATTRIBUTES).into_iter().map(advise).collect()
+        let found = untranslated(file.code(), &TEXT_ATTRIBUTES).into_iter();
+        found.filter(|(_, text)| !VERBATIM.contains(&text.as_str())).map(advise).collect()
     });
 }
 

@@ -236,10 +236,16 @@ pub struct Mark {
     pub position: usize,
     /// The kind of milestone.
     pub moment: Milestone,
-    /// The event's full description.
+    /// The event's full description, in English.
     pub text: String,
-    /// A label of one to three words.
+    /// A label of one to three words, in English.
     pub label: String,
+    /// The message of `text`; `None` if that is a step, which is never translated.
+    #[serde(default)]
+    pub text_message: Option<Message>,
+    /// The message of `label`; `None` if that abbreviates a step.
+    #[serde(default)]
+    pub label_message: Option<Message>,
 }
 
 /// A branch of the session, as displayed on the timeline.

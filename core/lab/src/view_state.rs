@@ -114,11 +114,13 @@ fn mark(
     names: &Names,
 ) -> Option<Mark> {
     let description = view::describe_event(trace, position, origin, names)?;
-    let label = match &trace.get(position)?.kind {
-        EventKind::Step(step) => label_of(step),
-        _ => moment.label().to_owned(),
+    let (label, label_message) = match &trace.get(position)?.kind {
+        EventKind::Step(step) => (label_of(step), None),
+        _ => (moment.message().english(), Some(moment.message())),
     };
-    Some(Mark { elapsed: description.elapsed, position, moment, text: description.text, label })
+    let EventDescription { elapsed, text, sentence, .. } = description;
+    let text_message = Some(sentence.into());
+    Some(Mark { elapsed, position, moment, text, label, text_message, label_message })
 }
 
 /// The number of commands that the timeline marks on each side of the displayed event.
@@ -130,7 +132,16 @@ fn commands(trace: &Trace, moments: &Milestones, until: usize, origin: Time) -> 
         let event = trace.get(position).filter(|_| !moments.is_moment(position))?;
         let EventKind::Step(step) = &event.kind else { return None };
         let (elapsed, moment) = (event.at.since(origin), Milestone::Step);
-        Some(Mark { elapsed, position, moment, text: step.to_string(), label: label_of(step) })
+        let (text, label) = (step.to_string(), label_of(step));
+        Some(Mark {
+            elapsed,
+            position,
+            moment,
+            text,
+            label,
+            text_message: None,
+            label_message: None,
+        })
     };
     let all = moments.commands();
     let (before, after) = all.split_at(all.partition_point(|&at| at < until));

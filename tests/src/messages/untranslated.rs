@@ -16,7 +16,7 @@ const FUNCTION_WORDS: [&str; 26] = [
     "have", "does", "cannot", "not", "no", "of", "and", "or", "with", "by", "for", "in", "more",
 ];
 /// Words that are the same in every language.
-const SYMBOLS: [&str; 4] = ["ms", "min", "px", "hashslot"];
+const SYMBOLS: [&str; 8] = ["ms", "min", "px", "hashslot", "Redis", "Docker", "Compose", "Mermaid"];
 
 /// A string literal and the syntax around it.
 struct Literal<'a> {
@@ -69,13 +69,14 @@ impl Literal<'_> {
                 None => self.is_text_node(),
             };
         let words = words(self.text);
-        let is_label = words.first().is_some_and(|word| is_capitalized(word));
+        let has_ordinary_word = words.iter().any(|word| is_ordinary(word));
+        let is_label = has_ordinary_word && is_capitalized(words[0]);
         let is_prose = self.text.contains(' ')
             && !self.text.starts_with("$ ")
             && words.iter().any(|word| FUNCTION_WORDS.contains(word));
         (is_label && !self.is_key_name())
             || (is_prose && !self.is_selector_list())
-            || (is_shown && words.iter().any(|word| is_ordinary(word)))
+            || (is_shown && has_ordinary_word)
     }
 
     /// The tokens before the literal, or before the `format!` whose template it is.
@@ -114,8 +115,10 @@ impl Literal<'_> {
 
     /// Whether the literal is one word in a pattern or a comparison, as for `KeyboardEvent::key`.
     fn is_key_name(&self) -> bool {
-        let is_pattern = matches!(self.after, [Token::Punct('|' | '='), ..])
-            || matches!(self.before, [.., Token::Text(_), Token::Punct('|')]);
+        let is_pattern = matches!(
+            self.after,
+            [Token::Punct('|' | '='), ..] | [Token::Punct(','), Token::Word("_"), ..]
+        ) || matches!(self.before, [.., Token::Text(_), Token::Punct('|')]);
         let is_compared = matches!(self.before, [.., Token::Punct('=' | '!'), Token::Punct('=')]);
         !self.text.contains(' ') && (is_pattern || is_compared)
     }

@@ -125,8 +125,8 @@ fn labels(marks: &[&Mark], places: &[f64], cursor: f64, width: f64) -> Vec<Optio
     });
     let (mut labels, mut taken) = (vec![None; marks.len()], Vec::<(f64, f64)>::new());
     for index in order {
-        let half =
-            100.0 * (BrowserFonts.width(Font::Sans, &marks[index].label, FONT) / 2.0 + 4.0) / width;
+        let text_width = BrowserFonts.width(Font::Sans, &label_of(marks[index]), FONT);
+        let half = 100.0 * (text_width / 2.0 + 4.0) / width;
         let centre = places[index].min(100.0 - half).max(half);
         if half < 50.0 && taken.iter().all(|&(other, reach)| (other - centre).abs() > reach + half)
         {
@@ -145,6 +145,7 @@ fn moment(
     on_move: &Callback<Control>,
 ) -> Html {
     let position = mark.position;
+    let text = mark.text_message.as_ref().map_or_else(|| mark.text.clone(), render);
     let on_move = on_move.clone();
     let on_press = move |event: PointerEvent| {
         event.stop_propagation();
@@ -152,15 +153,19 @@ fn moment(
     };
     html! {
         <g class={classes!("moment", tone(mark.moment), (!is_past).then_some("ahead"))}
-            onpointerdown={on_press} data-label={mark.label.clone()}>
-            <title>{ &mark.text }</title>
+            onpointerdown={on_press} data-label={label_of(mark)}>
+            <title>{ text }</title>
             <circle class="reach" cx={percent(x)} cy="12" r="10" />
             <circle cx={percent(x)} cy="12" r="5" />
             if let Some(label) = label {
-                <text x={percent(label)} y="35" text-anchor="middle">{ &mark.label }</text>
+                <text x={percent(label)} y="35" text-anchor="middle">{ label_of(mark) }</text>
             }
         </g>
     }
+}
+
+fn label_of(mark: &Mark) -> String {
+    mark.label_message.as_ref().map_or_else(|| mark.label.clone(), render)
 }
 
 /// The CSS class for the colour of a mark.

@@ -238,10 +238,8 @@ impl Form {
                     first_port: number("port"),
                     version: version.unwrap_or_default(),
                 };
-                return sandbox
-                    .setup()
-                    .map(|_| RequestKind::OpenSandbox(sandbox))
-                    .map_err(Message::verbatim);
+                sandbox.to_setup().map_err(|refusal| refusal.message().clone())?;
+                return Ok(RequestKind::OpenSandbox(sandbox));
             }
             Form::Create => Some(nodes.create(value("each"))),
             Form::Move { .. } if value("to").is_empty() => {

@@ -14,7 +14,7 @@ use web_sys::{
 use yew::prelude::*;
 
 use crate::files;
-use crate::locale::t;
+use crate::locale::{render, t};
 
 const STYLE_PROPERTIES: [&str; 15] = [
     "fill",
@@ -39,10 +39,10 @@ const PNG_SCALE: f64 = 2.0;
 const PIXELS_MAX: f64 = 8_192.0;
 
 /// Renders the SVG and PNG buttons that save the drawing matched by `selector`. The file is named
-/// after the English title.
+/// after the title.
 pub fn buttons(selector: &str, title: &Message) -> Html {
-    let english = title.english();
-    let words: Vec<&str> = english.split([' ', ',']).filter(|word| !word.is_empty()).collect();
+    let name = render(title);
+    let words: Vec<&str> = name.split([' ', ',']).filter(|word| !word.is_empty()).collect();
     let button = |ending: &'static str| {
         let (selector, file) =
             (selector.to_owned(), format!("{}.{ending}", words.join("-").to_lowercase()));
