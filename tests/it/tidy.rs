@@ -294,11 +294,18 @@ fn the_program_prints_and_writes_files_in_one_way() {
 /// The HTML attributes whose values a user reads.
 const TEXT_ATTRIBUTES: [&str; 5] = ["alt", "aria-label", "aria-valuetext", "placeholder", "title"];
 
+/// The editor and the teacher's side of a class, which stay English.
+const FOR_TEACHERS: [&str; 3] =
+    ["web/src/editor/", "web/src/class/roster.rs", "web/src/class/student_form.rs"];
+
+/// Whether a file is code of the page that students see.
+fn is_for_students(file: &File) -> bool {
+    let is_exempt = file.is_test() || FOR_TEACHERS.iter().any(|path| file.is_in(path));
+    file.is_in("web/src/") && file.is_rust() && !is_exempt
+}
+
 #[test]
 fn the_page_shows_students_only_messages() {
-    /// The editor and the teacher's side of a class, which stay English.
-    const FOR_TEACHERS: [&str; 3] =
-        ["web/src/editor/", "web/src/class/roster.rs", "web/src/class/student_form.rs"];
     /// Texts that read as English, but are never translated.
     const VERBATIM: [&str; 6] = [
         // The output of redis-cli.
@@ -315,8 +322,7 @@ fn the_page_shows_students_only_messages() {
         assert!(files().iter().any(|file| file.is_in(path)), "{path} is gone");
     }
     nothing(|file| {
-        let is_exempt = file.is_test() || FOR_TEACHERS.iter().any(|path| file.is_in(path));
-        if !file.is_in("web/src/") || !file.is_rust() || is_exempt {
+        if !is_for_students(file) {
             return Vec::new();
         }
         let advise = |(line, text)| format!("{}:{line}: {text:?}: use `t!`", file.path);
@@ -328,8 +334,7 @@ fn the_page_shows_students_only_messages() {
 #[test]
 fn the_page_renders_messages_in_its_locale() {
     nothing(|file| {
-        let is_checked = file.is_in("web/src/") && file.is_rust() && !file.is_test();
-        let lines = file.code().lines().zip(1..).filter(|_| is_checked);
+        let lines = file.code().lines().zip(1..).filter(|_| is_for_students(file));
         lines
             .filter(|(line, _)| line.contains(".english()") || line.contains("::english"))
             .map(|(_, number)| format!("{}:{number}: use `locale::render`", file.path))

@@ -124,13 +124,13 @@ impl Layout<'_> {
                     trouble={model.error.clone()} is_presenting={model.panels.is_presenting}
                     intro={self.intro.clone()} />
             },
-            (Activity::Level(_), Some((lesson, shown))) => html! {
+            (Activity::Level(level), Some((lesson, shown))) => html! {
                 <LevelColumn key={model.key.as_deref().unwrap_or_default()} {lesson} {shown}
-                    {place} course={self.course.clone()} {arrival} />
+                    level={level.clone()} {place} course={self.course.clone()} {arrival} />
             },
-            (Activity::Incident(_), Some((lesson, shown))) => html! {
-                <IncidentColumn {lesson} {shown} {place} lessons={model.lessons.clone()}
-                    {arrival} />
+            (Activity::Incident(incident), Some((lesson, _))) => html! {
+                <IncidentColumn {lesson} incident={incident.clone()} {place}
+                    lessons={model.lessons.clone()} {arrival} />
             },
             (Activity::Sandbox(_), Some((_, shown))) => html! { <SandboxColumn {shown} /> },
         }

@@ -60,7 +60,7 @@ fn play(client: &LabClient, shown: Option<&ViewState>) {
     if let Some(served) = live_status(shown) {
         return toggle_clock(client, served);
     }
-    if !shown.is_caught_up || matches!(Activity::of(shown), Activity::Sandbox(_)) {
+    if !shown.is_caught_up || Activity::of(shown).is_sandbox() {
         return client.dispatch(Action::Play);
     }
     match (&shown.lesson.pause, &shown.lesson.ask) {

@@ -58,6 +58,7 @@ impl Literal<'_> {
         let is_argument = matches!(self.before, [.., Token::Punct('=')]);
         let is_template = self.callees.last().is_some_and(|name| MACROS.contains(name));
         if (is_template && !is_argument)
+            || self.is_code()
             || self.callees.iter().any(|name| TECHNICAL_CALLS.contains(name))
         {
             return false;
@@ -103,11 +104,16 @@ impl Literal<'_> {
         }
     }
 
-    /// Whether the literal is a child of an element other than `<code>` and `<kbd>`.
+    /// Whether the literal is the content of a `<code>` or `<kbd>` element.
+    fn is_code(&self) -> bool {
+        let before = self.before_value();
+        matches!(before, [.., Token::Punct('<'), Token::Word("code" | "kbd"), Token::Punct('>'), _])
+    }
+
+    /// Whether the literal is a child of an element.
     fn is_text_node(&self) -> bool {
         match self.before_value() {
-            [.., Token::Punct('<'), Token::Word("code" | "kbd"), _, _]
-            | [.., Token::Punct('='), Token::Punct('>'), _] => false,
+            [.., Token::Punct('='), Token::Punct('>'), _] => false,
             [.., Token::Punct('>' | '{' | '}'), Token::Punct('{')] => true,
             _ => false,
         }
@@ -117,7 +123,8 @@ impl Literal<'_> {
     fn is_key_name(&self) -> bool {
         let is_pattern = matches!(
             self.after,
-            [Token::Punct('|' | '='), ..] | [Token::Punct(','), Token::Word("_"), ..]
+            [Token::Punct('|' | '=') | Token::Word("if"), ..]
+                | [Token::Punct(','), Token::Word("_"), ..]
         ) || matches!(self.before, [.., Token::Text(_), Token::Punct('|')]);
         let is_compared = matches!(self.before, [.., Token::Punct('=' | '!'), Token::Punct('=')]);
         !self.text.contains(' ') && (is_pattern || is_compared)

@@ -7,17 +7,19 @@ use yew::prelude::*;
 use super::{Class, Mode};
 use crate::lab::{Lesson, RequestKind, ResponseKind, RunnerRequest, ViewState};
 use crate::lab_client::LabClient;
-use crate::model::{Arrival, Model};
+use crate::model::{Activity, Arrival, Model};
 
 #[hook]
 pub fn use_reports(class: &Class, model: &Model, client: &LabClient) {
     let (state, mode) = (&class.state, class.state.mode());
     let open = class.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| mode.is_some());
-    let place = open.map(|(key, shown)| match &shown.incident {
-        Some(incident) if incident.is_solved() => {
+    let place = open.map(|(key, shown)| match Activity::of(shown) {
+        Activity::Incident(incident) if incident.is_solved() => {
             Place { block: u32::MAX as usize, ..Place::of(key, &shown.lesson) }
         }
-        _ => Place::of(key, &shown.lesson),
+        Activity::Lesson | Activity::Level(_) | Activity::Incident(_) | Activity::Sandbox(_) => {
+            Place::of(key, &shown.lesson)
+        }
     });
     let on_send = class.on_send.clone();
     use_effect_with((place, state.connections), move |(place, _)| {
@@ -71,7 +73,7 @@ fn answers(key: &str, lesson: &Lesson, shown: &ViewState) -> Vec<Vote> {
 }
 
 fn solved_blocks(shown: &ViewState) -> Vec<usize> {
-    if let Some(incident) = &shown.incident {
+    if let Activity::Incident(incident) = Activity::of(shown) {
         return Vec::from_iter(incident.is_solved().then_some(Solution::INCIDENT));
     }
     let verdicts = shown.lesson.verdicts.iter();

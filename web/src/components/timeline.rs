@@ -49,7 +49,7 @@ pub fn Timeline(props: &Props) -> Html {
     let is_away = shown.as_ref().is_some_and(|shown| shown.branch().is_some());
     let is_behind =
         shown.as_ref().is_some_and(|shown| !shown.is_caught_up) && *motion == Playback::Paused;
-    let is_sandbox = matches!(shown.as_deref().map(Activity::of), Some(Activity::Sandbox(_)));
+    let is_sandbox = shown.as_deref().is_some_and(|shown| Activity::of(shown).is_sandbox());
     let served = shown.as_deref().and_then(live_status);
     let is_past_of_served =
         served.is_none() && shown.as_ref().is_some_and(|shown| shown.live.is_some());

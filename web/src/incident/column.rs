@@ -4,6 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use gloo::utils::window;
+use hashslot_core::lab::incident::IncidentState;
 use hashslot_core::lesson::Block;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, ScrollLogicalPosition};
@@ -13,7 +14,7 @@ use super::{cause, debrief, is_begun, task};
 use crate::components::arrival::arrival;
 use crate::components::lesson::{element, scroll_to};
 use crate::components::prose::Prose;
-use crate::lab::{Lesson, LessonInfo, ViewState};
+use crate::lab::{Lesson, LessonInfo};
 use crate::lab_client::use_lab_client;
 use crate::locale::t;
 use crate::model::{Action, Arrival};
@@ -24,7 +25,7 @@ const PHONE: &str = "(max-width: 760px)";
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub lesson: Arc<Lesson>,
-    pub shown: Rc<ViewState>,
+    pub incident: IncidentState,
     /// The storage key of the incident's progress.
     pub place: Option<AttrValue>,
     /// The built-in lessons and incidents.
@@ -36,17 +37,13 @@ pub struct Props {
 pub fn IncidentColumn(props: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
-    let phase = props
-        .shown
-        .incident
-        .as_ref()
-        .map(|incident| (incident.seed, incident.is_open(), incident.has_ended()));
+    let incident = &props.incident;
+    let phase = (incident.seed, incident.is_open(), incident.has_ended());
     use_effect_with((props.place.clone(), phase), {
         let (client, root) = (client.clone(), root.clone());
-        move |(_, phase)| {
+        move |&(_, (_, is_open, _))| {
             let is_phone =
                 window().match_media(PHONE).ok().flatten().is_some_and(|query| query.matches());
-            let is_open = phase.is_some_and(|(_, is_open, _)| is_open);
             client.dispatch(Action::ShowTerminal(is_open && !is_phone));
             root.cast::<Element>().inspect(|root| root.set_scroll_top(0));
             // The button that ended the incident is gone, and the focus with it.
@@ -57,17 +54,14 @@ pub fn IncidentColumn(props: &Props) -> Html {
             }
         }
     });
-    let hints = props.shown.incident.as_ref().map(|incident| incident.hints.len());
-    use_effect_with(hints, |_| {
+    use_effect_with(incident.hints.len(), |_| {
         let last = element(".incident .hints > li:last-child");
         last.inspect(|hint| scroll_to(hint, ScrollLogicalPosition::Nearest));
     });
-    let declarations = props.shown.incident.as_ref().map(|incident| incident.declarations);
-    use_effect_with(declarations, |_| {
+    use_effect_with(incident.declarations, |_| {
         let failed = element(".incident .goal .broken");
         failed.inspect(|check| scroll_to(check, ScrollLogicalPosition::Nearest));
     });
-    let Some(incident) = &props.shown.incident else { return Html::default() };
     let introduction = props.lesson.blocks.iter().filter_map(|block| match block {
         Block::Prose(prose) => {
             Some(html! { <div class="lesson-block"><Prose text={prose.text.clone()} /></div> })

@@ -24,6 +24,7 @@ use crate::model::Arrival;
 pub struct Props {
     pub lesson: Arc<Lesson>,
     pub shown: Rc<ViewState>,
+    pub level: LevelState,
     /// The storage key of the level's progress.
     pub place: Option<AttrValue>,
     pub course: Rc<Vec<Entry>>,
@@ -35,15 +36,13 @@ pub fn LevelColumn(props: &Props) -> Html {
     let client = use_lab_client();
     let mode = use_mode();
     let is_student = matches!(mode, Some(Mode::Following | Mode::OwnPace));
-    let Props { lesson, shown, .. } = props;
-    let block = shown.level.as_ref().map_or(0, |level| level.block);
+    let Props { lesson, shown, level, .. } = props;
+    let block = level.block;
     // The number of hints that are shown, and the block that they belong to.
     let revealed = use_state(|| (0, 0));
     let hints = if revealed.1 == block { revealed.0 } else { 0 };
     let has_begun = !shown.lesson.verdicts.is_empty();
-    let note = shown.level.as_ref().and_then(|level| level.note);
-    use_current_in_view((block, hints, note), has_begun);
-    let Some(level) = &shown.level else { return Html::default() };
+    use_current_in_view((block, hints, level.note), has_begun);
 
     let is_item = |block: &Block| matches!(block, Block::Task(_) | Block::Quiz(_));
     let first = lesson.blocks.iter().position(is_item).unwrap_or(0);
@@ -185,7 +184,7 @@ fn task_item(
 
 /// Renders a quiz as a guess. Its answer is told only after the next task has shown it.
 fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> Html {
-    let current = props.shown.level.as_ref().map_or(0, |level| level.block);
+    let current = props.level.block;
     let option = |(option, written): (usize, &hashslot_core::lesson::QuizOption)| {
         let client = client.clone();
         let onclick =

@@ -188,12 +188,14 @@ impl Model {
         self.panels.tab.filter(|_| !self.is_investigating())
     }
 
+    /// Whether the sandbox is open.
     pub fn is_sandbox(&self) -> bool {
-        matches!(self.activity(), Activity::Sandbox(_))
+        self.activity().is_sandbox()
     }
 
+    /// Whether a level is open.
     pub fn is_level(&self) -> bool {
-        matches!(self.activity(), Activity::Level(_))
+        self.activity().is_level()
     }
 }
 

@@ -5,7 +5,7 @@
 //! | `Learning` | a lesson, a level, an incident or the sandbox |
 //! | `Editor` | the preview of a draft: a lesson, a level or an incident |
 //! | `Doctor` | the simulated copy of a pasted cluster, as a lesson |
-//! | `Served` | the server's cluster, as a lesson without blocks |
+//! | `Served` | the server's cluster, as a lesson |
 //!
 //! The page chooses the mode, so the model stores it. The lab decides the activity, so that is a
 //! view of its last response.
@@ -100,5 +100,15 @@ impl<'a> Activity<'a> {
         let incident = shown.incident.as_ref().map(Activity::Incident);
         let level = shown.level.as_ref().map(Activity::Level);
         sandbox.or(incident).or(level).unwrap_or(Activity::Lesson)
+    }
+
+    /// Whether this is a level.
+    pub fn is_level(self) -> bool {
+        matches!(self, Activity::Level(_))
+    }
+
+    /// Whether this is the sandbox.
+    pub fn is_sandbox(self) -> bool {
+        matches!(self, Activity::Sandbox(_))
     }
 }

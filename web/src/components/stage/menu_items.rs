@@ -9,6 +9,7 @@ use hashslot_message::{Arg, Message, message};
 
 use super::role_items;
 use crate::lab::ViewState;
+use crate::model::Activity;
 use crate::sandbox::Form;
 
 /// A menu of the stage, with the ports of the nodes that it is about.
@@ -94,7 +95,7 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
             MenuAction::Open(MenuKind::Peers(port)),
         ));
     }
-    if shown.sandbox.is_none() {
+    if !Activity::of(shown).is_sandbox() {
         let free = ports.iter().max().map_or(7000, |last| last.saturating_add(1));
         network.push(line(
             message!("Add a node, {node}", node = Arg::Node(free)),
@@ -129,8 +130,9 @@ fn of_location(shown: &ViewState, port: u16) -> Vec<Item> {
         stage.nodes.iter().any(|node| node.port == port && node.truth == ProcessStatus::Gone);
     let is_cut = stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
     let title = message!("Move to a machine ...");
-    let places =
-        shown.sandbox.as_ref().map(|_| item(title, MenuAction::Open(MenuKind::Machines(port))));
+    let places = Activity::of(shown)
+        .is_sandbox()
+        .then(|| item(title, MenuAction::Open(MenuKind::Machines(port))));
     let mut items = Vec::from_iter(places);
     let is_lost = is_gone || is_cut;
     if let Some(name) = &location.machine {

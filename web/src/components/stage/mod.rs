@@ -42,7 +42,7 @@ use crate::doctor::Aliases;
 use crate::lab::{Lesson, Redirected, RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::locale::t;
-use crate::model::{Action, Pace, Playback};
+use crate::model::{Action, Activity, Pace, Playback};
 use crate::polling::live_status;
 use canvas::{Animator, Canvas};
 pub use fonts::BrowserFonts;
@@ -93,12 +93,13 @@ pub fn StagePanel(props: &Props) -> Html {
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
-    let has_verdict = match found.filter(|(shown, _)| shown.level.is_some()) {
+    let has_verdict = match found.filter(|(shown, _)| Activity::of(shown).is_level()) {
         Some((shown, lesson)) => survival::is_asked_for(lesson, shown),
         None => has_machines,
     };
     let is_judged = has_verdict && props.question.is_none();
-    let is_due = |shown: &&ViewState| is_judged && (shown.level.is_none() || shown.is_caught_up);
+    let is_due =
+        |shown: &&ViewState| is_judged && (!Activity::of(shown).is_level() || shown.is_caught_up);
     let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);
     // The last slot that the learner has selected, and the number of actions at that time.
     let selected = use_state_eq(|| None::<(Slot, usize)>);
@@ -126,7 +127,7 @@ pub fn StagePanel(props: &Props) -> Html {
     });
     let can_place = |shown: &Rc<ViewState>| match &offers {
         Some(offers) => offers.can_place,
-        None => has_machines && shown.sandbox.is_some(),
+        None => has_machines && Activity::of(shown).is_sandbox(),
     };
     let node_drag =
         use_node_drag(&root, props.shown.clone().filter(can_place).zip((*layout).clone()));
@@ -188,7 +189,9 @@ pub fn StagePanel(props: &Props) -> Html {
                 { handlers.html(drawing.content) }
             </svg>
             <Canvas sky={(*sky).clone()} size={layout.size} />
-            if last_slot.is_some() || shown.sandbox.is_some() && !shown.stage.ring.is_empty() {
+            if last_slot.is_some()
+                || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty()
+            {
                 <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
                     {on_select} />
             }
@@ -226,7 +229,7 @@ pub fn snapshot(shown: &ViewState) -> Snapshot<'_> {
         scene: &shown.scene,
         first_port: shown.ports.first().copied().unwrap_or_default(),
         cli_at: shown.cli_at,
-        is_sandbox: shown.sandbox.is_some(),
+        is_sandbox: Activity::of(shown).is_sandbox(),
         key_slots: shown.level.as_ref().map_or(&[], |level| &level.key_slots),
     }
 }
@@ -234,7 +237,7 @@ pub fn snapshot(shown: &ViewState) -> Snapshot<'_> {
 /// The messages that are drawn as arrows.
 fn arrows(props: &Props, shown: &ViewState, layers: Layers) -> Vec<scene::Message> {
     // The commands of a running reshard change too fast to be read; a pause shows them.
-    let is_resharding = shown.sandbox.is_some()
+    let is_resharding = Activity::of(shown).is_sandbox()
         && props.motion != Playback::Paused
         && shown.redis_cli.work.is_some_and(|work| work.planned > 0);
     if is_resharding {
@@ -290,10 +293,13 @@ fn start_sprites(
     pace: Pace,
 ) {
     let is_live = live_status(shown).is_some();
-    if motion == Playback::Paused && !is_live || shown.level.is_some() || prefers_reduced_motion() {
+    if motion == Playback::Paused && !is_live
+        || Activity::of(shown).is_level()
+        || prefers_reduced_motion()
+    {
         return sky.clear();
     }
-    let is_steady = is_live || shown.sandbox.is_some() || matches!(pace, Pace::Steady(_));
+    let is_steady = is_live || Activity::of(shown).is_sandbox() || matches!(pace, Pace::Steady(_));
     let length_ms = if is_steady { 100.0 } else { 300.0 };
     sky.add(sprites::sprites(shown, picture, Animator::now_ms(), length_ms));
 }

@@ -15,6 +15,7 @@ use super::slot_drag::DRAG_MIN;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
 use crate::locale::t;
+use crate::model::Activity;
 use crate::sandbox::gestures::Nodes;
 use crate::sandbox::perform_all;
 
@@ -100,7 +101,7 @@ impl Drag {
         let distance = |area: Rect| area.centre().distance(self.at);
         let nearest =
             below.min_by(|one, other| distance(one.1.area).total_cmp(&distance(other.1.area)));
-        let new = || shown.sandbox.as_ref().map(|_| Nodes(shown).new_machine());
+        let new = || Activity::of(shown).is_sandbox().then(|| Nodes(shown).new_machine());
         let found = nearest.and_then(|(&port, _)| machine(port)).or_else(new);
         found.filter(|found| Some(found) != machine(self.node).as_ref())
     }

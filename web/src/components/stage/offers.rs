@@ -11,6 +11,7 @@ use super::role_items;
 use super::slot_selection::Selection;
 use crate::lab::{Lesson, ViewState};
 use crate::level::current_task;
+use crate::model::Activity;
 use crate::sandbox::gestures::{Nodes, slot_count};
 
 /// The gestures and menu items of a level's current task.
@@ -28,7 +29,9 @@ pub struct Offers {
 impl Offers {
     /// `chosen` is the last slot to move, if the learner has chosen one. `None` outside a level.
     pub fn of(lesson: &Lesson, shown: &ViewState, chosen: Option<Slot>) -> Option<Offers> {
-        shown.level.as_ref()?;
+        if !Activity::of(shown).is_level() {
+            return None;
+        }
         let task = current_task(lesson, shown);
         let mut offers =
             Offers { hides_slots: task.is_some_and(|task| task.hides_slots), ..Offers::default() };

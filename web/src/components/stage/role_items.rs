@@ -6,13 +6,14 @@ use hashslot_message::{Arg, Message, message};
 
 use super::menu_items::{Item, MenuAction, MenuKind, item, line, lines};
 use crate::lab::ViewState;
+use crate::model::Activity;
 use crate::sandbox::Form;
 use crate::sandbox::gestures::Nodes;
 
 /// The items for the node at `port`. A lesson offers only those that let a new node join.
 pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     let nodes = Nodes(shown);
-    let is_sandbox = shown.sandbox.is_some();
+    let is_sandbox = Activity::of(shown).is_sandbox();
     let node = nodes.find(port).filter(|_| is_sandbox || nodes.is_stranger(port));
     let Some(node) = node.filter(|_| shown.stage.seen_by.is_none()) else { return Vec::new() };
     let offer = |text: Message, step: Option<String>| step.map(|step| line(text, step));
@@ -75,7 +76,8 @@ pub fn of_masters(shown: &ViewState, port: u16) -> Vec<Item> {
 pub fn of_keys(shown: &ViewState, port: u16) -> Vec<Item> {
     let nodes = Nodes(shown);
     let node = nodes.find(port).filter(|node| node.role != RoleOnStage::Sentinel);
-    let Some(node) = node.filter(|_| shown.sandbox.is_some() && shown.stage.seen_by.is_none())
+    let Some(node) =
+        node.filter(|_| Activity::of(shown).is_sandbox() && shown.stage.seen_by.is_none())
     else {
         return Vec::new();
     };
@@ -137,7 +139,7 @@ pub fn places(shown: &ViewState, port: u16) -> Vec<Item> {
     let nodes = Nodes(shown);
     let own = shown.scene.location(port).and_then(|location| location.machine.as_ref());
     let others = nodes.machines().into_iter().filter(|&machine| Some(machine) != own).cloned();
-    let new = shown.sandbox.as_ref().map(|_| nodes.new_machine());
+    let new = Activity::of(shown).is_sandbox().then(|| nodes.new_machine());
     let place = |machine: String| {
         lines(message!("Move to machine {machine}", machine), nodes.place(port, &machine))
     };
@@ -147,7 +149,7 @@ pub fn places(shown: &ViewState, port: u16) -> Vec<Item> {
 /// The faults that only the sandbox offers.
 pub fn rare_faults(shown: &ViewState, port: u16) -> Vec<Item> {
     let node = shown.stage.nodes.iter().find(|node| node.port == port);
-    match node.filter(|_| shown.sandbox.is_some()).map(|node| node.truth) {
+    match node.filter(|_| Activity::of(shown).is_sandbox()).map(|node| node.truth) {
         Some(ProcessStatus::Running) => vec![
             line(
                 message!("Block for 10 s"),

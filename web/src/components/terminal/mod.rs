@@ -28,7 +28,7 @@ use crate::hooks::use_is_narrow;
 use crate::lab::{Pause, RequestKind, ResponseKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::locale::{markup, t};
-use crate::model::{Action, Output, Playback};
+use crate::model::{Action, Activity, Output, Playback};
 use crate::polling::live_status;
 use crate::{incident, locale};
 use log::Log;
@@ -156,7 +156,7 @@ fn use_sandbox_log(props: &Props, screen: &UseReducerHandle<Screen>) {
 
 /// The progress of a redis-cli that goes on by itself, which it does only in the sandbox.
 fn work(shown: &ViewState) -> Option<hashslot_core::sim::redis_cli::Progress> {
-    shown.redis_cli.work.filter(|_| shown.sandbox.is_some())
+    shown.redis_cli.work.filter(|_| Activity::of(shown).is_sandbox())
 }
 
 /// The note below the prompt that explains how an entered line will affect the run.
@@ -168,7 +168,7 @@ fn effect_note(shown: &ViewState, is_past: bool) -> String {
         _ if shown.live.is_some() => {
             t!("It starts a run of your own, which your clients do not notice.")
         }
-        _ if shown.sandbox.is_some() => {
+        _ if Activity::of(shown).is_sandbox() => {
             t!("Paste lines from any guide to redis-cli, or type help.")
         }
         _ if incident::open_in(shown).is_some() => {
