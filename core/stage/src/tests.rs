@@ -5,7 +5,7 @@ use hashslot_lesson::setup_of;
 use hashslot_message::{English, Locale, Pseudo};
 use hashslot_sim::Session;
 use hashslot_view::scene::{Scene, scene};
-use hashslot_view::{Milestones, Stage, stage};
+use hashslot_view::{Milestones, Stage, is_notable, stage};
 
 use crate::geometry::Size;
 use crate::{Columns, Figure, Font, Snapshot, TextMeasure};
@@ -22,7 +22,7 @@ impl TextMeasure for Monospace {
     }
 }
 
-/// The views of a cluster after some steps.
+/// The views of a cluster after some steps, at the last notable event, as in the lab.
 pub struct Run {
     pub lesson: Lesson,
     pub stage: Stage,
@@ -46,7 +46,9 @@ impl Run {
         let mut milestones = Milestones::default();
         milestones.read(trace);
         let stage = stage(world);
-        let scene = scene((world, trace), &milestones, &stage, trace.len(), &[]);
+        let shown = (0..trace.len()).rfind(|&position| trace.get(position).is_some_and(is_notable));
+        let until = shown.map_or(0, |position| position + 1);
+        let scene = scene((world, trace), &milestones, &stage, until, &[]);
         Run { lesson, stage, scene }
     }
 
