@@ -25,7 +25,7 @@ pub fn checks(wanted: &[GoalCondition], checks: &[Check]) -> Html {
         let content = match &wanted.what {
             ConditionKind::State { condition, held } => state(condition, *held, check),
             ConditionKind::Survives(losses) => {
-                t!("The cluster survives the loss of {losses}.", losses = losses.to_string()).into()
+                t!("The cluster survives the loss of {losses}.", losses = losses.message()).into()
             }
             ConditionKind::Answer { .. } => html! { <code>{ &wanted.text }</code> },
         };

@@ -135,7 +135,7 @@ pub fn title(kind: &RequirementKind) -> Message {
         RequirementKind::Answer { step, .. } => Message::verbatim(step.to_string()),
         RequirementKind::Survives(losses) => message!(
             "All data is still served after the loss of {losses}",
-            losses = Arg::verbatim(losses),
+            losses = losses.message(),
         ),
         RequirementKind::Settled => message!("All running nodes agree"),
     }
