@@ -36,7 +36,7 @@ pub mod class {
 }
 
 pub mod diagnosis {
-    //! Diagnosis: what is wrong at a node, what caused it, why it persists, and what would repair it.
+    //! Diagnosis: the problem of a node, its cause, the obstacle to recovery, and the remedies.
 
     #[doc(inline)]
     pub use hashslot_diagnosis::report::{

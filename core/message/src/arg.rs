@@ -11,7 +11,7 @@ use crate::{Locale, Message, Sentence, format_bytes, format_ms, message, plural}
 /// The most items that an abridged list names before it ends with a count.
 const NAMED_MAX: usize = 5;
 
-/// The value of a placeholder.
+/// The value of a parameter.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Arg {
     /// Text that is never translated: a key, a command, a reply, a setting, a name.

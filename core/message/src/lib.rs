@@ -1,7 +1,7 @@
 //! Messages: English sentences with typed arguments, which only a front end turns into text.
 //!
 //! The English template stands where the message is made, as a whole sentence. It is also the key
-//! of a translation. A placeholder without an argument, or the reverse, does not compile.
+//! of a translation. A parameter without an argument, or the reverse, does not compile.
 //!
 //! ```
 //! use hashslot_message::{Arg, message, plural};

@@ -7,7 +7,7 @@ use crate::template::{Token, tokens};
 
 /// The choices of a front end when it renders a message. The defaults are English.
 pub trait Locale {
-    /// Returns the form of `template` in this language, with the same placeholders.
+    /// Returns the form of `template` in this language, with the same parameters.
     fn translate<'a>(&'a self, template: &'a Template) -> Cow<'a, str> {
         template.english().into()
     }
@@ -37,7 +37,7 @@ pub struct Pseudo;
 impl Locale for Pseudo {
     fn translate<'a>(&'a self, template: &'a Template) -> Cow<'a, str> {
         let translate = |token| match token {
-            Token::Placeholder(name) => format!("{{{name}}}"),
+            Token::Parameter(name) => format!("{{{name}}}"),
             Token::Text(text) | Token::StrayBrace(text) => text.chars().map(accented).collect(),
         };
         format!("⟦{}⟧", tokens(template.english()).map(translate).collect::<String>()).into()

@@ -1,4 +1,4 @@
-//! The macros that make messages, and check their placeholders at compile time.
+//! The macros that make messages, and check their parameters at compile time.
 
 /// Makes a [`Message`](crate::Message) from a whole English sentence and its arguments.
 ///

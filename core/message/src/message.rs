@@ -10,7 +10,7 @@ use crate::{Arg, English, Locale, ToArg};
 /// Borrowed from the source code, or owned after deserialization.
 type Literal = Cow<'static, str>;
 
-/// The English text of a message, with its placeholders.
+/// The English text of a message, with its parameters.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Template {
     /// One form.
@@ -50,7 +50,7 @@ pub struct Message {
 pub enum Piece<'a> {
     /// Text of the template.
     Text(String),
-    /// The name of a placeholder, and its argument.
+    /// The name of a parameter, and its argument.
     Arg(&'a str, &'a Arg),
 }
 
@@ -90,7 +90,7 @@ impl Message {
         Message::from_macro("{text}", vec![("text".into(), Arg::Verbatim(text.into()))])
     }
 
-    /// Makes a message of a text without placeholders from the table of a lower layer, which
+    /// Makes a message of a text without parameters from the table of a lower layer, which
     /// cannot use the macros. The extraction of templates must read that table.
     pub fn from_table(text: &'static str) -> Message {
         Message::from_macro(text, Vec::new())
@@ -124,7 +124,7 @@ impl Message {
         self.render(&English)
     }
 
-    /// Renders the message. An argument is never searched for placeholders, since it can be a key
+    /// Renders the message. An argument is never searched for parameters, since it can be a key
     /// such as `{node}:lock`.
     pub fn render(&self, locale: &dyn Locale) -> String {
         let template = self.translated(locale);
@@ -132,7 +132,7 @@ impl Message {
         for token in tokens(&template) {
             match token {
                 Token::Text(part) | Token::StrayBrace(part) => text.push_str(part),
-                Token::Placeholder(name) => match self.args().find(|(known, _)| *known == name) {
+                Token::Parameter(name) => match self.args().find(|(known, _)| *known == name) {
                     Some((_, arg)) => text.push_str(&arg.render(locale)),
                     None => text.extend(["{", name, "}"]),
                 },
@@ -141,20 +141,20 @@ impl Message {
         text
     }
 
-    /// A template that is only a placeholder is the same in every language.
+    /// A template that is only a parameter is the same in every language.
     fn translated<'a>(&'a self, locale: &'a dyn Locale) -> Cow<'a, str> {
         let english = self.template.english();
-        let has_text = tokens(english).any(|token| !matches!(token, Token::Placeholder(_)));
+        let has_text = tokens(english).any(|token| !matches!(token, Token::Parameter(_)));
         if has_text { locale.translate(&self.template) } else { english.into() }
     }
 
-    /// Translates the template, and splits it at its placeholders. A placeholder without an
+    /// Translates the template, and splits it at its parameters. A parameter without an
     /// argument, which only a translation can have, stays as text.
     pub fn pieces(&self, locale: &dyn Locale) -> Vec<Piece<'_>> {
         let text = self.translated(locale);
         let piece = |token| match token {
             Token::Text(text) | Token::StrayBrace(text) => Piece::Text(text.to_owned()),
-            Token::Placeholder(name) => match self.args().find(|(known, _)| *known == name) {
+            Token::Parameter(name) => match self.args().find(|(known, _)| *known == name) {
                 Some((name, arg)) => Piece::Arg(name, arg),
                 None => Piece::Text(format!("{{{name}}}")),
             },
@@ -168,7 +168,7 @@ mod tests {
     use crate::{Arg, Message, Pseudo, message, plural};
 
     #[test]
-    fn an_argument_is_not_searched_for_placeholders() {
+    fn an_argument_is_not_searched_for_parameters() {
         let locked = message!("{key} is on {node}.", key = "{node}:lock", node = Arg::Node(7001));
         assert_eq!(locked.english(), "{node}:lock is on 7001.");
     }

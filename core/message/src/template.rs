@@ -1,4 +1,4 @@
-//! The syntax of templates: `{name}` is a placeholder, and `{{` and `}}` are braces.
+//! The syntax of templates: `{name}` is a parameter, and `{{` and `}}` are braces.
 //!
 //! The tokenizer is `const`, so that the macros check a template with the code that renders it.
 
@@ -6,8 +6,8 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Token<'a> {
     Text(&'a str),
-    Placeholder(&'a str),
-    /// A brace that is neither doubled nor part of a placeholder.
+    Parameter(&'a str),
+    /// A brace that is neither doubled nor part of a parameter.
     StrayBrace(&'a str),
 }
 
@@ -26,7 +26,7 @@ const fn split_token(template: &str) -> Option<(Token<'_>, &str)> {
             }
             if *brace == b'{' && end > 1 && end < bytes.len() && bytes[end] == b'}' {
                 let name = template.split_at(end).0.split_at(1).1;
-                return Some((Token::Placeholder(name), template.split_at(end + 1).1));
+                return Some((Token::Parameter(name), template.split_at(end + 1).1));
             }
             let (brace, rest) = template.split_at(1);
             Some((Token::StrayBrace(brace), rest))
@@ -64,9 +64,9 @@ pub const fn check(forms: &[&str], names: &[&str]) {
             match token {
                 Token::Text(_) => {}
                 Token::StrayBrace(_) => panic!("a brace in a message must be doubled"),
-                Token::Placeholder(name) => assert!(
+                Token::Parameter(name) => assert!(
                     contains(names, name) || (forms.len() > 1 && equals(name, "count")),
-                    "a placeholder of this message has no argument"
+                    "a parameter of this message has no argument"
                 ),
             }
             rest = after;
@@ -75,7 +75,7 @@ pub const fn check(forms: &[&str], names: &[&str]) {
     }
     let mut name = 0;
     while name < names.len() {
-        assert!(is_used(forms, names[name]), "an argument of this message has no placeholder");
+        assert!(is_used(forms, names[name]), "an argument of this message has no parameter");
         name += 1;
     }
 }
@@ -84,7 +84,7 @@ const fn is_used(mut forms: &[&str], name: &str) -> bool {
     while let [form, others @ ..] = forms {
         let mut rest = *form;
         while let Some((token, after)) = split_token(rest) {
-            if matches!(token, Token::Placeholder(used) if equals(used, name)) {
+            if matches!(token, Token::Parameter(used) if equals(used, name)) {
                 return true;
             }
             rest = after;
@@ -126,11 +126,11 @@ mod tests {
     fn doubled_braces_are_text() {
         let found: Vec<_> = tokens("é {{{tag}}}").collect();
         let [text, open, close] = ["é ", "{", "}"].map(Token::Text);
-        assert_eq!(found, [text, open, Token::Placeholder("tag"), close]);
+        assert_eq!(found, [text, open, Token::Parameter("tag"), close]);
     }
 
     #[test]
-    fn placeholders_and_arguments_must_match() {
+    fn parameters_and_arguments_must_match() {
         let passes = |forms: &[&str], names: &[&str]| catch_unwind(|| check(forms, names)).is_ok();
         assert!(passes(&["{node} asks {peer}."], &["peer", "node"]));
         assert!(passes(&["One key.", "{count} keys on {node}."], &["node"]));

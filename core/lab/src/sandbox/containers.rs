@@ -64,7 +64,8 @@ fn preparation(world: &World, options: &Options) -> Result<Vec<Step>, Refusal> {
             match same_port.first() {
                 Some(first) if same_port.iter().all(|addr| !addr.ip.is_loopback()) => {
                     Err(refusal!(
-                        "each node has an address of its own: name one, as in redis-cli -h {ip} -p {port}",
+                        "each node has an address of its own: name one, as in redis-cli -h {ip} \
+                     -p {port}",
                         ip = Arg::verbatim(first.ip),
                         port = Arg::verbatim(first.port),
                     ))

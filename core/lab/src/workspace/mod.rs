@@ -5,7 +5,9 @@
 //! | `play` | steps, answers and branches, in an ordinary lesson |
 //! | `navigation`, `playback` | the displayed time |
 //! | `queries` | Why, the lists of the dock, and links |
-//! | `goal`, `incident` | these modes; levels, the sandbox and served clusters have their own folders |
+//! | `goal`, `incident` | these two modes |
+//!
+//! Levels, the sandbox and served clusters handle their requests in their own folders.
 
 mod goal;
 mod incident;

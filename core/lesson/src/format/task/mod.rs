@@ -67,7 +67,7 @@ pub enum TaskCondition {
     Count(Comparison),
 }
 
-/// The placeholder that the text of a field replaces.
+/// The token that the text of a field replaces.
 const BLANK: &str = "___";
 
 impl Task {
