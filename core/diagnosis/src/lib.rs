@@ -38,6 +38,7 @@ pub mod planner;
 pub mod problem;
 pub mod report;
 mod severity;
+pub mod status;
 pub mod survival;
 mod trial;
 mod wording;

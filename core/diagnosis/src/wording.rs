@@ -5,6 +5,7 @@ use hashslot_message::{Arg, Message, Sentence, ToArg, plural, sentence};
 use hashslot_sim::step::Port;
 
 use crate::evidence::Absence;
+use crate::status;
 
 /// The source of a finding, which limits what its sentence may claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,7 +37,7 @@ pub fn process_state(node: Port, absence: Absence) -> Sentence {
     match absence {
         Absence::Ended => sentence!("status-ended", "{node} is not running.", node),
         Absence::Paused => sentence!("status-paused", "{node} is paused.", node),
-        Absence::Blocked => sentence!("status-blocked", "{node} is blocked by a command.", node),
+        Absence::Blocked => status::blocked(node),
         Absence::NewId | Absence::Unreachable => unreachable!("these are no states of a process"),
     }
 }

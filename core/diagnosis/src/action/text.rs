@@ -81,7 +81,8 @@ impl Action {
 }
 
 impl NodeAction {
-    fn sentence(&self, node: Arg) -> Sentence {
+    /// Describes the action as one on `node`, which can be a list.
+    pub fn sentence(&self, node: Arg) -> Sentence {
         match self {
             NodeAction::Restart => sentence!("action-restart", "Start {node} again.", node),
             NodeAction::Resume => sentence!("action-resume", "Resume {node}.", node),

@@ -1,6 +1,6 @@
 //! The sentences of obstacles.
 
-use hashslot_message::{Arg, Message, Sentence, plural, sentence};
+use hashslot_message::{Arg, Message, Sentence, ToArg, plural, sentence};
 use hashslot_node::Service;
 
 use super::addresses::service_name;
@@ -19,12 +19,7 @@ impl Obstacle {
                 "The process of {peer} is not running, or the network does not reach it.",
                 peer
             ),
-            Obstacle::Cut { node, peer } => sentence!(
-                "obstacle-cut",
-                "The network between {node} and {peer} is cut.",
-                node,
-                peer
-            ),
+            Obstacle::Cut { node, peer } => Obstacle::describe_cut(node, peer),
             Obstacle::Closed { node, peer, service, address } => {
                 let address = Arg::verbatim(address);
                 let sentence = match service {
@@ -166,27 +161,13 @@ impl Obstacle {
                 peer,
                 missing = nodes(missing)
             ),
-            Obstacle::FailoverDisabled { node, peer } => sentence!(
-                "obstacle-no-failover",
-                "{node} does not replace {peer}: its cluster-replica-no-failover is yes.",
-                node,
-                peer
-            ),
-            Obstacle::NeverLinked { node, peer } => sentence!(
-                "obstacle-never-linked",
-                "{node} may not take over: since its own start, it has had no link to {peer}. So \
-                 its data counts as too old (cluster-replica-validity-factor).",
-                node,
-                peer
-            ),
-            Obstacle::DataTooOld { node, peer, limit } => sentence!(
-                "obstacle-data-too-old",
-                "{node} may not take over: it has had no link to {peer} for more than {limit}. The \
-                 setting cluster-replica-validity-factor decides this.",
-                node,
-                peer,
-                limit
-            ),
+            Obstacle::FailoverDisabled { node, peer } => {
+                Obstacle::describe_failover_disabled(node, peer)
+            }
+            Obstacle::NeverLinked { node, peer } => Obstacle::describe_never_linked(node, peer),
+            Obstacle::DataTooOld { node, peer, limit } => {
+                Obstacle::describe_data_too_old(node, peer, limit)
+            }
             Obstacle::NoElection { node, peer } => sentence!(
                 "obstacle-no-election",
                 "The table does not show why {node} has not replaced {peer}. Often its data counts \
@@ -204,12 +185,10 @@ impl Obstacle {
                 needed,
                 missing = nodes(missing)
             ),
-            Obstacle::ElectionsFail { node, have, needed } => sentence!(
-                "obstacle-elections-fail",
-                "The elections of {node} fail: it gets {have}, and needs {needed}.",
+            Obstacle::ElectionsFail { node, have, needed } => Obstacle::describe_elections_fail(
                 node,
-                have = plural!(*have, "{count} vote", "{count} votes"),
-                needed
+                plural!(*have, "{count} vote", "{count} votes"),
+                needed,
             ),
             Obstacle::NoQuorum(votes) if votes.missing.is_empty() => sentence!(
                 "obstacle-quorum-too-high",
@@ -249,35 +228,120 @@ impl Obstacle {
                 "No replica of {peer} may take over: their replica-priority is 0.",
                 peer
             ),
-            Obstacle::NoGoodReplica { peer } => sentence!(
-                "obstacle-no-good-replica",
-                "No replica of {peer} may take over: each is down or has old data.",
-                peer
-            ),
-            Obstacle::Password { node, peer } => sentence!(
-                "obstacle-password",
-                "{peer} refuses {node}: its masterauth does not match the password.",
-                node,
-                peer
-            ),
-            Obstacle::BufferLimit { node, peer, limit } => sentence!(
-                "obstacle-buffer-limit",
-                "The full copy starts again and again: the writes meanwhile fill the output buffer \
-                 for {node}, and {peer} drops it at {limit} (client-output-buffer-limit).",
-                node,
-                peer,
-                limit = Arg::Bytes(*limit)
-            ),
-            Obstacle::ReplTimeout { node } => sentence!(
-                "obstacle-repl-timeout",
-                "The full copy starts again and again: {node} gets no part of it within \
-                 repl-timeout.",
-                node
-            ),
+            Obstacle::NoGoodReplica { peer } => Obstacle::describe_no_good_replica(peer),
+            Obstacle::Password { node, peer } => Obstacle::describe_password(node, peer),
+            Obstacle::BufferLimit { node, peer, limit } => {
+                Obstacle::describe_buffer_limit(node, peer, Arg::Bytes(*limit))
+            }
+            Obstacle::ReplTimeout { node } => Obstacle::describe_repl_timeout(node),
             Obstacle::AfterLoss(reason) => reason.sentence(),
             Obstacle::NextProblem(problem) => problem.sentence(Wording::World),
             Obstacle::Specific(sentence) => sentence.clone(),
         }
+    }
+}
+
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl Obstacle {
+    /// States [`Obstacle::Cut`].
+    pub fn describe_cut(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!("obstacle-cut", "The network between {node} and {peer} is cut.", node, peer)
+    }
+
+    /// States [`Obstacle::FailoverDisabled`].
+    pub fn describe_failover_disabled(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "obstacle-no-failover",
+            "{node} does not replace {peer}: its cluster-replica-no-failover is yes.",
+            node,
+            peer
+        )
+    }
+
+    /// States [`Obstacle::NeverLinked`].
+    pub fn describe_never_linked(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "obstacle-never-linked",
+            "{node} may not take over: since its own start, it has had no link to {peer}. So its \
+             data counts as too old (cluster-replica-validity-factor).",
+            node,
+            peer
+        )
+    }
+
+    /// States [`Obstacle::DataTooOld`].
+    pub fn describe_data_too_old(
+        node: impl ToArg,
+        peer: impl ToArg,
+        limit: impl ToArg,
+    ) -> Sentence {
+        sentence!(
+            "obstacle-data-too-old",
+            "{node} may not take over: it has had no link to {peer} for more than {limit}. The \
+             setting cluster-replica-validity-factor decides this.",
+            node,
+            peer,
+            limit
+        )
+    }
+
+    /// States [`Obstacle::ElectionsFail`].
+    pub fn describe_elections_fail(
+        node: impl ToArg,
+        have: impl ToArg,
+        needed: impl ToArg,
+    ) -> Sentence {
+        sentence!(
+            "obstacle-elections-fail",
+            "The elections of {node} fail: it gets {have}, and needs {needed}.",
+            node,
+            have,
+            needed
+        )
+    }
+
+    /// States [`Obstacle::NoGoodReplica`].
+    pub fn describe_no_good_replica(peer: impl ToArg) -> Sentence {
+        sentence!(
+            "obstacle-no-good-replica",
+            "No replica of {peer} may take over: each is down or has old data.",
+            peer
+        )
+    }
+
+    /// States [`Obstacle::Password`].
+    pub fn describe_password(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "obstacle-password",
+            "{peer} refuses {node}: its masterauth does not match the password.",
+            node,
+            peer
+        )
+    }
+
+    /// States [`Obstacle::BufferLimit`].
+    pub fn describe_buffer_limit(
+        node: impl ToArg,
+        peer: impl ToArg,
+        limit: impl ToArg,
+    ) -> Sentence {
+        sentence!(
+            "obstacle-buffer-limit",
+            "The full copy starts again and again: the writes meanwhile fill the output buffer \
+             for {node}, and {peer} drops it at {limit} (client-output-buffer-limit).",
+            node,
+            peer,
+            limit
+        )
+    }
+
+    /// States [`Obstacle::ReplTimeout`].
+    pub fn describe_repl_timeout(node: impl ToArg) -> Sentence {
+        sentence!(
+            "obstacle-repl-timeout",
+            "The full copy starts again and again: {node} gets no part of it within repl-timeout.",
+            node
+        )
     }
 }
 

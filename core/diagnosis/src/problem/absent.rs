@@ -1,6 +1,6 @@
 //! A node does not answer: its process has ended, is paused or is blocked.
 
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_sim::step::Port;
 
 use super::{Class, Problem, Rank, Rules};
@@ -28,6 +28,20 @@ pub fn in_paste(roster: &Roster) -> Vec<Problem> {
     let silent =
         roster.select(|_, entry| entry.absence == Some(Absence::Ended) && entry.slots.is_empty());
     silent.into_iter().map(|node| Absent { node }.into()).collect()
+}
+
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl Absent {
+    /// States files that are too new for the server.
+    pub fn describe_newer_files(node: impl ToArg, own: impl ToArg, other: impl ToArg) -> Sentence {
+        sentence!(
+            "obstacle-files-version",
+            "{node} does not start: {own} cannot read the files of {other}.",
+            node,
+            own,
+            other
+        )
+    }
 }
 
 impl Rules for Absent {
@@ -59,12 +73,10 @@ impl Rules for Absent {
             ))
             .uncaused();
         };
-        let reason = sentence!(
-            "obstacle-files-version",
-            "{node} does not start: {own} cannot read the files of {other}.",
-            node = self.node,
-            own = installed.title(),
-            other = subject.node().version().title()
+        let reason = Absent::describe_newer_files(
+            self.node,
+            installed.title(),
+            subject.node().version().title(),
         );
         Some((Obstacle::Specific(reason), past.last_upgrade(&[self.node])))
     }

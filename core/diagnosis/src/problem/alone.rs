@@ -1,7 +1,7 @@
 //! A node knows no other node and has no slots: it is new, or was reset.
 
 use hashslot_base::SlotSet;
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_node::{Fact, Role};
 use hashslot_sim::step::Port;
 
@@ -27,17 +27,21 @@ pub fn in_table(table: &NodeTable) -> Option<Problem> {
     (is_empty && !table.is_partial).then(|| Alone { node: table.observer }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl Alone {
+    /// States the problem.
+    pub fn describe(node: impl ToArg) -> Sentence {
+        sentence!("problem-alone", "{node} knows no other node, and has no slots.", node)
+    }
+}
+
 impl Rules for Alone {
     fn class(&self) -> Class {
         Class::reachability(Rank::Contact, "create-a-cluster")
     }
 
     fn sentence(&self, _: Wording) -> Sentence {
-        sentence!(
-            "problem-alone",
-            "{node} knows no other node, and has no slots.",
-            node = self.node
-        )
+        Alone::describe(self.node)
     }
 
     fn slots(&self) -> SlotSet {

@@ -39,6 +39,18 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
     }))
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl BlockedIntoFailover {
+    /// States the advice that avoids the problem.
+    pub fn prevention() -> Sentence {
+        sentence!(
+            "advice-slow-command",
+            "Avoid commands that take this long (use FLUSHALL ASYNC, UNLINK and SCAN), or raise \
+             cluster-node-timeout."
+        )
+    }
+}
+
 impl Rules for BlockedIntoFailover {
     fn class(&self) -> Class {
         Class::separate(Class::GENERAL_LESSON)
@@ -60,10 +72,6 @@ impl Rules for BlockedIntoFailover {
     }
 
     fn advice(&self, _: &Cluster) -> Option<Advice> {
-        Some(Advice::Specific(sentence!(
-            "advice-slow-command",
-            "Avoid commands that take this long (use FLUSHALL ASYNC, UNLINK and SCAN), or raise \
-             cluster-node-timeout."
-        )))
+        Some(Advice::Specific(BlockedIntoFailover::prevention()))
     }
 }

@@ -1,6 +1,6 @@
 //! An incident: a full resync has replaced a replica's keys with those of an empty master.
 
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_node::Fact;
 use hashslot_sim::step::Port;
 
@@ -35,20 +35,28 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
     Some(EmptiedByMaster { node: subject.port, master: master.port, lost_keys, causes }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl EmptiedByMaster {
+    /// States the problem.
+    pub fn describe(node: impl ToArg, peer: impl ToArg, keys: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-emptied",
+            "{node} dropped {keys} for a full copy: {peer} came back without its data, before a \
+             replica had replaced it.",
+            node,
+            peer,
+            keys
+        )
+    }
+}
+
 impl Rules for EmptiedByMaster {
     fn class(&self) -> Class {
         Class::separate(Class::GENERAL_LESSON)
     }
 
     fn sentence(&self, _: Wording) -> Sentence {
-        sentence!(
-            "problem-emptied",
-            "{node} dropped {keys} for a full copy: {peer} came back without its data, before a \
-             replica had replaced it.",
-            node = self.node,
-            peer = self.master,
-            keys = loss::key_count(self.lost_keys)
-        )
+        EmptiedByMaster::describe(self.node, self.master, loss::key_count(self.lost_keys))
     }
 
     fn causes(&self, _: Context) -> Option<Vec<usize>> {

@@ -1,6 +1,6 @@
 //! Two running nodes have lost each other's address after a move.
 
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::step::Port;
 
@@ -34,6 +34,20 @@ pub fn in_world(seen: &Observation) -> Option<Problem> {
     Some(Estranged { node: subject.port, peer: peer.port, is_own_master }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl Estranged {
+    /// States a replica that connects to itself.
+    pub fn describe_own_master(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-own-master",
+            "{node} copies nothing: it has the old address of its master {peer}, so it connects \
+             to itself.",
+            node,
+            peer
+        )
+    }
+}
+
 impl Rules for Estranged {
     fn class(&self) -> Class {
         Class::reachability(Rank::Membership, Class::GENERAL_LESSON)
@@ -42,13 +56,7 @@ impl Rules for Estranged {
     fn sentence(&self, wording: Wording) -> Sentence {
         let (node, peer) = (self.node, self.peer);
         match (self.is_own_master, wording) {
-            (true, Wording::World) => sentence!(
-                "problem-own-master",
-                "{node} copies nothing: it has the old address of its master {peer}, so it \
-                 connects to itself.",
-                node,
-                peer
-            ),
+            (true, Wording::World) => Estranged::describe_own_master(node, peer),
             (true, Wording::Paste) => sentence!(
                 "problem-own-master",
                 "{node} has taken the old address of its master {peer}, so it copies nothing.",

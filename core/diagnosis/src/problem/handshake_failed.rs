@@ -1,7 +1,7 @@
 //! A handshake that a step has started has expired, so two nodes have not met.
 
 use hashslot_base::Addr;
-use hashslot_message::{Arg, Sentence, sentence};
+use hashslot_message::{Arg, Sentence, ToArg, sentence};
 use hashslot_node::{Fact, Service};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::step::Port;
@@ -87,18 +87,26 @@ impl HandshakeFailed {
     }
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl HandshakeFailed {
+    /// States the problem.
+    pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-handshake",
+            "The handshake of {node} with {peer} has failed, so they are not in one cluster.",
+            node,
+            peer
+        )
+    }
+}
+
 impl Rules for HandshakeFailed {
     fn class(&self) -> Class {
         Class::reachability(Rank::Access, "gossip")
     }
 
     fn sentence(&self, _: Wording) -> Sentence {
-        sentence!(
-            "problem-handshake",
-            "The handshake of {node} with {peer} has failed, so they are not in one cluster.",
-            node = self.node,
-            peer = self.name
-        )
+        HandshakeFailed::describe(self.node, &self.name)
     }
 
     fn causes(&self, context: Context) -> Option<Vec<usize>> {

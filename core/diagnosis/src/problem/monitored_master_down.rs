@@ -1,7 +1,7 @@
 //! The master that a Sentinel monitors does not answer, and has not been replaced.
 
 use hashslot_base::NodeId;
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_node::Opinion;
 use hashslot_sim::step::Port;
 
@@ -41,6 +41,19 @@ pub fn at_sentinel(cluster: &Cluster, sentinel: Member) -> Option<Problem> {
     })
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl MonitoredMasterDown {
+    /// States a master that does not answer.
+    pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-monitored-absent",
+            "The master {peer} does not answer, and {node} has not replaced it.",
+            node,
+            peer
+        )
+    }
+}
+
 impl Rules for MonitoredMasterDown {
     fn class(&self) -> Class {
         Class::reachability(Rank::Master, Class::GENERAL_LESSON)
@@ -55,12 +68,7 @@ impl Rules for MonitoredMasterDown {
                 node,
                 peer
             ),
-            _ => sentence!(
-                "problem-monitored-absent",
-                "The master {peer} does not answer, and {node} has not replaced it.",
-                node,
-                peer
-            ),
+            _ => MonitoredMasterDown::describe(node, peer),
         }
     }
 

@@ -1,7 +1,7 @@
 //! A table still lists the id that a node had before it lost its nodes.conf or was reset.
 
 use hashslot_base::NodeId;
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_node::Fact;
 use hashslot_sim::step::Port;
 
@@ -54,6 +54,20 @@ impl OldId {
     }
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl OldId {
+    /// States the problem.
+    pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-old-id",
+            "{peer} has a new id, so it is a stranger to the cluster. {node} still lists its old \
+             id, without an address.",
+            node,
+            peer
+        )
+    }
+}
+
 impl Rules for OldId {
     fn class(&self) -> Class {
         Class::reachability(Rank::Membership, "restart-and-persistence")
@@ -62,13 +76,7 @@ impl Rules for OldId {
     fn sentence(&self, wording: Wording) -> Sentence {
         let (node, peer) = (self.node, self.port);
         match wording {
-            Wording::World => sentence!(
-                "problem-old-id",
-                "{peer} has a new id, so it is a stranger to the cluster. {node} still lists its \
-                 old id, without an address.",
-                node,
-                peer
-            ),
+            Wording::World => OldId::describe(node, peer),
             Wording::Paste => sentence!(
                 "problem-old-id",
                 "{node} still lists the old id of {peer}. A node with another id has answered at \

@@ -1,7 +1,7 @@
 //! A running node refuses commands with LOADING or MISCONF.
 
 use hashslot_base::NodeId;
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_node::{DiskError, LinkPhase};
 use hashslot_sim::step::Port;
 
@@ -54,6 +54,36 @@ fn reply_of(cluster: &Cluster, member: Member) -> Option<Reply> {
     loading.or(status.disk_error.map(Reply::Misconf))
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl Refusal {
+    /// States the advice for MISCONF.
+    pub fn workaround() -> Sentence {
+        sentence!(
+            "advice-misconf",
+            "If you cannot free space at once, send CLUSTER FAILOVER to a replica."
+        )
+    }
+
+    /// States MISCONF after a failed write of the AOF.
+    pub fn describe_aof_error(node: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-misconf-aof",
+            "{node} refuses writes with MISCONF: it cannot write its append-only file.",
+            node
+        )
+    }
+
+    /// States MISCONF after a failed snapshot.
+    pub fn describe_rdb_error(node: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-misconf-rdb",
+            "{node} refuses writes with MISCONF: its last snapshot has failed, and \
+             stop-writes-on-bgsave-error is yes.",
+            node
+        )
+    }
+}
+
 impl Rules for Refusal {
     fn class(&self) -> Class {
         Class::reachability(Rank::Access, Class::GENERAL_LESSON)
@@ -68,17 +98,8 @@ impl Rules for Refusal {
                 percent,
                 node
             ),
-            Reply::Misconf(DiskError::Aof) => sentence!(
-                "problem-misconf-aof",
-                "{node} refuses writes with MISCONF: it cannot write its append-only file.",
-                node
-            ),
-            Reply::Misconf(DiskError::Rdb) => sentence!(
-                "problem-misconf-rdb",
-                "{node} refuses writes with MISCONF: its last snapshot has failed, and \
-                 stop-writes-on-bgsave-error is yes.",
-                node
-            ),
+            Reply::Misconf(DiskError::Aof) => Refusal::describe_aof_error(node),
+            Reply::Misconf(DiskError::Rdb) => Refusal::describe_rdb_error(node),
         }
     }
 
@@ -111,10 +132,7 @@ impl Rules for Refusal {
                 "Sentinel counts LOADING as a sign of life. It replaces a loading master only with \
                  master-reboot-down-after-period."
             ),
-            Reply::Misconf(_) if is_cluster => sentence!(
-                "advice-misconf",
-                "If you cannot free space at once, send CLUSTER FAILOVER to a replica."
-            ),
+            Reply::Misconf(_) if is_cluster => Refusal::workaround(),
             Reply::Loading { .. } | Reply::Misconf(_) => return None,
         }))
     }

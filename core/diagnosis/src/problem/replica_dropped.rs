@@ -1,6 +1,6 @@
 //! An incident: a master has dropped a replica whose output buffer was full.
 
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_sim::step::Port;
 
 use super::{Class, Problem, Rules};
@@ -25,19 +25,35 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
     Some(ReplicaDropped { node: subject.port, master: master.port, causes }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl ReplicaDropped {
+    /// States the problem.
+    pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-dropped",
+            "{peer} dropped {node}, because its output buffer reached client-output-buffer-limit. \
+             {node} had to synchronize again.",
+            node,
+            peer
+        )
+    }
+
+    /// States the advice that avoids the problem.
+    pub fn prevention() -> Sentence {
+        sentence!(
+            "advice-big-write",
+            "Set client-output-buffer-limit for replicas well above your largest burst of writes."
+        )
+    }
+}
+
 impl Rules for ReplicaDropped {
     fn class(&self) -> Class {
         Class::separate(Class::GENERAL_LESSON)
     }
 
     fn sentence(&self, _: Wording) -> Sentence {
-        sentence!(
-            "problem-dropped",
-            "{peer} dropped {node}, because its output buffer reached client-output-buffer-limit. \
-             {node} had to synchronize again.",
-            node = self.node,
-            peer = self.master
-        )
+        ReplicaDropped::describe(self.node, self.master)
     }
 
     fn causes(&self, _: Context) -> Option<Vec<usize>> {
@@ -45,9 +61,6 @@ impl Rules for ReplicaDropped {
     }
 
     fn advice(&self, _: &Cluster) -> Option<Advice> {
-        Some(Advice::Specific(sentence!(
-            "advice-big-write",
-            "Set client-output-buffer-limit for replicas well above your largest burst of writes."
-        )))
+        Some(Advice::Specific(ReplicaDropped::prevention()))
     }
 }

@@ -1,7 +1,7 @@
 //! A replica does not receive the stream of its master.
 
 use hashslot_base::NodeId;
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_node::{Fact, FailedWrite, LinkPhase, Notice, Profile, Work};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::step::{ByteSize, Port, Step, WorkStep};
@@ -53,6 +53,46 @@ fn at(cluster: &Cluster, replica: Member) -> Option<Problem> {
         .then(|| ReplicationDown { node: replica.port, id, master: master.port, is_copying }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl ReplicationDown {
+    /// States a full resync in progress.
+    pub fn describe_copying(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!(
+            "problem-copying",
+            "Its full copy of {peer} is not finished, so {node} gets no new writes.",
+            node,
+            peer
+        )
+    }
+
+    /// States the problem.
+    pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
+        sentence!("problem-replication", "{node} gets no data from its master {peer}.", node, peer)
+    }
+
+    /// States a full disk at the replica.
+    pub fn describe_full_disk(node: impl ToArg) -> Sentence {
+        sentence!("obstacle-disk-full", "{node} cannot store a full copy: its disk is full.", node)
+    }
+
+    /// States a snapshot that is too new for the replica.
+    pub fn describe_newer_snapshot(
+        node: impl ToArg,
+        own: impl ToArg,
+        peer: impl ToArg,
+        other: impl ToArg,
+    ) -> Sentence {
+        sentence!(
+            "obstacle-snapshot-version",
+            "{node} runs {own}, which cannot read the snapshot that {peer} writes with {other}.",
+            node,
+            own,
+            peer,
+            other
+        )
+    }
+}
+
 impl Rules for ReplicationDown {
     fn class(&self) -> Class {
         Class::reachability(Rank::Replication, Class::GENERAL_LESSON)
@@ -61,18 +101,8 @@ impl Rules for ReplicationDown {
     fn sentence(&self, _: Wording) -> Sentence {
         let (node, peer) = (self.node, self.master);
         match self.is_copying {
-            true => sentence!(
-                "problem-copying",
-                "Its full copy of {peer} is not finished, so {node} gets no new writes.",
-                node,
-                peer
-            ),
-            false => sentence!(
-                "problem-replication",
-                "{node} gets no data from its master {peer}.",
-                node,
-                peer
-            ),
+            true => ReplicationDown::describe_copying(node, peer),
+            false => ReplicationDown::describe(node, peer),
         }
     }
 
@@ -124,13 +154,11 @@ fn is_too_old(replica: Member, master: Member) -> bool {
 }
 
 fn unreadable_snapshot(replica: Member, master: Member, past: &Past) -> Option<Explained> {
-    let reason = sentence!(
-        "obstacle-snapshot-version",
-        "{node} runs {own}, which cannot read the snapshot that {peer} writes with {other}.",
-        node = replica.port,
-        own = replica.node().version().title(),
-        peer = master.port,
-        other = master.node().version().title()
+    let reason = ReplicationDown::describe_newer_snapshot(
+        replica.port,
+        replica.node().version().title(),
+        master.port,
+        master.node().version().title(),
     );
     is_too_old(replica, master)
         .then(|| (Obstacle::Specific(reason), past.last_upgrade(&[replica.port, master.port])))
@@ -150,11 +178,7 @@ fn failing_resync(
             Some((Obstacle::BufferLimit { node, peer, limit }, past.setting(master, LIMIT_SETTING)))
         }
         Fact::Work(Work::WriteFailed(FailedWrite::Received)) => {
-            let reason = sentence!(
-                "obstacle-disk-full",
-                "{node} cannot store a full copy: its disk is full.",
-                node
-            );
+            let reason = ReplicationDown::describe_full_disk(node);
             let filled = Step::Work(WorkStep::FillDisk(node));
             Some((Obstacle::Specific(reason), past.step(|step| *step == filled)))
         }

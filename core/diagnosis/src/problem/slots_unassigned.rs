@@ -1,7 +1,7 @@
 //! Slots have no owner in a node's table.
 
 use hashslot_base::SlotSet;
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_sim::step::Port;
 
 use super::{Class, Problem, Rules};
@@ -33,18 +33,21 @@ pub fn gaps_in(table: &NodeTable) -> Option<Problem> {
         .then(|| SlotsUnassigned { node: table.observer, slots: table.unassigned.clone() }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl SlotsUnassigned {
+    /// States the problem.
+    pub fn describe(node: impl ToArg, slots: impl ToArg) -> Sentence {
+        sentence!("problem-unassigned", "{node} knows no owner for {slots}.", node, slots)
+    }
+}
+
 impl Rules for SlotsUnassigned {
     fn class(&self) -> Class {
         Class::ownership("hash-slots")
     }
 
     fn sentence(&self, wording: Wording) -> Sentence {
-        sentence!(
-            "problem-unassigned",
-            "{node} knows no owner for {slots}.",
-            node = self.node,
-            slots = wording.slots(&self.slots)
-        )
+        SlotsUnassigned::describe(self.node, wording.slots(&self.slots))
     }
 
     fn slots(&self) -> SlotSet {

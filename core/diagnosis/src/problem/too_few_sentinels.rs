@@ -1,6 +1,6 @@
 //! A Sentinel reaches too few others to lead a failover.
 
-use hashslot_message::{Sentence, sentence};
+use hashslot_message::{Sentence, ToArg, sentence};
 use hashslot_sim::step::Port;
 
 use super::{Class, Problem, Rank, Rules};
@@ -26,17 +26,21 @@ pub fn in_world(seen: &Observation) -> Option<Problem> {
     Some(TooFewSentinels { node: seen.observer.port, name: group.name }.into())
 }
 
+/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+impl TooFewSentinels {
+    /// States the problem.
+    pub fn describe(node: impl ToArg) -> Sentence {
+        sentence!("problem-few-sentinels", "If the master fails, {node} cannot replace it.", node)
+    }
+}
+
 impl Rules for TooFewSentinels {
     fn class(&self) -> Class {
         Class::reachability(Rank::Replication, Class::GENERAL_LESSON)
     }
 
     fn sentence(&self, _: Wording) -> Sentence {
-        sentence!(
-            "problem-few-sentinels",
-            "If the master fails, {node} cannot replace it.",
-            node = self.node
-        )
+        TooFewSentinels::describe(self.node)
     }
 
     fn causes(&self, context: Context) -> Option<Vec<usize>> {

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
 use crate::wording::process_state;
-use crate::{Cause, Loss, Wording, finding, key_count, planner};
+use crate::{Cause, Loss, Wording, finding, key_count, planner, status};
 
 pub use crate::compat::Severity;
 pub use text::timed;
@@ -152,16 +152,14 @@ pub fn overview(session: &Session, observers: &[Port], count_max: usize) -> Vec<
 fn status(cluster: &Cluster, member: Member, names: &Names) -> Sentence {
     let (node, state) = (member.port, member.node());
     if !member.is_stopped() && cluster.work_status(member).loading.is_some() {
-        return sentence!("status-loading", "{node} answers LOADING.", node);
+        return status::loading(node);
     }
     if let Some(absence) = member.absence() {
         return process_state(node, absence);
     }
     match state.master() {
         _ if state.is_sentinel() => sentence!("status-sentinel", "{node} is a Sentinel.", node),
-        _ if member.is_cluster_down() => {
-            sentence!("status-clusterdown", "{node} answers CLUSTERDOWN.", node)
-        }
+        _ if member.is_cluster_down() => status::cluster_down(node),
         Some(master) => sentence!(
             "status-replica",
             "{node} is a replica of {peer}.",

@@ -1,6 +1,7 @@
 //! The repairs of symptoms, each with its sentence, its shell lines and its loss of data.
 
-use hashslot_message::{Message, message, sentence};
+use hashslot_diagnosis::action::{Failover, NodeAction};
+use hashslot_message::{Message, ToArg, message, sentence};
 
 use super::terms::{Details, Terms};
 use crate::symptoms::evidence::Subject;
@@ -8,11 +9,11 @@ use crate::symptoms::evidence::Subject;
 catalog! {
     /// A repair that no copy has tried.
     pub enum SymptomAction;
-    |Terms { node, peer, .. }|
+    |Terms { node, peer, details, .. }|
 
-    FreeDisk => sentence!("action-free-disk", "Free space on the disk of {node}.", node),
-    Save => sentence!("action-save", "Let {node} save a snapshot.", node),
-    ScriptKill => sentence!("action-script-kill", "End the script at {node}.", node),
+    FreeDisk => NodeAction::FreeDisk.sentence(node.to_arg()),
+    Save => NodeAction::Save.sentence(node.to_arg()),
+    ScriptKill => NodeAction::KillScript.sentence(node.to_arg()),
     SetMasterauth => sentence!("action-masterauth",
         "Give {node} the password of its master.", node),
     ReplicateAgain => sentence!("action-replicate-again",
@@ -20,16 +21,16 @@ catalog! {
     RaiseReplTimeout => sentence!("action-repl-timeout", "Let both nodes wait longer."),
     RaiseBufferLimit => sentence!("action-buffer-limit",
         "Give the replicas of {peer} a larger output buffer.", peer),
-    ForceFailover => sentence!("action-force", "Tell {node} to take over.", node),
-    SentinelFailover => sentence!("action-sentinel-failover",
-        "Tell {node} to do the failover without an election.", node),
+    ForceFailover => NodeAction::Failover(Failover::Force).sentence(node.to_arg()),
+    SentinelFailover => NodeAction::SentinelFailover(details.master_name().into())
+        .sentence(node.to_arg()),
 }
 
 impl SymptomAction {
     /// The manual step or the condition that precedes the commands, as a comment for the shell.
-    pub fn precondition(self, Terms { node, .. }: &Terms) -> Option<Message> {
+    pub fn precondition(self, terms: &Terms) -> Option<Message> {
         Some(match self {
-            Self::FreeDisk => message!("Free space on the disk of {node}.", node),
+            Self::FreeDisk => self.sentence(terms).into(),
             Self::Save => message!("Let the server's user write the snapshot in its dir."),
             Self::ScriptKill => message!("This works only if the script has not written yet."),
             Self::SetMasterauth => {
@@ -109,7 +110,7 @@ impl Command {
             Command::Peer(args) => peer.cli(args),
             Command::SeedNode(args) => Subject::default().cli(args),
             Command::Sentinel(subcommand) => {
-                let name = quoted(details.master_name.as_deref().unwrap_or("NAME"));
+                let name = quoted(details.master_name());
                 node.cli(&format!("SENTINEL {subcommand} {name}"))
             }
             Command::Shell(line) => line.to_owned(),

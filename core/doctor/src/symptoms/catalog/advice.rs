@@ -1,5 +1,7 @@
 //! The advice that symptoms give, each with its sentence.
 
+use hashslot_diagnosis::Advice;
+use hashslot_diagnosis::problem::{BlockedIntoFailover, Refusal, ReplicaDropped};
 use hashslot_message::sentence;
 
 catalog! {
@@ -35,8 +37,7 @@ catalog! {
     DiscoverMaster => sentence!("advice-readonly",
         "Let the client ask Sentinel or the cluster for the master, and reconnect after this \
          error."),
-    Misconf => sentence!("advice-misconf",
-        "If you cannot free space at once, send CLUSTER FAILOVER to a replica."),
+    Misconf => Refusal::workaround(),
     Noauth => sentence!("advice-noauth",
         "Give the client the password, for every node. For redis-cli, set REDISCLI_AUTH."),
     Users => sentence!("advice-users", "Each node has its own users. Give all nodes the same."),
@@ -45,11 +46,8 @@ catalog! {
         "Start it with cluster-enabled yes, or use a client for a single server."),
     Select => sentence!("advice-select", "Use database 0, and a prefix for the keys."),
     SendEval => sentence!("advice-noscript", "Let the client send EVAL after this error."),
-    SentinelReset => sentence!("advice-sentinel-reset",
-        "A Sentinel never forgets another one. After you replace one, send SENTINEL RESET to the \
-         others."),
-    NodesConf => sentence!("advice-nodes-conf",
-        "Keep nodes.conf on a disk that survives a restart. It contains the node's id."),
+    SentinelReset => Advice::ResetSentinels.sentence(),
+    NodesConf => Advice::KeepNodesConf.sentence(),
 
     // redis-cli --cluster
     NotEmpty => sentence!("advice-not-empty",
@@ -80,8 +78,7 @@ catalog! {
          than the node timeout causes a failover."),
 
     // Settings
-    Masterauth => sentence!("advice-masterauth",
-        "Set masterauth of the replica to the requirepass of its master."),
+    Masterauth => Advice::MasterAuth.sentence(),
     Replicaof => sentence!("advice-replicaof", "Remove the line, and use CLUSTER REPLICATE."),
     OnePassword => sentence!("advice-one-password",
         "Roles change in a failover, so use one password."),
@@ -139,9 +136,7 @@ catalog! {
         "Close the port to the internet, set a password, and check the machine."),
     SnapshotMemory => sentence!("advice-snapshot-memory",
         "Leave free memory for the pages that change during a snapshot."),
-    SlowCommand => sentence!("advice-slow-command",
-        "Avoid commands that take this long (use FLUSHALL ASYNC, UNLINK and SCAN), or raise \
-         cluster-node-timeout."),
+    SlowCommand => BlockedIntoFailover::prevention(),
     NoFiles => sentence!("advice-no-files", "Raise ulimit -n, and look for leaked connections."),
     TlsClients => sentence!("advice-tls-clients",
         "Check clients, replicas and health checks. With tls-auth-clients yes, each needs a \
@@ -156,8 +151,7 @@ catalog! {
     MasterAddress => sentence!("advice-master-address",
         "Check that the master runs, that this is still its address, and that its bind and the \
          firewall let the replica in."),
-    Addresses => sentence!("advice-addresses",
-        "Give each node an address that survives a restart, or restart only one node at a time."),
+    Addresses => Advice::StableAddresses.sentence(),
     OwnAddress => sentence!("advice-own-address",
         "Send it REPLICAOF with the address of the master."),
     ForeignMaster => sentence!("advice-foreign-master",
@@ -174,26 +168,19 @@ catalog! {
     ReplicaDisk => sentence!("advice-replica-disk",
         "Free space on the replica. It needs room for a second snapshot."),
     ReplicaDir => sentence!("advice-replica-dir", "Set dir to a folder that the server may write."),
-    ReplTimeout => sentence!("advice-repl-timeout",
-        "Raise repl-timeout on the replica and on its master."),
-    BufferLimit => sentence!("advice-buffer-limit",
-        "The limit must hold all writes that come while a replica copies and loads the data. The \
-         master needs that much free memory."),
+    ReplTimeout => Advice::ReplTimeout.sentence(),
+    BufferLimit => Advice::BufferLimit.sentence(),
 
     // Full resyncs
-    BigWrite => sentence!("advice-big-write",
-        "Set client-output-buffer-limit for replicas well above your largest burst of writes."),
+    BigWrite => ReplicaDropped::prevention(),
     ClientBuffer => sentence!("advice-client-buffer",
         "Let the client read faster or ask for less, or raise the limit of its class."),
-    EmptyMaster => sentence!("advice-empty-master",
-        "Only a backup has the lost keys now. Keep the data on disk with appendonly yes, or let a \
-         replica take over before an empty master starts."),
+    EmptyMaster => Advice::KeepData.sentence(),
     Backlog => sentence!("advice-backlog",
         "Raise repl-backlog-size to the writes of a few minutes."),
 
     // Failure detection and failover
-    ValidityFactor => sentence!("advice-validity-factor",
-        "With cluster-replica-validity-factor 0, a replica takes over even with old data."),
+    ValidityFactor => Advice::ValidityFactor.sentence(),
     Votes => sentence!("advice-votes",
         "Start the other masters, and let the replica reach them. The log of a master says why it \
          refuses its vote. Use CLUSTER FAILOVER TAKEOVER only if most masters are gone for good."),
@@ -210,8 +197,7 @@ catalog! {
     SameId => sentence!("advice-same-id", "Give each node its own dir or cluster-config-file."),
 
     // Sentinel
-    AuthPass => sentence!("advice-auth-pass",
-        "Give every Sentinel the password, with SENTINEL SET and auth-pass."),
+    AuthPass => Advice::AuthPass.sentence(),
     Tilt => sentence!("advice-tilt",
         "TILT ends after 30 quiet seconds. Look for a CPU limit, a slow disk or slow DNS."),
     Unresolved => sentence!("advice-unresolved",

@@ -1,5 +1,7 @@
 //! The causes that symptoms report, each with its sentence.
 
+use hashslot_diagnosis::Obstacle;
+use hashslot_diagnosis::problem::{Absent, ReplicationDown};
 use hashslot_message::{Sentence, message, plural, sentence};
 
 use super::terms::Terms;
@@ -60,8 +62,7 @@ catalog! {
         "Each node has its own scripts, until it restarts."),
     FewSentinels => sentence!("cause-few-sentinels",
         "Too few of the Sentinels that it knows answer."),
-    NoCandidate => sentence!("obstacle-no-good-replica",
-        "No replica of {peer} may take over: each is down or has old data.", peer),
+    NoCandidate => Obstacle::describe_no_good_replica(peer),
     NoSlotMap => sentence!("cause-no-slot-map",
         "It cannot reach the nodes at the addresses that they announce, or its password or TLS \
          setting is wrong."),
@@ -108,19 +109,16 @@ catalog! {
         "It has requirepass, but no masterauth. A master with this password answers NOAUTH."),
     PlainReplication => sentence!("cause-plain-replication",
         "It serves only TLS, but replicates without."),
-    NoFailover => sentence!("obstacle-no-failover",
-        "{node} does not replace {peer}: its cluster-replica-no-failover is yes.",
-        node = node.initial(), peer),
+    NoFailover => Obstacle::describe_failover_disabled(node.initial(), peer),
 
     // Starts and crashes
     ConfLocked => sentence!("cause-conf-locked", "Another process uses the same nodes.conf."),
     ConfCorrupt => sentence!("cause-conf-corrupt",
         "It cannot read its nodes.conf. The file is damaged, or has another format."),
     ConfUnwritable => sentence!("cause-conf-unwritable", "It cannot write its nodes.conf."),
-    FilesVersion => sentence!("obstacle-files-version",
-        "{node} does not start: {own} cannot read the files of {other}.", node = node.initial(),
-        own = details.server(),
-        other = message!("a server with {format}", format = details.rdb_format())),
+    FilesVersion => Absent::describe_newer_files(
+        node.initial(), details.server(),
+        message!("a server with {format}", format = details.rdb_format())),
     AofCorrupt => sentence!("cause-aof-corrupt", "It cannot read its append-only file."),
     RdbCorrupt => sentence!("cause-rdb-corrupt", "It cannot load its snapshot."),
     TlsFiles => sentence!("cause-tls-files", "It cannot use its TLS settings or files."),
@@ -148,9 +146,7 @@ catalog! {
     Http => sentence!("cause-http", "A health check or a metrics scraper uses the wrong port."),
 
     // Replication
-    WrongMasterauth => sentence!("obstacle-password",
-        "{peer} refuses {node}: its masterauth does not match the password.",
-        peer = peer.initial(), node),
+    WrongMasterauth => Obstacle::describe_password(node, peer.initial()),
     AddressTaken => sentence!("cause-swapped",
         "The replica has restarted at the address that its master had."),
     OwnAddress => sentence!("cause-own-address",
@@ -169,34 +165,26 @@ catalog! {
         "{peer} cannot write to its disk: MISCONF.", peer = peer.initial()),
     MasterIsReplica => sentence!("cause-master-is-replica",
         "{peer} is a replica without a link, too.", peer = peer.initial()),
-    SnapshotVersion => sentence!("obstacle-snapshot-version",
-        "{node} runs {own}, which cannot read the snapshot that {peer} writes with {other}.",
-        node = node.initial(), own = details.server(), peer, other = details.rdb_format()),
-    ReplicaDiskFull => sentence!("obstacle-disk-full",
-        "{node} cannot store a full copy: its disk is full.", node = node.initial()),
+    SnapshotVersion => ReplicationDown::describe_newer_snapshot(
+        node.initial(), details.server(), peer, details.rdb_format()),
+    ReplicaDiskFull => ReplicationDown::describe_full_disk(node.initial()),
     CopyUnwritable => sentence!("cause-copy-unwritable",
         "{node} cannot store a full copy: {reason}.", node = node.initial(),
         reason = details.reason()),
-    ReplTimeout => sentence!("obstacle-repl-timeout",
-        "The full copy starts again and again: {node} gets no part of it within repl-timeout.",
-        node),
+    ReplTimeout => Obstacle::describe_repl_timeout(node),
     CopyBroken => Sentence::keyed("cause-copy-broken", plural!(details.times,
         "The full copy has broken off once. Most often, the master drops the replica at \
          client-output-buffer-limit.",
         "The full copy has broken off {count} times. Most often, the master drops the replica at \
          client-output-buffer-limit.")),
     MasterRefuses => sentence!("cause-master-refuses", "Nobody listens at the master's address."),
-    NetworkCut => sentence!("obstacle-cut",
-        "The network between {node} and {peer} is cut.", node, peer),
+    NetworkCut => Obstacle::describe_cut(node, peer),
     LinkTimeouts => sentence!("cause-link-timeouts",
         "One side is silent for longer than repl-timeout: it loads data, runs a slow command, or \
          the network loses packets."),
 
     // Full resyncs
-    BufferLimit => sentence!("obstacle-buffer-limit",
-        "The full copy starts again and again: the writes meanwhile fill the output buffer for \
-         {node}, and {peer} drops it at {limit} (client-output-buffer-limit).", node, peer,
-        limit = details.buffer_limit()),
+    BufferLimit => Obstacle::describe_buffer_limit(node, peer, details.buffer_limit()),
     SlowLoad => sentence!("cause-slow-load",
         "The replica needs longer than repl-timeout to load the copy."),
     ClientBuffer => sentence!("cause-client-buffer",
@@ -207,13 +195,9 @@ catalog! {
         "The backlog no longer had the writes that they had missed."),
 
     // Failure detection and failover
-    DataTooOld => sentence!("obstacle-data-too-old",
-        "{node} may not take over: it has had no link to {peer} for more than {limit}. The \
-         setting cluster-replica-validity-factor decides this.", node = node.initial(), peer,
-        limit = message!("the allowed time")),
-    ElectionsFail => sentence!("obstacle-elections-fail",
-        "The elections of {node} fail: it gets {have}, and needs {needed}.", node,
-        have = details.votes(), needed = details.quorum()),
+    DataTooOld => Obstacle::describe_data_too_old(
+        node.initial(), peer, message!("the allowed time")),
+    ElectionsFail => Obstacle::describe_elections_fail(node, details.votes(), details.quorum()),
     ManualTimeout => sentence!("cause-manual-timeout",
         "The replica has not caught up with its master, or most masters do not know it yet."),
     StrayKeys => sentence!("cause-stray-keys",
@@ -238,9 +222,7 @@ catalog! {
         "{peer} has started without its nodes.conf.", peer = peer.initial()),
     SameId => sentence!("cause-same-id",
         "They share one nodes.conf, or one has a copy of the other's."),
-    NeverLinked => sentence!("obstacle-never-linked",
-        "{node} may not take over: since its own start, it has had no link to {peer}. So its data \
-         counts as too old (cluster-replica-validity-factor).", node = node.initial(), peer),
+    NeverLinked => Obstacle::describe_never_linked(node.initial(), peer),
 
     // Sentinel
     NoGoodReplica => sentence!("cause-no-good-replica",

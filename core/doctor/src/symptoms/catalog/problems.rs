@@ -1,5 +1,10 @@
 //! The problems that symptoms report, each with its sentence.
 
+use hashslot_diagnosis::problem::{
+    Alone, EmptiedByMaster, Estranged, HandshakeFailed, MonitoredMasterDown, OldId, Refusal,
+    ReplicaDropped, ReplicationDown, SlotsUnassigned, TooFewSentinels,
+};
+use hashslot_diagnosis::status;
 use hashslot_message::{Arg, Sentence, message, plural, sentence};
 
 use super::terms::{Terms, slot_count};
@@ -10,18 +15,15 @@ catalog! {
     |Terms { node, peer, named_node: replica, named_peer: master, details }|
 
     // Errors and replies
-    ClusterDown => sentence!("status-clusterdown",
-        "{node} answers CLUSTERDOWN.", node = node.initial()),
-    Loading => sentence!("status-loading", "{node} answers LOADING.", node = node.initial()),
+    ClusterDown => status::cluster_down(node.initial()),
+    Loading => status::loading(node.initial()),
     OutOfMemory => sentence!("problem-oom",
         "{node} refuses writes that need memory.", node = node.initial()),
     Maxclients => sentence!("problem-maxclients",
         "{node} refuses new connections.", node = node.initial()),
     WritesRefused => sentence!("problem-writes-refused",
         "{node} refuses writes with NOREPLICAS.", node = node.initial()),
-    Unassigned => sentence!("problem-unassigned",
-        "{node} knows no owner for {slots}.", node = node.initial(),
-        slots = details.unassigned_slots()),
+    Unassigned => SlotsUnassigned::describe(node.initial(), details.unassigned_slots()),
     Denied => sentence!("problem-denied", "{node} refuses the client.", node = node.initial()),
     Redirected => sentence!("problem-redirected", "A client gets a redirect, and fails."),
     NoConnection => sentence!("problem-no-connection",
@@ -30,17 +32,13 @@ catalog! {
     RedirectLoop => sentence!("problem-redirect-loop", "A client gives up after many attempts."),
     TryAgain => sentence!("problem-tryagain", "A command with several keys must wait."),
     WritesToReplica => sentence!("problem-readonly", "A client sends its writes to a replica."),
-    MisconfRdb => sentence!("problem-misconf-rdb",
-        "{node} refuses writes with MISCONF: its last snapshot has failed, and \
-         stop-writes-on-bgsave-error is yes.", node = node.initial()),
-    Blocked => sentence!("status-blocked",
-        "{node} is blocked by a command.", node = node.initial()),
+    MisconfRdb => Refusal::describe_rdb_error(node.initial()),
+    Blocked => status::blocked(node.initial()),
     ReadsRefused => sentence!("problem-masterdown", "A replica refuses reads."),
     NoCluster => sentence!("problem-no-cluster", "A cluster command is refused."),
     SelectRefused => sentence!("problem-select", "A client cannot select its database."),
     NoScript => sentence!("problem-noscript", "{node} lacks a script.", node = node.initial()),
-    FewSentinels => sentence!("problem-few-sentinels",
-        "If the master fails, {node} cannot replace it.", node),
+    FewSentinels => TooFewSentinels::describe(node),
     NoCandidate => sentence!("problem-no-candidate", "Sentinel finds no replica to promote."),
     NoSlotMap => sentence!("problem-no-slot-map", "A client cannot load the slot map."),
     NoMaster => sentence!("problem-no-master", "A client cannot find the master."),
@@ -61,12 +59,10 @@ catalog! {
     MigrateFailed => sentence!("problem-migrate", "MIGRATE has failed, so a slot is open."),
 
     // INFO
-    Alone => sentence!("problem-alone",
-        "{node} knows no other node, and has no slots.", node = node.initial()),
+    Alone => Alone::describe(node.initial()),
     SlotsFailed => sentence!("problem-slots-failed",
         "Nobody serves {failed}.", failed = slot_count(details.failed_slots)),
-    Copying => sentence!("problem-copying",
-        "Its full copy of {peer} is not finished, so {node} gets no new writes.", peer, node),
+    Copying => ReplicationDown::describe_copying(node, peer),
     ConnectionsRejected => sentence!("problem-rejected",
         "{node} has refused connections.", node = node.initial()),
     SlowFork => sentence!("problem-slow-fork",
@@ -102,9 +98,7 @@ catalog! {
     NoSnapshot => sentence!("problem-no-snapshot",
         "{node} cannot save a snapshot. With the default settings, it then refuses writes with \
          MISCONF.", node = node.initial()),
-    MisconfAof => sentence!("problem-misconf-aof",
-        "{node} refuses writes with MISCONF: it cannot write its append-only file.",
-        node = node.initial()),
+    MisconfAof => Refusal::describe_aof_error(node.initial()),
     SlowDisk => sentence!("problem-slow-disk",
         "{node} has had to wait for its disk, and its clients with it.", node = node.initial()),
     SlowScript => sentence!("problem-slow-script",
@@ -119,15 +113,12 @@ catalog! {
 
     // Replication
     ReplicationDown => match master {
-        Some(peer) => sentence!("problem-replication",
-            "{node} gets no data from its master {peer}.", node = node.initial(), peer),
+        Some(peer) => ReplicationDown::describe(node.initial(), peer),
         None => sentence!("problem-replication",
             "{node} gets no data from its master.", node = node.initial()),
     },
     OwnMaster => match master {
-        Some(peer) => sentence!("problem-own-master",
-            "{node} copies nothing: it has the old address of its master {peer}, so it connects \
-             to itself.", node = node.initial(), peer),
+        Some(peer) => Estranged::describe_own_master(node.initial(), peer),
         None => sentence!("problem-own-master",
             "{node} copies nothing: it has the old address of its master, so it connects to \
              itself.", node = node.initial()),
@@ -143,9 +134,7 @@ catalog! {
 
     // Full resyncs
     Dropped => match replica {
-        Some(node) => sentence!("problem-dropped",
-            "{peer} dropped {node}, because its output buffer reached client-output-buffer-limit. \
-             {node} had to synchronize again.", peer = peer.initial(), node),
+        Some(node) => ReplicaDropped::describe(node, peer.initial()),
         None => sentence!("problem-dropped",
             "{peer} dropped a replica, because its output buffer reached \
              client-output-buffer-limit. A replica had to synchronize again.",
@@ -155,9 +144,7 @@ catalog! {
         "{node} has dropped a replica soon after a full copy.", node = node.initial()),
     ClientDropped => sentence!("problem-client-dropped",
         "{node} has dropped a client whose output buffer was full.", node = node.initial()),
-    Emptied => sentence!("problem-emptied",
-        "{node} dropped {keys} for a full copy: {peer} came back without its data, before a \
-         replica had replaced it.", node = node.initial(), keys = message!("all its keys"), peer),
+    Emptied => EmptiedByMaster::describe(node.initial(), peer, message!("all its keys")),
     BacklogMissed => sentence!("problem-backlog",
         "Replicas of {node} have needed a full copy after a break.", node),
 
@@ -170,9 +157,7 @@ catalog! {
     },
     BusRefused => sentence!("problem-bus-refused",
         "{node} refuses connections on the bus.", node = node.initial()),
-    HandshakeFailed => sentence!("problem-handshake",
-        "The handshake of {node} with {peer} has failed, so they are not in one cluster.", node,
-        peer),
+    HandshakeFailed => HandshakeFailed::describe(node, peer),
     ManualTimeout => sentence!("problem-manual-timeout",
         "A manual failover at {node} has timed out.", node),
     StrayKeys => sentence!("problem-stray-keys",
@@ -189,16 +174,13 @@ catalog! {
         None => sentence!("problem-failover",
             "The master stopped answering, and {node} has replaced it.", node),
     },
-    OldId => sentence!("problem-old-id",
-        "{peer} has a new id, so it is a stranger to the cluster. {node} still lists its old id, \
-         without an address.", peer = peer.initial(), node = node.initial()),
+    OldId => OldId::describe(node.initial(), peer.initial()),
     SameId => sentence!("problem-same-id",
         "{node} and {peer} have the same id.", node = node.initial(), peer),
 
     // Sentinel
     MonitoredAbsent => match master {
-        Some(peer) => sentence!("problem-monitored-absent",
-            "The master {peer} does not answer, and {node} has not replaced it.", peer, node),
+        Some(peer) => MonitoredMasterDown::describe(node, peer),
         None => sentence!("problem-monitored-absent",
             "The master does not answer, and {node} has not replaced it.", node),
     },

@@ -64,6 +64,11 @@ pub struct Details {
 }
 
 impl Details {
+    /// The name of the monitored master, or a placeholder for the user to replace.
+    pub(super) fn master_name(&self) -> &str {
+        self.master_name.as_deref().unwrap_or("NAME")
+    }
+
     pub(super) fn reason(&self) -> Arg {
         reason_or_none(self.reason.as_deref())
     }

@@ -1,0 +1,18 @@
+//! The states of a node that both Why and the symptoms of the doctor report.
+
+use hashslot_message::{Sentence, ToArg, sentence};
+
+/// States a node that answers CLUSTERDOWN.
+pub fn cluster_down(node: impl ToArg) -> Sentence {
+    sentence!("status-clusterdown", "{node} answers CLUSTERDOWN.", node)
+}
+
+/// States a node that answers LOADING.
+pub fn loading(node: impl ToArg) -> Sentence {
+    sentence!("status-loading", "{node} answers LOADING.", node)
+}
+
+/// States a node that a command blocks.
+pub fn blocked(node: impl ToArg) -> Sentence {
+    sentence!("status-blocked", "{node} is blocked by a command.", node)
+}
