@@ -100,7 +100,7 @@ fn sentence(shown: &ViewState, aliases: &Aliases) -> Option<Message> {
     let sent = shown.scene.messages.last().filter(|last| last.position == entry.position);
     let explained = sent.and_then(|sent| explain_redirect(sent).or_else(|| summary(sent, entry)));
     Some(explained.unwrap_or_else(|| match &entry.category {
-        EventCategory::Step(line) => message!("You: {text}", text = aliases.rename(line)),
+        EventCategory::Step(line) => message!("You: {text}", text = aliases.in_step(line)),
         _ => entry.status_message(),
     }))
 }

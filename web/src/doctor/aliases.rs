@@ -33,10 +33,10 @@ impl Aliases {
         message.render(self)
     }
 
-    /// Replaces the ports in `text` by real names. A number in an address or a range stays, as do
-    /// the number of a slot and a count.
-    pub fn rename(&self, text: &str) -> String {
-        let words: Vec<&str> = text.split(' ').collect();
+    /// Replaces the ports in the line of a step by real names. A number in an address or a range
+    /// stays, as do the number of a slot and a count.
+    pub fn in_step(&self, line: &str) -> String {
+        let words: Vec<&str> = line.split(' ').collect();
         let renamed = |(index, word): (usize, &&str)| {
             let number = word.trim_end_matches([',', '.', ':', ';']);
             let is_slot = index > 0 && words[index - 1].eq_ignore_ascii_case("slot");
@@ -84,9 +84,9 @@ mod tests {
         };
         let nodes = vec![node("7001", 7000), node("kv-1", 7001)];
         let aliases = Aliases::of(&nodes);
-        assert_eq!(aliases.rename("7000 votes for 7001."), "7001 votes for kv-1.");
+        assert_eq!(aliases.in_step("cut 7000 7001"), "cut 7001 kv-1");
         for kept in ["slot 7000 is open", "7001 slots", "at 127.0.0.1:7000", "7000-7001", "7002"] {
-            assert_eq!(aliases.rename(kept), kept);
+            assert_eq!(aliases.in_step(kept), kept);
         }
     }
 }
