@@ -148,7 +148,7 @@ pub fn run(args: &ClassArgs) -> Result<(), Failure> {
 
 /// Prefers the port that the class began with, because open pages reconnect to it.
 fn listen_for(args: &ClassArgs, known: Option<&Identity>) -> Result<TcpListener, Failure> {
-    let Some(port) = known.map(|it| it.port).filter(|_| args.port.is_none()) else {
+    let Some(port) = known.map(|class| class.port).filter(|_| args.port.is_none()) else {
         return listen::open(args.bind, args.port, None);
     };
     listen::open(args.bind, Some(port), None).or_else(|_| {

@@ -77,7 +77,8 @@ pub fn run(args: &VariantArgs) -> Result<(), Failure> {
         }
         (_, Some(address), _) => {
             let address = page_of(address)?;
-            let has_more = students.iter().any(|it| !it.id.is_empty() || !it.email.is_empty());
+            let has_more =
+                students.iter().any(|student| !student.id.is_empty() || !student.email.is_empty());
             write!(out, "\u{feff}student,link{}\r\n", if has_more { ",id,email" } else { "" })?;
             for student in &students {
                 let link = link(&lesson.file, text_for(student))?;

@@ -110,7 +110,7 @@ fn query_all(remote: &Remote) -> Result<Vec<Node>, LiveError> {
 }
 
 fn query_peer(remote: &Remote, row: &NodeEntry) -> Node {
-    let Some(endpoint) = Endpoint::parse(&row.address).filter(|it| it.port != 0) else {
+    let Some(endpoint) = Endpoint::parse(&row.address).filter(|endpoint| endpoint.port != 0) else {
         return Node::unreachable(row.id.to_string(), "its address is not known".to_owned());
     };
     let address = format!("{}:{}", endpoint.host, endpoint.port);
@@ -133,7 +133,7 @@ impl Report {
             ItemResult { item: number, title: item.title, open, unchecked, remedy: item.remedy }
         });
         Report {
-            nodes: nodes.iter().map(|it| it.address.clone()).collect(),
+            nodes: nodes.iter().map(|node| node.address.clone()).collect(),
             items: found.collect(),
         }
     }
@@ -141,8 +141,8 @@ impl Report {
     /// Returns the number of failed items, and of other items that could not be checked on every
     /// node.
     fn counts(&self) -> (usize, usize) {
-        let open = self.items.iter().filter(|it| !it.open.is_empty()).count();
-        (open, self.items.iter().filter(|it| it.is_notable()).count() - open)
+        let open = self.items.iter().filter(|item| !item.open.is_empty()).count();
+        (open, self.items.iter().filter(|item| item.is_notable()).count() - open)
     }
 
     fn show(&self, terminal: &Terminal) -> std::io::Result<()> {

@@ -49,10 +49,10 @@ impl Screen {
         self.heading("Nodes");
         let row = |node: &Node| {
             let is_usual = |flag: &&String| ["master", "slave", "myself"].contains(&flag.as_str());
-            let flags: Vec<_> = node.flags.iter().filter(|it| !is_usual(it)).cloned().collect();
+            let flags: Vec<_> = node.flags.iter().filter(|flag| !is_usual(flag)).cloned().collect();
             let address = node.address.clone().filter(|address| *address != node.name);
             // A replica of a master that the text leaves out must not stand under another.
-            let unlisted = node.master.as_ref().filter(|it| nodes.iter().all(|n| n.name != **it));
+            let unlisted = node.master.as_ref().filter(|id| nodes.iter().all(|n| n.name != **id));
             let indent = if node.master.is_some() && unlisted.is_none() { "  " } else { "" };
             vec![
                 (Style::Plain, format!("{indent}{}", node.name)),
@@ -60,7 +60,7 @@ impl Screen {
                 (Style::Dim, node.id.chars().take(8).collect()),
                 (
                     Style::Plain,
-                    unlisted.map_or_else(|| role(node), |it| format!("replica of {it}")),
+                    unlisted.map_or_else(|| role(node), |master| format!("replica of {master}")),
                 ),
                 (Style::Bad, flags.join(",")),
             ]
@@ -140,7 +140,7 @@ impl Screen {
         }
         finding.repair.iter().for_each(|repair| self.repair(repair));
         finding.advice.iter().for_each(|advice| self.detail("Advice", &advice.text));
-        finding.question.iter().for_each(|it| self.question(it, &lead("Check"), DETAIL));
+        finding.question.iter().for_each(|ask| self.question(ask, &lead("Check"), DETAIL));
         if let Some(lesson) = finding.lesson.as_deref().and_then(BuiltinLesson::find) {
             self.styled(Style::Code, &lead("Lesson"), &format!("hashslot run {}", lesson.id));
         }
@@ -169,7 +169,7 @@ impl Screen {
         let differences = report.copy.as_ref().map_or(&[][..], |copy| &copy.differences);
         if !differences.is_empty() && repairs.any(|repair| !repair.is_tried) {
             self.heading("How the simulated copy differs from your cluster");
-            differences.iter().take(ROWS_MAX).for_each(|it| self.text(it, "  - ", "    "));
+            differences.iter().take(ROWS_MAX).for_each(|line| self.text(line, "  - ", "    "));
             self.omitted(differences.len());
         }
     }
@@ -178,7 +178,8 @@ impl Screen {
         self.gap();
         let read = prose::sentence(&sanitize(&what_was_read(&report.parts)), &self.terminal, "");
         read.iter().for_each(|line| self.styled(Style::Dim, "", line));
-        let risks = report.findings.iter().filter(|it| it.severity == Severity::Risk).count();
+        let risks =
+            report.findings.iter().filter(|finding| finding.severity == Severity::Risk).count();
         let (style, verdict) = match (report.findings.len() - risks, risks) {
             (0, 0) => (Style::Good, "No fault was found in this text.".to_owned()),
             (0, _) => (
@@ -251,7 +252,7 @@ fn lead(label: &str) -> String {
 }
 
 fn role(node: &Node) -> String {
-    let has = |flag: &str| node.flags.iter().any(|it| it == flag);
+    let has = |flag: &str| node.flags.iter().any(|own| own == flag);
     let ranges: Vec<_> = node.slots.iter().take(RANGES_MAX).map(ToString::to_string).collect();
     let more = if node.slots.len() > RANGES_MAX { " ..." } else { "" };
     match ranges.is_empty() {

@@ -16,7 +16,8 @@ pub struct Column {
 
 /// Returns the columns of a lesson: its questions, and then its goals or incident.
 pub fn of(lesson: &Lesson) -> Vec<Column> {
-    let tasks: Vec<Task> = lesson.blocks.iter().filter_map(|it| task::of_block(it, None)).collect();
+    let tasks: Vec<Task> =
+        lesson.blocks.iter().filter_map(|block| task::of_block(block, None)).collect();
     let goal = if lesson.incident().is_some() { "incident" } else { "goal" };
     let columns = |(is_goal, noun): (bool, &'static str)| {
         let tasks = tasks.iter().enumerate().filter(move |(_, task)| task.is_goal == is_goal);
@@ -38,7 +39,7 @@ impl Column {
         let Some(task) = work.tasks.get(self.index).filter(|_| work.title() == self.lesson) else {
             return String::new();
         };
-        let chosen = || task.chosen.iter().map(|it| it.text.as_str()).collect::<Vec<_>>();
+        let chosen = || task.chosen.iter().map(|option| option.text.as_str()).collect::<Vec<_>>();
         match (task.is_right, task.is_goal) {
             (None, _) => String::new(),
             (Some(true), false) => "right".to_owned(),

@@ -61,7 +61,8 @@ pub fn write(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     let mut groups: BTreeMap<(&str, bool), BTreeMap<usize, Tally>> = BTreeMap::new();
     for work in rows.iter().filter_map(|row| row.work.as_ref().ok()) {
         // Lines differ between a lesson and its published copy, so tasks are matched by position.
-        for (index, task) in work.tasks.iter().enumerate().filter(|it| it.1.is_right.is_some()) {
+        for (index, task) in work.tasks.iter().enumerate().filter(|pair| pair.1.is_right.is_some())
+        {
             let group = groups.entry((work.title(), task.is_goal)).or_default();
             group.entry(index).or_default().add(task);
         }
@@ -70,7 +71,7 @@ pub fn write(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
         let what = if is_goal { "goals and incidents" } else { "the hardest questions first" };
         writeln!(out, "\n{}, {what}:", sanitize(lesson))?;
         let mut tallies: Vec<&Tally> = tallies.values().collect();
-        tallies.sort_by_key(|it| (it.right * 1000 / it.count, Reverse(it.count)));
+        tallies.sort_by_key(|tally| (tally.right * 1000 / tally.count, Reverse(tally.count)));
         tallies.iter().try_for_each(|tally| tally.write(is_goal, out))?;
     }
     Ok(())

@@ -165,7 +165,7 @@ impl Text<'_> {
             };
             lines.push(self.terminal.paint(style, &format!("    {mark}{}", sanitize(&check.text))));
             let indent = " ".repeat(4 + mark.len());
-            let got = got.lines().map(|it| prose::hanging(it, self.terminal, &indent, &indent));
+            let got = got.lines().map(|line| prose::hanging(line, self.terminal, &indent, &indent));
             lines.extend(got.flatten());
         }
         with_blank_line(lines)

@@ -95,8 +95,10 @@ impl Outcome {
         if !errors.is_empty() {
             return Outcome::Failed(errors);
         }
-        let note =
-            |it: Diagnostic| Diagnostic { help: format!("{}\n{WORDING_HELP}", it.help), ..it };
+        let note = |found: Diagnostic| Diagnostic {
+            help: format!("{}\n{WORDING_HELP}", found.help),
+            ..found
+        };
         Outcome::Passed(lesson.mistakes_among(found, true).into_iter().map(note).collect())
     }
 

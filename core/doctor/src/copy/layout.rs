@@ -46,7 +46,11 @@ impl<'a> Layout<'a> {
         let index_of = |id: &NodeId| by_id.get(id).copied();
         Layout {
             shape: ClusterShape::new(version, timeout, &known),
-            observers: snapshot.views.iter().map(|it| index_of(&it.myself).unwrap_or(0)).collect(),
+            observers: snapshot
+                .views
+                .iter()
+                .map(|view| index_of(&view.myself).unwrap_or(0))
+                .collect(),
             promoted: promoted.iter().filter_map(index_of).collect(),
             has_sample_keys: false,
             snapshot,
@@ -178,7 +182,8 @@ impl<'a> Layout<'a> {
         for (index, member) in self.members.iter().enumerate() {
             by_host.entry(member.host()).or_default().push(index);
         }
-        let mut machines: Vec<_> = by_host.into_iter().filter(|it| !it.0.is_empty()).collect();
+        let mut machines: Vec<_> =
+            by_host.into_iter().filter(|machine| !machine.0.is_empty()).collect();
         machines.sort_by_key(|(_, nodes)| nodes[0]);
         machines
     }
@@ -206,9 +211,12 @@ fn initial_topology(snapshot: &Snapshot, members: &[Member]) -> (Vec<KnownNode>,
         })
         .collect();
     let mut promoted = Vec::new();
-    for (old, view) in members.iter().filter_map(|it| Some((it, &snapshot.views[it.view?]))) {
+    for (old, view) in
+        members.iter().filter_map(|member| Some((member, &snapshot.views[member.view?])))
+    {
         let has_replaced = |new: &&Member| {
-            let is_listed = view.row(new.row.id).is_some_and(|it| it.master == Some(old.row.id));
+            let is_listed =
+                view.row(new.row.id).is_some_and(|entry| entry.master == Some(old.row.id));
             is_listed && !old.row.slots.is_empty() && new.row.slots == old.row.slots
         };
         let Some(new) = members.iter().find(has_replaced).map(|new| new.row.id) else { continue };

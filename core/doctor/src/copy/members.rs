@@ -122,7 +122,8 @@ fn name_peers_of_open_slots(members: &mut [Member]) {
 /// Pairs the only empty outsider with the only entry that has no address.
 fn add_successors(snapshot: &Snapshot, members: &mut [Member]) {
     let alone: Vec<&View> = snapshot.outsiders.iter().filter(|view| view.is_alone()).collect();
-    let mut lost: Vec<&mut Member> = members.iter_mut().filter(|it| it.row.has("noaddr")).collect();
+    let mut lost: Vec<&mut Member> =
+        members.iter_mut().filter(|member| member.row.has("noaddr")).collect();
     if let ([view], [member]) = (&alone[..], &mut lost[..]) {
         let mut row = view.rows[0].clone();
         take_address_from_source(&mut row, view);

@@ -39,7 +39,7 @@ pub fn find(snapshot: &Snapshot, members: &mut [Member]) {
 /// The entry of the listing with the hostname of `member`, or the name under which it was asked.
 pub fn listed<'a>(snapshot: &Snapshot<'a>, member: &Member) -> Option<&'a Host> {
     let source = member.view.and_then(|index| snapshot.views[index].source.as_deref());
-    let names = [member.row.hostname.as_deref(), source.map(|it| split_source(it).0)];
+    let names = [member.row.hostname.as_deref(), source.map(|source| split_source(source).0)];
     let mut labels = names.into_iter().flatten().filter_map(|name| name.split('.').next());
     labels.find_map(|label| snapshot.paste.hosts.iter().rfind(|host| host.name == label))
 }

@@ -87,7 +87,7 @@ impl View {
             view.push(row.clone());
         }
         let flagged = view.rows.iter().find(|row| row.has("myself"));
-        let is_named = |row: &&Row| table.source.as_deref().is_some_and(|it| is_named(row, it));
+        let is_named = |row: &&Row| table.source.as_deref().is_some_and(|name| is_named(row, name));
         let healthy = || view.rows.iter().find(|row| is_healthy(row)).or(view.rows.first());
         let asked = flagged.or_else(|| view.rows.iter().find(is_named));
         view.myself = asked.or_else(healthy)?.id;

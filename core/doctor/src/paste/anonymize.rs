@@ -60,9 +60,9 @@ fn tokens(text: &str) -> impl Iterator<Item = (&str, bool)> {
 /// The length of the IPv6 address at the start of `text`. Redis appends a port without brackets.
 fn ipv6_length(text: &str) -> Option<usize> {
     let length =
-        text.bytes().take(46).take_while(|it| it.is_ascii_hexdigit() || *it == b':').count();
+        text.bytes().take(46).take_while(|byte| byte.is_ascii_hexdigit() || *byte == b':').count();
     let whole = &text[..length];
-    let is_address = |it: &&str| it.len() > 3 && it.parse::<Ipv6Addr>().is_ok();
+    let is_address = |word: &&str| word.len() > 3 && word.parse::<Ipv6Addr>().is_ok();
     let has_port = |(_, port): &(&str, &str)| port.len() >= 4 && is_number(port);
     let without_port = whole.rsplit_once(':').filter(has_port).map(|(address, _)| address);
     let is_word_end = !text[length..].starts_with(|c: char| c.is_alphanumeric());
@@ -73,7 +73,7 @@ fn ipv6_length(text: &str) -> Option<usize> {
         .map(str::len)
 }
 
-/// What identifies the cluster.
+/// The values that identify the cluster.
 #[derive(Default)]
 struct Found {
     ipv4: BTreeSet<Ipv4Addr>,
@@ -86,16 +86,16 @@ impl Found {
     fn add_names_of(&mut self, paste: &Paste) {
         let rows = paste.tables.iter().flat_map(|table| &table.rows);
         let hosts = rows.flat_map(|row| row.hostname.iter().chain([&row.host]));
-        let sources = (paste.tables.iter().flat_map(|it| &it.source))
-            .chain(paste.infos.iter().flat_map(|it| &it.source))
-            .chain(paste.configs.iter().flat_map(|it| &it.source))
-            .chain(paste.logs.iter().map(|it| &it.source))
-            .chain(paste.hosts.iter().map(|it| &it.name));
+        let sources = (paste.tables.iter().flat_map(|table| &table.source))
+            .chain(paste.infos.iter().flat_map(|info| &info.source))
+            .chain(paste.configs.iter().flat_map(|config| &config.source))
+            .chain(paste.logs.iter().map(|log| &log.source))
+            .chain(paste.hosts.iter().map(|host| &host.name));
         hosts.chain(sources).for_each(|name| self.add_names(name));
         for (name, field) in paste.configs.iter().flat_map(|config| &config.directives) {
             let mut words = field.value.split(' ');
             match name.as_str() {
-                "sentinel" => words.skip(1).take(2).for_each(|it| self.add_names(it)),
+                "sentinel" => words.skip(1).take(2).for_each(|word| self.add_names(word)),
                 name if is_among(name, NAMING_SETTINGS) => {
                     self.add_names(words.next().unwrap_or(""))
                 }
@@ -109,11 +109,11 @@ impl Found {
     fn add_names(&mut self, text: &str) {
         let words = tokens(text).filter(|(word, is_word)| *is_word && !word.contains(':'));
         let labels = words.flat_map(|(word, _)| word.split('.'));
-        let is_telling = |it: &&str| {
-            it.contains(char::is_alphabetic)
-                && !is_among(it, COMMON)
-                && !is_among(it, "yes no")
-                && !it.starts_with("password-")
+        let is_telling = |label: &&str| {
+            label.contains(char::is_alphabetic)
+                && !is_among(label, COMMON)
+                && !is_among(label, "yes no")
+                && !label.starts_with("password-")
         };
         self.labels.extend(labels.filter(is_telling).map(str::to_lowercase));
     }
@@ -138,7 +138,7 @@ impl Found {
                 self.ipv4.extend((!ip.is_loopback() && !ip.is_unspecified()).then_some(ip));
             } else if let Ok(ip) = word.parse::<Ipv6Addr>() {
                 self.ipv6.insert(ip);
-            } else if let Some(id) = word.rsplit('-').next().filter(|it| is_id(it)) {
+            } else if let Some(id) = word.rsplit('-').next().filter(|end| is_id(end)) {
                 self.ids.insert(id.to_ascii_lowercase());
             } else if is_name(before, word, after) && !(is_field && before.is_empty()) {
                 self.add_names(word);
@@ -170,7 +170,9 @@ impl Found {
         Substitutes {
             addresses: ipv4.chain(ipv6).collect(),
             ids: ids.collect(),
-            labels: labels.map(|(it, number)| (it, format!("name{number:0width$}"))).collect(),
+            labels: labels
+                .map(|(label, number)| (label, format!("name{number:0width$}")))
+                .collect(),
         }
     }
 }
@@ -183,17 +185,18 @@ fn is_id(word: &str) -> bool {
 fn is_name(before: &str, word: &str, after: &str) -> bool {
     let last = word.rsplit('.').next().unwrap_or(word);
     let is_file = word.contains('.') && is_among(last, SOURCE_FILES);
-    let digits =
-        after.strip_prefix(':').map_or(0, |it| it.bytes().take_while(u8::is_ascii_digit).count());
+    let digits = after
+        .strip_prefix(':')
+        .map_or(0, |rest| rest.bytes().take_while(u8::is_ascii_digit).count());
     let is_domain = word.contains('.') && is_among(last, DOMAINS) && own_package(word).is_none();
     let is_directory = before.ends_with('/') && after.starts_with('/');
     let is_value =
-        ["name=", "user=", "ip=", "+switch-master ", " @ "].iter().any(|it| before.ends_with(it));
-    let event = before.strip_suffix(" master ").and_then(|it| it.rsplit(' ').next());
-    let is_monitored = event.is_some_and(|it| it.starts_with(['+', '-']));
+        ["name=", "user=", "ip=", "+switch-master ", " @ "].iter().any(|key| before.ends_with(key));
+    let event = before.strip_suffix(" master ").and_then(|head| head.rsplit(' ').next());
+    let is_monitored = event.is_some_and(|name| name.starts_with(['+', '-']));
     // Redis 7.2 logs a node's name in parentheses after its id.
     let is_node_name =
-        before.strip_suffix(" (").and_then(|it| it.rsplit(' ').next()).is_some_and(is_id)
+        before.strip_suffix(" (").and_then(|head| head.rsplit(' ').next()).is_some_and(is_id)
             && after.starts_with(')');
     (4..=5).contains(&digits) && !is_file
         || is_domain
@@ -220,7 +223,7 @@ struct Substitutes {
 impl Substitutes {
     fn replace(&self, word: &str) -> String {
         let address =
-            word.parse::<Ipv6Addr>().map_or_else(|_| word.to_owned(), |it| it.to_string());
+            word.parse::<Ipv6Addr>().map_or_else(|_| word.to_owned(), |ip| ip.to_string());
         if let Some(new) = self.addresses.get(&address) {
             return new.clone();
         }

@@ -67,12 +67,13 @@ pub fn is_line_start(text: &str) -> bool {
 /// Whether several lines of the tool were joined into this one.
 pub fn is_joined(line: &str) -> bool {
     let marks = [" slots:", " [OK] ", " [ERR] ", " [WARNING] ", " >>> ", " slaves. "];
-    let has_mark = line.contains([':', '[', '|']) && marks.iter().any(|it| line.contains(it));
-    has_mark && split_before(line, is_line_start).filter(|it| is_line_start(it)).nth(1).is_some()
+    let has_mark = line.contains([':', '[', '|']) && marks.iter().any(|mark| line.contains(mark));
+    has_mark
+        && split_before(line, is_line_start).filter(|piece| is_line_start(piece)).nth(1).is_some()
 }
 
 fn starts_with(line: &str, start: &str) -> bool {
-    line.get(..start.len()).is_some_and(|it| it.eq_ignore_ascii_case(start))
+    line.get(..start.len()).is_some_and(|head| head.eq_ignore_ascii_case(start))
 }
 
 /// Parses `M: id address` to the role, the id and the address.
@@ -164,7 +165,8 @@ impl Checks {
         let Some(row) = self.rows.last_mut() else { return };
         list.push_str(last);
         row.slots = list.split([',', '[', ']', ' ']).filter_map(row::parse_range).collect();
-        let listed = row.slots.iter().map(|it| (it.last.index() - it.first.index() + 1) as u64);
+        let listed =
+            row.slots.iter().map(|range| (range.last.index() - range.first.index() + 1) as u64);
         self.lacks_slots |= first_word(count).0.parse() != Ok(listed.sum::<u64>());
     }
 
@@ -173,7 +175,7 @@ impl Checks {
         if lower.starts_with("performing cluster check") {
             self.end();
             self.waiting = None;
-            let node = lower.split_once("using node ").map(|(_, it)| it.trim_end_matches(')'));
+            let node = lower.split_once("using node ").map(|(_, rest)| rest.trim_end_matches(')'));
             self.source = Some(node.unwrap_or_default().to_owned());
         } else if PLAN.iter().any(|start| starts_with(line, start)) {
             self.end();
@@ -195,9 +197,10 @@ impl Checks {
     fn read_open_slots(&mut self, line: &str, address: &str, quote: &Quote) -> Option<()> {
         let line = line.to_ascii_lowercase();
         let (state, list) = line.split_once(" has slots in ")?.1.split_once(" state")?;
-        let address = Address::parse(address).filter(|it| !ids::is_masked_host(&it.host))?;
+        let address =
+            Address::parse(address).filter(|parsed| !ids::is_masked_host(&parsed.host))?;
         let row = &mut self.rows[*self.by_address.get(&(address.host, address.port))?];
-        let slots = list.split(|c: char| !c.is_ascii_digit()).filter_map(|it| it.parse().ok());
+        let slots = list.split(|c: char| !c.is_ascii_digit()).filter_map(|slot| slot.parse().ok());
         for slot in slots.filter_map(Slot::new).take(super::ROWS_MAX) {
             let is_importing = state == "importing";
             row.open_slots.push(OpenSlot { slot, is_importing, peer: None, quote: quote.clone() });
@@ -218,7 +221,7 @@ impl Checks {
             for row in &mut rows {
                 row.keys = self.keys.remove(&row.id.to_string()[..8]);
             }
-            let source = source.filter(|it| !it.is_empty());
+            let source = source.filter(|name| !name.is_empty());
             self.finished.push(Table { kind: PartKind::ClusterCheck, source, rows, is_partial });
         }
     }

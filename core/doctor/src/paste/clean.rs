@@ -62,7 +62,7 @@ pub fn clean(line: &str) -> String {
             rest = &rest[old.len()..];
         } else {
             let mut characters = rest.chars();
-            characters.next().into_iter().for_each(|it| push_plain(&mut out, it));
+            characters.next().into_iter().for_each(|next| push_plain(&mut out, next));
             rest = characters.as_str();
         }
     }
@@ -104,8 +104,8 @@ fn after_colour_code(text: &str) -> Option<&str> {
 /// Whether two stars between these texts hide a part of an address or id, and do not mean bold.
 fn is_mask(before: &str, after: &str) -> bool {
     let is_part = |c: char| c.is_ascii_digit() || c == '*';
-    before.strip_suffix('.').is_some_and(|it| it.ends_with(is_part) && !after.is_empty())
-        || after.strip_prefix(['.', ':']).is_some_and(|it| it.starts_with(is_part))
+    before.strip_suffix('.').is_some_and(|head| head.ends_with(is_part) && !after.is_empty())
+        || after.strip_prefix(['.', ':']).is_some_and(|rest| rest.starts_with(is_part))
 }
 
 fn push_plain(out: &mut String, character: char) {

@@ -57,7 +57,7 @@ pub fn arguments(line: &str) -> Vec<(String, String)> {
     let options = line.split_once("-server ").map_or("", |(_, rest)| rest);
     let pieces = split_before(options, |rest| rest.starts_with("--"));
     pieces
-        .filter_map(|it| directive(it.strip_prefix("--")?.trim_end_matches(['\\', ' '])))
+        .filter_map(|option| directive(option.strip_prefix("--")?.trim_end_matches(['\\', ' '])))
         .collect()
 }
 
@@ -67,7 +67,7 @@ pub fn reply_items(line: &str) -> Option<Vec<&str>> {
         let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
         after.len() < rest.len() && (after.starts_with(") \"") || after.starts_with("# \""))
     };
-    let items = split_before(line, is_start).flat_map(|it| first_word(it).1.split(" => "));
+    let items = split_before(line, is_start).flat_map(|item| first_word(item).1.split(" => "));
     is_start(line).then(|| items.map(unquoted).collect())
 }
 
@@ -96,39 +96,41 @@ pub fn normalize(name: &str, value: &str) -> (String, String) {
 
 fn directive(line: &str) -> Option<(String, String)> {
     let (name, rest) = first_word(line);
-    let rest = rest.split_once(" #").filter(|_| name != "user").map_or(rest, |(it, _)| it.trim());
+    let rest =
+        rest.split_once(" #").filter(|_| name != "user").map_or(rest, |(value, _)| value.trim());
     let args: Vec<&str> = rest.split_ascii_whitespace().take(64).collect();
     let value = unquoted(rest);
     let is_one = args.len() == 1 || value.len() < rest.len();
-    let is_numeric = |it: &str| it.starts_with(|c: char| c.is_ascii_digit() || "$<{".contains(c));
+    let is_numeric = |arg: &str| arg.starts_with(|c: char| c.is_ascii_digit() || "$<{".contains(c));
     let is_valid = match name.to_ascii_lowercase().as_str() {
         _ if args.is_empty() || !is_name(name) => false,
         name if is_among(name, SWITCHES) => is_among(value, "yes no"),
         name if is_among(name, NUMBERS) => is_one && is_numeric(value),
         "save" => value.split_ascii_whitespace().all(is_number),
-        "bind" => args.iter().all(|it| it.contains(['.', ':', '*', '$']) || *it == "localhost"),
+        "bind" => args.iter().all(|arg| arg.contains(['.', ':', '*', '$']) || *arg == "localhost"),
         "dir" | "include" => is_one && value.contains(['/', '.', '\\']),
         "loadmodule" => args[0].contains(".so"),
         "replicaof" | "slaveof" => args.len() == 2 && is_numeric(args[1]),
-        "user" => args.iter().skip(1).take(2).any(|it| is_among(it, "on off")) && has_rule(&args),
+        "user" => args.iter().skip(1).take(2).any(|arg| is_among(arg, "on off")) && has_rule(&args),
         "sentinel" => {
             let is_option = args[0].contains('-') || is_among(args[0], SENTINEL_OPTIONS);
             is_option && (2..=6).contains(&args.len()) && name == "sentinel"
         }
         "rename-command" => args.len() == 2,
         "client-output-buffer-limit" => args.len().is_multiple_of(4),
-        _ => is_one || args.iter().all(|it| is_numeric(it)),
+        _ => is_one || args.iter().all(|arg| is_numeric(arg)),
     };
     let value = if is_one { value.to_owned() } else { args.join(" ") };
     is_valid.then(|| normalize(name, &value))
 }
 
 fn has_rule(args: &[&str]) -> bool {
-    args.iter().any(|it| it.starts_with(['+', '-', '~', '>', '#']) || *it == "nopass")
+    args.iter().any(|arg| arg.starts_with(['+', '-', '~', '>', '#']) || *arg == "nopass")
 }
 
 fn unquoted(text: &str) -> &str {
-    let inner =
-        |quote| text.strip_prefix(quote)?.strip_suffix(quote).filter(|it| !it.contains(quote));
+    let inner = |quote| {
+        text.strip_prefix(quote)?.strip_suffix(quote).filter(|inner| !inner.contains(quote))
+    };
     inner('"').or_else(|| inner('\'')).unwrap_or(text)
 }

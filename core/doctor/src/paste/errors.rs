@@ -97,9 +97,10 @@ pub fn is_error(line: &str) -> bool {
     let lower = line.to_ascii_lowercase();
     let has = |texts: &[&str]| texts.iter().any(|text| lower.contains(text));
     let is_exception = |word: &str| {
-        let is_class =
-            ["exception", "error"].iter().any(|it| word.trim_end_matches(':').ends_with(it));
-        is_class && SUBJECTS.iter().any(|it| word.contains(it))
+        let is_class = ["exception", "error"]
+            .iter()
+            .any(|suffix| word.trim_end_matches(':').ends_with(suffix));
+        is_class && SUBJECTS.iter().any(|subject| word.contains(subject))
     };
     has_reply(line)
         || has(&PHRASES)

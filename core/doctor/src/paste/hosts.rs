@@ -15,7 +15,7 @@ pub fn is_header(line: &str) -> bool {
 pub fn pod(line: &str) -> Option<(&str, &str)> {
     let words: Vec<&str> = line.split_ascii_whitespace().take(12).collect();
     let is_ready =
-        |it: &&str| it.split_once('/').is_some_and(|(a, b)| is_number(a) && is_number(b));
+        |word: &&str| word.split_once('/').is_some_and(|(a, b)| is_number(a) && is_number(b));
     let name = words[words.iter().position(is_ready)?.checked_sub(1)?];
     let ip = words.iter().find(|word| word.parse::<IpAddr>().is_ok())?;
     is_name(name).then_some((name, ip))

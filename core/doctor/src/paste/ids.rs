@@ -130,7 +130,7 @@ impl Address {
     /// Parses the field. A masked address needs no port.
     pub fn parse(word: &str) -> Option<Address> {
         let mut fields = word.split(',');
-        let first = fields.next().filter(|it| !it.is_empty() && word.len() < 1_000)?;
+        let first = fields.next().filter(|field| !field.is_empty() && word.len() < 1_000)?;
         let (client, bus) = first.split_once('@').unwrap_or((first, ""));
         let (host, port) = match client.rsplit_once(':') {
             Some((host, port))
@@ -152,7 +152,7 @@ impl Address {
             address.has_aux_fields |= field.contains('=');
             match field.split_once('=') {
                 Some(("tls-port", port)) => {
-                    address.tls_port = port.parse().ok().filter(|it| *it > 0)
+                    address.tls_port = port.parse().ok().filter(|number| *number > 0)
                 }
                 Some(_) => {}
                 None => address.hostname = Some(field.to_lowercase()),

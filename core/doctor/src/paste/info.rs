@@ -21,7 +21,9 @@ pub fn starts(line: &str) -> bool {
             "slave" | "master" | "db" => stem != name && value.contains('='),
             // `master_1:6379` is an address.
             _ if stem.ends_with('_') => false,
-            _ => is_among(&name, NAMES) || FAMILIES.split(' ').any(|it| name.starts_with(it)),
+            _ => {
+                is_among(&name, NAMES) || FAMILIES.split(' ').any(|prefix| name.starts_with(prefix))
+            }
         }
     })
 }
@@ -50,7 +52,8 @@ pub fn fields(line: &str) -> impl Iterator<Item = (&str, String, &str)> {
 
 /// Skips what precedes the first field of a reply: a quote, a bullet or the heading of a section.
 pub fn without_lead(line: &str) -> &str {
-    let after_heading = line.strip_prefix("# ").map(|it| first_word(it).1).filter(|it| starts(it));
+    let after_heading =
+        line.strip_prefix("# ").map(|text| first_word(text).1).filter(|text| starts(text));
     after_heading.unwrap_or(line).trim_start_matches(['"', '*', ' '])
 }
 

@@ -47,7 +47,7 @@ pub fn for_each<E>(text: &str, mut take: impl FnMut(Line) -> Result<(), E>) -> R
             let piece = head(piece, LINE_BYTES_MAX);
             match check::is_joined(piece) {
                 true => split_before(piece, check::is_line_start)
-                    .try_for_each(|it| take(Line { number, text: it.to_owned() }))?,
+                    .try_for_each(|piece| take(Line { number, text: piece.to_owned() }))?,
                 false => take(Line { number, text: piece.to_owned() })?,
             }
         }
@@ -55,7 +55,7 @@ pub fn for_each<E>(text: &str, mut take: impl FnMut(Line) -> Result<(), E>) -> R
     Ok(())
 }
 
-/// How the long lines of a text were wrapped.
+/// The wrapping of the long lines of a text.
 struct Wrapping {
     width: usize,
     /// Whether lines were cut at the last column, even inside a word.
@@ -71,10 +71,10 @@ impl Wrapping {
         let widths = sample.iter().filter(|line| is_wrappable(line)).map(|line| width(line));
         let width_max = widths.max().filter(|width| WIDTHS.contains(width))?;
         // Lines that continue another can be a little longer than all that start one.
-        let near = sample.iter().map(|line| width(line)).filter(|it| *it <= width_max + 12);
+        let near = sample.iter().map(|line| width(line)).filter(|own| *own <= width_max + 12);
         let by_words = Wrapping { width: near.max()?, is_hard: false, is_frequent: true };
         let pairs = sample.windows(2).filter(|pair| is_wrappable(&pair[0]));
-        let wrapped: Vec<_> = pairs.filter(|it| by_words.continues(&it[0], &it[1])).collect();
+        let wrapped: Vec<_> = pairs.filter(|pair| by_words.continues(&pair[0], &pair[1])).collect();
         let cut: Vec<_> = wrapped.iter().filter(|pair| width(&pair[0]) == width_max).collect();
         // One message that is repeated always ends in the same column.
         let rests: BTreeSet<&String> = cut.iter().map(|pair| &pair[1]).collect();

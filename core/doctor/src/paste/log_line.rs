@@ -107,7 +107,8 @@ pub fn parse(line: &str) -> Option<LogLine<'_>> {
 pub fn split_joined(line: &str) -> impl Iterator<Item = &str> {
     let is_header = |at: &usize| {
         let is_word_start = line[..*at].ends_with([' ', '.']) || *at == 0;
-        is_word_start && with_header(head(&line[*at..], 80)).is_some_and(|it| it.pid.is_some())
+        is_word_start
+            && with_header(head(&line[*at..], 80)).is_some_and(|header| header.pid.is_some())
     };
     // The prefix of compose belongs to the entry after it.
     let with_prefix = |at: usize| match line[..at].strip_suffix("| ") {
@@ -131,7 +132,8 @@ fn header_starts(line: &str) -> impl Iterator<Item = usize> {
             b']' if bytes[at + 1] == b' ' => true,
             _ => return None,
         };
-        let digits = bytes[..at].iter().rev().take(8).take_while(|it| it.is_ascii_digit()).count();
+        let digits =
+            bytes[..at].iter().rev().take(8).take_while(|byte| byte.is_ascii_digit()).count();
         let start = (at - digits).checked_sub(usize::from(is_bracket))?;
         (digits > 0 && (!is_bracket || bytes[start] == b'[')).then_some(start)
     })
@@ -151,7 +153,8 @@ fn with_header(text: &str) -> Option<LogLine<'_>> {
         }
         _ => return None,
     };
-    let role = role.chars().next().filter(|_| role.len() == 1).map(|it| it.to_ascii_uppercase());
+    let role =
+        role.chars().next().filter(|_| role.len() == 1).map(|letter| letter.to_ascii_uppercase());
     let message_start = text.len() - message.len();
     Some(LogLine { source: None, pid: Some(pid.parse().ok()?), role, time_ms, text, message_start })
 }
@@ -177,7 +180,7 @@ fn without_header(line: &str) -> Option<LogLine<'_>> {
     }
     // People replace the process id by a label, such as `[M]`.
     let (label, after_label) = first_word(text);
-    let label = Some(label.trim_matches(['[', ']', ':'])).filter(|it| prefix::is_name(it));
+    let label = Some(label.trim_matches(['[', ']', ':'])).filter(|name| prefix::is_name(name));
     for (label, text) in [(None, text), (label, after_label)] {
         let dated = time::of_redis(text).and_then(|(ms, rest)| Some((ms, after_level(rest)?)));
         if let Some((ms, message)) = dated {
@@ -185,11 +188,12 @@ fn without_header(line: &str) -> Option<LogLine<'_>> {
             return Some(LogLine { source, time_ms: Some(ms), text, message_start, ..entry });
         }
     }
-    let (time_ms, rest) = time::clock(text).map_or((None, text), |(ms, it)| (Some(ms), it));
+    let (time_ms, rest) = time::clock(text).map_or((None, text), |(ms, after)| (Some(ms), after));
     let message = after_level(rest).or_else(|| after_damaged_header(text));
     let message = message.unwrap_or(rest.trim_start());
     let event = first_word(message).0.strip_prefix(['+', '-']);
-    let is_event = event.is_some_and(|it| is_among(it, EVENTS) || it.starts_with("failover-"));
+    let is_event =
+        event.is_some_and(|name| is_among(name, EVENTS) || name.starts_with("failover-"));
     let is_overflow = message.starts_with("Client ") && message.contains("output buffer limits");
     let is_known =
         is_event || is_overflow || MESSAGES.iter().any(|start| message.starts_with(start));

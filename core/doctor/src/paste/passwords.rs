@@ -58,7 +58,7 @@ pub struct Passwords {
     numbers: BTreeMap<String, usize>,
     /// Whether one of them is unusual enough to be hidden wherever it occurs.
     has_unusual: bool,
-    /// How the previous line announced a password.
+    /// The announcement of a password in the previous line.
     expected: Option<Expected>,
 }
 
@@ -74,7 +74,7 @@ impl Passwords {
     /// Returns a cleaned line without its passwords; `None` if it has none.
     pub fn hide(&mut self, line: &str) -> Option<String> {
         let lower = line.to_ascii_lowercase();
-        let mut found = Vec::from_iter(self.expected.take().and_then(|it| announced(line, it)));
+        let mut found = Vec::from_iter(self.expected.take().and_then(|key| announced(line, key)));
         let hints = ["pass", "auth", "pwd", "secret", "token", "://", "-a"];
         found.extend(in_acl_rules(line, &lower));
         if hints.iter().any(|hint| lower.contains(hint)) {
@@ -83,8 +83,8 @@ impl Passwords {
             self.expected = expectation(&lower);
         }
         if self.has_unusual {
-            let is_known = |it: &Range<usize>| {
-                is_unusual(&line[it.clone()]) && self.numbers.contains_key(&line[it.clone()])
+            let is_known = |span: &Range<usize>| {
+                is_unusual(&line[span.clone()]) && self.numbers.contains_key(&line[span.clone()])
             };
             found.extend(runs(line, |c| !" \"',;=()[]".contains(c)).filter(is_known));
         }
@@ -108,7 +108,7 @@ impl Passwords {
 fn is_unusual(password: &str) -> bool {
     let has = |test: fn(char) -> bool| password.contains(test);
     let is_mixed = has(char::is_alphabetic) && has(|c| c.is_ascii_digit() || "!#%&*+^".contains(c));
-    let is_host = ["redis", "valkey", "node", "<"].iter().any(|it| password.starts_with(it));
+    let is_host = ["redis", "valkey", "node", "<"].iter().any(|start| password.starts_with(start));
     password.len() >= 7 && is_mixed && !is_host
 }
 
@@ -174,7 +174,7 @@ fn after_names(line: &str, lower: &str) -> Vec<Range<usize>> {
         let values = if is_setting(word) && previous != "get" {
             let first = next(name.end).map(|(value, _)| value);
             let has_master = word == "auth-pass" && previous == "sentinel";
-            let second = first.clone().filter(|_| has_master).and_then(|it| next(it.end));
+            let second = first.clone().filter(|_| has_master).and_then(|range| next(range.end));
             Vec::from_iter(second.map(|(value, _)| value).or(first))
         } else if word == "-a" && !is_among(previous, "ps ls uname grep cp netstat ss tee") {
             let is_option = |(_, separator): &(_, &str)| !separator.starts_with("' ");
@@ -238,7 +238,7 @@ fn skip_separator(line: &str, at: usize) -> Option<(usize, &str)> {
     let rest = &line[at..];
     let rest = rest.strip_prefix(['"', '\'', ')']).unwrap_or(rest);
     let rest = rest.strip_prefix(['(', ',']).unwrap_or(rest).trim_start();
-    let rest = ["=>", "=", ":"].iter().find_map(|it| rest.strip_prefix(it)).unwrap_or(rest);
+    let rest = ["=>", "=", ":"].iter().find_map(|mark| rest.strip_prefix(mark)).unwrap_or(rest);
     let rest = rest.trim_start();
     let (word, _) = first_word(head(rest, 12));
     let is_numbered = word.strip_suffix(')').is_some_and(is_number) && word.len() < rest.len();

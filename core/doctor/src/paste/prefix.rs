@@ -1,4 +1,4 @@
-//! What Markdown, docker, compose, kubectl, syslog, grep and loggers put before a line.
+//! The prefixes that Markdown, docker, compose, kubectl, syslog, grep and loggers put before a line.
 
 use super::{first_word, head, is_among, is_number, time};
 
@@ -55,7 +55,7 @@ pub fn is_name(word: &str) -> bool {
 fn named(text: &str) -> Option<(&str, &str)> {
     if let Some(rest) = text.strip_prefix("[pod/") {
         let (path, rest) = rest.split_once(']')?;
-        return Some((path.split('/').next().filter(|it| is_name(it))?, rest));
+        return Some((path.split('/').next().filter(|pod| is_name(pod))?, rest));
     }
     let (word, rest) = first_word(text);
     let is_cell = || rest.matches(" | ").count() > 3;
@@ -78,8 +78,9 @@ fn after_syslog_tag<'a>(text: &'a str, line: &mut Prefixed<'a>) -> Option<&'a st
     let (host, rest) = first_word(text);
     let (tag, rest) = first_word(rest);
     let tag = tag.strip_suffix(':')?;
-    let (program, pid) = tag.strip_suffix(']').map_or(Some((tag, "")), |it| it.split_once('['))?;
-    let is_server = ["redis", "valkey", "sentinel"].iter().any(|it| program.starts_with(it));
+    let (program, pid) =
+        tag.strip_suffix(']').map_or(Some((tag, "")), |open| open.split_once('['))?;
+    let is_server = ["redis", "valkey", "sentinel"].iter().any(|name| program.starts_with(name));
     let is_tag = is_number(pid) || is_server || program == "kernel";
     if !is_tag || !is_name(host) || is_among(host, LEVELS) || is_among(host, "error warning") {
         return None;

@@ -106,7 +106,8 @@ pub fn is_ellipsis(word: &str) -> bool {
 /// Forks and later versions can add flags after the known ones.
 fn is_flags(word: &str) -> bool {
     let mut flags = word.split(',');
-    let is_word = |it: &str| !it.is_empty() && it.chars().all(|c| c.is_alphabetic() || c == '?');
+    let is_word =
+        |text: &str| !text.is_empty() && text.chars().all(|c| c.is_alphabetic() || c == '?');
     flags.next().is_some_and(|first| is_among(first, FLAGS)) && flags.all(is_word)
 }
 
@@ -114,16 +115,16 @@ fn is_flags(word: &str) -> bool {
 pub fn parse(words: &[Word]) -> Option<(Entry, usize)> {
     let mut fields = Fields { words, at: 0, text: String::new() };
     let mut entry = fields.start()?;
-    let master = fields.take(|it| it == "-" || it.len() == 40 && is_hex(it));
+    let master = fields.take(|id| id == "-" || id.len() == 40 && is_hex(id));
     let is_replica = entry.flags.contains("slave");
-    let master = master.or_else(|| fields.take_word(|it| is_replica && parse_range(it).is_none()));
-    let master = master.or_else(|| fields.take_word(|it| is_replica && it.len() > 5));
-    entry.master = master.filter(|it| it != "-");
+    let master = master.or_else(|| fields.take_word(|id| is_replica && parse_range(id).is_none()));
+    let master = master.or_else(|| fields.take_word(|id| is_replica && id.len() > 5));
+    entry.master = master.filter(|id| id != "-");
     let numbers_start = fields.at;
     entry.numbers = fields.numbers();
-    let link = fields.take(|it| is_among(it.trim_end_matches([',', '"']), LINK_STATES));
+    let link = fields.take(|state| is_among(state.trim_end_matches([',', '"']), LINK_STATES));
     let link = link.or_else(|| fields.damaged_link());
-    entry.is_connected = link.map(|it| it.starts_with(['c', 'C']));
+    entry.is_connected = link.map(|state| state.starts_with(['c', 'C']));
     if entry.is_connected.is_none() {
         // Only a real id shows that such a fragment is an entry, and not prose.
         entry.id.as_ref().filter(|id| id.get(..8).is_some_and(is_hex))?;
@@ -146,10 +147,10 @@ struct Fields<'a> {
 impl Fields<'_> {
     /// Takes the id, the address and the flags.
     fn start(&mut self) -> Option<Entry> {
-        let full_id = self.take(|it| it.len() == 40 && is_hex(it));
+        let full_id = self.take(|id| id.len() == 40 && is_hex(id));
         let pieces_max = if full_id.is_some() { ADDRESS_PIECES_MAX } else { 1 };
         let is_address_first = full_id.is_none() && self.address_pieces(1).is_some();
-        let is_label = |it: &str| is_id(it) || it.len() <= 48 && !it.contains(':');
+        let is_label = |text: &str| is_id(text) || text.len() <= 48 && !text.contains(':');
         let id = match is_address_first {
             true => None,
             false => Some(full_id.or_else(|| self.take_word(is_label))?),
@@ -169,9 +170,10 @@ impl Fields<'_> {
     /// The number of words that form an address with flags after it.
     fn address_pieces(&self, pieces_max: usize) -> Option<usize> {
         (1..=pieces_max).find(|&count| {
-            let has_flags = |length| self.joined(count, length).is_some_and(|it| is_flags(&it));
+            let has_flags =
+                |length| self.joined(count, length).is_some_and(|flags| is_flags(&flags));
             (has_flags(1) || has_flags(2))
-                && self.joined(0, count).is_some_and(|it| Address::parse(&it).is_some())
+                && self.joined(0, count).is_some_and(|text| Address::parse(&text).is_some())
         })
     }
 
@@ -179,37 +181,41 @@ impl Fields<'_> {
     fn numbers(&mut self) -> [u64; 3] {
         let mut numbers = [0; 3];
         for (index, number) in numbers.iter_mut().enumerate() {
-            let is_whole =
-                |it: &str| is_number(it) && (index == 2 || it.len() == 13 && !it.starts_with('0'));
-            let is_masked = |it: &str| it.chars().all(|c| c.is_ascii_digit() || "xX*.".contains(c));
+            let is_whole = |text: &str| {
+                is_number(text) && (index == 2 || text.len() == 13 && !text.starts_with('0'))
+            };
+            let is_masked =
+                |text: &str| text.chars().all(|c| c.is_ascii_digit() || "xX*.".contains(c));
             let word = self.take(is_whole).or_else(|| self.take_word(is_masked));
-            *number = word.and_then(|it| it.parse().ok()).unwrap_or(0);
+            *number = word.and_then(|text| text.parse().ok()).unwrap_or(0);
         }
         numbers
     }
 
     /// Takes a link state that has lost its last letters, if slots follow it on its line.
     fn damaged_link(&mut self) -> Option<String> {
-        let next = self.words.get(self.at + 1).filter(|it| !it.is_first)?;
+        let next = self.words.get(self.at + 1).filter(|next| !next.is_first)?;
         parse_range(next.text)?;
-        self.take_word(|it| it.len() >= 4 && LINK_STATES.split(' ').any(|all| all.starts_with(it)))
+        self.take_word(|cut| {
+            cut.len() >= 4 && LINK_STATES.split(' ').any(|all| all.starts_with(cut))
+        })
     }
 
     fn slots(&mut self, entry: &mut Entry) {
         loop {
-            if let Some(open) = self.take(|it| parse_open_slot(it).is_some()) {
+            if let Some(open) = self.take(|mark| parse_open_slot(mark).is_some()) {
                 entry.open_slots.extend(parse_open_slot(&open));
                 continue;
             }
             let Some(word) = self.words.get(self.at) else { return };
-            let next = self.words.get(self.at + 1).filter(|it| !it.is_first);
+            let next = self.words.get(self.at + 1).filter(|next| !next.is_first);
             let last = entry.slots.last().map(|range| range.last);
             // A number can also be prose, or the number of the next line.
-            let is_line_number = is_number(word.text) && next.is_some_and(|it| it.text.len() == 40);
+            let is_line_number = is_number(word.text) && next.is_some_and(|id| id.text.len() == 40);
             let is_ours = !word.is_first || !entry.flags.contains("slave") && !is_line_number;
-            let is_range = |it: &str| {
+            let is_range = |text: &str| {
                 let is_later = |range: SlotRange| last.is_none_or(|last| last < range.first);
-                parse_range(it).is_some_and(|range| is_later(range) || it.contains('-'))
+                parse_range(text).is_some_and(|range| is_later(range) || text.contains('-'))
             };
             let Some(range) = is_ours.then(|| self.take(is_range)).flatten() else { return };
             entry.slots.extend(parse_range(&range));
@@ -218,7 +224,7 @@ impl Fields<'_> {
 
     /// Takes the next field if it is valid, preferably with its rest from the next line.
     fn take(&mut self, is_valid: impl Fn(&str) -> bool) -> Option<String> {
-        let is_field = |count: &usize| self.joined(0, *count).is_some_and(|it| is_valid(&it));
+        let is_field = |count: &usize| self.joined(0, *count).is_some_and(|text| is_valid(&text));
         let count = [2, 1].into_iter().find(is_field)?;
         self.accept(count)
     }
@@ -249,11 +255,12 @@ impl Fields<'_> {
 pub fn parse_range(word: &str) -> Option<SlotRange> {
     let word = word.trim_end_matches([',', '"', ')', ']', '}', ';']);
     let (first, last) = word.split_once('-').unwrap_or((word, word));
-    let slot = |it: &str| {
-        let is_plain = is_number(it) && (it == "0" || !it.starts_with('0'));
-        Slot::new(it.parse().ok().filter(|_| is_plain)?)
+    let slot = |text: &str| {
+        let is_plain = is_number(text) && (text == "0" || !text.starts_with('0'));
+        Slot::new(text.parse().ok().filter(|_| is_plain)?)
     };
-    Some(SlotRange { first: slot(first)?, last: slot(last)? }).filter(|it| it.first <= it.last)
+    Some(SlotRange { first: slot(first)?, last: slot(last)? })
+        .filter(|range| range.first <= range.last)
 }
 
 /// Parses `[slot->-id]` or `[slot-<-id]`.

@@ -27,7 +27,7 @@ struct BlockLine {
     has_trailing_space: bool,
 }
 
-/// What a block has, in order.
+/// An element of a block.
 pub enum Item {
     /// An entry, with the number of its first line.
     Entry(usize, Box<Entry>),
@@ -107,7 +107,8 @@ impl OpenTable {
         let is_second_self = row.has("myself") && self.myself.is_some();
         let finished = (self.ids.contains(&row.id) || is_second_self).then(|| {
             let after_gap = &self.table.rows[self.gap..];
-            let clashes = |it: &Row| it.id == row.id || it.has("myself") && row.has("myself");
+            let clashes =
+                |other: &Row| other.id == row.id || other.has("myself") && row.has("myself");
             let is_at_gap = self.gap > 0 && !after_gap.iter().any(clashes);
             let moved = if is_at_gap { self.table.rows.split_off(self.gap) } else { Vec::new() };
             let mut next = OpenTable::new(self.table.kind, next_source.map(str::to_owned));

@@ -48,7 +48,7 @@ pub fn clock(text: &str) -> Option<(u64, &str)> {
     let (hours, rest) = digits(text, 1..=2)?;
     let (minutes, rest) = digits(rest.strip_prefix(':')?, 2..=2)?;
     let (seconds, rest) = digits(rest.strip_prefix(':')?, 2..=2)?;
-    let fraction = rest.strip_prefix(['.', ',']).and_then(|it| digits(it, 1..=9));
+    let fraction = rest.strip_prefix(['.', ',']).and_then(|after| digits(after, 1..=9));
     let (ms, rest) = fraction.map_or((0, rest), |(value, after)| {
         let places = rest.len() - after.len() - 1;
         (value * 1000 / 10u64.pow(places as u32), after)
@@ -59,7 +59,7 @@ pub fn clock(text: &str) -> Option<(u64, &str)> {
 fn digits(text: &str, count: std::ops::RangeInclusive<usize>) -> Option<(u64, &str)> {
     let length = text.bytes().take(count.end() + 1).take_while(u8::is_ascii_digit).count();
     let (number, rest) = text.split_at(length);
-    count.contains(&length).then(|| number.parse().ok().map(|it| (it, rest)))?
+    count.contains(&length).then(|| number.parse().ok().map(|value| (value, rest)))?
 }
 
 fn month(text: &str) -> Option<(u64, &str)> {

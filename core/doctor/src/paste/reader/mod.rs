@@ -44,7 +44,7 @@ pub struct Reader {
     field_count: usize,
 }
 
-/// What the text has said about the current line.
+/// The origin of the current line, as far as the text states it.
 #[derive(Default)]
 struct Place {
     file: String,
@@ -110,7 +110,7 @@ impl Reader {
         let paste = &mut self.paste;
         self.ids.complete(&mut paste.tables)?;
         ids::separate_masked_hosts(&mut paste.tables);
-        for table in paste.tables.iter_mut().filter(|it| it.kind != PartKind::ClusterCheck) {
+        for table in paste.tables.iter_mut().filter(|table| table.kind != PartKind::ClusterCheck) {
             table.is_partial |= tables::lacks_entries(table);
         }
         info::link(&mut paste.infos, &paste.tables, (&self.sections.0, &self.sections.1));
@@ -120,8 +120,9 @@ impl Reader {
         paste.logs = self.logs.finish();
         Limit::Sources.check(paste.logs.len())?;
         let mut directives = paste.configs.iter().flat_map(|config| &config.directives);
-        let is_of_redis = |it: &Part| !matches!(it.kind, PartKind::Config | PartKind::Hosts);
-        if !paste.parts.iter().any(is_of_redis) && !directives.any(|it| config::is_specific(&it.0))
+        let is_of_redis = |part: &Part| !matches!(part.kind, PartKind::Config | PartKind::Hosts);
+        if !paste.parts.iter().any(is_of_redis)
+            && !directives.any(|directive| config::is_specific(&directive.0))
         {
             return Err(ReadError::Unrecognized);
         }
@@ -135,7 +136,7 @@ impl Reader {
         }
         let line = prefix::split(&text);
         let body = line.body;
-        let label = body.strip_prefix("==> ").and_then(|it| it.strip_suffix(" <=="));
+        let label = body.strip_prefix("==> ").and_then(|rest| rest.strip_suffix(" <=="));
         if let Some(label) = label {
             self.begin_section(label);
         } else if let Some(origin) = command::parse(body) {
@@ -226,11 +227,11 @@ impl Reader {
             self.place.is_after_ellipsis = false;
         }
         let place = &mut self.place;
-        let is_output = |it: PartKind| it != PartKind::ClientError;
+        let is_output = |kind: PartKind| kind != PartKind::ClientError;
         if place.is_command
             && !place.is_in_crash_report
             && is_output(kind)
-            && place.kind.is_some_and(|it| it != kind && is_output(it))
+            && place.kind.is_some_and(|last| last != kind && is_output(last))
         {
             place.origin = Origin::default();
         }
@@ -238,7 +239,8 @@ impl Reader {
         self.field_count += usize::from(matches!(kind, PartKind::Config | PartKind::Info));
         let parts = &mut self.paste.parts;
         let depth = if parts.len() < PARTS_MAX { 1 } else { usize::MAX };
-        let is_same = |it: &&mut Part| it.kind == kind && (it.file == place.file || depth > 1);
+        let is_same =
+            |part: &&mut Part| part.kind == kind && (part.file == place.file || depth > 1);
         match parts.iter_mut().rev().take(depth).find(is_same) {
             Some(part) => part.lines += 1,
             None => parts.push(Part { kind, file: place.file.clone(), line: number, lines: 1 }),

@@ -15,7 +15,8 @@ impl Reader {
             self.end_block();
             self.table.iter_mut().for_each(|open| open.table.kind = PartKind::NodesConf);
             self.end_table();
-            let last = self.paste.parts.last_mut().filter(|it| it.kind == PartKind::ClusterNodes);
+            let last =
+                self.paste.parts.last_mut().filter(|part| part.kind == PartKind::ClusterNodes);
             last.into_iter().for_each(|part| part.kind = PartKind::NodesConf);
             self.transcribe(line.source, body);
             return true;
@@ -52,7 +53,7 @@ impl Reader {
         let is_file = entry.address.has_aux_fields || self.place.origin.is_nodes_conf;
         let kind = if is_file { PartKind::NodesConf } else { PartKind::ClusterNodes };
         let source = self.note(kind, number, prefix);
-        if prefix.is_some() && self.table.as_ref().is_some_and(|it| it.table.source != source) {
+        if prefix.is_some() && self.table.as_ref().is_some_and(|open| open.table.source != source) {
             self.end_table();
         }
         self.transcribe(prefix, &entry.text);

@@ -15,9 +15,9 @@ impl Reader {
             let source = self.note(PartKind::Info, number, line.source);
             let field = Field { value: value.to_owned(), quote: self.quote(number, text) };
             let is_same_section = self.sections.0.last() == Some(&self.place.section);
-            let is_next = |it: &&mut Info| {
-                let is_new_name = !it.fields.contains_key(&name) || name == "module";
-                is_same_section && it.source == source && is_new_name
+            let is_next = |info: &&mut Info| {
+                let is_new_name = !info.fields.contains_key(&name) || name == "module";
+                is_same_section && info.source == source && is_new_name
             };
             if let Some(info) = self.paste.infos.last_mut().filter(is_next) {
                 info.fields.insert(name, field);
@@ -76,7 +76,7 @@ impl Reader {
         let is_repeated = self.directive_names.contains(&name) && !config::is_repeatable(&name);
         // CONFIG REWRITE and people append a directive that the file already has.
         let is_next_file = is_repeated && (is_after_break || name == "port" || !is_file);
-        let is_same = |it: &Config| it.source == source && it.is_file == is_file;
+        let is_same = |config: &Config| config.source == source && config.is_file == is_file;
         if is_next_file
             || self.directive_names.is_empty()
             || !self.paste.configs.last().is_some_and(is_same)

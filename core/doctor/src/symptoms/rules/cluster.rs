@@ -17,7 +17,7 @@ use crate::symptoms::symptom::{
     ASK_NODES, ASK_OLD_MASTER_LOG, CLUSTERDOWN, Symptom, loss, outage, warning,
 };
 
-/// How long before or after a failover a stall of the old master can have caused it.
+/// The longest time between a failover and a stall of the old master that can have caused it.
 const STALL_MS_MAX: u64 = 60_000;
 /// The longest time between FAIL and the end of an election that succeeds at once.
 const ELECTION_MS_MAX: u64 = 10_000;
