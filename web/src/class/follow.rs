@@ -21,20 +21,21 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     let target = state.lead.followed().filter(|_| state.mode() == Some(Mode::Following));
 
     let is_opening = model.key.is_none() && model.error.is_none() && !model.mode.is_doctor();
-    let elsewhere = target.filter(|it| !is_opening && class.lesson.as_deref() != Some(&it.lesson));
-    let address = elsewhere.and_then(|it| course.iter().find(|entry| entry.key == it.lesson));
+    let elsewhere =
+        target.filter(|place| !is_opening && class.lesson.as_deref() != Some(&place.lesson));
+    let address = elsewhere.and_then(|place| course.iter().find(|entry| entry.key == place.lesson));
     let handle = client.clone();
     // A lesson that fails to open is tried once per connection.
     let tried = use_mut_ref(|| None);
     let attempt = model.error.is_some().then_some(state.connections);
-    use_effect_with((address.map(|it| it.address.clone()), attempt), move |wanted| {
+    use_effect_with((address.map(|entry| entry.address.clone()), attempt), move |wanted| {
         let Some(address) = &wanted.0 else { return };
         if attempt.is_none() || tried.replace(Some(wanted.clone())).as_ref() != Some(wanted) {
             navigate(address, &handle);
         }
     });
 
-    let target = target.filter(|it| class.lesson.as_deref() == Some(&it.lesson));
+    let target = target.filter(|place| class.lesson.as_deref() == Some(&place.lesson));
     let is_led = match model.activity() {
         Activity::Lesson | Activity::Sandbox(_) => true,
         // Each student plays these at their own pace.
@@ -76,7 +77,7 @@ pub fn use_question_in_view(class: &Class, model: &Model) {
         // The lesson column scrolls to its new blocks first.
         let timeout = Timeout::new(0, move || {
             let found = selector.and_then(|selector| element(&selector));
-            found.inspect(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
+            found.inspect(|question| scroll_to(question, ScrollLogicalPosition::Nearest));
         });
         move || drop(timeout)
     });
