@@ -90,7 +90,7 @@ impl Arg {
 
 /// A value that can be the argument of a message.
 pub trait ToArg {
-    /// Converts the value.
+    /// Converts the value into a typed message argument.
     fn to_arg(&self) -> Arg;
 }
 

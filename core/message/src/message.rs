@@ -13,7 +13,7 @@ type Literal = Cow<'static, str>;
 /// The English text of a message, with its parameters.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Template {
-    /// One form.
+    /// A template without plural forms.
     Single(Literal),
     /// Forms that depend on a count.
     Plural {
@@ -90,8 +90,8 @@ impl Message {
         Message::from_macro("{text}", vec![("text".into(), Arg::Verbatim(text.into()))])
     }
 
-    /// Makes a message of a text without parameters from the table of a lower layer, which
-    /// cannot use the macros. The extraction of templates must read that table.
+    /// Makes a message from a parameterless text in a table of a lower-level crate, which cannot
+    /// use the macros. Template extraction for translators must read that table too.
     pub fn from_table(text: &'static str) -> Message {
         Message::from_macro(text, Vec::new())
     }

@@ -46,14 +46,14 @@ impl From<Sentence> for Message {
     }
 }
 
-/// Compares what JSON has, so that a sentence equals itself after a round trip.
+/// Compares only the fields serialized to JSON, so that a JSON round trip preserves equality.
 impl PartialEq for Sentence {
     fn eq(&self, other: &Sentence) -> bool {
         self.key == other.key && self.fields == other.fields
     }
 }
 
-/// JSON has the key and the fields. The binary protocol of the page has the key and the message.
+/// Serializes the key with `fields` for JSON, or with the message for the web app's binary format.
 impl Serialize for Sentence {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match serializer.is_human_readable() {

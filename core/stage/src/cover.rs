@@ -1,4 +1,5 @@
-//! Hides the parts of the stage that would give away the answer to an open prediction.
+//! Hides the parts of the stage that would reveal the answer to a prediction: a lesson's
+//! multiple-choice question about the output of the next command.
 
 use hashslot_base::{quote_arg, slot_of_key};
 use hashslot_lesson::format::Predict;
@@ -16,18 +17,18 @@ pub struct Cover {
     pub ports: Vec<u16>,
     /// The keys that the question reads; empty if it counts all keys.
     pub keys: Vec<String>,
-    /// Whether CLUSTERDOWN is among the options.
+    /// Whether to hide the cluster state, because CLUSTERDOWN is a possible answer.
     pub hides_health: bool,
-    /// Whether waiting is among the options.
+    /// Whether to hide paused writes, because a blocked command is a possible answer.
     pub hides_pause: bool,
-    /// Whether LOADING or MISCONF is among the options.
+    /// Whether to hide loading and disk errors, because LOADING or MISCONF is a possible answer.
     pub hides_refusal: bool,
     /// Whether the question is about WAIT, which counts the replicas that are in sync.
     pub hides_links: bool,
 }
 
 impl Cover {
-    /// The cover for `predict`, whose step is the next one.
+    /// Determines what to hide for the question `predict`, whose step has not run yet.
     pub fn of(predict: &Predict, snapshot: &Snapshot) -> Cover {
         let lines = || predict.options.iter().flat_map(|option| &option.output);
         let offers = |word: &str| lines().any(|line| line.text.contains(word));

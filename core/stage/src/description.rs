@@ -1,4 +1,4 @@
-//! The text twin of the picture, for screen readers and static pages.
+//! The text alternative of the picture, for screen readers and static pages.
 
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::scene::{self, KeyFocus, Location, Party};
@@ -7,7 +7,7 @@ use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
 use crate::Sources;
 use crate::rows::RenderedRow;
 
-/// The most sentences of one kind.
+/// The maximum number of slot ranges, machines, published ports or cut paths that are described.
 const LISTED_MAX: usize = 12;
 
 /// Describes everything that the descriptions of the cards do not cover.
@@ -59,7 +59,7 @@ pub fn of_client(sources: &Sources, title: &str, note: &str, rows: &[RenderedRow
     paragraph(sources, [lead].into_iter().chain(rows.iter().map(row)))
 }
 
-/// Renders whole sentences in a row.
+/// Joins rendered sentences into one paragraph.
 pub fn join(sentences: impl IntoIterator<Item = String>) -> String {
     sentences.into_iter().collect::<Vec<_>>().join(" ")
 }

@@ -1,4 +1,4 @@
-//! A picture of the stage for a static page, with its text twin.
+//! A picture of the stage for a static page, with its text alternative.
 
 use hashslot_base::Layer;
 use hashslot_lesson::format::Lesson;
@@ -11,14 +11,14 @@ use crate::{
     visible_messages,
 };
 
-/// One instant of a lesson as text.
+/// The stage at one instant of a lesson, serialized as SVG, HTML and plain text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Figure {
     /// An `svg` element. It needs the rules of the page's `picture.css`.
     pub svg: String,
     /// The HTML that covers the picture if the lesson has the placement layer.
     pub placement: Option<String>,
-    /// The text twin, as paragraphs without markup: the stage, each client, and each node.
+    /// The text alternative, as plain paragraphs: the stage, each client, and each node.
     pub text: Vec<String>,
 }
 

@@ -26,7 +26,7 @@ impl Point {
         (x * x + y * y).sqrt()
     }
 
-    /// Linear interpolation.
+    /// Interpolates linearly from `self` (`part` is 0) to `other` (`part` is 1).
     pub fn lerp(self, other: Point, part: f64) -> Point {
         self.plus((other.x - self.x) * part, (other.y - self.y) * part)
     }
@@ -215,7 +215,7 @@ impl Route {
         format!("M{}C{}", points[0], points[1..].join(" "))
     }
 
-    /// The `d` attribute of an arrowhead at its end.
+    /// The SVG `d` attribute of an arrowhead at the end of the route.
     pub(crate) fn head(&self, size: f64) -> String {
         let tip = self.end();
         let before = self.0.iter().rev().find(|point| point.distance(tip) > 0.5).unwrap_or(&tip);

@@ -17,7 +17,7 @@
 //! | the place of a card, an arrow or a label | `layout/` |
 //! | the rows of a card, and their words | `rows/`, one file for each layer |
 //! | elements, classes and the words of other labels | `draw/` |
-//! | the text twin, for screen readers | `description.rs` |
+//! | the text alternative, for screen readers | `description.rs` |
 //! | the parts that an open prediction hides | `cover.rs` |
 
 #![warn(missing_docs)]

@@ -10,8 +10,8 @@ pub enum Markup {
     Element(Element),
     /// Text, not yet escaped.
     Text(String),
-    /// Siblings. An empty list keeps the place of an absent part, so that the page matches the
-    /// other parts with their DOM nodes of the frame before.
+    /// Sibling elements. An empty list stands for an absent part, so that the other parts keep
+    /// their indices when the web app diffs the DOM against the previous frame.
     List(Vec<Markup>),
     /// The card of a node. It is drawn on demand, so that the page can skip an unchanged one.
     NodeCard(Box<NodeCard>),
@@ -105,7 +105,7 @@ impl Element {
         if joined.is_empty() { self } else { self.with(Attribute::Class, joined) }
     }
 
-    /// Hides the element from screen readers, which have its text twin.
+    /// Hides the element from screen readers, which read the text alternative instead.
     pub(crate) fn decorative(self) -> Element {
         self.with(Attribute::AriaHidden, "true")
     }

@@ -20,13 +20,13 @@ pub struct Snapshot<'a> {
     pub first_port: u16,
     /// The port of the node to which the `redis-cli -c` client is connected.
     pub cli_at: u16,
-    /// Whether the run is a sandbox, in which any node may found a shard and slots are dragged.
+    /// Whether this is a sandbox, where any node may start a shard and the user can drag slots.
     pub is_sandbox: bool,
-    /// The slots of a level's keys, which are drawn as dots on the bar.
+    /// The slots of a game level's keys, which are drawn as dots on the slot bar.
     pub key_slots: &'a [Slot],
 }
 
-/// The additions of a level to the picture.
+/// What a game level adds to the picture, or hides.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LevelOverlay {
     /// Whether the bar hides the owners of the slots.
@@ -40,16 +40,16 @@ pub struct LevelOverlay {
 pub struct Invitation {
     /// The node's port.
     pub port: u16,
-    /// The action of the click.
+    /// The label that says what a click does.
     pub label: Message,
     /// A shorter label, for a narrow card.
     pub short: Option<Message>,
 }
 
-/// The identity of a real node of which a simulated one is the copy. The locale has its name.
+/// A node of a real cluster that a simulated node stands for. The locale supplies its name.
 #[derive(Clone, Copy, Debug)]
 pub struct RealNode<'a> {
-    /// The port of the copy.
+    /// The port of the simulated node.
     pub port: u16,
     /// The real node id.
     pub id: &'a str,
@@ -86,11 +86,11 @@ pub struct Sources<'a> {
     pub has_caches: bool,
     /// The machines and zones whose loss the cluster does not survive.
     pub alarmed: &'a [FailureDomain],
-    /// The real nodes, if the cluster is a copy.
+    /// The nodes of the real cluster that the simulation reproduces, if any.
     pub real_nodes: &'a [RealNode<'a>],
-    /// The additions of the level, if the lesson is one.
+    /// The overlay of the game level, if the lesson is a level.
     pub level: Option<&'a LevelOverlay>,
-    /// The number of external connections, if the cluster is served.
+    /// The number of external client connections, if the simulated cluster is served over TCP.
     pub connections: Option<u32>,
     /// A node of the shard that a large cluster shows in detail; `None` for the first shard.
     pub chosen: Option<u16>,
@@ -134,7 +134,7 @@ impl<'a> Sources<'a> {
         self.layout.is_narrow()
     }
 
-    /// Whether the frame of the inner network is drawn.
+    /// Whether the frame around the nodes' container network is drawn.
     pub(crate) fn has_network(&self) -> bool {
         self.layout.network.is_some()
     }
@@ -152,7 +152,7 @@ impl<'a> Sources<'a> {
         self.real_nodes.iter().find(|node| node.port == port)
     }
 
-    /// The cover of an open prediction, if it hides keys of this node.
+    /// What an open prediction hides, if that includes keys of the node at `port`.
     pub(crate) fn cover_of(&self, port: u16) -> Option<&Cover> {
         self.cover.filter(|cover| cover.ports.contains(&port))
     }

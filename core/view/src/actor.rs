@@ -1,10 +1,10 @@
-//! Actors, as events and writes name them.
+//! Actors: the nodes and clients to which events and writes are attributed.
 
 use hashslot_message::{Arg, ToArg, message};
 use hashslot_sim::step::{Party, Port};
 use serde::{Deserialize, Serialize};
 
-/// A node, a client, or the world. It can be the argument of a message.
+/// A node, a client, or the simulator itself (the world). Usable as a message argument.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Actor {
     /// A node, by port.
@@ -15,7 +15,7 @@ pub enum Actor {
     Outside,
     /// Any other client: one of `$ client`, the workload, or redis-cli.
     Named(String),
-    /// The owner of steps and hazards.
+    /// The simulator itself, which records user steps and hazards such as lost writes.
     #[default]
     World,
 }

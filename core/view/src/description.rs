@@ -118,7 +118,7 @@ fn category_of(event: &Event, names: &Names) -> EventCategory {
     }
 }
 
-/// Compares what JSON has, so that a description equals itself after a round trip.
+/// Compares only the fields serialized to JSON, so that a JSON round trip preserves equality.
 impl PartialEq for EventDescription {
     fn eq(&self, other: &EventDescription) -> bool {
         (self.event, self.position, self.elapsed, self.moment)
@@ -128,7 +128,7 @@ impl PartialEq for EventDescription {
     }
 }
 
-/// The fields that JSON has.
+/// The JSON form of an `EventDescription`, without the typed fields.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "EventDescription")]
 struct Json {
@@ -148,7 +148,7 @@ struct Json {
     category: EventCategory,
 }
 
-/// The fields that the binary protocol of the page has: all.
+/// The form of an `EventDescription` in the web app's binary protocol, with all fields.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "EventDescription")]
 struct Binary {

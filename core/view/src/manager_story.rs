@@ -1,7 +1,7 @@
-//! Selects the few events of `redis-cli --cluster` that belong to the story.
+//! Filters the events of `redis-cli --cluster` for the timeline's condensed (`Story`) detail level.
 //!
-//! A reshard sends tens of thousands of commands. The story has the first of each kind, which shows
-//! how one slot moves.
+//! A reshard sends tens of thousands of commands. The filter keeps the first of each kind, which
+//! shows how one slot moves.
 
 use bytes::Bytes;
 use hashslot_base::ActorId;
@@ -10,19 +10,20 @@ use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::redis_cli::ProcessNote;
 use hashslot_sim::step::Step;
 
-/// The state of the selection, which reads every event in order.
+/// A stateful filter for `redis-cli --cluster` events. It must see every event, in trace order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ManagerStory {
-    /// Whether the last step has started the cluster manager.
+    /// Whether the last step ran `redis-cli --cluster`.
     is_starting: bool,
-    /// The processes that run it.
+    /// The client processes that run `redis-cli --cluster`.
     processes: Vec<ActorId>,
-    /// The kinds of commands that were sent since it last started.
+    /// The kinds of commands sent since `redis-cli --cluster` last started.
     seen: Vec<Vec<Bytes>>,
 }
 
 impl ManagerStory {
-    /// Returns false for an event that the story leaves out.
+    /// Whether to keep `event`. Drops redis-cli process events, and the replies and repeated
+    /// commands of `redis-cli --cluster`.
     pub fn admits(&mut self, event: &Event) -> bool {
         let note = match &event.kind {
             EventKind::Client(note) => &**note,

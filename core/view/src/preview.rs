@@ -107,7 +107,8 @@ impl ValueSummary {
         Some(ValueSummary::Collection { type_name: (*type_name).to_owned(), len: len as u64 })
     }
 
-    /// A size is rounded down to the unit that is shown, so summaries that look equal are equal.
+    /// Summarizes a string. Its size is rounded down to the displayed unit, so that summaries that
+    /// look equal compare equal.
     pub(super) fn of_string(bytes: &[u8]) -> ValueSummary {
         let printable = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
         match (bytes.len(), printable) {

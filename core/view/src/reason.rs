@@ -1,4 +1,4 @@
-//! The causal chain of an event, as Why shows it.
+//! The causal chain of an event, described for the UI's "Why" explanation.
 
 use hashslot_sim::Session;
 use serde::{Deserialize, Serialize};
@@ -8,7 +8,7 @@ use crate::{Because, EventDescription, Names, describe_event, rule_of, why};
 /// One link of a causal chain, described for display.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Reason {
-    /// The event.
+    /// The description of the event at this link of the chain.
     pub told: EventDescription,
     /// The Redis function that decided the event, as named in FIDELITY.md.
     pub rule: Option<String>,

@@ -15,7 +15,7 @@ pub struct SlotMap {
     pub ring: Vec<SlotArc>,
     /// The port of each node whose own slot map differs from `ring`, with the ranges that differ.
     pub otherwise: Vec<(u16, Vec<SlotArc>)>,
-    /// The slots in which the owner has keys, with the key count.
+    /// Each non-empty slot, with the number of keys that its owning master stores in it.
     pub keys: Vec<(Slot, u64)>,
     /// The migrating and importing slots, as the node's port, the slot, and its state with the
     /// peer's port.

@@ -1,8 +1,8 @@
 //! The timeline: which events are displayed, and at which of them playback stops.
 //!
-//! Heartbeats and repetitions are hidden. Playback stops at *moments* (milestones): the first
-//! PFAIL, the quorum, the election, the vote, the state change, the lost write. Each occurs once
-//! per fault, so a failover has six to eight.
+//! Heartbeats and repetitions are hidden. Playback stops at milestones (`Moments` in the code),
+//! such as the first PFAIL, the FAIL quorum, the election or a lost write. Each occurs once per
+//! fault, so a failover has six to eight.
 
 use std::mem::Discriminant;
 
@@ -25,9 +25,9 @@ use crate::scene::Journal;
 pub enum Filter {
     /// Every event that changed something, and every denial.
     News,
-    /// Like `News`, but a fact that many nodes report is shown only for the first.
+    /// Like `News`, but a fact that many nodes report is shown only for the first node.
     Story,
-    /// Only milestones (moments).
+    /// Only milestones, such as the first PFAIL or a won election.
     Moments,
 }
 
@@ -223,7 +223,7 @@ pub fn is_notable(event: &Event) -> bool {
 /// The variant of a fact, with the signal of an alert or the variant of its work.
 type FactKind = (Discriminant<Fact>, Option<Signal>, Option<Discriminant<Work>>);
 
-/// An incremental index of a trace's milestones and story events.
+/// An incremental index of a trace's milestones, and of the events at the `Story` detail level.
 #[derive(Clone, Debug, Default)]
 pub struct Milestones {
     found: Vec<(usize, Milestone)>,
@@ -333,7 +333,7 @@ impl Milestones {
         self.found.binary_search_by_key(&position, |&(at, _)| at).is_ok()
     }
 
-    /// Whether the event at `position` passes the `Story` filter.
+    /// Whether the event at `position` is shown at the `Story` detail level, which omits repeats.
     pub fn is_story(&self, position: usize) -> bool {
         self.story.binary_search(&position).is_ok()
     }

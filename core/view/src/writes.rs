@@ -19,7 +19,7 @@ use crate::{EventDescription, describe_event};
 /// The state of writes, replication and keys at one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Writes {
-    /// Whether there is, or was, a workload.
+    /// Whether a workload generator is running, or has run.
     pub is_loaded: bool,
     /// The number of acknowledged workload writes.
     pub acknowledged: u64,
@@ -70,7 +70,7 @@ pub struct KeyCopies {
     pub slot: Slot,
     /// The port of the slot's owner, if it has one.
     pub owner: Option<u16>,
-    /// The key's metadata on the owner, or else on the first node that has the key.
+    /// The key's metadata on the slot's owner, or else on the first node that has the key.
     pub nature: Option<KeyInfo>,
     /// The port of each node that has the key, with a preview of its value. A dead node shows its
     /// last value.

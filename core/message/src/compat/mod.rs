@@ -34,7 +34,7 @@ pub fn counted(count: u64, noun: &str) -> String {
 
 #[doc(hidden)]
 impl Sentence {
-    /// Inserts a field that released JSON has, although the sentence spells its value out.
+    /// Inserts a field that the released JSON format has, but the template has no parameter for.
     pub fn with_released_field(
         mut self,
         index: usize,

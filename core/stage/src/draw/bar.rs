@@ -42,7 +42,7 @@ pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Element {
     group(&["slots"]).decorative().children(runs).children(sources.key_slots.iter().map(dot))
 }
 
-/// The centre of a dot or of the head of a pin.
+/// The centre of a marker for `slot` (a key's dot or a pin's head), just above the slot bar.
 fn above_bar(layout: &Layout, slot: Slot) -> Point {
     Point::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0)
 }
@@ -150,7 +150,7 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
     decorative(pins.iter().map(pin))
 }
 
-/// The first pins of distinct slots.
+/// The slots to mark on the bar, at most `PINS_MAX`: migrating slots first, then those of keys.
 fn chosen_pins(sources: &Sources) -> Vec<Pin> {
     let scene = sources.scene;
     let open =

@@ -26,12 +26,12 @@ pub struct Client {
     pub description: String,
     is_map_stale: bool,
     title: String,
-    /// The rest of the header, and a shorter wording.
+    /// The header text after the title, in a long and a short wording.
     note: [String; 2],
     rows: Vec<RenderedRow>,
 }
 
-/// The cards of the clients. Before any client has connected, there is one without a state.
+/// Builds and positions the client cards. Before any client has connected, one empty card is shown.
 pub fn cards(sources: &Sources) -> Vec<Client> {
     let layout = sources.layout;
     let unused = match sources.connections {

@@ -13,7 +13,7 @@ use crate::layout::routes;
 use crate::rows::{LinkState, Tone};
 use crate::{Density, Font, Layout, Markup, Sources, hue_class};
 
-/// Further faults are only in the description of the stage.
+/// The maximum number of network faults drawn. Others appear only in the text alternative.
 const FAULTS_MAX: usize = 6;
 
 /// Draws an arrow from each master to its replicas, with the state of the link. Returns the arrows
@@ -65,7 +65,7 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Marku
     let stage = sources.stage;
     let (mut lines, mut pills) = (Vec::new(), Vec::new());
     let sides = if stage.seen_by.is_none() { partition(stage) } else { Vec::new() };
-    // The largest side needs no outline: it is the rest of the stage.
+    // The largest side of a partition gets no outline, since it is all the remaining nodes.
     for side in sides.iter().rev().skip(1) {
         let outlines = outlines(layout, side);
         let label = match layout.is_narrow() {

@@ -12,7 +12,7 @@ use crate::layout::routes;
 use crate::markup::{Attribute, Element, Markup};
 use crate::{Layout, Sources};
 
-/// The size of the mark at which a connection from outside ends.
+/// The radius of the cross that marks a failed connection from outside the container network.
 const CROSS_RADIUS: f64 = 11.0;
 
 /// The messages of `scene` that belong to the active `layers`.
@@ -83,7 +83,7 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
     if layout.is_narrow() {
         routed.drain(..routed.len().saturating_sub(2));
     }
-    // Only the longest arrow of a vote request has a label, because no other runs beside its end.
+    // A vote request is broadcast. Label only its longest arrow, whose end is clear of the others.
     let mut requests: Vec<&mut Routed> =
         routed.iter_mut().filter(|arrow| arrow.message.kind == MessageKind::VoteRequest).collect();
     requests.sort_by_key(|arrow| arrow.route.at(0.0).distance(arrow.route.end()) as u32);

@@ -10,7 +10,7 @@ use crate::layout::routes;
 use crate::units::slots_name;
 use crate::{Layout, Markup, Sources};
 
-/// Further migrations are only in the rows of their cards.
+/// The maximum number of migrations drawn as arrows. Others appear only as rows on node cards.
 const ARROWS_MAX: usize = 2;
 
 pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout) -> Vec<(&'a AtomicMove, Route)> {

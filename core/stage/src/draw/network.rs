@@ -1,4 +1,4 @@
-//! The inner network on the stage: its frame, the published ports in it, and its clients' places.
+//! Draws the nodes' container network (as in Docker): its frame, published ports and client areas.
 
 use hashslot_message::{Arg, Message, message};
 use hashslot_view::scene::Location;
@@ -12,8 +12,8 @@ use crate::{Font, Layout, Sources, hue_class};
 
 const CLIENT_WIDTH_MAX: f64 = 200.0;
 
-/// The areas for the clients of the inner network: between the columns, so that they leave the
-/// paths from the ports to the masters free.
+/// The areas for the cards of clients inside the container network. The areas lie between the shard
+/// columns, clear of the lines from published ports to masters.
 pub fn client_areas(layout: &Layout) -> Vec<Rect> {
     let band = layout.inner_clients;
     let tops = layout.spots.values().filter(|spot| spot.row == 0);
@@ -29,7 +29,8 @@ pub fn client_areas(layout: &Layout) -> Vec<Rect> {
     columns.windows(2).map(between).collect()
 }
 
-/// Draws the frame. Returns it with the paths to the nodes, and the labels of the ports separately.
+/// Draws the container network. Returns its frame with the lines from published ports to nodes, and
+/// separately the port labels.
 pub fn frame(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Markup, Markup) {
     let Some(area) = layout.network else { return Default::default() };
     let published =
@@ -72,7 +73,7 @@ fn port(
     let ((ip, number), spot) = location.published.zip(layout.spots.get(&location.port))?;
     let (font, height) = (layout.metrics.font, layout.metrics.font + 10.0);
     let width = |text: &str| sources.measure.width(Font::Mono, text, font);
-    // A blocked connection ends beside the label.
+    // Leave room beside the label for the cross that marks a failed connection.
     let room = spot.area.width() * 0.8 - 2.0 * height;
     let short = message!("port {number}", number = Arg::Number(number.into()));
     let wordings = [format!("{ip}:{number}"), sources.render(&short)];

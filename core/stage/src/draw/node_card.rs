@@ -30,7 +30,7 @@ pub struct NodeCard {
     pub(crate) description: String,
     /// Whether the Tab key stops at the card. The arrow keys reach every card.
     pub(crate) is_tab_stop: bool,
-    /// The port, or the name of the real node of which this is a copy.
+    /// The node's port or, if it simulates a node of a real cluster, that node's name.
     title: String,
     /// The lesson's name for the node, or else its role.
     subtitle: String,
@@ -43,7 +43,7 @@ pub struct NodeCard {
     role: RoleOnStage,
     /// The actual process state; `None` if the stage shows another node's view.
     truth: Option<ProcessStatus>,
-    /// The nodes that flag it PFAIL or SDOWN, and those that flag it FAIL or ODOWN.
+    /// The peers that flag this node PFAIL or SDOWN, and those that flag it FAIL or ODOWN.
     flagged_by: [Vec<u16>; 2],
     is_marked: bool,
     /// Whether the node is drawn as a tile or a cell, without a header.

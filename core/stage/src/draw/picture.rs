@@ -30,18 +30,18 @@ pub struct Picture {
 /// The parts of the picture's `svg` element.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Drawing {
-    /// The `class`.
+    /// The `class` attribute of the `svg` element.
     pub class: &'static str,
-    /// The `viewBox`.
+    /// The `viewBox` attribute of the `svg` element.
     pub view_box: String,
     /// The `aria-label`. The cards have labels of their own.
     pub description: String,
-    /// The children.
+    /// The child elements of the `svg` element, in paint order.
     pub content: Markup,
 }
 
 impl Picture {
-    /// Builds the cards.
+    /// Builds the node and client cards, and sizes each in the layout.
     pub fn of(sources: &Sources) -> Picture {
         let mut layout = sources.layout.clone();
         let is_tile = layout.density != Density::Cards;
@@ -66,7 +66,7 @@ impl Picture {
         messages::route(&self.layout, &self.clients, from, to)
     }
 
-    /// The text twins of the clients and of the nodes.
+    /// The text alternatives of the client cards and the node cards.
     pub fn card_descriptions(&self) -> impl Iterator<Item = String> + '_ {
         let clients = self.clients.iter().map(|client| client.description.clone());
         clients.chain(self.cards.iter().map(|card| card.description.clone()))
@@ -131,8 +131,8 @@ impl Picture {
     }
 }
 
-/// Shortens the room of a master while votes are drawn, so that its least important rows make way
-/// for their arrows.
+/// Reduces the height of a master's card during an election, dropping its least important rows to
+/// make room for the vote arrows.
 fn with_lane_for_votes(sources: &Sources, mut spot: Placement) -> Placement {
     let layout = sources.layout;
     let is_vote =

@@ -1,5 +1,5 @@
-//! The placement layer: one card for each rule that can place the run's keys. It is HTML, and
-//! covers the picture.
+//! The placement layer: an HTML panel over the picture, with one card for each sharding scheme
+//! (modulo hashing, consistent hashing, hash slots).
 
 use hashslot_base::SLOT_COUNT;
 use hashslot_lesson::format::Stage as LessonStage;
@@ -12,7 +12,7 @@ use crate::rows::Tone;
 use crate::units::slot_count;
 use crate::{Columns, Snapshot, description, hue_class};
 
-/// The contents of one card.
+/// The contents of the card of one sharding scheme.
 struct Rule<'a> {
     id: &'static str,
     name: Message,
@@ -25,8 +25,8 @@ struct Rule<'a> {
 /// Each master's port with its colour class.
 struct Servers(Vec<(u16, &'static str)>);
 
-/// Draws the panel. `founding` is the cluster with which the run began, and `has_virtual_nodes` the
-/// state of [`Markup::VirtualNodesSwitch`].
+/// Draws the placement panel. `founding` is the initial cluster, and `has_virtual_nodes` the state
+/// of [`Markup::VirtualNodesSwitch`].
 pub fn placement_panel(
     snapshot: &Snapshot,
     founding: &LessonStage,
@@ -62,7 +62,7 @@ pub fn placement_panel(
 }
 
 impl Servers {
-    /// A master without slots has the colour that they will bring.
+    /// Assigns the colours. A master without slots gets the colour it will have once it owns slots.
     fn of(snapshot: &Snapshot, founding: &LessonStage, placement: &KeyPlacement) -> Servers {
         let columns = Columns::of(snapshot, founding);
         let replicas = founding.masters.saturating_mul(founding.replicas);
@@ -189,7 +189,7 @@ fn slots<'a>(placement: &'a KeyPlacement, stage: &Stage) -> Rule<'a> {
     }
 }
 
-/// The number of keys that move or, before any master has joined, their spread.
+/// A card's headline: how many keys move or, if no master was added, the keys per server.
 fn headline(placement: &KeyPlacement, keys: &[PlacedKey]) -> (Message, Tone) {
     if placement.newest.is_none() {
         let counts = || placement.masters.iter().map(|&port| count_on(keys, port));

@@ -49,7 +49,7 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
     {
         return (name.clone(), row.value.clone());
     }
-    // A key row keeps its name; any other row keeps its value.
+    // If both do not fit, a key's row prefers to keep the name, and any other row the value.
     if matches!(row.kind, Kind::Key(_)) && (row.tone == Tone::Plain || needed > room / 2.0) {
         let name = measure.fit(name_font, short, size, room);
         let rest = room - name_width(&name) - gap;

@@ -34,7 +34,7 @@ struct Member {
 }
 
 impl Columns {
-    /// Arranges the nodes by shard. `founding` is the cluster with which the run began.
+    /// Arranges the nodes by shard. `founding` is the initial cluster of the simulation.
     pub fn of(snapshot: &Snapshot, founding: &LessonStage) -> Columns {
         let stage = snapshot.stage;
         let owns = |port: u16| stage.ring.iter().any(|arc| arc.owner == Some(port));
@@ -60,7 +60,7 @@ impl Columns {
             let Member { shard, owns_none, .. } = members[0];
             let index = shard.saturating_sub(snapshot.first_port);
             let hue = match index.checked_sub(founded) {
-                // In a sandbox any node may found a shard, so ports would repeat the colours.
+                // In a sandbox any node may start a shard, so colours chosen by port could repeat.
                 Some(_) if snapshot.is_sandbox && !owns_none => Some(owners_before(shard) as u16),
                 None => Some(index),
                 Some(added) => {
@@ -83,8 +83,8 @@ impl Columns {
         columns
     }
 
-    /// Puts each column below its slots. Columns without slots stand before the last owner, whose
-    /// lowest slots they will get.
+    /// Sorts the columns by their master's lowest slot. Columns without slots go before the owner
+    /// of the last slot range, from which they are expected to get slots.
     fn sort_by_slots(&mut self, stage: &Stage) {
         let ring = &stage.ring;
         self.0.sort_by_key(|column| {
@@ -93,8 +93,8 @@ impl Columns {
         });
     }
 
-    /// Moves single nodes without slots from the right into free places of the second row, which
-    /// keeps the cards wide.
+    /// Moves lone nodes without slots from the rightmost columns to below masters that have no
+    /// replica. Fewer columns allow wider cards.
     fn fill_second_row(&mut self, owns: impl Fn(u16) -> bool) {
         let kept = self.0.len().div_ceil(2).max(3);
         let mut index = kept;

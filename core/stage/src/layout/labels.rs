@@ -16,7 +16,7 @@ pub struct Labels<'a> {
     pub font: f64,
 }
 
-/// Fractions of a route, from its middle outwards.
+/// The positions to try for a label, as fractions of its route's length, from the middle outwards.
 const ALONG: [f64; 11] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82, 0.1, 0.9];
 
 impl<'a> Labels<'a> {

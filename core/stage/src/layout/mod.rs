@@ -26,9 +26,9 @@ pub use zones::FailureDomain;
 pub enum Density {
     /// A header and rows.
     Cards,
-    /// The port only.
+    /// A small tile that shows only the node's port.
     Tiles,
-    /// No text. The chosen shard is drawn as cards below.
+    /// A cell too small for text. The selected shard is also drawn as cards, below the cells.
     Cells,
 }
 
@@ -55,7 +55,7 @@ impl Metrics {
         self.header + if rows == 0 { 0.0 } else { rows as f64 * self.pitch + self.padding }
     }
 
-    /// The height of the inner network's title, below the lowest card.
+    /// The height reserved for the container network's caption, below the lowest card.
     pub(crate) fn network_title_height(&self) -> f64 {
         self.pitch
     }
@@ -90,9 +90,9 @@ pub struct Layout {
     pub spots: BTreeMap<u16, Placement>,
     /// The band of the client cards.
     pub clients: Rect,
-    /// The frame of the inner network, if it is drawn.
+    /// The frame around the nodes' container network, if it is drawn.
     pub network: Option<Rect>,
-    /// The band of the clients in the inner network.
+    /// The horizontal strip for the cards of clients inside the container network.
     pub inner_clients: Rect,
     /// The bar of slots. Its height is 0 if it is not drawn.
     pub bar: Rect,
@@ -100,7 +100,7 @@ pub struct Layout {
     pub detail: Rect,
     /// The distance between two columns.
     pub gutter: f64,
-    /// The bottom of the lowest node, if its card is full.
+    /// The y coordinate of the bottom of the lowest node card, at its maximum height.
     pub floor: f64,
     /// Whether all columns fit side by side, so that each can be joined to its slots.
     pub is_one_band: bool,
@@ -108,14 +108,14 @@ pub struct Layout {
     pub has_zones: bool,
 }
 
-/// The height that is left free for the panel of survival verdicts.
+/// The height reserved for the panel that says which machine or zone failures the cluster survives.
 const SURVIVAL_HEIGHT: f64 = 104.0;
 const NARROW: f64 = 620.0;
 const WIDTH_MAX: f64 = 1_240.0;
 const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
 const MASTER_ROWS_MAX: usize = 6;
 const REPLICA_ROWS_MAX: usize = 4;
-/// In a zone, masters and replicas are mixed, so all cards have the same room.
+/// The maximum rows per card when nodes are grouped by zone; the same for masters and replicas.
 const ZONED_ROWS_MAX: usize = 4;
 const TILED_NODES_MAX: usize = 60;
 /// The sizes of tiles and cells, in the order in which they are tried.
@@ -130,7 +130,7 @@ const TILES: [(f64, f64); 9] = [
     (8.0, 7.0),
     (4.0, 4.0),
 ];
-/// A narrower tile has no room for its port.
+/// The minimum width, in pixels, of a tile that is labelled with its node's port.
 pub(crate) const LABELLED_MIN: f64 = 36.0;
 
 impl Layout {

@@ -9,19 +9,20 @@ use super::{Columns, Layout, zones};
 use crate::Snapshot;
 use crate::geometry::Size;
 
-/// The parts that a lesson will use. They have room from its start, so that nothing moves later.
+/// The stage parts that a lesson will use. Their space is reserved from the start, so that the
+/// layout does not shift later.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LessonNeeds {
     /// Whether a client will have rows.
     pub has_client_rows: bool,
-    /// Whether a port will be published, or a client will be outside the inner network.
+    /// Whether a port will be published, or a client will be outside the nodes' container network.
     pub has_outer_network: bool,
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
 }
 
 impl LessonNeeds {
-    /// Reads all steps of `lesson`.
+    /// Scans the steps of `lesson` for the stage parts that they need.
     pub fn of(lesson: &Lesson) -> LessonNeeds {
         use AddressStep::{Client, Publish};
         let makes_client = |step: &Step| {
@@ -64,9 +65,9 @@ pub(super) struct LayoutOptions {
     pub has_client_rows: bool,
     /// Whether the columns are machines and zones, not shards.
     pub has_zones: bool,
-    /// Whether the verdict on losses is shown below the nodes.
+    /// Whether a panel below the nodes says which machine or zone failures the cluster survives.
     pub has_survival: bool,
-    /// Whether the nodes are in an inner network, with the band of the clients outside of it.
+    /// Whether the nodes are drawn inside a container network, with outside clients above it.
     pub has_network: bool,
 }
 
@@ -78,7 +79,7 @@ pub struct LayoutPlan {
 }
 
 impl LayoutPlan {
-    /// Plans the stage for `layers`. `founding` is the cluster with which the run began.
+    /// Plans the stage for `layers`. `founding` is the initial cluster of the simulation.
     pub fn of(
         snapshot: &Snapshot,
         founding: &LessonStage,
@@ -97,7 +98,7 @@ impl LayoutPlan {
             has_network,
             has_zones: zones.is_some(),
             has_survival: false,
-            // The ports take the place of the bar, except where slots are dragged from it.
+            // Published ports replace the slot bar, except in a sandbox, where users drag slots.
             has_bar: !stage.ring.is_empty() && (!has_network || snapshot.is_sandbox),
             has_clients: layers.has(Layer::Clients),
             has_client_rows: needs.has_client_rows
@@ -106,7 +107,7 @@ impl LayoutPlan {
         LayoutPlan { columns: zones.unwrap_or(shards), options }
     }
 
-    /// Sets whether room is left below the nodes for the panel of survival verdicts.
+    /// Sets whether to reserve room for the panel that says which failures the cluster survives.
     #[must_use]
     pub fn with_survival_panel(mut self, has_panel: bool) -> LayoutPlan {
         self.options.has_survival = has_panel;

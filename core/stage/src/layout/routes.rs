@@ -33,7 +33,7 @@ pub fn port_x(layout: &Layout, node: Placement) -> f64 {
     }
 }
 
-/// The route from a published port in the frame of the inner network to its node.
+/// The route from a published port, on the container network's `frame`, to its node.
 pub fn from_port(layout: &Layout, frame: Rect, node: Placement) -> Route {
     let x = port_x(layout, node);
     let route = Route::from(Point::new(x, frame.top));
@@ -46,7 +46,7 @@ pub fn from_port(layout: &Layout, frame: Rect, node: Placement) -> Route {
     }
 }
 
-/// The route from a client outside to a node's published port.
+/// The route from a client outside the container network to a node's published port.
 pub fn to_port(
     layout: &Layout,
     frame: Rect,
@@ -59,13 +59,15 @@ pub fn to_port(
     to_frame(layout, frame, client, x, side)
 }
 
-/// The route from a client outside to the frame, where it ends beside the port of `node`.
+/// The route of a failed connection from an outside client: it ends at the container network's
+/// `frame`, beside the port of `node`.
 pub fn to_wall(layout: &Layout, frame: Rect, client: Rect, node: Option<Placement>) -> Route {
     let x = node.map_or(frame.x_at(0.97), |node| node.area.x_at(0.95));
     to_frame(layout, frame, client, x, 0.0)
 }
 
-/// The route from a client outside to the frame at `x`. `side` keeps a request and its reply apart.
+/// The route from an outside client to the container network's `frame` at `x`. `side` offsets it,
+/// to keep a request and its reply apart.
 fn to_frame(layout: &Layout, frame: Rect, client: Rect, x: f64, side: f64) -> Route {
     let lean = ((x - client.x_at(0.5)) / frame.width()).clamp(-0.3, 0.3);
     let start = Point::new(client.x_at(0.5 + lean + 0.14 * side), client.bottom + CLEARANCE);
@@ -99,7 +101,7 @@ pub fn below(layout: &Layout, from: Placement, to: Placement) -> Option<Route> {
     Some(level.curve(up, up, end))
 }
 
-/// The x coordinates of the gutter on one side of a card, and of that edge.
+/// The x coordinates of the gutter on one `side` of a card, and of the card's edge on that side.
 fn beside(layout: &Layout, area: Rect, side: f64) -> (f64, f64) {
     let edge = if side < 0.0 { area.left } else { area.right };
     (edge + side * (layout.gutter / 2.0).clamp(6.0, 22.0), edge + side * CLEARANCE)

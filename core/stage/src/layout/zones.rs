@@ -10,9 +10,9 @@ pub const TITLE_HEIGHT: f64 = 22.0;
 /// A machine or a zone, by name. Its nodes share a frame.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FailureDomain {
-    /// A machine.
+    /// A machine, by name. Its nodes fail together.
     Machine(String),
-    /// A zone.
+    /// An availability zone, by name. Its machines fail together.
     Zone(String),
 }
 

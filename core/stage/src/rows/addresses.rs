@@ -7,10 +7,10 @@ use hashslot_view::{NodeOnStage, ProcessStatus};
 use super::{Row, Tone, verbatim};
 use crate::Sources;
 
-/// The address of a node, unless it is the one that its port implies. Replies name it, so it is
-/// shown with any layer.
+/// The row with a node's address, unless its port implies the address. Shown with any layer,
+/// because Redis replies contain the address.
 pub fn own(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
-    // The copy of a real node shows the real address instead.
+    // A node that simulates a node of a real cluster shows the real address instead.
     let is_copy = sources.real_node(node.port).is_some();
     let location = sources.scene.location(node.port).filter(|_| !is_copy)?;
     sources.truth_of(node)?;
@@ -27,7 +27,8 @@ pub fn own(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     (!is_usual).then(|| Row::pair(rank, message!("address"), verbatim(shown)).or_blank())
 }
 
-/// The address that a node announces. The default is named only if there is an outer network.
+/// The rows for a node's announced address. A default address is shown only if the container
+/// network is drawn.
 pub fn announced(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
     let access = &scene.access;
     let is_shown = sources.has_network() && sources.cover.is_none();
@@ -59,7 +60,7 @@ fn announced_by_default(sources: &Sources, port: u16) -> Row {
     Row::pair(3, message!("announces"), value).or(message!("says")).toned(tone)
 }
 
-/// The peers that a node looks for at a wrong address. They would answer a prediction.
+/// The row for peers that a node has a wrong address for. Hidden while a prediction is open.
 pub fn wrong(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Option<Row> {
     if sources.cover.is_some() || node.truth == ProcessStatus::Gone {
         return None;

@@ -73,7 +73,7 @@ pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
         let command = command.split(' ').next().unwrap_or_default();
         rows.push(row.or(message!("in {command}", command)).toned(Tone::Warn));
     }
-    // Without a map, the header names a node that the client cannot reach.
+    // For a client without a slot map, the header already names the unreachable node.
     if let Some(target) = &client.unreachable_target
         && (client.is_outside || !client.map.is_empty())
     {
@@ -106,7 +106,7 @@ pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
     rows
 }
 
-/// The rows about the state that ends with the client's connection.
+/// The rows for per-connection state: watched keys, subscriptions, ACL user and tracking.
 fn connection_state(client: &ClientCard) -> impl Iterator<Item = Row> {
     let subscriptions = listed(3, message!("listens to"), &client.subscriptions);
     let tracking = || Row::pair(5, message!("tracking"), message!("on")).toned(Tone::Good);

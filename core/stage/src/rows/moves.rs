@@ -8,10 +8,10 @@ use super::{Row, Tone};
 use crate::Sources;
 use crate::units::slots_name;
 
-/// The rows shown regardless of the active layers, like those of an open slot.
+/// The migration rows of `node`. They are shown regardless of the active layers.
 pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     let moves = sources.scene.moves.iter().filter(|_| node.truth != ProcessStatus::Gone);
-    // A row on the source would answer a question about the keys of these slots.
+    // A row on the source node would reveal the answer to an open prediction about its keys.
     let is_shown = |migration: &&AtomicMove| {
         migration.source != node.port || sources.cover_of(node.port).is_none()
     };

@@ -34,7 +34,7 @@ fn tone(opinion: Opinion) -> Option<Tone> {
 /// The rows shown regardless of the active layers: how other nodes flag this one, and whether it
 /// serves keys.
 pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
-    // A level shows PFAIL and FAIL only if it asks for this layer.
+    // In a game level, PFAIL and FAIL are shown only if the opinions layer is active.
     let has_flags = sources.level.is_none() || sources.layers.has(Layer::Opinions);
     let mut rows = Vec::from_iter(flagged_by_others(sources, node).filter(|_| has_flags));
     if sources.truth_of(node) != Some(ProcessStatus::Running) {
@@ -87,7 +87,7 @@ fn flagged_by_others(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     let (count, is_cluster, is_suspicion) = (voters.len(), !ring.is_empty(), tone == Tone::Warn);
     let text = match (sources.stage.seen_by.map(Arg::Node), agree) {
         (Some(viewer), _) => message!("{flag}, says {viewer}", flag, viewer),
-        // The current masters are not the ones that agreed on the FAIL.
+        // A failed node without slots gets no count: the masters have changed since the quorum.
         _ if !is_suspicion && !voters.contains(&node.port) && is_cluster => {
             message!("marked as {flag}", flag)
         }
@@ -122,7 +122,7 @@ fn flagged_by_others(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let opinions = &scene.opinions;
     let mut rows = opinions.candidacy.map(candidacy).unwrap_or_default();
-    // Of a replica, only the opinion of its own master has an effect.
+    // On a replica, show only how it flags its own master; its other flags have no effect.
     let (rank, master) = match node.role {
         RoleOnStage::Replica { of } => (11, of),
         RoleOnStage::Master | RoleOnStage::Sentinel => (6, None),
@@ -156,7 +156,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     rows
 }
 
-/// One row for each node that is flagged, or one row for three and more.
+/// The rows for the peers that this node flags: one each, or a single row for three or more.
 fn own_flags(rank: u8, flagged: &[(u16, Opinion, Tone)]) -> Vec<Row> {
     if let [(_, opinion, tone), _, _, ..] = *flagged {
         let name = plural!(flagged.len(), "sees {count} node as", "sees {count} nodes as");

@@ -1,4 +1,4 @@
-//! The rows of a node that is the copy of a real one.
+//! The rows of a simulated node that stands for a node of a real cluster.
 
 use hashslot_message::message;
 

@@ -9,10 +9,10 @@ use super::{Row, Tone, part_of, verbatim, work};
 use crate::Sources;
 use crate::units::bytes;
 
-/// The state of a replica's link to its master, in three lengths.
+/// The state of a replica's link to its master, as a long, a short and a one-word label.
 pub struct LinkState {
     pub label: Message,
-    /// The label for a link beside which a message needs the room.
+    /// The shorter label, used when a message arrow leaves no room for the long one.
     pub short: Message,
     /// The label for a row of a narrow card.
     word: Message,

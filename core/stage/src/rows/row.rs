@@ -18,7 +18,7 @@ pub struct Row {
     pub rank: u8,
 }
 
-/// A [`Row`] in a locale. An absent text is empty.
+/// A [`Row`] with its messages rendered in a locale. An absent message is an empty string.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RenderedRow {
     pub kind: Kind,
@@ -64,7 +64,7 @@ pub enum Tone {
     Good,
     Warn,
     Bad,
-    /// An invitation to click.
+    /// The colour of a row that prompts the user to click.
     Call,
 }
 

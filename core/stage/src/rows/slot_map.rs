@@ -41,12 +41,12 @@ pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
         false => (message!("its map"), Tone::Plain),
     };
     let strip = Row::new(Kind::Map(strip), 3, name, None).toned(tone);
-    // The entry tells where the next command goes, which a prediction may ask.
+    // Hidden during a prediction, since the entry reveals which node gets the next command.
     let entry = sources.cover.is_none().then(|| entry(sources, client)).flatten();
     [strip].into_iter().chain(entry).collect()
 }
 
-/// The entry that a redirect was about, or else a wrong one, or else the one used last.
+/// The row for one map entry: the redirected slot, else a stale range, else the last used slot.
 fn entry(sources: &Sources, client: &ClientCard) -> Option<Row> {
     let redirect = client.map_entry.and_then(|entry| entry.redirect);
     let cached = |slot: Slot| owner_in(&client.map, slot);

@@ -73,7 +73,8 @@ pub fn buffers(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
     rows.chain(overflows(sources, scene.port)).collect()
 }
 
-/// A cross for each time that `master` has dropped a replica that is still without its copy.
+/// A row that counts how often `master` has disconnected a replica for a full output buffer, since
+/// that replica's last successful resync.
 fn overflows(sources: &Sources, master: u16) -> Option<Row> {
     let replicas = sources.stage.nodes.iter().filter(|node| {
         node.role == RoleOnStage::Replica { of: Some(master) }
@@ -105,7 +106,7 @@ pub fn sync_label(sources: &Sources, node: &NodeOnStage) -> Message {
     }
 }
 
-/// The buffer that the master of the replica `node` keeps for it.
+/// The output buffer that the master of `node` holds for this replica.
 fn buffer_of(sources: &Sources, node: &NodeOnStage) -> Option<ReplicaBuffer> {
     let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
     sources.node(master).filter(|master| master.truth != ProcessStatus::Gone)?;

@@ -59,7 +59,7 @@ pub(super) fn reason(back: &Lookback, alert: &Alert) -> Reason {
     next.into()
 }
 
-/// Finds the FAILOVER command for which the owner is still pausing writes.
+/// Finds the FAILOVER command for which the node `back.owner` is still pausing writes.
 pub(super) fn pending_failover(back: &Lookback) -> Option<usize> {
     let at = back.own_fact(|fact| matches!(fact, Fact::Reassigned { .. }))?;
     let is_open = matches!(

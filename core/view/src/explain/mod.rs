@@ -26,7 +26,7 @@ use super::timeline::is_notable;
 
 /// The maximum length of a causal chain.
 const LINES_MAX: usize = 7;
-/// The links at the root that a shortened chain keeps.
+/// How many links at the root-cause end are kept when a chain is shortened.
 const ROOT_LINES: usize = 3;
 const LINKS_FOLLOWED_MAX: usize = 64;
 
@@ -40,7 +40,7 @@ pub struct Because {
 }
 
 /// Returns the causal chain of the event at `position`, starting with that event. A chain of more
-/// than seven links keeps its root, and loses links before it.
+/// than seven links is shortened in the middle, so that it keeps the root cause.
 pub fn why(trace: &Trace, names: &Names, position: usize) -> Vec<Because> {
     let mut chain = full_chain(trace, names, position);
     let is_lifecycle = |link: &Because| {
@@ -160,14 +160,14 @@ fn is_change(event: &Event) -> bool {
     }
 }
 
-/// Whether `event` gets a line in an explanation. Network traffic does not: it only carries news.
+/// Whether `event` gets a line in an explanation. Network traffic is left out.
 fn is_reportable(event: &Event) -> bool {
     match &event.kind {
         EventKind::Fact(fact) => {
             !matches!(**fact, Fact::ConfigEpochLearned { .. } | Fact::Logged(_))
         }
         EventKind::Step(_) | EventKind::Refused(_) | EventKind::Life(_) => true,
-        // The step that sends a command says the same.
+        // A client's request would duplicate the line of the step that sent the command.
         EventKind::Client(note) => !matches!(**note, ClientNote::Asked { .. }),
         EventKind::Hazard(_) => true,
         _ => false,

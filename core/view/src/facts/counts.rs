@@ -1,4 +1,4 @@
-//! Counts with their nouns, which JSON has as one field: `"have": "2 masters"`.
+//! Counts with their nouns, each serialized as a single JSON field: `"have": "2 masters"`.
 
 use hashslot_message::{Message, plural};
 

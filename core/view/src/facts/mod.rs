@@ -1,7 +1,7 @@
 //! Presentation of facts: a sentence for the UI, lines for the server log, and the Redis function
 //! responsible.
 //!
-//! Each topic has one submodule, in which a new fact of that topic gets all three.
+//! Each topic has one submodule, which defines the sentence, log lines and function of its facts.
 
 mod alerts;
 mod counts;

@@ -33,7 +33,7 @@ pub fn addr(addr: Addr) -> String {
     format!("{}:{}", addr.ip, addr.port)
 }
 
-/// The line logged before an UPDATE, whether or not there is a link to send it on.
+/// The line logged before sending an UPDATE message to node `to`, even if there is no link to it.
 pub fn stale_claim(to: NodeId, about: NodeId) -> Vec<Line> {
     VERBOSE.log(format!(
         "Node {to} has old slots configuration, sending an UPDATE message about {about}"

@@ -15,8 +15,8 @@ const HARMLESS_LATENCY: SimDuration = SimDuration::from_millis(50);
 const SCRIPT_COMMANDS: [&str; 3] = ["eval", "evalsha", "fcall"];
 
 impl Lookback<'_> {
-    /// Finds why `peer` stopped responding to the owner. A stop or a cut that still lasts is
-    /// preferred to the latest fault that could have had this effect.
+    /// Finds why `peer` stopped responding to `self.owner`. A process stop or partition that is
+    /// still in effect is preferred to the latest fault that could have caused the silence.
     pub fn outage_of(&self, peer: NodeId) -> Option<usize> {
         let peer = self.names.actor_of(peer)?;
         let stop = self.stop_of(peer);
@@ -57,8 +57,8 @@ impl Lookback<'_> {
         self.last_lifecycle(node, |life| !matches!(life, Lifecycle::Started | Lifecycle::Resumed))
     }
 
-    /// Finds the latest command that may have blocked `node`: DEBUG SLEEP, MIGRATE, a script,
-    /// or work on declared data.
+    /// Finds the latest event that may have blocked the event loop of `node`: DEBUG SLEEP, MIGRATE,
+    /// a script, or slow work on a large simulated dataset.
     pub fn blocking_of(&self, node: ActorId) -> Option<usize> {
         let is_blocking = |fact: &Fact| match fact {
             Fact::Work(Work::Blocked { span_ms, .. }) => *span_ms >= HARMLESS_LATENCY.millis(),
@@ -87,7 +87,7 @@ impl Lookback<'_> {
         healed.max(self.names.actor_of(peer).and_then(|peer| self.return_of(peer)))
     }
 
-    /// Finds the SHUTDOWN or SIGTERM behind the owner's exit, which can follow much later.
+    /// Finds the SHUTDOWN or SIGTERM that made the node `self.owner` exit, possibly much later.
     pub fn shutdown_request(&self) -> Option<usize> {
         let port = self.port_of(self.owner)?;
         let is_signal = |step: &Step| match step {
@@ -115,7 +115,7 @@ impl Lookback<'_> {
         })
     }
 
-    /// Finds the latest step that closed this port of `node`.
+    /// Finds the latest step that closed the client or bus port (`service`) of `node`.
     pub fn closing_of(&self, node: ActorId, service: Service) -> Option<usize> {
         let port = self.port_of(node)?;
         self.last_step(|step| match *step {
@@ -126,7 +126,7 @@ impl Lookback<'_> {
         })
     }
 
-    /// Finds why the owner's clock jumped: a clock step, or a pause of its process.
+    /// Finds why the clock of node `self.owner` jumped: a clock step, or a pause of its process.
     pub fn clock_jump(&self) -> Option<usize> {
         let port = self.port_of(self.owner)?;
         let shifted =
@@ -135,7 +135,7 @@ impl Lookback<'_> {
         shifted.max(slept).max(self.last_lifecycle(self.owner, |life| life == Lifecycle::Paused))
     }
 
-    /// Finds the latest step or command that set the owner's setting `name`.
+    /// Finds the latest step or command that set the config parameter `name` on `self.owner`.
     pub fn setting(&self, name: &str) -> Option<usize> {
         let port = self.port_of(self.owner)?;
         let is_it = |word: &[u8]| {

@@ -40,7 +40,7 @@ pub struct Lookback<'a> {
     pub names: &'a Names,
     /// The position of the event to explain. Only earlier events are searched.
     pub position: usize,
-    /// The actor to which that event belongs.
+    /// The node or client that recorded the event to explain.
     pub owner: ActorId,
 }
 
@@ -60,7 +60,7 @@ impl Lookback<'_> {
         self.last(|event| event.id.owner == owner && fact_of(event).is_some_and(&found))
     }
 
-    /// Finds the owner's latest fact that satisfies `found`.
+    /// Finds the latest fact recorded by `self.owner` that satisfies `found`.
     pub fn own_fact(&self, found: impl Fn(&Fact) -> bool) -> Option<usize> {
         self.last_fact(self.owner, found)
     }
@@ -70,8 +70,8 @@ impl Lookback<'_> {
         self.last_fact(self.names.actor_of(node)?, found)
     }
 
-    /// Finds where the owner marked `peer` as FAIL; if it did so on a FAIL message, the quorum
-    /// decision behind that.
+    /// Finds the event in which `self.owner` flagged `peer` as FAIL. If a FAIL message caused that,
+    /// finds the event in which a node reached the quorum instead.
     pub fn failure_of(&self, peer: NodeId) -> Option<usize> {
         let known = self.own_fact(|fact| {
             matches!(fact, Fact::FailHeard { peer: of, .. } if *of == peer) || sets_fail(fact, peer)
@@ -82,19 +82,19 @@ impl Lookback<'_> {
         }
     }
 
-    /// Finds the latest event in which any node marked `peer` as FAIL by itself.
+    /// Finds the latest event in which any node flagged `peer` as FAIL without a FAIL message.
     pub fn fail_quorum_on(&self, peer: NodeId) -> Option<usize> {
         self.last(|event| fact_of(event).is_some_and(|fact| sets_fail(fact, peer)))
     }
 
-    /// Finds the start of the owner's election for `epoch`, with the votes received as contributing
-    /// events.
+    /// Finds the event in which the candidate `self.owner` started its election for `epoch`, with
+    /// the votes received as contributing events.
     pub fn election(&self, epoch: u64) -> Reason {
         self.election_with(epoch, |&at| self.is_vote(at))
     }
 
-    /// Finds the start of the owner's election for `epoch`, with the votes and denials as
-    /// contributing events.
+    /// Finds the event in which the candidate `self.owner` started its election for `epoch`, with
+    /// the votes and denials as contributing events.
     pub fn failed_election(&self, epoch: u64) -> Reason {
         self.election_with(epoch, |&at| self.is_vote(at) || self.is_vote_denial(at))
     }
@@ -114,7 +114,7 @@ impl Lookback<'_> {
         })
     }
 
-    /// Whether the event at `at` denies the owner a vote.
+    /// Whether the event at trace position `at` denies a vote to the candidate `self.owner`.
     fn is_vote_denial(&self, at: usize) -> bool {
         let fact = self.trace.get(at).and_then(fact_of);
         matches!(fact, Some(Fact::VoteRefused { to, .. })
@@ -134,8 +134,8 @@ impl Lookback<'_> {
         )
     }
 
-    /// Finds the owner's PFAIL of `peer` that counted towards a quorum (a replica's does not
-    /// count), with the latest failure report as a contributing event.
+    /// Finds the event in which `self.owner` flagged `peer` as PFAIL, or else its latest failure
+    /// report about `peer`. That report is also returned as a contributing event.
     pub fn failure_reports(&self, peer: NodeId) -> Reason {
         let report =
             self.own_fact(|fact| matches!(fact, Fact::ReportAdded { peer: of, .. } if *of == peer));
@@ -144,8 +144,8 @@ impl Lookback<'_> {
         Reason { next: own.or(report), beside: report.into_iter().collect() }
     }
 
-    /// Finds the latest step of the owner's manual failover (accepted or caught up), unless that
-    /// failover has ended since.
+    /// Finds the latest phase (accepted or caught up) of the manual failover of the replica
+    /// `self.owner`, unless that failover has ended since.
     pub fn manual_failover(&self) -> Option<usize> {
         let at = self.own_fact(|fact| {
             matches!(
@@ -173,12 +173,12 @@ impl Lookback<'_> {
         self.fact_at(replica, |fact| matches!(fact, Fact::FailoverAccepted { .. }))
     }
 
-    /// Finds the latest event in which the owner marked any node as FAIL.
+    /// Finds the latest event in which the node `self.owner` flagged any peer as FAIL.
     pub fn last_failure(&self) -> Option<usize> {
         self.own_fact(|fact| matches!(fact, Fact::FailSet { .. } | Fact::FailHeard { .. }))
     }
 
-    /// Finds the owner's latest `ElectionImpossible` fact with the same kind of reason as `why`.
+    /// Finds the latest `ElectionImpossible` fact of `self.owner` with the same variant as `why`.
     pub fn same_election_blocker(&self, why: ElectionImpossible) -> Option<usize> {
         let kind = std::mem::discriminant(&why);
         self.own_fact(|fact| {
@@ -206,8 +206,8 @@ impl Lookback<'_> {
         self.fact_at(peer, |fact| matches!(fact, Fact::BecameMaster { .. }))
     }
 
-    /// Finds why the owner believes that `peer` has new slots: the peer's latest promotion,
-    /// assignment or epoch, or the moment at which the owner learned of the peer.
+    /// Finds why the node `self.owner` believes that `peer` has new slots: the latest of the peer's
+    /// promotion, slot assignment, config epoch change, and discovery by `self.owner`.
     pub fn claim_of(&self, peer: NodeId) -> Option<usize> {
         let claim = self.fact_at(peer, |fact| match fact {
             Fact::SlotGiven { to, .. } => *to == peer,
@@ -222,13 +222,13 @@ impl Lookback<'_> {
         claim.max(self.discovery_of(peer))
     }
 
-    /// Finds where the owner learned of `peer`.
+    /// Finds the event in which the node `self.owner` added `peer` to its known nodes.
     pub fn discovery_of(&self, peer: NodeId) -> Option<usize> {
         self.own_fact(|fact| matches!(fact, Fact::PeerLearned { peer: of, .. } if *of == peer))
     }
 
-    /// Finds how gossip of `from` came to tell the owner about `peer`: one of the two had just
-    /// learned of the next.
+    /// Finds why `self.owner` heard of `peer` in gossip from `from`: the later of `from`
+    /// discovering `peer`, and `self.owner` discovering `from`.
     pub fn introduction(&self, peer: NodeId, from: NodeId) -> Option<usize> {
         let told = self.fact_at(
             from,
@@ -247,8 +247,8 @@ impl Lookback<'_> {
         })
     }
 
-    /// Finds the latest interruption of the owner's replication: its start, a new master, or the
-    /// loss of the link.
+    /// Finds the latest interruption of replication on the replica `self.owner`: a process start, a
+    /// new master, or the loss of the master link.
     pub fn interruption_of_stream(&self) -> Option<usize> {
         let changed = self
             .own_fact(|fact| is_role_change(fact) || matches!(fact, Fact::MasterLinkLost { .. }));
@@ -260,7 +260,7 @@ impl Lookback<'_> {
         self.fact_at(peer, |fact| matches!(fact, Fact::BecameReplica { .. }))
     }
 
-    /// Returns the node to which the owner, a client, sent its latest command.
+    /// Returns the node to which the client `self.owner` sent its latest command.
     pub fn last_target(&self) -> Option<ActorId> {
         let earlier = (self.trace.start()..self.position).rev();
         let events = earlier.filter_map(|at| self.trace.get(at));

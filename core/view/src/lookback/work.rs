@@ -7,7 +7,7 @@ use hashslot_sim::step::{Step, WorkStep};
 use super::Lookback;
 
 impl Lookback<'_> {
-    /// Finds the latest fact of `node` about work that satisfies `found`.
+    /// Finds the latest `Work` fact (slow work, buffer or disk) of `node` that satisfies `found`.
     pub fn work_of(&self, node: ActorId, found: impl Fn(&Work) -> bool) -> Option<usize> {
         self.last_fact(node, |fact| fact.work().is_some_and(&found))
     }
@@ -22,7 +22,8 @@ impl Lookback<'_> {
         self.work_of(node, |work| matches!(work, Work::WriteFailed(_)))
     }
 
-    /// Finds where `master` last dropped the owner because of its output buffer.
+    /// Finds the latest event in which `master` disconnected the replica `self.owner` for exceeding
+    /// `client-output-buffer-limit`.
     pub fn overflow_at(&self, master: ActorId) -> Option<usize> {
         let own = self.names.actor(self.owner);
         self.last(|event| match super::fact_of(event).and_then(|fact| fact.work()) {
@@ -33,7 +34,8 @@ impl Lookback<'_> {
         })
     }
 
-    /// Finds the reason for the owner's fact `work`, unless that is its recorded cause.
+    /// Finds the earlier event that explains `work`, a fact recorded by the node `self.owner`. On
+    /// `None`, the caller uses the cause recorded in the trace.
     pub fn reason_for_work(&self, work: &Work) -> Option<usize> {
         let port = self.port_of(self.owner)?;
         let step =

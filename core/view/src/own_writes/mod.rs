@@ -358,8 +358,8 @@ fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
         .is_some_and(|owner| owner.1.number() != port)
 }
 
-/// Returns the master that acknowledged the key's next write, if it never received the first of
-/// `writes`.
+/// Returns the port of the master that acknowledged the key's next write, if that master never
+/// received `writes[0]`.
 fn missed_by_successor(world: &World, trace: &Trace, writes: &[SentWrite]) -> Option<u16> {
     let (write, later) = writes.split_first()?;
     let ReplyState::Received { by, position, .. } = write.reply_state else { return None };

@@ -14,9 +14,9 @@ use super::{Context, Subject};
 /// The hosts that reach a node at the address that it announces to clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reach {
-    /// The address is a published port, which both networks reach.
+    /// The address is a published port, reachable from inside and outside the container network.
     Published,
-    /// Only the inner network reaches the address.
+    /// The address is reachable only from inside the nodes' container network.
     Inner,
     /// The address does not lead to the node.
     Nobody,
@@ -44,7 +44,7 @@ pub(super) fn listener(context: &Context, client: ActorId, endpoint: Endpoint) -
     }
 }
 
-/// Whether `client` is in the outer network: it reaches no node at the node's own address.
+/// Whether `client` is outside the nodes' container network, so it reaches no node's own address.
 pub(super) fn is_outside(context: &Context, client: ActorId) -> bool {
     let mut own = context.world.servers().filter_map(|(_, port, _)| context.world.addr_of(port));
     own.all(|addr| listener(context, client, Endpoint::new(addr.ip, addr.port)).is_none())

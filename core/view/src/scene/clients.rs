@@ -49,13 +49,13 @@ pub struct ClientCard {
     pub lock: Option<HeldLock>,
     /// The ACL user that the client authenticated as.
     pub user: Option<String>,
-    /// Whether the client is in the outer network, which reaches only published ports.
+    /// Whether the client is outside the container network, and so reaches only published ports.
     pub is_outside: bool,
     /// The address or the node that the client uses and cannot reach.
     pub unreachable: Option<String>,
     /// The typed form of `unreachable`.
     pub unreachable_target: Option<Arg>,
-    /// The ranges for which `map` does not lead to the owner.
+    /// The slot ranges for which `map` does not point to the current slot owner.
     pub stale_slots: Vec<SlotRange>,
     /// The entry of `map` that the client has used last.
     pub map_entry: Option<MapEntry>,
@@ -257,7 +257,7 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
 }
 
 impl ClientCard {
-    /// The title of the card.
+    /// The title of the client's card.
     pub fn label(&self) -> Message {
         match self.role {
             ClientRole::Prompt => message!("client"),

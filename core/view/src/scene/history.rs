@@ -11,10 +11,10 @@ use hashslot_store::Reply;
 
 use super::journal::Journal;
 
-/// How many entries of each index are read. Bounds the cost of a frame.
+/// How many of the latest entries of each `Journal` index are read, to bound a frame's cost.
 const WINDOW: usize = 2_000;
 
-/// How long a finished exchange stays on the stage, in simulated time.
+/// How long a step's finished requests and replies stay on the stage, in simulated time.
 const EXCHANGE_SHOWN: SimDuration = SimDuration::from_millis(2_500);
 
 pub(super) struct History<'a> {
@@ -69,8 +69,8 @@ impl<'a> History<'a> {
         self.trace.get(self.until.checked_sub(1)?)
     }
 
-    /// Returns the client events since the last step; empty once the exchange is no longer
-    /// displayed.
+    /// Returns the client events (requests and replies) since the last step; empty once they are no
+    /// longer displayed.
     pub fn exchange(&self) -> &[(usize, &'a Event)] {
         let is_step = |(_, event): &(usize, &Event)| matches!(event.kind, EventKind::Step(_));
         let notes = &self.notes[self.notes.iter().rposition(is_step).map_or(0, |at| at + 1)..];

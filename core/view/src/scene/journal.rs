@@ -18,8 +18,8 @@ pub struct Journal {
     pub(super) facts: Vec<usize>,
     /// Every change of a node's master. Kept when the trace is trimmed.
     pub(super) master_changes: Vec<MasterChange>,
-    /// The position at which each node was first learned by another. Kept like `master_changes`,
-    /// as are the next two fields.
+    /// The trace position at which each node first became known to a peer. This field and the next
+    /// two are also kept when the trace is trimmed.
     pub(super) joins: BTreeMap<NodeId, usize>,
     /// The nodes that took unassigned slots, as the masters of a new cluster do.
     pub(super) founders: BTreeSet<ActorId>,
@@ -62,7 +62,7 @@ impl Journal {
             Fact::PeerLearned { peer, .. } => _ = self.joins.entry(peer).or_insert(position),
             Fact::SlotsAssigned { .. } => _ = self.founders.insert(node),
             Fact::SlotGiven { slot, from: Some(from), to } if from != to => {
-                // Every master is told of the same move.
+                // SETSLOT NODE is sent to every master, so record each change of owner only once.
                 let owners = self.former_owners.entry(slot).or_default();
                 if owners.last().is_none_or(|&(_, last)| last != from) {
                     owners.push((position, from));

@@ -20,9 +20,9 @@ pub struct Location {
     pub machine: Option<String>,
     /// The name of the machine's zone, if it has one.
     pub zone: Option<String>,
-    /// The IP address and port of the outer network that lead to the node, if it is published.
+    /// The published IP address and port that forward to the node from outside its network, if any.
     pub published: Option<(Ipv4Addr, u16)>,
-    /// The IP address before the node's last restart, and the present one, if they differ.
+    /// The node's IP addresses before and after its last restart, if they differ.
     pub moved: Option<(Ipv4Addr, Ipv4Addr)>,
 }
 

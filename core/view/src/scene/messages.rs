@@ -32,7 +32,7 @@ pub struct Message {
     pub kind: MessageKind,
     /// The label in English.
     pub text: String,
-    /// The label.
+    /// The label in a form that a locale can translate.
     pub label: Label,
     /// The parts of a MOVED or ASK reply.
     #[doc(hidden)]
@@ -115,12 +115,12 @@ pub enum MessageKind {
     Vote,
     /// A message on the replication link.
     Replication,
-    /// A connection from the outer network to an address that is not published.
+    /// A failed connection from outside the container network to an unpublished address.
     Unreachable,
 }
 
 const MESSAGES_MAX: usize = 4;
-/// How many of the last client events are read to find these messages.
+/// The maximum number of recent client events scanned for requests and replies to display.
 const NOTES_MAX: usize = 32;
 /// How long the message behind a fact stays on the stage, in simulated time.
 const FACT_SHOWN: SimDuration = SimDuration::from_millis(900);
@@ -217,7 +217,7 @@ fn of_exchange(context: &Context) -> Vec<Message> {
     messages
 }
 
-/// Whether a connection to `to` gets into the inner network.
+/// Whether `client` has a route to `to`: it is inside the container network, or `to` is published.
 fn is_routable(context: &Context, client: ActorId, to: Endpoint) -> bool {
     addresses::listener(context, client, to).is_some() || !addresses::is_outside(context, client)
 }

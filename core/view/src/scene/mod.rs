@@ -1,7 +1,7 @@
 //! The scene: the contents of the stage's layers at one instant.
 //!
-//! [`Stage`] has the nodes, their roles and their slots. The scene adds one view per layer. Each
-//! reads the world at the shown moment and the recent events before it; none changes anything.
+//! [`Stage`] has the nodes, their roles and their slots. The scene adds one read-only view per
+//! layer, built from the simulation state at the displayed event and from recent earlier events.
 
 mod addresses;
 mod channels;

@@ -19,7 +19,7 @@ use crate::{RoleOnStage, hashing, owner_in};
 pub struct KeyPlacement {
     /// The ports of the masters, with or without slots, in the order in which they joined.
     pub masters: Vec<u16>,
-    /// The master that joined last; `None` if there are only the founding masters.
+    /// The port of the master that joined last; `None` if no master was added to the initial ones.
     pub newest: Option<u16>,
     /// The keys by CRC16 modulo the number of masters, ordered by name.
     pub modulo: Vec<PlacedKey>,
@@ -54,7 +54,7 @@ pub struct PlacedKey {
     pub name: String,
     /// The port of its master.
     pub master: u16,
-    /// Whether the rule gave it another master before the newest one joined.
+    /// Whether this scheme mapped the key to another master before the newest master joined.
     pub has_moved: bool,
 }
 
@@ -62,7 +62,7 @@ struct Master<'a> {
     port: u16,
     shard: u16,
     node: &'a Node,
-    /// The trace position at which its shard joined; `None` for a founding shard.
+    /// The trace position at which the master's shard joined; `None` for an initial shard.
     joined: Option<usize>,
 }
 
@@ -123,7 +123,7 @@ fn placed(key: &Bytes, master: u16, has_moved: bool) -> PlacedKey {
     PlacedKey { name: quote_arg(key), master, has_moved }
 }
 
-/// Returns one master for each shard that is a member: an owner of slots is in it, or knows it.
+/// Returns one master per shard, among those that own slots or are known to a slot owner.
 fn masters<'a>(
     context: &Context<'a>,
     journal: &Journal,

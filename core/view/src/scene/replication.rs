@@ -23,7 +23,8 @@ pub struct Replication {
     pub resync: Option<Resync>,
     /// The full resyncs that this replica has begun since one last succeeded.
     pub sync_attempts: u32,
-    /// How often its master has dropped it in that time, because the output buffer was full.
+    /// How often the master has disconnected this replica for a full output buffer, since the last
+    /// successful resync.
     pub overflows: u32,
 }
 

@@ -23,7 +23,7 @@ const ITEMS_MAX: usize = 16;
 
 /// The summary of one element of a reply.
 enum Item {
-    /// Text of the server.
+    /// Text quoted from the server's reply.
     Text(String),
     /// The reply to CLUSTER NODES, with its number of lines.
     NodeTable(usize),
@@ -37,7 +37,7 @@ pub(super) fn reply_label(reply: &Reply) -> Message {
     joined.unwrap_or_else(|| Message::verbatim(""))
 }
 
-/// Labels one node table, or consecutive texts.
+/// Makes one label from a CLUSTER NODES item, or from consecutive text items.
 fn label_of_run(run: &[Item]) -> Message {
     let mut texts = Vec::new();
     for item in run {

@@ -19,7 +19,7 @@ pub struct MapEntry {
     pub redirect: Option<Redirect>,
 }
 
-/// Returns the ranges for which the map does not lead to the owner. An empty map has none.
+/// Returns the slot ranges that the client's map routes wrongly; none if the map is empty.
 pub(super) fn stale_ranges(context: &Context, client: &Client) -> Vec<SlotRange> {
     let runs = client.cache().runs();
     let mut stale: Vec<SlotRange> = Vec::new();
