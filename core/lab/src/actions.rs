@@ -33,7 +33,7 @@ pub enum Action {
     /// that it stays correct if the lesson changes.
     #[serde(rename = "i")]
     DoWithIds(Option<SimDuration>, String),
-    /// The simulation ran beyond the present until the next milestone.
+    /// The simulation ran on from the end of the run until the next milestone.
     #[serde(rename = "p")]
     PlayOn(Option<SimDuration>),
     #[serde(rename = "b")]
@@ -66,12 +66,13 @@ pub struct ActionLog(Vec<Action>);
 /// The maximum number of actions in a link. It is more than a user performs, and bounds the replay
 /// time.
 const ACTIONS_MAX: usize = 5_000;
-/// The number of requests that one about an incident counts for, since it plays copies of the run.
+/// The number of actions that an incident request counts as, since it may simulate copies of the
+/// run.
 const INCIDENT_WEIGHT: usize = 40;
 
 impl ActionLog {
-    /// Records `request`, unless it is a query. `past` is the displayed time, or `None` at the
-    /// present.
+    /// Records `request`, unless it is a query. `past` is the displayed time, or `None` if the end
+    /// of the run is displayed.
     pub fn record(&mut self, request: PlayRequest, past: Option<SimDuration>) {
         let action = match request {
             PlayRequest::Lesson(request) => match request {
@@ -80,7 +81,7 @@ impl ActionLog {
                 LessonRequest::Choose(option) => Action::Choose(option),
                 LessonRequest::ChooseAll(options) => Action::ChooseAll(options),
                 LessonRequest::WhatIf(option) => Action::WhatIf(option),
-                // Each of its steps is recorded as `Continue`.
+                // Each step of the block is recorded as `Continue`.
                 LessonRequest::RunBlock(_) => return,
             },
             PlayRequest::Do(line) => match line.step() {
@@ -106,7 +107,8 @@ impl ActionLog {
         }
     }
 
-    /// Like [`ActionLog::record`], during an incident. There, reading a log changes the state too.
+    /// Records a request during an incident. Queries are recorded too, since `$ log`, for example,
+    /// changes what the learner knows.
     pub fn record_in_incident(&mut self, request: PlayRequest) {
         if let PlayRequest::Do(line) = request {
             self.0.push(Action::DoWithIds(None, line.text));

@@ -102,7 +102,7 @@ fn checksum(text: &str) -> String {
 }
 
 impl BuiltinLesson {
-    /// Returns lesson `id` as it was in `3bca6030`, whose class journals do not have their lessons.
+    /// Returns lesson `id` as of commit `3bca6030`, whose class journals do not store lesson texts.
     #[doc(hidden)]
     pub fn of_first_class_release(id: &str) -> Option<&'static BuiltinLesson> {
         // That release is scanned first, so it has every text that differs from today's.

@@ -143,7 +143,7 @@ impl Lab {
         let Some(workspace) = &mut fresh.workspace else { return Ok(opened) };
         let refused = workspace.replay(&asks, &mut fresh.viewpoint).ok_or(LinkError::Endless)?;
         let note = workspace.difference(&saved, refused);
-        // In a run that has changed, the trace position is that of another event.
+        // If the replay diverged, the saved trace position would point to a different event.
         workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
         if workspace.player.lesson().is_level() {
             workspace.show_present();

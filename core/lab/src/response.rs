@@ -28,7 +28,7 @@ pub struct Response {
     pub id: u64,
     /// The payload.
     pub answer: ResponseKind,
-    /// The message behind the English `hint` or `note` of the payload.
+    /// The translatable form of the payload's English `hint` or `note`.
     #[serde(default)]
     pub message: Option<Message>,
 }
@@ -37,7 +37,8 @@ pub struct Response {
 pub(super) type LabResult = Result<ResponseKind, Refusal>;
 
 impl Response {
-    /// `note` is that of an opened lesson.
+    /// Creates the response to request `id`. `note` is the notice for a lesson that was just
+    /// opened.
     pub(super) fn new(id: u64, result: LabResult, note: Option<Message>) -> Response {
         match result {
             Ok(answer) => Response { id, answer, message: note },
@@ -146,7 +147,7 @@ pub struct ViewState {
     pub elapsed: SimDuration,
     /// The present: the time up to which the run has been simulated.
     pub present: SimDuration,
-    /// Whether the present is displayed, with no later event left to show.
+    /// Whether the end of the run is displayed, with no later event left to show.
     pub is_present: bool,
     /// The nodes, slot owners and network faults.
     pub stage: Stage,
@@ -154,7 +155,7 @@ pub struct ViewState {
     pub traffic: Traffic,
     /// The displayed event, if any.
     pub now: Option<EventDescription>,
-    /// The message behind the displayed event.
+    /// The network message that caused the displayed event, or the command that it sends.
     pub arrow: Option<Arrow>,
     /// The time since the previously displayed instant, if this one continues from it.
     pub passed: Option<SimDuration>,
@@ -216,7 +217,7 @@ impl ViewState {
     }
 }
 
-/// The message behind the displayed event, drawn as an arrow.
+/// A network message related to the displayed event, drawn as an arrow from sender to receiver.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Arrow {
     /// The sender's name.
@@ -240,10 +241,10 @@ pub struct Mark {
     pub text: String,
     /// A label of one to three words, in English.
     pub label: String,
-    /// The message of `text`; `None` if that is a step, which is never translated.
+    /// The translatable form of `text`; `None` if `text` is a step, which is never translated.
     #[serde(default)]
     pub text_message: Option<Message>,
-    /// The message of `label`; `None` if that abbreviates a step.
+    /// The translatable form of `label`; `None` if `label` abbreviates a step.
     #[serde(default)]
     pub label_message: Option<Message>,
 }
@@ -263,6 +264,6 @@ pub struct Lane {
     pub is_current: bool,
     /// The milestones after the fork, with their times.
     pub moments: Vec<(SimDuration, Milestone)>,
-    /// `name` as a message.
+    /// The translatable form of `name`.
     pub label: Message,
 }

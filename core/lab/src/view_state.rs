@@ -237,7 +237,7 @@ fn since_fault(
     Some((step.strip_prefix("$ ").unwrap_or(&step).to_owned(), ago))
 }
 
-/// Returns the message behind an event: the one that caused it, or the command that a client sends.
+/// Returns the network message that caused an event, or the command that a client sends in it.
 fn arrow(trace: &Trace, names: &Names, description: &EventDescription) -> Option<Arrow> {
     let event = trace.get(description.position)?;
     if let EventKind::Client(note) = &event.kind

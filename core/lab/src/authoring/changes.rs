@@ -9,7 +9,7 @@ use hashslot_view as view;
 
 /// The default timeout of `$ run until`.
 pub const WITHIN: SimDuration = SimDuration::from_secs(60);
-/// The number of new replication links that a wait names.
+/// The maximum number of new replication links that get a `$ run until` step.
 const LINKS_MAX: usize = 2;
 const STABLE_FOR: SimDuration = SimDuration::from_secs(5);
 
@@ -18,7 +18,7 @@ pub fn running(world: &World) -> Vec<Port> {
     world.servers().filter(|(.., server)| server.is_running()).map(|(_, port, _)| port).collect()
 }
 
-/// The node that `replica` replicates, as it believes.
+/// The master of `replica`, according to the replica's own state.
 pub fn master_of(world: &World, replica: Port) -> Option<Port> {
     let id = world.node(replica)?.master()?;
     world.servers().find(|(.., server)| server.node.id() == id).map(|(_, port, _)| port)
@@ -27,7 +27,8 @@ pub fn master_of(world: &World, replica: Port) -> Option<Port> {
 /// Returns the conditions that hold in `after` but not in `before`, the most significant first.
 pub fn between(before: &World, after: &World) -> Vec<Condition> {
     let nodes = running(after);
-    // Two of them may be cut off. The last node is a Sentinel, if there are any.
+    // Three observers, since a partition may isolate two. The last node is added because it is a
+    // Sentinel, if the setup has any.
     let observers: Vec<Port> = nodes.iter().take(3).chain(nodes.last()).copied().collect();
     let pairs = || {
         let of_all = |&by: &Port| after.servers().map(move |(_, of, _)| (by, of));
@@ -67,7 +68,8 @@ pub fn waits(session: &Session, span: SimDuration) -> Vec<Step> {
     let changes = between(session.world(), later.world());
     let links =
         changes.iter().filter(|change| matches!(change, Condition::Linked { .. })).take(LINKS_MAX);
-    // Nodes also agree for a moment in the middle of a failover, which real nodes may not show.
+    // `Settled` can hold briefly in mid-failover, which real nodes may not show. So it counts only
+    // if nothing changes for `STABLE_FOR`.
     let mut much_later = later.clone();
     much_later.run_for(STABLE_FOR);
     let is_settled = later.world().holds(&Condition::Settled)

@@ -1,4 +1,5 @@
-//! The search for counter-runs: few steps after which a command gets another reply.
+//! The search for counter-runs: short step sequences after which a command gets a different reply.
+//! They supply the wrong options of a prediction.
 
 use bytes::Bytes;
 use hashslot_base::{SimDuration, slot_of_key};
@@ -13,17 +14,19 @@ use hashslot_view as view;
 use super::changes::{self, master_of, running};
 use super::{output, runs};
 
-/// The line of a candidate that waits for its effect.
+/// The step that waits for the effect of earlier steps. `play` replaces it by `$ run until` steps
+/// if the cluster's state changes.
 const WAIT: &str = "$ run 30s";
 const WAIT_SPAN: SimDuration = SimDuration::from_secs(30);
 
-/// A counter-run, and the reply after it as a lesson would write it.
+/// Steps that change a command's reply, and the changed reply as expected output.
 pub struct CounterRun {
     pub steps: Vec<Step>,
     pub reply: Vec<String>,
 }
 
-/// Plays the candidates for `step` on copies of `session`, the most instructive first.
+/// Tries step sequences that may change the reply to `step`, each on a copy of `session`. The
+/// results are ordered most instructive first.
 pub fn search(session: &Session, step: &Step) -> Vec<CounterRun> {
     let candidates = Scene::of(session.world(), step).map(|scene| scene.candidates(step));
     candidates.iter().flatten().filter_map(|lines| play(session.clone(), lines, step)).collect()
@@ -59,7 +62,7 @@ struct Scene<'a> {
     key: Option<Bytes>,
     /// The node that gets the command.
     asked: Port,
-    /// The master of the key, or else of the asked node.
+    /// The master that owns the key's slot; failing that, the master of `asked`, or `asked` itself.
     owner: Port,
 }
 
@@ -109,7 +112,7 @@ impl<'a> Scene<'a> {
         self.world.holds(&Condition::IsMaster(node))
     }
 
-    /// The steps that end a fault.
+    /// The steps that restart or resume up to two stopped nodes, and heal network faults.
     fn repairs(&self) -> Vec<String> {
         let stopped = self.world.servers().filter(|(.., server)| !server.is_running()).take(2);
         let starts = |(_, port, _)| [format!("$ restart {port}"), format!("$ resume {port}")];
@@ -124,7 +127,7 @@ impl<'a> Scene<'a> {
         Some(Step::command(ClientName::Node(self.owner), args.collect()).to_string())
     }
 
-    /// The steps that move the key's slot to the asked node; none if that cannot own it.
+    /// The steps that migrate the key's slot to `asked`; none if `asked` is a replica or the owner.
     fn slot_migration(&self) -> Vec<String> {
         let (to, from) = (self.asked, self.owner);
         let Some(key) = self.key.clone().filter(|_| to != from && self.is_master(to)) else {

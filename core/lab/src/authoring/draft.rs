@@ -13,7 +13,7 @@ const HEADER: &str = "hashslot draft 1 ";
 /// A lesson being edited. Lines that an edit does not touch keep their bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Draft {
-    /// The name of the file that it came from; empty if there is none.
+    /// The name of the file that the draft was loaded from; empty if there is none.
     name: String,
     source: String,
     /// `None` for UTF-8 without a byte order mark.
@@ -76,7 +76,7 @@ impl Draft {
         self.source = source;
     }
 
-    /// The bytes of the file: in its own encoding, or in UTF-8 if that lacks a character.
+    /// Encodes the draft in its file's encoding, or in UTF-8 if that encoding lacks a character.
     pub fn bytes(&self) -> Vec<u8> {
         let is_readable = |bytes: &Vec<u8>| {
             Document::read(bytes).is_ok_and(|document| document.text == self.source)
@@ -92,7 +92,7 @@ impl Draft {
         title.filter(|title| !title.is_empty()).unwrap_or("Without a title")
     }
 
-    /// The name under which it is saved.
+    /// The file name under which the draft is saved.
     pub fn file_name(&self) -> String {
         if !self.name.is_empty() {
             return self.name.clone();

@@ -1,5 +1,5 @@
-//! Writes a `goal` block: the recorded steps are its solution, and what they have changed is its
-//! condition.
+//! Generates a `goal` block from recorded steps. The steps become its `solution:` lines, and the
+//! state change or reply that they cause becomes its `when:` lines.
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::format::{Block, Finding, Flaw, Lesson, Tool, is_free_step, reply_in};
@@ -13,16 +13,16 @@ use super::place::Place;
 use super::runs::Runs;
 use super::{Edit, changes, fenced, keyed, output};
 
-/// The timeout for the effect of the steps, if the author has not waited.
+/// The simulated time to run after the recorded steps, to find delayed effects such as a failover.
 const EFFECT_WITHIN: SimDuration = SimDuration::from_secs(30);
-/// The number of changes that are tried as the condition.
+/// The maximum number of state changes that are tried as the goal's `when:` condition.
 const CONDITIONS_TRIED: usize = 4;
 const REPLY_LINES_MAX: usize = 4;
 
 const NO_GOAL: &str = "This is not a goal yet: students would not have to do anything. Do what \
                        they should do. For example, stop a node, or send a command.";
 
-/// A possible goal.
+/// A `goal` block before validation: the required state, the required reply, and the solution.
 #[derive(Clone)]
 struct Candidate {
     state: Option<Condition>,
@@ -43,7 +43,8 @@ pub fn of_recording(place: &Place, lines: &[Line]) -> Result<Edit, String> {
         candidate.solution.iter().filter(|step| !is_free_step(step)).count()
     };
     let mut shortened = None;
-    // A restarted master is a master for a moment. A goal that needs every step is better.
+    // Prefer a candidate whose solution validation did not shorten. A condition can hold too early:
+    // a restarted master is briefly a master again, until it learns of the failover.
     let whole = candidates(runs.own(), lines).into_iter().find_map(|candidate| {
         let (count, valid) = (changes(&candidate), candidate.validated(place, runs.own())?);
         shortened.get_or_insert_with(|| valid.clone());
@@ -118,7 +119,7 @@ impl Answer {
 }
 
 impl Candidate {
-    /// Returns the goal without needless steps at its end, if it passes the test of goals.
+    /// Validates the goal, dropping solution steps after it is reached; `None` for any other flaw.
     fn validated(mut self, place: &Place, start: &Session) -> Option<Candidate> {
         let text = Place { before: place.before, after: "" }.insert(&self.block(), None).text;
         let lesson = Lesson::parse("", &text).ok()?;

@@ -1,5 +1,5 @@
-//! Writes an incident: the steps so far become its hidden faults, and the simulator looks for a
-//! symptom that lasts and for a solution.
+//! Generates an `incident` block. The lesson's steps become its hidden `fault:` lines, and the
+//! simulator searches for a lasting symptom and for a solution.
 
 use hashslot_base::{SimDuration, Slot, slot_of_key};
 use hashslot_lesson::checks::samples::{DEBRIEF, HINT, SYMPTOM, SYSTEM};
@@ -28,7 +28,7 @@ const NO_SYMPTOM: &str = "This is not an incident yet: the cluster works, or it 
 
 /// An incident without its solution.
 struct Outline<'a> {
-    /// The text before the block.
+    /// The front matter and prose before the `incident` block.
     head: &'a str,
     faults: &'a [Step],
     gone: &'a [Port],
@@ -56,7 +56,7 @@ pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
     };
     let stopped = repairs::stopped(session.world());
     let mut unsolved = None;
-    // A restart must not be enough, so some machines may have to stay away.
+    // Restarting the stopped nodes must not solve the incident, so list more and more as `gone:`.
     for count in 0..=stopped.len().min(3) {
         let (gone, requirements) = (&stopped[..count], requirements.clone());
         let outline = Outline { head: &head, faults: &faults, gone, requirements };
@@ -74,8 +74,8 @@ pub fn of_recording(place: &Place, recorded: &[Line]) -> Result<Edit, String> {
     unsolved.ok_or_else(|| NO_SYMPTOM.to_owned())
 }
 
-/// Plays `lines` as hidden steps, and returns the run, the steps and the application's client. The
-/// prompt `>` belongs to the learner, so that client sends its commands.
+/// Runs `lines` as hidden fault steps; returns the session, the steps and the application's client.
+/// Commands at the prompt `>`, which is reserved for the learner, are sent by that client.
 fn play(lesson: &Lesson, lines: &[Line]) -> Result<(Session, Vec<Step>, ClientName), String> {
     let mut session = runs::start(lesson, 0)?;
     let is_taken = |name: &Name| {
@@ -109,13 +109,13 @@ fn play(lesson: &Lesson, lines: &[Line]) -> Result<(Session, Vec<Step>, ClientNa
     Ok((session, faults, app))
 }
 
-/// Returns `when:` lines for writes of the application that fail. It tries the slots that the
-/// steps name, and one of each range.
+/// Returns a `when:` line for each probing SET of `client` that fails. The probes cover slots that
+/// `faults` name, and one slot per slot range.
 fn failing_writes(session: &Session, faults: &[Step], client: &ClientName) -> Vec<String> {
     let ring = view::stage(session.world()).ring;
     let ranges = ring.iter().map(|arc| (arc.slots.first, arc.slots.last));
     let named = faults.iter().rev().filter_map(slot_in).map(|slot| (slot, slot));
-    // The keys look like the author's, without a hash tag.
+    // Probe keys reuse the prefix of the author's last key, without its hash tag.
     let own = last_key(faults).unwrap_or_default().replace(['{', '}'], "");
     let prefix = own.split(':').next().filter(|prefix| !prefix.is_empty()).unwrap_or("order");
     let key_in = |(first, last): (Slot, Slot)| {
@@ -160,7 +160,7 @@ fn last_key(faults: &[Step]) -> Option<String> {
 }
 
 impl Outline<'_> {
-    /// Also demands that the author's last key keeps its value, if it does after `solution`.
+    /// Adds a `keep:` line for the author's last key, if its value survives `solution`.
     fn with_kept_key(mut self, solution: &[String]) -> Self {
         let count = self.requirements.len();
         self.requirements.extend(last_key(self.faults).map(|key| format!("keep: {key}")));
@@ -182,13 +182,13 @@ impl Outline<'_> {
         Edit { is_new_lesson: true, ..place.insert(&fenced("incident", rows), Some(SYMPTOM)) }
     }
 
-    /// Tests the incident with a solution; `None` if it does not parse.
+    /// Validates the incident with `solution`; `None` if the generated lesson does not parse.
     fn findings(&self, solution: &[String]) -> Option<Vec<Finding>> {
         let lesson = parse(&self.edit(solution).text).ok()?;
         Some(Player::test(lesson.into()).findings().to_vec())
     }
 
-    /// Whether nothing is wrong with the incident but its solution.
+    /// Whether the incident passes validation, apart from its missing solution.
     fn has_lasting_symptom(&self) -> bool {
         let is_unsolved = |finding: &Finding| {
             matches!(finding, Finding::Incident { flaw: IncidentFlaw::Unsolved(_), .. })

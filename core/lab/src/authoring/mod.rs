@@ -42,9 +42,9 @@ pub use samples::NEW_LESSON;
 pub struct Report {
     /// The diagnostics of `hashslot test`, except for missing files.
     pub mistakes: Vec<Diagnostic>,
-    /// Whether [`Action::UpdateOutput`] would correct any of them.
+    /// Whether [`Action::UpdateOutput`] would correct any of `mistakes`.
     pub has_other_output: bool,
-    /// The bytes of the sample texts that the author has yet to replace.
+    /// The byte ranges of the sample texts that the author has yet to replace.
     pub samples: Vec<Range<usize>>,
     /// The warnings of `hashslot test`, except for sample texts.
     #[serde(default)]
@@ -62,9 +62,10 @@ pub enum Action {
     PredictStep,
     /// Adds a quiz to fill in.
     Quiz,
-    /// Adds a goal to reach the state after the steps, which are its solution.
+    /// Adds a goal whose target is the state after these steps, and whose solution is these steps.
     Goal(Vec<String>),
-    /// Writes an incident whose hidden steps are those of the lesson so far, and these.
+    /// Generates an incident whose hidden fault steps are the lesson's steps so far, then these
+    /// steps.
     Incident(Vec<String>),
     /// Rewrites all expected output that differs from the run.
     UpdateOutput,

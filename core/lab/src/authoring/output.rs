@@ -29,8 +29,8 @@ pub fn with_id_wildcards(text: &str, world: &World) -> String {
     }
 }
 
-/// Returns the expected output for the outputs of several seeds, the lesson's own first. What
-/// differs by more than numbers and order is kept as the lesson's own run printed it.
+/// Merges one step's outputs under several RNG seeds into expected output. `outputs[0]` is from the
+/// lesson's own seed, and is the basis if they differ in more than numbers and order.
 pub fn expected(outputs: &[Vec<String>]) -> Vec<String> {
     let sorted = |lines: &Vec<String>| {
         let mut lines = lines.clone();
@@ -46,8 +46,8 @@ pub fn expected(outputs: &[Vec<String>]) -> Vec<String> {
     }
 }
 
-/// Returns the first output, with `...` for the lines between those that all outputs begin and end
-/// with. A short output is kept whole: there, the difference is the point.
+/// Returns the leading and trailing lines that all outputs share, with `...` between them. If the
+/// first output has at most `LINES_KEPT` lines, it is returned whole.
 fn common_ends(outputs: &[Vec<String>]) -> Vec<String> {
     let own = &outputs[0];
     if own.len() <= LINES_KEPT {

@@ -10,8 +10,8 @@ pub struct Place<'a> {
     pub after: &'a str,
 }
 
-/// Returns the 1-based line after which a block goes if the caret is on `line`. From the front
-/// matter, that is the end of the lesson.
+/// Returns the 1-based line after which a block goes if the caret is on `line`. A caret in the
+/// front matter selects the end of the lesson.
 pub fn insertion_line(text: &str, line: usize) -> usize {
     let body = front_matter(text).lines().count();
     let extents = extents(text, body);

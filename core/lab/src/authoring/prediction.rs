@@ -1,4 +1,5 @@
-//! Writes a `predict` block for a command: its reply, and wrong options with their counter-runs.
+//! Generates a `predict` block for a command: the actual reply, and wrong options, each with the
+//! `counter:` steps that would make it correct.
 
 use hashslot_base::slot_of_key;
 use hashslot_lesson::format::{Block, ExpectedLine, Ids, is_answer, reply_in};
@@ -11,7 +12,7 @@ use super::runs::{self, Runs};
 use super::{Edit, fenced, keyed, output};
 
 const WRONG_OPTIONS_MAX: usize = 3;
-/// An option shows only one line of a longer reply.
+/// The most lines of a reply that an option shows whole. Of a longer reply, it shows one line.
 const OPTION_LINES_MAX: usize = 3;
 
 const NO_COMMAND: &str = "A prediction asks for the answer to a command. So end with a command, \
@@ -75,11 +76,11 @@ fn question(step: &Step) -> String {
     }
 }
 
-/// An option of the block.
+/// An answer option of the generated `predict` block.
 struct Choice {
     lines: Vec<String>,
     counters: Vec<Step>,
-    /// The step's output after the counter-run.
+    /// The predicted step's output after this option's `counter:` steps.
     printed: Vec<String>,
 }
 
@@ -135,8 +136,8 @@ fn block(runs: &mut Runs, step: &Step) -> Result<String, String> {
     Ok(fenced("predict", head.into_iter().chain(options.iter().flat_map(Choice::rows))))
 }
 
-/// The index of the first line of a reply whose words differ after some counter-run; `None` if all
-/// replies are short enough to be shown whole.
+/// The index of the first line of `reply` whose words differ in one of the alternative replies in
+/// `found`; `None` if all replies are short enough to be shown whole.
 fn distinguishing_line(reply: &[String], found: &[CounterRun]) -> Option<usize> {
     let differs = |(own, other): (&String, &String)| {
         !own.contains("<int>") && output::without_numbers(own) != output::without_numbers(other)

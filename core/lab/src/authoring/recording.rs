@@ -21,17 +21,17 @@ const SECOND: SimDuration = SimDuration::from_secs(1);
 pub struct RecordedStep {
     /// The step, as a line of a script.
     pub line: String,
-    /// Its output.
+    /// The step's output lines.
     pub printed: Vec<String>,
 }
 
-/// The queries of a recording, such as `$ log`, which no script has.
+/// The read-only queries, such as `$ log`, typed during a recording. A branch's script omits them.
 #[derive(Default)]
 pub struct Queries(Vec<Asked>);
 
 struct Asked {
     line: Line,
-    /// The length of the script at that time, and its last entry.
+    /// The length of the branch's script when the query was typed; `last` was its last entry.
     entries: usize,
     last: Option<Entry>,
 }
@@ -45,7 +45,7 @@ impl Queries {
     /// The queries that were asked after this many entries of `branch`.
     fn after<'a>(&'a self, entries: usize, branch: &'a Branch) -> impl Iterator<Item = &'a Line> {
         let last = entries.checked_sub(1).and_then(|index| branch.script().get(index));
-        // A `Pass` grows while time passes.
+        // A trailing `Entry::Pass` is extended as time passes, so its time may have grown since.
         let is_here = move |asked: &&Asked| match (asked.last.as_ref(), last) {
             (Some(Entry::Pass(then)), Some(Entry::Pass(now))) => then <= now,
             (then, now) => then == now,
@@ -62,7 +62,7 @@ impl Queries {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum IdleTime {
     Kept,
-    /// It is the time that the author took to think, so at most a second is kept.
+    /// Idle time is treated as the author's thinking time, and cut to at most a second.
     Shortened,
 }
 
@@ -127,7 +127,8 @@ impl Replay {
         self.clock = self.clock + self.session.now().since(since);
     }
 
-    /// Waits for what changes until the original time `at`, and then for at most `idle_max`.
+    /// Records `$ run until` steps for the state changes up to `at` on the original branch, then a
+    /// `$ run` for the remaining time, capped at `idle_max`.
     fn wait_until(&mut self, at: Time, idle_max: SimDuration) {
         let span = at.max(self.clock).since(self.clock).min(Step::RUN_MAX);
         let (since, waits) = (self.session.now(), changes::waits(&self.session, span));

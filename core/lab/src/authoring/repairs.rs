@@ -8,7 +8,8 @@ use hashslot_sim::step::{Line, Port, Step};
 
 pub use operator::stopped;
 
-/// Returns lists of lines that may repair what `faults` have done, if the nodes `gone` stay away.
+/// Returns step sequences that may repair the damage of `faults` without restarting the nodes
+/// `gone`.
 pub fn candidates(session: &Session, faults: &[Step], gone: &[Port]) -> Vec<Vec<String>> {
     let is_allowed =
         |operation: &Operation| incident_refusal(&Line::Step(operation.step())).is_none();

@@ -25,7 +25,8 @@ const TOO_EARLY: &str = "You have gone back to a time before the recording. Choo
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum AuthorRequest {
-    /// Opens a text, and plays it up to `line` with the right answers. A question there stays open.
+    /// Opens a text and plays it up to `line` with the right answers. A question at `line` stays
+    /// unanswered.
     Preview { text: String, line: usize },
     /// Opens a text up to the place of a new block, plays all of it, and starts a recording.
     Record { text: String, line: usize },
@@ -87,7 +88,7 @@ impl Lab {
             workspace.handle(wait.into(), viewpoint)?;
             workspace.show_present();
         }
-        // The front end plays what has happened.
+        // Rewind the cursor, so that the front end animates the events of the wait.
         workspace.move_cursor(cursor);
         workspace.handle(RunRequest::Cursor(CursorRequest::Show), viewpoint)
     }

@@ -1,4 +1,4 @@
-//! The run of a lesson up to a place, with the same run under other seeds beside it.
+//! Runs a lesson up to the editor's insertion point, under its own RNG seed and under others.
 
 use hashslot_lesson::format::{Block, Lesson};
 use hashslot_lesson::{perform, setup_of};
@@ -7,7 +7,7 @@ use hashslot_sim::step::Line;
 
 use super::{fenced, output, parse};
 
-/// The number of other seeds, which show what in an output is random.
+/// The number of extra RNG seeds. Output that differs between seeds is treated as random.
 const OTHER_SEEDS: u64 = 2;
 
 /// The lesson's own run, and then those with other seeds.

@@ -51,8 +51,8 @@ pub fn lesson(sandbox: &Sandbox, branch: &Branch) -> Result<String, String> {
         .map_or(text.clone(), |block| Place { before: &text, after: "" }.insert(&block, None).text))
 }
 
-/// Counts the nodes that were added to empty ones before any other step, since a lesson needs a
-/// node to start with. Also returns the index of the first entry that is left.
+/// Folds the node additions at the start of `branch` into an empty `shape`, since a lesson needs a
+/// node to start with. Also returns the index of the first remaining script entry.
 fn with_added_nodes(shape: Shape, branch: &Branch) -> (Shape, usize) {
     let Shape::Empty { mut nodes } = shape else { return (shape, 0) };
     let mut first = 0;

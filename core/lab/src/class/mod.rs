@@ -135,11 +135,12 @@ impl Solution {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum StudentChange {
-    /// Lets the next device that joins with this name take the place. It also undoes `Remove`.
+    /// Lets the next device that joins with this name take over the roster entry. Also undoes
+    /// `Remove`.
     Release,
     /// Sets the name.
     Rename(String),
-    /// Makes the student a part of the one with this number, whose name stays.
+    /// Merges the student into the student with this number, whose name is kept.
     MergeInto(usize),
     /// Takes the student out of the class and its results.
     Remove,
@@ -149,10 +150,10 @@ pub enum StudentChange {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Pace {
-    /// The teacher does, and a verdict stays hidden until the teacher reveals it.
+    /// The teacher advances all lessons, and a verdict stays hidden until the teacher reveals it.
     #[default]
     Follow,
-    /// Each student does.
+    /// Each student advances their own lesson.
     Own,
 }
 

@@ -42,7 +42,7 @@ pub struct Overview {
 /// The number of students who have solved what the teacher shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Solvers {
-    /// What the teacher shows.
+    /// Whether the teacher shows a goal, a level or an incident.
     pub kind: TaskKind,
     /// The number of students.
     pub count: usize,
@@ -58,7 +58,8 @@ pub enum TaskKind {
     Incident,
 }
 
-/// The state of one student. It has no answers, id or e-mail address: the room may see it.
+/// One student's row in the roster. It may be projected, so it has no answers, id or e-mail
+/// address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterRow {
     /// Identifies the student in requests.
@@ -76,7 +77,7 @@ pub struct RosterRow {
     pub stuck_minutes: Option<u64>,
     /// Whether the class's folder has a file of this student.
     pub has_handed_in: bool,
-    /// Whether another device may take this place.
+    /// Whether another device may join as this student.
     #[serde(default)]
     pub is_released: bool,
     /// Whether another device has tried to join with this name.
@@ -99,9 +100,9 @@ impl RosterRow {
 pub struct Position {
     /// The lesson's title.
     pub title: String,
-    /// The number of such blocks that the student has left behind.
+    /// The number of interactive blocks that the student has completed or passed.
     pub done: usize,
-    /// The number of such blocks in the lesson.
+    /// The number of interactive blocks in the lesson.
     pub total: usize,
 }
 

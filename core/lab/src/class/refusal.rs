@@ -22,7 +22,7 @@ pub enum Refusal {
     Removed,
     /// The class has its maximum of students.
     Full {
-        /// The maximum.
+        /// The maximum number of students in a class.
         students: usize,
     },
     /// The name has no letter or digit, or a control character.

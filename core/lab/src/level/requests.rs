@@ -22,7 +22,7 @@ const FRAMES: u64 = 12;
 pub enum LevelRequest {
     /// Runs the script lines of one gesture.
     Act(Vec<String>),
-    /// Takes the last action back.
+    /// Undoes the learner's last action.
     Undo,
 }
 
@@ -76,7 +76,8 @@ impl Workspace {
         Ok(self.shown(viewpoint))
     }
 
-    /// Passes everything that needs no action of the learner, and shows the present.
+    /// Advances the lesson to its next task, quiz or end, and moves the cursor to the end of the
+    /// run.
     pub(crate) fn play_to_task(&mut self) {
         self.player.seek_present();
         while !matches!(
@@ -88,7 +89,8 @@ impl Workspace {
         self.show_present();
     }
 
-    /// Runs an action. The cursor stays before it: the front end catches up at its own pace.
+    /// Runs the steps of one learner action, and shows its first frame or event. The front end
+    /// requests the rest with `Advance`.
     fn act(&mut self, steps: &[Step], viewpoint: &Viewpoint) -> LabResult {
         self.show_present();
         let before = self.cursor;
@@ -134,7 +136,7 @@ impl Workspace {
                 (None, _) => false,
             }
         };
-        // The present shows the last beat, too.
+        // Skip the action's last event to display: the end of the run shows its result anyway.
         let mut beats = (self.until()..action.until).filter(is_beat);
         match beats.next().filter(|_| beats.next().is_some()) {
             Some(position) => self.show_event(position),

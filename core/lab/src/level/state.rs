@@ -58,8 +58,8 @@ fn ran(action: &Action, is_over: bool) -> Vec<Ran> {
 }
 
 impl Workspace {
-    /// Adds the level to a view state, if one is open, and takes off the stage what the learner has
-    /// not done.
+    /// Adds the state of the open level, if any, to `shown`. Hides cluster bus messages, and client
+    /// messages that the learner did not cause.
     pub(crate) fn add_level(&self, shown: &mut ViewState) {
         let lesson = self.player.lesson();
         if !lesson.is_level() {

@@ -39,7 +39,7 @@ pub enum OpenRequest {
 pub enum ServedRequest {
     Watch,
     Live,
-    /// Only the server can handle this one.
+    /// Sets the served cluster's clock. The server handles this request; a lab refuses it.
     Clock,
 }
 

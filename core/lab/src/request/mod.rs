@@ -51,10 +51,11 @@ pub enum RequestKind {
     /// Answers a quiz with the indices of the chosen options. With none, it passes a quiz or a
     /// prediction unanswered.
     ChooseAll { options: Vec<usize> },
-    /// Plays the counter-run of an option.
+    /// Plays the `counter:` steps of a prediction's option, which would make that option correct.
     WhatIf { option: usize },
     /// Executes a line typed by the learner, in `lab` block syntax. A step forks from the lesson's
-    /// main run at the displayed time. After a step towards a goal, time passes if that is of use.
+    /// main run at the displayed time. At a goal, the simulation may then run on until the step
+    /// takes effect.
     Do { line: String },
     /// Returns to the lesson's main run.
     BackToLesson,
@@ -64,14 +65,14 @@ pub enum RequestKind {
     Drop { branch: usize },
     /// Shows the next or previous event that passes `filter`.
     Step { direction: Direction, filter: Filter },
-    /// Shows the time `elapsed` since the cluster was formed, or the present if that is earlier.
+    /// Shows the time `elapsed` since the cluster was formed, clamped to the end of the run.
     Seek { elapsed: SimDuration },
     /// Shows the event at this position of the trace.
     ShowEvent { position: usize },
     /// Advances the displayed time by `span` within the simulated history, stopping at the next
     /// milestone.
     Pass { span: SimDuration },
-    /// Simulates beyond the present until a milestone occurs, for at most a minute.
+    /// Simulates on from the end of the run until a milestone occurs, for at most a minute.
     PlayOn,
     /// Sets the viewpoint: the view of the node at port `by`, or the actual state if `None`.
     See { by: Option<u16> },
@@ -81,7 +82,7 @@ pub enum RequestKind {
     Show,
     /// Opens the cluster that is being served to external clients.
     Watch,
-    /// Returns to the served cluster's present, discarding branches made in its past.
+    /// Returns to the served cluster's current time, discarding branches made in its past.
     Live,
     /// Sets the clock of the served cluster.
     Clock {
@@ -115,7 +116,8 @@ pub enum RequestKind {
     SaveRun,
     /// Runs the remaining steps of this `lab` block, if it is the current block.
     RunBlock { block: usize },
-    /// Shows the next story event, but none that gives away an open prediction.
+    /// Shows the next event that passes `Filter::Story` (state changes and denials, deduplicated),
+    /// unless it would reveal the answer to the open prediction.
     Advance,
     /// Skips to the end of what [`RequestKind::Advance`] shows.
     CatchUp,
@@ -133,7 +135,7 @@ pub enum RequestKind {
     Survival,
     /// Asks for a hint, ends the incident, or begins it again.
     Incident(IncidentRequest),
-    /// Shows or records for the editor.
+    /// A request of the lesson editor, such as previewing a text or recording steps.
     Author(AuthorRequest),
     /// Like [`RequestKind::Continue`] after the verdict on a goal, but an attempt that has reached
     /// the goal stays on display. At the next block that needs the lesson's main run, the lesson

@@ -25,7 +25,7 @@ pub struct LogEntry {
     pub real_command: Option<String>,
     /// The last lines that were printed before the next step.
     pub printed: Vec<String>,
-    /// The number of lines before these.
+    /// The number of output lines omitted before `printed`.
     pub omitted: usize,
 }
 
@@ -76,7 +76,7 @@ impl Log {
             LogEntry { printed, omitted, ..entry.clone() }
         };
         let mut entries: Vec<LogEntry> = steps.iter().zip(ends).map(entry).collect();
-        // Once is enough: a cluster has many nodes.
+        // Add the note on newer servers only to the first command that starts a cluster node.
         let mut commands = entries.iter_mut().filter_map(|entry| entry.real_command.as_mut());
         if let Some(first) = commands.find(|command| starts_cluster_node(command)) {
             *first = with_newer_servers(first);

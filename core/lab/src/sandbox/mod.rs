@@ -143,7 +143,7 @@ impl Workspace {
         if let LabSource::Sandbox(sandbox) = self.opened { Some(sandbox) } else { None }
     }
 
-    /// Applies a step at the displayed time, and shows the new present.
+    /// Applies a step at the displayed time, and moves the cursor to the new end of the run.
     pub(super) fn do_in_sandbox(&mut self, step: Step, viewpoint: &Viewpoint) -> LabResult {
         self.check_time_left(step.time_max())?;
         let printed = self.player.do_in_place(step);
@@ -152,7 +152,7 @@ impl Workspace {
         Ok(self.did(printed, viewpoint))
     }
 
-    /// Lets `span` pass at the end of the current branch, and shows the new present.
+    /// Simulates `span` at the end of the current branch, and moves the cursor to the new end.
     pub(super) fn elapse(&mut self, span: SimDuration, viewpoint: &Viewpoint) -> LabResult {
         self.sandbox().ok_or_else(|| refusal!("time runs by itself only in the sandbox"))?;
         self.check_time_left(span)?;

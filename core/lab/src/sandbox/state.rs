@@ -28,9 +28,9 @@ pub struct SandboxState {
 /// The state of the redis-cli processes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RedisCliState {
-    /// Whether one waits for an answer at the end of the run.
+    /// Whether a redis-cli process is waiting for the user's input at the end of the run.
     pub is_asking: bool,
-    /// The progress of the one that is at work at the displayed time, if any.
+    /// The progress of the redis-cli process that is running at the displayed time, if any.
     pub work: Option<Progress>,
 }
 

@@ -49,7 +49,7 @@ pub enum Clock {
 /// The served cluster's status, as reported to a watcher.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Live {
-    /// Whether the watcher sees the present or the past.
+    /// Whether the watcher follows the cluster's current time or views its history.
     pub view: WatchMode,
     /// The cluster's clock and connections.
     pub served: ServedStatus,
@@ -57,11 +57,11 @@ pub struct Live {
     pub present: SimDuration,
 }
 
-/// Whether a watcher sees the present or the past.
+/// Whether a watcher follows the served cluster's current time or views its history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WatchMode {
-    /// The present, updated with each snapshot.
+    /// The cluster's current time, updated with each snapshot.
     Live,
     /// The past, up to the snapshot that the watcher holds.
     Behind,
@@ -161,7 +161,7 @@ impl Lab {
         Ok(self.set_workspace(workspace, None))
     }
 
-    /// Returns to the served cluster's present.
+    /// Returns to the served cluster's current time.
     pub(super) fn go_live(&mut self) -> LabResult {
         let workspace = self.workspace.as_mut().ok_or_else(not_served)?;
         let Snapshot { session, served } = self.served.as_ref().ok_or_else(not_served)?;
@@ -194,8 +194,8 @@ impl Workspace {
         matches!(self.watch, Some(WatchState { view: WatchMode::Live, .. }))
     }
 
-    /// Displays the present of a newer snapshot. Its main branch extends the previous snapshot's,
-    /// so that branch's milestone index is kept.
+    /// Displays the end of a newer snapshot. Its main branch extends the previous snapshot's, so
+    /// that branch's milestone index is kept.
     fn renew(&mut self, session: Session, served: ServedStatus) {
         let present = session.ends_at();
         let before = ViewCursor { at: self.cursor.at.min(present), ..self.cursor };
@@ -241,7 +241,7 @@ impl Workspace {
     }
 }
 
-/// Whether `request` takes a watcher away from the served cluster's present.
+/// Whether `request` makes a watcher stop following the served cluster's current time.
 fn leaves_present(request: &RunRequest) -> bool {
     match request {
         RunRequest::Cursor(

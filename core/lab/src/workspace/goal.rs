@@ -9,7 +9,8 @@ use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
 
 impl Workspace {
-    /// Handles a request of the learner at a goal, and lets time pass after it if that is of use.
+    /// Handles a learner's request at a goal, then runs the simulation on if waiting can have an
+    /// effect.
     pub(super) fn handle_at_goal(
         &mut self,
         request: RunRequest,

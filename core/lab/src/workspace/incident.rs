@@ -29,7 +29,7 @@ impl Workspace {
                 viewpoint.traffic = *traffic;
                 Ok(self.shown(viewpoint))
             }
-            // The view stays at the present.
+            // During an incident, the cursor stays at the end of the run.
             RunRequest::Cursor(
                 CursorRequest::Show
                 | CursorRequest::Seek(_)
@@ -66,7 +66,7 @@ impl Workspace {
         }
     }
 
-    /// Returns `refusal`, unless the learner must first answer the question for the cause.
+    /// Returns `refusal`, unless the learner must first answer the root-cause question.
     fn refuse(&self, refusal: Refusal) -> Refusal {
         let is_asking = self.player.incident_attempt().is_some_and(Attempt::is_asking);
         if is_asking { name_the_cause().into() } else { refusal }

@@ -48,7 +48,7 @@ pub(crate) struct Workspace {
     pub watch: Option<WatchState>,
     /// The queries so far, while the editor records.
     pub queries: Option<authoring::Queries>,
-    /// The message of the note in the last `Opened`, until the response has taken it.
+    /// The translatable notice of the last `Opened` response, held until that response is built.
     pub note: Option<Message>,
 }
 

@@ -1,5 +1,4 @@
-//! Navigation in time: moving the cursor through the simulated history, and simulating beyond the
-//! present.
+//! Navigation in time: moving the cursor through the simulated history, and extending the run.
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_message::message;
@@ -39,14 +38,14 @@ impl Workspace {
         Ok(self.shown(viewpoint))
     }
 
-    /// The displayed time if it is in the past; `None` at the present.
+    /// The displayed time; `None` if the end of the run is displayed.
     pub(crate) fn past(&self) -> Option<SimDuration> {
         let is_past = self.cursor.at < self.player.session().ends_at();
         is_past.then(|| self.cursor.at.since(self.origin()))
     }
 
-    /// Shows the next or previous event that passes `filter`. If there is none, shows the present
-    /// (forward) or the start (back).
+    /// Shows the next or previous event that passes `filter`. If there is none, shows the end of
+    /// the run (forward) or its start (back).
     pub(crate) fn step(&mut self, direction: Direction, filter: Filter) {
         self.index_milestones();
         let session = self.player.session();
@@ -58,7 +57,7 @@ impl Workspace {
             Filter::Moments => moments.is_moment(position),
         };
         let found = match (direction, self.cursor.position) {
-            // Between two events, `here` is the earlier one.
+            // If the cursor is between two events, `here` is the position of the earlier event.
             (_, Some(here)) => view::next_shown(trace, here, direction, is_shown),
             (Direction::Forward, None) => {
                 let mut later = self.until()..trace.len();
@@ -126,8 +125,8 @@ impl Workspace {
         }
     }
 
-    /// Simulates beyond the present until a milestone occurs, for at most a minute. The cursor
-    /// stays put: the front end catches up at its own pace.
+    /// Extends the run until a milestone occurs, for at most a minute. The cursor does not move:
+    /// the front end advances it with later requests.
     pub(crate) fn play_on(&mut self) {
         self.index_milestones();
         self.player.fork_from_lesson(message!("time passes"));
@@ -163,8 +162,8 @@ impl Workspace {
         (position.max(trace.start())..trace.len()).rev().find(is_news)
     }
 
-    /// Moves the cursor to `place`, clamped to the earliest retained time. During an incident, it
-    /// stays at the present.
+    /// Moves the cursor to `place`, clamped to the earliest retained time. During an incident, the
+    /// cursor stays at the end of the run.
     pub(crate) fn move_cursor(&mut self, place: ViewCursor) {
         if self.player.open_incident().is_some() {
             return;

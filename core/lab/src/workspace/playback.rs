@@ -45,7 +45,8 @@ impl Workspace {
         result
     }
 
-    /// Shows the next story event before the horizon, or catches up if there is none.
+    /// Shows the next event that passes `Filter::Story` (state changes and denials, deduplicated)
+    /// and does not reveal the open prediction's answer. Without such an event, calls `catch_up`.
     pub(crate) fn advance(&mut self) {
         self.index_milestones();
         let session = self.player.session();
@@ -61,7 +62,8 @@ impl Workspace {
         }
     }
 
-    /// Moves the cursor to the horizon, or to the present if there is none. Never moves back.
+    /// Moves the cursor to the end of the run, or to the horizon: the point beyond which the
+    /// display would reveal the open prediction's answer. Never moves back.
     pub(crate) fn catch_up(&mut self) {
         match self.player.horizon() {
             None => self.show_present(),

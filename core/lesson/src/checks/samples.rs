@@ -40,7 +40,7 @@ pub const HINT: &str = "Write here where to look first.";
 /// The debrief of a new incident.
 pub const DEBRIEF: &str = "Explain the cause here. Students see this at the end.";
 
-/// Each sample, after the text that tells it from the same words of an author.
+/// Pairs of a prefix and a sample text. The prefix tells a sample from an author's own words.
 const ALL: [(&str, &str); 15] = [
     ("title: ", "My lesson"),
     ("# ", "My lesson"),

@@ -63,7 +63,7 @@ impl Player {
     }
 }
 
-/// An author expects the option that has neither a counter-run nor a rule.
+/// Warns if the option that matches `got` has `counter:` steps, which mark it as wrong.
 fn check_intent(predict: &Predict, got: &[String], diagnostics: &mut Diagnostics) {
     let [right] = matching_options(&predict.options, got, &Ids::default())[..] else { return };
     let right = &predict.options[right];

@@ -27,8 +27,8 @@ pub(crate) fn matching_options(options: &[Choice], output: &[String], ids: &Ids)
     right.into_iter().filter(is_exact).collect()
 }
 
-/// Whether option `index` matches `output`, the result of a counter-run. A match by error code
-/// alone counts unless another option matches verbatim.
+/// Whether option `index` matches `output`, printed after the option's `counter:` steps. A match by
+/// error code alone counts unless another option matches verbatim.
 pub(crate) fn option_matches(
     options: &[Choice],
     index: usize,

@@ -40,7 +40,7 @@ pub(crate) enum Claim {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum AssertionFlaw {
-    /// The condition does not hold. It would after this wait, if any.
+    /// The condition is false. The value is the wait after which it would hold, if any.
     Condition(Option<SimDuration>),
     /// The steps took this long, which is out of bounds.
     Took(SimDuration),

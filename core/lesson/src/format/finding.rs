@@ -20,14 +20,14 @@ pub enum Finding {
     TwoOptions { first: usize, second: usize, got: Vec<String> },
     /// The matching option has a `never:` rule.
     Forbidden { option: usize, got: Vec<String> },
-    /// An option does not match the step's output after its counter-run. `line` is that of the last
-    /// `counter:`.
+    /// An option does not match the step's output after the option's `counter:` steps. `line` is
+    /// that of the last `counter:`.
     Counter { line: usize, got: Vec<String> },
     /// A goal failed validation.
     Goal { line: usize, flaw: Flaw },
     /// The matching option names a different slot than the printed redirect.
     OtherSlot { option: usize, got: Vec<String> },
-    /// A counter-run failed to make its option match, and its step on `line` printed `error`.
+    /// An option's `counter:` steps did not make it match, and the step on `line` printed `error`.
     CounterError { line: usize, error: String },
     /// An incident failed validation.
     Incident { line: usize, flaw: IncidentFlaw },
@@ -41,7 +41,7 @@ pub enum Finding {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TaskFlaw {
-    /// Its conditions hold without any action.
+    /// The task's conditions hold without any action.
     Idle,
     /// A condition is false after the solution has run.
     Missed,

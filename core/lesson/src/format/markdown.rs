@@ -198,9 +198,10 @@ fn read_code(kind: CodeBlockKind, events: &mut Events) -> Node {
 /// The stop condition of `read_inlines`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Until {
-    /// At the end of the enclosing element; the end event is consumed.
+    /// `read_inlines` stops at the enclosing element's end event, and consumes that event.
     End,
-    /// Before the next block or the end of the enclosing element (for a tight list item).
+    /// `read_inlines` stops before a block or the enclosing element's end event, and consumes
+    /// neither. Used for list items whose text is not wrapped in a paragraph.
     Block,
 }
 

@@ -76,7 +76,7 @@ impl Predict {
     }
 }
 
-/// A step of a counter-run, or of the solution of a goal.
+/// A `counter:` step of a prediction's option, or a step of a reference solution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LessonStep {
     /// The step's 1-based line number.
@@ -91,7 +91,7 @@ struct Draft<'a> {
     ask: Vec<&'a str>,
     step: Option<(usize, Option<Step>)>,
     options: Vec<Choice>,
-    /// The name scope of the last option's counter-run, which may define its own clients and nodes.
+    /// The name scope of the last option's `counter:` steps, which may define clients and nodes.
     names: Option<Names>,
 }
 
@@ -188,7 +188,7 @@ fn read_question_step(
     draft.step = Some((row.number, step));
 }
 
-/// Reads an indented line below an option: more output, a counter-run or a rule.
+/// Reads an indented line below an option: more output, a `counter:` step or a `never:` rule.
 fn read_detail(
     option: &mut Choice,
     row: SourceLine,

@@ -6,7 +6,8 @@ use hashslot_sim::{Session, Setup};
 use super::FrontMatter;
 use super::diagnostic::Diagnostics;
 
-/// A cluster forms if its latency is below this, and its node timeout this many times as long.
+/// A cluster is assumed to form if its latency is below this limit and its node timeout is at least
+/// `SAFE_RATIO` times the latency.
 const SAFE_LATENCY_MS: u64 = 100;
 const SAFE_RATIO: u64 = 20;
 
@@ -31,7 +32,8 @@ pub fn setup_of(front: &FrontMatter) -> Setup {
     Setup { profile: setup.profile.breaking(front.broken_rule), ..setup }
 }
 
-/// Reports a cluster that does not form. Only a doubtful one is tried, since that takes time.
+/// Reports a cluster that does not form. Formation is slow to simulate, so it is tried only if the
+/// latency or the node timeout is outside the safe limits.
 pub(super) fn check_formation(front: &FrontMatter, diagnostics: &mut Diagnostics) {
     let setup = setup_of(front);
     let latency = setup.delay.latency.millis() + 1;

@@ -58,7 +58,7 @@ pub fn useful_wait(session: &Session, goal: &Goal, trigger: Trigger) -> Option<S
     span_until(session, states_hold_at.max(Some(until)))
 }
 
-/// The time from the present to a later `time`, rounded up to milliseconds.
+/// The span from the session's current time to a later `time`, rounded up to milliseconds.
 fn span_until(session: &Session, time: Option<Time>) -> Option<SimDuration> {
     let span = time.filter(|&time| time > session.now())?.since(session.now());
     Some(SimDuration::from_millis(span.micros().div_ceil(1_000)))

@@ -19,7 +19,7 @@ use crate::{Refusal, StepRecord, refusal};
 
 /// The number of lines that the transcript keeps.
 const TRANSCRIPT_MAX: usize = 200;
-/// The advice for a request that comes while the question for the cause waits.
+/// The hint for a request that is refused because the root-cause question is unanswered.
 pub fn name_the_cause() -> Message {
     message!("choose a cause first, or pass")
 }
@@ -41,7 +41,7 @@ pub struct Attempt {
     declarations: u32,
     results: Vec<Outcome>,
     verdict: Option<Verdict>,
-    /// The unanswered question for the cause, which holds back the verdict.
+    /// The unanswered root-cause question. The verdict is withheld until it is answered or passed.
     question: Option<CauseQuestion>,
 }
 
@@ -71,7 +71,7 @@ impl Attempt {
         self.verdict.is_none() || self.is_asking()
     }
 
-    /// Whether the question for the cause waits for an answer.
+    /// Whether the root-cause question awaits an answer.
     pub fn is_asking(&self) -> bool {
         self.question.is_some()
     }
@@ -127,14 +127,14 @@ impl Attempt {
         self.results = assessment.results;
     }
 
-    /// If the attempt has ended and the incident has a `cause:`, asks for it.
+    /// Poses the root-cause question, if the attempt has ended and the incident has a `cause:`.
     pub fn ask_for_cause(&mut self) {
         if let (Some(verdict), Some(causes)) = (&self.verdict, &self.run.incident.causes) {
             self.question = Some(CauseQuestion::new(causes, self.seed, verdict.is_solved));
         }
     }
 
-    /// Answers the question for the cause; fails if there is none, or no such option.
+    /// Answers the root-cause question; fails if none is open, or `option` does not exist.
     pub fn name_cause(&mut self, option: Option<usize>) -> Result<(), Refusal> {
         let (Some(question), Some(causes), Some(verdict)) =
             (&self.question, &self.run.incident.causes, &mut self.verdict)

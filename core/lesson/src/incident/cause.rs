@@ -1,4 +1,4 @@
-//! The question for the cause, which comes between the end of an incident and its debrief.
+//! The multiple-choice question about an incident's root cause, asked before the debrief.
 
 use hashslot_base::SimRng;
 use hashslot_message::{Message, message};
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::format::{Causes, Markdown};
 use crate::{Refusal, refusal};
 
-/// The question for the cause. Nothing in it says which option is true.
+/// The multiple-choice question about an incident's root cause. It does not mark the true option.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CauseQuestion {
@@ -30,7 +30,7 @@ pub struct NamedCause {
 }
 
 impl CauseQuestion {
-    /// The question.
+    /// The translatable wording of the root-cause question.
     pub fn text() -> Message {
         message!("What do you think was the cause?")
     }

@@ -26,7 +26,7 @@ const GAP: SimDuration = SimDuration::from_millis(100);
 /// The number of lines of a wrong reply that a result quotes.
 const QUOTED_LINES_MAX: usize = 3;
 
-/// One thing that must work again.
+/// A requirement that a repair must meet, with its last result, for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct IncidentCheck {
@@ -34,22 +34,22 @@ pub struct IncidentCheck {
     pub text: String,
     /// Whether `text` is a line that the learner can type.
     pub is_command: bool,
-    /// The result of the last declaration.
+    /// The result from the last time that the learner declared the incident repaired.
     pub result: CheckResult,
-    /// `text` as a message.
+    /// The translatable form of `text`.
     pub label: Message,
-    /// The text of a failed `result` as a message.
+    /// The translatable form of the text in `result`, if the check failed.
     pub failure: Option<Message>,
 }
 
 /// The result of a check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CheckResult {
-    /// Nothing has been declared yet.
+    /// The learner has not yet declared the incident repaired.
     Untried,
-    /// It works.
+    /// The requirement is met.
     Passed,
-    /// It does not work; this is the reply, or a sentence.
+    /// The requirement is not met; holds the wrong reply or an explanation.
     Failed(String),
 }
 
@@ -59,7 +59,7 @@ pub enum Failure {
     /// The first lines of a wrong reply.
     Reply(Vec<String>),
     NoAnswer,
-    /// The client waited for an answer before the check began.
+    /// The client was still blocked on an earlier command when the check began.
     StillWaiting,
     LossNotSurvived,
     Disagreement,
@@ -96,7 +96,7 @@ impl Failure {
     }
 }
 
-/// The results of all checks at one moment.
+/// The results of all of an incident's checks, for one state of the run.
 pub struct Assessment {
     /// A result for each `when:` line, and then one for the data.
     pub results: Vec<Outcome>,
@@ -104,7 +104,7 @@ pub struct Assessment {
     pub serves: bool,
     /// The data that is missing in `later`.
     pub missing: Missing,
-    /// The run after it has gone on by itself for a while.
+    /// A copy of the run after a further `LASTS` of simulated time.
     pub later: (Session, Run),
 }
 

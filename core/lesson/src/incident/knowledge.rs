@@ -21,19 +21,19 @@ use super::replies::{Reader, Source};
 use super::signs::Table;
 use super::surprise::Surprise;
 
-/// The most slot ranges that a card lists.
+/// The most slot ranges that a node's card in the UI lists.
 const RANGES_MAX: usize = 3;
-/// The commands between which two tables are compared. After any other step, a difference may be
-/// a change that the learner has made or waited for.
+/// The commands across which two nodes' CLUSTER NODES outputs are compared. After any other step, a
+/// difference may be a change that the learner has made or waited for.
 const LOOKS: [&str; 7] =
     ["ping", "role", "info", "dbsize", "keys", "cluster|info", "cluster|nodes"];
 
-/// Something that a reply showed, as of that moment.
+/// A value that the learner saw in a reply, with its source and time. It may be stale.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seen<T> {
     /// The observed value.
     pub value: T,
-    /// The port of the node that said so.
+    /// The port of the node that reported the value.
     pub by: u16,
     /// The time of the reply, since the cluster was formed.
     pub elapsed: SimDuration,
@@ -45,21 +45,21 @@ pub struct Seen<T> {
 pub struct KnownNode {
     /// The node's port.
     pub port: u16,
-    /// The result of the last attempt to talk to it.
+    /// The result of the learner's last attempt to reach the node.
     pub contact: Option<Seen<Contact>>,
-    /// Its role.
+    /// The node's last reported role.
     pub role: Option<Seen<RoleOnStage>>,
-    /// Its slots.
+    /// The slots that the node was last reported to own.
     pub slots: Option<Seen<Vec<SlotRange>>>,
-    /// Its `cluster_state`.
+    /// The node's last reported `cluster_state`.
     pub health: Option<Seen<Health>>,
-    /// The flag that another node has set for it.
+    /// The flag, such as PFAIL or FAIL, that another node has set for this node.
     pub opinion: Option<Seen<Opinion>>,
-    /// Whether the link to its master is up.
+    /// Whether the node's replication link to its master is up.
     pub is_linked: Option<Seen<bool>>,
-    /// The slots that it has marked as migrating or importing.
+    /// The slots that the node has marked as MIGRATING or IMPORTING.
     pub open_slots: Option<Seen<Vec<u16>>>,
-    /// The message of the last line of its log.
+    /// The message in the last line of the node's log.
     pub log: Option<Seen<String>>,
     /// The observations that a healthy cluster would not show.
     pub surprises: Vec<Seen<Surprise>>,
@@ -68,18 +68,18 @@ pub struct KnownNode {
 /// The result of an attempt to talk to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Contact {
-    /// It has answered.
+    /// The node replied.
     Answers,
-    /// It has answered with an error of this code, which is neither a redirect nor `ERR`.
+    /// The node replied with an error of this code, which is neither a redirect nor `ERR`.
     Error(String),
-    /// It has refused the connection.
+    /// The node refused the connection.
     Refuses,
-    /// It has not answered.
+    /// The node did not reply.
     Silent,
 }
 
 impl KnownNode {
-    /// Returns short lines for a card, each with its source and time.
+    /// Returns one short line per known fact about the node, each with its source and time.
     pub fn facts(&self) -> Vec<Seen<Message>> {
         let facts = [
             fact(&self.contact, |contact| {
@@ -152,7 +152,7 @@ pub struct Knowledge {
     commands: BTreeMap<ActorId, Vec<Bytes>>,
     /// The options of each redis-cli that the learner has started.
     calls: BTreeMap<ActorId, Options>,
-    /// The table of each node that has shown it since the last step that is not in [`LOOKS`].
+    /// Each node's CLUSTER NODES output, if seen since the last step that is not in [`LOOKS`].
     tables: BTreeMap<u16, Table>,
 }
 

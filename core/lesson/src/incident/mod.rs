@@ -84,7 +84,8 @@ pub const TOOLS: &[(&str, &str)] = &[
 pub enum IncidentRequest {
     /// Shows one more hint.
     Hint,
-    /// Declares the incident repaired. If it is not, the checks say what fails, and it goes on.
+    /// Declares the incident repaired, which runs its checks. If a check fails, the attempt
+    /// continues.
     Declare,
     /// Ends the incident unsolved.
     GiveUp,
@@ -96,7 +97,7 @@ pub enum IncidentRequest {
     DeclareThenAsk,
     /// Like `GiveUp`, but if the incident has a `cause:`, its debrief waits for `NameCause`.
     GiveUpThenAsk,
-    /// Answers the question for the cause with the 0-based `option`, or passes.
+    /// Answers the root-cause question with the 0-based `option`; `None` passes it.
     NameCause { option: Option<usize> },
 }
 
@@ -106,7 +107,7 @@ pub enum IncidentRequest {
 pub struct IncidentState {
     /// The seed of this attempt.
     pub seed: u32,
-    /// The report of the users.
+    /// The symptom, as the application's users would report it.
     pub symptom: Markdown,
     /// The hints that the learner has asked for.
     pub hints: Vec<Markdown>,
@@ -116,7 +117,7 @@ pub struct IncidentState {
     pub checks: Vec<IncidentCheck>,
     /// The number of times that the learner has declared the incident repaired.
     pub declarations: u32,
-    /// The number of the learner's lines.
+    /// The number of steps and queries that the learner has typed.
     pub steps: u32,
     /// The simulated time from the learner's start to the last line.
     pub took: SimDuration,
@@ -135,7 +136,7 @@ pub struct IncidentState {
 pub struct Typed {
     /// The step or query.
     pub line: String,
-    /// Its output.
+    /// The output of `line`.
     pub printed: Vec<String>,
 }
 
@@ -143,7 +144,7 @@ pub struct Typed {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Debrief {
-    /// The outcome.
+    /// Whether the incident was repaired, and at what cost in data and time.
     pub verdict: Verdict,
     /// The hidden steps.
     pub faults: Vec<StepRecord>,
@@ -162,17 +163,17 @@ pub struct Debrief {
 }
 
 impl IncidentState {
-    /// Whether the cause is still hidden: the learner is at work, or has yet to name it.
+    /// Whether the cause is still hidden: the attempt or its root-cause question is not finished.
     pub fn is_open(&self) -> bool {
         self.debrief.is_none()
     }
 
-    /// Whether the learner has repaired it or given up.
+    /// Whether the learner has repaired the incident or given up.
     pub fn has_ended(&self) -> bool {
         self.debrief.is_some() || self.question.is_some()
     }
 
-    /// Whether it has ended with a repair.
+    /// Whether the incident has ended with a repair.
     pub fn is_solved(&self) -> bool {
         self.debrief.as_ref().is_some_and(|debrief| debrief.verdict.is_solved)
             || self.question.as_ref().is_some_and(|question| question.is_solved)

@@ -31,7 +31,7 @@ const POLL_INTERVAL: SimDuration = SimDuration::from_millis(250);
 pub enum NextFailure {
     /// The cluster survives each failure that was tried.
     Survives,
-    /// It does not, or the symptom would come back; the text says when and why.
+    /// The cluster fails a trial, or the symptom would return; the text says when and why.
     Fails(String),
     /// No failure was played, because the cluster does not work or is too large.
     Unknown,
@@ -45,7 +45,7 @@ pub enum TriedFailure {
     Losses,
     /// This master is killed, and starts again after a replica has taken over.
     Failover(Port),
-    /// This node is stopped with SIGTERM, and starts again at once; after the restarts before it.
+    /// This node is stopped with SIGTERM and started at once, as one step of a rolling restart.
     Restart(Port),
 }
 
@@ -58,9 +58,9 @@ struct Trial {
 
 /// The result of playing the next failures.
 pub struct Trials {
-    /// The failures, in order.
+    /// The failures that were simulated, in order.
     pub tried: Vec<TriedFailure>,
-    /// The damage that the last one did; `None` if the cluster has survived all.
+    /// The damage done by the last failure in `tried`; `None` if the cluster survived them all.
     pub harm: Option<Message>,
 }
 

@@ -28,14 +28,14 @@ pub enum Source {
     File,
 }
 
-/// Adds what was printed at one time to the known nodes.
+/// A parser that updates the learner's knowledge of the nodes from one piece of printed output.
 pub struct Reader<'a> {
-    /// Only the addresses and ids of its nodes are read.
+    /// The simulation, used only for its start time and to map addresses and node ids to ports.
     pub world: &'a World,
     pub at: Time,
     pub source: Source,
     pub nodes: &'a mut BTreeMap<u16, KnownNode>,
-    /// The tables with which a new one is compared.
+    /// Earlier CLUSTER NODES outputs by reporting node, for comparison with a new output.
     pub tables: &'a mut BTreeMap<u16, Table>,
 }
 
@@ -121,7 +121,8 @@ impl Reader<'_> {
         let with_node = |row: Vec<_>| match row[..] {
             [_, _, flags, _, _, _, _, _, ..] if str::contains(flags, "myself") => Some((by, row)),
             [_, address, "handshake", _, _, _, _, _, ..] => Some((self.node_at(address)?, row)),
-            // The address in a table can be that of another node by now.
+            // Match by node id: the address in a CLUSTER NODES row may belong to another node by
+            // now.
             [id, _, _, _, _, _, _, _, ..] => Some((self.node_with_id(id)?, row)),
             _ => None,
         };
@@ -218,8 +219,8 @@ impl Reader<'_> {
         found.map(|(_, port, _)| port.number())
     }
 
-    /// Sets a role, and forgets what was known of the other one. A replica may have the old address
-    /// of its master; then the master is unknown.
+    /// Sets a node's role, and forgets facts that belong to its previous role. A replica may report
+    /// a stale address of its master; then the master is unknown.
     fn set_role(&mut self, node: u16, role: RoleOnStage, by: u16) {
         let is_own_replica = role == RoleOnStage::Replica { of: Some(node) };
         let role = if is_own_replica { RoleOnStage::Replica { of: None } } else { role };

@@ -34,7 +34,7 @@ pub struct Run {
     pub written: Written,
     /// The time at which each recurring command is due.
     due: Vec<Time>,
-    /// The present client of each application that was restarted.
+    /// The name of the current client of each application that was restarted.
     restarted: BTreeMap<Name, Name>,
     /// The prompts that the operator knows: those of the checks, and those used so far.
     prompts: BTreeSet<ClientName>,
@@ -173,7 +173,7 @@ impl Run {
         Some((old, new))
     }
 
-    /// Returns `step` with the present client of its application.
+    /// Returns `step` with its client remapped after application restarts and trial failovers.
     pub fn redirected(&self, step: &Step) -> Step {
         let mut step = step.clone();
         if let Step::Command { client, .. } = &mut step {

@@ -34,7 +34,7 @@ const SAFEGUARDS: [Safeguard; 12] = [
     ("replica-read-only", |config| config.replica_read_only.is_on()),
     ("requirepass", |config| !config.require_pass.is_empty()),
 ];
-/// The settings that are not rows of the table of CONFIG SET.
+/// The name under which ACL users are compared. Like `replicaof`, it is no CONFIG SET parameter.
 const ACL: &str = "ACL";
 const REPLICAOF: &str = "replicaof";
 /// The prefixes of the settings that only help to find a cause.
@@ -54,11 +54,11 @@ const PER_NODE: [&str; 7] = [
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SettingFlaw {
-    /// The node.
+    /// The port of the node that has the setting.
     pub node: Port,
     /// The name of the setting; `ACL` for the users.
     pub name: String,
-    /// The flaw.
+    /// What is wrong with the setting.
     pub kind: SettingFlawKind,
 }
 
@@ -66,15 +66,16 @@ pub struct SettingFlaw {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum SettingFlawKind {
-    /// It protected data or memory, and is off now. The reference solution leaves it on.
+    /// A setting that protected data or memory is now off. The reference solution leaves it on.
     SwitchedOff,
-    /// It differs from the value in redis.conf.
+    /// The running value differs from the value in redis.conf.
     Unsaved,
-    /// It has the old value, although another node of the shard or another Sentinel has a new one.
+    /// The node keeps the initial value, which was changed on another node of its shard or on
+    /// another Sentinel.
     Outdated,
 }
 
-/// One version of the settings of a node.
+/// A node's settings: either the running values or those saved in its configuration file.
 struct Settings {
     config: Config,
     /// The values that differ from their defaults, and those of a Sentinel.
@@ -166,7 +167,7 @@ impl Settings {
         if node.is_sentinel() {
             return [(); 2].map(|()| Settings::of_sentinel(node));
         }
-        // A node has its present users in no `Config` until it saves them.
+        // No `Config` holds a node's current ACL users until the node saves them.
         let save = Step::command(ClientName::Node(port), vec!["CONFIG".into(), "REWRITE".into()]);
         let mut copy = world.clone();
         copy.apply(&save, &mut Trace::new(Level::Off));
@@ -178,7 +179,8 @@ impl Settings {
         Settings { values: config.changed().into_iter().collect(), config }
     }
 
-    /// A Sentinel saves each change by itself. The names are those of SENTINEL MASTER.
+    /// Reads a Sentinel's settings, named as in SENTINEL MASTER. A Sentinel saves each change
+    /// itself.
     fn of_sentinel(node: &Node) -> Settings {
         let values = node.monitored_masters().into_iter().flat_map(|master| {
             [

@@ -1,7 +1,8 @@
-//! Reads the surprises that are not ordinary fields of a card from the text of a reply.
+//! Detects anomalies (`Surprise`) in the text of a reply, beyond those in `KnownNode`'s other
+//! fields.
 //!
-//! A reply removes a surprise only if it shows the opposite: a line that is missing may have been
-//! removed by a filter.
+//! A reply clears an anomaly only if it shows the opposite: a missing line may have been filtered
+//! out.
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;
@@ -78,7 +79,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Marks the nodes that the table of `by` describes differently than another table does.
+    /// Marks the nodes whose role or slots differ between the CLUSTER NODES of `by` and of another
+    /// node.
     fn compare(&mut self, by: u16, table: Table) {
         self.tables.remove(&by);
         for (&node, entry) in &table {
@@ -104,7 +106,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Replaces the surprise of this kind on `node`, or removes it unless it `is_shown`.
+    /// Records the anomaly `surprise` on `node` if `is_shown`, and otherwise clears that kind of
+    /// anomaly.
     pub(super) fn mark(&mut self, node: u16, surprise: Surprise, is_shown: bool) {
         self.mark_for(node, node, surprise, is_shown);
     }

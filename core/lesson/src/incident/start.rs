@@ -13,7 +13,7 @@ use super::run::Run;
 use super::written::Missing;
 use crate::player::SOLUTION;
 
-/// The run after the hidden steps.
+/// A snapshot of the run after the hidden fault steps, from which the learner starts.
 pub struct Start {
     pub world: World,
     bookmark: Bookmark,

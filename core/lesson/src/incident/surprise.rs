@@ -1,7 +1,7 @@
-//! The observations of a learner that a healthy cluster would not show, and their wording.
+//! Anomalies: observations of a learner that a healthy cluster would not show, and their wording.
 //!
-//! They are derived from printed text alone, like all else on the board. So a fault has no mark
-//! until the learner has seen it, and a mark stays until the learner looks again.
+//! They are derived only from output that the learner has seen. So a fault is not marked until a
+//! reply shows it, and the mark stays until a later reply contradicts it.
 
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_node::{Health, Opinion};
@@ -28,42 +28,42 @@ const TROUBLE_CODES: [&str; 11] = [
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Surprise {
-    /// It has not answered.
+    /// The node did not reply.
     Silent,
-    /// It has refused the connection.
+    /// The node refused the connection.
     Refuses,
-    /// It has answered with an error of this code, which reports its own state.
+    /// The node replied with an error of this code, which reports its state, such as `LOADING`.
     Error(String),
-    /// Another node has flagged it.
+    /// Another node has set this flag, such as PFAIL or FAIL, for the node.
     Flagged(Opinion),
-    /// Its `cluster_state` is `fail`.
+    /// The node's `cluster_state` is `fail`.
     ClusterDown,
-    /// The link to its master is down.
+    /// The node's replication link to its master is down.
     LinkDown,
-    /// It has marked these slots as migrating or importing.
+    /// The node has marked these slots as MIGRATING or IMPORTING.
     OpenSlots(Vec<u16>),
-    /// Another node lists it as `noaddr`.
+    /// Another node's CLUSTER NODES lists the node as `noaddr`.
     NoAddress,
-    /// Another node lists it as `disconnected`, and has not flagged it yet.
+    /// Another node's CLUSTER NODES lists the node as `disconnected`, without a failure flag yet.
     Disconnected,
-    /// Some slots have no owner in its table.
+    /// Some slots have no owner in the node's view of the cluster.
     UnownedSlots,
-    /// The tables of these two nodes give it different roles or slots.
+    /// The CLUSTER NODES outputs of these two nodes disagree about the node's role or slots.
     Disputed(u16, u16),
-    /// `--cluster check`, started at this node, has found tables that differ.
+    /// `--cluster check`, started at this node, found that the nodes disagree about the slots.
     TablesDiffer,
-    /// One of its replicas is not `online`.
+    /// One of the node's replicas is not `online`.
     ReplicaNotReady,
-    /// Its last write of the AOF or of a snapshot has failed.
+    /// The node's last write of the AOF or of an RDB snapshot failed.
     DiskError,
-    /// It uses more than `maxmemory`, and evicts nothing.
+    /// The node uses more than `maxmemory`, and evicts nothing.
     MemoryFull,
-    /// It has rejected a connection because of `maxclients`.
+    /// The node has rejected a connection because of `maxclients`.
     TooManyClients,
 }
 
 impl Surprise {
-    /// Returns a few words for the card of the node.
+    /// Returns a short description of the anomaly, for the node's card in the UI.
     pub fn text(&self) -> Message {
         match self {
             Surprise::Silent => message!("does not answer"),
@@ -110,14 +110,15 @@ impl KnownNode {
         ordinary.facts()
     }
 
-    /// Adds the surprising ones among the other fields to `surprises`.
+    /// Prepends to `surprises` the anomalies in the node's other fields, such as a failed `health`.
     pub(super) fn with_surprising_facts(mut self) -> KnownNode {
         let facts = self.clone().take_surprising_facts();
         self.surprises.splice(..0, facts);
         self
     }
 
-    /// Clears the fields that are surprising, and returns them as surprises.
+    /// Clears the fields whose values a healthy cluster would not show, and returns them as
+    /// anomalies.
     fn take_surprising_facts(&mut self) -> Vec<Seen<Surprise>> {
         let facts = [
             take(&mut self.contact, |contact| match contact {

@@ -1,5 +1,5 @@
-//! The test of an incident: it has a symptom, which neither waiting nor restarting everything ends,
-//! and its solution does.
+//! Incident validation: the symptom must exist, outlast both waiting and a restart of all nodes,
+//! and end after the reference solution.
 
 use hashslot_base::SimDuration;
 use hashslot_sim::Session;

@@ -15,7 +15,8 @@ use super::written::describe_loss;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Verdict {
-    /// Whether it has ended with a declaration that passed; otherwise the learner gave up.
+    /// Whether the learner declared the incident repaired and all checks passed; false after giving
+    /// up.
     pub is_solved: bool,
     /// Whether each `when:` line holds.
     pub serves: bool,
@@ -25,13 +26,14 @@ pub struct Verdict {
     pub lost_workload_writes: u64,
     /// The simulated time that the learner took.
     pub took: SimDuration,
-    /// The number of the learner's lines.
+    /// The number of steps and queries that the learner typed.
     pub steps: u32,
     /// The number of hints used.
     pub hints: u32,
     /// The result of the failures in `tried`.
     pub next_failure: NextFailure,
-    /// The failures that were played, in order. They end with the first that it does not survive.
+    /// The failures that were simulated, in order, up to the first that the cluster did not
+    /// survive.
     pub tried: Vec<TriedFailure>,
     /// The size of the data of `$ data` that is lost.
     pub lost_bytes: u64,
@@ -39,7 +41,7 @@ pub struct Verdict {
     pub settings: Vec<SettingFlaw>,
     /// The cause that the learner has named; `None` if the question was not asked.
     pub cause: Option<NamedCause>,
-    /// The text of [`NextFailure::Fails`] as a message.
+    /// The translatable form of the text in [`NextFailure::Fails`].
     #[serde(default)]
     pub harm: Option<Message>,
 }
@@ -47,7 +49,7 @@ pub struct Verdict {
 /// A question about an incident that has ended, with its answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VerdictRow {
-    /// The question.
+    /// A fixed question of the debrief, such as "Which acknowledged writes are missing?".
     pub question: Message,
     /// The answer, in whole sentences.
     pub answer: Message,
@@ -75,7 +77,7 @@ impl Verdict {
             Some(Some(harm)) => NextFailure::Fails(harm.english()),
         };
         let (tried, harm) = trials.map(|trials| (trials.tried, trials.harm)).unwrap_or_default();
-        // The hazards do not have the writes that a command has deleted.
+        // `hazards().lost()` omits writes that a command deleted, so count the missing keys too.
         let lost_writes = session.world().hazards().lost().count().max(missing.workload_keys.len());
         Verdict {
             is_solved: false,
@@ -94,7 +96,7 @@ impl Verdict {
         }
     }
 
-    /// Whether it is solved, and each answer of [`Verdict::report`] is good.
+    /// Whether the incident is solved, and each answer of [`Verdict::report`] is good.
     pub fn is_clean(&self) -> bool {
         self.is_solved && self.report().iter().all(|row| row.is_good)
     }

@@ -37,7 +37,7 @@ pub struct Written {
     queued: Vec<Bytes>,
     /// The keys that the workload had written when the learner began.
     workload_keys: Arc<[Bytes]>,
-    /// The size of the declared data that belongs to no key.
+    /// The size in bytes of the data that `$ data` declared without a key.
     declared_bytes: u64,
     /// The keys that have a declared size.
     big_keys: BTreeSet<Bytes>,
@@ -48,7 +48,7 @@ pub struct Written {
 /// Data that was acknowledged, and that its master lacks.
 #[derive(Clone, Debug, Default)]
 pub struct Missing {
-    /// The keys of the hidden commands.
+    /// The missing keys that the hidden fault steps wrote.
     pub keys: BTreeSet<Bytes>,
     pub workload_keys: BTreeSet<Bytes>,
     pub declared_bytes: u64,

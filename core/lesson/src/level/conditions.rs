@@ -107,7 +107,7 @@ fn running(world: &World) -> impl Iterator<Item = (Port, &Node)> {
     servers.map(|(_, port, server)| (port, &server.node))
 }
 
-/// Rounds down, as the gauges of the stage do; 0 if `all` is.
+/// Returns `part` as a percentage of `all`, rounded down as in the UI's gauges; 0 if `all` is 0.
 fn percent(part: u64, all: u64) -> u64 {
     part.saturating_mul(100).checked_div(all).unwrap_or(0)
 }

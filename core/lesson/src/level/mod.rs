@@ -21,13 +21,13 @@ pub struct Action {
     pub block: usize,
     /// The steps, each with its output.
     pub steps: Vec<(Step, Vec<String>)>,
-    /// The nodes that were replicas before it.
+    /// The nodes that were replicas before the action.
     pub replicas: Vec<Port>,
     /// The times at which the steps began and ended.
     pub span: (Time, Time),
-    /// The time at which the cluster was at rest.
+    /// The time at which the cluster's state had stopped changing after the action.
     pub rested: Time,
-    /// The length of the trace at that time.
+    /// The length of the trace at the time `rested`.
     pub until: usize,
     /// The number of keys that are on another node than before, if slots were moved.
     pub moved_keys: Option<u64>,

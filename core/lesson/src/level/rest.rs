@@ -1,4 +1,4 @@
-//! The time that passes by itself after an action: until the last change that a learner would see.
+//! Computes how long to simulate after a learner's action, until the nodes' state stops changing.
 
 use hashslot_base::{NodeId, SimDuration};
 use hashslot_diagnosis::failure_timeout;
@@ -9,13 +9,13 @@ use hashslot_view::scene::REQUEST_WINDOW;
 /// The shortest wait, in which a write reaches the replicas.
 pub const REST_MIN: SimDuration = SimDuration::from_millis(200);
 const REST_MAX: SimDuration = SimDuration::from_secs(120);
-/// The shortest time without a change that counts as rest. It is longer than the default
-/// `repl-diskless-sync-delay`.
+/// The minimum time that no node's state may change for the cluster to count as stable. It exceeds
+/// the default `repl-diskless-sync-delay`, so that a pending full sync is not missed.
 const QUIET_MIN: SimDuration = SimDuration::from_secs(8);
 /// The time in which a workload notices new nodes.
 const WORKLOAD_DELAY: SimDuration = SimDuration::from_secs(2);
 
-/// The view of a running node, without counters and timers.
+/// The part of a running node's state that is compared to detect changes: no counters or timers.
 #[derive(PartialEq)]
 struct Signature {
     health: Health,
@@ -35,7 +35,7 @@ fn signatures(world: &World) -> Vec<Signature> {
     running.map(|(.., server)| signature(&server.node)).collect()
 }
 
-/// Runs a copy of `world`, and returns how long it takes to come to rest.
+/// Simulates a copy of `world`, and returns the time until its last state change, plus a margin.
 pub fn time_to_rest(world: &World) -> SimDuration {
     let quiet = QUIET_MIN.max(failure_timeout(world) * 3);
     let (mut copy, mut trace) = (world.clone(), Trace::new(Level::Off));

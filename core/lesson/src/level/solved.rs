@@ -10,7 +10,7 @@ use crate::format::{
     TaskCondition,
 };
 
-/// Added to a wait of the simulator, since other nodes need another time.
+/// Extra time added to each wait measured in the simulator, since real nodes may be slower.
 const MARGIN: SimDuration = SimDuration::from_secs(4);
 
 impl Lesson {

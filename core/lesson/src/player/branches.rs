@@ -72,7 +72,8 @@ impl Player {
         Observation::Seen
     }
 
-    /// Returns the label for an option's counter-run, made from its steps.
+    /// Returns the name of the branch that plays an option's `counter:` steps, made from those
+    /// steps.
     fn counter_label(&self, option: usize) -> Message {
         let block = self.lesson().blocks.get(self.runner.block());
         let Some(Block::Predict(predict)) = block else { return message!("what if") };

@@ -72,8 +72,8 @@ impl Player {
         }
     }
 
-    /// Goes on after the verdict on a goal. If the current branch has reached the goal, it stays
-    /// the current one.
+    /// Continues the lesson after a goal's verdict. A branch that reached the goal stays the
+    /// current branch.
     #[doc(hidden)]
     pub fn continue_with_result(&mut self) -> Result<(), Refusal> {
         if !matches!(self.next(), RunnerRequest::GoalVerdict { .. }) {

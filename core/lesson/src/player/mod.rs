@@ -60,10 +60,10 @@ pub struct Player {
     runner: Runner,
     mode: Mode,
     done: Vec<StepRecord>,
-    /// The last verdict on each question, by block index. The runner does not keep finished
-    /// questions.
+    /// The last `Verdict`, `QuizVerdict` or `GoalVerdict` request of each block, by block index.
+    /// Kept for display, since the runner discards a block's state when it moves on.
     verdicts: BTreeMap<usize, RunnerRequest>,
-    /// The bookmark set by the last prediction, from which counter-runs fork.
+    /// The session's state at the last prediction, from which each option's `counter:` steps fork.
     mark: Option<Bookmark>,
     /// The learner's attempt, if the lesson is an incident.
     incident: Option<crate::incident::Attempt>,
@@ -71,9 +71,9 @@ pub struct Player {
     shows_result: bool,
     /// The learner's actions, if the lesson is a level.
     actions: Vec<crate::level::Action>,
-    /// The state before each of the last actions.
+    /// The player's state before each recent action of a level, for undo.
     snapshots: Vec<level::Snapshot>,
-    /// The messages behind the English names of branches.
+    /// The translatable form of each branch's name, keyed by the English name.
     branch_labels: BTreeMap<String, Message>,
 }
 
@@ -240,7 +240,8 @@ impl Player {
             }
             RunnerRequest::Fork { option } => self.fork_at_mark(*option),
             RunnerRequest::Back => {
-                // No test returns to a counter-run, and each goal would copy all of them.
+                // A test never revisits the branch of an option's `counter:` steps. Drop it, or
+                // each goal's validation would clone it with the session.
                 if self.mode == Mode::Test {
                     self.session.drop_branch(self.session.current());
                 }
@@ -349,13 +350,13 @@ impl Player {
         Ok(printed)
     }
 
-    /// Simulates `span` beyond the present.
+    /// Extends the run by `span` of simulated time.
     pub fn run(&mut self, span: SimDuration) {
         self.seek_present();
         self.session.run_for(span);
     }
 
-    /// Moves the session to the time `at`, in the past or at the present.
+    /// Moves the session to the time `at`, within the simulated history.
     pub fn seek(&mut self, at: Time) {
         self.session.seek(at);
     }

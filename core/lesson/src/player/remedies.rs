@@ -30,8 +30,8 @@ impl Player {
         Ok(found)
     }
 
-    /// Plays steps on a new branch that forks at the present. Fails during a goal, or without a
-    /// step.
+    /// Plays steps on a new branch that forks at the session's current time. Fails during a goal,
+    /// or if `steps` is empty.
     pub fn try_remedy(&mut self, steps: &[Step]) -> Result<(), Refusal> {
         if self.has_open_goal() {
             return Err(refusal!("reach the goal first, or ask for its solution"));

@@ -32,8 +32,8 @@ use predict::Question;
 /// Whether a lesson is played interactively or as a test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mode {
-    /// Interactive: prose is shown, questions wait for an answer, and counter-runs are played on
-    /// request.
+    /// Interactive: prose is shown, questions wait for an answer, and an option's `counter:` steps
+    /// are played on request.
     Learn,
     /// Automated: nothing waits for input, and every claim of the lesson is checked.
     Test,
@@ -61,8 +61,8 @@ pub enum RunnerRequest {
     /// Show the prediction question of `block`. Expects `Chosen`, or an empty `ChosenAll` to pass
     /// it unanswered.
     Predict { block: usize },
-    /// Show the outcome of a prediction. Expects `Seen`, or `WhatIf` to play an option's
-    /// counter-run.
+    /// Show the outcome of a prediction. Expects `Seen`, or `WhatIf` to play an option's `counter:`
+    /// steps.
     Verdict {
         block: usize,
         /// The learner's option; one past the last if the question was passed unanswered.
@@ -70,7 +70,7 @@ pub enum RunnerRequest {
         /// The option that matches the run.
         right: Option<usize>,
         got: Vec<String>,
-        /// The counter-run that was played last.
+        /// The result of the `counter:` steps that were played last, if any.
         counter: Option<CounterRun>,
     },
     /// Show the quiz of `block`. Expects `ChosenAll`.
@@ -85,7 +85,8 @@ pub enum RunnerRequest {
     GoalVerdict { block: usize, spent: Option<u32> },
     /// Mark the current instant for later forks. Expects `Seen` or `Impossible`.
     Mark,
-    /// Fork a run at the mark, for the counter-run of `option`. Expects `Seen` or `Impossible`.
+    /// Fork a run at the last `Mark`, for the `counter:` steps of `option`. Expects `Seen` or
+    /// `Impossible`.
     Fork { option: usize },
     /// Leave the fork and resume the lesson's main run. Expects `Seen`.
     Back,
@@ -99,12 +100,13 @@ pub enum RunnerRequest {
     Task { block: usize },
 }
 
-/// The result of a counter-run.
+/// The result of a counter-run: a fork that plays an option's `counter:` steps, which should make
+/// that option correct, and then repeats the predicted step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CounterRun {
-    /// The index of the option whose counter-run was played.
+    /// The index of the option whose `counter:` steps were played.
     pub option: usize,
-    /// The output of the question's step at the end of the counter-run.
+    /// The output of the predicted step after the `counter:` steps.
     pub got: Vec<String>,
     /// Whether the option matched that output.
     pub came_true: bool,
@@ -122,7 +124,7 @@ pub enum Observation {
     Chosen(usize),
     /// The indices of the options chosen in a quiz.
     ChosenAll(Vec<usize>),
-    /// Play the counter-run of this option.
+    /// Play the `counter:` steps of this option on a fork.
     WhatIf(usize),
     /// The goal was reached at this cost.
     Reached(u32),

@@ -20,7 +20,7 @@ pub(super) struct Question {
     right: Option<usize>,
     counter: Option<CounterRun>,
     can_fork: bool,
-    /// The first step of the current counter-run that failed: its line, and the error.
+    /// The first failed `counter:` step of the current option: its line, and the error.
     #[serde(default)]
     counter_error: Option<(usize, String)>,
 }
@@ -33,12 +33,12 @@ enum Stage {
     Step,
     Verdict,
     Fork(usize),
-    /// A step of a counter-run.
+    /// One of an option's `counter:` steps, on a fork.
     CounterStep {
         option: usize,
         index: usize,
     },
-    /// The question's step, at the end of a counter-run.
+    /// The predicted step, repeated on the fork after this option's `counter:` steps.
     CounterEnd(usize),
     Back(usize),
     Over,
@@ -206,7 +206,8 @@ impl Question {
         }
     }
 
-    /// Returns the stage that starts the first counter-run at or after option `first`, or `Over`.
+    /// Returns the stage that plays the next option with `counter:` steps, from `first` on, or
+    /// `Over`.
     fn counter_from(&self, predict: &Predict, first: usize) -> Stage {
         let mut options = first..predict.options.len();
         match options.find(|&option| self.has_counter(predict, option)) {

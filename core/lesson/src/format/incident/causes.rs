@@ -1,4 +1,4 @@
-//! The `cause:` and `not:` lines of an incident: the options of the question for the cause.
+//! The `cause:` and `not:` lines of an incident: the options of its root-cause question.
 
 use serde::{Deserialize, Serialize};
 

@@ -15,11 +15,11 @@ pub enum IncidentFlaw {
     NotGone(Port),
     /// No hidden step has written this key of `keep:`.
     NotWritten(String),
-    /// Everything works from the start.
+    /// All checks pass before any repair.
     NoSymptom,
-    /// Waiting solves it.
+    /// The incident resolves itself if time passes.
     SolvedByWaiting,
-    /// Restarting all nodes solves it.
+    /// Restarting all nodes resolves the incident.
     SolvedByRestarting,
     /// A check fails after the solution, with this result.
     Unsolved(String),

@@ -27,7 +27,7 @@ pub use tools::refusal;
 pub struct Incident {
     /// The 1-based line number of the opening fence.
     pub line: usize,
-    /// The report of the users.
+    /// The symptom, as the application's users would report it.
     pub symptom: Markdown,
     /// The hidden steps that lead to the symptom.
     pub faults: Vec<LessonStep>,
@@ -54,7 +54,7 @@ pub struct Incident {
 pub struct Recurring {
     /// The time between two commands.
     pub period: SimDuration,
-    /// The command.
+    /// The command that is sent once per `period`.
     pub step: Step,
 }
 

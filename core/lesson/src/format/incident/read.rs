@@ -39,8 +39,8 @@ type Read = for<'a> fn(&mut Draft<'a>, SourceLine<'a>, &str) -> Result<(), TextE
 /// The keys of an incident.
 pub const KEY_NAMES: [&str; 9] =
     ["fault", "every", "gone", "when", "keep", "hint", "solution", "cause", "not"];
-/// The keys at the end of [`KEY_NAMES`]. They are younger than the format, so a symptom may have
-/// lines that look like them.
+/// The last two of [`KEY_NAMES`]. They were added to the format later, so an older lesson's symptom
+/// text may have lines that begin with `cause:` or `not:`.
 const CAUSE_KEYS: [&str; 2] = ["cause", "not"];
 /// The parser of each key's value. Error columns are relative to the value.
 const READERS: [Read; 9] = [

@@ -68,9 +68,9 @@ pub(super) const NAMES: [(&str, Gesture); 16] = [
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct GestureTool {
-    /// The gesture.
+    /// The kind of action that the task offers.
     pub gesture: Gesture,
-    /// The nodes on which the stage offers it; all if this is empty.
+    /// The nodes on which the UI offers the gesture; all nodes if empty.
     pub nodes: Vec<Port>,
 }
 

@@ -1,5 +1,4 @@
-//! Conditions that compare a number of the cluster, such as `masters >= 3`. They name no node, so
-//! any way to reach them counts.
+//! Conditions on a cluster metric, such as `masters >= 3`. Any way of reaching the value counts.
 
 use std::ops::RangeInclusive;
 
@@ -7,15 +6,15 @@ use hashslot_base::{TextError, nearest};
 use hashslot_sim::step::Port;
 use serde::{Deserialize, Serialize};
 
-/// A number of the cluster. Only `StoppedNodes` and `StoppedMasters` count stopped nodes.
+/// A cluster metric. Only `StoppedNodes` and `StoppedMasters` count stopped nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Measure {
-    /// The nodes.
+    /// The number of running nodes.
     Nodes,
     /// The masters that have joined the cluster.
     Masters,
-    /// The replicas.
+    /// The number of running replicas.
     Replicas,
     /// The stopped nodes.
     StoppedNodes,

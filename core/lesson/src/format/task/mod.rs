@@ -49,11 +49,11 @@ pub struct Task {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Control {
-    /// The label.
+    /// The caption of the button or text field.
     pub label: String,
     /// Whether the learner types a text, which replaces each `___` in the arguments of the steps.
     pub is_field: bool,
-    /// The steps that it runs.
+    /// The steps that pressing the button runs.
     pub steps: Vec<Step>,
 }
 
@@ -63,7 +63,7 @@ pub struct Control {
 pub enum TaskCondition {
     /// A state, a reply or the survival of a loss, as in a goal.
     Goal(GoalCondition),
-    /// A comparison of a number of the cluster.
+    /// A comparison of a cluster metric, such as `masters >= 3`.
     Count(Comparison),
 }
 
