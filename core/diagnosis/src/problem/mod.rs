@@ -33,6 +33,7 @@ pub(crate) mod slots_unassigned;
 mod started_empty;
 mod superseded;
 mod too_few_sentinels;
+mod two_masters;
 mod waiting;
 mod writes_refused;
 
@@ -115,6 +116,7 @@ problems! {
     started_empty::StartedEmpty,
     superseded::Superseded,
     too_few_sentinels::TooFewSentinels,
+    two_masters::TwoMasters,
     waiting::Waiting,
     writes_refused::WritesRefused,
 }
@@ -181,6 +183,7 @@ pub(crate) const INCIDENTS: &[(IncidentDetector, Severity)] = &[
 
 /// The detectors of weaknesses of the topology. Why reports one if it finds nothing else.
 pub(crate) const RISKS: &[(Detector, Severity)] = &[
+    (Table(two_masters::in_table), Risk),
     (Paste(no_replica::in_paste), Risk),
     (Paste(loopback_listed::in_paste), Risk),
     (Paste(shared_host::in_paste), Risk),
