@@ -445,6 +445,31 @@ fn a_node_that_has_met_nobody_is_not_given_all_slots() {
 }
 
 #[test]
+fn two_masters_with_slots_are_a_risk_that_an_empty_master_can_end() {
+    let two = [
+        "1 master - connected 0-10922",
+        "2 master - connected 10923-16383",
+        "4 slave 1 connected",
+        "5 slave 2 connected",
+    ];
+    let found = report(&table_of("1", two));
+    assert_eq!(kinds(&found), [("problem-two-masters", "obstacle-two-voters")]);
+    assert!(!found.has_fault() && found.findings[0].repair.is_none());
+    assert_eq!(found.findings[0].advice.as_ref().unwrap().kind, "survival-add-masters");
+
+    let found = report(&table_of("1", two.into_iter().chain(["3 master - connected"])));
+    let (certainty, repair) = verdict(&found);
+    let rebalance = "redis-cli --cluster rebalance 192.0.2.1:6379 --cluster-use-empty-masters";
+    assert_eq!(
+        (certainty, &repair.commands[..]),
+        (Certainty::Certain, &[rebalance.to_owned()][..])
+    );
+
+    let excerpt = report(&table_of("9", two));
+    assert_eq!(kinds(&excerpt), []);
+}
+
+#[test]
 fn a_name_from_the_text_cannot_add_a_shell_command() {
     let mut paste = read(&table("1", &[FAILED, "6 slave,fail 3 disconnected"]));
     paste.tables[0].source = None;
