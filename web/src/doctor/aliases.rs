@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use hashslot_core::doctor::report::Node;
+use hashslot_core::{Port, Step};
 use hashslot_message::{Locale, Message, Template};
 
 use crate::locale;
@@ -33,21 +34,16 @@ impl Aliases {
         message.render(self)
     }
 
-    /// Replaces the ports in the line of a step by real names. A number in an address or a range
-    /// stays, as do the number of a slot and a count.
+    /// Writes the line of a step with the real names of the nodes that it acts on. A Redis command
+    /// stays as it was typed.
     pub fn in_step(&self, line: &str) -> String {
-        let words: Vec<&str> = line.split(' ').collect();
-        let renamed = |(index, word): (usize, &&str)| {
-            let number = word.trim_end_matches([',', '.', ':', ';']);
-            let is_slot = index > 0 && words[index - 1].eq_ignore_ascii_case("slot");
-            let is_count = number.len() == word.len()
-                && matches!(words.get(index + 1), Some(&("slots" | "keys" | "ms")));
-            match number.parse().ok().and_then(|port| self.node(port)) {
-                Some(node) if !is_slot && !is_count => node.name.clone() + &word[number.len()..],
-                _ => (*word).to_owned(),
-            }
+        let step = Step::parse(line).ok().filter(|step| step.sent_command().is_none());
+        let ports = step.map_or_else(Vec::new, |step| step.ports());
+        let name = |word| {
+            let port = Port::parse(word).filter(|port| ports.contains(port));
+            port.and_then(|port| self.node(port.number())).map_or(word, |node| &node.name)
         };
-        words.iter().enumerate().map(renamed).collect::<Vec<_>>().join(" ")
+        line.split(' ').map(name).collect::<Vec<&str>>().join(" ")
     }
 }
 
@@ -68,6 +64,8 @@ impl Locale for Aliases {
 
 #[cfg(test)]
 mod tests {
+    use hashslot_message::{Arg, message};
+
     use super::*;
 
     #[test]
@@ -84,8 +82,10 @@ mod tests {
         };
         let nodes = vec![node("7001", 7000), node("kv-1", 7001)];
         let aliases = Aliases::of(&nodes);
-        assert_eq!(aliases.in_step("cut 7000 7001"), "cut 7001 kv-1");
-        for kept in ["slot 7000 is open", "7001 slots", "at 127.0.0.1:7000", "7000-7001", "7002"] {
+        let count = message!("{node} has {keys} keys.", node = Arg::Node(7001), keys = 7000_u32);
+        assert_eq!(aliases.render(&count), "kv-1 has 7000 keys.");
+        assert_eq!(aliases.in_step("$ cut 7000 <-> 7001"), "$ cut 7001 <-> kv-1");
+        for kept in ["7000> CLUSTER ADDSLOTS 7000", "$ workload 10/s keys 7001", "$ kill 7002"] {
             assert_eq!(aliases.in_step(kept), kept);
         }
     }

@@ -1,7 +1,8 @@
 //! The problems. Each has a module with its detector, message, causes, obstacle and repair.
 //!
 //! A new problem needs such a module, a line in `problems!`, and a row in one of the lists of
-//! detectors. If its detector reads a [`NodeTable`], both Why and the doctor report it.
+//! detectors. If its detector reads a [`NodeTable`], both Why and the doctor report it. The few
+//! detectors whose place depends on the asked node, such as `refusal`, are called in `detect`.
 
 pub(crate) mod absent;
 mod alone;
