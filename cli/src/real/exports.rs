@@ -3,9 +3,9 @@
 use hashslot_core::base::Slot;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
+use hashslot_sim::cluster_nodes::slot_range;
 
 use super::condition::ClusterProbe;
-use super::topology::range;
 
 /// The commands of Redis and of Valkey that list migrations. A server refuses the one it lacks.
 const LISTS: [&[&str]; 2] =
@@ -34,7 +34,7 @@ fn is_export_of(task: &Reply, slot: Slot) -> bool {
         && field("state").is_some_and(|state| !ENDED.contains(&state))
         && ranges
             .split(' ')
-            .filter_map(range)
+            .filter_map(slot_range)
             .any(|range| (range.first..=range.last).contains(&slot))
 }
 

@@ -1,8 +1,9 @@
-//! Parses CLUSTER NODES: one node's view of the cluster.
+//! One node's view of the cluster, from its reply to CLUSTER NODES.
 
 use std::collections::BTreeSet;
 
 use hashslot_core::base::{NodeId, Slot, SlotRange};
+use hashslot_sim::cluster_nodes::Entry;
 
 /// A parsed CLUSTER NODES reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,30 +70,18 @@ impl Topology {
 
 impl NodeEntry {
     fn parse(line: &str) -> Option<NodeEntry> {
-        let mut words = line.split_whitespace();
-        let id = NodeId::parse(words.next()?.as_bytes())?;
-        let address = words.next()?.to_owned();
-        let flags = words.next()?.split(',').map(str::to_owned).collect();
-        let master = NodeId::parse(words.next()?.as_bytes());
-        let ping_sent_ms = words.next()?.parse().ok()?;
-        let pong_received_ms = words.next()?.parse().ok()?;
-        let config_epoch = words.next()?.parse().ok()?;
-        let is_connected = words.next()? == "connected";
-        let (moving, served): (Vec<&str>, Vec<&str>) =
-            words.partition(|word| word.starts_with('['));
-        let slots: Option<Vec<SlotRange>> = served.into_iter().map(range).collect();
-        let moving = moving.into_iter().map(str::to_owned).collect();
+        let entry = Entry::parse(line)?;
         Some(NodeEntry {
-            id,
-            address,
-            flags,
-            master,
-            ping_sent_ms,
-            pong_received_ms,
-            config_epoch,
-            is_connected,
-            slots: slots?,
-            moving,
+            id: entry.id,
+            address: entry.address.to_owned(),
+            flags: entry.flags.into_iter().map(str::to_owned).collect(),
+            master: entry.master,
+            ping_sent_ms: entry.ping_sent_ms,
+            pong_received_ms: entry.pong_received_ms,
+            config_epoch: entry.config_epoch,
+            is_connected: entry.is_connected,
+            slots: entry.slots,
+            moving: entry.open_slots.iter().map(ToString::to_string).collect(),
         })
     }
 
@@ -118,12 +107,6 @@ impl NodeEntry {
 
 fn length(range: &SlotRange) -> u32 {
     u32::from(range.last.number() - range.first.number()) + 1
-}
-
-pub(super) fn range(word: &str) -> Option<SlotRange> {
-    let (first, last) = word.split_once('-').unwrap_or((word, word));
-    let slot = |text: &str| Slot::new(text.parse().ok()?);
-    Some(SlotRange { first: slot(first)?, last: slot(last)? })
 }
 
 #[cfg(test)]

@@ -16,6 +16,7 @@ pub mod actor;
 pub mod bootstrap;
 pub mod checker;
 pub mod client;
+pub mod cluster_nodes;
 #[doc(hidden)]
 pub mod compat;
 pub mod condition;
@@ -25,6 +26,7 @@ pub mod event;
 pub mod external;
 pub mod network;
 pub mod placement;
+pub mod prompt;
 pub mod redis_cli;
 pub mod scheduler;
 pub mod session;

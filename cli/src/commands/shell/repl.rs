@@ -85,7 +85,7 @@ impl Repl {
 
     /// Returns whether the line is `exit` or `quit` at the prompt of redis-cli.
     fn leaves_redis_cli(&self, line: &str) -> bool {
-        let command = match line.split_once('>') {
+        let command = match hashslot_sim::prompt::split(line) {
             Some((_, command)) if Line::is_of_redis_cli(line) => command.trim(),
             _ if self.attached.is_some() => line,
             _ => return false,
@@ -102,7 +102,7 @@ impl Repl {
             Some(it) if it.address(world) == world.addr_of(port).map(endpoint_of) => {
                 return it.client();
             }
-            attached => attached.as_ref().and_then(|it| it.call_at(port)),
+            attached => attached.as_ref().and_then(|cli| cli.call_at(port)),
         };
         let moved = call.and_then(|call| {
             self.session.apply(&Step::RedisCli(call.clone()));
@@ -127,7 +127,9 @@ impl Repl {
         if is_managing && has_succeeded(self.session.world()) {
             let pause = Line::Step(Step::Run(GOSSIP_PAUSE));
             output.lines.push(format!("  {pause}, so that all nodes catch up"));
-            output.lines.extend(perform(&mut self.session, &pause).iter().map(|it| sanitize(it)));
+            output
+                .lines
+                .extend(perform(&mut self.session, &pause).iter().map(|line| sanitize(line)));
         }
         output
     }
@@ -163,7 +165,7 @@ impl Repl {
         if self.session.current() > 0 {
             text.push_str(&format!(", branch {}", self.session.current()));
         }
-        match self.attached.as_ref().and_then(|it| it.address(self.session.world())) {
+        match self.attached.as_ref().and_then(|cli| cli.address(self.session.world())) {
             Some(address) => format!("{text} {address}> "),
             None => text + " > ",
         }

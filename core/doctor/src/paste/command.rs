@@ -1,5 +1,7 @@
 //! Prompts, command lines and headings, which say where the following lines come from.
 
+use hashslot_sim::prompt::{CliPrompt, ends_shell_prompt};
+
 use super::prefix::is_name;
 use super::{first_word, head, is_among, is_number};
 
@@ -9,7 +11,7 @@ const OTHER_TOOLS: &str = "cat tail head less more grep egrep journalctl ssh";
 const OPTIONS_WITH_VALUE: &str =
     "-n --namespace -c --container --context -e --env -u --user --tail --since -l -w";
 
-/// What a command line or a heading says about the lines that follow it.
+/// The origin of the lines that follow a command line or a heading.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Origin {
     /// The node that was asked.
@@ -27,7 +29,7 @@ pub struct Origin {
 impl Origin {
     /// A command line that [`parse`] reads as this origin.
     pub fn to_command(&self) -> String {
-        let ssh = self.source.as_ref().map(|it| format!("ssh {it} ")).unwrap_or_default();
+        let ssh = self.source.as_ref().map(|host| format!("ssh {host} ")).unwrap_or_default();
         let file = self.file.as_deref().or(self.is_nodes_conf.then_some("nodes.conf"));
         let tool = file.map_or("redis-cli".to_owned(), |file| format!("cat {file}"));
         format!("$ {ssh}{tool}{}", if self.is_filtered { " | grep ." } else { "" })
@@ -37,31 +39,24 @@ impl Origin {
 /// Parses a line with the prompt of redis-cli or a shell, or with a bare command.
 pub fn parse(line: &str) -> Option<Origin> {
     let line = head(line, 1_000);
-    if let Some((prompt, _)) = first_word(line).0.split_once('>') {
-        let address = prompt.trim_end_matches("(TX)");
-        let address = address
-            .strip_suffix(']')
-            .and_then(|it| it.rsplit_once('['))
-            .map_or(address, |(address, _database)| address);
-        if address.rsplit_once(':').is_some_and(|(_, port)| is_number(port)) {
-            return Some(Origin { source: Some(address.to_owned()), ..Origin::default() });
-        }
-        if is_among(address, "redis valkey") {
-            return Some(Origin::default());
-        }
+    if let Some(CliPrompt { host, port, .. }) = CliPrompt::parse(line) {
+        return Some(Origin { source: Some(format!("{host}:{port}")), ..Origin::default() });
     }
-    let is_prompt_end = |word: &str| word.ends_with(['$', '#', '%', '>', '\u{276f}', '\u{279c}']);
+    // The prompt of old versions has no address.
+    if first_word(line).0.split_once('>').is_some_and(|(name, _)| is_among(name, "redis valkey")) {
+        return Some(Origin::default());
+    }
     let is_tool = |word: &str| {
-        [CLIENTS, CONTAINER_TOOLS, OTHER_TOOLS].iter().any(|it| is_among(base_name(word), it))
+        [CLIENTS, CONTAINER_TOOLS, OTHER_TOOLS].iter().any(|list| is_among(base_name(word), list))
     };
     let first: Vec<&str> = line.split_ascii_whitespace().take(6).collect();
-    let start = first.iter().position(|word| is_prompt_end(word)).map_or(0, |at| at + 1);
+    let start = first.iter().position(|word| ends_shell_prompt(word)).map_or(0, |at| at + 1);
     let host = first[..start].iter().find_map(|word| host_of_prompt(word));
     let mut command = first[start..].iter().filter(|word| **word != "sudo");
     let is_command = command.next().is_some_and(|word| {
         // Comments and prose also start with words such as "more".
         let is_bare = start == 0 || first[0] == "#";
-        let has_path = || first[start..].iter().skip(1).any(|it| it.contains(['/', '.', '-']));
+        let has_path = || first[start..].iter().skip(1).any(|arg| arg.contains(['/', '.', '-']));
         let is_plain = is_among(word, OTHER_TOOLS) || word.starts_with(char::is_uppercase);
         is_tool(word) && (!is_bare || !is_plain || has_path())
     });
@@ -87,7 +82,7 @@ fn of_words(words: &[&str], shell_host: Option<&str>) -> Origin {
     };
     let container = after(CONTAINER_TOOLS).and_then(|_| after("exec logs rsh"));
     let target = container.or_else(|| after("ssh")).and_then(first_operand);
-    let target = target.and_then(|it| it.rsplit(['/', '@']).next());
+    let target = target.and_then(|operand| operand.rsplit(['/', '@']).next());
     let option = |name: &str| {
         let pair = after(CLIENTS)?.windows(2).find(|pair| pair[0] == name)?;
         Some(pair[1])
@@ -100,10 +95,11 @@ fn of_words(words: &[&str], shell_host: Option<&str>) -> Origin {
         (host, None) => host.map(str::to_owned),
     };
     let file = words.iter().find(|word| word.contains(".log") && is_name(word));
-    let is_nodes_conf = |it: &&str| base_name(it).starts_with("node") && it.ends_with(".conf");
+    let is_nodes_conf =
+        |path: &&str| base_name(path).starts_with("node") && path.ends_with(".conf");
     Origin {
-        source: source.filter(|it| is_name(it)),
-        file: file.map(|it| (*it).to_owned()),
+        source: source.filter(|name| is_name(name)),
+        file: file.map(|path| (*path).to_owned()),
         is_filtered: after("grep egrep head tail awk sed findstr").is_some(),
         is_nodes_conf: words.iter().any(is_nodes_conf),
         can_list_hosts: after(CONTAINER_TOOLS).is_some() && after("get inspect ps").is_some(),
@@ -131,24 +127,29 @@ pub fn heading(line: &str) -> Option<Origin> {
     if line.len() > if is_marked { 200 } else { 60 } || line.starts_with("# ") || text.is_empty() {
         return None;
     }
-    let words = text.split_ascii_whitespace().map(|it| it.trim_matches([':', ',', '(', ')', '.']));
+    let words =
+        text.split_ascii_whitespace().map(|word| word.trim_matches([':', ',', '(', ')', '.']));
     let words: Vec<&str> = words.filter(|word| is_name(word)).collect();
-    let is_version = |it: &str| it.split('.').count() < 4 && it.split('.').all(is_number);
-    let is_node = |it: &&str| {
-        let is_port = it.len() >= 4 && is_number(it);
-        let is_register = it.rsplit_once(':').is_some_and(|(_, value)| value.len() > 5);
-        it.contains(|c: char| c.is_ascii_digit()) && (is_port || !is_version(it)) && !is_register
+    let is_version = |word: &str| word.split('.').count() < 4 && word.split('.').all(is_number);
+    let is_node = |word: &&str| {
+        let is_port = word.len() >= 4 && is_number(word);
+        let is_register = word.rsplit_once(':').is_some_and(|(_, value)| value.len() > 5);
+        word.contains(|c: char| c.is_ascii_digit())
+            && (is_port || !is_version(word))
+            && !is_register
     };
     let role = words.iter().position(|word| is_among(word, ROLES)).and_then(|at| {
-        match words.get(at + 1).filter(|it| it.len() <= 2 && !it.contains(char::is_lowercase)) {
+        match words.get(at + 1).filter(|next| next.len() <= 2 && !next.contains(char::is_lowercase))
+        {
             Some(label) => Some(format!("{}-{label}", words[at])),
             None => (!is_among(words[at], "node server pod host")).then(|| words[at].to_owned()),
         }
     });
-    let others =
-        words.iter().filter(|it| !is_among(it, ROLES) && !is_among(it, FILLERS) && it.len() > 2);
+    let others = words
+        .iter()
+        .filter(|word| !is_among(word, ROLES) && !is_among(word, FILLERS) && word.len() > 2);
     let node = words.iter().copied().find(is_node).map(str::to_owned);
-    let source = node.or(role.map(|it| it.to_lowercase())).filter(|_| others.count() <= 1);
+    let source = node.or(role.map(|role| role.to_lowercase())).filter(|_| others.count() <= 1);
     let is_label = source.is_some() && words.len() <= 3 && !line.ends_with('.');
     (is_marked || is_label).then(|| Origin { source, ..Origin::default() })
 }

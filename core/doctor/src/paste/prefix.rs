@@ -1,4 +1,4 @@
-//! The prefixes that Markdown, docker, compose, kubectl, syslog, grep and loggers put before a line.
+//! Line prefixes of Markdown, docker, compose, kubectl, syslog, grep and loggers.
 
 use super::{first_word, head, is_among, is_number, time};
 

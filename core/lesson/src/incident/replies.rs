@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_base::{Slot, SlotRange, Time};
+use hashslot_base::{NodeId, Time};
 use hashslot_node::{Health, Opinion, spec_of};
 use hashslot_sim::World;
+use hashslot_sim::cluster_nodes::{Entry, slot_range};
 use hashslot_view::RoleOnStage;
 
 use super::knowledge::{Contact, KnownNode, Seen};
@@ -117,34 +118,29 @@ impl Reader<'_> {
 
     /// Reads the CLUSTER NODES or the nodes.conf of the node `by`.
     pub fn cluster_nodes(&mut self, by: u16, lines: &[String]) {
-        let rows = lines.iter().map(|line| line.split(' ').collect::<Vec<_>>());
-        let with_node = |row: Vec<_>| match row[..] {
-            [_, _, flags, _, _, _, _, _, ..] if str::contains(flags, "myself") => Some((by, row)),
-            [_, address, "handshake", _, _, _, _, _, ..] => Some((self.node_at(address)?, row)),
-            // Match by node id: the address in a CLUSTER NODES row may belong to another node by
-            // now.
-            [id, _, _, _, _, _, _, _, ..] => Some((self.node_with_id(id)?, row)),
-            _ => None,
+        let node_of = |row: &Entry| match row.flags[..] {
+            _ if row.has("myself") => Some(by),
+            ["handshake"] => self.node_at(row.address),
+            // Match by node id: the address in the row may belong to another node by now.
+            _ => self.node_with_id(row.id),
         };
-        let rows: Vec<(u16, Vec<&str>)> = rows.filter_map(with_node).collect();
-        for (node, row) in &rows {
-            let (node, slots) = (*node, &row[8..]);
-            let has_flag = |flag| row[2].split(',').any(|listed| listed == flag);
+        let rows = lines.iter().filter_map(|line| Entry::parse(line));
+        let rows: Vec<(u16, Entry)> = rows.filter_map(|row| Some((node_of(&row)?, row))).collect();
+        for &(node, ref row) in &rows {
             if node == by {
-                let open =
-                    slots.iter().filter_map(|slot| slot.strip_prefix('[')?.split('-').next());
-                let open = open.filter_map(|slot| slot.parse().ok()).collect();
+                let open = row.open_slots.iter().map(|open| open.slot.number()).collect();
                 self.node(node).open_slots = self.seen(open, by);
             } else {
-                let flagged = OPINIONS.into_iter().find(|(flag, _)| has_flag(*flag));
-                self.node(node).opinion =
-                    self.seen(flagged.map_or(Opinion::Ok, |found| found.1), by);
+                let flagged = OPINIONS.into_iter().find(|(flag, _)| row.has(flag));
+                let opinion = flagged.map_or(Opinion::Ok, |(_, opinion)| opinion);
+                self.node(node).opinion = self.seen(opinion, by);
             }
-            if has_flag("master") {
+            if row.has("master") {
                 self.set_role(node, RoleOnStage::Master, by);
-                self.node(node).slots = self.seen(ranges(slots.iter().copied()), by);
-            } else if has_flag("slave") {
-                let of = rows.iter().find(|(_, master)| master[0] == row[3]).map(|entry| entry.0);
+                self.node(node).slots = self.seen(row.slots.clone(), by);
+            } else if row.has("slave") {
+                let master = rows.iter().find(|(_, master)| Some(master.id) == row.master);
+                let of = master.map(|&(port, _)| port);
                 self.set_role(node, RoleOnStage::Replica { of }, by);
             }
         }
@@ -173,7 +169,8 @@ impl Reader<'_> {
                     self.node(node).open_slots = None;
                 }
                 (&[slots, .., "master"], Some(node)) if slots.starts_with("slots:") => {
-                    self.node(node).slots = self.seen(ranges(slots.split(['[', ']'])), node);
+                    let ranges = slots.split(['[', ']']).filter_map(slot_range).collect();
+                    self.node(node).slots = self.seen(ranges, node);
                 }
                 (&[">>>", "Performing", .., address], _) => {
                     let Some(node) = self.node_at(address.trim_end_matches(')')) else { continue };
@@ -214,8 +211,8 @@ impl Reader<'_> {
         name.parse().ok()
     }
 
-    fn node_with_id(&self, id: &str) -> Option<u16> {
-        let found = self.world.servers().find(|(.., server)| server.node.id().to_string() == id);
+    fn node_with_id(&self, id: NodeId) -> Option<u16> {
+        let found = self.world.servers().find(|(.., server)| server.node.id() == id);
         found.map(|(_, port, _)| port.number())
     }
 
@@ -240,14 +237,4 @@ impl Reader<'_> {
     pub fn seen<T>(&self, value: T, by: u16) -> Option<Seen<T>> {
         Some(Seen { value, by, elapsed: self.at.since(self.world.origin()) })
     }
-}
-
-/// Parses the words that are slots or ranges of slots.
-pub fn ranges<'a>(words: impl Iterator<Item = &'a str>) -> Vec<SlotRange> {
-    let slot = |text: &str| Slot::new(text.parse().ok()?);
-    let range = |word: &str| {
-        let (first, last) = word.split_once('-').unwrap_or((word, word));
-        Some(SlotRange { first: slot(first)?, last: slot(last)? })
-    };
-    words.filter_map(range).collect()
 }

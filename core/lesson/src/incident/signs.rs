@@ -9,8 +9,9 @@ use std::mem::discriminant;
 
 use hashslot_base::{SLOT_COUNT, SlotRange};
 use hashslot_node::Opinion;
+use hashslot_sim::cluster_nodes::Entry;
 
-use super::replies::{Reader, Source, ranges};
+use super::replies::{Reader, Source};
 use super::surprise::Surprise;
 
 /// The CLUSTER NODES of one node: the slots of each master, and `None` for each replica.
@@ -54,19 +55,19 @@ impl Reader<'_> {
     }
 
     /// Reads the rows of the CLUSTER NODES of the node `by`, each with the node that it describes.
-    pub(super) fn signs_in_table(&mut self, by: u16, rows: &[(u16, Vec<&str>)]) {
+    pub(super) fn signs_in_table(&mut self, by: u16, rows: &[(u16, Entry)]) {
         let mut table = Table::new();
         for (node, row) in rows {
-            let has_flag = |flag: &str| row[2].split(',').any(|name| name == flag);
+            let has_flag = |flag: &str| row.has(flag);
             self.mark_for(*node, by, Surprise::NoAddress, has_flag("noaddr"));
             // nodes.conf has the state of the links at the time when it was last written.
             if self.source != Source::File {
                 let is_flagged = ["fail", "fail?", "handshake", "noaddr"].into_iter().any(has_flag);
-                let is_down = row[7] == "disconnected" && !is_flagged;
+                let is_down = !row.is_connected && !is_flagged;
                 self.mark_for(*node, by, Surprise::Disconnected, is_down);
             }
             if has_flag("master") || has_flag("slave") {
-                table.insert(*node, has_flag("master").then(|| ranges(row[8..].iter().copied())));
+                table.insert(*node, has_flag("master").then(|| row.slots.clone()));
             }
         }
         if self.source == Source::Prompt && !table.is_empty() {

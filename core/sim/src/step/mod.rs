@@ -20,7 +20,7 @@ mod ids;
 mod machine;
 mod pasted;
 mod print;
-mod prompt;
+pub(crate) mod prompt;
 pub(crate) mod scan;
 mod shell;
 mod verbs;

@@ -1,35 +1,24 @@
 //! Handling of lines pasted from a terminal.
 //!
 //! The prompt of `redis-cli`, `127.0.0.1:7000>`, is accepted as `7000>`.
-//!
-//! The prompt (Redis 7.0, `redis-cli.c: cliRefreshPrompt`) consists of the word `redis` in older
-//! versions, the address, the database number in brackets, and the connection state in parentheses.
 
 use hashslot_base::TextError;
 
-/// Parses a `redis-cli` prompt. Returns its port and the byte offset after the `>`.
+use crate::prompt::CliPrompt;
+
+/// Parses a `redis-cli` prompt with a valid host. Returns its port and the byte offset after the
+/// `>`.
 pub(super) fn prompt(text: &str) -> Option<(&str, usize)> {
-    let at = text.strip_prefix("redis ").unwrap_or(text);
-    let host = match at.strip_prefix('[') {
-        Some(inner) => inner.find("]:")? + 2,
-        None => at.find(|c: char| !c.is_ascii_alphanumeric() && c != '.' && c != '-')?,
-    };
-    let rest = at[host..].strip_prefix(':').filter(|_| host > 0)?;
-    let port = &rest[..rest.find(|c: char| !c.is_ascii_digit())?];
-    let rest = skip_bracketed(&rest[port.len()..], '[', ']');
-    let rest = skip_bracketed(rest, '(', ')').strip_prefix('>')?;
-    (at_word_boundary(rest) && !port.is_empty()).then_some((port, text.len() - rest.len()))
+    let CliPrompt { host, port, rest } = CliPrompt::parse(text)?;
+    let is_ipv6 = host.starts_with('[') && host.find(']') == Some(host.len() - 1);
+    let is_name = !host.is_empty()
+        && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-".contains(&byte));
+    ((is_ipv6 || is_name) && at_word_boundary(rest)).then_some((port, text.len() - rest.len()))
 }
 
 /// Returns whether `rest` is empty or starts with whitespace.
 pub(super) fn at_word_boundary(rest: &str) -> bool {
     rest.chars().next().is_none_or(char::is_whitespace)
-}
-
-/// Skips a leading bracketed part, if there is one.
-fn skip_bracketed(text: &str, open: char, close: char) -> &str {
-    let inner = text.strip_prefix(open).and_then(|inner| inner.split_once(close));
-    inner.map_or(text, |(_, rest)| rest)
 }
 
 /// Returns an error if the line contains invisible ANSI colour codes.

@@ -85,12 +85,20 @@ impl Step {
     }
 }
 
+/// Splits a line into the prompt of a step or of redis-cli, and the text after the space that
+/// follows it. A call of redis-cli after a shell's prompt other than `$` gives `None`.
+pub fn split(line: &str) -> Option<(&str, &str)> {
+    let end = prompt_end(line).or_else(|| Some(pasted::prompt(line)?.1))?;
+    let (prompt, rest) = line.split_at(end);
+    Some((prompt, rest.strip_prefix(char::is_whitespace)?))
+}
+
 /// Returns the byte offset of a call of `redis-cli`, unless the line has the prompt of a client.
 fn start_of_call(text: &str) -> Option<usize> {
     let start = shell::find_call(text)?;
     let is_of_client = prompt_end(text).is_some_and(|end| text[..end].ends_with('>'));
     let verb = text.strip_prefix('$').unwrap_or(text).split_whitespace().next();
-    let is_of_verb = VERBS.iter().any(|it| Some(it.name) == verb && it.name != "redis-cli");
+    let is_of_verb = VERBS.iter().any(|row| Some(row.name) == verb && row.name != "redis-cli");
     (!is_of_client && !is_of_verb && pasted::prompt(text).is_none()).then_some(start)
 }
 

@@ -11,13 +11,13 @@ use bytes::Bytes;
 use hashslot_base::{LineKind, TextError, push_quoted, split_words};
 
 use super::{CliCall, Port, ids};
+use crate::prompt::ends_shell_prompt;
 use crate::redis_cli::{Filter, from_valkey_cli};
 
 const PROGRAMS: [&str; 3] = ["redis-cli", "valkey-cli", "redis-cli.exe"];
 /// The programs that run redis-cli, or feed it.
 const WRAPPERS: [&str; 9] =
     ["sudo", "time", "docker", "docker-compose", "podman", "kubectl", "echo", "printf", "yes"];
-const PROMPT_ENDS: [char; 6] = ['$', '#', '%', '>', '\u{276f}', '\u{bb}'];
 /// The greatest number of words that `{FIRST..LAST}` expands to: one for each slot.
 const RANGE_MAX: u32 = 16_384;
 /// The length of the longest word that is expanded.
@@ -43,7 +43,7 @@ pub(super) fn find_call(text: &str) -> Option<usize> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let program = words.iter().position(|word| is_program(word))?;
     let begins = |&at: &usize| {
-        let follows_prompt = at == 0 || words[at - 1].ends_with(PROMPT_ENDS);
+        let follows_prompt = at == 0 || ends_shell_prompt(words[at - 1]);
         follows_prompt && (at == program || WRAPPERS.contains(&words[at]))
     };
     let first = words[(0..=program).find(begins)?];
@@ -159,7 +159,7 @@ fn port_of_myid(substitution: &str) -> Result<Port, Mistake> {
     let words: Vec<&str> = lower.split_whitespace().collect();
     let port = words.iter().skip_while(|word| **word != "-p").nth(1);
     let port =
-        port.filter(|_| words.ends_with(&["cluster", "myid"])).and_then(|it| Port::parse(it));
+        port.filter(|_| words.ends_with(&["cluster", "myid"])).and_then(|port| Port::parse(port));
     port.ok_or_else(|| {
         let help = "write the value itself; `<id 7000>` stands for the id of 7000";
         (format!("`{substitution}` does not work here"), help)

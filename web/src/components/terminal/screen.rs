@@ -218,9 +218,9 @@ impl Screen {
     fn enter(&mut self, prompt: String) {
         let line = std::mem::replace(&mut self.typed, std::mem::take(&mut self.draft));
         self.history.add(line.trim());
-        match line.split_once("> ").filter(|_| Line::has_prompt(&line) && !line.starts_with('$')) {
+        match hashslot_sim::prompt::split(&line).filter(|(sender, _)| *sender != "$") {
             // The line's own prompt says who sends it.
-            Some((sender, command)) => self.push(Some(format!("{sender}>")), command.to_owned()),
+            Some((sender, command)) => self.push(Some(sender.to_owned()), command.to_owned()),
             None => self.push(Some(prompt), line),
         }
         self.continued.clear();

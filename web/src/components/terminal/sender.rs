@@ -6,6 +6,7 @@ use hashslot_core::sim::step::{Line, Step, VERBS};
 use hashslot_core::view::typing::{
     command_usage, command_words, verb, verb_usage, verb_words, with_prefix,
 };
+use hashslot_sim::prompt;
 use hashslot_view::help::{of_command, of_verb};
 
 use crate::lab::ViewState;
@@ -106,12 +107,9 @@ impl Sender {
 
     /// Returns whether the line is for the `$` prompt, and the line without an explicit prompt.
     fn split_prompt<'a>(&self, typed: &'a str) -> (bool, &'a str) {
-        if let Some(rest) = typed.strip_prefix("$ ") {
-            return (true, rest);
-        }
-        match typed.split_once("> ") {
-            Some((_, rest)) if Line::has_prompt(typed) => (false, rest),
-            _ => (*self == Sender::World, typed),
+        match prompt::split(typed) {
+            Some((prompt, rest)) => (prompt == "$", rest),
+            None => (*self == Sender::World, typed),
         }
     }
 

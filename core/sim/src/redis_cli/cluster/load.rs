@@ -7,6 +7,7 @@ use hashslot_base::SimDuration;
 
 use super::request::text;
 use super::{Node, NodeIdx};
+use crate::cluster_nodes::Entry;
 use crate::redis_cli::options::Address;
 use crate::redis_cli::program::{Program, Then, words};
 
@@ -99,7 +100,7 @@ fn read_table(p: &mut Program, node: NodeIdx, then: impl Then<String>) {
 }
 
 fn update(p: &mut Program, node: NodeIdx, table: &str) {
-    let is_own = |line: &&str| line.split(' ').nth(2).is_some_and(|it| it.starts_with("myself"));
+    let is_own = |line: &&str| Entry::parse(line).is_some_and(|entry| entry.has("myself"));
     if let Some(own) = table.lines().find(is_own).and_then(Node::parse) {
         p.cluster.nodes[node].update(own);
     }
@@ -122,7 +123,7 @@ fn load_peer(p: &mut Program, peer: Node) {
     };
     p.attempt(load, move |p, is_loaded| {
         if !is_loaded || is_flagged {
-            let was_master = p.cluster.nodes.pop().is_some_and(|it| it.is_master());
+            let was_master = p.cluster.nodes.pop().is_some_and(|peer| peer.is_master());
             p.cluster.unreachable_masters += usize::from(was_master);
         }
     });
@@ -166,9 +167,8 @@ fn agree_from(p: &mut Program, node: NodeIdx, known: Option<Arc<str>>, then: Arc
 /// Reduces a table to the owners of slots, in a form that does not depend on its order.
 fn owners(table: &str) -> String {
     let owner = |line: &str| {
-        let mut fields = line.split(' ');
-        let id = fields.next()?;
-        let slots: Vec<&str> = fields.skip(7).filter(|it| !it.starts_with('[')).collect();
+        let Entry { id, slots, .. } = Entry::parse(line)?;
+        let slots: Vec<String> = slots.iter().map(ToString::to_string).collect();
         (!slots.is_empty()).then(|| format!("{id} {}\n", slots.join(" ")))
     };
     let mut owners: Vec<String> = table.lines().filter_map(owner).collect();

@@ -6,6 +6,7 @@ use std::net::Ipv4Addr;
 use hashslot_base::{Slot, SlotSet};
 
 use crate::client::{Endpoint, resolve};
+use crate::cluster_nodes::Entry;
 use crate::redis_cli::options::Address;
 
 const BUS_OFFSET: u32 = 10_000;
@@ -52,37 +53,29 @@ impl Node {
 
     /// Parses a line of CLUSTER NODES.
     pub fn parse(line: &str) -> Option<Node> {
-        let fields: Vec<&str> = line.split(' ').collect();
-        let [id, place, flags, master, _, _, _, link, ref slots @ ..] = fields[..] else {
-            return None;
-        };
-        let (client, bus) = place.split(',').next()?.split_once('@')?;
+        let entry = Entry::parse(line)?;
+        let (client, bus_port) = entry.client_and_bus()?;
         let address = Address::parse(client)?;
         let ip = resolve(&address.host, Ipv4Addr::LOCALHOST)?;
-        let mut node = Node::at(&address, Endpoint::new(ip, address.port));
-        node.id = id.to_owned();
-        node.bus_port = bus.parse().ok()?;
-        node.is_myself = flags.starts_with("myself");
-        node.flags = flags.split(',').filter(|it| *it != "myself").map(str::to_owned).collect();
-        node.is_connected = link == "connected";
-        node.master = node.has_flag("slave").then(|| master.to_owned());
-        slots.iter().try_for_each(|field| node.add_slots(field))?;
-        Some(node)
-    }
-
-    fn add_slots(&mut self, field: &str) -> Option<()> {
-        let slot = |text: &str| Slot::new(text.parse().ok()?);
-        let open = field.trim_matches(['[', ']']);
-        if let Some((number, target)) = open.split_once("->-") {
-            self.migrating.push((slot(number)?, target.to_owned()));
-        } else if let Some((number, _)) = open.split_once("-<-") {
-            self.importing.push(slot(number)?);
-        } else {
-            let (first, last) = field.split_once('-').unwrap_or((field, field));
-            let numbers = first.parse().ok()?..=last.parse().ok()?;
-            self.slots = self.slots.with(&numbers.map_while(Slot::new).collect());
-        }
-        Some(())
+        let open = |is_importing| {
+            entry.open_slots.iter().filter(move |open| open.is_importing == is_importing)
+        };
+        let numbers =
+            entry.slots.iter().flat_map(|range| range.first.number()..=range.last.number());
+        let flags = entry.flags.iter().filter(|flag| **flag != "myself");
+        let master = || entry.master.map_or("-".to_owned(), |id| id.to_string());
+        Some(Node {
+            id: entry.id.to_string(),
+            bus_port,
+            flags: flags.map(|&flag| flag.to_owned()).collect(),
+            is_myself: entry.has("myself"),
+            is_connected: entry.is_connected,
+            master: entry.has("slave").then(master),
+            slots: numbers.filter_map(|number| Slot::new(number.into())).collect(),
+            migrating: open(false).map(|open| (open.slot, open.peer.to_owned())).collect(),
+            importing: open(true).map(|open| open.slot).collect(),
+            ..Node::at(&address, Endpoint::new(ip, address.port))
+        })
     }
 
     /// Takes over what the node says about itself. It stays a replica if a peer has said so.
@@ -93,7 +86,7 @@ impl Node {
     }
 
     pub fn has_flag(&self, flag: &str) -> bool {
-        self.flags.iter().any(|it| it == flag)
+        self.flags.iter().any(|name| name == flag)
     }
 
     pub fn is_master(&self) -> bool {
