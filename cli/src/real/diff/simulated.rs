@@ -1,8 +1,9 @@
 //! The simulated side of a comparison: runs a lesson in its own world with one seed.
 //!
 //! A real cluster runs once, and much of its behaviour is random: which node pings first, how long
-//! a replica waits. So the simulator runs with many seeds, and is also sampled slightly later,
-//! since polling real nodes takes time. Anything that one of these runs shows is accepted.
+//! a replica waits, the order of CLUSTER NODES. So the simulator runs with many seeds, gives
+//! redis-cli the nodes in both orders, and is also sampled slightly later, since polling real nodes
+//! takes time. Anything that one of these runs shows is accepted.
 
 use std::sync::Arc;
 
@@ -100,6 +101,9 @@ pub fn simulated(
         trace: Trace::new(Level::Full),
         ends: Vec::new(),
     };
+    if timing.index % 2 == 1 {
+        side.world.reverse_cli_peers();
+    }
     side.world.run_for(timing.uptime, &mut side.trace);
     side.learn_ids();
     let mut recording = record(lesson, pace, |_, action| match stop() {
@@ -278,4 +282,44 @@ fn snapshot_of(world: &World, names: &NameMap) -> ViewSnapshot {
             reply => Some(names.reply_to_script(reply)),
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_core::Session;
+    use hashslot_core::lab::setup_of;
+
+    use super::*;
+
+    /// The masters 7001 to 7003 lack equally many slots: the order decides which gets which.
+    const TIE: &str = "---
+format: 1
+redis: \"7.0\"
+title: A tie
+about: Three masters get equally many slots.
+minutes: 1
+misconception: The order is fixed.
+cluster: { masters: 4, replicas: 0 }
+---
+
+```lab
+$ redis-cli --cluster rebalance 127.0.0.1:7000 --cluster-threshold 0.01 \\
+    --cluster-weight <id 7000>=0.99
+...
+```
+";
+
+    #[test]
+    fn the_variations_break_a_tie_of_redis_cli_both_ways() {
+        let lesson = Arc::new(Lesson::parse("tie.md", TIE).unwrap());
+        let world = Session::new(setup_of(&lesson.front)).world().clone();
+        let pace = Pace::as_written(lesson.front.cluster.node_timeout);
+        let first_move = |index| {
+            let (worlds, timing) = ((world.clone(), world.clone()), TimingVariation::of(index, 24));
+            let steps = simulated(&lesson, pace, worlds, timing, || false).ok().unwrap().steps;
+            steps[0].came.printed.iter().find(|line| line.starts_with("Moving")).unwrap().clone()
+        };
+        assert_eq!(first_move(0), first_move(2));
+        assert_ne!(first_move(0), first_move(1));
+    }
 }

@@ -141,6 +141,7 @@ impl World {
             hosts: Default::default(),
             beside: Vec::new(),
             bandwidths: Default::default(),
+            reverses_cli_peers: false,
             event_counts: Vec::new(),
             world_count: 0,
             digest: Digest::new(),

@@ -86,6 +86,8 @@ pub struct Program {
     pub(super) cluster: Cluster,
     pub(super) rng: SimRng,
     pub(super) hosts: Hosts,
+    /// Whether the peers of the first node are loaded in reverse order.
+    pub(crate) reverses_peers: bool,
     pub(super) progress: Progress,
     pub(super) exit_code: u8,
     /// The remaining tasks, the next one last.
@@ -119,6 +121,7 @@ impl Program {
             options: options.clone(),
             cluster: Cluster::default(),
             hosts,
+            reverses_peers: false,
             rng,
             progress: Progress::default(),
             exit_code: 0,

@@ -59,6 +59,8 @@ pub struct World {
     pub(crate) upgrades: Upgrades,
     pub(crate) directory: Directory,
     pub(crate) hosts: Hosts,
+    /// Whether `redis-cli --cluster` takes the nodes of CLUSTER NODES in reverse order.
+    pub(crate) reverses_cli_peers: bool,
     /// The rates that `$ bandwidth` has set, by sender and receiver.
     pub(crate) bandwidths: BTreeMap<(Port, Port), u64>,
     /// The clients that run beside a node, each with that node.

@@ -14,6 +14,13 @@ const PROCESSES_MAX: usize = 8;
 const WAIT_MAX: SimDuration = SimDuration::from_secs(600);
 
 impl World {
+    /// Makes `redis-cli --cluster` take the other nodes in reverse order, and so break ties the
+    /// other way. A real CLUSTER NODES has a random order. A saved run does not store this.
+    #[doc(hidden)]
+    pub fn reverse_cli_peers(&mut self) {
+        self.reverses_cli_peers = true;
+    }
+
     /// Iterates over the redis-cli processes, running or not, the most recently used first.
     pub fn redis_clis(&self) -> impl Iterator<Item = (ActorId, &Process)> + '_ {
         self.redis_clis.iter().rev().filter_map(|&actor| match &self.user(actor)?.who {
@@ -55,7 +62,8 @@ impl World {
             self.prepare_prompt(&options)?;
         }
         let rng = SimRng::new(self.setup.seed, "redis-cli", self.now().micros() as u32);
-        let program = Program::with_hosts(options, rng, self.hosts.clone());
+        let mut program = Program::with_hosts(options, rng, self.hosts.clone());
+        program.reverses_peers = self.reverses_cli_peers;
         self.drive(actor, cause, trace, |it, now, out| it.start(program, (call, cause), now, out));
         Ok(())
     }

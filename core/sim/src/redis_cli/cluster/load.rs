@@ -32,6 +32,10 @@ pub(super) fn reload(p: &mut Program) {
         require_cluster_mode(p, 0);
         read_table(p, 0, |p, table| {
             let peers = table.lines().filter_map(Node::parse).filter(|node| !node.is_myself);
+            let mut peers: Vec<Node> = peers.collect();
+            if p.reverses_peers {
+                peers.reverse();
+            }
             p.each(peers, load_peer);
         });
         p.then(count_replicas);
