@@ -41,7 +41,8 @@ impl Template {
 /// It has no `Display`, so that text for a student cannot bypass the locale by accident.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Message {
-    pub(crate) template: Template,
+    /// Boxed, so that a `Result` with a message stays small.
+    pub(crate) template: Box<Template>,
     pub(crate) args: Vec<(Literal, Arg)>,
 }
 
@@ -57,7 +58,7 @@ pub enum Piece<'a> {
 impl Message {
     #[doc(hidden)]
     pub fn from_macro(text: &'static str, args: Vec<(Literal, Arg)>) -> Message {
-        Message { template: Template::Single(text.into()), args }
+        Message { template: Box::new(Template::Single(text.into())), args }
     }
 
     /// A negative count is taken as 0.
@@ -71,7 +72,10 @@ impl Message {
         if args.iter().all(|(name, _)| name != "count") {
             args.push(("count".into(), Arg::Number(count.into())));
         }
-        Message { template: Template::Plural { one: one.into(), other: other.into(), count }, args }
+        Message {
+            template: Box::new(Template::Plural { one: one.into(), other: other.into(), count }),
+            args,
+        }
     }
 
     /// Makes the message of a constant that [`translatable!`](crate::translatable!) has marked.

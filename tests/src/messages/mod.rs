@@ -37,16 +37,18 @@ pub fn calls_below(folder: &str) -> Vec<MacroCall> {
     let mut files = Vec::new();
     collect_sources(&root().join(folder), &mut files);
     let of_file = |file: &PathBuf| {
-        let source = fs::read_to_string(file).unwrap().replace("\r\n", "\n");
-        let path = file.strip_prefix(root()).unwrap().to_str().unwrap().replace('\\', "/");
-        calls_in(&path, source.split("#[cfg(test)]\nmod tests {").next().unwrap())
+        let source =
+            fs::read_to_string(file).expect("a source file is UTF-8").replace("\r\n", "\n");
+        let path = file.strip_prefix(root()).unwrap_or(file).to_string_lossy().replace('\\', "/");
+        calls_in(&path, source.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default())
     };
     files.iter().flat_map(of_file).collect()
 }
 
 fn collect_sources(folder: &Path, files: &mut Vec<PathBuf>) {
+    let entries = fs::read_dir(folder).expect("the folder exists");
     let mut paths: Vec<PathBuf> =
-        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+        entries.map(|entry| entry.expect("it is readable").path()).collect();
     paths.sort();
     paths.retain(|path| path.file_stem().is_some_and(|stem| stem != "tests" && stem != "target"));
     for path in paths {

@@ -60,7 +60,10 @@ fn split_raw_string(source: &str) -> Option<(&str, &str)> {
 /// Splits off a string, from after its opening quote, and resolves its escapes.
 fn split_string(source: &str) -> (String, &str) {
     let (mut text, mut letters) = (String::new(), source.chars());
-    let of_hex = |digits: &str| char::from_u32(u32::from_str_radix(digits, 16).unwrap()).unwrap();
+    let of_hex = |digits: &str| {
+        let code = u32::from_str_radix(digits, 16).ok();
+        code.and_then(char::from_u32).expect("the source compiles, so the escape is valid")
+    };
     loop {
         let letter = match letters.next().expect("a string ends") {
             '"' => return (text, letters.as_str()),

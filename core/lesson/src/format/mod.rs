@@ -3,8 +3,8 @@
 //! A lesson is readable in any Markdown viewer. Its front matter defines the stage; its fenced
 //! `lab`, `predict`, `quiz`, `goal`, `level-task`, `incident` and `look` blocks are live; the rest
 //! is prose.
-//! [`Lesson::parse`] returns a [`Lesson`], or all diagnostics with their positions. A [`Runner`]
-//! plays the lesson as a sans-IO state machine: the driver calls [`Runner::next`] for the next
+//! [`Lesson::parse`] returns a [`Lesson`], or all diagnostics with their positions. A `Runner`
+//! plays the lesson as a sans-IO state machine: the driver calls `Runner::next` for the next
 //! action and reports the result, so the same runner works with a simulated world, a terminal or a
 //! real cluster. Each discrepancy with the lesson is a [`Finding`]; [`update`] rewrites the
 //! expected output.

@@ -48,7 +48,10 @@ impl Sentence {
     #[deprecated(note = "knows only the released keys")]
     pub fn new(key: &str) -> Sentence {
         let text = template(key).map_or_else(|| key.to_owned().into(), Into::into);
-        Sentence::keyed(key, Message { template: Template::Single(text), args: Vec::new() })
+        Sentence::keyed(
+            key,
+            Message { template: Box::new(Template::Single(text)), args: Vec::new() },
+        )
     }
 
     #[deprecated(note = "its value is not typed")]

@@ -154,7 +154,7 @@ fn commands(repair: &Repair) -> Option<Html> {
     let shown = spaced(all.iter().take(COMMANDS_MAX).map(code));
     match all.len() {
         0 => None,
-        ..=COMMANDS_MAX => Some(markup!("Repair: {commands}", commands = shown)),
+        1..=COMMANDS_MAX => Some(markup!("Repair: {commands}", commands = shown)),
         count => {
             let sentence = plural!(
                 count - COMMANDS_MAX,

@@ -184,9 +184,13 @@ catalog! {
         None => sentence!("problem-monitored-absent",
             "The master does not answer, and {node} has not replaced it.", node),
     },
-    Switched => sentence!("problem-switched",
-        "The master {peer} stopped answering, and {new} has replaced it.", peer,
-        new = details.successor()),
+    Switched => match master {
+        Some(peer) => sentence!("problem-switched",
+            "The master {peer} stopped answering, and {new} has replaced it.", peer,
+            new = details.successor()),
+        None => sentence!("problem-switched",
+            "The master stopped answering, and {new} has replaced it.", new = details.successor()),
+    },
     InstanceDown => match details.is_peer_sentinel {
         true => sentence!("problem-instance-down", "The Sentinel {peer} does not answer.", peer),
         false => sentence!("problem-instance-down", "The replica {peer} does not answer.", peer),

@@ -64,7 +64,7 @@ pub struct Details {
 }
 
 impl Details {
-    /// The name of the monitored master, or a placeholder for the user to replace.
+    /// The name of the monitored master, or a name for the user to replace.
     pub(super) fn master_name(&self) -> &str {
         self.master_name.as_deref().unwrap_or("NAME")
     }
