@@ -1,4 +1,4 @@
-//! Advice: manual steps or prevention, which no repair shows.
+//! Advice: manual steps or prevention that the commands of a repair do not cover.
 
 use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_sim::step::Port;
@@ -46,7 +46,7 @@ pub enum Advice {
     SpreadNodes(Scope),
     /// The servers and Sentinels need more machines or zones.
     SpreadSentinels(Scope),
-    /// Why can explain the failed failover.
+    /// Refers the user to Why, the diagnosis of one node, for the reason of a failed failover.
     AskWhy,
     /// Advice that only one problem has, worded in the module of that problem.
     Specific(Sentence),

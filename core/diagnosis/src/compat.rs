@@ -1,4 +1,5 @@
-//! Adapters for the released forms of Why's answer and of survival.
+//! Types and methods that keep the published API and JSON stable, for a node's diagnosis (Why) and
+//! for the fault-tolerance check in `survival`.
 
 use hashslot_message::{English, Message};
 use serde::{Deserialize, Serialize};
@@ -32,7 +33,7 @@ impl From<crate::Severity> for Severity {
     }
 }
 
-/// Reads the released field `unsolved`, which has its losses in the grammar of goals.
+/// Parses `Repair::unsolved`, whose strings name failures as lesson goals do: `zone a`.
 pub(crate) fn unsolved_losses(repair: &Repair) -> impl Iterator<Item = Demand> {
     repair.unsolved.iter().filter_map(|loss| Demand::parse(loss))
 }
@@ -50,7 +51,7 @@ impl Repair {
         self.steps.iter().map(String::as_str).filter(|step| !step.starts_with('$'))
     }
 
-    /// Names the losses that the repair does not help against, and its risk, in English.
+    /// Names, in English, the failures that stay fatal after the repair, and the repair's risk.
     pub fn caveat(&self) -> Option<String> {
         self.caveat_in(&English)
     }

@@ -26,7 +26,7 @@ pub struct Detected {
     search: Search,
 }
 
-/// The search that has found a problem.
+/// The detectors that found a problem. Running them again shows whether the problem is gone.
 #[derive(Clone, Copy)]
 enum Search {
     /// All of [`SLOT_OUTAGES`], since one outage often turns into another.

@@ -21,9 +21,9 @@ pub struct Finding {
     pub severity: Severity,
     /// The problem.
     pub problem: Problem,
-    /// The events that led to it, back to the user's steps.
+    /// The events that led to the problem, back to the user's steps.
     pub causes: Vec<Cause>,
-    /// Its course if nobody intervenes.
+    /// How the problem develops if nobody intervenes.
     pub outlook: Outlook,
     /// The repairs, best first. One that deletes data is listed only if all do.
     pub remedies: Vec<Remedy>,

@@ -20,14 +20,14 @@ use crate::evidence::world::{Cluster, Member};
 pub struct Loss {
     /// The number of keys.
     pub keys: usize,
-    /// The nodes that have them before the repair.
+    /// The nodes that hold the lost keys before the repair.
     pub holders: Vec<Port>,
 }
 
 /// Whether a key counts as lost if it still exists with another value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Compare {
-    /// Only its existence counts, because the copy may be older than the master's.
+    /// Only the key's existence counts, because a replica's value may be older than the master's.
     Names,
     Values,
 }

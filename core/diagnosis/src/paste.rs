@@ -37,9 +37,9 @@ pub struct PasteFinding {
 /// The part of a [`PasteFinding`] that the module of its problem fills in.
 #[derive(Default)]
 pub(crate) struct Assessment {
-    /// `None` for the subject.
+    /// The node whose table shows the problem; `None` stands for `Problem::subject`.
     pub observer: Option<Port>,
-    /// `None` for the nodes that the problem names itself.
+    /// The nodes that the problem is about; `None` stands for `Problem::nodes`.
     pub nodes: Option<Vec<Port>>,
     pub others: Vec<Port>,
     pub cause: Option<Obstacle>,

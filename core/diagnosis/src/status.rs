@@ -2,17 +2,17 @@
 
 use hashslot_message::{Sentence, ToArg, sentence};
 
-/// States a node that answers CLUSTERDOWN.
+/// Says that `node` answers CLUSTERDOWN.
 pub fn cluster_down(node: impl ToArg) -> Sentence {
     sentence!("status-clusterdown", "{node} answers CLUSTERDOWN.", node)
 }
 
-/// States a node that answers LOADING.
+/// Says that `node` answers LOADING.
 pub fn loading(node: impl ToArg) -> Sentence {
     sentence!("status-loading", "{node} answers LOADING.", node)
 }
 
-/// States a node that a command blocks.
+/// Says that a running command blocks `node`.
 pub fn blocked(node: impl ToArg) -> Sentence {
     sentence!("status-blocked", "{node} is blocked by a command.", node)
 }

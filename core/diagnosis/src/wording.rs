@@ -7,7 +7,7 @@ use hashslot_sim::step::Port;
 use crate::evidence::Absence;
 use crate::status;
 
-/// The source of a finding, which limits what its sentence may claim.
+/// The kind of evidence behind a finding, which limits what the finding's sentence may claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wording {
     /// A simulated world, where the state of every process is known.

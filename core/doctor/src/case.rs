@@ -19,20 +19,20 @@ use crate::paste::{PartKind, Paste};
 use crate::report::{SimulatedCopy, Text};
 use crate::{Release, nodes};
 
-/// The most nodes of a copy. Its trials take time in proportion to the square.
+/// The most nodes of a simulated cluster. The time of its trials is quadratic in this number.
 const NODES_MAX: usize = 48;
-/// The node timeouts with which a copy forms, and its trials end, in a reasonable time.
+/// The node timeouts with which a simulated cluster forms and runs its trials in reasonable time.
 const TIMEOUTS: RangeInclusive<SimDuration> =
     SimDuration::from_millis(500)..=SimDuration::from_secs(60);
 const DIFFERENCES_MAX: usize = 10;
 
-/// The tables of one cluster, the names of its nodes, and its copy.
+/// The pasted node tables of one cluster, the names of its nodes, and its simulation.
 pub struct Case<'a> {
     pub layout: Layout<'a>,
     /// The real name of each member.
     pub names: Vec<String>,
     pub copy: Option<Played>,
-    /// The differences between the copy and the text, as sentences.
+    /// The differences between the simulated cluster and the pasted text, as sentences.
     differences: Vec<Message>,
     other_copies: OnceCell<Vec<(Version, Option<Session>)>>,
 }
@@ -62,7 +62,7 @@ impl<'a> Case<'a> {
         Some(Case { layout, names, copy, differences, other_copies: OnceCell::new() })
     }
 
-    /// The member that has `port` in the copy; `None` for a helper node that only the copy has.
+    /// The index of the real node with the simulated `port`; `None` for a simulation-only node.
     pub fn index(&self, port: Port) -> Option<usize> {
         self.layout.index_at(port.number().into())
     }
@@ -81,12 +81,12 @@ impl<'a> Case<'a> {
         message
     }
 
-    /// Whether there is a copy, and it shows what the text shows.
+    /// Whether the cluster could be simulated, and the simulation matches the pasted text.
     pub fn is_faithful(&self) -> bool {
         self.copy.is_some() && self.differences.is_empty()
     }
 
-    /// The copy, unless it may have other problems than the real cluster.
+    /// The simulated cluster, unless it may have other problems than the real one.
     pub fn diagnosable_copy(&self) -> Option<&Played> {
         let is_whole = !self.layout.snapshot.view().is_partial;
         self.copy
@@ -118,7 +118,7 @@ impl<'a> Case<'a> {
         self.layout.snapshot.view().kind != PartKind::NodesConf
     }
 
-    /// The copy as a lesson; `None` if there is none.
+    /// The simulated cluster as a lesson; `None` if the cluster could not be simulated.
     pub fn simulated_copy(&self) -> Option<SimulatedCopy<Text>> {
         let head = play::front_matter(&self.layout, "A copy of your cluster");
         let steps = self.copy.as_ref()?.transcript.join("\n");
@@ -133,7 +133,7 @@ impl<'a> Case<'a> {
     }
 }
 
-/// The port of a node in a copy.
+/// The simulated port of the node with index `node`.
 pub fn port_in_copy(node: usize) -> Option<Port> {
     Port::new(u16::try_from(port(node)).ok()?)
 }

@@ -73,7 +73,7 @@ pub enum NodeAction {
     LowerMinReplicas(u64),
     /// Makes the replica take over from its master.
     Failover(Failover),
-    /// Sends CLUSTER MEET for a node that it does not know.
+    /// Sends CLUSTER MEET to the node, for a peer that is missing from its node table.
     Meet(Peer),
     /// Sends CLUSTER MEET for known nodes that have moved.
     Locate(Vec<Peer>),
@@ -83,7 +83,8 @@ pub enum NodeAction {
     AddAsReplica(Peer),
     /// Makes the replica follow another master.
     Replicate(Port),
-    /// Takes `slots`, after deleting the part `bound`, for which it has another owner.
+    /// Assigns `slots` to the node. First unassigns `bound`: those among them that have another
+    /// owner in the node's table.
     Assign { slots: SlotSet, bound: SlotSet },
     /// Sends CLUSTER SETSLOT STABLE.
     CloseSlot(Slot),
@@ -109,7 +110,7 @@ pub enum Failover {
 pub enum Recipients {
     /// Each of these nodes.
     Nodes(Vec<Port>),
-    /// All nodes in the table of this one, through `redis-cli --cluster call`.
+    /// All nodes in this peer's node table, through `redis-cli --cluster call`.
     AllKnownTo(Peer),
 }
 
@@ -145,7 +146,7 @@ impl NodeAction {
 }
 
 impl Failover {
-    /// The action in which `replica` takes over in this way.
+    /// The action that sends this variant of CLUSTER FAILOVER to `replica`.
     pub fn by(self, replica: Port) -> Action {
         NodeAction::Failover(self).on(replica)
     }

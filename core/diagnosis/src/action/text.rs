@@ -1,4 +1,4 @@
-//! The sentences of actions.
+//! Describes repair actions to the user, with one sentence for each group of similar actions.
 
 use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::Service;
@@ -14,7 +14,7 @@ use crate::slot_ranges;
 pub struct ActionGroup<'a> {
     /// The first of the actions.
     pub action: &'a Action,
-    /// The nodes that they act on, in ascending order.
+    /// The nodes that the actions of the group apply to, by ascending port.
     pub nodes: Vec<Port>,
 }
 
@@ -48,7 +48,7 @@ impl Action {
         own.message() == other.message()
     }
 
-    /// Describes the action as one on the nodes `node`.
+    /// Describes the action. `node` names the node or nodes that the action applies to.
     fn sentence(&self, node: Arg) -> Sentence {
         match self {
             Action::Wait => sentence!("action-wait", "Wait."),

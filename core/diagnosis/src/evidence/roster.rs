@@ -8,7 +8,8 @@ use super::{Entry, NodeTable, Peer};
 /// Everything that the tables of a paste say about one cluster.
 #[derive(Clone, Debug)]
 pub struct Roster {
-    /// The most reliable entry of each node, by ascending port. Its observer has the largest table.
+    /// The most reliable entry of each node, by ascending port. The observer of this merged table
+    /// is the node with the largest pasted table.
     pub table: NodeTable,
     /// Further facts about each node, in the order of the entries of `table`.
     pub nodes: Vec<RealNode>,
@@ -18,7 +19,7 @@ pub struct Roster {
     pub is_excerpt: bool,
     /// Whether the tables are the output of `redis-cli --cluster check`.
     pub is_check: bool,
-    /// The marks of all open slots, by node.
+    /// The MIGRATING and IMPORTING states of all slots, by node.
     pub marks: Vec<OpenMark>,
     /// The moves behind the first open slots, as far as the text shows both ends.
     pub moves: Vec<SlotMove>,
@@ -31,17 +32,17 @@ pub struct Roster {
 /// The facts about a real node that an [`Entry`] lacks.
 #[derive(Clone, Debug)]
 pub struct RealNode {
-    /// The node's name and present address in a simulated copy.
+    /// The node's port and current address in the simulated cluster.
     pub peer: Peer,
-    /// Its address in a copy before it moved; `None` if it is where the others look for it.
+    /// The node's simulated address before an address change; `None` if there was no change.
     pub former_addr: Option<Addr>,
     /// The master of a replica.
     pub master: Option<NodeId>,
-    /// Whether the largest table has an entry of that master.
+    /// Whether the largest pasted table lists the replica's master.
     pub is_master_listed: bool,
     /// The config epoch.
     pub config_epoch: u64,
-    /// The host in its entry.
+    /// The host in the node's CLUSTER NODES entry.
     pub listed_host: String,
     /// The host on which its process runs now; empty if it is unknown.
     pub host: String,
@@ -51,14 +52,14 @@ pub struct RealNode {
     pub refuses_failover: bool,
     /// Whether it has replaced a master that has not heard of the failover.
     pub is_promoted: bool,
-    /// Whether it reaches the other observers, while none of them has a link to it.
+    /// Whether the node reaches the other observers, while none of them has a bus link to it.
     pub has_only_outbound_links: bool,
 }
 
 /// The MIGRATING or IMPORTING state of a slot at one node.
 #[derive(Clone, Copy, Debug)]
 pub struct OpenMark {
-    /// The node that has the mark.
+    /// The node at which the slot is MIGRATING or IMPORTING.
     pub node: Port,
     /// The slot.
     pub slot: Slot,
@@ -75,31 +76,31 @@ pub struct SlotMove {
     pub slot: Slot,
     /// The master that gives the slot away.
     pub source: Port,
-    /// The master that gets it.
+    /// The master that imports the slot.
     pub target: Peer,
     /// The target's view of the slot.
     pub stage: MoveStage,
-    /// The key that is left at the source in a simulated copy.
+    /// The key that is left at the source in the simulated cluster.
     pub sample_key: String,
 }
 
 /// The view that the target of a move has of the slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MoveStage {
-    /// It knows that the source is the owner.
+    /// The target knows that the source owns the slot.
     Importing,
-    /// It has missed a failover of the source, because it ignores claims to a slot that it imports.
+    /// The target has missed a failover of the source: it ignores claims to a slot that it imports.
     OwnerMissed,
-    /// It is the owner already.
+    /// The target already owns the slot.
     Owned,
 }
 
 /// An entry in handshake.
 #[derive(Clone, Debug)]
 pub struct Handshake {
-    /// The index of its table in [`Roster::observers`].
+    /// The index in [`Roster::observers`] of the node whose table has the entry.
     pub table: usize,
-    /// Its address, or else its id.
+    /// The entry's address, or else its node id.
     pub name: String,
     /// Whether its link is connected.
     pub is_linked: bool,

@@ -1,4 +1,4 @@
-//! Barriers: the faults that keep one kind of traffic from passing between two running nodes.
+//! Network and configuration faults that block one kind of traffic between two running nodes.
 
 use hashslot_base::SimDuration;
 use hashslot_node::{Kind, Service};
@@ -51,7 +51,8 @@ enum BarrierKind {
     DebugFilter(MessageKind),
 }
 
-/// Finds a barrier to `traffic` that `from` starts with `to`.
+/// Finds a fault, such as a partition or a closed port, that blocks `traffic` from `from` to `to`,
+/// or the replies.
 pub fn between<'a>(
     cluster: &Cluster,
     from: Member<'a>,
@@ -97,7 +98,7 @@ pub fn between<'a>(
     lost.or(is_slow.then(|| barrier(BarrierKind::Slow(round_trip))))
 }
 
-/// Explains a barrier to `traffic` from the subject to the node at `peer`, if there is one.
+/// Explains the fault, if any, that blocks `traffic` from the diagnosed node to `peer`.
 pub fn explain_to(context: Context, peer: Port, traffic: Traffic) -> Option<Explained> {
     let Context { cluster, subject, past } = context;
     Some(between(cluster, subject, cluster.member(peer)?, traffic)?.explain(past))
@@ -144,7 +145,7 @@ impl Traffic {
 }
 
 impl Barrier<'_> {
-    /// Describes the barrier, with the step that put it there.
+    /// Converts the fault to an `Obstacle`, with the trace positions of the steps that caused it.
     pub fn explain(self, past: &Past) -> Explained {
         let (node, peer) = (self.from.port, self.to.port);
         let reason = match self.kind {
@@ -163,7 +164,7 @@ impl Barrier<'_> {
         (reason, self.causes(past))
     }
 
-    /// The trace positions of the steps that put the barrier there.
+    /// The trace positions of the steps that caused the fault.
     pub fn causes(self, past: &Past) -> Vec<usize> {
         let (one, other) = (self.from.port, self.to.port);
         let joins = |ends: [Party; 2]| ends.contains(&one.into()) && ends.contains(&other.into());

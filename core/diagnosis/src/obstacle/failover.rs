@@ -20,7 +20,7 @@ use crate::trial::Later;
 /// The number of masters whose obstacles are examined.
 pub const MASTERS_CHECKED_MAX: usize = 8;
 
-/// Explains why no replica replaces `master`, as seen from the subject.
+/// Explains why no replica replaces `master`, as seen from the diagnosed node.
 pub fn no_failover(
     context: Context,
     master: &LostMaster,

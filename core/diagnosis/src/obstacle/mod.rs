@@ -36,7 +36,7 @@ pub enum Obstacle {
     Cut { node: Port, peer: Port },
     /// The port of `peer` for `service`, at `address`, is closed.
     Closed { node: Port, peer: Port, service: Service, address: SocketAddrV4 },
-    /// A firewall has closed a port of the subject.
+    /// A firewall has closed a port of the node that has the problem.
     Firewall,
     /// Each message of this kind from `node` to `peer` is dropped.
     Dropped { node: Port, peer: Port, kind: MessageKind },
@@ -124,10 +124,10 @@ pub enum Obstacle {
 #[derive(Clone, Debug)]
 pub struct SentinelVotes {
     node: Port,
-    /// The number of Sentinels that it knows, itself included.
+    /// The number of Sentinels that this Sentinel knows, itself included.
     known: u64,
     needed: u64,
-    /// The known Sentinels that it cannot reach.
+    /// The known Sentinels that this Sentinel cannot reach.
     missing: Vec<Port>,
 }
 

@@ -7,7 +7,7 @@ use super::barrier::{self, Traffic};
 use super::{Explained, Obstacle};
 use crate::evidence::Context;
 
-/// Explains why the subject does not learn the true owner of `slots`.
+/// Explains why the diagnosed node does not learn the true owner of `slots`.
 pub fn unheard_claim(
     Context { cluster, subject, past }: Context,
     slots: &SlotSet,

@@ -14,7 +14,7 @@ use crate::evidence::Context;
 use crate::evidence::world::{Cluster, Member};
 use crate::trial::Later;
 
-/// Explains why the subject, a Sentinel, cannot lead a failover of the master `name`.
+/// Explains why the diagnosed Sentinel cannot lead a failover of the master `name`.
 pub fn too_few_votes(context: Context, name: &str) -> Option<Explained> {
     let Context { cluster, subject, past } = context;
     let group = group_of(subject, name)?;
@@ -30,7 +30,7 @@ pub fn too_few_votes(context: Context, name: &str) -> Option<Explained> {
     Some((obstacle, causes))
 }
 
-/// Explains why the Sentinels do not replace `master`, which the subject monitors as `name`.
+/// Explains why the Sentinels do not replace `master`, which they monitor as `name`.
 pub fn no_failover(
     context: Context,
     (name, master): (&str, Member),

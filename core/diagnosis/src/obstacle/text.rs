@@ -1,4 +1,4 @@
-//! The sentences of obstacles.
+//! The user-facing sentences that explain why a problem does not end by itself.
 
 use hashslot_message::{Arg, Message, Sentence, ToArg, plural, sentence};
 use hashslot_node::Service;
@@ -9,7 +9,7 @@ use crate::Wording;
 use crate::wording::process_state;
 
 impl Obstacle {
-    /// Describes the obstacle as a world shows it.
+    /// Describes the obstacle for a simulated cluster, where the state of every node is known.
     pub fn sentence(&self) -> Sentence {
         let nodes = |ports: &[_]| Arg::nodes(ports.iter().copied());
         match self {
@@ -241,14 +241,14 @@ impl Obstacle {
     }
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl Obstacle {
-    /// States [`Obstacle::Cut`].
+    /// Says that the network between `node` and `peer` is cut.
     pub fn describe_cut(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!("obstacle-cut", "The network between {node} and {peer} is cut.", node, peer)
     }
 
-    /// States [`Obstacle::FailoverDisabled`].
+    /// Says that the replica `node` is configured never to fail over.
     pub fn describe_failover_disabled(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "obstacle-no-failover",
@@ -258,7 +258,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::NeverLinked`].
+    /// Says that the replica `node` has had no link to its master `peer` since its start.
     pub fn describe_never_linked(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "obstacle-never-linked",
@@ -269,7 +269,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::DataTooOld`].
+    /// Says that the data of the replica `node` is too old for a failover.
     pub fn describe_data_too_old(
         node: impl ToArg,
         peer: impl ToArg,
@@ -285,7 +285,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::ElectionsFail`].
+    /// Says that a replica's elections expire with too few votes.
     pub fn describe_elections_fail(
         node: impl ToArg,
         have: impl ToArg,
@@ -300,7 +300,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::NoGoodReplica`].
+    /// Says that the Sentinels find no eligible replica of the master `peer`.
     pub fn describe_no_good_replica(peer: impl ToArg) -> Sentence {
         sentence!(
             "obstacle-no-good-replica",
@@ -309,7 +309,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::Password`].
+    /// Says that the `masterauth` of `node` is not the password of its master `peer`.
     pub fn describe_password(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "obstacle-password",
@@ -319,7 +319,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::BufferLimit`].
+    /// Says that a replica's output buffer overflows during each full resync.
     pub fn describe_buffer_limit(
         node: impl ToArg,
         peer: impl ToArg,
@@ -335,7 +335,7 @@ impl Obstacle {
         )
     }
 
-    /// States [`Obstacle::ReplTimeout`].
+    /// Says that each full resync of `node` exceeds `repl-timeout`.
     pub fn describe_repl_timeout(node: impl ToArg) -> Sentence {
         sentence!(
             "obstacle-repl-timeout",

@@ -105,7 +105,7 @@ fn finish_between(slot: Slot, source: Member, target: Member) -> Action {
         operations.push(Operation::set_slot(source.port, slot, "MIGRATING", target.port));
     }
     for batch in source.node().keyspace().keys_in_slot(slot, u64::MAX).chunks(BATCH_KEYS_MAX) {
-        // Clients see the value of the source. If the other differs, the remedy counts it as lost.
+        // Clients see the source's value of a key. A different value at the target counts as lost.
         let is_busy = batch.iter().any(|key| target.node().keyspace().get_stored(key).is_some());
         let options: &[&str] = if is_busy { &["REPLACE"] } else { &[] };
         let ends = (source.port, target.as_peer());

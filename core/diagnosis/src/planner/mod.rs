@@ -32,7 +32,7 @@ pub struct Plan {
 pub struct Round {
     /// The actions, in order.
     pub actions: Vec<Action>,
-    /// The `run` steps after them.
+    /// The `run` steps that follow the actions.
     pub waits: Vec<Step>,
 }
 

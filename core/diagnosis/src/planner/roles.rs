@@ -10,7 +10,7 @@ use super::{Plan, Round, run_until};
 use crate::Action;
 use crate::action::{Failover, NodeAction};
 
-/// The nodes that one loss takes.
+/// The nodes that fail together when one node, machine or zone is lost.
 type Loss<'a> = &'a [Port];
 
 /// The most changes of a plan.

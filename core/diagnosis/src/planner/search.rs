@@ -123,7 +123,7 @@ impl Search<'_> {
         for how in [Failover::Force, Failover::Takeover] {
             let (before, failovers, after) = actions(how);
             let failover = failovers.last()?.clone();
-            // A plan that has come to restart the nodes after all is no alternative.
+            // Reject a plan that has dropped the failover and restarts the nodes instead.
             let is_alternative = |proven: &Proven| {
                 let actions = || proven.rounds.iter().flatten();
                 actions().any(|action| action.is_like(&failover))

@@ -13,7 +13,7 @@ use crate::planner::faults;
 use crate::trial::Later;
 use crate::{Advice, Obstacle, Wording, cause};
 
-/// The subject does not handle commands.
+/// `node` does not handle commands.
 #[derive(Clone, Debug)]
 pub struct Absent {
     pub(super) node: Port,
@@ -30,9 +30,9 @@ pub fn in_paste(roster: &Roster) -> Vec<Problem> {
     silent.into_iter().map(|node| Absent { node }.into()).collect()
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl Absent {
-    /// States files that are too new for the server.
+    /// Says that a node's data files are too new for its server version.
     pub fn describe_newer_files(node: impl ToArg, own: impl ToArg, other: impl ToArg) -> Sentence {
         sentence!(
             "obstacle-files-version",

@@ -15,7 +15,7 @@ use crate::planner::ownership;
 use crate::trial::Later;
 use crate::{Action, Obstacle, Wording};
 
-/// The subject's table has only the subject, without slots.
+/// The table of `node` has only `node`, without slots.
 #[derive(Clone, Debug)]
 pub struct Alone {
     pub(super) node: Port,
@@ -27,9 +27,9 @@ pub fn in_table(table: &NodeTable) -> Option<Problem> {
     (is_empty && !table.is_partial).then(|| Alone { node: table.observer }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl Alone {
-    /// States the problem.
+    /// Says that `node` knows no other node.
     pub fn describe(node: impl ToArg) -> Sentence {
         sentence!("problem-alone", "{node} knows no other node, and has no slots.", node)
     }

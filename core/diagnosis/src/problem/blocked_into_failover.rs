@@ -10,7 +10,7 @@ use crate::evidence::Context;
 use crate::evidence::world::Cluster;
 use crate::{Advice, Wording};
 
-/// The subject has replaced a master that was only blocked.
+/// `node` has replaced a master that was only blocked.
 #[derive(Clone, Debug)]
 pub struct BlockedIntoFailover {
     pub(super) node: Port,
@@ -39,7 +39,7 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
     }))
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl BlockedIntoFailover {
     /// States the advice that avoids the problem.
     pub fn prevention() -> Sentence {

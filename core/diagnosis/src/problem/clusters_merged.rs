@@ -10,7 +10,7 @@ use crate::evidence::Context;
 use crate::evidence::world::Cluster;
 use crate::{Advice, Wording, loss};
 
-/// The subject has lost its slots and keys to a master of the other cluster.
+/// `node` has lost its slots and keys to a master of the other cluster.
 #[derive(Clone, Debug)]
 pub struct ClustersMerged {
     pub(super) node: Port,

@@ -9,7 +9,7 @@ use crate::evidence::Context;
 use crate::evidence::world::Cluster;
 use crate::{Advice, Wording, loss};
 
-/// The subject has dropped its keys for the copy of a master that had restarted without them.
+/// The replica has lost its keys in a full resync from a master that had restarted empty.
 #[derive(Clone, Debug)]
 pub struct EmptiedByMaster {
     pub(super) node: Port,
@@ -35,9 +35,9 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
     Some(EmptiedByMaster { node: subject.port, master: master.port, lost_keys, causes }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl EmptiedByMaster {
-    /// States the problem.
+    /// Says that a full resync from the empty master `peer` has deleted the keys of `node`.
     pub fn describe(node: impl ToArg, peer: impl ToArg, keys: impl ToArg) -> Sentence {
         sentence!(
             "problem-emptied",

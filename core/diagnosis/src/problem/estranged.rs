@@ -11,12 +11,12 @@ use crate::evidence::{Context, Observation};
 use crate::obstacle::{Explained, addresses};
 use crate::trial::Later;
 
-/// Neither the subject nor a peer has a working address of the other.
+/// Neither `node` nor a peer has a working address of the other.
 #[derive(Clone, Debug)]
 pub struct Estranged {
     pub(super) node: Port,
     peer: Port,
-    /// Whether the subject has taken the address of the peer, its master, and replicates itself.
+    /// Whether `node` has taken the address of the peer, its master, and replicates itself.
     pub is_own_master: bool,
 }
 
@@ -34,9 +34,9 @@ pub fn in_world(seen: &Observation) -> Option<Problem> {
     Some(Estranged { node: subject.port, peer: peer.port, is_own_master }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl Estranged {
-    /// States a replica that connects to itself.
+    /// Says that the replica `node` connects to itself instead of its master `peer`.
     pub fn describe_own_master(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "problem-own-master",

@@ -16,7 +16,7 @@ use crate::obstacle::{Explained, addresses, barrier};
 use crate::trial::Later;
 use crate::{Action, Obstacle, Wording, cause};
 
-/// The subject's handshake with an address has expired.
+/// The handshake of `node` with an address has expired.
 #[derive(Clone, Debug)]
 pub struct HandshakeFailed {
     pub(super) node: Port,
@@ -87,9 +87,9 @@ impl HandshakeFailed {
     }
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl HandshakeFailed {
-    /// States the problem.
+    /// Says that the handshake of `node` with `peer` has failed.
     pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "problem-handshake",

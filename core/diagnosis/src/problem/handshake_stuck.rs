@@ -11,7 +11,7 @@ use crate::{Advice, Obstacle, Wording};
 /// A handshake with a node that answers takes milliseconds.
 const SILENCE_MAX_MS: u64 = 1_000;
 
-/// The subject's handshakes have no link, or an overdue ping.
+/// The handshakes of `node` have no link, or an overdue ping.
 #[derive(Clone, Debug)]
 pub struct HandshakeStuck {
     pub(super) node: Port,

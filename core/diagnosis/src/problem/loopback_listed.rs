@@ -8,14 +8,15 @@ use crate::evidence::{NodeTable, Roster};
 use crate::paste::Assessment;
 use crate::{Advice, Wording};
 
-/// The subject, and perhaps further nodes, are listed with a loopback address.
+/// `node`, and perhaps further nodes, are listed with a loopback address.
 #[derive(Clone, Debug)]
 pub struct LoopbackListed {
     pub(super) node: Port,
     nodes: Vec<Port>,
 }
 
-/// A node that was asked does not count: a check lists it at the address that the user has typed.
+/// Finds nodes with a loopback address. The queried node does not count:
+/// `redis-cli --cluster check` lists that node at the address that the user has typed.
 pub fn in_paste(roster: &Roster) -> Vec<Problem> {
     let is_remote = |host: &str| is_ip(host) && !is_loopback(host) && !host.starts_with("127.");
     let has_remote = roster.nodes.iter().any(|node| is_remote(&node.listed_host));

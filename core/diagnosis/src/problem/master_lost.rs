@@ -16,7 +16,7 @@ use crate::planner::{faults, migration};
 use crate::trial::Later;
 use crate::{Action, Obstacle, Wording, cause};
 
-/// The subject's table has an owner of slots that does not answer.
+/// The table of `node` has an owner of slots that does not answer.
 #[derive(Clone, Debug)]
 pub struct MasterLost {
     pub(crate) node: Port,
@@ -29,9 +29,9 @@ pub struct MasterLost {
 pub struct LostMaster {
     pub(crate) id: NodeId,
     pub(crate) port: Port,
-    /// Its slots.
+    /// The slots that the master owns.
     pub slots: SlotSet,
-    /// The reason why it does not answer.
+    /// The reason why the master does not answer.
     pub absence: Absence,
 }
 

@@ -15,7 +15,7 @@ use crate::paste::Assessment;
 use crate::trial::Later;
 use crate::{Action, Obstacle, Wording, cause};
 
-/// The subject has flagged at least half of the masters with slots as failing.
+/// `node` has flagged at least half of the masters with slots as failing.
 #[derive(Clone, Debug)]
 pub struct Minority {
     pub(super) node: Port,

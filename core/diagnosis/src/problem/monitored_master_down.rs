@@ -13,7 +13,7 @@ use crate::obstacle::{Explained, sentinel};
 use crate::trial::Later;
 use crate::{Action, Wording, cause};
 
-/// The subject, a Sentinel, finds no working master at the address that it announces.
+/// `node`, a Sentinel, finds no working master at the address that it announces.
 #[derive(Clone, Debug)]
 pub struct MonitoredMasterDown {
     pub(super) node: Port,
@@ -41,9 +41,9 @@ pub fn at_sentinel(cluster: &Cluster, sentinel: Member) -> Option<Problem> {
     })
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl MonitoredMasterDown {
-    /// States a master that does not answer.
+    /// Says that the master that a Sentinel monitors does not answer.
     pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "problem-monitored-absent",

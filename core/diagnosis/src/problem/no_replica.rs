@@ -9,7 +9,7 @@ use crate::paste::Assessment;
 use crate::survival::Reason;
 use crate::{Advice, Wording};
 
-/// The subject, and perhaps further masters with slots, have no replica.
+/// `node`, and perhaps further masters with slots, have no replica.
 #[derive(Clone, Debug)]
 pub struct NoReplica {
     pub(super) node: Port,

@@ -14,7 +14,7 @@ use crate::paste::Assessment;
 use crate::trial::Later;
 use crate::{Action, Advice, Obstacle, Wording};
 
-/// The subject lists an id that no node has any more.
+/// `node` lists an id that no node has any more.
 #[derive(Clone, Debug)]
 pub struct OldId {
     pub(super) node: Port,
@@ -54,9 +54,9 @@ impl OldId {
     }
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl OldId {
-    /// States the problem.
+    /// Says that `node` still lists a former node id of `peer`.
     pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "problem-old-id",
@@ -131,7 +131,7 @@ pub(super) fn forget_everywhere(roster: &Roster, old: &[Port]) -> Action {
     Action::Forget { ids, at: Recipients::AllKnownTo(roster.node(roster.myself()).peer) }
 }
 
-/// Adds an empty stranger as a replica of the master with the fewest replicas.
+/// Adds an empty node from outside the cluster as a replica of the master with the fewest replicas.
 fn rejoin(cluster: &Cluster, member: Member) -> Option<Action> {
     let node = member.node();
     if !member.is_running() || node.known_nodes() > 1 || !node.keyspace().is_empty() {

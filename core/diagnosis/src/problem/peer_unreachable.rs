@@ -11,7 +11,7 @@ use crate::paste::Assessment;
 use crate::trial::Later;
 use crate::{Obstacle, Wording, cause};
 
-/// The subject has flagged a running peer as failing, or has no link to a peer.
+/// `node` has flagged a running peer as failing, or has no link to a peer.
 #[derive(Clone, Debug)]
 pub struct PeerUnreachable {
     pub(super) node: Port,

@@ -14,7 +14,7 @@ use crate::paste::Assessment;
 use crate::trial::Later;
 use crate::{Obstacle, Wording};
 
-/// Nobody can connect to one port of the subject.
+/// Nobody can connect to one port of `node`.
 #[derive(Clone, Debug)]
 pub struct PortClosed {
     pub(super) node: Port,

@@ -13,7 +13,7 @@ use crate::obstacle::Explained;
 use crate::trial::Later;
 use crate::{Action, Advice, Obstacle, Wording};
 
-/// The subject loads its data, or cannot write to its disk.
+/// `node` loads its data, or cannot write to its disk.
 #[derive(Clone, Debug)]
 pub struct Refusal {
     pub(super) node: Port,
@@ -54,7 +54,7 @@ fn reply_of(cluster: &Cluster, member: Member) -> Option<Reply> {
     loading.or(status.disk_error.map(Reply::Misconf))
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl Refusal {
     /// States the advice for MISCONF.
     pub fn workaround() -> Sentence {
@@ -64,7 +64,7 @@ impl Refusal {
         )
     }
 
-    /// States MISCONF after a failed write of the AOF.
+    /// Says that `node` answers MISCONF after a failed write of the AOF.
     pub fn describe_aof_error(node: impl ToArg) -> Sentence {
         sentence!(
             "problem-misconf-aof",
@@ -73,7 +73,7 @@ impl Refusal {
         )
     }
 
-    /// States MISCONF after a failed snapshot.
+    /// Says that `node` answers MISCONF after a failed RDB snapshot.
     pub fn describe_rdb_error(node: impl ToArg) -> Sentence {
         sentence!(
             "problem-misconf-rdb",

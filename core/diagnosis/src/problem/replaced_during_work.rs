@@ -10,7 +10,7 @@ use crate::evidence::Context;
 use crate::evidence::world::Cluster;
 use crate::{Advice, Wording};
 
-/// The subject has lost its role as a master to a long load or a failed write.
+/// `node` has lost its role as a master to a long load or a failed write.
 #[derive(Clone, Debug)]
 pub struct ReplacedDuringWork {
     pub(super) node: Port,

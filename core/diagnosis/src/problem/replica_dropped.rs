@@ -8,7 +8,7 @@ use crate::evidence::Context;
 use crate::evidence::world::Cluster;
 use crate::{Advice, Wording};
 
-/// The last interruption of the subject's stream was an overflow of its output buffer.
+/// The last interruption of the stream of `node` was an overflow of its output buffer.
 #[derive(Clone, Debug)]
 pub struct ReplicaDropped {
     pub(super) node: Port,
@@ -25,9 +25,9 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
     Some(ReplicaDropped { node: subject.port, master: master.port, causes }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl ReplicaDropped {
-    /// States the problem.
+    /// Says that a master has disconnected a replica whose output buffer was full.
     pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "problem-dropped",

@@ -20,7 +20,7 @@ const LIMIT_SETTING: &str = "client-output-buffer-limit";
 /// The smallest output buffer that a repair sets.
 const LIMIT_BYTES_MIN: u64 = 64 << 20;
 
-/// The subject's link to its master is down, or is up but carries no data.
+/// The link of `node` to its master is down, or is up but carries no data.
 #[derive(Clone, Debug)]
 pub struct ReplicationDown {
     pub(super) node: Port,
@@ -53,9 +53,9 @@ fn at(cluster: &Cluster, replica: Member) -> Option<Problem> {
         .then(|| ReplicationDown { node: replica.port, id, master: master.port, is_copying }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl ReplicationDown {
-    /// States a full resync in progress.
+    /// Says that the replica `node` is in a full resync from `peer`.
     pub fn describe_copying(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!(
             "problem-copying",
@@ -65,17 +65,17 @@ impl ReplicationDown {
         )
     }
 
-    /// States the problem.
+    /// Says that the replica `node` gets no data from its master `peer`.
     pub fn describe(node: impl ToArg, peer: impl ToArg) -> Sentence {
         sentence!("problem-replication", "{node} gets no data from its master {peer}.", node, peer)
     }
 
-    /// States a full disk at the replica.
+    /// Says that the disk of the replica `node` is full.
     pub fn describe_full_disk(node: impl ToArg) -> Sentence {
         sentence!("obstacle-disk-full", "{node} cannot store a full copy: its disk is full.", node)
     }
 
-    /// States a snapshot that is too new for the replica.
+    /// Says that the master's RDB format is too new for the replica.
     pub fn describe_newer_snapshot(
         node: impl ToArg,
         own: impl ToArg,

@@ -14,7 +14,7 @@ use crate::{Action, Advice, Wording};
 
 /// The knowledge about one kind of problem. Only the first two methods are required.
 pub trait Rules {
-    /// The problem's place among the others.
+    /// The rank, topic and lesson of this kind of problem.
     fn class(&self) -> Class;
 
     /// Describes the problem.
@@ -51,8 +51,8 @@ pub trait Rules {
         None
     }
 
-    /// The actions that repair the configuration once all faults are undone. The planner tries
-    /// them on a copy. The second argument is the subject.
+    /// The actions that repair the configuration once all faults are undone. The planner tries them
+    /// on a clone of the world. The second argument is the node that has the problem.
     fn repair(&self, _: &Cluster, _: Member) -> Vec<Action> {
         Vec::new()
     }
@@ -72,7 +72,7 @@ pub trait Rules {
 pub struct Class {
     pub rank: Rank,
     pub topic: Topic,
-    /// The id of the built-in lesson that explains it.
+    /// The id of the built-in lesson that explains this kind of problem.
     pub lesson: &'static str,
 }
 

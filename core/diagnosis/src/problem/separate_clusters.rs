@@ -8,7 +8,7 @@ use crate::evidence::{NodeTable, Roster};
 use crate::paste::Assessment;
 use crate::{Advice, Wording};
 
-/// Some tables have no node in common with that of the subject.
+/// Some tables have no node in common with that of `node`.
 #[derive(Clone, Debug)]
 pub struct SeparateClusters {
     pub(super) node: Port,

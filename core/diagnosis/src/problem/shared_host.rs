@@ -17,7 +17,7 @@ use crate::{Advice, Obstacle, Wording};
 
 const LESSON: &str = "machines-and-zones";
 
-/// The subject and all its replicas are on one host.
+/// `node` and all its replicas are on one host.
 #[derive(Clone, Debug)]
 pub struct ShardOnOneHost {
     pub(super) node: Port,
@@ -25,7 +25,7 @@ pub struct ShardOnOneHost {
     replicas: Vec<Port>,
 }
 
-/// The loss of the subject's host would leave no majority of the masters.
+/// The loss of the host of `node` would leave no majority of the masters.
 #[derive(Clone, Debug)]
 pub struct MajorityOnOneHost {
     pub(super) node: Port,

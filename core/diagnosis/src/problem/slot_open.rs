@@ -14,14 +14,14 @@ use crate::planner::migration;
 use crate::trial::Later;
 use crate::{Action, Advice, Obstacle, Wording};
 
-/// The subject has a slot in the state MIGRATING or IMPORTING.
+/// `node` has a slot in the state MIGRATING or IMPORTING.
 #[derive(Clone, Debug)]
 pub struct SlotOpen {
     pub(super) node: Port,
     slot: Slot,
     /// The other end of the move; a paste may not show it.
     peer: Option<Port>,
-    /// Whether the subject is the target.
+    /// Whether `node` is the target of the migration.
     is_importing: bool,
     /// All open slots that the problem stands for.
     slots: SlotSet,

@@ -15,12 +15,12 @@ use crate::planner::ownership;
 use crate::trial::Later;
 use crate::{Action, Advice, Wording, cause};
 
-/// The subject's table gives slots to a node that does not claim them.
+/// The table of `node` gives slots to a node that does not claim them.
 #[derive(Clone, Debug)]
 pub struct SlotsDisowned {
     pub(super) node: Port,
     owner: Port,
-    /// The slots.
+    /// The slots that the listed owner does not claim.
     pub slots: SlotSet,
 }
 

@@ -14,11 +14,11 @@ use crate::planner::ownership;
 use crate::trial::Later;
 use crate::{Action, Advice, Obstacle, Wording, cause};
 
-/// The subject knows no owner for some slots.
+/// `node` knows no owner for some slots.
 #[derive(Clone, Debug)]
 pub struct SlotsUnassigned {
     pub(super) node: Port,
-    /// The slots.
+    /// The slots without an owner.
     pub slots: SlotSet,
 }
 
@@ -27,15 +27,15 @@ pub fn in_table(table: &NodeTable) -> Option<Problem> {
     super::alone::in_table(table).or_else(|| gaps_in(table))
 }
 
-/// Finds slots without an owner. An excerpt proves none.
+/// Finds slots without an owner. A partial table is skipped: it may just omit the owner.
 pub fn gaps_in(table: &NodeTable) -> Option<Problem> {
     (!table.unassigned.is_empty() && !table.is_partial)
         .then(|| SlotsUnassigned { node: table.observer, slots: table.unassigned.clone() }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl SlotsUnassigned {
-    /// States the problem.
+    /// Says that `node` knows no owner for `slots`.
     pub fn describe(node: impl ToArg, slots: impl ToArg) -> Sentence {
         sentence!("problem-unassigned", "{node} knows no owner for {slots}.", node, slots)
     }

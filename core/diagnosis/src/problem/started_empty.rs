@@ -8,7 +8,7 @@ use crate::evidence::Context;
 use crate::evidence::world::Cluster;
 use crate::{Advice, Wording, loss};
 
-/// The subject is still a master, and has lost keys at its last start.
+/// `node` is still a master, and has lost keys at its last start.
 #[derive(Clone, Debug)]
 pub struct StartedEmpty {
     pub(super) node: Port,

@@ -15,12 +15,12 @@ use crate::planner::ownership;
 use crate::trial::Later;
 use crate::{Action, Wording};
 
-/// The subject serves slots that another master claims with a greater config epoch.
+/// `node` serves slots that another master claims with a greater config epoch.
 #[derive(Clone, Debug)]
 pub struct Superseded {
     pub(super) node: Port,
     by: Port,
-    /// The slots.
+    /// The slots that both masters claim.
     pub slots: SlotSet,
 }
 

@@ -11,7 +11,7 @@ use crate::obstacle::{Explained, SentinelVotes, sentinel};
 use crate::trial::Later;
 use crate::{Action, Wording};
 
-/// The subject, a Sentinel, could not be elected for a failover.
+/// `node`, a Sentinel, could not be elected for a failover.
 #[derive(Clone, Debug)]
 pub struct TooFewSentinels {
     pub(super) node: Port,
@@ -26,9 +26,9 @@ pub fn in_world(seen: &Observation) -> Option<Problem> {
     Some(TooFewSentinels { node: seen.observer.port, name: group.name }.into())
 }
 
-/// The sentences that the doctor's symptoms also use, with names and values from a paste.
+/// Sentences shared with `hashslot doctor`, which fills in names and values from pasted text.
 impl TooFewSentinels {
-    /// States the problem.
+    /// Says that the Sentinel `node` could not replace a failed master.
     pub fn describe(node: impl ToArg) -> Sentence {
         sentence!("problem-few-sentinels", "If the master fails, {node} cannot replace it.", node)
     }

@@ -1,7 +1,7 @@
 //! A risk: with only two masters that have slots, no failover can happen.
 //!
-//! Only masters with slots report failures and vote, and both need a majority (`cluster.c:
-//! markNodeAsFailingIfNeeded, clusterHandleSlaveFailover`). One of two is none.
+//! Only masters with slots report failures and vote, and both need a majority
+//! (`cluster.c: markNodeAsFailingIfNeeded, clusterHandleSlaveFailover`). One of two is no majority.
 
 use hashslot_message::{Arg, Sentence, sentence};
 use hashslot_node::Role;
@@ -16,7 +16,7 @@ use crate::paste::Assessment;
 use crate::trial::Later;
 use crate::{Action, Advice, Obstacle, Wording};
 
-/// The subject's table gives all slots to two masters, and neither has failed yet.
+/// The table of `node` gives all slots to two masters, and neither has failed yet.
 #[derive(Clone, Debug)]
 pub struct TwoMasters {
     pub(super) node: Port,

@@ -11,7 +11,7 @@ use crate::obstacle::Explained;
 use crate::trial::Later;
 use crate::{Obstacle, Wording};
 
-/// The subject's state is fail, and no other problem explains it.
+/// The state of `node` is fail, and no other problem explains it.
 #[derive(Clone, Debug)]
 pub struct Waiting {
     pub(super) node: Port,

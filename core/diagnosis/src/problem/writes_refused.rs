@@ -12,7 +12,7 @@ use crate::obstacle::{Explained, barrier};
 use crate::trial::Later;
 use crate::{Action, Obstacle, Wording, cause};
 
-/// The subject answers NOREPLICAS.
+/// `node` answers NOREPLICAS.
 #[derive(Clone, Debug)]
 pub struct WritesRefused {
     pub(super) node: Port,

@@ -45,7 +45,7 @@ pub struct Finding {
     pub problem: Sentence,
     /// The events that caused the problem, back to the user's steps.
     pub causes: Vec<EventDescription>,
-    /// Its course if nobody intervenes.
+    /// How the problem develops if nobody intervenes.
     pub outlook: Outlook,
     /// The reason why a problem that heals by itself takes longer than it should.
     pub delay: Option<Sentence>,

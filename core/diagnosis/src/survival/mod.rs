@@ -1,4 +1,4 @@
-//! Survival: what the loss of each node, machine and zone does to a cluster.
+//! The fault-tolerance check: what the loss of each node, machine and zone does to a cluster.
 //!
 //! Each loss is played on a copy of the world (`loss`), which gives a [`Reason`]. If the cluster
 //! does not survive them all, `repair` plays a plan of changed roles on a copy, and then the losses
@@ -20,10 +20,10 @@ use serde::{Deserialize, Serialize};
 use loss::Baseline;
 pub use reason::Reason;
 
-/// The most nodes of a cluster whose losses are played. The work grows with the third power.
+/// The most nodes of a cluster whose failures are simulated. The work is cubic in this number.
 pub const NODES_MAX: usize = 60;
 
-/// The verdicts on all single losses.
+/// The result of the fault-tolerance check: a verdict on the loss of each node, machine and zone.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Survival {
@@ -41,7 +41,7 @@ pub struct Survival {
 pub struct Verdict {
     /// The kind of failure domain that is lost.
     pub scope: Scope,
-    /// Its name, or the port of a node.
+    /// The name of the machine or zone, or the port of the node.
     pub name: String,
     /// The result.
     pub outcome: Outcome,
@@ -51,7 +51,7 @@ pub struct Verdict {
     pub steps: Vec<String>,
 }
 
-/// The size of a loss.
+/// The kind of failure domain that is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Scope {
     /// One process; the other nodes of its machine keep running.
@@ -95,7 +95,7 @@ pub struct Demand {
     pub name: Option<String>,
 }
 
-/// The nodes that one loss takes.
+/// The nodes that fail together when one node, machine or zone is lost.
 #[derive(Clone, Debug)]
 struct Loss {
     /// The machine or zone; `None` for a single node.
@@ -103,7 +103,7 @@ struct Loss {
     nodes: Vec<Port>,
 }
 
-/// A loss that was played.
+/// The result of simulating the loss of one node, machine or zone.
 struct Trial<'a> {
     loss: &'a Loss,
     reason: Reason,

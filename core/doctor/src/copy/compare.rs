@@ -19,7 +19,7 @@ pub struct Observed<'a> {
     pub master_link: Option<&'a str>,
 }
 
-/// One comparable part of a view, in the real cluster and in the copy.
+/// One comparable part of a node's view, with its real and its simulated value.
 pub struct Property {
     pub aspect: Aspect,
     /// The node whose view this is, if the text has several views.
@@ -37,7 +37,7 @@ pub enum Weight {
     /// The value changes all the time, as the link to a failed node does.
     Transient,
     Detail,
-    /// The copy has other problems than the real cluster.
+    /// The difference gives the simulated cluster other problems than the real one has.
     Essential,
 }
 
@@ -96,7 +96,7 @@ pub fn properties(
     values.into_iter().map(compare).collect()
 }
 
-/// A property in one cluster.
+/// The value of a `Property` in either the real or the simulated cluster.
 struct Value {
     aspect: Aspect,
     text: Message,

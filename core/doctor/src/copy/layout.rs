@@ -1,4 +1,4 @@
-//! The ports and addresses of the real nodes in the copy, and the topology with which it starts.
+//! The simulated ports and addresses of the real nodes, and the simulation's initial topology.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -12,11 +12,11 @@ use super::members::{self, Member};
 use super::snapshot::{DEFAULT_NODE_TIMEOUT, Snapshot, View, is_flagged, is_healthy, slot_set};
 use crate::paste::Row;
 
-/// The address of the first node of a copy in which nodes move, and its new IP address.
+/// If nodes change address: the first simulated node's initial address, and its new IP address.
 const FIRST_ADDRESS: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(198, 51, 100, 1), 6379);
 const FIRST_NEW_IP: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 1);
 
-/// A node is named by its index in `members`.
+/// The mapping of a real cluster to a simulated one. A node is named by its index in `members`.
 pub struct Layout<'a> {
     pub snapshot: Snapshot<'a>,
     /// The topology before the faults.
@@ -27,7 +27,7 @@ pub struct Layout<'a> {
     pub observers: Vec<usize>,
     /// The replicas that have replaced a master that has not heard of it.
     pub promoted: Vec<usize>,
-    /// Whether the copy gets keys in its open slots.
+    /// Whether the simulated cluster gets sample keys in its migrating and importing slots.
     pub has_sample_keys: bool,
     by_id: BTreeMap<NodeId, usize>,
 }
@@ -76,7 +76,7 @@ impl<'a> Layout<'a> {
         self.by_id.get(&id).copied()
     }
 
-    /// The node that has `port` in the copy.
+    /// The index of the node that has the simulated `port`.
     pub fn index_at(&self, port: usize) -> Option<usize> {
         port.checked_sub(self::port(0)).filter(|&index| index < self.members.len())
     }
@@ -155,7 +155,7 @@ impl<'a> Layout<'a> {
         self.members.iter().any(|member| member.moved.is_some())
     }
 
-    /// The address at which a node of the copy starts. It can be an index beyond the members.
+    /// The initial address of a simulated node. `node` can be an index beyond `members`.
     pub fn first_address(&self, node: usize) -> SocketAddrV4 {
         match self.has_moves() {
             true => SocketAddrV4::new(nth(*FIRST_ADDRESS.ip(), node), FIRST_ADDRESS.port()),
@@ -163,7 +163,7 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// The address of a node of the copy after the moves.
+    /// The address of a simulated node after all address changes.
     pub fn last_address(&self, node: usize) -> SocketAddrV4 {
         let Some(moved) = &self.members[node].moved else { return self.first_address(node) };
         let had_it = |other: &Member| {
@@ -189,7 +189,7 @@ impl<'a> Layout<'a> {
     }
 }
 
-/// Returns the port in the copy of the node at `index`.
+/// Returns the client port that the simulator gives to the node at `index` in `Layout::members`.
 pub fn port(index: usize) -> usize {
     usize::from(Stage::FIRST_PORT) + index
 }
@@ -199,7 +199,7 @@ fn nth(first: Ipv4Addr, index: usize) -> Ipv4Addr {
 }
 
 /// Gives each slot one owner, and undoes the failovers that an old master has not heard of. Also
-/// returns the replicas that these have promoted.
+/// returns the replicas that those failovers promoted.
 fn initial_topology(snapshot: &Snapshot, members: &[Member]) -> (Vec<KnownNode>, Vec<NodeId>) {
     let mut known: Vec<KnownNode> = members
         .iter()

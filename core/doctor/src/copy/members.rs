@@ -95,7 +95,8 @@ pub fn take_address_from_source(row: &mut Row, view: &View) {
     }
 }
 
-/// Adds what only a check knows: the keys, and the open slots of nodes without a table.
+/// Adds what only `redis-cli --cluster check` shows: key counts, and the open slots of nodes
+/// without a table.
 fn add_checks(snapshot: &Snapshot, members: &mut [Member], by_id: &BTreeMap<NodeId, usize>) {
     let check = snapshot.paste.tables.iter().rfind(|table| table.kind == PartKind::ClusterCheck);
     for row in check.into_iter().flat_map(|table| &table.rows) {
@@ -107,7 +108,8 @@ fn add_checks(snapshot: &Snapshot, members: &mut [Member], by_id: &BTreeMap<Node
     }
 }
 
-/// A check names no peer: it is the node that has the same slot open in the other direction.
+/// `redis-cli --cluster check` names no peer for an open slot, so this takes the node that has the
+/// same slot open in the other direction.
 fn name_peers_of_open_slots(members: &mut [Member]) {
     let mut ends = BTreeMap::new();
     for Member { row, .. } in members.iter() {

@@ -1,4 +1,4 @@
-//! The moves behind the open slots, and the sample keys that stand for their data in a copy.
+//! The slot migrations behind the open slots, and the sample keys that simulate their data.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ pub struct Migration {
     pub stage: MoveStage,
 }
 
-/// The keys of an open slot in a copy. Most have moved, as in the worst case of a repair.
+/// The simulated keys of an open slot. Most have migrated, which is the worst case for a repair.
 pub struct SampleKeys {
     pub left: String,
     pub moved: [String; 2],
@@ -37,7 +37,7 @@ impl SampleKeys {
     }
 }
 
-/// The marks of all open slots, each with its node.
+/// All MIGRATING and IMPORTING states, each with the index of its node.
 pub fn marks<'a>(layout: &'a Layout) -> impl Iterator<Item = (usize, &'a OpenSlot)> {
     let members = layout.members.iter().enumerate();
     members.flat_map(|(node, member)| member.row.open_slots.iter().map(move |open| (node, open)))

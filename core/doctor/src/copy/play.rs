@@ -13,7 +13,7 @@ use super::script::{Scripted, command, port};
 use super::snapshot::View;
 use crate::paste::{Input, Paste};
 
-/// A copy after its steps.
+/// The simulated cluster, after the steps that reproduce the pasted state.
 pub struct Played {
     pub session: Session,
     pub steps: Vec<Scripted>,
@@ -26,7 +26,8 @@ pub struct Played {
 }
 
 impl Played {
-    /// The properties of at least `weight` in which the copy differs.
+    /// The properties of at least `weight` in which the simulated cluster differs from the real
+    /// one.
     pub fn differences(&self, weight: Weight) -> impl Iterator<Item = &Property> {
         self.properties
             .iter()

@@ -1,4 +1,5 @@
-//! Constructors for the steps of a copy. A node is an index of the layout's members.
+//! Constructors for the simulator steps that reproduce a pasted cluster. A node is an index into
+//! `Layout::members`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -33,7 +34,7 @@ impl fmt::Display for Scripted {
     }
 }
 
-/// The port of a node in the copy.
+/// The simulated port of the node with index `node`.
 pub fn port(node: usize) -> Port {
     let number = u16::try_from(layout::port(node)).ok();
     number.and_then(Port::new).expect("only a small cluster gets a copy")

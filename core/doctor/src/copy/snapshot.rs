@@ -31,11 +31,11 @@ const COPIED: [(&str, &str); 5] = [
 #[derive(Clone)]
 pub struct View {
     pub kind: PartKind,
-    /// The node that was asked, as the text names it.
+    /// The name that the pasted text gives to the node that printed this table.
     pub source: Option<String>,
-    /// The node that was asked; some healthy node if the table does not show it.
+    /// The id of the node that printed this table; some healthy node if that is unknown.
     pub myself: NodeId,
-    /// Whether the text shows that `myself` was asked.
+    /// Whether the pasted text shows that the node `myself` printed this table; false for a guess.
     pub is_attributed: bool,
     /// The entries, without those in handshake.
     pub rows: Vec<Row>,
@@ -54,7 +54,7 @@ pub struct Snapshot<'a> {
     pub release: Option<Release>,
     /// The servers that the replies to INFO name, or else the last start in each log.
     pub releases: Vec<Release>,
-    /// `None` if the text does not state it.
+    /// `cluster-node-timeout`; `None` if the pasted text does not state it.
     pub node_timeout: Option<SimDuration>,
     /// The copied settings that differ from their defaults.
     pub settings: Vec<(&'static str, String)>,
@@ -274,7 +274,7 @@ fn select_views(paste: &Paste) -> Vec<View> {
     let best = views.iter().filter(|view| !view.is_alone()).map(rank).min();
     let mut seen = BTreeSet::new();
     views.retain(|view| (view.is_alone() || Some(rank(view)) == best) && seen.insert(view.myself));
-    // One check covers the whole cluster.
+    // One run of `redis-cli --cluster check` covers the whole cluster.
     if views.iter().any(|view| view.kind == PartKind::ClusterCheck) {
         views.truncate(1);
     }

@@ -39,7 +39,7 @@ pub enum Pfail {
     Cut,
 }
 
-/// The way to PFAIL that is more likely to work.
+/// The method that is more likely to make this cluster's nodes PFAIL.
 pub fn promising(layout: &Layout) -> Pfail {
     let live = layout.select(|row| reports_failures(layout, row) && !is_failing(row)).len();
     if live < majority(layout) { Pfail::Stop } else { Pfail::Cut }

@@ -1,8 +1,8 @@
 //! The certainty of a cause, and the question whose answer would settle it.
 //!
-//! An obstacle is certain in the copy, but the copy has only one of the possible histories. It is
-//! certain for the real cluster only if the text states it. In particular, a table cannot tell a
-//! process that has ended from one that the network does not reach.
+//! An obstacle is certain in the simulated cluster, but that has only one of the possible
+//! histories. It is certain for the real cluster only if the text states it. In particular, a table
+//! cannot tell a process that has ended from one that the network does not reach.
 
 use hashslot_diagnosis::Obstacle;
 use hashslot_message::{Message, message, plural};
@@ -16,7 +16,8 @@ use crate::paste::PartKind;
 use crate::report::Certainty::{self, Certain, Likely, Possible};
 use crate::report::{self, Question, Severity, Text};
 
-/// Replaces an obstacle that only the copy's steps have caused by what the text shows.
+/// Weakens `NeverLinked` and `DataTooOld`, which the simulation's own steps can cause, to
+/// `NoElection`. Keeps `NeverLinked` if the pasted text confirms it.
 pub fn generalized(case: &Case, cause: &Cause) -> Cause {
     let is_stated = |node| case.layout.snapshot.was_never_linked(case.layout.row(node).id);
     match *cause {
@@ -32,7 +33,7 @@ pub fn generalized(case: &Case, cause: &Cause) -> Cause {
     }
 }
 
-/// States the generalized `cause` of a draft, with its certainty.
+/// Words the `cause` of a finding, as `generalized` returns it, and rates its certainty.
 pub fn judge(case: &Case, draft: &Draft, cause: &Cause) -> report::Cause<Text> {
     let is_current = case.is_live() || draft.severity == Severity::Risk;
     let certainty = match cause {
@@ -114,7 +115,8 @@ fn certainty(case: &Case, obstacle: &Obstacle) -> Certainty {
     }
 }
 
-/// A sentence to append if the main node of an outage shares its host, and no node there answers.
+/// A sentence to append if a finding's main node shares its host, and all nodes of that host are
+/// flagged as failing.
 fn silent_host(layout: &Layout, draft: &Draft) -> Option<Message> {
     let main = draft.nodes.first()?;
     let machines = layout.machines();
@@ -130,7 +132,8 @@ fn silent_host(layout: &Layout, draft: &Draft) -> Option<Message> {
     })
 }
 
-/// The question that would settle the generalized `cause` of a draft, unless it is certain.
+/// Asks the user for command output that would confirm or rule out `cause`. `None` if the cause is
+/// certain, the finding is only a risk, or the node tables are not from running nodes.
 pub fn question(
     case: &Case,
     draft: &Draft,

@@ -1,4 +1,4 @@
-//! A finding that still names nodes by their places in the copy.
+//! An intermediate finding, which names nodes by index or simulated port, not by real name.
 
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::paste::PasteFinding;
@@ -32,7 +32,7 @@ pub struct Draft {
 #[derive(Clone)]
 pub enum Cause {
     Obstacle(Obstacle),
-    /// The text was taken too early: in the copy, the problem ends after this time.
+    /// The text was captured too early: in the simulation, the problem ends after this time.
     Heals(SimDuration),
 }
 
@@ -40,7 +40,7 @@ pub enum Cause {
 #[derive(Clone)]
 pub struct Proposal {
     pub plan: Plan,
-    /// Whether the plan has healed the copy.
+    /// Whether the plan has healed the simulated cluster.
     pub is_tried: bool,
     /// The replicas that take over without being told to.
     pub promoted: Vec<Port>,
@@ -61,7 +61,7 @@ impl Draft {
         }
     }
 
-    /// Takes from the same problem in the tables what the trials on the copy have not found.
+    /// Fills the gaps of this finding from `other`, the same problem as found in the pasted tables.
     pub fn complete_with(&mut self, other: Draft) {
         if !self.problem.is_same_kind(&other.problem) || self.nodes.first() != other.nodes.first() {
             return;

@@ -1,7 +1,7 @@
 //! The data that a repair can lose in the real cluster.
 //!
-//! The copy lacks the real keys, so a loss is stated by slots, and by the numbers of keys that the
-//! text has.
+//! The simulated cluster lacks the real keys, so a loss is stated by slots, and by the key counts
+//! in the pasted text.
 
 use hashslot_diagnosis::action::{ActionGroup, Failover, NodeAction};
 use hashslot_diagnosis::{Action, slot_ranges};

@@ -10,7 +10,8 @@ use super::{Cause, quotes};
 use crate::report::{Certainty, Finding, Severity, Text};
 use crate::symptoms::{SymptomCause, SymptomFinding, SymptomKind};
 
-/// A finding of tables, with the types by which it is weighed against symptoms.
+/// A finding from node tables, with the typed data needed to merge it with findings from logs,
+/// INFO, settings and errors.
 pub struct TableFinding {
     pub finding: Finding<Text>,
     problem: Problem,
@@ -25,8 +26,8 @@ impl TableFinding {
         finding: Finding<Text>,
     ) -> TableFinding {
         let settled_by = match cause {
-            // A replica's log settles no other cause: without a majority, its data gets too old
-            // too.
+            // A replica's log decides no other cause: without a majority of masters, the replica's
+            // data gets too old as well.
             Some(
                 Cause::Heals(_)
                 | Cause::Obstacle(Obstacle::NeverLinked { .. } | Obstacle::NoElection { .. }),

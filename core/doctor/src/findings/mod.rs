@@ -1,10 +1,10 @@
 //! The findings of tables of nodes.
 //!
-//! The detectors of `hashslot_diagnosis` run twice: `why` runs them on the simulated copy, where
-//! repairs are tried, and `roster` gives them the tables themselves, for what the copy does not
-//! cover. Both yield drafts, which name nodes by their ports in the copy. `causes`, `repair` and
-//! `wording` then restate a draft for the real cluster, and `trial` plays its repair under the
-//! rules of other servers.
+//! The detectors of `hashslot_diagnosis` run twice: `why` runs them on a simulation of the pasted
+//! cluster, where repairs are tried, and `roster` gives them the tables themselves, for what the
+//! simulation does not cover. Both yield a `Draft`: a finding that names nodes by simulated ports.
+//! `causes`, `repair` and `wording` then restate it for the real cluster, and `trial` plays its
+//! repair on other server versions.
 
 mod causes;
 mod draft;
@@ -27,7 +27,7 @@ use draft::{Cause, Draft, Proposal};
 
 pub use merge::{TableFinding, is_routine, merge};
 
-/// The most findings of one kind. The last one names the nodes of the others.
+/// The most findings of one kind. The last one kept also names the nodes of those left out.
 const SAME_KIND_MAX: usize = 3;
 
 /// Returns the findings, and the questions that belong to none of them.
@@ -42,7 +42,7 @@ pub fn find(case: &Case) -> (Vec<TableFinding>, Vec<Question<Text>>) {
         open_slots::keep_marks(case, draft);
         open_slots::try_moves(case, draft);
         let mut found = finish(case, draft);
-        // A repair of Why heals the whole cluster, so several findings can get the same.
+        // A simulated repair heals the whole cluster, so several findings can get the same one.
         let repairs = || findings.iter().filter_map(|earlier| earlier.finding.repair.as_ref());
         found.finding.repair.take_if(|new| repairs().any(|earlier| earlier == new));
         findings.push(found);
@@ -50,7 +50,7 @@ pub fn find(case: &Case) -> (Vec<TableFinding>, Vec<Question<Text>>) {
     (findings, causes::open_questions(case, &drafts))
 }
 
-/// Keeps one draft for each fault, and at most [`SAME_KIND_MAX`] of one kind.
+/// Keeps one finding for each fault, and at most [`SAME_KIND_MAX`] of one kind.
 fn distinct(all: impl Iterator<Item = Draft>) -> Vec<Draft> {
     let mut drafts: Vec<Draft> = Vec::new();
     for draft in all {

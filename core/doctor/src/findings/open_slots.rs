@@ -1,4 +1,4 @@
-//! Corrections of drafts in a cluster with open slots, and the trial of their repair.
+//! Corrects the findings of a cluster with migrating or importing slots, and tests their repair.
 
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::evidence::{MoveStage, Roster};
@@ -32,8 +32,8 @@ pub fn explain(case: &Case, roster: &Roster, draft: &mut Draft) {
     }
 }
 
-/// Postpones CLUSTER FORGET for a node that a mark names: it would delete the mark, and strand the
-/// keys that have moved.
+/// Postpones CLUSTER FORGET for the peer of a MIGRATING or IMPORTING slot: the command would clear
+/// that state, and strand the keys that have moved.
 pub fn keep_marks(case: &Case, draft: &mut Draft) {
     let layout = &case.layout;
     let is_named = |&&node: &&usize| {
@@ -47,12 +47,12 @@ pub fn keep_marks(case: &Case, draft: &mut Draft) {
     }
 }
 
-/// Plays a proposal that finishes moves on the copy, whose open slots have sample keys.
+/// Tests a repair that finishes slot migrations, on the simulated cluster with its sample keys.
 pub fn try_moves(case: &Case, draft: &mut Draft) {
     let moves = |action: &Action| matches!(action, Action::FinishMoves { .. });
     if let Some(proposal) = draft.proposal.take_if(|proposal| proposal.plan.actions().any(moves)) {
         let plan = proposal.plan.then(GOSSIP_WAIT);
-        // The copy lacks an open slot whose other end is unknown.
+        // The simulated cluster lacks an open slot whose peer is unknown.
         let is_copied = migrations::marks(&case.layout).all(|(_, open)| open.peer.is_some());
         let is_tried = is_copied && trial::heals(case, &plan.steps());
         draft.proposal = Some(Proposal { plan, is_tried, ..proposal });

@@ -12,7 +12,7 @@ use crate::report::Severity;
 
 const QUOTES_MAX: usize = 6;
 
-/// Selects the lines for a draft.
+/// Selects the pasted lines to quote as the evidence of a finding.
 pub fn of(case: &Case, draft: &Draft) -> Vec<Quote> {
     let layout = &case.layout;
     let view = layout.view_of(draft.subject);

@@ -1,4 +1,4 @@
-//! A proposal as a repair for the real cluster: its description, commands and losses.
+//! Turns a repair plan into the description, commands and data loss for the real cluster.
 
 use hashslot_diagnosis::action::{Failover, NodeAction};
 use hashslot_diagnosis::report::promotion;

@@ -32,7 +32,7 @@ pub fn read(layout: &Layout) -> Roster {
         table: NodeTable {
             observer: port(layout.myself()),
             entries: all.clone().map(|node| merged_entry(layout, node)).collect(),
-            // A check leaves out the masters that do not answer.
+            // `redis-cli --cluster check` leaves out the masters that do not answer.
             is_partial: view.is_partial || is_check && !unassigned.is_empty(),
             unassigned,
             health: None,

@@ -1,6 +1,7 @@
 //! Trials of a plan under the rules of each server that the cluster may run.
 //!
-//! Plans are made on one copy. On each other copy, a plan must end in a state that is no worse.
+//! Plans are made on one simulated server version. On each other version, a plan must end in a
+//! state that is no worse.
 
 use hashslot_base::{SLOT_COUNT, SimDuration, SlotSet, slot_of_key};
 use hashslot_node::{Health, Node, Version};
@@ -26,7 +27,7 @@ struct Faults {
     open_slots: usize,
 }
 
-/// Whether, after `steps`, the running nodes of the copy serve all slots and have none open.
+/// Whether, after `steps`, the running simulated nodes serve all slots and have none open.
 pub fn heals(case: &Case, steps: &[Step]) -> bool {
     let after = case.diagnosable_copy().map(|copy| played(&copy.session, steps));
     after.is_some_and(|after| {
@@ -35,7 +36,7 @@ pub fn heals(case: &Case, steps: &[Step]) -> bool {
     })
 }
 
-/// Plays `steps`, which have healed the copy, on all copies.
+/// Plays `steps`, which have healed the simulated cluster, on each possible server version.
 pub fn on_all_servers(case: &Case, steps: &[Step]) -> Failures {
     let mut failures = Failures::default();
     let Some(copy) = &case.copy else { return failures };
@@ -44,7 +45,7 @@ pub fn on_all_servers(case: &Case, steps: &[Step]) -> Failures {
         failures.lossy.push(case.layout.shape.version);
     }
     let allowed = Faults::of(&healed);
-    // The waits of the steps fit only the first copy. This one covers two more elections.
+    // The waits in `steps` fit only the first server version. This wait covers two more elections.
     let seconds_max = case.layout.timeout().millis() * 8 / 1_000 + 10;
     for (version, before) in case.other_copies() {
         let after = before.as_ref().map(|before| played(before, steps));

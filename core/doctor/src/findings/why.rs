@@ -1,6 +1,6 @@
-//! The findings of Why on the copy.
+//! Findings from running Why, the simulator's diagnosis, on a simulation of the pasted cluster.
 //!
-//! Their causes in the trace are dropped: these are the copy's steps, not what really happened.
+//! Their causes in the trace are dropped: those are simulator steps, not what really happened.
 
 use hashslot_diagnosis::action::{Failover, NodeAction};
 use hashslot_diagnosis::evidence::Roster;
@@ -18,10 +18,10 @@ use crate::copy::snapshot::{is_flagged, slot_set};
 /// The most problems for which trials are run.
 const TRIED_MAX: usize = 4;
 
-/// Diagnoses the copy. `in_tables` are the drafts from the tables themselves.
+/// Diagnoses the simulated cluster. `in_tables` are the findings from the pasted tables alone.
 pub fn drafts(case: &Case, roster: &Roster, in_tables: &[Draft]) -> Vec<Draft> {
     let (layout, Some(copy)) = (&case.layout, case.diagnosable_copy()) else { return Vec::new() };
-    // Why would give all slots to one node of a cluster that has not been created.
+    // If no node has slots yet, the planner would give all slots to one node.
     if layout.shape.nodes.iter().all(|node| node.slots.is_empty()) {
         return Vec::new();
     }
@@ -40,15 +40,17 @@ pub fn drafts(case: &Case, roster: &Roster, in_tables: &[Draft]) -> Vec<Draft> {
     drafts
 }
 
-/// Returns `None` if the problem's main node is in another state in the text than in the copy.
+/// Converts a finding about the simulated cluster. Returns `None` if the problem's main node is in
+/// another state in the pasted text than in the simulation.
 fn draft(case: &Case, roster: &Roster, finding: Finding, nodes: &[Port]) -> Option<Draft> {
     let (layout, nodes) = (&case.layout, case.indices(nodes));
     let (subject, main) = (case.index(finding.problem.subject())?, *nodes.first()?);
-    // The copy has no two entries with one address: there, the old one could be started again.
+    // Another real node has taken this node's address. The simulation does not reproduce that, so
+    // its repair could wrongly restart the old node.
     if has_lost_its_address(layout, main) {
         return None;
     }
-    // The copy has stopped a node of which the text shows only a closed link.
+    // The simulation has stopped this node, but the pasted text shows only a closed link.
     if !layout.members[main].is_up() && !is_flagged(layout.row(main)) {
         return None;
     }
@@ -69,8 +71,8 @@ fn draft(case: &Case, roster: &Roster, finding: Finding, nodes: &[Port]) -> Opti
     })
 }
 
-/// Takes the details of a problem from the text. Returns `None` for a problem that tables do not
-/// show, such as the wait after a restart: it comes from the steps of the copy.
+/// Takes the details of a problem from the pasted text. Returns `None` for a problem that tables do
+/// not show, such as the wait after a restart: that is an artefact of the simulation.
 fn restate(case: &Case, roster: &Roster, in_tables: &[Draft], mut draft: Draft) -> Option<Draft> {
     let (layout, main) = (&case.layout, draft.nodes[0]);
     let slots_of = |node: usize| slot_set(&layout.row(node).slots);
@@ -80,7 +82,7 @@ fn restate(case: &Case, roster: &Roster, in_tables: &[Draft], mut draft: Draft) 
             let found = PasteFinding::new(draft.problem, Severity::Warning, roster);
             return Some(Draft { proposal: draft.proposal, ..Draft::of(case, found) });
         }
-        // Why's remedy names each key, which the copy does not have.
+        // The simulated remedy migrates keys by name, but the real keys are unknown.
         Problem::SlotOpen(_) => {
             return in_tables
                 .iter()
@@ -105,8 +107,9 @@ fn restate(case: &Case, roster: &Roster, in_tables: &[Draft], mut draft: Draft) 
     Some(draft)
 }
 
-/// The copy lacks the real keys, so Why does not see that a master without files would empty its
-/// replicas. A failover is safer, unless the masters keep their data or the replica has none.
+/// Picks the remedy to propose. The simulation lacks the real keys, so it does not show that a
+/// master that restarts empty would wipe its replicas. A failover is therefore preferred, unless
+/// AOF is enabled or the replica has no data.
 fn choose(case: &Case, roster: &Roster, remedies: &[Remedy]) -> Option<Proposal> {
     let snapshot = &case.layout.snapshot;
     let mut aof_states =
@@ -132,14 +135,14 @@ fn choose(case: &Case, roster: &Roster, remedies: &[Remedy]) -> Option<Proposal>
     if only_waits || remedy.plan.actions().any(ends_move) {
         return None;
     }
-    // Without a failover, whether a replica takes over meanwhile depends on the copy's timing.
+    // Without a failover, whether a replica takes over meanwhile depends on simulated timing.
     let promoted = failover.map_or_else(Vec::new, |remedy| remedy.promoted.clone());
     with_fix(case, roster, Proposal { plan: remedy.plan.clone(), is_tried: true, promoted })
 }
 
-/// Leaves the assignment of slots to `redis-cli --cluster fix`, which looks for their keys. Why
-/// knows where the keys are, but the copy has none. Returns `None` if a slot is open, because `fix`
-/// would also close that, and can lose its keys.
+/// Leaves the assignment of slots to `redis-cli --cluster fix`, which looks for their keys; the
+/// simulation does not know where the real keys are. Returns `None` if a slot is open, because
+/// `fix` would also close that slot, and can lose its keys.
 fn with_fix(case: &Case, roster: &Roster, mut proposal: Proposal) -> Option<Proposal> {
     let assigns = |action: &Action| matches!(action, Action::On(_, NodeAction::Assign { .. }));
     let rounds = &mut proposal.plan.rounds;

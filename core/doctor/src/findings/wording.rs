@@ -31,7 +31,7 @@ pub fn statement(
     Statement { kind, text: text(case, [sentence.into()].into_iter().chain(more)) }
 }
 
-/// States the problem of a draft, and the further nodes and slots that have it.
+/// States the problem of a finding, and the further nodes and slots that have the same problem.
 pub fn problem(case: &Case, draft: &Draft) -> Statement<Text> {
     let (others, slots) = (draft.others.iter().map(|&node| port(node)), draft.problem.slots());
     let others = (!draft.others.is_empty())
@@ -72,7 +72,7 @@ pub fn cause(case: &Case, cause: &Cause, more: Option<Message>) -> Statement<Tex
     statement(case, sentence, moved.into_iter().chain(more))
 }
 
-/// Says that the problem has ended in the copy after `span`.
+/// Says that the problem has ended in the simulated cluster after `span`.
 pub fn heals(span: SimDuration) -> Sentence {
     sentence!("outlook-heals", "This may end by itself. In the copy, it ends after {span}.", span)
 }

@@ -210,7 +210,7 @@ pub struct Field {
     /// The value. A password is replaced by a token that is equal for equal passwords; an empty
     /// one stays empty.
     pub value: String,
-    /// The line.
+    /// The pasted line that has the value.
     pub quote: Quote,
 }
 
@@ -242,7 +242,7 @@ pub struct LogEntry {
     pub role: Option<char>,
     /// The byte offset in the quote at which the message starts.
     pub message_start: usize,
-    /// The line.
+    /// The whole log line, with its position in the pasted text.
     pub quote: Quote,
 }
 
@@ -256,10 +256,10 @@ impl LogEntry {
 /// A pod or container, and the address that it has now.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Host {
-    /// Its name.
+    /// The name of the pod or container.
     pub name: String,
-    /// Its IP address.
+    /// The IP address of the pod or container.
     pub ip: String,
-    /// The line.
+    /// The line of the listing that shows this pod or container.
     pub quote: Quote,
 }

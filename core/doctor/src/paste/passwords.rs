@@ -56,7 +56,7 @@ pub fn without_passwords(text: &str) -> String {
 #[derive(Default)]
 pub struct Passwords {
     numbers: BTreeMap<String, usize>,
-    /// Whether one of them is unusual enough to be hidden wherever it occurs.
+    /// Whether some password found so far is unusual enough to be hidden wherever it occurs.
     has_unusual: bool,
     /// The announcement of a password in the previous line.
     expected: Option<Expected>,

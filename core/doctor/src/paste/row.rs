@@ -27,9 +27,9 @@ pub struct Word<'a> {
     pub text: &'a str,
     /// The index of its line.
     pub line: usize,
-    /// Whether it starts its line.
+    /// Whether the word is the first of its line.
     pub is_first: bool,
-    /// Whether only a line break is between it and the word before.
+    /// Whether only a line break separates this word from the previous one.
     pub can_continue: bool,
 }
 

@@ -105,7 +105,7 @@ pub struct Finding<T = String> {
     pub severity: Severity,
     /// The problem.
     pub problem: Statement<T>,
-    /// The lines that show it; at most six.
+    /// The pasted lines that show the problem; at most six.
     pub evidence: Vec<Quote>,
     /// The cause, unless the text gives no hint of it.
     pub cause: Option<Cause<T>>,
@@ -133,7 +133,7 @@ pub struct Statement<T = String> {
 pub struct Cause<T = String> {
     /// The cause.
     pub statement: Statement<T>,
-    /// How well the text supports it.
+    /// How well the pasted text supports the cause.
     pub certainty: Certainty,
 }
 
@@ -144,11 +144,11 @@ pub struct Repair<T = String> {
     pub actions: Vec<T>,
     /// The lines for a POSIX shell. A manual step, such as starting a process, is a comment.
     pub commands: Vec<T>,
-    /// Whether the repair healed a faithful copy.
+    /// Whether the repair healed a simulated cluster that matches the pasted text.
     pub is_tried: bool,
     /// The data that the repair would lose.
     pub loss: Option<T>,
-    /// The repair as steps for the copy; empty if it cannot be played.
+    /// The repair as steps for the simulated cluster; empty if it cannot be played.
     pub steps: Vec<String>,
 }
 
@@ -157,7 +157,7 @@ pub struct Repair<T = String> {
 pub struct Question<T = String> {
     /// The point that the output would settle, as a sentence.
     pub purpose: T,
-    /// The command that prints it.
+    /// The command that prints the missing output.
     pub command: String,
 }
 
@@ -172,7 +172,7 @@ pub struct TimelineEntry<T = String> {
     pub text: T,
     /// How often the entry was repeated.
     pub count: usize,
-    /// The first such line.
+    /// The first log line of the repeated entry.
     pub quote: Quote,
 }
 
@@ -181,6 +181,6 @@ pub struct TimelineEntry<T = String> {
 pub struct SimulatedCopy<T = String> {
     /// A lesson that consists of one `lab setup` block, and ends in the diagnosed state.
     pub lesson: String,
-    /// How the copy differs from the text. It is faithful if there is no difference.
+    /// How the simulated cluster differs from the pasted text; empty if they match.
     pub differences: Vec<T>,
 }

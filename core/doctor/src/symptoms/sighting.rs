@@ -1,4 +1,4 @@
-//! A symptom that a text shows, and the merging of such sightings into findings.
+//! The occurrences of symptoms in a pasted text, and their merging into findings.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ const EVIDENCE_MAX: usize = 6;
 /// The most findings with the same problem and cause. Further ones only add their evidence.
 const ALIKE_MAX: usize = 3;
 
-/// A finding, with the types by which it is weighed against the findings of tables.
+/// A finding from symptoms, with the typed data needed to merge it with findings from node tables.
 pub struct SymptomFinding {
     pub kind: SymptomKind,
     pub cause: Option<SymptomCause>,
@@ -23,7 +23,7 @@ pub struct SymptomFinding {
     pub finding: Finding<Text>,
 }
 
-/// A symptom, with the nodes, values and lines that a text has for it.
+/// One occurrence of a symptom in a pasted text, with its nodes, values and lines.
 #[derive(Clone)]
 pub struct Sighting {
     pub symptom: Symptom,
@@ -85,7 +85,7 @@ impl Sighting {
         (self.symptom.problem, self.cause()) == (other.symptom.problem, other.cause())
     }
 
-    /// Whether `other`, which has the same topic, adds only evidence to this sighting.
+    /// Whether `other`, which has the same topic, adds only evidence to this occurrence.
     fn covers(&self, other: &Sighting) -> bool {
         let is_vaguer = other.doubt() > self.doubt().max(1) && self.severity() <= other.severity();
         let is_equal = (self.is_alike(other) || other.doubt() > self.doubt())
@@ -151,8 +151,8 @@ impl Sighting {
     }
 }
 
-/// Turns sightings into findings, the worst first. Several logs often show one problem: the
-/// sighting that knows most about the cause then takes the evidence of the others.
+/// Turns occurrences of symptoms into findings, the worst first. Several logs often show one
+/// problem: the occurrence with the most certain cause then takes the evidence of the others.
 pub fn merged(mut sightings: Vec<Sighting>) -> Vec<SymptomFinding> {
     sightings.sort_by_key(Sighting::doubt);
     let mut topics: BTreeMap<(bool, SymptomKind), Vec<usize>> = BTreeMap::new();

@@ -13,7 +13,7 @@ pub struct Symptom {
     pub problem: SymptomKind,
     /// Symptoms with equal topics can describe the same problem.
     pub topic: SymptomKind,
-    /// Whether many nodes report it alike, so that it does not matter which one did.
+    /// Whether many nodes report the symptom alike, so that the reporting node does not matter.
     pub is_common: bool,
     pub lesson: &'static str,
     pub cause: Option<(SymptomCause, Certainty)>,

@@ -7,7 +7,7 @@ use super::terms::{Details, Terms};
 use crate::symptoms::evidence::Subject;
 
 catalog! {
-    /// A repair that no copy has tried.
+    /// A repair for a symptom. It has not been tested in the simulator.
     pub enum SymptomAction;
     |Terms { node, peer, details, .. }|
 

@@ -6,7 +6,7 @@ use hashslot_message::{Arg, Message, ToArg, message, plural};
 use crate::symptoms::evidence::{Subject, reason_or_none};
 use crate::symptoms::noun::Noun;
 
-/// The nodes and values of one sighting.
+/// The nodes and values that fill the sentences of one occurrence of a symptom.
 pub struct Terms<'a> {
     /// The node with the problem.
     pub node: Noun,
@@ -44,7 +44,7 @@ pub struct Details {
     pub fork_ms: u64,
     /// The votes that a replica has got in its last election.
     pub votes: Option<u64>,
-    /// The votes that it needs.
+    /// The votes that the replica needs to win an election.
     pub quorum: Option<u64>,
     /// The size of the output buffer at its overflow.
     pub buffer_bytes: Option<u64>,

@@ -4,7 +4,7 @@ use hashslot_message::{Arg, ToArg, message};
 
 use super::logs::{Event, History, Instance, Role, reason_or_none};
 
-/// An event in its log.
+/// A log event, together with the log that contains it.
 pub struct Line<'a> {
     pub history: &'a History<'a>,
     pub event: Event<'a>,

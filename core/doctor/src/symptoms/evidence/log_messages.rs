@@ -98,7 +98,7 @@ pub enum Kind {
     Unresolved,
     SentinelConf,
 
-    /// Only for the timeline.
+    /// A message that no rule reads, and that only the timeline shows.
     Other,
 }
 
@@ -125,7 +125,7 @@ const fn quiet(starts: &'static [&'static str], kind: Kind) -> Row {
     Row { starts, kind, note: None }
 }
 
-/// The first row that matches counts.
+/// The known log messages. The first row that matches counts.
 #[rustfmt::skip]
 static MESSAGES: &[Row] = &[
     row(&["redis version=", "valkey version=", "server started, redis version"], Started,

@@ -9,7 +9,7 @@ use crate::symptoms::noun::Noun;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Subject {
     pub name: Option<Noun>,
-    /// Contains no character that a shell interprets.
+    /// The node's host. It contains no character that a shell interprets.
     pub host: Option<String>,
     pub port: Option<u16>,
 }

@@ -16,7 +16,7 @@ use crate::symptoms::noun::Noun;
 use crate::symptoms::sighting::Sighting;
 use crate::symptoms::symptom::{ASK_MASTER_LOG, Symptom, loss, risk, warning};
 
-/// A replica that has its copy may still overflow while it loads it, for about this long.
+/// A replica's output buffer may still overflow for about this long while it loads the snapshot.
 const LOAD_MS_MAX: u64 = 600_000;
 
 const LOOP: Symptom = NO_DATA
@@ -146,7 +146,7 @@ fn dropped(history: &History, replica: Subject, streak: &Streak) -> Option<Sight
     Some(sighting.peer(history.node.clone()).quoting(quotes))
 }
 
-/// Finds a log that ends with a timeout of a replica that has just got a full copy.
+/// Finds a log that ends with a timeout of a replica that has just received a full resync.
 fn dropped_while_loading(history: &History) -> Option<Sighting> {
     let mut events = history.events.of(&[ReplicaSynced, ReplicaTimeout]).rev();
     let timeout = events.next().filter(|event| event.kind == ReplicaTimeout)?;
@@ -156,7 +156,7 @@ fn dropped_while_loading(history: &History) -> Option<Sighting> {
     is_soon.then(|| history.sighting(SLOW_LOAD, &[sent, timeout]))
 }
 
-/// Finds a replica that has lost its master, and then got a full copy without keys from it.
+/// Finds a replica that lost its master, and then got an empty data set in a full resync.
 fn emptied(history: &History) -> Option<Sighting> {
     let (mut lost, mut had_data, mut found) = (None, false, None);
     for event in &history.events {

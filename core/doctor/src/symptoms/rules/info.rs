@@ -32,7 +32,7 @@ type Row = (&'static [(&'static str, Test)], Symptom);
 
 const FAILS: (&str, Test) = ("cluster_state", Is("fail"));
 
-/// The first row that matches counts.
+/// The symptoms in CLUSTER INFO. Only the first row that matches counts.
 const CLUSTER: &[Row] = &[
     (
         &[FAILS, ("cluster_known_nodes", Is("1")), ("cluster_slots_assigned", Is("0"))],
@@ -66,7 +66,7 @@ const CLUSTER: &[Row] = &[
     (&[("cluster_slots_assigned", Below(SLOTS)), ("cluster_slots_assigned", Above(0))], UNASSIGNED),
 ];
 
-/// Every row that matches counts.
+/// The symptoms in INFO. Every row that matches counts.
 const SERVER: &[Row] = &[
     (&[("loading", Is("1"))], LOADING),
     (&[("rdb_last_bgsave_status", Is("err"))], NO_SNAPSHOT.ask(ASK_LOG)),

@@ -4,13 +4,13 @@ use crate::symptoms::evidence::{Event, Events, History, Kind};
 use crate::symptoms::sighting::Sighting;
 use crate::symptoms::symptom::Symptom;
 
-/// A sign that this many events have followed belongs to an earlier attempt.
+/// A matching log message belongs to an earlier attempt once this many events have followed it.
 const ATTEMPT_EVENTS_MAX: usize = 20;
 
 /// A symptom, and the messages that show it.
 pub struct Rule {
     signs: &'static [Kind],
-    /// A sign must contain one of these, if there are any.
+    /// A log message must contain one of these texts to match, unless the list is empty.
     texts: &'static [&'static str],
     times_min: usize,
     symptom: Symptom,
@@ -61,7 +61,8 @@ impl Alternatives {
         })
     }
 
-    /// The first rule that matches the last attempt in `events`, and its last sign.
+    /// The first rule that matches the last attempt in `events`, and the last event that it
+    /// matches.
     fn best<'a>(&self, history: &History, events: &[Event<'a>]) -> Option<(Sighting, Event<'a>)> {
         let matching = self.rules.iter().filter_map(|rule| {
             let signs = rule.signs_in(events)?;
@@ -85,7 +86,7 @@ pub fn each(rules: &'static [Rule], history: &History) -> impl Iterator<Item = S
 }
 
 impl History<'_> {
-    /// A sighting at this node, which quotes the first two and the last two of `events`.
+    /// An occurrence of `symptom` at this node, quoting the first two and the last two of `events`.
     pub(super) fn sighting(&self, symptom: Symptom, events: &[Event]) -> Sighting {
         let ends = events.iter().take(2).chain(&events[events.len().saturating_sub(2)..]);
         Sighting::new(symptom, self.node.clone()).quoting(ends.map(Event::quote))

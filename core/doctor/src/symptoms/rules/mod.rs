@@ -1,4 +1,4 @@
-//! The rules that turn evidence into sightings, one module for each source or subject.
+//! The rules that detect symptoms in the evidence, one module for each source or subject.
 //!
 //! To add a symptom, add a row here, and its sentences to `catalog`.
 
@@ -16,7 +16,7 @@ mod startup;
 use super::evidence::Evidence;
 use super::sighting::Sighting;
 
-/// Applies all rules. The order decides between sightings that are otherwise equal.
+/// Applies all rules. Their order breaks ties between matches that are otherwise equal.
 pub fn sightings(evidence: &Evidence) -> Vec<Sighting> {
     let of_one_log = [
         startup::sightings,
