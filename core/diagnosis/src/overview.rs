@@ -1,8 +1,8 @@
 //! All problems of a cluster, each once.
 //!
 //! One fault shows at many nodes, and in several ways: the replica of a lost master also gets no
-//! data. So the problems are taken in the order of their rank, and one about a node or a slot that
-//! an earlier one covers is left out, before any trial runs.
+//! data. So the problems are sorted with causes first, and a problem is dropped if an earlier one
+//! is about the same node or slot. Repairs are simulated only for the rest.
 
 use std::collections::BTreeSet;
 

@@ -131,7 +131,7 @@ pub struct SlotArc {
     pub owner: Option<u16>,
 }
 
-/// Above this many nodes, opinions that are ok are omitted.
+/// Above this many nodes, a node lists only the peers that it has flagged, such as PFAIL or FAIL.
 const ALL_OPINIONS_MAX: usize = 12;
 
 /// Builds the stage from the world's actual state.

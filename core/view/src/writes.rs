@@ -75,7 +75,7 @@ pub struct KeyCopies {
     /// The port of each node that has the key, with a preview of its value. A dead node shows its
     /// last value.
     pub held: Vec<(u16, String)>,
-    /// `held`, with the previews as messages.
+    /// The port of each node that has the key, with a translatable summary of its value.
     pub previews: Vec<(u16, Message)>,
 }
 

@@ -104,7 +104,8 @@ impl Baseline {
         !self.sentinels.is_empty()
     }
 
-    /// Plays a loss. Returns the reason for its outcome, and the simulated time that shows it.
+    /// Simulates the permanent failure of the nodes in `loss`. Returns the reason for the outcome,
+    /// and the simulated time from the failure until that outcome is visible.
     pub fn play(&self, loss: &Loss) -> (Reason, SimDuration) {
         let lost: Vec<&Shard> =
             self.layout.shards.iter().filter(|shard| loss.nodes.contains(&shard.master)).collect();

@@ -1,8 +1,8 @@
-//! The script of a branch as steps of a lesson.
+//! Converts the steps that an author has run into the steps of a lesson.
 //!
 //! A script has node ids and spans in which time has passed. A lesson has `<id PORT>` and
-//! `$ run until`. So the script is played again on a copy, and the output is that of the lesson's
-//! steps.
+//! `$ run until`. So the converted steps are run again on a clone of the session, to record the
+//! output that the lesson will really print.
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_lesson::perform;

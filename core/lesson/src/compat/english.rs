@@ -23,7 +23,7 @@ impl Player {
         Ok(self.answer(observation)?)
     }
 
-    /// Parses `line` for [`Player::execute`].
+    /// Parses `line`, and runs it with [`Player::execute`].
     pub fn do_line(&mut self, line: &str) -> Result<Vec<String>, TextError> {
         let refused = |(message, help)| TextError::new(1, line.chars().count(), message, help);
         self.execute(&Line::parse(line)?).map_err(parts).map_err(refused)
@@ -44,7 +44,7 @@ impl Player {
         Ok(self.play_losses()?)
     }
 
-    /// Parses `lines` for [`Player::try_remedy`].
+    /// Parses `lines`, and runs them with [`Player::try_remedy`].
     pub fn try_on_branch(&mut self, lines: &[String]) -> Result<(), String> {
         let steps: Result<Vec<Step>, _> = lines.iter().map(|line| Step::parse(line)).collect();
         Ok(self.try_remedy(&steps.map_err(Refusal::from)?)?)

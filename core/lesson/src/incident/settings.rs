@@ -34,7 +34,7 @@ const SAFEGUARDS: [Safeguard; 12] = [
     ("replica-read-only", |config| config.replica_read_only.is_on()),
     ("requirepass", |config| !config.require_pass.is_empty()),
 ];
-/// The name under which ACL users are compared. Like `replicaof`, it is no CONFIG SET parameter.
+/// The pseudo-setting for the ACL users. Like `replicaof`, it is no parameter of CONFIG SET.
 const ACL: &str = "ACL";
 const REPLICAOF: &str = "replicaof";
 /// The prefixes of the settings that only help to find a cause.

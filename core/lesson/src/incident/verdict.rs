@@ -35,7 +35,7 @@ pub struct Verdict {
     /// The failures that were simulated, in order, up to the first that the cluster did not
     /// survive.
     pub tried: Vec<TriedFailure>,
-    /// The size of the data of `$ data` that is lost.
+    /// The lost bytes of bulk data, which the step `$ data` declares by size instead of by keys.
     pub lost_bytes: u64,
     /// The settings that the learner has left in a bad state.
     pub settings: Vec<SettingFlaw>,

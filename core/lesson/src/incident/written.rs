@@ -190,12 +190,12 @@ impl Written {
         keys.into_iter().map(|key| (key, node.keyspace().clone())).collect()
     }
 
-    /// Whether the hidden steps have left a value in `key`.
+    /// Whether the steps that set up the incident have left a value in `key`.
     pub fn has(&self, key: &str) -> bool {
         self.values.contains_key(key.as_bytes())
     }
 
-    /// Returns the keys of the hidden commands whose acknowledged value is missing.
+    /// Returns the keys of the incident's setup whose acknowledged value is missing.
     pub fn missing_keys(&self, world: &World) -> BTreeSet<Bytes> {
         let is_missing = |(key, expected): &(&Bytes, &Keyspace)| {
             !holders(world, key).iter().any(|node| is_same(expected, node.keyspace(), key))

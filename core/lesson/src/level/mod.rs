@@ -2,7 +2,8 @@
 //!
 //! An *action* is one gesture or one typed step. After it, time passes until the cluster is at rest
 //! (`rest`), and the task's conditions are evaluated (`conditions`). So a level has no clock of its
-//! own, and plays the same on the page, in the terminal and in tests. `solved` serves real nodes.
+//! own, and plays the same on the page, in the terminal and in tests. `solved`
+//! converts a level into an ordinary lesson, which can be replayed on real servers.
 
 mod conditions;
 mod rest;

@@ -104,7 +104,8 @@ impl NodeCard {
         self.labelled(measure).with(Attribute::Role, "img")
     }
 
-    /// Draws a second, inert card of a node that is also drawn as a cell.
+    /// Draws the full card, without event handlers, of a node that a large cluster shows as a small
+    /// square.
     pub(crate) fn detail(&self, measure: &dyn TextMeasure) -> Element {
         self.positioned("").child(self.body(measure))
     }

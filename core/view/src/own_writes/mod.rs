@@ -391,7 +391,7 @@ fn candidate_owner(
 }
 
 /// Whether the node at `port` is `owner` or one of its replicas. Other nodes should not have the
-/// key, so its absence there is not a copy of a deletion.
+/// key, so its absence there does not mean that a DEL was replicated.
 fn is_in_shard(world: &World, port: u16, owner: Option<u16>) -> bool {
     let node_at = |port: u16| Port::new(port).and_then(|port| world.node(port));
     let Some(owner) = owner else { return true };

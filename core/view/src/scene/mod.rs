@@ -96,9 +96,9 @@ pub struct NodeScene {
     pub opinions: Opinions,
     /// The replication layer.
     pub replication: Replication,
-    /// The disk layer.
+    /// The node's files: nodes.conf, snapshot and append-only file.
     pub disk: Disk,
-    /// The memory layer.
+    /// The node's memory use and its limit.
     pub memory: Memory,
     /// Slow work, output buffers and disk errors, for the replication, disk and memory layers.
     pub work: WorkStatus,

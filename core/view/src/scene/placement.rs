@@ -47,7 +47,7 @@ pub struct HashRing {
     pub shares: Vec<(u16, u8)>,
 }
 
-/// A key with its master under one rule.
+/// A key and the master that one sharding scheme (modulo, hash ring or slots) assigns it to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlacedKey {
     /// The key's name, quoted if necessary.

@@ -76,7 +76,8 @@ impl Task {
         self.tools.iter().find(|tool| tool.gesture == gesture)
     }
 
-    /// Whether the learner may run `step`: it does what a tool or a control does, or only reads.
+    /// Whether the learner may run `step`: it only reads, or the task offers its command
+    /// as a gesture, a button or a field.
     pub fn allows(&self, step: &Step) -> bool {
         let mut offered = self.controls.iter().flat_map(|control| &control.steps);
         is_free_step(step)
