@@ -64,8 +64,11 @@ impl Line {
     }
 
     /// Returns whether a transcript line starts with a prompt or calls `redis-cli`, and so is input
-    /// rather than output.
+    /// rather than output. A leading backslash marks a line as output.
     pub fn has_prompt(text: &str) -> bool {
+        if text.starts_with('\\') {
+            return false;
+        }
         let text = &*with_ascii_prompt(text);
         prompt_end(text).is_some()
             || pasted::prompt(text).is_some()

@@ -329,7 +329,9 @@ mod tests {
     fn a_mention_of_redis_cli_is_no_call() {
         assert_eq!(canonical("7000> redis-cli x"), "7000> redis-cli x");
         assert_eq!(canonical("> SET $ redis-cli"), "> SET $ redis-cli");
-        for output in ["lib-name=redis-cli", "Usage: redis-cli [OPTIONS]"] {
+        for output in
+            ["lib-name=redis-cli", "Usage: redis-cli [OPTIONS]", "\\Run `$ redis-cli ping`"]
+        {
             assert!(!Line::has_prompt(output), "{output}");
         }
     }
