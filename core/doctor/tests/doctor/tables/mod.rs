@@ -1,5 +1,7 @@
 //! What the doctor makes of tables of nodes: topology, findings, repairs and the copy.
 
+mod open_slots;
+
 use hashslot_analysis::export::lesson::with_output;
 use hashslot_base::SimRng;
 use hashslot_diagnosis::overview;
@@ -182,103 +184,6 @@ fn a_healthy_managed_cluster_has_no_finding() {
     assert_eq!((replicas(&found), kinds(&found)), (vec![2; 3], vec![]));
     assert_eq!(found.nodes[0].name, "shop-rg-0001-001");
     assert!(found.copy.unwrap().differences.is_empty());
-}
-
-#[test]
-fn the_keys_of_an_open_slot_move_before_its_owner_changes() {
-    let found = report(CHECK);
-    assert_eq!(replicas(&found), [1; 3]);
-    let texts: Vec<&str> = found.findings.iter().map(|it| it.problem.text.as_str()).collect();
-    let text = "The move of slot 10778 from 127.0.0.1:21161 to 127.0.0.1:21162 is not finished.";
-    assert_eq!(texts, [text]);
-    let (_, repair) = verdict(&found);
-    let [source, target] = [21161, 21162].map(|port| format!("redis-cli -h 127.0.0.1 -p {port}"));
-    let source_id = "c4bba66010feade73a5ed337afc7e023f0f68280";
-    let target_id = "9bd669677998691c4b6a0e9ace353c58c0c56771";
-    let wanted = [
-        format!("{target} CLUSTER SETSLOT 10778 IMPORTING {source_id}"),
-        format!("{source} CLUSTER SETSLOT 10778 MIGRATING {target_id}"),
-        format!(
-            "while keys=$({source} --no-raw CLUSTER GETKEYSINSLOT 10778 100 \
-             | sed -n 's/^ *[0-9]*) //p' | tr '\\n' ' '); [ -n \"$keys\" ]; do \
-             printf 'MIGRATE %s 21162 \"\" 0 5000 KEYS %s\\n' 127.0.0.1 \"$keys\" \
-             | {source} | grep -vx -e OK -e NOKEY && break; done"
-        ),
-        format!(
-            "[ \"$({source} CLUSTER SETSLOT 10778 MIGRATING {target_id})\" = OK ] && \
-             [ \"$({source} CLUSTER COUNTKEYSINSLOT 10778)\" = 0 ] && \
-             {target} CLUSTER SETSLOT 10778 NODE {target_id}"
-        ),
-        format!("{source} CLUSTER SETSLOT 10778 NODE {target_id}"),
-    ];
-    assert_eq!(repair.commands, wanted);
-    assert_eq!((repair.is_tried, &repair.loss), (true, &None));
-    assert_eq!(play_repair(&found), [vec!["problem-slot-open"], vec![]]);
-}
-
-#[test]
-fn a_move_whose_source_has_failed_over_is_finished() {
-    let of_target = &FAILOVER_IN_MOVE[..FAILOVER_IN_MOVE.find("\n$ ").unwrap()];
-    for text in [FAILOVER_IN_MOVE, of_target] {
-        let found = report(text);
-        assert_eq!(kinds(&found)[0], ("problem-unassigned", "obstacle-importing"));
-        let (_, repair) = verdict(&found);
-        let new_owner = "redis-cli -h 192.0.2.11 -p 6379 CLUSTER SETSLOT 3300 NODE \
-                         54c9f604bdd329fd71f2f945fc572063de090379";
-        assert_eq!((&*repair.commands[0], repair.commands.len()), (new_owner, 6));
-        assert!(repair.commands[3].starts_with("while keys=$(redis-cli -h 192.0.2.13 "));
-        assert_eq!((repair.is_tried, &repair.loss), (true, &None), "{found:#?}");
-        assert_eq!(play_repair(&found), [vec!["problem-unassigned"], vec![]]);
-    }
-}
-
-#[test]
-fn a_dead_source_is_not_forgotten_before_its_move_is_finished() {
-    let target = format!("2 master - connected 5461-10922 [7-<-{}]", id("1"));
-    let of_owner = ["1 master,fail - disconnected", "4 master - connected 0-5460"];
-    let of_target = ["1 master,fail - disconnected 7", "4 master - connected 0-6 8-5460", &target];
-    let (of_owner, of_target) = (table("4", &of_owner), table("2", &of_target));
-    for text in [format!("{of_owner}{of_target}"), format!("{of_target}{of_owner}")] {
-        let findings = report(&text).findings;
-        let mut advice = findings.iter().filter_map(|finding| finding.advice.as_ref());
-        assert!(advice.all(|advice| advice.kind != "advice-forget"), "{findings:#?}");
-        let new_owner = format!("-h 192.0.2.2 -p 6379 CLUSTER SETSLOT 7 NODE {}", id("4"));
-        let mut repairs = findings.iter().filter_map(|finding| finding.repair.as_ref());
-        assert!(repairs.any(|repair| repair.commands[0].ends_with(&new_owner)), "{findings:#?}");
-    }
-}
-
-#[test]
-fn a_move_to_a_master_that_has_failed_over_goes_to_its_successor() {
-    let source = format!("1 master - connected 0-5460 [7->-{}]", id("2"));
-    let rows = [&source, "2 slave 5 connected", "5 master - connected 5461-10922"];
-    let found = report(&table("1", &rows));
-    let importing = format!("-h 192.0.2.5 -p 6379 CLUSTER SETSLOT 7 IMPORTING {}", id("1"));
-    assert!(verdict(&found).1.commands[0].ends_with(&importing), "{found:#?}");
-}
-
-#[test]
-fn no_repair_closes_a_slot_whose_keys_may_be_elsewhere() {
-    let lines = CHECK.lines().filter(|line| !line.contains("importing"));
-    let without_target = lines.collect::<Vec<_>>().join("\n");
-    let source = format!("1 master - connected 0-5460 [7->-{}]", id("2"));
-    let with_unassigned = table("1", &[&source, "3 master - connected 10923-16380"]);
-    for text in [without_target, with_unassigned] {
-        let finding = report(&text).findings.remove(0);
-        assert_eq!(finding.repair, None);
-        assert!(finding.advice.unwrap().text.contains("can lose keys"));
-    }
-}
-
-#[test]
-fn a_repair_says_what_it_leaves_of_open_slots() {
-    let marks: Vec<String> = (0..12).map(|slot| format!("[{slot}->-{}]", id("2"))).collect();
-    let text = table("1", &[&format!("1 master - connected 0-5460 {}", marks.join(" "))]);
-    let found = report(&format!("{text}192.0.2.1:6379> INFO\n# Keyspace\ndb1:keys=5,expires=0\n"));
-    let (_, repair) = verdict(&found);
-    assert_eq!((repair.commands.len(), repair.is_tried), (10 * 5, false));
-    assert!(repair.actions.concat().contains("This leaves 2 open slots"));
-    assert!(repair.loss.as_ref().unwrap().contains("only database 0"));
 }
 
 #[test]
