@@ -26,7 +26,7 @@ pub struct Snapshot<'a> {
     pub key_slots: &'a [Slot],
 }
 
-/// What a game level adds to the picture, or hides.
+/// The elements that a game level adds to the picture, or hides.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LevelOverlay {
     /// Whether the bar hides the owners of the slots.
@@ -152,7 +152,7 @@ impl<'a> Sources<'a> {
         self.real_nodes.iter().find(|node| node.port == port)
     }
 
-    /// What an open prediction hides, if that includes keys of the node at `port`.
+    /// The overlay of an unanswered prediction, if it hides keys of the node at `port`.
     pub(crate) fn cover_of(&self, port: u16) -> Option<&Cover> {
         self.cover.filter(|cover| cover.ports.contains(&port))
     }

@@ -58,7 +58,7 @@ pub struct SettingFlaw {
     pub node: Port,
     /// The name of the setting; `ACL` for the users.
     pub name: String,
-    /// What is wrong with the setting.
+    /// The kind of misconfiguration.
     pub kind: SettingFlawKind,
 }
 
