@@ -13,6 +13,12 @@ pub fn is_cjk(character: char) -> bool {
     )
 }
 
+/// Whether a character is a letter or digit of a script with spaces. A word or a number ends at any
+/// other, so `7001` stands alone in `节点7001是`.
+pub fn is_word_character(character: char) -> bool {
+    character.is_alphanumeric() && !is_cjk(character)
+}
+
 /// The ASCII character for a full-width form or a Unicode space; any other character is unchanged.
 pub fn narrow(character: char) -> char {
     const OFFSET: u32 = '\u{ff01}' as u32 - '!' as u32;

@@ -18,7 +18,7 @@ mod slot;
 mod text;
 mod time;
 
-pub use cjk::{is_cjk, narrow, narrowed};
+pub use cjk::{is_cjk, is_word_character, narrow, narrowed};
 pub use conn_map::ConnMap;
 pub use digest::Digest;
 pub use document::{DecodeError, Document, TextFormat};

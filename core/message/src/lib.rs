@@ -34,6 +34,7 @@ mod locale;
 mod macros;
 mod message;
 mod sentence;
+mod spacing;
 #[doc(hidden)]
 pub mod template;
 mod units;
@@ -42,4 +43,5 @@ pub use arg::{Arg, ToArg};
 pub use locale::{English, Locale, Pseudo};
 pub use message::{Message, Piece, Template};
 pub use sentence::Sentence;
+pub use spacing::join_sentences;
 pub use units::{format_bytes, format_ms};

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::Template;
-use crate::template::{Token, tokens};
+use crate::template::{Token, escape, tokens};
 
 /// The language and node names with which messages are rendered. The default methods give English.
 pub trait Locale {
@@ -21,6 +21,12 @@ pub trait Locale {
     fn list_separator(&self) -> &str {
         ", "
     }
+
+    /// Whether spaces separate words and sentences. If not, a space beside a parameter is dropped
+    /// where it would stand within Chinese text.
+    fn has_word_spaces(&self) -> bool {
+        true
+    }
 }
 
 /// The English locale, which renders templates untranslated.
@@ -34,17 +40,24 @@ impl Locale for English {}
 #[derive(Clone, Copy, Debug)]
 pub struct Pseudo;
 
+impl Pseudo {
+    /// Doubles and accents the vowels of a text that is no template.
+    pub fn accent(text: &str) -> String {
+        text.chars().map(accented).collect()
+    }
+}
+
 impl Locale for Pseudo {
     fn translate<'a>(&'a self, template: &'a Template) -> Cow<'a, str> {
         let translate = |token| match token {
             Token::Parameter(name) => format!("{{{name}}}"),
-            Token::Text(text) | Token::StrayBrace(text) => text.chars().map(accented).collect(),
+            Token::Text(text) | Token::StrayBrace(text) => escape(&Pseudo::accent(text)),
         };
         format!("⟦{}⟧", tokens(template.english()).map(translate).collect::<String>()).into()
     }
 }
 
-/// Doubles and accents a vowel. Escapes a brace by doubling, as the result is parsed as a template.
+/// Doubles and accents a vowel.
 fn accented(letter: char) -> String {
     let replacement = match letter {
         'a' => 'ä',
@@ -52,7 +65,6 @@ fn accented(letter: char) -> String {
         'i' => 'ï',
         'o' => 'ö',
         'u' => 'ü',
-        '{' | '}' => letter,
         _ => return letter.to_string(),
     };
     [replacement; 2].iter().collect()

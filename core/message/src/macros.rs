@@ -3,9 +3,14 @@
 /// Makes a [`Message`](crate::Message) from a whole English sentence and its arguments.
 ///
 /// An argument is `name = value`, or the name of a variable. It is borrowed, and must implement
-/// [`ToArg`](crate::ToArg).
+/// [`ToArg`](crate::ToArg). A label that has another meaning elsewhere names its own:
+/// `message!(context "URL": "Link")`.
 #[macro_export]
 macro_rules! message {
+    (context $context:literal: $text:literal) => {{
+        const _: () = $crate::template::check(&[$text], &[]);
+        $crate::Message::from_context_macro($context, $text)
+    }};
     ($text:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
         const _: () = $crate::template::check(&[$text], &[$(stringify!($name)),*]);
         $crate::Message::from_macro($text, vec![$($crate::named_arg!($name $(= $value)?)),*])

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
-use crate::template::{Token, tokens};
-use crate::{Arg, English, Locale, ToArg};
+use crate::template::{Token, escape, tokens};
+use crate::{Arg, English, Locale, ToArg, spacing};
 
 /// A template text or parameter name: borrowed from a literal, or owned after deserialization.
 type Literal = Cow<'static, str>;
@@ -24,13 +24,22 @@ pub enum Template {
         /// The count that selects the form.
         count: u64,
     },
+    /// A short text that has another meaning elsewhere, and so needs a translation of its own.
+    InContext {
+        /// The meaning here, for the translator: gettext's `msgctxt`.
+        context: Literal,
+        /// The text.
+        text: Literal,
+    },
 }
 
 impl Template {
     /// The English template text; for a plural, the form that `count` selects.
     pub fn english(&self) -> &str {
         match self {
-            Template::Single(text) | Template::Plural { one: text, count: 1, .. } => text,
+            Template::Single(text)
+            | Template::InContext { text, .. }
+            | Template::Plural { one: text, count: 1, .. } => text,
             Template::Plural { other, .. } => other,
         }
     }
@@ -55,6 +64,16 @@ pub enum Piece<'a> {
     Arg(&'a str, &'a Arg),
 }
 
+impl Piece<'_> {
+    /// Renders the piece as text.
+    pub fn render(&self, locale: &dyn Locale) -> String {
+        match self {
+            Piece::Text(text) => text.clone(),
+            Piece::Arg(_, arg) => arg.render(locale),
+        }
+    }
+}
+
 /// The message without any text.
 impl Default for Message {
     fn default() -> Message {
@@ -66,6 +85,12 @@ impl Message {
     #[doc(hidden)]
     pub fn from_macro(text: &'static str, args: Vec<(Literal, Arg)>) -> Message {
         Message { template: Box::new(Template::Single(text.into())), args }
+    }
+
+    #[doc(hidden)]
+    pub fn from_context_macro(context: &'static str, text: &'static str) -> Message {
+        let template = Template::InContext { context: context.into(), text: text.into() };
+        Message { template: Box::new(template), args: Vec::new() }
     }
 
     /// The constructor behind `plural!`. A negative `count` is treated as 0.
@@ -107,6 +132,11 @@ impl Message {
         Message::from_macro(text, Vec::new())
     }
 
+    /// Makes a message from a name that a lesson gives to a node or a client, such as `shop`.
+    pub fn from_lesson(name: &str) -> Message {
+        Message { template: Box::new(Template::Single(escape(name).into())), args: Vec::new() }
+    }
+
     /// Replaces the argument `name`, if the message has one.
     pub fn with_arg(mut self, name: &str, value: impl ToArg) -> Message {
         if let Some((_, arg)) = self.args.iter_mut().find(|(known, _)| known == name) {
@@ -138,6 +168,9 @@ impl Message {
     /// Renders the message. An argument is never searched for parameters, since it can be a key
     /// such as `{node}:lock`.
     pub fn render(&self, locale: &dyn Locale) -> String {
+        if !locale.has_word_spaces() {
+            return self.pieces(locale).iter().map(|piece| piece.render(locale)).collect();
+        }
         let template = self.translated(locale);
         let mut text = String::with_capacity(template.len());
         for token in tokens(&template) {
@@ -170,7 +203,11 @@ impl Message {
                 None => Piece::Text(format!("{{{name}}}")),
             },
         };
-        tokens(&text).map(piece).collect()
+        let mut pieces: Vec<Piece> = tokens(&text).map(piece).collect();
+        if !locale.has_word_spaces() {
+            spacing::drop_inner_spaces(&mut pieces, locale);
+        }
+        pieces
     }
 }
 

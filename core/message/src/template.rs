@@ -50,6 +50,21 @@ pub(crate) fn tokens(mut template: &str) -> impl Iterator<Item = Token<'_>> {
     })
 }
 
+/// Makes a template that renders as `text`.
+pub(crate) fn escape(text: &str) -> String {
+    text.replace('{', "{{").replace('}', "}}")
+}
+
+/// The names of the parameters of a template; `None` if it has a stray brace.
+pub fn parameters(template: &str) -> Option<Vec<&str>> {
+    let name = |token| match token {
+        Token::Text(_) => None,
+        Token::Parameter(name) => Some(Some(name)),
+        Token::StrayBrace(_) => Some(None),
+    };
+    tokens(template).filter_map(name).collect()
+}
+
 /// Checks the forms of a message against the names of its arguments. With two forms, `{count}` may
 /// be used without being named.
 ///

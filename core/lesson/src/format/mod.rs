@@ -69,6 +69,7 @@ pub use setup::setup_of;
 pub use staging::Staging;
 pub use task::{Comparison, Control, Gesture, GestureTool, Measure, Task, TaskCondition};
 pub use update::{ErrorCodes, update};
+pub use variant::replace_words;
 
 /// A parsed lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

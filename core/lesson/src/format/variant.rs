@@ -9,7 +9,7 @@
 
 use std::ops::Range;
 
-use hashslot_base::Digest;
+use hashslot_base::{Digest, is_word_character};
 
 use super::{Block, Lesson};
 
@@ -28,9 +28,7 @@ impl Lesson {
         let (Some(old), Some(new)) = (rows.first(), rows.get(row)) else {
             return self.source.clone();
         };
-        let mut pairs: Vec<(&str, &str)> =
-            old.iter().map(String::as_str).zip(new.iter().map(String::as_str)).collect();
-        pairs.sort_by_key(|(old, _)| std::cmp::Reverse(old.len()));
+        let pairs = substitutions(old, new);
         let settings = variants_range(&self.source);
         let line = |(number, line): (usize, &str)| match settings.contains(&number) {
             true if line.ends_with('\r') => "#\r".to_owned(),
@@ -59,6 +57,19 @@ impl Lesson {
     }
 }
 
+/// Replaces the words of the variant row `old` in a text by those of the row `new`.
+pub fn replace_words(text: &str, old: &[String], new: &[String]) -> String {
+    replaced(text, &substitutions(old, new))
+}
+
+/// Pairs the words of two rows, the longest old word first.
+fn substitutions<'a>(old: &'a [String], new: &'a [String]) -> Vec<(&'a str, &'a str)> {
+    let mut pairs: Vec<(&str, &str)> =
+        old.iter().map(String::as_str).zip(new.iter().map(String::as_str)).collect();
+    pairs.sort_by_key(|(old, _)| std::cmp::Reverse(old.len()));
+    pairs
+}
+
 /// Returns the 0-based line range of the `variants` setting.
 fn variants_range(source: &str) -> Range<usize> {
     let mut lines = source.split('\n').enumerate();
@@ -70,13 +81,13 @@ fn variants_range(source: &str) -> Range<usize> {
 }
 
 /// Applies the substitutions `pairs` (sorted longest first) to `line`. Only whole words match: 7001
-/// does not match in 17001.
+/// does not match in 17001, but in `节点7001是`.
 fn replaced(line: &str, pairs: &[(&str, &str)]) -> String {
     let mut text = String::new();
     let mut rest = line;
     while let Some(next) = rest.chars().next() {
         let is_apart = |before: Option<char>, after: Option<char>| {
-            !(before.is_some_and(char::is_alphanumeric) && after.is_some_and(char::is_alphanumeric))
+            !(before.is_some_and(is_word_character) && after.is_some_and(is_word_character))
         };
         let matches_here = |(old, _): &&(&str, &str)| {
             rest.strip_prefix(old).is_some_and(|after| {

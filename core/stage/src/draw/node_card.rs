@@ -216,8 +216,8 @@ fn name(sources: &Sources, node: &NodeOnStage) -> Option<String> {
         && node.role == RoleOnStage::Master
         && node.opinions.is_empty()
         && !sources.stage.nodes.iter().any(follows);
-    let given = sources.staging.name_of(&node.port.to_string()).map(str::to_owned);
-    given.or_else(|| is_alone.then(|| sources.render(&message!("server"))))
+    let given = sources.staging.name_of(&node.port.to_string()).map(Message::from_lesson);
+    given.or_else(|| is_alone.then(|| message!("server"))).map(|name| sources.render(&name))
 }
 
 fn note(

@@ -23,7 +23,10 @@ pub fn access(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
 pub fn title(sources: &Sources, client: &ClientCard) -> Message {
     match client.role {
         ClientRole::Outside => message!("your clients"),
-        _ => sources.staging.name_of(&client.name).map_or_else(|| client.label(), verbatim),
+        _ => sources
+            .staging
+            .name_of(&client.name)
+            .map_or_else(|| client.label(), Message::from_lesson),
     }
 }
 

@@ -10,6 +10,9 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     // Name the machine in a row only if the node has a zone; otherwise the frame's title names it.
     let location = sources.scene.location(node.port).filter(|location| location.zone.is_some());
     let machine = location.and_then(|location| location.machine.as_ref());
-    let row = |name| Row::pair(10, message!("machine"), verbatim(name)).or(message!("on"));
+    let row = |name| {
+        Row::pair(10, message!("machine"), verbatim(name))
+            .or(message!(context "runs on a machine": "on"))
+    };
     Vec::from_iter(machine.map(row))
 }

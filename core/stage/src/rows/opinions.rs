@@ -179,9 +179,8 @@ fn vote(vote: Vote, is_replica: bool) -> Row {
             let row = Row::pair(3, message!("voted in epoch {epoch}", epoch), candidate(to));
             row.or(message!("voted")).toned(Tone::Good)
         }
-        Vote::Refused { .. } if is_replica => {
-            Row::plain(20, message!("replicas have no vote")).or(message!("no vote"))
-        }
+        Vote::Refused { .. } if is_replica => Row::plain(20, message!("replicas have no vote"))
+            .or(message!(context "has none": "no vote")),
         Vote::Refused { to } => {
             let row = Row::pair(3, message!("refuses to vote"), candidate(to));
             row.or(message!("no vote")).toned(Tone::Bad)

@@ -29,7 +29,7 @@ impl LinkState {
         // Hide the lag while the learner is asked to predict a key's value or the reply to WAIT.
         let is_covered = sources.cover_of(node.port).is_some()
             || sources.cover.is_some_and(|cover| cover.hides_links);
-        let down = || (message!("link down"), message!("down"), Tone::Bad);
+        let down = || (message!("link down"), message!(context "link": "down"), Tone::Bad);
         let (label, word, tone) = match (replication.link?, replication.resync) {
             _ if node.truth == ProcessStatus::Gone => down(),
             _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
