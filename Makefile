@@ -9,10 +9,10 @@ PARTS ?=
 # For `make clients`: further clients, such as CLIENTS='"Jedis 6=java -cp jedis.jar:. Steady"'.
 CLIENTS ?=
 
-.PHONY: help run watch build install test conformance app site pictures package bench clients soak fuzz fmt lint
+.PHONY: help run watch build install test conformance app site translations pictures package bench clients soak fuzz fmt lint
 
 help: ## List these targets
-	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 13
+	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 14
 
 run: ## Build the lab, serve it, and open it in the browser
 	@.ci/setup build
@@ -42,6 +42,9 @@ app:
 
 site: app ## Write the lab, the answers and the lessons to read as static files to target/site
 	cargo xtask pages
+
+translations: ## Update the PO files from the English source, and list what is missing, stale or wrong
+	cargo run --quiet -p hashslot-tests --bin translations
 
 pictures: build ## Retake the pictures of the README, the docs and the course page
 	.ci/setup test

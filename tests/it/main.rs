@@ -36,6 +36,7 @@ mod single_timings;
 mod step_grammar;
 mod survival;
 mod tidy;
+mod translations;
 mod trust;
 
 use proptest::test_runner::{Config, RngSeed};

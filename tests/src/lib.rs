@@ -32,6 +32,7 @@ pub mod scripts;
 pub mod seeds;
 pub mod served;
 pub mod shape;
+pub mod translations;
 pub mod trials;
 pub mod user;
 pub mod wait;

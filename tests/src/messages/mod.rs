@@ -16,8 +16,9 @@ use crate::root;
 use tokens::{Token, tokenize};
 pub use untranslated::untranslated;
 
-/// The macros of `hashslot_message` and of the page's `locale` module.
-const MACROS: [&str; 6] = ["message", "plural", "sentence", "t", "tn", "markup"];
+/// The macros of `hashslot_message`, and those that wrap them.
+const MACROS: [&str; 8] =
+    ["message", "plural", "sentence", "translatable", "refusal", "t", "tn", "markup"];
 
 /// One call of a message macro.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,6 +29,8 @@ pub struct MacroCall {
     pub line: usize,
     /// The key of a `sentence!`.
     pub key: Option<String>,
+    /// The meaning of an ambiguous label.
+    pub context: Option<String>,
     /// The template, or the singular and the plural form.
     pub forms: Vec<String>,
 }
@@ -69,10 +72,21 @@ pub fn calls_in(path: &str, source: &str) -> Vec<MacroCall> {
         else {
             return None;
         };
+        // A macro may take the locale first.
+        let rest = match rest {
+            [Token::Word(_), Token::Punct(','), after @ ..] if *name == "t" => after,
+            _ => rest,
+        };
+        let (context, rest) = match rest {
+            [Token::Word("context"), Token::Text(context), Token::Punct(':'), rest @ ..] => {
+                (Some(context.clone()), rest)
+            }
+            _ => (None, rest),
+        };
         let mut forms = MACROS.contains(name).then(|| literal_arguments(rest))?;
         let key = (*name == "sentence" && !forms.is_empty()).then(|| forms.remove(0));
         let (path, line) = (path.to_owned(), lines[index]);
-        (!forms.is_empty()).then_some(MacroCall { path, line, key, forms })
+        (!forms.is_empty()).then_some(MacroCall { path, line, key, context, forms })
     };
     (0..tokens.len()).filter_map(call_at).collect()
 }
