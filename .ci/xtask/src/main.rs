@@ -6,6 +6,7 @@ mod lessons;
 mod pages;
 mod server;
 mod site;
+mod translations;
 mod wasm;
 mod watch;
 

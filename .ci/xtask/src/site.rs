@@ -12,6 +12,7 @@ use anyhow::{Context, Result};
 use wasm_encoder::{CustomSection, Section};
 
 use crate::lessons::{LessonFile, Lessons};
+use crate::translations::Translations;
 use crate::wasm::Modules;
 use crate::{intro, pages, root};
 
@@ -19,6 +20,8 @@ use crate::{intro, pages, root};
 const BUILD_MARKER: &str = "BUILD_OF_THE_SITE";
 /// Replaced by the URLs of the lessons.
 const LESSONS_MARKER: &str = "LESSONS_OF_THE_SITE";
+/// Replaced by the tags of the translated languages.
+const LANGUAGES_MARKER: &str = "LANGUAGES_OF_THE_SITE";
 /// The parts of `lab.css`, in cascade order.
 const LAB_STYLES: &[&str] = &[
     "tokens",
@@ -44,12 +47,14 @@ const LAB_STYLES: &[&str] = &[
     "placement",
     "site",
     "search",
+    "language",
 ];
 /// The parts of `read.css`, the style sheet of the static pages.
-const READ_STYLES: &[&str] = &["tokens", "picture", "placement", "site", "search", "read"];
+const READ_STYLES: &[&str] =
+    &["tokens", "picture", "placement", "site", "search", "read", "language"];
 
 /// Text files by name.
-type Texts = BTreeMap<String, String>;
+pub type Texts = BTreeMap<String, String>;
 
 /// The files of one build.
 pub struct Site {
@@ -68,7 +73,8 @@ impl Site {
         assets.insert("intros.json".into(), intros(lessons, &assets["stages.json"])?);
         assets.insert("hashslot.js".into(), lab.bindings.clone() + &build_check());
         let texts = lessons.all().map(|lesson| (lesson.site_name.clone(), lesson.source.clone()));
-        let texts: Texts = texts.collect();
+        let translations = Translations::read()?;
+        let texts: Texts = texts.chain(translations.files).collect();
 
         let mut hasher = DefaultHasher::new();
         (&assets, &texts, &lab.wasm, &search.wasm).hash(&mut hasher);
@@ -77,6 +83,7 @@ impl Site {
         let urls = lessons.all().map(LessonFile::url).collect::<Vec<_>>().join(" ");
         for text in assets.values_mut() {
             *text = text.replace(BUILD_MARKER, &build).replace(LESSONS_MARKER, &urls);
+            *text = text.replace(LANGUAGES_MARKER, &translations.tags.join(" "));
         }
         let texts = assets.into_iter().chain(texts);
         let mut files: BTreeMap<_, _> = texts.map(|(name, text)| (name, text.into())).collect();
@@ -158,7 +165,7 @@ fn read_folder(folder: &Path) -> Result<Texts> {
     entries(folder)?.iter().filter(is_wanted).map(|path| Ok((name_of(path), read(path)?))).collect()
 }
 
-fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
+pub fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
     let listed =
         fs::read_dir(folder).with_context(|| format!("cannot list {}", folder.display()))?;
     let mut paths = listed.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
@@ -166,10 +173,10 @@ fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-fn read(path: &Path) -> Result<String> {
+pub fn read(path: &Path) -> Result<String> {
     fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
-fn name_of(path: &Path) -> String {
+pub fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }

@@ -17,7 +17,7 @@ use crate::site::Site;
 use crate::wasm::{self, Profile};
 use crate::{pages, root, target_dir};
 
-const SOURCES: [&str; 4] = ["core", "web", "docs/lessons", "Cargo.toml"];
+const SOURCES: [&str; 5] = ["core", "web", "docs/lessons", "docs/translations", "Cargo.toml"];
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// The modification time of each source file.

@@ -13,6 +13,8 @@ use axum::routing::get;
 use axum::{Json, Router};
 use hashslot_core::lab::class::SOCKET_PATH;
 use hashslot_lab::class::Refusal;
+use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_translation::Language;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -51,11 +53,15 @@ pub fn router(
     let (connections, advice) = (Arc::new(Semaphore::new(CONNECTIONS_MAX)), Once::new());
     let prefix = public.as_ref().map(|url| url.path.clone()).filter(|path| !path.is_empty());
     let site = Arc::new(Site { syllabus, id, hub, guard, public, advice, connections });
-    let routes = Router::new()
+    let to_lab = |routes: Router<_>, language: &Language| {
+        let path = format!("/{}", language.path(COURSE_PAGE));
+        routes.route(&path, get(|| async { Redirect::temporary("./") }))
+    };
+    let routes = Language::all()
+        .fold(Router::new(), to_lab)
         .route(&format!("/{SOCKET_PATH}"), get(socket))
         .route("/worlds.json", get(worlds_json))
         .route("/course/{file}", get(lesson_text))
-        .route("/lessons.html", get(|| async { Redirect::temporary("./") }))
         .fallback_service(static_files::app_router())
         .layer(from_fn_with_state(site.clone(), check))
         .with_state(site);

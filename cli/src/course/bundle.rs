@@ -5,7 +5,9 @@
 
 use hashslot_core::base::Digest;
 use hashslot_core::lab::own_key;
+use hashslot_lab::reading::COURSE_PAGE;
 pub use hashslot_pages::File;
+use hashslot_translation::Language;
 use serde_json::json;
 
 use super::{Text, address, outline};
@@ -13,8 +15,6 @@ use crate::web_assets;
 
 /// The site directory that holds the lesson texts.
 pub const TEXTS: &str = "course";
-/// The file name of the course page.
-pub const COURSE_PAGE: &str = "lessons.html";
 /// The name of the marker file that stops GitHub Pages from converting the lessons to HTML.
 pub const NO_JEKYLL: &str = ".nojekyll";
 /// The text in `sw.js` that precedes the space-separated URLs of all lessons.
@@ -24,8 +24,9 @@ const BUILD_LENGTH: usize = 16;
 
 /// Returns the unmodified files of the web app, with the built-in lessons but no course page.
 pub fn page() -> Vec<File> {
-    let files =
-        web_assets::FILES.iter().filter(|file| ![NO_JEKYLL, COURSE_PAGE].contains(&file.name));
+    let is_course_page = |name: &str| name == Language::of_path(name).path(COURSE_PAGE);
+    let files = web_assets::FILES.iter();
+    let files = files.filter(|file| file.name != NO_JEKYLL && !is_course_page(file.name));
     files.map(|file| (file.name.to_owned(), file.plain.to_vec())).collect()
 }
 

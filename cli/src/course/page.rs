@@ -1,101 +1,43 @@
 //! The course page, `lessons.html`: the landing page of a site.
 //!
 //! It is static HTML, so it renders at once and works without scripts. `web/static/lessons.js` adds
-//! progress and pictures. The page of the built-in course is the golden file
-//! `web/static/lessons.html`; a test writes it.
+//! progress and pictures. The pages of the built-in course, one for each language, are golden files
+//! in `web/static`; a test writes them.
 
 use hashslot_core::lab::{
     BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS, Chapter,
 };
-use hashslot_pages::{Article, Page, Site, navigation};
+use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_message::{Locale, Message, Piece, message};
+use hashslot_pages::{Article, Navigation, Page, Site, translation_note};
+use hashslot_translation::Translation;
 use serde_json::json;
 
 use super::{Course, Entry};
 use crate::serve::POLICY;
 
-const SUMMARY: &str = "A simulated Redis Cluster runs in your browser: you send commands, stop \
-    servers, and see what happens.";
+/// The frame of a picture.
+const PICTURE: &str = r#"<div class="course-picture" aria-hidden="true" inert></div>"#;
 
-const INVITATION: &str = "Run the servers of a shop that grows: play twelve short levels on a \
-    simulated cluster, in about an hour.";
-
-/// The end of the page: the links for people who need no course, and for teachers.
-const TOOLS: &str = r#"<section class="course-cards" id="tools">
-<h2>On your own</h2>
-<ul>
-<li><a id="sandbox" href="index.html#sandbox"><strong>Sandbox</strong>
-Build a cluster of your own, and break it.</a></li>
-<li><a id="to-diagnose" href="index.html#diagnose"><strong>Diagnose</strong>
-Paste the output of a real cluster, and get the cause of its problem.</a></li>
-</ul>
-</section>
-<p class="for-teachers">For teachers: <a href="index.html#write">Write a lesson</a></p>
-"#;
-
-/// The frame that the script fills from `stages.json`.
-const HERO_FIGURE: &str = r#"<div class="course-live">
-<div class="course-picture" aria-hidden="true" inert></div>
-<div class="course-caption"><p id="caption"></p>
-<button id="pause" type="button" hidden>Pause</button></div>
-</div>
-"#;
+/// Renders a message as HTML, in the language of a [`Writer`].
+macro_rules! t {
+    ($writer:expr, $($message:tt)+) => {
+        escaped(&message!($($message)+).render($writer.translation))
+    };
+}
 
 impl Course {
     /// Renders the course page; `build` is the build ID appended to asset URLs.
-    pub fn page(&self, build: &str) -> String {
-        self.render(build, "")
+    pub fn page(&self, build: &str, translation: &Translation) -> String {
+        Writer { course: self, translation }.page(build, "")
     }
 
     /// Renders the course page of a published site, with its social card.
     pub(super) fn published_page(&self, build: &str, site: &Site) -> String {
-        self.render(build, &site.social_tags("lessons.html", &self.title, SUMMARY))
-    }
-
-    fn render(&self, build: &str, social_tags: &str) -> String {
-        let navigation = navigation("", self.is_built_in, "");
-        let title = escaped(&self.title);
-        let count = self.entries.len();
-        let (figure, levels, lessons) = match self.is_built_in {
-            true => (HERO_FIGURE, levels() + &answers(), self.chapters() + &incidents()),
-            false => ("", String::new(), self.list(0..count, "h3")),
-        };
-        let (summary, start, heading) = match self.is_built_in {
-            true => (INVITATION, self.play_button(), "Lessons that go deeper"),
-            false => (SUMMARY, self.start_button(), "All lessons"),
-        };
-        let kind = if self.is_built_in { "built-in" } else { "folder" };
-        format!(
-            r#"<!doctype html>
-<html lang="en" data-build="{build}">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="{POLICY}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta name="description" content="{SUMMARY}">
-<title>{title}</title>{social_tags}
-<link rel="icon" href="favicon.svg?{build}" type="image/svg+xml">
-<link rel="stylesheet" href="lab.css?{build}">
-<script type="module" src="lessons.js?{build}"></script>
-</head>
-<body class="course-page" data-course="{kind}">
-{navigation}
-<main>
-<p class="course-offline">The server does not answer. This is the copy that your browser kept.</p>
-<div class="course-hero">
-<div>
-<h1>{title}</h1>
-<p class="course-summary">{summary}</p>
-{start}
-<p id="progress"></p>
-</div>
-{figure}</div>
-{levels}<h2 class="course-heading" id="lessons">{heading}</h2>
-{lessons}{TOOLS}</main>
-</body>
-</html>
-"#
-        )
+        let writer = Writer { course: self, translation: site.translation() };
+        let (path, summary) = (site.language().path(COURSE_PAGE), writer.summary());
+        let social_tags = site.social_tags(&path, &writer.title(), &summary);
+        writer.page(build, &(social_tags + &site.alternate_links(COURSE_PAGE)))
     }
 
     /// The positions of built-in lessons, by id.
@@ -103,24 +45,124 @@ impl Course {
         let position = |id: &&str| self.entries.iter().position(|entry| entry.key == *id);
         ids.iter().filter_map(position).collect()
     }
+}
 
-    /// The primary button of a teacher's course.
-    fn start_button(&self) -> String {
-        let first = self.entries.first().map_or("index.html#page".to_owned(), href);
-        format!("<a id=\"start\" href=\"{first}\">Start</a>")
+/// Renders the page of a course in one language.
+struct Writer<'a> {
+    course: &'a Course,
+    translation: &'a Translation,
+}
+
+impl Writer<'_> {
+    fn page(&self, build: &str, metadata: &str) -> String {
+        let Writer { course, translation } = *self;
+        let navigation = Navigation { translation, is_built_in: course.is_built_in, page: None };
+        let (navigation, note) = (navigation.render(), translation_note(translation));
+        let (title, summary) = (escaped(&self.title()), escaped(&self.summary()));
+        let (kind, main) = match course.is_built_in {
+            true => ("built-in", self.built_in_course()),
+            false => ("folder", self.own_course()),
+        };
+        let offline =
+            t!(self, "The server does not answer. This is the copy that your browser kept.");
+        let (tag, tools) = (translation.language().tag, self.tools());
+        format!(
+            r#"<!doctype html>
+<html lang="{tag}" data-build="{build}">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="{POLICY}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta name="description" content="{summary}">
+<title>{title}</title>{metadata}
+<link rel="icon" href="favicon.svg?{build}" type="image/svg+xml">
+<link rel="stylesheet" href="lab.css?{build}">
+<script type="module" src="lessons.js?{build}"></script>
+</head>
+<body class="course-page" data-course="{kind}">
+{navigation}
+<main>{note}
+<p class="course-offline">{offline}</p>
+{main}{tools}</main>
+</body>
+</html>
+"#
+        )
+    }
+
+    fn title(&self) -> String {
+        match self.course.is_built_in {
+            true => message!("Learn Redis Cluster").render(self.translation),
+            false => self.course.title.clone(),
+        }
+    }
+
+    fn summary(&self) -> String {
+        let summary = message!(
+            "A simulated Redis Cluster runs in your browser: you send commands, stop servers, and \
+             see what happens."
+        );
+        summary.render(self.translation)
+    }
+
+    /// Renders a title or a summary of a lesson as HTML.
+    fn text(&self, english: &str) -> String {
+        escaped(&self.translation.plain(english))
+    }
+
+    fn hero(&self, summary: &str, button: &str, figure: &str) -> String {
+        format!(
+            "<div class=\"course-hero\">\n<div>\n<h1>{}</h1>\n\
+             <p class=\"course-summary\">{summary}</p>\n{button}\n<p id=\"progress\"></p>\n</div>\n\
+             {figure}</div>\n",
+            escaped(&self.title())
+        )
+    }
+
+    fn own_course(&self) -> String {
+        let entries = &self.course.entries;
+        let first = entries.first().map_or("index.html#page".to_owned(), href);
+        let button = format!("<a id=\"start\" href=\"{first}\">{}</a>", t!(self, "Start"));
+        let hero = self.hero(&escaped(&self.summary()), &button, "");
+        hero + &lessons_heading(&t!(self, "All lessons")) + &self.list(0..entries.len(), "h3")
+    }
+
+    fn built_in_course(&self) -> String {
+        let invitation = t!(
+            self,
+            "Run the servers of a shop that grows: play twelve short levels on a simulated \
+             cluster, in about an hour."
+        );
+        // The script fills this frame from `stages.json`.
+        let figure = format!(
+            "<div class=\"course-live\">\n{PICTURE}\n\
+             <div class=\"course-caption\"><p id=\"caption\"></p>\n\
+             <button id=\"pause\" type=\"button\" hidden>{}</button></div>\n</div>\n",
+            t!(self, "Pause")
+        );
+        let mut heading = lessons_heading(&t!(self, "Lessons that go deeper"));
+        if self.translation.language().is_translated() {
+            let note = t!(self, "The text of these lessons is still in English.");
+            heading += &format!("<p class=\"translation-note\">{note}</p>\n");
+        }
+        let hero = self.hero(&invitation, &self.play_button(), &figure);
+        [hero, self.levels(), self.answers(), heading, self.chapters(), self.incidents()].concat()
     }
 
     /// The primary button of the built-in course. It carries the ids and titles of the lessons that
     /// are in no chapter, so that the script can offer to continue them.
     fn play_button(&self) -> String {
-        let unlisted =
-            BUILTIN_LESSONS.iter().filter(|lesson| self.positions(&[lesson.id]).is_empty());
-        let unlisted: Vec<_> =
-            unlisted.map(|lesson| (lesson.id, lesson.describe().title)).collect();
+        let is_unlisted = |lesson: &&BuiltinLesson| self.course.positions(&[lesson.id]).is_empty();
+        let unlisted = BUILTIN_LESSONS.iter().filter(is_unlisted);
+        let unlisted: Vec<_> = unlisted
+            .map(|lesson| (lesson.id, self.translation.plain(&lesson.describe().title)))
+            .collect();
         format!(
-            "<a id=\"start\" href=\"index.html#lesson={}\" data-unlisted=\"{}\">Play</a>",
+            "<a id=\"start\" href=\"index.html#lesson={}\" data-unlisted=\"{}\">{}</a>",
             BUILTIN_LEVELS[0].id,
             escaped(&json!(unlisted).to_string()),
+            t!(self, context "levels": "Play"),
         )
     }
 
@@ -128,11 +170,10 @@ impl Course {
         let section = |(chapter, number): (&Chapter, usize)| {
             format!(
                 "<section class=\"course-chapter\">\n<div class=\"course-cover\">\n\
-                 <h3><small>Chapter {number}</small> {}</h3>\n\
-                 <div class=\"course-picture\" aria-hidden=\"true\" inert></div>\n</div>\n\
-                 {}</section>\n",
-                escaped(chapter.title),
-                self.list(self.positions(chapter.lessons), "h4"),
+                 <h3><small>{}</small> {}</h3>\n{PICTURE}\n</div>\n{}</section>\n",
+                t!(self, "Chapter {number}", number),
+                escaped(&Message::plain(chapter.title).render(self.translation)),
+                self.list(self.course.positions(chapter.lessons), "h4"),
             )
         };
         CHAPTERS.iter().zip(1..).map(section).collect()
@@ -145,101 +186,153 @@ impl Course {
     }
 
     fn item(&self, position: usize, heading: &str) -> String {
-        let entry = &self.entries[position];
-        let needs: Vec<String> = entry.needs.iter().map(|&at| link(&self.entries[at])).collect();
-        let needs = match needs.is_empty() {
-            true => String::new(),
-            false => format!("<p class=\"course-needs\">First you need: {}</p>", needs.join(", ")),
-        };
+        let entry = &self.course.entries[position];
         let read = entry.page.as_ref().map(|page| {
-            let (path, title) = (page.path(), escaped(&entry.title));
-            format!(" <a href=\"{path}\" aria-label=\"Read: {title}\">Read</a>")
+            let label = t!(self, "Read: {title}", title = self.translation.plain(&entry.title));
+            format!(" <a href=\"{}\" aria-label=\"{label}\">{}</a>", page.path(), t!(self, "Read"))
         });
         let badge = |number: usize| format!("<span class=\"course-number\">{number}</span>\n");
         format!(
             "<li data-key=\"{}\" data-titles=\"{}\">\n{}\
              <{heading} class=\"course-title\">{}</{heading}> {}\n\
-             <p class=\"course-about\">{}{}</p>{needs}</li>\n",
+             <p class=\"course-about\">{}{}</p>{}</li>\n",
             escaped(&entry.key),
             escaped(&json!(entry.variant_titles).to_string()),
             entry.number.map(badge).unwrap_or_default(),
-            link(entry),
-            status(entry.minutes),
-            escaped(&entry.about),
+            self.link(entry),
+            self.status(entry.minutes),
+            self.text(&entry.about),
             read.unwrap_or_default(),
+            self.needs(entry),
         )
+    }
+
+    /// The links to the prerequisites of a lesson; empty if it has none.
+    fn needs(&self, entry: &Entry) -> String {
+        if entry.needs.is_empty() {
+            return String::new();
+        }
+        let links = entry.needs.iter().map(|&at| self.link(&self.course.entries[at]));
+        let links = Vec::from_iter(links).join(self.translation.list_separator());
+        let sentence = self.around(&message!("First you need: {lessons}", lessons = ""), &links);
+        format!("<p class=\"course-needs\">{sentence}</p>")
+    }
+
+    /// Renders a message with `html` in place of its only argument.
+    fn around(&self, message: &Message, html: &str) -> String {
+        let piece = |piece| match piece {
+            Piece::Text(text) => escaped(&text),
+            Piece::Arg(..) => html.to_owned(),
+        };
+        message.pieces(self.translation).into_iter().map(piece).collect()
+    }
+
+    /// The section that lists the built-in levels.
+    fn levels(&self) -> String {
+        let item = |level: &BuiltinLesson| {
+            let info = level.describe();
+            format!(
+                "<li data-key=\"{0}\"><a href=\"index.html#lesson={0}\"><b>{1}</b> {2}</a></li>\n",
+                escaped(&info.id),
+                self.text(&info.title),
+                self.status(info.minutes),
+            )
+        };
+        format!(
+            "<section class=\"course-levels\" id=\"levels\">\n<h2>{}</h2>\n\
+             <ol>\n{}</ol>\n</section>\n",
+            t!(self, "Levels"),
+            BUILTIN_LEVELS.iter().map(item).collect::<String>()
+        )
+    }
+
+    /// The section that leads to the answers, with three of them.
+    fn answers(&self) -> String {
+        let examples = ["why-16384-slots", "moved-or-ask", "lost-writes"];
+        let is_example = |article: &&Article| examples.contains(&article.id.name.as_str());
+        let item = |english: String, text: String| {
+            let path = self.translation.language().path(&english);
+            format!("<li><a href=\"{path}\"><b>{text}</b></a></li>\n")
+        };
+        let example =
+            |Article { id, lesson }: &Article| item(id.path(), self.text(&lesson.front.title));
+        format!(
+            "<div class=\"course-cards\" id=\"answers\">\n<h2>{}</h2>\n<p>{}</p>\n\
+             <ul>\n{}{}</ul>\n</div>\n",
+            t!(self, "Answers"),
+            t!(self, "One question, one page, one minute."),
+            Article::built_in().iter().filter(is_example).map(example).collect::<String>(),
+            item(Page::Answers.path(), t!(self, "All questions and errors \u{2192}")),
+        )
+    }
+
+    /// The section that lists the built-in incidents.
+    fn incidents(&self) -> String {
+        let item = |incident: &BuiltinLesson| {
+            let info = incident.describe();
+            format!(
+                "<li data-key=\"{0}\"><a href=\"index.html#lesson={0}\"><b>{1}</b> {2} {3}</a>\
+                 </li>\n",
+                escaped(&info.id),
+                self.text(&info.title),
+                self.text(&info.about),
+                self.status(info.minutes),
+            )
+        };
+        format!(
+            "<section class=\"course-cards\" id=\"incidents\">\n<h2>{}</h2>\n<p>{}</p>\n\
+             <ol>\n{}</ol>\n</section>\n",
+            t!(self, "Incidents"),
+            t!(
+                self,
+                "Somebody calls, and the cause is hidden. Find it with the tools of real life, and \
+                 repair it."
+            ),
+            BUILTIN_INCIDENTS.iter().map(item).collect::<String>()
+        )
+    }
+
+    /// The end of the page: the links for people who need no course, and for teachers.
+    fn tools(&self) -> String {
+        let editor = format!("<a href=\"index.html#write\">{}</a>", t!(self, "Write a lesson"));
+        format!(
+            r#"<section class="course-cards" id="tools">
+<h2>{}</h2>
+<ul>
+<li><a id="sandbox" href="index.html#sandbox"><strong>{}</strong>
+{}</a></li>
+<li><a id="to-diagnose" href="index.html#diagnose"><strong>{}</strong>
+{}</a></li>
+</ul>
+</section>
+<p class="for-teachers">{}</p>
+"#,
+            t!(self, "On your own"),
+            t!(self, "Sandbox"),
+            t!(self, "Build a cluster of your own, and break it."),
+            t!(self, "Diagnose"),
+            t!(self, "Paste the output of a real cluster, and get the cause of its problem."),
+            self.around(&message!("For teachers: {link}", link = ""), &editor),
+        )
+    }
+
+    fn link(&self, entry: &Entry) -> String {
+        format!("<a href=\"{}\">{}</a>", href(entry), self.text(&entry.title))
+    }
+
+    /// The duration, and an empty element in which the script writes the progress.
+    fn status(&self, minutes: u32) -> String {
+        let minutes = if minutes == 0 { String::new() } else { t!(self, "{minutes} min", minutes) };
+        format!("<span class=\"course-time\"><span class=\"course-state\"></span> {minutes}</span>")
     }
 }
 
-/// The section that lists the built-in levels.
-fn levels() -> String {
-    let item = |level: &BuiltinLesson| {
-        let info = level.describe();
-        format!(
-            "<li data-key=\"{0}\"><a href=\"index.html#lesson={0}\"><b>{1}</b> {2}</a></li>\n",
-            escaped(&info.id),
-            escaped(&info.title),
-            status(info.minutes),
-        )
-    };
-    format!(
-        "<section class=\"course-levels\" id=\"levels\">\n<h2>Levels</h2>\n\
-         <ol>\n{}</ol>\n</section>\n",
-        BUILTIN_LEVELS.iter().map(item).collect::<String>()
-    )
-}
-
-/// The section that leads to the answers, with three of them.
-fn answers() -> String {
-    let examples = ["why-16384-slots", "moved-or-ask", "lost-writes"];
-    let is_example = |article: &&Article| examples.contains(&article.id.name.as_str());
-    let item = |Article { id, lesson }: &Article| {
-        format!("<li><a href=\"{}\"><b>{}</b></a></li>\n", id.path(), escaped(&lesson.front.title))
-    };
-    format!(
-        "<div class=\"course-cards\" id=\"answers\">\n<h2>Answers</h2>\n\
-         <p>One question, one page, one minute.</p>\n<ul>\n{}\
-         <li><a href=\"{}\"><b>All questions and errors \u{2192}</b></a></li>\n</ul>\n</div>\n",
-        Article::built_in().iter().filter(is_example).map(item).collect::<String>(),
-        Page::Answers.path(),
-    )
-}
-
-/// The section that lists the built-in incidents.
-fn incidents() -> String {
-    let item = |incident: &BuiltinLesson| {
-        let info = incident.describe();
-        format!(
-            "<li data-key=\"{0}\"><a href=\"index.html#lesson={0}\"><b>{1}</b> {2} {3}</a></li>\n",
-            escaped(&info.id),
-            escaped(&info.title),
-            escaped(&info.about),
-            status(info.minutes),
-        )
-    };
-    format!(
-        "<section class=\"course-cards\" id=\"incidents\">\n<h2>Incidents</h2>\n\
-         <p>Somebody calls, and the cause is hidden. Find it with the tools of real life, and \
-         repair it.</p>\n<ol>\n{}</ol>\n</section>\n",
-        BUILTIN_INCIDENTS.iter().map(item).collect::<String>()
-    )
+fn lessons_heading(text: &str) -> String {
+    format!("<h2 class=\"course-heading\" id=\"lessons\">{text}</h2>\n")
 }
 
 fn href(entry: &Entry) -> String {
     format!("index.html#{}", escaped(&entry.address))
-}
-
-fn link(entry: &Entry) -> String {
-    format!("<a href=\"{}\">{}</a>", href(entry), escaped(&entry.title))
-}
-
-/// The duration, and an empty element in which the script writes the progress.
-fn status(minutes: u32) -> String {
-    let minutes = match minutes {
-        0 => String::new(),
-        minutes => format!("{minutes} min"),
-    };
-    format!("<span class=\"course-time\"><span class=\"course-state\"></span> {minutes}</span>")
 }
 
 /// Escapes text for HTML content or a double-quoted attribute.
@@ -263,6 +356,7 @@ mod tests {
     use std::{env, fs};
 
     use hashslot_core::lab::course_order;
+    use hashslot_translation::{Domain, Language};
 
     use super::*;
     use crate::course::Text;
@@ -272,18 +366,26 @@ mod tests {
 
     #[test]
     fn the_list_beside_the_lab_is_that_of_the_program() {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/lessons.html");
-        let page = Course::built_in().page(BUILD);
-        if env::var_os("UPDATE_GOLDEN").is_some() {
-            fs::write(&file, &page).unwrap();
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        for language in Language::all() {
+            let mut translation = Translation::new(language);
+            for domain in Domain::ALL.into_iter().filter(|_| language.is_translated()) {
+                let file = root.join("docs/translations").join(language.tag).join(domain.file());
+                translation.add(domain, &fs::read_to_string(file).unwrap()).unwrap();
+            }
+            let file = root.join("web/static").join(language.path(COURSE_PAGE));
+            let page = Course::built_in().page(BUILD, &translation);
+            if env::var_os("UPDATE_GOLDEN").is_some() {
+                fs::write(&file, &page).unwrap();
+            }
+            let written = fs::read_to_string(&file).unwrap_or_default();
+            assert!(page == written, "write it again: UPDATE_GOLDEN=1 make test PARTS=units");
         }
-        let written = fs::read_to_string(&file).unwrap_or_default();
-        assert!(page == written, "write it again: UPDATE_GOLDEN=1 make test PARTS=units");
     }
 
     #[test]
     fn the_built_in_course_starts_with_level_1_and_shows_no_file_numbers() {
-        let page = Course::built_in().page(BUILD);
+        let page = Course::built_in().page(BUILD, &Translation::default());
         assert!(page.contains("id=\"start\" href=\"index.html#lesson=one-server-is-too-small\""));
         let at = |id: &str| page.find(&format!("<li data-key=\"{id}\""));
         let levels = BUILTIN_LEVELS.iter().map(|level| level.id);
@@ -298,7 +400,9 @@ mod tests {
     #[test]
     fn a_folder_is_one_list_without_pictures() {
         let text = Text { file: "a.md".to_owned(), source: "Zebras".to_owned() };
-        let page = Course::of_folder("Mine".to_owned(), &[text]).unwrap().page(BUILD);
+        let page = Course::of_folder("Mine".to_owned(), &[text])
+            .unwrap()
+            .page(BUILD, &Translation::default());
         assert!(!page.contains("course-chapter") && !page.contains("course-levels"));
         assert!(!page.contains("course-picture"));
         assert!(!page.contains("read/answers"));
@@ -309,7 +413,9 @@ mod tests {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: <b>\"1\" & 2\nabout: <script>\n\
             minutes: 5\nmisconception: M\ncluster: { masters: 3 }\n---\n## <em>\n";
         let text = Text { file: "a\"b.md".to_owned(), source: source.to_owned() };
-        let page = Course::of_folder("<u>".to_owned(), &[text]).unwrap().page(BUILD);
+        let page = Course::of_folder("<u>".to_owned(), &[text])
+            .unwrap()
+            .page(BUILD, &Translation::default());
         for raw in ["<b>", "<script>", "<em>", "<u>", "a\"b"] {
             assert!(!page.contains(raw), "{raw}");
         }

@@ -8,9 +8,11 @@ use axum::http::Uri;
 use clap::{ArgGroup, Parser, ValueHint};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
+use hashslot_lab::reading::COURSE_PAGE;
 use hashslot_pages::{Options, Site, Solutions};
+use hashslot_translation::Language;
 
-use super::bundle::{COURSE_PAGE, File};
+use super::bundle::File;
 use super::{
     Course, Folder, Text, broken_references, bundle, directory, scorm, static_pages, without_notes,
 };
@@ -70,12 +72,13 @@ pub struct SiteArgs {
 }
 
 impl SiteArgs {
-    fn options(&self, build: &str) -> Options {
+    fn options(&self, build: &str, language: &'static Language) -> Options {
         let is_public = self.folder.is_none() && self.scorm.is_none();
         let solutions =
             if self.reveal_answers || is_public { Solutions::Shown } else { Solutions::Withheld };
         let (url, report_url) = (self.url.clone(), self.report_url.clone());
-        Options { build: build.to_owned(), url, report_url, solutions }
+        let translation = web_assets::translation(language);
+        Options { build: build.to_owned(), url, report_url, solutions, translation }
     }
 }
 
@@ -121,7 +124,8 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
 
 /// Returns the course, and all files of its site: the web app, the lessons and the static pages.
 fn assemble(args: &SiteArgs) -> Result<(Course, Vec<File>), Failure> {
-    let (course, site, mut files, build);
+    let (course, mut files, build);
+    let sites: Vec<Site>;
     if let Some(folder) = &args.folder {
         let originals = read(folder)?;
         let for_students =
@@ -129,16 +133,27 @@ fn assemble(args: &SiteArgs) -> Result<(Course, Vec<File>), Failure> {
         let texts: Vec<Text> = originals.iter().map(for_students).collect();
         build = bundle::build_of(&texts);
         course = Course::of_folder(Folder::new(folder).title(), &texts).map_err(Failure::new)?;
-        site = static_pages::of_folder(course.title.clone(), &originals, args.options(&build));
+        let site = |language| {
+            static_pages::of_folder(
+                course.title.clone(),
+                &originals,
+                args.options(&build, language),
+            )
+        };
+        sites = Language::all().map(site).collect();
         files = bundle::with_course(&build, &texts, &originals);
     } else {
         build = web_assets::build().to_owned();
         course = Course::built_in();
-        site = Site::built_in(args.options(&build));
+        sites = Language::all()
+            .map(|language| Site::built_in(args.options(&build, language)))
+            .collect();
         files = bundle::page();
     }
-    files.push((COURSE_PAGE.to_owned(), course.published_page(&build, &site).into()));
-    files.extend(static_pages::render_all(&site));
+    for site in &sites {
+        files.push((site.language().path(COURSE_PAGE), course.published_page(&build, site).into()));
+    }
+    files.extend(static_pages::render_all(&sites));
     Ok((course, files))
 }
 

@@ -23,9 +23,11 @@ pub fn of_folder(title: String, texts: &[Text], options: Options) -> Site {
     Site::of_course(title, texts.iter().filter_map(article).collect(), options)
 }
 
-/// Renders every page, on all processors.
-pub fn render_all(site: &Site) -> Vec<File> {
-    let (pages, mut files, mut done) = (site.pages(), Vec::new(), 0);
+/// Renders every page of the sites, on all processors.
+pub fn render_all(sites: &[Site]) -> Vec<File> {
+    let pages =
+        sites.iter().flat_map(|site| site.pages().into_iter().map(move |page| (site, page)));
+    let (pages, mut files, mut done) = (Vec::from_iter(pages), Vec::new(), 0);
     let collect = |rendered: Vec<File>| {
         files.extend(rendered);
         done += 1;
@@ -33,6 +35,6 @@ pub fn render_all(site: &Site) -> Vec<File> {
         ControlFlow::<Infallible>::Continue(())
     };
     let ControlFlow::Continue(()) =
-        parallel::each(&pages, parallel::processors(), |page| site.render(*page), collect);
+        parallel::each(&pages, parallel::processors(), |(site, page)| site.render(*page), collect);
     files
 }

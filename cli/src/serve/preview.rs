@@ -13,7 +13,9 @@ use axum::http::{HeaderMap, Uri, header};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
 use axum::{Json, Router};
+use hashslot_lab::reading::COURSE_PAGE;
 use hashslot_pages::Solutions;
+use hashslot_translation::Language;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -52,8 +54,10 @@ pub fn router(path: &Path, guard: Guard) -> Router {
         .route("/worlds.json", get(worlds_json))
         .route("/written.json", get(written_json));
     if preview.lesson.is_none() {
+        for language in Language::all() {
+            router = router.route(&format!("/{}", language.path(COURSE_PAGE)), get(list));
+        }
         router = router
-            .route("/lessons.html", get(list))
             .route("/course/{file}", get(lesson_text))
             .route(static_pages::ROUTE, get(static_page));
     }
@@ -109,12 +113,15 @@ async fn written_json(
     (NO_STORE, Json(found)).into_response()
 }
 
-async fn list(State(preview): State<Arc<Preview>>, headers: HeaderMap) -> Response {
+async fn list(State(preview): State<Arc<Preview>>, uri: Uri, headers: HeaderMap) -> Response {
     if let Err(refused) = preview.guard.allow(&headers) {
         return (refused.status, refused.to_string()).into_response();
     }
+    let translation = web_assets::translation(Language::of_path(uri.path()));
     match Course::of_folder(preview.folder.title(), &preview.texts()) {
-        Ok(course) => (NO_STORE, Html(course.page(web_assets::build()))).into_response(),
+        Ok(course) => {
+            (NO_STORE, Html(course.page(web_assets::build(), &translation))).into_response()
+        }
         Err(mistake) => (NO_STORE, mistake).into_response(),
     }
 }
@@ -146,7 +153,7 @@ async fn static_page(
         return (refused.status, refused.to_string()).into_response();
     }
     let render = move |path: &str| {
-        let options = static_pages::options(Solutions::Withheld);
+        let options = static_pages::options(Solutions::Withheld, Language::of_path(path));
         let site =
             course::static_pages::of_folder(preview.folder.title(), &preview.texts(), options);
         Some(site.render(site.page_of(path)?))

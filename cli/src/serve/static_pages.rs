@@ -7,6 +7,7 @@ use std::sync::{LazyLock, OnceLock};
 use axum::body::Body;
 use axum::http::{Response, Uri, header};
 use hashslot_pages::{File, Options, Site, Solutions};
+use hashslot_translation::Language;
 use tokio::task::spawn_blocking;
 
 use super::static_files::{finish, not_found};
@@ -15,22 +16,38 @@ use crate::web_assets;
 /// The route of all static pages.
 pub const ROUTE: &str = "/read/{*path}";
 
-static BUILT_IN: LazyLock<Site> = LazyLock::new(|| Site::built_in(options(Solutions::Shown)));
+/// The built-in site in each language, by its tag.
+static BUILT_IN: LazyLock<BTreeMap<&str, OnceLock<RenderedSite>>> =
+    LazyLock::new(|| Language::all().map(|language| (language.tag, OnceLock::new())).collect());
 
-/// The files of each built-in page, by the path of the page.
-static RENDERED: LazyLock<BTreeMap<String, OnceLock<Vec<File>>>> =
-    LazyLock::new(|| BUILT_IN.pages().iter().map(|page| (page.path(), OnceLock::new())).collect());
+/// A site, and the files of each page that has been requested, by the path of the page.
+struct RenderedSite {
+    site: Site,
+    pages: BTreeMap<String, OnceLock<Vec<File>>>,
+}
+
+impl RenderedSite {
+    fn built_in(language: &'static Language) -> RenderedSite {
+        let site = Site::built_in(options(Solutions::Shown, language));
+        let pages = site.pages().iter().map(|page| (page.path(), OnceLock::new())).collect();
+        RenderedSite { site, pages }
+    }
+}
 
 /// The options of a site that this program serves.
-pub fn options(solutions: Solutions) -> Options {
-    Options { build: web_assets::build().to_owned(), solutions, ..Options::default() }
+pub fn options(solutions: Solutions, language: &'static Language) -> Options {
+    let (build, translation) = (web_assets::build().to_owned(), web_assets::translation(language));
+    Options { build, solutions, translation, ..Options::default() }
 }
 
 /// Responds with a file of a built-in page.
 pub async fn built_in(uri: Uri) -> Response<Body> {
     respond(&uri, |path| {
-        let page = BUILT_IN.page_of(path)?;
-        Some(RENDERED[&page.path()].get_or_init(|| BUILT_IN.render(page)).clone())
+        let language = Language::of_path(path);
+        let RenderedSite { site, pages } =
+            BUILT_IN[language.tag].get_or_init(|| RenderedSite::built_in(language));
+        let page = site.page_of(path)?;
+        Some(pages[&page.path()].get_or_init(|| site.render(page)).clone())
     })
     .await
 }

@@ -51,7 +51,7 @@ impl Article {
     }
 
     /// The other wordings of the title, for the search.
-    pub(crate) fn wordings(&self) -> Vec<String> {
+    pub fn wordings(&self) -> Vec<String> {
         let after = self.lesson.source.split_once(WORDINGS_START).unwrap_or_default().1;
         let lines = after.split_once("-->").unwrap_or_default().0.lines().map(str::trim);
         lines.filter(|line| !line.is_empty()).map(str::to_owned).collect()

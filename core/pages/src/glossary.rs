@@ -1,6 +1,7 @@
 //! The terms of `docs/GLOSSARY.md`, which has a heading and a table for each topic.
 
 use hashslot_lesson::format::{Inline, Markdown, Node};
+use hashslot_translation::paragraphs_of;
 
 use crate::anchors::Anchors;
 use crate::plain_text;
@@ -18,6 +19,20 @@ pub struct Term {
     pub meaning: Vec<Inline>,
     /// The links to the lessons or docs that explain the term.
     pub more: Vec<Inline>,
+}
+
+/// The texts of the glossary's page that are translated.
+pub fn texts() -> Vec<Vec<Inline>> {
+    let plain = |text: String| vec![Inline::Text(text)];
+    let mut texts = Vec::new();
+    for topic in topics() {
+        texts.push(plain(topic.title));
+        for term in topic.terms {
+            texts.extend([plain(term.word), term.meaning, term.more]);
+        }
+    }
+    let nodes = texts.into_iter().map(Node::Paragraph).collect();
+    paragraphs_of(&Markdown { source: String::new(), nodes })
 }
 
 pub fn topics() -> Vec<Topic> {

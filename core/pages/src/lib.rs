@@ -18,10 +18,10 @@
 
 #![warn(missing_docs)]
 
-/// Renders a message for the reader of a page.
+/// Renders a message in the language of a site.
 macro_rules! t {
-    ($($message:tt)+) => {
-        hashslot_message::message!($($message)+).english()
+    ($site:expr, $($message:tt)+) => {
+        hashslot_message::message!($($message)+).render($site.translation())
     };
 }
 
@@ -40,7 +40,8 @@ mod texts;
 
 pub use article::Article;
 pub use figure::{Figure, mistakes as figure_mistakes};
-pub use html::navigation;
+pub use glossary::texts as glossary_texts;
+pub use html::{Navigation, translation_note};
 pub use recording::Recording;
 pub use site::{File, Options, Page, Site, Solutions};
 pub use texts::{AnswerText, answer_texts};

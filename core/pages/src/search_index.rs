@@ -2,7 +2,7 @@
 
 use hashslot_lab::reading::Collection;
 use hashslot_lab::{BUILTIN_INCIDENTS, BUILTIN_LEVELS, BuiltinLesson};
-use hashslot_lesson::format::{Exchange, Node};
+use hashslot_lesson::format::{Exchange, Inline, Node};
 use hashslot_search::{Document, Kind, Section};
 
 use crate::glossary::{self, Term};
@@ -16,9 +16,11 @@ impl Site {
     /// The documents that the search of this site finds.
     pub fn documents(&self) -> Vec<Document> {
         let mut documents: Vec<_> = self.articles().map(|article| self.document(article)).collect();
-        documents.extend(glossary::topics().into_iter().flat_map(|topic| topic.terms).map(of_term));
+        let terms = glossary::topics().into_iter().flat_map(|topic| topic.terms);
+        documents.extend(terms.map(|term| self.of_term(term)));
         if self.is_built_in() {
-            documents.extend(BUILTIN_LEVELS.iter().chain(BUILTIN_INCIDENTS).map(of_playable));
+            let playable = BUILTIN_LEVELS.iter().chain(BUILTIN_INCIDENTS);
+            documents.extend(playable.map(|builtin| self.of_playable(builtin)));
         }
         documents
     }
@@ -28,10 +30,10 @@ impl Site {
         for part in outline(article, self.options.solutions) {
             if let Part::Heading { anchor, inlines, .. } = part {
                 sections.push(section);
-                let heading = plain_text::of_inlines(inlines);
+                let heading = self.text(inlines);
                 section = Section { anchor, heading, text: String::new() };
             } else {
-                section.text.extend([&text_of(&part), " "]);
+                section.text.extend([&text_of(self, &part), " "]);
             }
         }
         sections.push(section);
@@ -44,19 +46,39 @@ impl Site {
             Collection::Lessons | Collection::Course => Kind::Lesson,
         };
         let front = &article.lesson.front;
-        let (title, summary) = (front.title.clone(), front.about.clone());
-        Document {
-            url: article.id.path(),
-            kind,
-            title,
-            summary,
-            wordings: article.wordings(),
-            sections,
-        }
+        let url = self.path(Page::Article(article));
+        let mut document =
+            self.brief(url, kind, &front.title, self.translation().plain(&front.about));
+        document.wordings.extend(article.wordings());
+        document.wordings.extend(self.translation().wordings(&front.title).map(str::to_owned));
+        Document { sections, ..document }
+    }
+
+    fn of_term(&self, term: Term) -> Document {
+        let url = format!("{}#{}", self.path(Page::Glossary), term.anchor);
+        self.brief(url, Kind::Term, &term.word, self.text(&term.meaning))
+    }
+
+    /// A level or an incident, without any text that would give it away.
+    fn of_playable(&self, builtin: &BuiltinLesson) -> Document {
+        let info = builtin.describe();
+        let url = format!("index.html#lesson={}", info.id);
+        self.brief(url, Kind::Play, &info.title, self.translation().plain(&info.about))
+    }
+
+    /// A document without sections. A translated one is also found by its English title.
+    fn brief(&self, url: String, kind: Kind, english: &str, summary: String) -> Document {
+        let title = self.translation().plain(english);
+        let wordings = Vec::from_iter((title != english).then(|| english.to_owned()));
+        Document { url, kind, title, summary, wordings, sections: Vec::new() }
+    }
+
+    fn text(&self, english: &[Inline]) -> String {
+        plain_text::translated(self, &[Node::Paragraph(english.to_vec())])
     }
 }
 
-fn text_of(part: &Part) -> String {
+fn text_of(site: &Site, part: &Part) -> String {
     let nodes: &[Node] = match part {
         Part::Prose(node) => std::slice::from_ref(node),
         Part::Figure(figure) if !figure.steps.is_empty() => &figure.caption.nodes,
@@ -69,25 +91,10 @@ fn text_of(part: &Part) -> String {
         }
         Part::Heading { .. } | Part::Figure(_) | Part::Steps(..) => &[],
     };
-    plain_text::of_nodes(nodes)
+    plain_text::translated(site, nodes)
 }
 
 fn step_and_errors(exchange: &Exchange) -> impl Iterator<Item = String> {
     let errors = exchange.expected.iter().filter(|line| line.text.starts_with("(error)"));
     [exchange.action.to_string()].into_iter().chain(errors.map(|line| line.text.clone()))
-}
-
-fn of_term(term: Term) -> Document {
-    let url = format!("{}#{}", Page::Glossary.path(), term.anchor);
-    brief(url, Kind::Term, term.word, plain_text::of_inlines(&term.meaning))
-}
-
-/// A level or an incident, without any text that would give it away.
-fn of_playable(builtin: &BuiltinLesson) -> Document {
-    let info = builtin.describe();
-    brief(format!("index.html#lesson={}", info.id), Kind::Play, info.title, info.about)
-}
-
-fn brief(url: String, kind: Kind, title: String, summary: String) -> Document {
-    Document { url, kind, title, summary, wordings: Vec::new(), sections: Vec::new() }
 }

@@ -2,8 +2,10 @@
 //! can render one on demand, and `hashslot site` all of them in parallel.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use hashslot_lab::reading::{FOLDER, PageId};
+use hashslot_translation::{Language, Translation};
 
 use crate::{Article, html};
 
@@ -31,6 +33,8 @@ pub struct Options {
     pub report_url: Option<String>,
     /// Whether reading pages show the answers to questions.
     pub solutions: Solutions,
+    /// The language of the pages. A site in each language is a [`Site`] of its own.
+    pub translation: Arc<Translation>,
 }
 
 /// A unit of rendering: one file, or an article with the files that belong to it.
@@ -51,7 +55,16 @@ pub enum Page<'a> {
 }
 
 impl Page<'_> {
-    /// The path of the main file. Every HTML page is two folders below the root.
+    /// Whether the page exists in every language. The long lessons are in English only.
+    pub fn is_translated(self) -> bool {
+        match self {
+            Page::Article(article) => article.id.collection.has_answers(),
+            Page::Answers | Page::Glossary | Page::SearchIndex => true,
+            Page::Sitemap | Page::Card => false,
+        }
+    }
+
+    /// The path of the English main file. Every HTML page is two folders below the root.
     pub fn path(self) -> String {
         match self {
             Page::Article(article) => article.id.path(),
@@ -96,6 +109,7 @@ impl Site {
         pages.extend([Page::Glossary, Page::SearchIndex]);
         pages.extend(self.is_built_in().then_some(Page::Answers));
         pages.extend(self.options.url.iter().flat_map(|_| [Page::Sitemap, Page::Card]));
+        pages.retain(|page| page.is_translated() || !self.language().is_translated());
         pages
     }
 
@@ -118,15 +132,30 @@ impl Site {
             Page::Sitemap => html::sitemap(self).into(),
             Page::Card => include_bytes!("../card.png").to_vec(),
         };
-        vec![(page.path(), contents)]
+        vec![(self.path(page), contents)]
+    }
+
+    /// The path of a page in the language of this site, or else in English.
+    pub fn path(&self, page: Page) -> String {
+        if page.is_translated() { self.language().path(&page.path()) } else { page.path() }
+    }
+
+    /// The language of the pages.
+    pub fn language(&self) -> &'static Language {
+        self.translation().language()
+    }
+
+    /// The translation of the pages.
+    pub fn translation(&self) -> &Translation {
+        &self.options.translation
+    }
+
+    pub(crate) fn article(&self, id: &PageId) -> Option<&Article> {
+        self.articles.get(id)
     }
 
     pub(crate) fn articles(&self) -> impl Iterator<Item = &Article> {
         self.articles.values()
-    }
-
-    pub(crate) fn has_page(&self, id: &PageId) -> bool {
-        self.articles.contains_key(id)
     }
 
     pub(crate) fn is_built_in(&self) -> bool {

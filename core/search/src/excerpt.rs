@@ -32,8 +32,9 @@ pub fn excerpt(text: &str, terms: &BTreeSet<String>, tokenizer: &Tokenizer) -> V
     let first = if text.len() > LENGTH_MAX { densest(&matches) } else { 0 };
     let earliest = text.ceil_char_boundary(first.saturating_sub(LEAD_MAX));
     let lead = &text[earliest..first];
-    let mut at = match lead.rfind(". ") {
-        Some(stop) => earliest + stop + ". ".len(),
+    let after = |stop: &str| lead.rfind(stop).map(|at| at + stop.len());
+    let mut at = match after(". ").max(after("。")) {
+        Some(sentence) => earliest + sentence,
         None if earliest == 0 => 0,
         None => {
             push(ELLIPSIS, false);

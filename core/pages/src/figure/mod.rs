@@ -33,8 +33,8 @@ impl Figure {
     /// A figure without printed steps, after the first `count` steps, of which `step` is the last.
     pub(crate) fn after(step: &str, source: &Article, count: usize) -> Figure {
         let text = match step.chars().count() {
-            ..=QUOTED_STEP_MAX => t!("After the step {step}", step),
-            _ => t!("After the last step above"),
+            ..=QUOTED_STEP_MAX => format!("After the step {step}"),
+            _ => "After the last step above".to_owned(),
         };
         let nodes = vec![Node::Paragraph(vec![Inline::Text(text.clone())])];
         let caption = Markdown { source: text, nodes };

@@ -6,7 +6,7 @@ use std::ops::Range;
 use hashslot_lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_lesson::StepRecord;
 use hashslot_lesson::format::Lesson;
-use hashslot_message::English;
+use hashslot_message::Locale;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{Figure as Drawing, Snapshot};
 
@@ -57,7 +57,7 @@ impl<'a> Run<'a> {
     }
 
     /// Draws the stage after the last step that has been played.
-    pub fn draw(&self, size: Size) -> Option<Drawing> {
+    pub fn draw(&self, size: Size, locale: &dyn Locale) -> Option<Drawing> {
         let state = self.state.as_ref()?;
         let snapshot = Snapshot {
             stage: &state.stage,
@@ -67,6 +67,6 @@ impl<'a> Run<'a> {
             is_sandbox: false,
             key_slots: &[],
         };
-        Some(Drawing::of(&snapshot, self.lesson, size, &English))
+        Some(Drawing::of(&snapshot, self.lesson, size, locale))
     }
 }

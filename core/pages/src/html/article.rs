@@ -22,21 +22,25 @@ pub fn article(site: &Site, article: &Article) -> Vec<File> {
     let is_answer = id.collection.has_answers();
     let main = html! {
         article.answer[is_answer] lang=[&front.lang] {
-            h1 { (front.title) }
+            h1 { (prose::plain(site, &front.title)) }
             @if !is_answer {
                 p.lead { (front.about) }
                 p.play {
-                    a.button href=(lab_url(article)) { (t!("Play this lesson")) }
-                    (t!("{minutes} min", minutes = front.minutes))
+                    a.button href=(lab_url(article)) { (t!(site, "Play this lesson")) }
+                    (t!(site, "{minutes} min", minutes = front.minutes))
                 }
             }
             @for group in groups { (writer.up_to_figure(group)) }
         }
     };
-    let page = frame::page(site, Page::Article(article), &front.title, &front.about, &main);
-    let mut files = vec![(id.path(), page.into())];
-    // The lab has the texts of lessons already.
-    if is_answer && parts.iter().any(|part| writer.is_own_figure(part)) {
+    let [title, about] = [&front.title, &front.about].map(|text| site.translation().plain(text));
+    let page = Page::Article(article);
+    let mut files = vec![(site.path(page), frame::page(site, page, &title, &about, &main).into())];
+    // The lab has the texts of lessons already, and translates the English text itself.
+    if is_answer
+        && !site.language().is_translated()
+        && parts.iter().any(|part| writer.is_own_figure(part))
+    {
         files.push((id.file("md"), lesson.source.clone().into()));
     }
     files.extend(writer.figures);
@@ -80,12 +84,12 @@ impl Writer<'_> {
         let console = |steps: &Range<usize>| transcript(&self.run.transcript(steps.clone()));
         match part {
             Part::Heading { level, anchor, inlines } => {
-                prose::heading(*level, anchor, &prose::inlines(site, inlines))
+                prose::heading(site, *level, anchor, &prose::paragraph(site, inlines))
             }
             Part::Prose(node) => prose::block(site, node),
-            Part::Causes(errors) => causes(errors),
+            Part::Causes(errors) => causes(site, errors),
             Part::Steps(lab, steps) if lab.is_setup() => {
-                html! { details.setup { summary { (t!("Set-up")) } (console(steps)) } }
+                html! { details.setup { summary { (t!(site, "Set-up")) } (console(steps)) } }
             }
             Part::Steps(_, steps) => console(steps),
             Part::Prediction(predict, steps) => {

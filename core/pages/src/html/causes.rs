@@ -7,9 +7,10 @@ use maud::{Markup, html};
 
 use super::ROOT;
 use super::transcript::commands;
+use crate::Site;
 
 /// Renders the doctor's finding for each line of `errors`. Lines with equal findings share one.
-pub fn causes(errors: &str) -> Markup {
+pub fn causes(site: &Site, errors: &str) -> Markup {
     let mut groups: Vec<(Vec<&str>, Finding)> = Vec::new();
     for (error, finding) in errors.lines().filter_map(|error| Some((error, diagnose(error)?))) {
         match groups
@@ -21,14 +22,17 @@ pub fn causes(errors: &str) -> Markup {
         }
     }
     html! {
+        @if site.language().is_translated() {
+            p.translation-note { (t!(site, "The causes and repairs below are in English.")) }
+        }
         @for (errors, finding) in &groups {
             .cause {
                 @for error in errors { p { samp { (error) } } }
-                (explanation(finding))
+                (explanation(site, finding))
             }
         }
         p { a href={ (ROOT) "index.html#diagnose" } {
-            (t!("Paste your own error, log or CLUSTER NODES to find your cause"))
+            (t!(site, "Paste your own error, log or CLUSTER NODES to find your cause"))
         } }
     }
 }
@@ -38,35 +42,36 @@ fn diagnose(error: &str) -> Option<Finding> {
     examine(&paste).findings.into_iter().next()
 }
 
-fn explanation(finding: &Finding) -> Markup {
+fn explanation(site: &Site, finding: &Finding) -> Markup {
     let label = |certainty| match certainty {
-        Certainty::Certain => t!("The cause"),
-        Certainty::Likely => t!("The likely cause"),
-        Certainty::Possible => t!("One possible cause"),
+        Certainty::Certain => t!(site, "The cause"),
+        Certainty::Likely => t!(site, "The likely cause"),
+        Certainty::Possible => t!(site, "One possible cause"),
     };
+    let lang = site.language().is_translated().then_some("en");
     html! {
         dl {
             @if let Some(cause) = &finding.cause {
                 dt { (label(cause.certainty)) }
-                dd { (finding.problem.text) " " (cause.statement.text) }
+                dd lang=[lang] { (finding.problem.text) " " (cause.statement.text) }
             }
             @if !finding.other_causes.is_empty() {
-                dt { (t!("Also possible")) }
-                @for other in &finding.other_causes { dd { (other.text) } }
+                dt { (t!(site, "Also possible")) }
+                @for other in &finding.other_causes { dd lang=[lang] { (other.text) } }
             }
             @if let Some(repair) = &finding.repair {
-                dt { (t!("The repair")) }
-                @for text in repair.actions.iter().chain(&repair.loss) { dd { (text) } }
-                dd { (commands(&repair.commands)) }
+                dt { (t!(site, "The repair")) }
+                @for text in repair.actions.iter().chain(&repair.loss) { dd lang=[lang] { (text) } }
+                dd lang=[lang] { (commands(&repair.commands)) }
             }
             @if let Some(advice) = &finding.advice {
-                dt { (t!("Advice")) }
-                dd { (advice.text) }
+                dt { (t!(site, "Advice")) }
+                dd lang=[lang] { (advice.text) }
             }
             @if let Some(question) = &finding.question {
-                dt { (t!("To find out more")) }
-                dd { (commands(std::slice::from_ref(&question.command))) }
-                dd { (question.purpose) }
+                dt { (t!(site, "To find out more")) }
+                dd lang=[lang] { (commands(std::slice::from_ref(&question.command))) }
+                dd lang=[lang] { (question.purpose) }
             }
         }
     }

@@ -9,7 +9,7 @@ use super::transcript::transcript;
 use super::{ROOT, frame};
 use crate::figure::{Figure, Run};
 use crate::recording::Agreement;
-use crate::{Article, File, Recording, Site};
+use crate::{Article, File, Page, Recording, Site, plain_text};
 
 /// The sizes at which the stage is laid out. A wide picture would be unreadable on a phone.
 const WIDE: Size = Size { width: 1020.0, height: 590.0 };
@@ -24,7 +24,8 @@ pub fn figure(
     run: &mut Run,
 ) -> Option<(Markup, File)> {
     let evidence = evidence(site, figure, run);
-    let (wide, narrow) = (run.draw(WIDE)?, run.draw(NARROW)?);
+    let (wide, narrow) =
+        (run.draw(WIDE, site.translation())?, run.draw(NARROW, site.translation())?);
     let picture = html! {
         .canvas {
             @if let Some(panel) = &wide.placement {
@@ -40,33 +41,34 @@ pub fn figure(
         html! {
             figcaption {
                 @if let Some(lab) = &lab {
-                    a.button."try" href=(lab) target=[target] { (t!("Try it yourself")) }
+                    a.button."try" href=(lab) target=[target] { (t!(site, "Try it yourself")) }
                 }
                 .caption { (phrase(site, &figure.caption)) }
                 (last)
             }
         }
     };
-    let alone = article.id.file(&format!("figure-{number}.html"));
+    let alone = site.language().path(&article.id.file(&format!("figure-{number}.html")));
     let in_page = html! {
         figure id={ "figure." (number) } { (picture) (caption(None, &evidence)) }
         (transcript(&run.transcript(figure.steps.clone())))
         @if number == 1 {
             p.notation {
-                (t!("A node is named by its port. A line with > is the command of a client. A line \
+                (t!(site, "A node is named by its port. A line with > is the command of a client. A line \
                      with $ is a step of the simulator; only redis-cli also works in your shell."))
             }
         }
         .figure-notes {
             details.twin {
-                summary { (t!("The picture in words")) }
+                summary { (t!(site, "The picture in words")) }
                 @for paragraph in &wide.text { p { (paragraph) } }
             }
             (embedding(site, figure, &alone))
         }
     };
-    let title = &article.lesson.front.title;
-    let origin = html! { h1 { a href={ (ROOT) (article.id.path()) } target="_blank" { (title) } } };
+    let title = &site.translation().plain(&article.lesson.front.title);
+    let path = site.path(Page::Article(article));
+    let origin = html! { h1 { a href={ (ROOT) (path) } target="_blank" { (title) } } };
     let body = html! {
         body.read.alone { main { figure { (picture) (caption(Some("_blank"), &origin)) } } }
     };
@@ -77,7 +79,8 @@ pub fn figure(
 /// The URL that opens the figure's moment; `None` if the lab of this site lacks that lesson.
 fn lab_url(site: &Site, figure: &Figure) -> Option<String> {
     let moment = figure.moment();
-    let is_known = moment.page.collection == Collection::Lessons || site.has_page(&moment.page);
+    let is_known =
+        moment.page.collection == Collection::Lessons || site.article(&moment.page).is_some();
     is_known.then(|| format!("{ROOT}index.html#{}", moment.fragment()))
 }
 
@@ -87,16 +90,20 @@ fn evidence(site: &Site, figure: &Figure, run: &mut Run) -> Markup {
     let confirmation = Recording::stored(&figure.source.id).and_then(|recording| {
         let server = recording.server();
         Some(match recording.agreement(&figure.source.lesson, done, figure.steps.clone())? {
-            Agreement::Silent => t!("These steps also work on real {server}", server),
-            Agreement::Equal => t!("Real {server} gives the same replies", server),
+            Agreement::Silent => t!(site, "These steps also work on real {server}", server),
+            Agreement::Equal => t!(site, "Real {server} gives the same replies", server),
             Agreement::Alike => {
-                t!("Real {server} gives the same replies, except for values that vary", server)
+                t!(
+                    site,
+                    "Real {server} gives the same replies, except for values that vary",
+                    server
+                )
             }
         })
     });
     html! {
         @if let Some(reason) = &figure.simulated {
-            .evidence { b { (t!("Only simulated.")) } " " (phrase(site, reason)) }
+            .evidence { b { (t!(site, "Only simulated.")) } " " (phrase(site, reason)) }
         } @else if let Some(confirmation) = confirmation {
             .evidence.confirmed { (confirmation) }
         }
@@ -106,14 +113,14 @@ fn evidence(site: &Site, figure: &Figure, run: &mut Run) -> Markup {
 /// The link to the figure alone at `path`, and the code that embeds it if the site has a URL.
 fn embedding(site: &Site, figure: &Figure, path: &str) -> Markup {
     let code = site.options.url.as_ref().map(|url| {
-        let title = figure.caption.plain_text();
+        let title = plain_text::translated(site, &figure.caption.nodes);
         html! { iframe src={ (url) (path) } title=(title) width="100%" height="560" {} }
             .into_string()
     });
     html! {
         details.embed {
-            summary { (t!("Embed this picture")) }
-            p { a href={ (ROOT) (path) } { (t!("The picture alone, for a frame in your page")) } }
+            summary { (t!(site, "Embed this picture")) }
+            p { a href={ (ROOT) (path) } { (t!(site, "The picture alone, for a frame in your page")) } }
             @if let Some(code) = code { p { code { (code) } } }
         }
     }

@@ -1,9 +1,8 @@
-//! The parts that all pages share: the head, the navigation and the footer.
+//! The parts that all pages share: the head and the footer.
 
-use hashslot_lab::BUILTIN_LEVELS;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use super::ROOT;
+use super::{Navigation, ROOT, translation_note};
 use crate::{Page, Site};
 
 /// The Content-Security-Policy of a page. The search is a wasm module.
@@ -12,24 +11,25 @@ const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; 
 
 /// Renders a whole page around the contents of its `main` element.
 pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Markup) -> String {
-    let current = match page {
-        Page::Article(article) if article.id.collection.has_answers() => Page::Answers.path(),
-        Page::Article(_) => LESSONS.to_owned(),
-        other => other.path(),
+    let navigation = Navigation {
+        translation: site.translation(),
+        is_built_in: site.is_built_in(),
+        page: Some(page),
     };
     let head = html! {
         meta name="description" content=(description);
-        (PreEscaped(site.social_tags(&page.path(), title, description)))
+        (PreEscaped(site.social_tags(&site.path(page), title, description)))
+        @if page.is_translated() { (PreEscaped(site.alternate_links(&page.path()))) }
         script type="module" src={ (ROOT) "read.js?" (site.options.build) } {}
     };
     let body = html! {
         body.read {
-            (PreEscaped(navigation(ROOT, site.is_built_in(), &current)))
-            main { (main) }
+            (PreEscaped(navigation.render()))
+            main { (PreEscaped(translation_note(site.translation()))) (main) }
             footer {
-                p { (t!("Pictures and replies come from hashslot, a Redis Cluster simulator.")) }
+                p { (t!(site, "Pictures and replies come from hashslot, a Redis Cluster simulator.")) }
                 @if let Some(url) = &site.options.report_url {
-                    a href=(url) rel="noopener" { (t!("Report a mistake")) }
+                    a href=(url) rel="noopener" { (t!(site, "Report a mistake")) }
                 }
             }
         }
@@ -42,7 +42,7 @@ pub fn document(site: &Site, title: &str, head: &Markup, body: &Markup) -> Strin
     let build = &site.options.build;
     let document = html! {
         (DOCTYPE)
-        html lang="en" {
+        html lang=(site.language().tag) {
             head {
                 meta charset="utf-8";
                 meta http-equiv="Content-Security-Policy" content=(POLICY);
@@ -57,38 +57,4 @@ pub fn document(site: &Site, title: &str, head: &Markup, body: &Markup) -> Strin
         }
     };
     document.into_string()
-}
-
-/// The list of lessons on the course page.
-const LESSONS: &str = "lessons.html#lessons";
-
-/// Renders the header of a page. `root` is the way to the root of the site, and `current` the
-/// target of the link to mark.
-pub fn navigation(root: &str, is_built_in: bool, current: &str) -> String {
-    let built_in = [
-        (format!("index.html#lesson={}", BUILTIN_LEVELS[0].id), t!("Play")),
-        (Page::Answers.path(), t!("Answers")),
-    ];
-    let links = built_in.into_iter().filter(|_| is_built_in).chain([
-        (LESSONS.to_owned(), t!("Lessons")),
-        (Page::Glossary.path(), t!("Glossary")),
-        ("index.html#sandbox".to_owned(), t!("Sandbox")),
-        ("index.html#diagnose".to_owned(), t!("Diagnose")),
-    ]);
-    let header = html! {
-        header.site-top {
-            a.site-brand.logo href={ (root) "lessons.html" } { i {} i {} i {} "hashslot" }
-            nav {
-                @for (path, name) in links {
-                    a href={ (root) (path) } aria-current=[(path == current).then_some("true")] {
-                        (name)
-                    }
-                }
-            }
-            button.site-search type="button" data-search aria-haspopup="dialog" {
-                (t!("Search: a question, a word, an error"))
-            }
-        }
-    };
-    header.into_string()
 }

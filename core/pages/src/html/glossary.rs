@@ -8,8 +8,8 @@ use crate::glossary::topics;
 use crate::{Page, Site};
 
 pub fn glossary(site: &Site) -> String {
-    let title = t!("Glossary of Redis Cluster");
-    let about = t!("The words of Redis Cluster and of these lessons, in plain English.");
+    let title = t!(site, "Glossary of Redis Cluster");
+    let about = t!(site, "The words of Redis Cluster and of these lessons, in plain English.");
     // Some terms link to the reference, which is not on the site.
     let is_on_site =
         |part: &Inline| matches!(part, Inline::Link { to, .. } if prose::href(site, to).is_some());
@@ -17,14 +17,16 @@ pub fn glossary(site: &Site) -> String {
         h1 { (title) }
         p.lead { (about) }
         @for topic in topics() {
-            (prose::heading(2, &topic.anchor, &html! { (topic.title) }))
+            (prose::heading(site, 2, &topic.anchor, &prose::plain(site, &topic.title)))
             dl.terms {
                 @for term in &topic.terms {
-                    dt id=(term.anchor) { a href={ "#" (term.anchor) } { (term.word) } }
+                    dt id=(term.anchor) {
+                        a href={ "#" (term.anchor) } { (prose::plain(site, &term.word)) }
+                    }
                     dd {
-                        (prose::inlines(site, &term.meaning))
+                        (prose::paragraph(site, &term.meaning))
                         @if term.more.iter().any(is_on_site) {
-                            " " (prose::inlines(site, &term.more))
+                            " " (prose::paragraph(site, &term.more))
                         }
                     }
                 }

@@ -1,10 +1,24 @@
 //! The sitemap and the social cards, which need the public URL of the site.
 
+use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_translation::Language;
 use maud::{PreEscaped, html};
 
 use crate::{Page, Site};
 
 impl Site {
+    /// The links to the translations of the page whose English path is `english`; empty without a
+    /// URL.
+    pub fn alternate_links(&self, english: &str) -> String {
+        let Some(url) = &self.options.url else { return String::new() };
+        let links = html! {
+            @for language in Language::all() {
+                link rel="alternate" hreflang=(language.tag) href={ (url) (language.path(english)) };
+            }
+        };
+        links.into_string()
+    }
+
     /// The canonical link and the Open Graph tags of the page at `path`; empty without a URL.
     pub fn social_tags(&self, path: &str, title: &str, description: &str) -> String {
         let Some(url) = &self.options.url else { return String::new() };
@@ -25,11 +39,19 @@ impl Site {
 pub fn sitemap(site: &Site) -> String {
     let root = site.options.url.as_deref().unwrap_or_default();
     let is_html = |page: &Page| matches!(page, Page::Article(_) | Page::Answers | Page::Glossary);
-    let paths = site.pages().into_iter().filter(is_html).map(Page::path);
+    let pages = site.pages().into_iter().filter(is_html);
+    let pages = pages.map(|page| (page.path(), page.is_translated()));
+    let in_each_language = |(path, is_translated): (String, bool)| {
+        let languages =
+            Language::all().filter(move |language| is_translated || !language.is_translated());
+        languages.map(move |language| language.path(&path))
+    };
+    let paths =
+        [(COURSE_PAGE.to_owned(), true)].into_iter().chain(pages).flat_map(in_each_language);
     let sitemap = html! {
         (PreEscaped("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"))
         urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9" {
-            @for path in ["lessons.html".to_owned()].into_iter().chain(paths) {
+            @for path in paths {
                 "\n" url { loc { (root) (path) } }
             }
         }

@@ -8,15 +8,16 @@ mod figure;
 mod frame;
 mod glossary;
 mod metadata;
+mod navigation;
 mod prose;
 mod questions;
 mod transcript;
 
 pub use answer_list::answer_list;
 pub use article::article;
-pub use frame::navigation;
 pub use glossary::glossary;
 pub use metadata::sitemap;
+pub use navigation::{Navigation, translation_note};
 
 /// The way from a page to the root of the site. Links are relative, so a site works under any path.
 const ROOT: &str = "../../";

@@ -3,15 +3,15 @@
 use hashslot_lab::BuiltinLesson;
 use hashslot_lab::reading::{Collection, PageId};
 use hashslot_lesson::format::{Inline, Markdown, Node};
+use hashslot_translation::Language;
 use maud::{Markup, html};
 
 use super::ROOT;
 use crate::{Page, Site, Solutions};
 
 /// Renders a heading that links to itself. The title of the page is its only `h1`.
-pub fn heading(level: u8, anchor: &str, text: &Markup) -> Markup {
-    let content =
-        html! { (text) a.anchor href={ "#" (anchor) } aria-label=(t!("Link to this part")) {} };
+pub fn heading(site: &Site, level: u8, anchor: &str, text: &Markup) -> Markup {
+    let content = html! { (text) a.anchor href={ "#" (anchor) } aria-label=(t!(site, "Link to this part")) {} };
     html! {
         @match level {
             0..=2 => h2 id=(anchor) { (content) },
@@ -32,7 +32,7 @@ pub fn phrase(site: &Site, text: &Markdown) -> Markup {
 
 fn tight(site: &Site, nodes: &[Node]) -> Markup {
     match nodes {
-        [Node::Paragraph(parts)] => inlines(site, parts),
+        [Node::Paragraph(parts)] => paragraph(site, parts),
         nodes => blocks(site, nodes),
     }
 }
@@ -41,8 +41,8 @@ pub fn block(site: &Site, node: &Node) -> Markup {
     let list = |items: &[Vec<Node>]| html! { @for item in items { li { (tight(site, item)) } } };
     match node {
         // A heading in a list or a quote is no section of the page.
-        Node::Heading { inlines: parts, .. } => html! { p { strong { (inlines(site, parts)) } } },
-        Node::Paragraph(parts) => html! { p { (inlines(site, parts)) } },
+        Node::Heading { inlines: parts, .. } => html! { p { strong { (paragraph(site, parts)) } } },
+        Node::Paragraph(parts) => html! { p { (paragraph(site, parts)) } },
         Node::List { start: None, items } => html! { ul { (list(items)) } },
         Node::List { start: Some(start), items } => html! { ol start=(start) { (list(items)) } },
         Node::Quote(nodes) => html! { blockquote { (blocks(site, nodes)) } },
@@ -56,27 +56,41 @@ fn table(site: &Site, rows: &[Vec<Vec<Inline>>]) -> Markup {
     let Some((head, body)) = rows.split_first() else { return html! {} };
     let header = |cell: &[Inline]| match cell {
         [] => html! { td {} },
-        _ => html! { th scope="col" { (inlines(site, cell)) } },
+        _ => html! { th scope="col" { (paragraph(site, cell)) } },
     };
     html! {
         .scroll tabindex="0" {
             table {
                 thead { tr { @for cell in head { (header(cell)) } } }
                 tbody {
-                    @for row in body { tr { @for cell in row { td { (inlines(site, cell)) } } } }
+                    @for row in body { tr { @for cell in row { td { (paragraph(site, cell)) } } } }
                 }
             }
         }
     }
 }
 
-pub fn inlines(site: &Site, parts: &[Inline]) -> Markup {
+/// Renders a paragraph in the language of the site. Without a translation it is English, and
+/// marked.
+pub fn paragraph(site: &Site, english: &[Inline]) -> Markup {
+    match site.translation().paragraph(english) {
+        Some(translated) => inlines(site, &translated),
+        None => html! { span.untranslated lang="en" { (inlines(site, english)) } },
+    }
+}
+
+/// Like [`paragraph`], for a text without markup.
+pub fn plain(site: &Site, english: &str) -> Markup {
+    paragraph(site, &[Inline::Text(english.to_owned())])
+}
+
+fn inlines(site: &Site, parts: &[Inline]) -> Markup {
     html! { @for part in parts { (inline(site, part)) } }
 }
 
 fn inline(site: &Site, part: &Inline) -> Markup {
     let link = |to: &str, text: Markup| match href(site, to) {
-        Some(href) => html! { a href=(href) { (text) } },
+        Some(href) => html! { a href=(href) hreflang=[other_language(site, to)] { (text) } },
         None => text,
     };
     match part {
@@ -91,10 +105,17 @@ fn inline(site: &Site, part: &Inline) -> Markup {
         }
         // A remote image is not loaded, because its host would learn who reads the page.
         Inline::Image { from, about } => {
-            link(from, html! { em { (t!("Picture: {about}", about)) } })
+            link(from, html! { em { (t!(site, "Picture: {about}", about)) } })
         }
         Inline::Break => html! { br; },
     }
+}
+
+/// The language of a link's target, if it is a long lesson and this page is translated.
+fn other_language(site: &Site, target: &str) -> Option<&'static str> {
+    let builtin = BuiltinLesson::linked(target.split('#').next()?)?;
+    let is_english = !builtin.is_level() && !builtin.is_incident();
+    (is_english && site.language().is_translated()).then_some(Language::ENGLISH.tag)
 }
 
 /// The URL for the target of a Markdown link; `None` if the site has nothing there.
@@ -103,7 +124,7 @@ pub fn href(site: &Site, target: &str) -> Option<String> {
     if matches!(scheme.as_deref(), Some("http" | "https" | "mailto")) {
         return Some(target.to_owned());
     }
-    let page = |id: PageId| site.has_page(&id).then(|| format!("{ROOT}{}", id.path()));
+    let page = |id: PageId| Some(format!("{ROOT}{}", site.path(Page::Article(site.article(&id)?))));
     if let Some(name) = target.strip_prefix("#file=") {
         return page(PageId::new(Collection::Course, name));
     }
@@ -118,7 +139,7 @@ pub fn href(site: &Site, target: &str) -> Option<String> {
             None => return Some(format!("{ROOT}index.html#lesson={}", builtin.id)),
         }
     } else if file.ends_with("GLOSSARY.md") {
-        format!("{ROOT}{}", Page::Glossary.path())
+        format!("{ROOT}{}", site.path(Page::Glossary))
     } else {
         (file.is_empty() && !fragment.is_empty()).then(String::new)?
     };

@@ -10,14 +10,14 @@ use crate::Site;
 
 /// The question of a prediction, followed by the `outcome` of its step, which the next text needs.
 pub fn prediction(site: &Site, predict: &Predict, outcome: &Markup) -> Markup {
-    card(site, &t!("Predict"), &predict.ask, outcome)
+    card(site, &t!(site, "Predict"), &predict.ask, outcome)
 }
 
 pub fn quiz(site: &Site, quiz: &Quiz) -> Markup {
     let rest = html! {
         ul { @for option in &quiz.options { li { (phrase(site, &option.text)) } } }
         details {
-            summary { (t!("Show the answer")) }
+            summary { (t!(site, "Show the answer")) }
             @for option in quiz.options.iter().filter(|option| option.is_right) {
                 .right { (phrase(site, &option.text)) }
                 @if let Some(feedback) = &option.feedback { (blocks(site, &feedback.nodes)) }
@@ -25,21 +25,21 @@ pub fn quiz(site: &Site, quiz: &Quiz) -> Markup {
             (blocks(site, &quiz.explanation.nodes))
         }
     };
-    card(site, &t!("Question"), &quiz.question, &rest)
+    card(site, &t!(site, "Question"), &quiz.question, &rest)
 }
 
 pub fn task(site: &Site, text: &Markdown, solution: &[String]) -> Markup {
-    let rest = html! { details { summary { (t!("Show a solution")) } (commands(solution)) } };
-    card(site, &t!("Task"), text, &rest)
+    let rest = html! { details { summary { (t!(site, "Show a solution")) } (commands(solution)) } };
+    card(site, &t!(site, "Task"), text, &rest)
 }
 
 /// The question at which a page without solutions ends. `lab` is the URL of the lesson in the lab.
 pub fn withheld(site: &Site, question: &Markdown, lab: &str) -> Markup {
     let rest = html! {
-        p { (t!("The rest of this lesson would tell you the answer, so it is only in the lab.")) }
-        p { a.button href=(lab) { (t!("Play this lesson")) } }
+        p { (t!(site, "The rest of this lesson would tell you the answer, so it is only in the lab.")) }
+        p { a.button href=(lab) { (t!(site, "Play this lesson")) } }
     };
-    card(site, &t!("Your turn"), question, &rest)
+    card(site, &t!(site, "Your turn"), question, &rest)
 }
 
 fn card(site: &Site, label: &str, question: &Markdown, rest: &Markup) -> Markup {

@@ -1,5 +1,6 @@
 //! Steps and their output, as a console.
 
+use hashslot_lab::decoded_text;
 use maud::{Markup, html};
 
 /// Renders each step with the lines that it printed; nothing if there is no step.
@@ -10,7 +11,11 @@ pub fn transcript(steps: &[(String, Vec<String>)]) -> Markup {
                 @for (step, output) in steps {
                     b { (step) "\n" }
                     @for line in output {
-                        samp.error[line.starts_with("(error)")] { (line) "\n" }
+                        samp.error[line.starts_with("(error)")] {
+                            (line)
+                            @if let Some(text) = decoded_text(line) { span data-decoded=(text) {} }
+                            "\n"
+                        }
                     }
                 }
             }

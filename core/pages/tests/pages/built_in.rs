@@ -11,7 +11,8 @@ const URL: &str = "https://redis.example/learn/";
 
 static SITE: LazyLock<Site> = LazyLock::new(|| {
     let (url, report_url) = (Some(URL.into()), Some("https://redis.example/report".into()));
-    Site::built_in(Options { build: "0".into(), url, report_url, solutions: Solutions::Shown })
+    let (build, solutions) = ("0".into(), Solutions::Shown);
+    Site::built_in(Options { build, url, report_url, solutions, ..Options::default() })
 });
 static FILES: LazyLock<Files> = LazyLock::new(|| render(&SITE));
 

@@ -1,26 +1,35 @@
 //! The ranking on the built-in site.
 
 use std::fs;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use hashslot_pages::{Options, Site, Solutions};
 use hashslot_search::Index;
+use hashslot_translation::{Domain, Language, Translation};
 
 use crate::{answers, assert_none};
 
-static INDEX: LazyLock<Index> = LazyLock::new(|| {
-    let options = Options { solutions: Solutions::Shown, ..Options::default() };
-    Index::new(Site::built_in(options).documents())
-});
+static ENGLISH: LazyLock<Index> = LazyLock::new(|| index_in(Language::ENGLISH));
+
+fn index_in(language: &'static Language) -> Index {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/translations");
+    let mut translation = Translation::new(language);
+    for domain in Domain::ALL.into_iter().filter(|_| language.is_translated()) {
+        let path = format!("{folder}/{}/{}", language.tag, domain.file());
+        translation.add(domain, &fs::read_to_string(path).unwrap()).unwrap();
+    }
+    let (solutions, translation) = (Solutions::Shown, Arc::new(translation));
+    Index::new(Site::built_in(Options { solutions, translation, ..Options::default() }).documents())
+}
 
 /// Describes the first `count` hits, unless the URL of one of them has `wanted`.
-fn miss(query: &str, wanted: &str, count: usize) -> Option<String> {
-    let urls: Vec<String> = INDEX.search(query, count).into_iter().map(|hit| hit.url).collect();
+fn miss(index: &Index, query: &str, wanted: &str, count: usize) -> Option<String> {
+    let urls: Vec<String> = index.search(query, count).into_iter().map(|hit| hit.url).collect();
     (!urls.iter().any(|url| url.contains(wanted))).then(|| format!("{query}: {wanted}: {urls:?}"))
 }
 
-/// Each file has the number of a question and a wording on each line. They were written by a model
-/// that saw only the list of questions.
+/// Each file has the number of a question and a wording on each line, in the language that its name
+/// gives. They were written by a model that saw only the list of questions.
 #[test]
 fn nine_of_ten_wordings_find_their_answer_among_the_first_three() {
     let pages: Vec<String> = answers().map(|answer| answer.id.path()).collect();
@@ -28,9 +37,14 @@ fn nine_of_ten_wordings_find_their_answer_among_the_first_three() {
     for path in files.map(|entry| entry.unwrap().path()) {
         let text = fs::read_to_string(&path).unwrap();
         let rows: Vec<_> = text.lines().map(|line| line.split_once('\t').unwrap()).collect();
-        let page = |number: &str| &pages[number.parse::<usize>().unwrap() - 1];
-        let misses: Vec<_> =
-            rows.iter().filter_map(|(number, query)| miss(query, page(number), 3)).collect();
+        let language = Language::of_path(path.file_name().unwrap().to_str().unwrap());
+        let translated = language.is_translated().then(|| index_in(language));
+        let index = translated.as_ref().unwrap_or_else(|| &ENGLISH);
+        let page = |number: &str| language.path(&pages[number.parse::<usize>().unwrap() - 1]);
+        let misses: Vec<_> = rows
+            .iter()
+            .filter_map(|(number, query)| miss(index, query, &page(number), 3))
+            .collect();
         println!(
             "{}: {} of {} missed\n{}",
             path.display(),
@@ -44,7 +58,8 @@ fn nine_of_ten_wordings_find_their_answer_among_the_first_three() {
 
 #[test]
 fn a_title_finds_its_page() {
-    let misses = answers().filter_map(|page| miss(&page.lesson.front.title, &page.id.path(), 2));
+    let misses =
+        answers().filter_map(|page| miss(&ENGLISH, &page.lesson.front.title, &page.id.path(), 2));
     assert_none(&misses.collect::<Vec<_>>());
 }
 
@@ -63,6 +78,7 @@ fn numbers_codes_and_pasted_errors_find_their_pages() {
         ("eviction", "lessons/memory", 8),
         ("TTL", "lessons/caches", 8),
     ];
-    let misses = cases.into_iter().filter_map(|(query, wanted, count)| miss(query, wanted, count));
+    let misses =
+        cases.into_iter().filter_map(|(query, wanted, count)| miss(&ENGLISH, query, wanted, count));
     assert_none(&misses.collect::<Vec<_>>());
 }

@@ -1,0 +1,56 @@
+//! The translations of the site. The wasm module reads PO files as they are, so a translator can
+//! edit those of a written site. The scripts, which also run without the module, get JSON.
+
+#[path = "../../../core/translation/src/po.rs"]
+mod po;
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result};
+use polib::catalog::Catalog;
+
+use crate::root;
+use crate::site::{Texts, entries, name_of, read};
+
+/// The files of all translated languages.
+#[derive(Default)]
+pub struct Translations {
+    /// The tag of each language.
+    pub tags: Vec<String>,
+    /// The files by their names on the site, as in `levels.zh-Hans.po`.
+    pub files: Texts,
+}
+
+impl Translations {
+    /// Reads `docs/translations`. Fails if a PO file does not parse.
+    pub fn read() -> Result<Translations> {
+        let mut all = Translations::default();
+        for folder in
+            entries(&root().join("docs/translations"))?.iter().filter(|path| path.is_dir())
+        {
+            let tag = name_of(folder);
+            for path in entries(folder)? {
+                let name = name_of(&path);
+                let Some(domain) = name.strip_suffix(".po") else { continue };
+                let text = read(&path)?;
+                let catalog = po::parse(&text).with_context(|| path.display().to_string())?;
+                match domain {
+                    "scripts" => all.files.insert(format!("{domain}.{tag}.json"), json(&catalog)?),
+                    _ => all.files.insert(format!("{domain}.{tag}.po"), text),
+                };
+            }
+            all.tags.push(tag);
+        }
+        Ok(all)
+    }
+}
+
+/// `{"msgid": [form, ...]}`, without empty and fuzzy entries.
+fn json(catalog: &Catalog) -> Result<String> {
+    let mut forms = BTreeMap::new();
+    for entry in catalog.messages().filter(|entry| entry.is_translated() && !entry.is_fuzzy()) {
+        let single = || vec![entry.msgstr().unwrap_or_default().to_owned()];
+        forms.insert(entry.msgid(), entry.msgstr_plural().map_or_else(|_| single(), Vec::clone));
+    }
+    Ok(serde_json::to_string(&forms)?)
+}

@@ -1,0 +1,89 @@
+//! The header of the static pages and of the course page.
+
+use hashslot_lab::BUILTIN_LEVELS;
+use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_message::message;
+use hashslot_translation::{Language, Translation};
+use maud::{Markup, html};
+
+use super::ROOT;
+use crate::Page;
+
+/// The header of one page.
+pub struct Navigation<'a> {
+    /// The language of the page.
+    pub translation: &'a Translation,
+    /// Whether the site has the built-in levels and answers.
+    pub is_built_in: bool,
+    /// The page; `None` for the course page.
+    pub page: Option<Page<'a>>,
+}
+
+impl Navigation<'_> {
+    /// Renders the `header` element.
+    pub fn render(&self) -> String {
+        let (language, root) = (self.translation.language(), self.root());
+        let course = language.path(COURSE_PAGE);
+        let (answers, glossary) =
+            (language.path(&Page::Answers.path()), language.path(&Page::Glossary.path()));
+        let lessons = format!("{course}#lessons");
+        let current = self.page.map(|page| match page {
+            Page::Article(article) if !article.id.collection.has_answers() => lessons.clone(),
+            Page::Glossary => glossary.clone(),
+            _ => answers.clone(),
+        });
+        let built_in = [
+            (
+                format!("index.html#lesson={}", BUILTIN_LEVELS[0].id),
+                message!(context "levels": "Play"),
+            ),
+            (answers, message!("Answers")),
+        ];
+        let links = built_in.into_iter().filter(|_| self.is_built_in).chain([
+            (lessons, message!("Lessons")),
+            (glossary, message!("Glossary")),
+            ("index.html#sandbox".to_owned(), message!("Sandbox")),
+            ("index.html#diagnose".to_owned(), message!("Diagnose")),
+        ]);
+        let header = html! {
+            header.site-top {
+                a.site-brand.logo href={ (root) (course) } { i {} i {} i {} "hashslot" }
+                nav {
+                    @for (path, name) in links {
+                        @let is_current = (Some(&path) == current.as_ref()).then_some("true");
+                        a href={ (root) (path) } aria-current=[is_current] {
+                            (name.render(self.translation))
+                        }
+                    }
+                }
+                button.site-search type="button" data-search aria-haspopup="dialog" {
+                    (message!("Search: a question, a word, an error").render(self.translation))
+                }
+                (self.other_languages())
+            }
+        };
+        header.into_string()
+    }
+
+    fn root(&self) -> &'static str {
+        if self.page.is_some() { ROOT } else { "" }
+    }
+
+    /// The links to this page in the other languages. `web/static/language.js` stores a choice.
+    fn other_languages(&self) -> Markup {
+        let english = self.page.map_or_else(|| COURSE_PAGE.to_owned(), Page::path);
+        let others = Language::all().filter(|&other| other != self.translation.language());
+        html! {
+            @for other in others.filter(|_| self.page.is_none_or(Page::is_translated)) {
+                a.site-language href={ (self.root()) (other.path(&english)) } lang=(other.tag)
+                    data-language=(other.tag) { (other.name) }
+            }
+        }
+    }
+}
+
+/// Renders the paragraph that says who translated a page; empty in English.
+pub fn translation_note(translation: &Translation) -> String {
+    html! { @if let Some(note) = translation.note() { p.translation-note { (note) } } }
+        .into_string()
+}
