@@ -13,7 +13,7 @@ const strict = {
 export default [
   {
     files: [
-      "web/static/{boot,intro,page,lessons,study}.js",
+      "web/static/{boot,intro,language,lessons,page,read,search,storage,study}.js",
       "cli/src/course/scorm.js",
       "tests/src/browser/*.js",
       ".ci/xtask/src/*.js",

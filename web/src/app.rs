@@ -4,18 +4,20 @@
 //! plain data that comes back, so each can be read on its own. There is one lab for each of the two
 //! [`Worlds`]; components get only the lab of the shown world.
 
+use hashslot_translation::Coverage;
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::class::{self, ClassRoot};
 use crate::cluster_switch::{ServerMode, World, Worlds, use_world};
+use crate::components::language::use_coverage;
 use crate::components::mention::{Palette, use_hover_highlight, use_palette};
 use crate::components::notice::Notice;
 use crate::components::terminal::Terminal;
 use crate::course::use_course;
 use crate::doctor::Aliases;
 use crate::files::use_dropped_files;
-use crate::hooks::{use_busy_indicator, use_keys, use_playback, use_title};
+use crate::hooks::{use_busy_indicator, use_input_methods, use_keys, use_playback, use_title};
 use crate::lab::{Pause, RequestKind};
 use crate::lab_client::LabClient;
 use crate::layout::{Layout, root_classes};
@@ -58,10 +60,14 @@ pub fn App(props: &Props) -> Html {
     };
     use_playback(model, client);
     use_sandbox_clock(model, client);
+    use_input_methods();
     use_keys(model, client);
     use_hover_highlight();
     let course = use_course(&here.lessons);
     let palette = use_palette(model.lesson.as_ref(), model.shown.as_deref());
+    // An author sees a draft as it is written.
+    let is_editing = matches!(model.mode, PageMode::Editor { .. });
+    let coverage = use_coverage(model.lesson.as_ref().filter(|_| !is_editing));
 
     let aliases = use_memo(model.mode.clone(), |mode| match mode {
         PageMode::Doctor(doctor) => doctor.aliases(),
@@ -91,7 +97,9 @@ pub fn App(props: &Props) -> Html {
         <div class={root_classes(model)}>
             <ContextProvider<LabClient> context={client.clone()} key={worlds.shown as u8}>
                 <ContextProvider<Palette> context={palette}>
-                    { layout.panels() }
+                    <ContextProvider<Coverage> context={coverage}>
+                        { layout.panels() }
+                    </ContextProvider<Coverage>>
                 </ContextProvider<Palette>>
             </ContextProvider<LabClient>>
             { terminal(World::Page, &here, &page) }

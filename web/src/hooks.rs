@@ -13,6 +13,7 @@ use yew::prelude::*;
 use crate::components::header::close_menu;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::LabClient;
+use crate::locale::plain;
 use crate::model::{Action, Activity, Model, Pace, Playback, Sheet, Tab};
 use crate::playback::Control;
 
@@ -30,7 +31,7 @@ const TICK_MS: u32 = 100;
 /// apart.
 #[hook]
 pub fn use_title(model: &Model) {
-    let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone());
+    let title = model.lesson.as_ref().map(|lesson| plain(&lesson.front.title));
     let title = model.mode.tool_name().or(title);
     use_effect_with(title, |title| {
         let name =
@@ -112,6 +113,24 @@ fn dwell_ms(shown: &ViewState) -> u32 {
         Some(MessageKind::Command) => COMMAND_MS,
         _ => EVENT_MS,
     }
+}
+
+/// Hook: hides the keys that an input method handles from all other listeners. While it composes a
+/// word, Enter, Escape and the arrows choose among its candidates.
+#[hook]
+pub fn use_input_methods() {
+    /// Safari sends the Enter that ends a composition after its end, with only this mark.
+    const PROCESSED_KEY_CODE: u32 = 229;
+    use_effect_with((), |()| {
+        let options = EventListenerOptions::run_in_capture_phase();
+        let listener = EventListener::new_with_options(&window(), "keydown", options, |event| {
+            let key = event.dyn_ref::<KeyboardEvent>();
+            if key.is_some_and(|key| key.is_composing() || key.key_code() == PROCESSED_KEY_CODE) {
+                event.stop_immediate_propagation();
+            }
+        });
+        move || drop(listener)
+    });
 }
 
 /// Hook: the global keyboard shortcuts: space, `.` and `,`, `>` and `<`, Home, the terminal, the

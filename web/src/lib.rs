@@ -58,6 +58,13 @@ fn initialize() {
     catalogue::install();
 }
 
+/// Sets the language, from the names and texts of its PO files. Called once, by `page.js`, before
+/// [`start_page`].
+#[wasm_bindgen]
+pub fn set_language(tag: &str, names: Vec<String>, texts: Vec<String>) {
+    locale::install(tag, names.into_iter().zip(texts));
+}
+
 /// Renders the app into `#app` and starts its worker. Called once, by `page.js`. `offered` is the
 /// server's mode: `cluster` (it runs a cluster), `lesson` (it serves a lesson being edited), `page`
 /// (static files only), or `kept` (unreachable; the app came from the cache).

@@ -6,33 +6,77 @@
 //! | one that depends on a count | `tn!(keys, "One key is lost.", "{count} keys are lost.")` |
 //! | one with elements inside | `markup!("Press {key}.", key = html! { <kbd>{"?"}</kbd> })` |
 //! | a message from the core | [`render`] |
+//! | the title of a lesson | [`plain`] |
+//! | the prose of a lesson | `components::prose` |
 
-use hashslot_message::{English, Locale, Message, Piece, Pseudo};
+use std::cell::OnceCell;
+
+use gloo::console;
+use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_message::{Locale, Message, Piece, join_sentences};
+use hashslot_translation::{Domain, Language, Translation};
 use js_sys::Reflect;
 use yew::Html;
 
-/// The language tag that browsers and Android use for an accented pseudo-language.
-const PSEUDO_TAG: &str = "en-XA";
+use crate::texts;
 
 thread_local! {
-    static LOCALE: &'static dyn Locale = of_browser();
+    static TRANSLATION: OnceCell<&'static Translation> = const { OnceCell::new() };
 }
 
-/// The locale for the browser's language. Unit tests have no browser, and get English.
-fn of_browser() -> &'static dyn Locale {
-    if cfg!(test) {
-        return &English;
+/// Sets the language of this thread, before any text is rendered. `files` are the names and texts
+/// of its PO files. One that does not parse is reported on the console, and its text stays English.
+pub fn install(tag: &str, files: impl IntoIterator<Item = (String, String)>) {
+    TRANSLATION.with(|cell| cell.get_or_init(|| load(tag, files)).language());
+}
+
+fn load(tag: &str, files: impl IntoIterator<Item = (String, String)>) -> &'static Translation {
+    let pseudo = Some(Language::PSEUDO).filter(|pseudo| pseudo.tag == tag);
+    let mut translation =
+        Translation::new(pseudo.or(Language::find(tag)).unwrap_or(Language::ENGLISH));
+    for (name, text) in files {
+        if let Some(Err(error)) =
+            Domain::of_file(&name).map(|domain| translation.add(domain, &text))
+        {
+            console::error!(format!("{name}: {error}"));
+        }
     }
-    // A worker has a `navigator`, but no `window`.
-    let language = Reflect::get(&js_sys::global(), &"navigator".into())
-        .and_then(|navigator| Reflect::get(&navigator, &"language".into()));
-    let language = language.ok().and_then(|tag| tag.as_string());
-    if language.as_deref() == Some(PSEUDO_TAG) { &Pseudo } else { &English }
+    Box::leak(Box::new(translation))
+}
+
+/// The translation of a worker, whose name is the tag of the page's language. A worker rarely
+/// renders text, so it fetches the messages only then. Unit tests have no browser, and get English.
+fn load_in_worker() -> &'static Translation {
+    let name = (!cfg!(test)).then(|| Reflect::get(&js_sys::global(), &"name".into()).ok());
+    let tag = name.flatten().and_then(|name| name.as_string()).unwrap_or_default();
+    let language = Language::find(&tag).filter(|language| language.is_translated());
+    let file = language.map(|language| Domain::Messages.site_file(language));
+    load(&tag, file.and_then(|file| Some((file.clone(), texts::fetch(&file)?))))
+}
+
+/// The translation of the page.
+pub fn translation() -> &'static Translation {
+    TRANSLATION.with(|cell| *cell.get_or_init(load_in_worker))
 }
 
 /// The locale of the page.
 pub fn current() -> &'static dyn Locale {
-    LOCALE.with(|locale| *locale)
+    translation()
+}
+
+/// The language of the page.
+pub fn language() -> &'static Language {
+    translation().language()
+}
+
+/// The path of the course page in the page's language.
+pub fn course_page() -> String {
+    language().path(COURSE_PAGE)
+}
+
+/// Translates a lesson's text without markup, such as its title or the label of a button.
+pub fn plain(english: &str) -> String {
+    translation().plain(english)
 }
 
 /// Renders a message as text.
@@ -47,7 +91,7 @@ pub fn series(labels: impl IntoIterator<Item = String>) -> String {
 
 /// Joins rendered sentences into a paragraph.
 pub fn sentences(sentences: impl IntoIterator<Item = String>) -> String {
-    Vec::from_iter(sentences).join(" ")
+    join_sentences(sentences)
 }
 
 /// Renders a template without arguments. It keeps the code of each `t!` small.

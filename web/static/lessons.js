@@ -1,9 +1,10 @@
 // The course page: progress and pictures. Progress comes from the lab's browser storage;
 // without storage, the static HTML is left unchanged. Build: BUILD_OF_THE_SITE.
+import { keepOffline, pathOf, t, tn } from "./language.js?BUILD_OF_THE_SITE";
 import "./search.js?BUILD_OF_THE_SITE";
 import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js?BUILD_OF_THE_SITE";
 
-const STATES = { done: "\u2713 done", begun: "started" };
+const STATES = { done: t("\u2713 done"), begun: t("started") };
 const FRAME_MS = 1600;
 const isBuiltIn = document.body.dataset.course === "built-in";
 const items = [...document.querySelectorAll(".course-lessons > li")];
@@ -51,24 +52,40 @@ const isOpen = (row) => row.dataset.state !== "done";
 // The words and address of the primary button. After the last level come the incidents.
 function nextStep(others) {
   const last = lastLesson(others);
-  if (last) return { words: `Continue: ${last.title}`, href: last.href };
+  if (last) return { words: t("Continue: {title}", { title: last.title }), href: last.href };
   const next = [...levels, ...incidents].find(isOpen);
   if (!next || !levels.some((level) => level.dataset.state)) return beginning;
   const number = levels.indexOf(next) + 1;
-  const words = number ? `Continue with level ${number}` : "Continue with an incident";
+  const words = number
+    ? t("Continue with level {number}", { number })
+    : t("Continue with an incident");
   return { words, href: next.querySelector("a").href };
 }
 
 // The text under the primary button: the progress in each begun part, or else the size of the course.
 function summary() {
+  const done = (rows) => ({ done: rows.filter((row) => !isOpen(row)).length });
   const parts = [
-    { rows: levels, all: `${levels.length} levels`, verb: "won" },
-    { rows: items, all: counted(items.length), verb: "done" },
+    {
+      rows: levels,
+      size: tn("{count} level", "{count} levels", levels.length),
+      progress: t("{done} of {count} levels won", { ...done(levels), count: levels.length }),
+    },
+    {
+      rows: items,
+      size: tn("{count} lesson", "{count} lessons", items.length),
+      progress: tn(
+        "{done} of {count} lesson done",
+        "{done} of {count} lessons done",
+        items.length,
+        done(items),
+      ),
+    },
   ].filter(({ rows }) => rows.length);
   const begun = parts.filter(({ rows }) => rows.some((row) => row.dataset.state));
-  const done = ({ rows, all, verb }) =>
-    `${rows.filter((row) => !isOpen(row)).length} of ${all} ${verb}`;
-  return (begun.length ? begun.map(done) : parts.map(({ all }) => all)).join(", ");
+  const texts = begun.length ? begun.map((part) => part.progress) : parts.map((part) => part.size);
+  const [first = "", second] = texts;
+  return second ? t("{first}, {second}", { first, second }) : first;
 }
 
 function showProgress() {
@@ -88,8 +105,6 @@ function showProgress() {
   start.href = href;
 }
 
-const counted = (count) => (count === 1 ? "1 lesson" : `${count || "no"} lessons`);
-
 // The HTML parser also accepts an <svg> without a namespace, as `outerHTML` writes it.
 const parseSvg = (text) => new DOMParser().parseFromString(text, "text/html").querySelector("svg");
 
@@ -104,12 +119,12 @@ function playHero(frames) {
   const show = (frame) => {
     current = frame % frames.length;
     document.querySelector(".course-live .course-picture").replaceChildren(pictures[current]);
-    document.querySelector("#caption").textContent = frames[current].caption;
+    document.querySelector("#caption").textContent = t(frames[current].caption);
   };
   const schedule = () => {
     clearInterval(timer);
     pause.hidden = reducedMotion.matches || frames.length < 2;
-    pause.textContent = isPaused ? "Resume" : "Pause";
+    pause.textContent = isPaused ? t("Resume") : t("Pause");
     if (!pause.hidden && !isPaused) timer = setInterval(() => show(current + 1), FRAME_MS);
   };
   pause.addEventListener("click", () => {
@@ -123,7 +138,7 @@ function playHero(frames) {
 
 // A frame without a picture releases its reserved space.
 async function showPictures() {
-  const { hero = [], chapters = [] } = await fetch("stages.json?BUILD_OF_THE_SITE")
+  const { hero = [], chapters = [] } = await fetch(`${pathOf("stages.json")}?BUILD_OF_THE_SITE`)
     .then((answer) => answer.json())
     .catch(() => ({}));
   document.querySelectorAll(".course-chapter .course-picture").forEach((frame, at) => {
@@ -142,7 +157,7 @@ if (isBuiltIn) showPictures();
 
 // Caches the site for offline use. Where the browser allows no service worker, see page.js.
 try {
-  navigator.serviceWorker?.register("sw.js").catch(() => {});
+  navigator.serviceWorker?.register("sw.js").then(keepOffline, () => {});
 } catch (error) {
   console.info("Nothing is kept for when there is no network.", error.message);
 }

@@ -1,12 +1,35 @@
 // Starts the wasm module on the main thread. The compiled module is posted to the worker, so that
 // it is downloaded and compiled only once. boot.js reports any failure here.
-import init, { isOfBuild, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
+import init, { isOfBuild, set_language, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
 import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
+import * as language from "./language.js?BUILD_OF_THE_SITE";
 import "./search.js?BUILD_OF_THE_SITE";
 import { PREFIX, STUDENT, migrate, prefixOf, read } from "./storage.js?BUILD_OF_THE_SITE";
 
 const { build, kept } = document.documentElement.dataset;
 const PATIENCE_MS = 5000;
+
+const { LANGUAGE, t } = language;
+document.documentElement.lang = LANGUAGE;
+// Called by the wasm module.
+window.chooseLanguage = (tag) => {
+  language.choose(tag);
+  location.reload();
+};
+
+// Translates the texts of index.html.
+function translateFrame() {
+  const boot = document.querySelector("#app .boot[role=status]");
+  if (boot) boot.textContent = t("Starting the simulator ...");
+  const texts = {
+    h2: t("The lab has stopped because of an error"),
+    p: t("This is a bug in hashslot. You did nothing wrong. Reload the page to continue."),
+    button: t("Reload the page"),
+    a: t("Choose another lesson"),
+  };
+  const report = document.querySelector("#crashed").content;
+  for (const [tag, text] of Object.entries(texts)) report.querySelector(tag).textContent = text;
+}
 
 // The storage prefix, read by the wasm module.
 document.documentElement.dataset.storage = PREFIX;
@@ -77,13 +100,16 @@ async function offer(worlds) {
 const worlds = fetchWorlds();
 if (await wantsCoursePage(worlds)) {
   // The lab must not start: boot.js would take its aborted download for a failure and reload.
-  location.replace("lessons.html");
+  location.replace(language.pathOf("lessons.html"));
 } else {
   const offered = offer(worlds);
-  // The intro is optional: ignore a failure.
-  showIntro(offered, lastLesson).catch(() => {});
+  const translations = language.fetchLabFiles();
+  // The intro is English, and optional: ignore a failure.
+  if (language.IS_TRANSLATED) translateFrame();
+  else showIntro(offered, lastLesson).catch(() => {});
   await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
   if (build !== "BUILD_OF_THE_SITE" || !isOfBuild(build)) throw new Error("files of two builds");
+  set_language(LANGUAGE, ...(await translations));
   start_page(await offered);
 }
 
@@ -91,7 +117,9 @@ if (await wantsCoursePage(worlds)) {
 // remote pages over plain HTTP, and in some frames even accessing the property throws. A class is
 // of no use without its server.
 try {
-  if (!(await worlds).class) navigator.serviceWorker?.register("sw.js").catch(() => {});
+  if (!(await worlds).class) {
+    navigator.serviceWorker?.register("sw.js").then(language.keepOffline, () => {});
+  }
 } catch (error) {
   console.info("Nothing is kept for when there is no network.", error.message);
 }

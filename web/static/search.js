@@ -1,14 +1,16 @@
 // The search dialog of every page. An element with `data-search` opens it; only then are the
 // engine (`core/search`) and the documents fetched. A query never leaves the browser.
+import { pathOf, t, tn } from "./language.js?BUILD_OF_THE_SITE";
+
 const ROOT = new URL(".", import.meta.url);
 const HITS_MAX = 8;
 const KINDS = {
-  answer: "Answer",
-  claim: "False claim",
-  error: "Error",
-  lesson: "Lesson",
-  play: "Play",
-  term: "Glossary",
+  answer: t("Answer"),
+  claim: t("False claim"),
+  error: t("Error"),
+  lesson: t("Lesson"),
+  play: t("Play"),
+  term: t("Glossary"),
 };
 
 /**
@@ -31,17 +33,17 @@ function element(tag, properties, ...children) {
 
 const field = element("input", {
   type: "search",
-  ariaLabel: "Search",
-  placeholder: "A question, a word, an error",
+  ariaLabel: t("Search"),
+  placeholder: t("A question, a word, an error"),
   autocomplete: "off",
   spellcheck: false,
 });
-const closeButton = element("button", { type: "button" }, "Close");
+const closeButton = element("button", { type: "button" }, t("Close"));
 const statusLine = element("p", { role: "status" });
 const list = element("ol", {});
 const dialog = element(
   "dialog",
-  { className: "search-dialog", ariaLabel: "Search" },
+  { className: "search-dialog", ariaLabel: t("Search") },
   element("div", { className: "search-field" }, field, closeButton),
   statusLine,
   list,
@@ -52,11 +54,11 @@ let engine;
 
 /** @returns {Promise<Engine>} */
 async function loadEngine() {
-  statusLine.textContent = "Loading the search ...";
+  statusLine.textContent = t("Loading the search ...");
   const [bindings, wasm, documents] = await Promise.all([
     import("./search_engine.js?BUILD_OF_THE_SITE"),
     fetch(new URL("search_engine_bg.wasm?BUILD_OF_THE_SITE", ROOT)),
-    fetch(new URL("read/search.json", ROOT), { cache: "no-cache" }),
+    fetch(new URL(pathOf("read/search.json"), ROOT), { cache: "no-cache" }),
   ]);
   await bindings.default({ module_or_path: wasm });
   return new bindings.Search(await documents.text());
@@ -77,9 +79,9 @@ function item({ url, kind, title, heading, excerpt }) {
 
 /** @param {number} count */
 function summary(count) {
-  if (!field.value.trim()) return "Ask in your own words, or paste an error.";
-  if (count === 0) return "Nothing was found. Try other words.";
-  return count === 1 ? "1 result" : `${count} results`;
+  if (!field.value.trim()) return t("Ask in your own words, or paste an error.");
+  if (count === 0) return t("Nothing was found. Try other words.");
+  return tn("{count} result", "{count} results", count);
 }
 
 async function showHits() {
@@ -90,9 +92,9 @@ async function showHits() {
     statusLine.textContent = summary(hits.length);
   } catch {
     engine = undefined;
-    statusLine.textContent =
-      "The search could not be loaded. You may be offline, or the site is still being built. " +
-      "Try again later.";
+    statusLine.textContent = t(
+      "The search could not be loaded. You may be offline, or the site is still being built.",
+    );
   }
 }
 
@@ -100,7 +102,8 @@ async function showHits() {
 function onKey(event) {
   // The lab has shortcuts for single keys.
   event.stopPropagation();
-  if (event.isComposing) return;
+  // Safari marks the key that ends the composition of an input method only with this code.
+  if (event.isComposing || event.keyCode === 229) return;
   const stops = [field, ...list.querySelectorAll("a")];
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
   if (step) {

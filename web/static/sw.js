@@ -11,7 +11,7 @@ const FIRST = "hashslot";
 const LEGACY = /^hashslot( [0-9a-f]{16})?$/;
 const SCRIPTS = ["boot.js", "page.js", "intro.js", "worker.js", "study.js", "hashslot.js"];
 const ASSETS = ["favicon.svg", "lab.css", "intros.json", "hashslot_bg.wasm"];
-const PARTS = [...ASSETS, ...SCRIPTS, "lessons.js", "search.js", "storage.js"];
+const PARTS = [...ASSETS, ...SCRIPTS, "language.js", "lessons.js", "search.js", "storage.js"];
 const LIST = "lessons.html";
 // These contain the build id.
 const FILES = ["./", LIST, ...PARTS.map((part) => `${part}?${BUILD}`)];
@@ -22,6 +22,9 @@ const WORLDS = "worlds.json";
 // The URLs of the built-in lessons end with a checksum, so a page of a newer build never gets the
 // cached text of this one.
 const LESSONS = "LESSONS_OF_THE_SITE".split(" ");
+// The files of a translation are cached only for those who read it.
+const TRANSLATED = "LANGUAGES_OF_THE_SITE".split(" ");
+const isTranslated = (name) => !name.includes("/") && TRANSLATED.includes(name.split(".")[1]);
 const PATIENCE_MS = 5000;
 let wasStale = false;
 
@@ -95,6 +98,12 @@ addEventListener("activate", (event) => event.waitUntil(takeOver()));
 
 const keptOf = (request) => caches.match(request).catch(() => undefined);
 
+// A translated page posts the names of its files.
+addEventListener("message", (event) => {
+  const add = async (name) => (await keptOf(name)) ?? (await caches.open(NAME)).add(name);
+  event.waitUntil(Promise.allSettled(event.data.filter(isTranslated).map(add)));
+});
+
 // Network first, for a page that is cached as `name`.
 async function openPage(request, name) {
   const kept = await keptOf(name);
@@ -115,11 +124,11 @@ addEventListener("fetch", (event) => {
   if (request.method !== "GET" || !href.startsWith(self.registration.scope)) return;
   if (request.mode === "navigate" && (name === "" || name === "index.html")) {
     event.respondWith(openPage(request, "./"));
-  } else if (request.mode === "navigate" && name === LIST) {
-    event.respondWith(openPage(request, LIST));
+  } else if (request.mode === "navigate" && (name === LIST || isTranslated(name))) {
+    event.respondWith(openPage(request, name));
   } else if ((PARTS.includes(name) || name === PICTURES) && search) {
     event.respondWith(keptOf(request).then((kept) => kept ?? fetch(request)));
-  } else if (name === WORLDS && LESSONS.includes(name)) {
+  } else if ((name === WORLDS && LESSONS.includes(name)) || isTranslated(name)) {
     event.respondWith(fetch(request).catch(async () => (await keptOf(name)) ?? Response.error()));
   } else if (LESSONS.includes(path)) {
     event.respondWith(keptOf(path).then((kept) => kept ?? fetch(request)));

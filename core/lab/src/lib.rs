@@ -23,6 +23,7 @@ pub mod class;
 #[doc(hidden)]
 pub mod compat;
 mod course;
+mod escaped_reply;
 pub mod hand_in;
 pub mod level;
 mod opening;
@@ -39,6 +40,7 @@ mod workspace;
 
 pub use builtin::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, Fetch};
 pub use course::{CHAPTERS, Chapter, course_order};
+pub use escaped_reply::decoded_text;
 pub use opening::own_key;
 pub use request::{Request, RequestKind};
 pub use response::{Arrow, Lane, LessonInfo, Mark, Response, ResponseKind, ViewState};

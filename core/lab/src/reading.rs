@@ -2,6 +2,8 @@
 
 /// The folder of a site that holds all static pages.
 pub const FOLDER: &str = "read";
+/// The path of the English course page.
+pub const COURSE_PAGE: &str = "lessons.html";
 /// The tag of a fenced block that only a static page shows: a picture of the stage.
 pub const FIGURE_TAG: &str = "stage-figure";
 /// The start of the URL fragment of a [`Moment`].

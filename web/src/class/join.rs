@@ -8,6 +8,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::state::Entry;
+use crate::components::language;
 use crate::locale::t;
 use crate::storage;
 
@@ -89,6 +90,8 @@ pub fn Join(props: &Props) -> Html {
                           lesson.") }
                 </p>
             }
+            <p>{ language::switch(None) }</p>
+            { language::origin_note() }
         </main>
     }
 }

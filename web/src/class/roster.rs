@@ -19,7 +19,7 @@ pub fn RosterSheet() -> Html {
     let handed_in = rows.iter().filter(|row| row.has_handed_in).count();
     let has_titles = class.lessons.len() > 1;
     let row = |row: &&RosterRow| {
-        let title = row.position.as_ref().filter(|_| has_titles).map(|it| it.title.clone());
+        let title = row.position.as_ref().filter(|_| has_titles).map(|place| place.title.clone());
         let (is_open, number, setter) = (*open == Some(row.number), row.number, open.setter());
         let choose = Callback::from(move |number| setter.set(number));
         let is_urgent = row.is_stuck() || row.is_claimed;

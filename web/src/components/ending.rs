@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::course::Entry;
 use crate::lab::{LessonState, RunnerRequest};
-use crate::locale::t;
+use crate::locale::{course_page, plain, t};
 
 /// The kinds of blocks that have a verdict.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,9 +30,9 @@ pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
     let results: Vec<Html> = kinds.into_iter().filter_map(result).collect();
     let (address, words) = match next {
         Some(next) => {
-            (format!("#{}", next.address), t!("Next: {title} \u{2192}", title = next.title))
+            (format!("#{}", next.address), t!("Next: {title} \u{2192}", title = plain(&next.title)))
         }
-        None => ("lessons.html".to_owned(), t!("Back to the course")),
+        None => (course_page(), t!("Back to the course")),
     };
     html! {
         <section class="ending card" id="the-end" aria-label={t!("Result")}>

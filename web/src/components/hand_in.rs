@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::sheet::SheetPanel;
 use crate::files;
 use crate::lab::LessonInfo;
-use crate::locale::{t, tn};
+use crate::locale::{plain, t, tn};
 use crate::storage::{Progress, own_lessons};
 
 #[derive(Properties, PartialEq)]
@@ -25,7 +25,7 @@ pub fn HandInSheet(props: &Props) -> Html {
     let built_in = props.lessons.iter().map(|lesson| (lesson.id.clone(), lesson.title.clone()));
     let begun = built_in.chain(own_lessons().into_iter().rev());
     let (titles, labs): (Vec<String>, Vec<String>) =
-        begun.filter_map(|(key, title)| Some((title, Progress::of(&key)?.link))).unzip();
+        begun.filter_map(|(key, title)| Some((plain(&title), Progress::of(&key)?.link))).unzip();
     let onsubmit = {
         let (field, saved_as) = (field.clone(), saved_as.setter());
         move |event: SubmitEvent| {

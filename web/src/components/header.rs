@@ -11,9 +11,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-use super::selected_value;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
+use super::{language, selected_value};
 use crate::class::{ClassTools, use_mode};
 use crate::cluster_switch::{ServerMode, Worlds};
 use crate::course::{self, Entry, Part, is_introductory};
@@ -21,7 +21,7 @@ use crate::editor::{self, Editor};
 use crate::files;
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::t;
+use crate::locale::{course_page, plain, t};
 use crate::model::{Action, Arrival, PageMode, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::reading;
@@ -50,7 +50,7 @@ pub fn Header(props: &Props) -> Html {
     let client = use_lab_client();
     let is_in_class = use_mode().is_some();
     let lesson = props.lesson.as_ref();
-    let title = lesson.map(|lesson| lesson.front.title.clone());
+    let title = lesson.map(|lesson| plain(&lesson.front.title));
     let title = title.or_else(|| props.mode.tool_name());
     let levels: Vec<&Entry> = course::part(&props.course, Part::Level).collect();
     let is_open = |level: &&Entry| props.open.as_deref() == Some(&level.key);
@@ -77,7 +77,7 @@ pub fn Header(props: &Props) -> Html {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
             <p class="title">
-                <a class="to-course" href="lessons.html">{ place }</a>
+                <a class="to-course" href={course_page()}>{ place }</a>
                 <span class="lesson-title">{ title }</span>
             </p>
             <div class="progress-bar">{ for bar }</div>
@@ -102,6 +102,8 @@ pub fn Header(props: &Props) -> Html {
             </div>
             <Menu lesson={props.lesson.clone()} course={props.course.clone()}
                 open={props.open.clone()} {page} {is_in_class}
+                is_learning={props.mode.is_learning()}
+                can_reload={!matches!(props.mode, PageMode::Doctor(_))}
                 engine={props.engine.clone()} arrival={props.arrival.clone()}
                 worlds={props.worlds.clone()} is_in_lesson={props.mode.is_learning() && !is_sandbox}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
@@ -175,6 +177,10 @@ struct MenuProps {
     /// Whether the menu offers to start again.
     is_in_lesson: bool,
     is_in_class: bool,
+    /// Whether a lesson or the sandbox is open, whose state the page restores after a reload.
+    is_learning: bool,
+    /// Whether the page may reload to switch its language. Diagnose would lose the pasted text.
+    can_reload: bool,
     /// The path of the open lesson's reading page.
     page: Option<String>,
 }
@@ -208,17 +214,20 @@ fn Menu(props: &MenuProps) -> Html {
         }
     };
     let levels = course::part(&props.course, Part::Level).zip(1..).map(|(level, number)| {
-        let title = format!("{number}. {}", level.title);
+        let title = format!("{number}. {}", plain(&level.title));
         entry(&level.key, &level.address, &title, Some(level.minutes), "")
     });
     let builtin = course::part(&props.course, Part::Lesson).map(|lesson| {
-        entry(&lesson.key, &lesson.address, &lesson.title, Some(lesson.minutes), &lesson.about)
+        let (title, about) = (plain(&lesson.title), plain(&lesson.about));
+        entry(&lesson.key, &lesson.address, &title, Some(lesson.minutes), &about)
     });
     let own = own_lessons();
     let own = own.iter().filter(|(key, _)| props.course.iter().all(|listed| listed.key != *key));
     let own = own.map(|(key, title)| {
         entry(key, &format!("lesson={key}"), title, None, &t!("A lesson of your own"))
     });
+    let place =
+        (props.is_learning && props.open.is_some()).then_some((&props.worlds.page, &props.arrival));
     let engine = match props.engine.as_deref() {
         Some(version) => t!("engine {version}", version),
         None => t!("starting ..."),
@@ -227,6 +236,12 @@ fn Menu(props: &MenuProps) -> Html {
         <details class="menu" id="lessons" ontoggle={on_toggle}>
             <summary aria-label={t!("Menu")} title={t!("Menu")}>{ "\u{22ef}" }</summary>
             <ul class="panel">
+                if props.can_reload {
+                    <li class="languages">
+                        { language::switch(place) }
+                        { language::origin_note() }
+                    </li>
+                }
                 { for levels }
                 <li class="beginnings">
                     { tool(&client, "details", t!("Details"), Action::OpenTab(Some(Tab::Events))) }
@@ -244,7 +259,7 @@ fn Menu(props: &MenuProps) -> Html {
                     <li><a href={page}><strong>{ t!("Read this lesson") }</strong></a></li>
                 }
                 <li>
-                    <a href="lessons.html">
+                    <a href={course_page()}>
                         <strong>{ t!("All lessons") }</strong>
                         <span class="about">{ t!("Chapters, and your progress") }</span>
                     </a>

@@ -16,6 +16,7 @@ use yew::prelude::*;
 use super::arrival::{arrival, start_again_button};
 use super::ending::ending;
 use super::goal::{Attempt, GoalBlock};
+use super::language::EnglishNote;
 use super::look::LookBlock;
 use super::next_action::{Next, NextAction};
 use super::prediction::Prediction;
@@ -28,7 +29,7 @@ use crate::editor;
 use crate::hooks::use_is_printing;
 use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::t;
+use crate::locale::{plain, t};
 use crate::model::{Action, Arrival, Tab, UiError};
 use crate::navigation::has_progress;
 use crate::reveal::{Revealed, end_of_result};
@@ -116,6 +117,7 @@ pub fn LessonColumn(props: &Props) -> Html {
                 <div class="mistakes" role="alert">{ lesson_errors(texts) }</div>
             }
             { arrival(&props.arrival, place, has_progress(lesson, state), &client) }
+            <EnglishNote />
             <div class="blocks" lang={lesson.front.lang.clone()} ref={content.clone()}>
                 { for blocks }
             </div>
@@ -249,7 +251,7 @@ fn open_error(error: &UiError, course: &[Entry]) -> Html {
     let link = |entry: &Entry| {
         html! {
             <p><a class="next" href={format!("#{}", entry.address)}>
-                { t!("Lesson: {title}", title = entry.title) }
+                { t!("Lesson: {title}", title = plain(&entry.title)) }
             </a></p>
         }
     };

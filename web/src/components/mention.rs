@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
+use hashslot_base::is_word_character;
 use hashslot_core::base::{Slot, quote_arg, slot_of_key};
 use hashslot_core::lesson::Block;
 use hashslot_core::node::spec_of;
@@ -109,8 +110,8 @@ pub fn words(text: &str) -> Html {
 /// Splits a text into parts, each flagged with whether it is a standalone four-digit number.
 fn split_at_ports(text: &str) -> Vec<(&str, bool)> {
     let (mut parts, mut begin, mut at) = (Vec::new(), 0, 0);
-    for word in text.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
-        let digits = word.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+    for word in text.split_inclusive(|letter: char| !is_word_character(letter)) {
+        let digits = word.trim_end_matches(|letter: char| !is_word_character(letter));
         let is_in_address = text[..at].ends_with(':');
         if digits.len() == 4 && digits.bytes().all(|byte| byte.is_ascii_digit()) && !is_in_address {
             parts.extend([(&text[begin..at], false), (digits, true)]);
@@ -162,5 +163,11 @@ mod tests {
         assert_eq!(ports, ["7000", "7002"]);
         let whole: String = parts.iter().map(|part| part.0).collect();
         assert_eq!(whole, "Ask 7000, not 17000 or host:7001. Café 7002");
+    }
+
+    #[test]
+    fn a_port_is_found_in_chinese_without_spaces() {
+        let parts = split_at_ports("节点7001是主节点");
+        assert_eq!(parts, [("节点", false), ("7001", true), ("是主节点", false)]);
     }
 }

@@ -10,6 +10,7 @@ pub mod hand_in;
 pub mod header;
 pub mod keys;
 mod lanes;
+pub mod language;
 pub mod lesson;
 pub mod link_field;
 mod look;

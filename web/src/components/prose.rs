@@ -4,10 +4,11 @@
 use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::lesson::{Inline, Markdown, Node};
 use hashslot_lab::reading::{FIGURE_TAG, PageId};
+use hashslot_translation::{Coverage, Language};
 use yew::prelude::*;
 
 use super::mention;
-use crate::locale::t;
+use crate::locale::{self, t};
 use crate::reading::has_built_in_pages;
 
 /// The prefix of a link to a lesson file that is served next to the web app.
@@ -32,7 +33,7 @@ pub fn prose(text: &Markdown) -> Html {
 /// Renders Markdown inline, without paragraph elements, e.g. for an option's label.
 pub fn inline_md(text: &Markdown) -> Html {
     let only = |node: &Node| match node {
-        Node::Paragraph(parts) | Node::Heading { inlines: parts, .. } => inlines(parts),
+        Node::Paragraph(parts) | Node::Heading { inlines: parts, .. } => paragraph(parts),
         other => block(other),
     };
     html! { <>{ for text.nodes.iter().map(only) }</> }
@@ -41,10 +42,10 @@ pub fn inline_md(text: &Markdown) -> Html {
 fn block(node: &Node) -> Html {
     match node {
         // The app's name is the `h1`, so lesson headings move down one level.
-        Node::Heading { level: 1, inlines: parts } => html! { <h2>{ inlines(parts) }</h2> },
-        Node::Heading { level: 2, inlines: parts } => html! { <h3>{ inlines(parts) }</h3> },
-        Node::Heading { inlines: parts, .. } => html! { <h4>{ inlines(parts) }</h4> },
-        Node::Paragraph(parts) => html! { <p>{ inlines(parts) }</p> },
+        Node::Heading { level: 1, inlines: parts } => html! { <h2>{ paragraph(parts) }</h2> },
+        Node::Heading { level: 2, inlines: parts } => html! { <h3>{ paragraph(parts) }</h3> },
+        Node::Heading { inlines: parts, .. } => html! { <h4>{ paragraph(parts) }</h4> },
+        Node::Paragraph(parts) => html! { <p>{ paragraph(parts) }</p> },
         Node::List { start: None, items } => html! { <ul>{ for items.iter().map(item) }</ul> },
         Node::List { start: Some(start), items } => {
             html! { <ol start={start.to_string()}>{ for items.iter().map(item) }</ol> }
@@ -62,7 +63,7 @@ fn block(node: &Node) -> Html {
 /// Renders a list item; a single paragraph is rendered without a `p` element.
 fn item(nodes: &Vec<Node>) -> Html {
     match nodes.as_slice() {
-        [Node::Paragraph(parts)] => html! { <li>{ inlines(parts) }</li> },
+        [Node::Paragraph(parts)] => html! { <li>{ paragraph(parts) }</li> },
         nodes => html! { <li>{ for nodes.iter().map(block) }</li> },
     }
 }
@@ -70,17 +71,42 @@ fn item(nodes: &Vec<Node>) -> Html {
 fn table(rows: &[Vec<Vec<Inline>>]) -> Html {
     let Some((head, body)) = rows.split_first() else { return Html::default() };
     let row = |cells: &Vec<Vec<Inline>>| {
-        html! { <tr>{ for cells.iter().map(|cell| html! { <td>{ inlines(cell) }</td> }) }</tr> }
+        html! { <tr>{ for cells.iter().map(|cell| html! { <td>{ paragraph(cell) }</td> }) }</tr> }
     };
     html! {
         <div class="scroll" tabindex="0">
             <table>
                 <thead><tr>
-                    { for head.iter().map(|cell| html! { <th scope="col">{ inlines(cell) }</th> }) }
+                    { for head.iter().map(|cell| html! { <th scope="col">{ paragraph(cell) }</th> }) }
                 </tr></thead>
                 <tbody>{ for body.iter().map(row) }</tbody>
             </table>
         </div>
+    }
+}
+
+fn paragraph(source: &[Inline]) -> Html {
+    match locale::language() == Language::ENGLISH {
+        true => inlines(source),
+        false => html! { <Paragraph source={source.to_vec()} /> },
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ParagraphProps {
+    source: Vec<Inline>,
+}
+
+/// A paragraph of a translated lesson is in the page's language, or else English and marked. Any
+/// other lesson stays as it is written, even where another one has the same words.
+#[component]
+fn Paragraph(ParagraphProps { source }: &ParagraphProps) -> Html {
+    if use_context::<Coverage>() != Some(Coverage::Text) {
+        return inlines(source);
+    }
+    match locale::translation().paragraph(source) {
+        Some(translated) => inlines(&translated),
+        None => html! { <span class="untranslated" lang="en">{ inlines(source) }</span> },
     }
 }
 
@@ -105,11 +131,13 @@ fn inline(part: &Inline) -> Html {
 /// Other relative targets are not available, so they are shown as text.
 fn link(to: &str, content: Html) -> Html {
     if let Some(builtin) = BuiltinLesson::linked(to) {
-        return html! { <a href={format!("#lesson={}", builtin.id)}>{ content }</a> };
+        let is_english = !builtin.is_level() && !builtin.is_incident();
+        let hreflang = (is_english && locale::language().is_translated()).then_some("en");
+        return html! { <a href={format!("#lesson={}", builtin.id)} {hreflang}>{ content }</a> };
     }
     match PageId::of_answer_link(to) {
         Some(page) if has_built_in_pages() => {
-            return html! { <a href={page.path()}>{ content }</a> };
+            return html! { <a href={locale::language().path(&page.path())}>{ content }</a> };
         }
         Some(_) => return content,
         None => {}

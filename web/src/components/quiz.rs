@@ -136,7 +136,7 @@ fn correction(quiz: &Quiz, chosen: &[usize]) -> Html {
         (true, count) => tn!(count, "This answer is right, too:", "These answers are right, too:"),
         (false, count) => tn!(count, "The right answer is:", "The right answers are:"),
     };
-    let verdict = if has_right { t!("Not quite.") } else { t!("No.") };
+    let verdict = if has_right { t!("Not quite.") } else { t!(context "wrong answer": "No.") };
     html! {
         <>
             <p><strong>{ verdict }{ " " }</strong>{ lead }</p>

@@ -1,6 +1,7 @@
 //! A `lab` block: its steps as a console. The output of a step appears when the stage has shown it.
 
 use hashslot_core::lesson::{Exchange, Lab};
+use hashslot_lab::decoded_text;
 use yew::prelude::*;
 
 use crate::lab::StepRecord;
@@ -50,7 +51,11 @@ pub fn output(lines: &[String]) -> Html {
     let Some(last) = lines.last() else { return Html::default() };
     let class = classes!("output", last.starts_with("(error)").then_some("error"));
     // Each line is a block, so that its continuation can be indented.
-    html! { <div {class}>for line in lines { <pre>{ line }</pre> }</div> }
+    html! {
+        <div {class}>
+            for line in lines { <pre data-decoded={decoded_text(line)}>{ line }</pre> }
+        </div>
+    }
 }
 
 fn is_wide(lines: &[String]) -> bool {

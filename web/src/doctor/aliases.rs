@@ -60,6 +60,10 @@ impl Locale for Aliases {
     fn list_separator(&self) -> &str {
         locale::current().list_separator()
     }
+
+    fn has_word_spaces(&self) -> bool {
+        locale::current().has_word_spaces()
+    }
 }
 
 #[cfg(test)]

@@ -3,11 +3,12 @@
 use hashslot_core::doctor::paste::Quote;
 use hashslot_core::doctor::report::{Certainty, Finding, Question, Repair, Severity, Text};
 use hashslot_core::lab::BuiltinLesson;
+use hashslot_message::English;
 use yew::prelude::*;
 
 use crate::lab::RequestKind;
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{current, sentences, t};
+use crate::locale::{plain, sentences, t};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -61,7 +62,7 @@ pub fn FindingView(props: &Props) -> Html {
             if let Some(lesson) = lesson {
                 <p class="explained">
                     <a href={format!("#lesson={}", lesson.id)} target="_blank">
-                        { t!("Lesson: {title}", title = lesson.title) }
+                        { t!("Lesson: {title}", title = plain(&lesson.title)) }
                     </a>
                 </p>
             }
@@ -79,7 +80,7 @@ fn cause_heading(certainty: Certainty) -> String {
 
 /// Renders a sentence of the report as text, with the parts between backticks as code.
 pub fn sentence(text: &Text) -> Html {
-    with_code(&text.render(current()))
+    with_code(&text.render(&English))
 }
 
 fn with_code(text: &str) -> Html {
@@ -120,7 +121,7 @@ pub fn question(question: &Question<Text>) -> Html {
 fn commands(lines: &[Text]) -> Html {
     let line = |line: &Text| {
         let class = matches!(line, Text::Comment(_)).then_some("remark");
-        html! { <span {class}>{ line.render(current()) }{ '\n' }</span> }
+        html! { <span {class}>{ line.render(&English) }{ '\n' }</span> }
     };
     html! { if !lines.is_empty() { <pre class="commands">{ for lines.iter().map(line) }</pre> } }
 }
@@ -131,7 +132,7 @@ fn repair(repair: &Repair<Text>, client: &LabClient) -> Html {
         client.look(RequestKind::BackToLesson);
         client.act(RequestKind::Try { lines: lines.clone() });
     };
-    let actions = sentences(repair.actions.iter().map(|action| action.render(current())));
+    let actions = sentences(repair.actions.iter().map(|action| action.render(&English)));
     let (class, state) = match repair.is_tried {
         true => ("tried", t!("It healed a simulated copy")),
         false => ("untried", t!("Not tried on a copy")),

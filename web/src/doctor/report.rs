@@ -5,14 +5,16 @@ use std::rc::Rc;
 
 use hashslot_core::doctor::paste::PartKind;
 use hashslot_core::doctor::report::{self, Node, Outcome, Severity, Text};
+use hashslot_message::English;
 use hashslot_message::plural;
 use yew::prelude::*;
 
 use super::examination::Examination;
 use super::finding::{FindingView, question, quotes, sentence};
+use crate::components::language;
 use crate::lab::RequestKind;
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{current, series, t, tn};
+use crate::locale::{self, series, t, tn};
 
 type Report = report::Report<Text>;
 type TimelineEntry = report::TimelineEntry<Text>;
@@ -40,6 +42,9 @@ pub fn ReportView(props: &Props) -> Html {
                     { t!("Change the text") }
                 </button>
             </header>
+            if locale::language().is_translated() {
+                { language::note(t!("The findings are still in English.")) }
+            }
             <p class="dim" id="was-read">{ was_read(report) }</p>
             if !report.shown.is_empty() {
                 <ul id="shown">
@@ -112,10 +117,10 @@ fn was_read(report: &Report) -> String {
 fn disagreement(disagreement: &report::Disagreement<Text>) -> Html {
     html! {
         <div>
-            <dt>{ disagreement.subject.render(current()) }</dt>
+            <dt>{ disagreement.subject.render(&English) }</dt>
             { for disagreement.opinions.iter().map(|opinion| html! {
                 <dd>
-                    <strong>{ opinion.value.render(current()) }</strong>
+                    <strong>{ opinion.value.render(&English) }</strong>
                     <span class="dim">
                         { t!("seen by {nodes}", nodes = series(opinion.nodes.clone())) }
                     </span>
@@ -135,7 +140,7 @@ fn timeline(entries: &[TimelineEntry]) -> Html {
             <li title={entry.quote.text.clone()}>
                 <time>{ split(entry).1 }</time>
                 <span>
-                    <strong>{ entry.source.render(current()) }</strong>
+                    <strong>{ entry.source.render(&English) }</strong>
                     { ' ' }{ sentence(&entry.text) }
                     if entry.count > 1 {
                         <span class="dim">

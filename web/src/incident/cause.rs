@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::components::prose::inline_md;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
-use crate::locale::{render, t};
+use crate::locale::{plain, render, t};
 
 /// Renders the options as buttons: one click answers.
 pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
@@ -41,7 +41,7 @@ pub fn question(question: &CauseQuestion, client: &LabClient) -> Html {
 /// Renders the learner's answer and the real cause.
 pub fn answer(named: &NamedCause) -> Html {
     let row = |(label, text): (Message, &str)| {
-        html! { <p><span class="dim">{ render(&label) }</span>{ " " }{ text }</p> }
+        html! { <p><span class="dim">{ render(&label) }</span>{ " " }{ plain(text) }</p> }
     };
     html! {
         <section id="named-cause" class="card" aria-label={t!("The cause")}

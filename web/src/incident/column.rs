@@ -12,6 +12,7 @@ use yew::prelude::*;
 
 use super::{cause, debrief, is_begun, task};
 use crate::components::arrival::arrival;
+use crate::components::language;
 use crate::components::lesson::{element, scroll_to};
 use crate::components::prose::Prose;
 use crate::lab::{Lesson, LessonInfo};
@@ -84,6 +85,7 @@ pub fn IncidentColumn(props: &Props) -> Html {
                 </div>
                 { task::view(incident, &client) }
             }
+            { language::origin_note() }
         </main>
     }
 }

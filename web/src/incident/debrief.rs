@@ -9,7 +9,7 @@ use super::cause;
 use crate::components::prose::Prose;
 use crate::lab::{LessonInfo, RequestKind};
 use crate::lab_client::LabClient;
-use crate::locale::{render, t};
+use crate::locale::{course_page, plain, render, t};
 use crate::model::Action;
 
 /// Renders the debrief. `next` is the built-in incident after this one.
@@ -33,10 +33,11 @@ pub fn view(
         move |_: MouseEvent| client.look(RequestKind::Incident(IncidentRequest::Start { seed }))
     };
     let (address, words) = match next {
-        Some(next) => {
-            (format!("#lesson={}", next.id), t!("Next: {title} \u{2192}", title = next.title))
-        }
-        None => ("lessons.html".to_owned(), t!("Back to the course")),
+        Some(next) => (
+            format!("#lesson={}", next.id),
+            t!("Next: {title} \u{2192}", title = plain(&next.title)),
+        ),
+        None => (course_page(), t!("Back to the course")),
     };
     let is_solved = debrief.verdict.is_solved;
     let report = debrief.verdict.report();

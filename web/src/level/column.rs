@@ -12,12 +12,13 @@ use yew::prelude::*;
 use super::controls::Controls;
 use crate::class::{HandInButton, Mode, use_mode};
 use crate::components::arrival::arrival;
+use crate::components::language;
 use crate::components::lesson::{element, scroll_to};
 use crate::components::prose::{inline_md, prose};
 use crate::course::{self, Entry};
 use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{markup, t};
+use crate::locale::{course_page, markup, plain, t};
 use crate::model::Arrival;
 
 #[derive(Properties, PartialEq)]
@@ -90,6 +91,7 @@ pub fn LevelColumn(props: &Props) -> Html {
                     { button(&client, "skip", t!("Skip ahead \u{2192}"), RequestKind::CatchUp) }
                 }
             </p>
+            { language::origin_note() }
         </main>
     }
 }
@@ -132,9 +134,9 @@ fn texts(blocks: &[Block]) -> Html {
 fn next(entry: Option<&Entry>) -> Html {
     let (address, words) = match entry {
         Some(next) => {
-            (format!("#{}", next.address), t!("Next: {title} \u{2192}", title = next.title))
+            (format!("#{}", next.address), t!("Next: {title} \u{2192}", title = plain(&next.title)))
         }
-        None => ("lessons.html".to_owned(), t!("Back to the course")),
+        None => (course_page(), t!("Back to the course")),
     };
     html! { <p><a id="primary" class="primary next" href={address}>{ words }</a></p> }
 }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
-use crate::locale::t;
+use crate::locale::{plain, t};
 use crate::sandbox::gestures::Nodes;
 use crate::sandbox::perform_all;
 
@@ -49,7 +49,7 @@ pub fn Controls(props: &Props) -> Html {
     });
     let buttons = task.controls.iter().filter(|control| !control.is_field);
     let buttons: Vec<_> = gestures
-        .chain(buttons.map(|button| (button.label.clone(), Some(lines(button, "")))))
+        .chain(buttons.map(|button| (plain(&button.label), Some(lines(button, "")))))
         .collect();
     let button = |(index, (label, lines)): (usize, (String, Option<Vec<String>>))| {
         let (run, is_disabled) = (run.clone(), (lines.is_none() || !is_open).to_string());
@@ -93,7 +93,7 @@ fn Field(props: &FieldProps) -> Html {
             input.set_value("");
         }
     };
-    let label = props.control.label.clone();
+    let label = plain(&props.control.label);
     html! {
         <form class="choices" {onsubmit}>
             <input id="primary" type="text" ref={input} required=true maxlength={TEXT_MAX}

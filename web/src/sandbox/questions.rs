@@ -170,8 +170,12 @@ impl Form {
                 vec![choice("each", t!("Replicas of each"), counts, Some(most.min(1).to_string()))]
             }
             Form::Move { source, count } => {
-                let from =
-                    choice("from", t!("From"), ports(nodes.owners()), Some(source.to_string()));
+                let from = choice(
+                    "from",
+                    t!(context "source node": "From"),
+                    ports(nodes.owners()),
+                    Some(source.to_string()),
+                );
                 let mut targets = nodes.masters();
                 targets.retain(|port| port.to_string() != from.value);
                 let size = |port: u16| nodes.find(port).map_or(0, |node| slot_count(&node.slots));
@@ -180,7 +184,7 @@ impl Form {
                 vec![
                     from,
                     choice("to", t!("To"), ports(targets), smallest),
-                    number("count", t!("Slots"), count),
+                    number("count", t!(context "count": "Slots"), count),
                 ]
             }
             Form::Write => {

@@ -82,6 +82,7 @@ fn error_listener(worker: &Worker, connection: &WeakConnection) -> EventListener
 pub fn spawn_worker(script: &str) -> Option<Worker> {
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
+    options.set_name(crate::locale::language().tag);
     let version = document().document_element()?.get_attribute("data-build")?;
     let worker = Worker::new_with_options(&format!("{script}?{version}"), &options).ok()?;
     worker.post_message(&wasm_bindgen::module()).expect_throw("a compiled module can be posted");

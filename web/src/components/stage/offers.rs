@@ -79,7 +79,7 @@ fn items(
     let is_cut = shown.stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
     let item = match (gesture, node.role) {
         (Gesture::Start, _) if node.truth == ProcessStatus::Gone => {
-            Some(line(message!("Start"), format!("$ restart {port}")))
+            Some(line(message!(context "node": "Start"), format!("$ restart {port}")))
         }
         (Gesture::PowerOn, _) if node.truth == ProcessStatus::Gone => {
             let first = shown.scene.locations.iter().find(|at| at.machine.as_ref() == machine);

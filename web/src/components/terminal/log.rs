@@ -1,6 +1,7 @@
 //! The scrollback of the terminal.
 
 use gloo::utils::window;
+use hashslot_lab::decoded_text;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -55,7 +56,9 @@ fn row(row: &Row) -> Html {
         let is_error = ERRORS.iter().any(|lead| row.text.starts_with(lead));
         let class =
             classes!(is_error.then_some("error"), row.text.starts_with("# ").then_some("remark"));
-        return html! { <p key={row.number} {class}>{ &row.text }</p> };
+        return html! {
+            <p key={row.number} {class} data-decoded={decoded_text(&row.text)}>{ &row.text }</p>
+        };
     };
     html! { <p key={row.number} class="entered"><b>{ prompt }</b>{ " " }{ &row.text }</p> }
 }

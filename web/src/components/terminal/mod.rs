@@ -326,7 +326,6 @@ fn Prompt(props: &PromptProps) -> Html {
                     event.prevent_default();
                     return client.dispatch(Action::ToggleTerminal);
                 }
-                ("Enter", _) if event.is_composing() => return,
                 // As in a shell, a line that is typed ahead waits for its turn.
                 ("Enter", _)
                     if !screen.pasted.is_empty() || !is_ready && screen.typed.trim() == "yes" =>

@@ -1,0 +1,158 @@
+// The language of a page, and the translation of the scripts' own texts. The lab has one address
+// for all languages. A static page has one for each, and its English one leads to the reader's.
+import { prefixOf, read, write } from "./storage.js?BUILD_OF_THE_SITE";
+
+const ROOT = new URL(".", import.meta.url);
+const ENGLISH = "en";
+// Browsers and Android use this tag for an accented pseudo-language. Only the lab has it.
+const PSEUDO = "en-XA";
+const TRANSLATED = "LANGUAGES_OF_THE_SITE".split(" ");
+const OFFERED = [ENGLISH, ...TRANSLATED];
+// A choice belongs to the site, not to one student or class.
+const PREFIX = prefixOf();
+const TAB_KEY = `${PREFIX}language`;
+// The PO files that the wasm module reads.
+const LAB_FILES = ["messages.po", "levels.po", "incidents.po", "lessons.po", "answers.po"];
+const PLURAL_CATEGORIES = ["zero", "one", "two", "few", "many", "other"];
+
+/**
+ * The offered language with the same language and script as `tag`: zh-Hans for zh-CN.
+ * @param {string} tag
+ * @returns {string | undefined}
+ */
+function offerFor(tag) {
+  const likely = (name) => new Intl.Locale(name).maximize().baseName.split("-", 2).join("-");
+  try {
+    return tag === PSEUDO ? tag : OFFERED.find((offer) => likely(offer) === likely(tag));
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the language of this tab, after setting it if `tag` is given; null without storage.
+ * @param {string} [tag]
+ * @returns {string | null}
+ */
+function tabLanguage(tag) {
+  try {
+    if (tag) sessionStorage.setItem(TAB_KEY, tag);
+    return sessionStorage.getItem(TAB_KEY);
+  } catch {
+    return null;
+  }
+}
+
+const chosen = [tabLanguage(), read("language", PREFIX)].find((tag) => OFFERED.includes(tag));
+const preferred = chosen ?? navigator.languages.map(offerFor).find(Boolean) ?? ENGLISH;
+const isLab = document.querySelector("#app") !== null;
+
+export const LANGUAGE = isLab ? preferred : document.documentElement.lang;
+export const IS_TRANSLATED = TRANSLATED.includes(LANGUAGE);
+
+/**
+ * The path of a file in the page's language, as `Language::path` makes it.
+ * @param {string} english
+ * @returns {string}
+ */
+export const pathOf = (english) =>
+  IS_TRANSLATED ? english.replace(/\.\w+$/, `.${LANGUAGE}$&`) : english;
+
+/**
+ * Fetches a file in the page's language. It is always revalidated, so a translator can edit it.
+ * @param {string} english
+ * @returns {Promise<string | undefined>}
+ */
+async function fetchText(english) {
+  const url = new URL(pathOf(english), ROOT);
+  const response = await fetch(url, { cache: "no-cache" }).catch(() => undefined);
+  return response?.ok ? response.text() : undefined;
+}
+
+/**
+ * The names and the texts of the lab's PO files. The texts of a missing file stay English.
+ * @returns {Promise<[string[], string[]]>}
+ */
+export async function fetchLabFiles() {
+  const names = IS_TRANSLATED ? LAB_FILES : [];
+  const texts = await Promise.all(names.map(fetchText));
+  return [names.map(pathOf), texts.map((text) => text ?? "")];
+}
+
+/** Asks the service worker to keep the files of this language too. */
+export async function keepOffline() {
+  if (!IS_TRANSLATED) return;
+  const files = [...LAB_FILES, "scripts.json", "lessons.html", "stages.json"].map(pathOf);
+  (await navigator.serviceWorker.ready).active.postMessage(files);
+}
+
+/**
+ * Stores the reader's choice.
+ * @param {string} tag
+ */
+export function choose(tag) {
+  tabLanguage(tag);
+  write("language", tag, PREFIX);
+}
+
+/** @type {Record<string, string[]>} */
+const messages = JSON.parse((IS_TRANSLATED && (await fetchText("scripts.json"))) || "{}");
+
+/**
+ * @param {string} template
+ * @param {Record<string, string | number>} args
+ */
+const fill = (template, args) => template.replace(/\{(\w+)\}/g, (_, name) => args[name]);
+
+/**
+ * Translates a sentence. `make translations` finds it if it is one string in double quotes.
+ * @param {string} english
+ * @param {Record<string, string | number>} [args]
+ * @returns {string}
+ */
+export const t = (english, args = {}) => fill(messages[english]?.[0] ?? english, args);
+
+/**
+ * Like `t`, for a sentence that depends on `{count}`.
+ * @param {string} one
+ * @param {string} other
+ * @param {number} count
+ * @param {Record<string, string | number>} [args]
+ * @returns {string}
+ */
+export function tn(one, other, count, args = {}) {
+  const forms = messages[one] ?? [one, other];
+  const rules = new Intl.PluralRules(messages[one] ? LANGUAGE : ENGLISH);
+  const { pluralCategories } = rules.resolvedOptions();
+  const order = PLURAL_CATEGORIES.filter((category) => pluralCategories.includes(category));
+  return fill(forms[order.indexOf(rules.select(count))] ?? forms.at(-1), { count, ...args });
+}
+
+/**
+ * The fragment of the last heading or figure that has been scrolled to. All languages share ids.
+ * @returns {string}
+ */
+function place() {
+  const isReached = (part) => part.getBoundingClientRect().top < innerHeight / 3;
+  const parts = [...document.querySelectorAll("main :is(h2, h3, dt, figure, section)[id]")];
+  const id = scrollY > 0 ? parts.findLast(isReached)?.id : undefined;
+  return id ? `#${id}` : location.hash;
+}
+
+// Sets up a static page. The lab that is opened from a translated one has its language.
+function followPreference() {
+  if (IS_TRANSLATED) tabLanguage(LANGUAGE);
+  // Without storage, only the referrer shows that the reader has just switched to English.
+  const hasSwitched = TRANSLATED.some((tag) => document.referrer.includes(`.${tag}.html`));
+  const isChosen = IS_TRANSLATED || hasSwitched;
+  for (const link of document.querySelectorAll("a[data-language]")) {
+    const { language } = link.dataset;
+    if (language === preferred && !isChosen) location.replace(link.href + location.hash);
+    link.addEventListener("click", () => {
+      choose(language);
+      link.hash = place();
+    });
+  }
+}
+
+if (!isLab) followPreference();
