@@ -6,7 +6,7 @@
 // installs the dependencies. The ports 7000 to 7005 must be free.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
@@ -16,7 +16,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
 import { CHAPTERS, ELECTION, FAILOVER, FIRST_LEVEL, HERO, HERO_LESSON } from "./cues.mjs";
-import { newPage, openLesson, playUntil, settle, stageSvg } from "./lab.mjs";
+import { newPage, openLesson, playSteps, playUntil, settle, stageSvg } from "./lab.mjs";
 import { playLevel } from "./level.mjs";
 
 /** @typedef {import("playwright-core").Browser} Browser */
@@ -27,6 +27,7 @@ const require = createRequire(path.join(ROOT, ".tools/pictures/"));
 const { chromium } = require("playwright-core");
 const sharp = require("sharp");
 
+const TRANSLATED = readdirSync(path.join(ROOT, "docs/translations"));
 const BROWSERS = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"];
 const CONTENT_TYPES = {
   ".css": "text/css",
@@ -60,21 +61,51 @@ const compress = (screenshot) =>
   sharp(screenshot).png({ palette: true, dither: 0, effort: 3 }).toBuffer();
 
 /**
- * The pictures that the course page shows in turn.
+ * Takes the stage at each cue of a lesson, in each language.
  * @param {Browser} browser
  * @param {string} origin
- * @returns {Promise<{svg: string, caption: string}[]>}
+ * @param {string} lesson
+ * @param {import("./lab.mjs").Cue[]} cues
+ * @returns {Promise<Record<string, string>[]>} For each cue, the SVG by the language's tag.
  */
-async function heroPictures(browser, origin) {
-  const page = await newPage(browser);
-  await openLesson(page, origin, HERO_LESSON);
-  const hero = [];
-  for (const cue of HERO) {
-    await playUntil(page, cue);
-    hero.push({ svg: await stageSvg(page), caption: cue.caption });
+async function stages(browser, origin, lesson, cues) {
+  const pages = new Map();
+  for (const locale of ["en", ...TRANSLATED]) {
+    pages.set(locale, await newPage(browser, { locale }));
+    await openLesson(pages.get(locale), origin, lesson);
   }
-  await page.close();
-  return hero;
+  const pictures = [];
+  for (const cue of cues) {
+    const steps = await playUntil(pages.get("en"), cue);
+    const picture = {};
+    for (const [tag, page] of pages) {
+      if (tag !== "en") await playSteps(page, steps);
+      picture[tag] = await stageSvg(page);
+    }
+    pictures.push(picture);
+  }
+  for (const page of pages.values()) await page.close();
+  return pictures;
+}
+
+/**
+ * The pictures of the course page, in each language.
+ * @param {Browser} browser
+ * @param {string} origin
+ * @param {string} level The SVG of level 1, which only the English lab shows while it loads.
+ * @returns {Promise<Files>}
+ */
+async function coursePictures(browser, origin, level) {
+  const hero = await stages(browser, origin, HERO_LESSON, HERO);
+  const chapters = [];
+  for (const cue of CHAPTERS) chapters.push(...(await stages(browser, origin, cue.lesson, [cue])));
+  const json = (tag, more) => {
+    const frames = hero.map((picture, at) => ({ svg: picture[tag], caption: HERO[at].caption }));
+    const pictures = { hero: frames, chapters: chapters.map((picture) => picture[tag]), ...more };
+    return `${JSON.stringify(pictures, null, 1)}\n`;
+  };
+  const translated = TRANSLATED.map((tag) => [`web/static/stages.${tag}.json`, json(tag)]);
+  return { "web/static/stages.json": json("en", { level }), ...Object.fromEntries(translated) };
 }
 
 /**
@@ -85,23 +116,6 @@ async function heroPictures(browser, origin) {
 async function animation(browser, origin) {
   const { frames, delay } = await playLevel(browser, `${origin}/index.html#lesson=${FIRST_LEVEL}`);
   return sharp(frames, { join: { animated: true } }).gif({ delay, dither: 0, effort: 3 }).toBuffer();
-}
-
-/**
- * @param {Browser} browser
- * @param {string} origin
- * @returns {Promise<string[]>} An SVG for each chapter.
- */
-async function chapterPictures(browser, origin) {
-  const pictures = [];
-  for (const cue of CHAPTERS) {
-    const page = await newPage(browser);
-    await openLesson(page, origin, cue.lesson);
-    await playUntil(page, cue);
-    pictures.push(await stageSvg(page));
-    await page.close();
-  }
-  return pictures;
 }
 
 /**
@@ -267,16 +281,15 @@ try {
   const built = await sandbox(browser, origin);
   const written = await editor(browser, origin);
   const level = await levelPicture(browser, origin);
-  const [gif, hero, chapters, why, diagram] = await Promise.all([
+  const [gif, course, why, diagram] = await Promise.all([
     animation(browser, origin),
-    heroPictures(browser, origin),
-    chapterPictures(browser, origin),
+    coursePictures(browser, origin, level),
     failover(browser, origin),
     messageDiagram(browser, origin),
   ]);
   await save({
     "docs/images/level-1.gif": gif,
-    "web/static/stages.json": `${JSON.stringify({ hero, chapters, level }, null, 1)}\n`,
+    ...course,
     ...why,
     ...diagram,
     ...served,
