@@ -2,8 +2,10 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-use crate::tokenizer::{Tokenizer, words};
+use crate::tokenizer::{Token, Tokenizer, words};
+use crate::words::IDEOGRAPH_WORDS;
 
 /// The number of occurrences of each term in the index.
 pub type Vocabulary = BTreeMap<String, usize>;
@@ -20,7 +22,7 @@ const TYPO_MIN: usize = 5;
 pub fn terms(query: &str, tokenizer: &Tokenizer, vocabulary: &Vocabulary) -> BTreeSet<String> {
     let query: String = query.chars().take(QUERY_MAX).collect();
     let mut terms = BTreeSet::new();
-    for token in tokenizer.tokens(&query) {
+    for token in without_parts_of_words(tokenizer.tokens(&query), vocabulary) {
         let is_being_typed = token.range.end == query.len();
         terms.extend(match vocabulary.contains_key(&token.term) {
             true => Some(token.term),
@@ -34,6 +36,18 @@ pub fn terms(query: &str, tokenizer: &Tokenizer, vocabulary: &Vocabulary) -> BTr
     let codes = keywords.map(|word| word.to_uppercase());
     terms.extend(joined.chain(codes).filter(|term| vocabulary.contains_key(term)));
     terms
+}
+
+/// Drops each ideograph that is part of a known pair, unless it is also a word by itself.
+fn without_parts_of_words(mut tokens: Vec<Token>, vocabulary: &Vocabulary) -> Vec<Token> {
+    let known = tokens.iter().filter(|token| vocabulary.contains_key(&token.term));
+    let known: Vec<Range<usize>> = known.map(|token| token.range.clone()).collect();
+    tokens.retain(|Token { term, range }| {
+        let is_around = |other: &Range<usize>| other.start <= range.start && range.end <= other.end;
+        IDEOGRAPH_WORDS.contains(term.as_str())
+            || !known.iter().any(|other| other != range && is_around(other))
+    });
+    tokens
 }
 
 /// The most frequent term that completes an unknown one, or else differs from it by one edit.

@@ -1,4 +1,4 @@
-//! The English word lists of the tokenizer.
+//! The word lists of the tokenizer and of queries.
 
 /// Words that say nothing about the topic, separated by spaces.
 pub const STOP_WORDS: &str = "\
@@ -36,3 +36,6 @@ pub const SYNONYMS: &[&str] = &[
     "two 2",
     "uneven unbalanced imbalance skew",
 ];
+
+/// The Chinese terms of one character: slot, key and lock.
+pub const IDEOGRAPH_WORDS: &str = "槽键锁";

@@ -4,22 +4,24 @@ use std::sync::LazyLock;
 
 use hashslot_lab::reading::{Collection, Moment};
 use hashslot_pages::{Article, Options, Site, Solutions};
+use hashslot_translation::Language;
 
-use crate::{Files, assert_links, exists, render, values};
+use crate::{Files, assert_links, exists, in_language, render, values};
 
 const URL: &str = "https://redis.example/learn/";
 
-static SITE: LazyLock<Site> = LazyLock::new(|| {
+static OPTIONS: LazyLock<Options> = LazyLock::new(|| {
     let (url, report_url) = (Some(URL.into()), Some("https://redis.example/report".into()));
     let (build, solutions) = ("0".into(), Solutions::Shown);
-    Site::built_in(Options { build, url, report_url, solutions, ..Options::default() })
+    Options { build, url, report_url, solutions, ..Options::default() }
 });
-static FILES: LazyLock<Files> = LazyLock::new(|| render(&SITE));
+static FILES: LazyLock<Files> = LazyLock::new(|| render(&OPTIONS, Site::built_in));
 
 #[test]
 fn no_link_and_no_search_result_is_broken() {
     assert_links(&FILES);
-    for document in SITE.documents() {
+    let site = |language| Site::built_in(in_language(&OPTIONS, language));
+    for document in Language::all().flat_map(|language| site(language).documents()) {
         assert!(exists(&FILES, &document.url), "{}", document.url);
         for url in document.sections.iter().map(|part| format!("{}#{}", document.url, part.anchor))
         {
@@ -52,7 +54,7 @@ fn a_site_with_a_url_has_a_sitemap_and_social_cards() {
     for (path, html) in pages {
         assert!(FILES["sitemap.xml"].contains(&format!("<loc>{URL}{path}</loc>")), "{path}");
         assert!(html.contains(&format!("property=\"og:url\" content=\"{URL}{path}\"")), "{path}");
-        assert!(html.contains("Report a mistake"), "{path}");
+        assert!(html.contains("href=\"https://redis.example/report\""), "{path}");
     }
     assert!(FILES.contains_key("read/card.png"));
 }

@@ -11,7 +11,8 @@ const PAGE: &str = "read/course/mine.html";
 
 fn publish(article: &Article, options: Options) -> Files {
     let title = article.lesson.front.title.clone();
-    let files = render(&Site::of_course(title, vec![article.clone()], options));
+    let files =
+        render(&options, |options| Site::of_course(title.clone(), vec![article.clone()], options));
     assert_links(&files);
     files
 }
@@ -84,7 +85,13 @@ fn a_site_without_urls_has_no_sitemap_card_or_report_link() {
     let files = publish(&article("Mine", "[A lesson](03-redirects.md)"), Options::default());
     assert_eq!(
         Vec::from_iter(files.keys()),
-        [PAGE, "read/glossary/index.html", "read/search.json"]
+        [
+            PAGE,
+            "read/glossary/index.html",
+            "read/glossary/index.zh-Hans.html",
+            "read/search.json",
+            "read/search.zh-Hans.json"
+        ]
     );
     assert!(!files[PAGE].contains("og:") && !files[PAGE].contains("Report a mistake"));
     assert!(files[PAGE].contains("href=\"../../index.html#lesson=redirects\""));

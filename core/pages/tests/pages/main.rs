@@ -9,19 +9,38 @@ mod figures;
 mod search;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::sync::Arc;
 
 use hashslot_lab::reading::{Collection, PageId};
 use hashslot_lesson::format::Lesson;
-use hashslot_pages::{Article, Site};
+use hashslot_pages::{Article, Options, Site};
+use hashslot_translation::{Domain, Language, Translation};
 
 type Files = BTreeMap<String, String>;
 
 /// The files of the web app to which pages link.
 const APP: [&str; 5] = ["favicon.svg", "index.html", "lessons.html", "read.css", "read.js"];
 
-fn render(site: &Site) -> Files {
-    let files = site.pages().into_iter().flat_map(|page| site.render(page));
-    files.map(|(path, bytes)| (path, String::from_utf8_lossy(&bytes).into_owned())).collect()
+fn in_language(options: &Options, language: &'static Language) -> Options {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/translations");
+    let mut translation = Translation::new(language);
+    for domain in Domain::ALL.into_iter().filter(|_| language.is_translated()) {
+        let path = format!("{folder}/{}/{}", language.tag, domain.file());
+        translation.add(domain, &fs::read_to_string(path).unwrap()).unwrap();
+    }
+    Options { translation: Arc::new(translation), ..options.clone() }
+}
+
+/// The files of a site in all languages.
+fn render(options: &Options, site: impl Fn(Options) -> Site) -> Files {
+    let mut files = Files::new();
+    for site in Language::all().map(|language| site(in_language(options, language))) {
+        for (path, bytes) in site.pages().into_iter().flat_map(|page| site.render(page)) {
+            files.insert(path, String::from_utf8_lossy(&bytes).into_owned());
+        }
+    }
+    files
 }
 
 /// A teacher's lesson, whose body starts at line 10.
@@ -52,7 +71,9 @@ fn exists(files: &Files, url: &str) -> bool {
     let (path, anchor) = url.split_once('#').unwrap_or((url, ""));
     let has_anchor =
         |html: &String| anchor.is_empty() || html.contains(&format!(" id=\"{anchor}\""));
-    APP.contains(&path.split('?').next().unwrap()) || files.get(path).is_some_and(has_anchor)
+    let file = path.split('?').next().unwrap();
+    APP.iter().any(|name| Language::of_path(file).path(name) == file)
+        || files.get(path).is_some_and(has_anchor)
 }
 
 /// Asserts that ids are unique, and that each link within the site is relative and has a target.

@@ -1,25 +1,19 @@
 //! The ranking on the built-in site.
 
 use std::fs;
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use hashslot_pages::{Options, Site, Solutions};
 use hashslot_search::Index;
-use hashslot_translation::{Domain, Language, Translation};
+use hashslot_translation::Language;
 
-use crate::{answers, assert_none};
+use crate::{answers, assert_none, in_language};
 
 static ENGLISH: LazyLock<Index> = LazyLock::new(|| index_in(Language::ENGLISH));
 
 fn index_in(language: &'static Language) -> Index {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/translations");
-    let mut translation = Translation::new(language);
-    for domain in Domain::ALL.into_iter().filter(|_| language.is_translated()) {
-        let path = format!("{folder}/{}/{}", language.tag, domain.file());
-        translation.add(domain, &fs::read_to_string(path).unwrap()).unwrap();
-    }
-    let (solutions, translation) = (Solutions::Shown, Arc::new(translation));
-    Index::new(Site::built_in(Options { solutions, translation, ..Options::default() }).documents())
+    let options = Options { solutions: Solutions::Shown, ..Options::default() };
+    Index::new(Site::built_in(in_language(&options, language)).documents())
 }
 
 /// Describes the first `count` hits, unless the URL of one of them has `wanted`.
@@ -54,6 +48,15 @@ fn nine_of_ten_wordings_find_their_answer_among_the_first_three() {
         );
         assert!(rows.len() >= 80 && misses.len() * 10 <= rows.len());
     }
+}
+
+#[test]
+fn a_chinese_word_counts_more_than_its_characters() {
+    let index = index_in(Language::find("zh-Hans").unwrap());
+    let cases = [("扩容", "answers/add-or-remove"), ("分布式锁", "lock"), ("槽", "slot")];
+    assert_none(&Vec::from_iter(
+        cases.iter().filter_map(|(query, url)| miss(&index, query, url, 3)),
+    ));
 }
 
 #[test]
