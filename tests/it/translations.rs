@@ -52,7 +52,8 @@ fn a_changed_paragraph_is_listed_and_its_old_translation_is_only_a_suggestion() 
 #[test]
 fn a_message_is_found_by_its_text_its_plural_and_its_context() {
     let file = format!(
-        "{HEADER}msgid \"Link\"\nmsgstr \"连接\"\n\nmsgctxt \"URL\"\nmsgid \"Link\"\nmsgstr \"链接\"\n\n\
+        "{HEADER}msgid \"Link\"\nmsgstr \"连接\"\n\n\
+         msgctxt \"URL\"\nmsgid \"Link\"\nmsgstr \"链接\"\n\n\
          msgid \"One key on {{node}}\"\nmsgid_plural \"{{count}} keys on {{node}}\"\n\
          msgstr[0] \"{{node}} 上的 {{count}} 个键\"\n"
     );
@@ -87,8 +88,9 @@ fn every_variant_of_an_incident_is_translated_with_its_own_ports_and_keys() {
 
 #[test]
 fn a_variant_replaces_a_port_in_chinese_prose_without_spaces() {
-    let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1\nmisconception: M\n\
-        cluster: { masters: 3 }\nvariants: |\n  7001\n  7002\n---\n节点7001是主节点，总线端口是17001。\n";
+    let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1\n\
+        misconception: M\ncluster: { masters: 3 }\nvariants: |\n  7001\n  7002\n---\n\
+        节点7001是主节点，总线端口是17001。\n";
     let variant = Lesson::parse("a.md", source).unwrap().variant(1);
     assert!(variant.ends_with("节点7002是主节点，总线端口是17001。\n"), "{variant}");
 }

@@ -1,11 +1,11 @@
 //! The text alternative of the picture, for screen readers and static pages.
 
-use hashslot_message::{Arg, Message, message, plural};
+use hashslot_message::{Arg, Message, ToArg, join_sentences, message, plural};
 use hashslot_view::scene::{self, KeyFocus, Location, Party};
 use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
 
 use crate::Sources;
-use crate::rows::RenderedRow;
+use crate::rows::{RenderedRow, clients};
 
 /// The maximum number of slot ranges, machines, published ports or cut paths that are described.
 const LISTED_MAX: usize = 12;
@@ -25,7 +25,7 @@ pub fn of_stage(sources: &Sources) -> String {
     }];
     sentences.extend(stage.ring.iter().take(LISTED_MAX).map(owner));
     sentences.extend(scene.focus.iter().map(key));
-    sentences.extend(sources.messages.iter().map(arrow));
+    sentences.extend(sources.messages.iter().map(|sent| arrow(sources, sent)));
     sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(machine));
     sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(published_port));
     let cuts = stage.faults.iter().filter(|fault| fault.is_cut && stage.seen_by.is_none());
@@ -59,13 +59,8 @@ pub fn of_client(sources: &Sources, title: &str, note: &str, rows: &[RenderedRow
     paragraph(sources, [lead].into_iter().chain(rows.iter().map(row)))
 }
 
-/// Joins rendered sentences into one paragraph.
-pub fn join(sentences: impl IntoIterator<Item = String>) -> String {
-    sentences.into_iter().collect::<Vec<_>>().join(" ")
-}
-
 fn paragraph(sources: &Sources, sentences: impl IntoIterator<Item = Message>) -> String {
-    join(sentences.into_iter().map(|sentence| sources.render(&sentence)))
+    join_sentences(sentences.into_iter().map(|sentence| sources.render(&sentence)))
 }
 
 fn row(RenderedRow { name, value, .. }: &RenderedRow) -> Message {
@@ -127,10 +122,13 @@ fn key(key: &KeyFocus) -> Message {
     message!("{key} is in slot {slot}.", key = key.name, slot = key.slot)
 }
 
-fn arrow(sent: &scene::Message) -> Message {
+fn arrow(sources: &Sources, sent: &scene::Message) -> Message {
     let [from, to] = [&sent.from, &sent.to].map(|party| match party {
         Party::Node(port) => Arg::Node(*port),
-        Party::Client(name) => Arg::verbatim(name),
+        Party::Client(name) => {
+            let card = sources.scene.clients.iter().find(|client| client.name == *name);
+            card.map_or_else(|| Arg::verbatim(name), |card| clients::title(sources, card).to_arg())
+        }
     });
     message!("{from} to {to}: {label}.", from, to, label = sent.label)
 }

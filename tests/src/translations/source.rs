@@ -57,9 +57,9 @@ pub fn entries() -> BTreeMap<Domain, Vec<Entry>> {
         (Domain::Levels, "levels", BUILTIN_LEVELS),
         (Domain::Incidents, "incidents", BUILTIN_INCIDENTS),
     ] {
-        for BuiltinLesson { file, source: text, .. } in builtins {
-            let lesson = Lesson::parse(file, text).expect("a test plays every built-in text");
-            source.add_lesson(domain, &format!("docs/lessons/{folder}/{file}"), &lesson);
+        for builtin in builtins {
+            let file = format!("docs/lessons/{folder}/{}", builtin.file);
+            source.add_lesson(domain, &file, &parse(builtin));
         }
     }
     for lesson in BUILTIN_LESSONS {
@@ -67,11 +67,17 @@ pub fn entries() -> BTreeMap<Domain, Vec<Entry>> {
         for text in [info.title, info.about] {
             source.add(Domain::Lessons, &file, &[key_of_plain(&text)]);
         }
+        // Answers borrow the runs of lessons, and so their labels.
+        source.add_names(&file, &parse(lesson));
     }
     let answers = Article::built_in().iter().filter(|page| page.id.collection.has_answers());
     answers.for_each(|answer| source.add_answer(answer));
     source.add_paragraphs(Domain::Glossary, "docs/GLOSSARY.md", &glossary_texts());
     source.entries
+}
+
+fn parse(builtin: &BuiltinLesson) -> Lesson {
+    Lesson::parse(builtin.file, builtin.source).expect("a test plays every built-in text")
 }
 
 #[derive(Default)]
@@ -144,6 +150,10 @@ impl Source {
 
     fn add_lesson(&mut self, domain: Domain, file: &str, lesson: &Lesson) {
         self.add_paragraphs(domain, file, &texts_of(lesson));
+        self.add_names(file, lesson);
+    }
+
+    fn add_names(&mut self, file: &str, lesson: &Lesson) {
         for (_, name) in &lesson.front.staging.names {
             self.add(Domain::Messages, file, std::slice::from_ref(name));
         }

@@ -57,8 +57,8 @@ pub fn LinkField(props: &Props) -> Html {
                 </p>
             }
             <p class="link-row">
-                <input id="link" ref={field} type="text" readonly=true aria-label={t!(context "URL": "Link")}
-                    value={link} />
+                <input id="link" ref={field} type="text" readonly=true
+                    aria-label={t!(context "URL": "Link")} value={link} />
                 <button id="copy-link" class={classes!((!is_long).then_some("primary"))}
                     type="button" onclick={on_copy}>{ t!("Copy") }</button>
             </p>

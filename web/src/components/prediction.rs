@@ -204,7 +204,10 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
         <div class="verdict" role="status">
             <p>
                 if committed.is_some() {
-                    <strong>{ if is_wrong { t!(context "wrong answer": "No.") } else { t!("Right.") } }{ " " }</strong>
+                    <strong>
+                        { if is_wrong { t!(context "wrong answer": "No.") } else { t!("Right.") } }
+                        { " " }
+                    </strong>
                 }
                 { lead(*right, committed) }
             </p>

@@ -77,7 +77,8 @@ fn table(rows: &[Vec<Vec<Inline>>]) -> Html {
         <div class="scroll" tabindex="0">
             <table>
                 <thead><tr>
-                    { for head.iter().map(|cell| html! { <th scope="col">{ paragraph(cell) }</th> }) }
+                    { for head.iter().map(|cell| html! {
+                        <th scope="col">{ paragraph(cell) }</th> }) }
                 </tr></thead>
                 <tbody>{ for body.iter().map(row) }</tbody>
             </table>

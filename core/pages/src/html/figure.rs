@@ -54,8 +54,9 @@ pub fn figure(
         (transcript(&run.transcript(figure.steps.clone())))
         @if number == 1 {
             p.notation {
-                (t!(site, "A node is named by its port. A line with > is the command of a client. A line \
-                     with $ is a step of the simulator; only redis-cli also works in your shell."))
+                (t!(site, "A node is named by its port. A line with > is the command of a client. \
+                    A line with $ is a step of the simulator; only redis-cli also works in your \
+                    shell."))
             }
         }
         .figure-notes {
@@ -120,7 +121,11 @@ fn embedding(site: &Site, figure: &Figure, path: &str) -> Markup {
     html! {
         details.embed {
             summary { (t!(site, "Embed this picture")) }
-            p { a href={ (ROOT) (path) } { (t!(site, "The picture alone, for a frame in your page")) } }
+            p {
+                a href={ (ROOT) (path) } {
+                    (t!(site, "The picture alone, for a frame in your page"))
+                }
+            }
             @if let Some(code) = code { p { code { (code) } } }
         }
     }

@@ -27,7 +27,10 @@ pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Mark
             (PreEscaped(navigation.render()))
             main { (PreEscaped(translation_note(site.translation()))) (main) }
             footer {
-                p { (t!(site, "Pictures and replies come from hashslot, a Redis Cluster simulator.")) }
+                p {
+                    (t!(site, "Pictures and replies come from hashslot, a Redis Cluster \
+                        simulator."))
+                }
                 @if let Some(url) = &site.options.report_url {
                     a href=(url) rel="noopener" { (t!(site, "Report a mistake")) }
                 }

@@ -13,7 +13,8 @@ impl Site {
         let Some(url) = &self.options.url else { return String::new() };
         let links = html! {
             @for language in Language::all() {
-                link rel="alternate" hreflang=(language.tag) href={ (url) (language.path(english)) };
+                link rel="alternate" hreflang=(language.tag)
+                    href={ (url) (language.path(english)) };
             }
         };
         links.into_string()

@@ -11,7 +11,8 @@ use crate::{Page, Site, Solutions};
 
 /// Renders a heading that links to itself. The title of the page is its only `h1`.
 pub fn heading(site: &Site, level: u8, anchor: &str, text: &Markup) -> Markup {
-    let content = html! { (text) a.anchor href={ "#" (anchor) } aria-label=(t!(site, "Link to this part")) {} };
+    let label = t!(site, "Link to this part");
+    let content = html! { (text) a.anchor href={ "#" (anchor) } aria-label=(label) {} };
     html! {
         @match level {
             0..=2 => h2 id=(anchor) { (content) },

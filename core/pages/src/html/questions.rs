@@ -36,7 +36,10 @@ pub fn task(site: &Site, text: &Markdown, solution: &[String]) -> Markup {
 /// The question at which a page without solutions ends. `lab` is the URL of the lesson in the lab.
 pub fn withheld(site: &Site, question: &Markdown, lab: &str) -> Markup {
     let rest = html! {
-        p { (t!(site, "The rest of this lesson would tell you the answer, so it is only in the lab.")) }
+        p {
+            (t!(site, "The rest of this lesson would tell you the answer, so it is only in the \
+                lab."))
+        }
         p { a.button href=(lab) { (t!(site, "Play this lesson")) } }
     };
     card(site, &t!(site, "Your turn"), question, &rest)

@@ -3,14 +3,14 @@
 
 use hashslot_base::SLOT_COUNT;
 use hashslot_lesson::format::Stage as LessonStage;
-use hashslot_message::{Arg, Locale, Message, Piece, message, plural};
+use hashslot_message::{Arg, Locale, Message, Piece, join_sentences, message, plural};
 use hashslot_view::Stage;
 use hashslot_view::scene::{DETAILED_NODES_MAX, HashRing, KeyPlacement, PlacedKey};
 
 use crate::markup::{Attribute, Element, Markup};
 use crate::rows::Tone;
 use crate::units::slot_count;
-use crate::{Columns, Snapshot, description, hue_class};
+use crate::{Columns, Snapshot, hue_class};
 
 /// The contents of the card of one sharding scheme.
 struct Rule<'a> {
@@ -257,7 +257,7 @@ fn card(rule: &Rule, servers: &Servers, control: Option<Element>, locale: &dyn L
         .child(element("strong", tone.class()).child(headline.render(locale)));
     let dots = element("div", "dots")
         .with(Attribute::Role, "img")
-        .with(Attribute::AriaLabel, description::join(rule.keys.iter().map(describe)))
+        .with(Attribute::AriaLabel, join_sentences(rule.keys.iter().map(describe)))
         .children(rule.keys.iter().map(dot));
     let counts = Element::new("ul").children(servers.0.iter().map(count));
     let sentences = rule.sentences.iter().map(|sentence| sentence.render(locale));
@@ -268,7 +268,7 @@ fn card(rule: &Rule, servers: &Servers, control: Option<Element>, locale: &dyn L
         .child(heading)
         .child(dots)
         .child(element("div", "counts").child(counts).child(control))
-        .child(element("p", "sentence").child(description::join(sentences)))
+        .child(element("p", "sentence").child(join_sentences(sentences)))
 }
 
 /// Renders a label such as `7000: 3 keys`. The text after the number gets the CSS class `detail`,
