@@ -2,6 +2,7 @@
 //! with a notice.
 
 use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage, Theme};
+use hashslot_translation::Language;
 use serde_json::json;
 
 /// The first released service worker, with a short file list. Browsers may still have it installed.
@@ -23,7 +24,8 @@ const FOR_STATIC_PAGES: [&str; 4] =
 fn cached_paths(build: &Build) -> Vec<String> {
     let address = |name: &str| if name == "index.html" { "/".into() } else { format!("/{name}") };
     let is_cached = |name: &&str| !NOT_CACHED.contains(name) && !FOR_STATIC_PAGES.contains(name);
-    let mut kept: Vec<String> = build.names().filter(is_cached).map(address).collect();
+    let is_english = |name: &&str| Language::of_path(name) == Language::ENGLISH;
+    let mut kept = Vec::from_iter(build.names().filter(is_cached).filter(is_english).map(address));
     kept.sort();
     kept
 }

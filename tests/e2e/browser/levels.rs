@@ -10,7 +10,7 @@ use Gesture::*;
 const AT_REST: &str = "main.level[data-playing=false]";
 
 #[derive(Clone, Copy, Debug)]
-enum Gesture {
+pub enum Gesture {
     Guess,
     /// Presses the button with this number in the current task, from 1.
     Button(u8),
@@ -24,7 +24,7 @@ enum Gesture {
 
 const ADD: Gesture = Button(1);
 #[rustfmt::skip]
-const WAYS: [&[Gesture]; 12] = [
+pub const WAYS: [&[Gesture]; 12] = [
     &[ADD, ADD, Slots(7001), Slots(7002), Button(1)],
     &[Type("ann"), Guess, Type("bob"), Type("eve")],
     &[Guess, ADD, Button(1)],
@@ -44,14 +44,17 @@ const WAYS: [&[Gesture]; 12] = [
         Node(7000)],
 ];
 
-struct Player {
-    page: Page,
+pub struct Player {
+    pub page: Page,
     device: InputDevice,
 }
 
 impl Player {
     async fn open(browser: &Browser, url: &str, device: InputDevice, theme: Theme) -> Player {
-        let page = browser.open(url, device.screen(), theme).await;
+        Player::of(browser.open(url, device.screen(), theme).await, device).await
+    }
+
+    pub async fn of(page: Page, device: InputDevice) -> Player {
         if device == InputDevice::Touch {
             page.use_touch(device.screen()).await;
         }
@@ -81,7 +84,7 @@ impl Player {
     }
 
     /// Makes a gesture, and waits until the stage has shown its result.
-    async fn make(&self, gesture: Gesture) {
+    pub async fn make(&self, gesture: Gesture) {
         let state = "const { block, actions } = document.querySelector('main.level').dataset;";
         let before = self.page.evaluate(&format!("{state} return block + ' ' + actions;")).await;
         self.page.wait_until_stable().await;
@@ -99,7 +102,7 @@ impl Player {
         self.page.tick_until_found(AT_REST).await;
     }
 
-    async fn has_won(&self) -> bool {
+    pub async fn has_won(&self) -> bool {
         self.page.evaluate("return document.querySelector('#the-end') !== null;").await == true
     }
 }

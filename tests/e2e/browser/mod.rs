@@ -3,6 +3,7 @@
 mod access;
 mod all_lessons;
 mod alone;
+mod chinese;
 mod class;
 mod class_room;
 mod commands;
@@ -30,6 +31,7 @@ mod pictures;
 mod places;
 mod platform;
 mod progress;
+mod pseudo;
 mod publish;
 mod questions;
 mod reading;

@@ -80,6 +80,7 @@ window.inspection ??= (() => {
   const revealed = [];
 
   return {
+    textFaults,
     /** Inspects the current frame. */
     faults: () => [...textFaults(), ...viewFaults()],
     /** Inspects the next frames. Resolves to the findings at the lesson's end, or else to null. */

@@ -29,6 +29,7 @@ mod firefox;
 mod input;
 mod inspection;
 mod keyboard;
+mod language;
 mod large;
 mod page;
 mod play;
