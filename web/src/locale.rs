@@ -94,6 +94,11 @@ pub fn sentences(sentences: impl IntoIterator<Item = String>) -> String {
     join_sentences(sentences)
 }
 
+/// The text between two sentences that are separate elements.
+pub fn gap() -> &'static str {
+    if current().has_word_spaces() { " " } else { "" }
+}
+
 /// Renders a template without arguments. It keeps the code of each `t!` small.
 pub fn render_plain(template: &'static str) -> String {
     render(&Message::from_macro(template, Vec::new()))

@@ -36,7 +36,7 @@ async fn moment(page: &Page) -> Value {
 /// Plays two levels; `make conformance` plays all. Each leaves screenshots of its middle and end.
 #[tokio::test]
 async fn levels_are_won_and_fit_on_a_desktop_and_a_phone() {
-    for (device, first) in [(InputDevice::Mouse, 0), (InputDevice::Touch, 5)] {
+    for (device, first) in [(InputDevice::Mouse, 0), (InputDevice::Touch, 11)] {
         let Some(browser) = Browser::start().await else { return };
         let (server, mut faults) = (FileServer::start().await, Vec::new());
         for index in if seeds::is_thorough() { 0..WAYS.len() } else { first..first + 1 } {

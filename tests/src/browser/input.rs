@@ -4,9 +4,14 @@
 //! device: touch events, then pointer events, then the click, each only if the target is not
 //! covered.
 
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
 use serde_json::{Value, json};
 
 use super::page::{Page, Screen};
+
+/// Longer than the time over which Chromium estimates the velocity of a finger.
+const REST: Duration = Duration::from_millis(200);
 
 /// The input device with which a test operates the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +73,11 @@ impl Page {
             self.touch("touchMove", Some(point)).await;
             self.settle().await;
         }
-        self.touch("touchEnd", None).await;
+        // The finger rests before it lifts. Chromium takes a tap after a fling only as its end.
+        let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is set");
+        let lifted = (now + REST).as_secs_f64();
+        let end = json!({ "type": "touchEnd", "touchPoints": [], "timestamp": lifted });
+        self.cdp("Input.dispatchTouchEvent", end).await;
     }
 
     /// Drags with the left mouse button from one position to another.

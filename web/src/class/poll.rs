@@ -16,7 +16,7 @@ use crate::components::lesson::{element, scroll_to};
 use crate::components::prediction::{counter_run, lead, rest_of_reply};
 use crate::components::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
-use crate::locale::{self, t};
+use crate::locale::{self, gap, t};
 
 #[component]
 pub fn Poll(props: &Props) -> Html {
@@ -199,5 +199,5 @@ fn wrong_prediction(props: &Props, predict: &Predict, option: usize) -> Html {
 
 fn why_not(option: usize, reason: Html) -> Html {
     let question = t!("Why not {letter}?", letter = letter(option));
-    html! { <p><strong>{ question }{ " " }</strong>{ reason }</p> }
+    html! { <p><strong>{ question }{ gap() }</strong>{ reason }</p> }
 }

@@ -15,7 +15,7 @@ use super::prediction::show_answer;
 use super::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{self, markup, t, tn};
+use crate::locale::{self, gap, markup, t, tn};
 use crate::model::Action;
 
 /// The verbs that the menu of a node offers.
@@ -85,7 +85,7 @@ pub fn GoalBlock(props: &Props) -> Html {
                     { tools(&props.goal) }
                     if let Some(attempt) = attempt.filter(|_| budget.most > 1) {
                         <span class="spent" role="status">
-                            { " " }
+                            { gap() }
                             { tn!(budget.most, "{spent} of {count} step used.",
                                 "{spent} of {count} steps used.", spent = attempt.spent) }
                         </span>

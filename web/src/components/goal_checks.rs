@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::mention;
 use super::stage::duration;
-use crate::locale::t;
+use crate::locale::{gap, t};
 
 /// Renders the conditions of a goal, each with its state in `checks`.
 pub fn checks(wanted: &[GoalCondition], checks: &[Check]) -> Html {
@@ -50,7 +50,7 @@ fn state(condition: &Condition, held: SimDuration, check: Check) -> Html {
     html! {
         <>
             <span class="target">
-                <b>{ mention::message(&title) }{ " " }</b>
+                <b>{ mention::message(&title) }{ gap() }</b>
                 if let Some(row) = &row { <span>{ mention::message(row) }</span> }
             </span>
             if held > SimDuration::ZERO {

@@ -29,7 +29,7 @@ use crate::editor;
 use crate::hooks::use_is_printing;
 use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{plain, t};
+use crate::locale::{gap, plain, t};
 use crate::model::{Action, Arrival, Tab, UiError};
 use crate::navigation::has_progress;
 use crate::reveal::{Revealed, end_of_result};
@@ -233,7 +233,7 @@ fn branch_notice(client: &LabClient) -> Html {
     let on_click = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
     html! {
         <p class="away">
-            { t!("The lesson waits: you are on a run of your own.") }{ " " }
+            { t!("The lesson waits: you are on a run of your own.") }{ gap() }
             <button class="start-again" type="button" onclick={on_click}>
                 { t!("Back to the lesson") }
             </button>

@@ -1,6 +1,6 @@
 //! A shareable link with a button that copies it, and warnings if it may not reach others.
 
-use crate::locale::{markup, t};
+use crate::locale::{gap, markup, t};
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDocument, HtmlInputElement};
@@ -43,7 +43,7 @@ pub fn LinkField(props: &Props) -> Html {
                 <p class="warning" id="link-too-long">
                     { t!("It is {size} KB long, and many programs cut long links.",
                         size = link.len() / 1024) }
-                    { " " }{ &props.if_long }
+                    { gap() }{ &props.if_long }
                 </p>
             }
             if is_loopback() {

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::prose::{inline_md, prose};
 use super::transcript::output;
 use crate::lab::{RequestKind, RunnerRequest};
-use crate::locale::{markup, t};
+use crate::locale::{gap, markup, t};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -206,7 +206,7 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
                 if committed.is_some() {
                     <strong>
                         { if is_wrong { t!(context "wrong answer": "No.") } else { t!("Right.") } }
-                        { " " }
+                        { gap() }
                     </strong>
                 }
                 { lead(*right, committed) }

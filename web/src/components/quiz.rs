@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::prediction::show_answer;
 use super::prose::{inline_md, prose};
 use crate::lab::{RequestKind, RunnerRequest};
-use crate::locale::{t, tn};
+use crate::locale::{gap, t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -139,7 +139,7 @@ fn correction(quiz: &Quiz, chosen: &[usize]) -> Html {
     let verdict = if has_right { t!("Not quite.") } else { t!(context "wrong answer": "No.") };
     html! {
         <>
-            <p><strong>{ verdict }{ " " }</strong>{ lead }</p>
+            <p><strong>{ verdict }{ gap() }</strong>{ lead }</p>
             for (_, option) in missing {
                 <p class="correct">
                     { inline_md(&option.text) }

@@ -18,7 +18,7 @@ use crate::components::prose::{inline_md, prose};
 use crate::course::{self, Entry};
 use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{course_page, markup, plain, t};
+use crate::locale::{course_page, gap, markup, plain, t};
 use crate::model::Arrival;
 
 #[derive(Properties, PartialEq)]
@@ -211,7 +211,7 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
                 <p class="choices">{ for quiz.options.iter().enumerate().map(option) }</p>
             } else if let Some(chosen) = chosen {
                 <p class="said">
-                    { markup!("You said: {answer}.", answer = inline_md(&chosen.text)) }{ " " }
+                    { markup!("You said: {answer}.", answer = inline_md(&chosen.text)) }{ gap() }
                     if right == Some(chosen) {
                         <strong>{ t!("Right!") }</strong>
                     } else if let Some(right) = right {
@@ -219,7 +219,7 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
                             { markup!("In fact: {answer}.", answer = inline_md(&right.text)) }
                         </strong>
                     }
-                    if is_shown { { " " }{ inline_md(&quiz.explanation) } }
+                    if is_shown { { gap() }{ inline_md(&quiz.explanation) } }
                 </p>
             }
         </>

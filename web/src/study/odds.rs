@@ -10,7 +10,7 @@ use super::picture;
 use super::sheet::RunProps;
 use super::work::use_study;
 use crate::files;
-use crate::locale::{render, t};
+use crate::locale::{gap, render, t};
 
 /// The bounds of the plot area, in a 420 by 270 view box.
 const LEFT: f64 = 50.0;
@@ -40,7 +40,7 @@ pub fn OddsPanel(props: &RunProps) -> Html {
             if let Some(report) = report {
                 <h2>{ render(&report.title_message()) }</h2>
                 <p>
-                    { report.likelihood_message().as_ref().map(render) }{ " " }
+                    { report.likelihood_message().as_ref().map(render) }{ gap() }
                     if work.is_complete() { <b>{ render(&report.verdict_message()) }</b> }
                 </p>
                 { plot(&report) }

@@ -12,7 +12,7 @@ use super::field::Field;
 use super::form::{FormValues, choice, cluster_fields, form, suggesting};
 use super::work::use_study;
 use crate::files;
-use crate::locale::{render, t, tn};
+use crate::locale::{gap, render, t, tn};
 
 const SEEDS: Seeds = Seeds { first: 1, stride: 1, count: 1_000 };
 
@@ -78,7 +78,7 @@ fn tile(found: &SearchFinding) -> Html {
     html! {
         <article data-trouble={name}>
             <h2>{ render(&title(found.trouble)) }</h2>
-            <p class="dim">{ render(&about) }{ " " }{ size }</p>
+            <p class="dim">{ render(&about) }{ gap() }{ size }</p>
             <pre>{ found.steps.join("\n") }</pre>
             <p class="saves">
                 <a href={format!("#{}", found.fragment)}>{ t!("Open as a lesson") }</a>

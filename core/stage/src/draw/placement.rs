@@ -45,12 +45,10 @@ pub fn placement_panel(
         return panel.child(line("p", "legend", text)).into();
     };
     let servers = Servers::of(snapshot, founding, placement);
-    let pieces = plural!(KeyPlacement::VIRTUAL_NODES, "{count} piece", "{count} pieces");
     let switch = Element::new("label")
         .child((!has_virtual_nodes).then(|| circle(&placement.ring, &servers)))
         .child(Markup::VirtualNodesSwitch(has_virtual_nodes))
-        .child(pieces.render(locale))
-        .child(line("span", "detail", message!("for each server")));
+        .child(virtual_nodes_label(locale));
     panel
         .with(Attribute::Role, "group")
         .with(Attribute::AriaLabel, message!("Three rules that place keys").render(locale))
@@ -269,6 +267,17 @@ fn card(rule: &Rule, servers: &Servers, control: Option<Element>, locale: &dyn L
         .child(dots)
         .child(element("div", "counts").child(counts).child(control))
         .child(element("p", "sentence").child(join_sentences(sentences)))
+}
+
+/// Renders the label of the switch. A narrow stage shows only the count.
+fn virtual_nodes_label(locale: &dyn Locale) -> Element {
+    let pieces = plural!(KeyPlacement::VIRTUAL_NODES, "{count} piece", "{count} pieces");
+    let part = |piece| match piece {
+        Piece::Arg(_, count) => Markup::Text(count.render(locale)),
+        Piece::Text(text) => element("span", "detail").child(text).into(),
+    };
+    let label = message!("{pieces} for each server", pieces);
+    Element::new("span").children(label.pieces(locale).into_iter().map(part))
 }
 
 /// Renders a label such as `7000: 3 keys`. The text after the number gets the CSS class `detail`,

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::lab::{Lesson, RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
-use crate::locale::{self, markup, render, render_markup, t};
+use crate::locale::{self, gap, markup, render, render_markup, t};
 use crate::model::Playback;
 
 /// The commands of a repair that the summary shows.
@@ -98,7 +98,7 @@ fn verdict(found: &Survival) -> Html {
     html! {
         <p role="status">
             <strong>{ render(found.headline().message()) }</strong>
-            { " " }{ found.worst().map(|worst| render(worst.reason.message())) }
+            { gap() }{ found.worst().map(|worst| render(worst.reason.message())) }
         </p>
     }
 }
