@@ -1,4 +1,4 @@
-//! What a translation must share with its source: parameters, numbers, code spans and links.
+//! Validates a translation against its `msgid`: parameters, numbers, code spans and links.
 
 use std::collections::BTreeSet;
 
