@@ -11,7 +11,7 @@ use bytes::Bytes;
 use hashslot::real::diff::masked;
 use hashslot::real::{Cluster, ServerBinary};
 use hashslot_core::base::{NodeId, SimDuration};
-use hashslot_core::sim::step::{Port, Step};
+use hashslot_core::sim::step::{Party, PathDirection, Port, Step};
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_core::view::log_of;
@@ -26,6 +26,8 @@ const SENTINELS: [u16; 3] = [7003, 7004, 7005];
 const CONCURRENCY: u64 = 10;
 const POLL: SimDuration = SimDuration::from_millis(20);
 const POLLS_MAX: usize = 3_000;
+/// The latency and the jitter between Sentinels that stand for the scheduling delay of a process.
+const DELAY: SimDuration = SimDuration::from_millis(10);
 
 fn setup(seed: u64, down_after_ms: u64) -> Setup {
     let mut setup = Setup { seed, ..Setup::default() }.with_sentinels(2, 3);
@@ -154,6 +156,20 @@ fn simulated(down_after_ms: u64) -> Vec<Trial> {
     seeds::play(300, |seed| trial(Side::simulated(setup(seed, down_after_ms)), seed))
 }
 
+/// Failovers with [`DELAY`] between the Sentinels. Two of them then often start an election in the
+/// same epoch, as real ones do on a shared machine; at the default latency few seeds show this.
+fn delayed() -> Vec<Trial> {
+    seeds::play(600, |seed| {
+        let mut side = Side::simulated(setup(seed, DOWN_AFTER_MS));
+        let [a, b, c] = SENTINELS.map(|node| Party::Node(port(node)));
+        for (from, to) in [(a, b), (a, c), (b, c)] {
+            let way = PathDirection::BothWays;
+            side.apply(&Step::Slow { from, to, way, latency: DELAY, jitter: DELAY });
+        }
+        trial(side, seed)
+    })
+}
+
 fn real(program: &ServerBinary, count: u64) -> Vec<Trial> {
     let play = |number| trial(Side::real(program, &setup(0, DOWN_AFTER_MS)), number);
     let numbers: Vec<u64> = (0..count).collect();
@@ -166,12 +182,14 @@ fn real(program: &ServerBinary, count: u64) -> Vec<Trial> {
     numbers.chunks(CONCURRENCY as usize).flat_map(together).collect()
 }
 
-/// Describes how the trials differ, if they do. The medians must be within 10 percent, and in every
-/// real failover each Sentinel must publish the same events as some simulated one.
-fn difference(real: &[Trial], simulated: &[Trial]) -> Option<String> {
+/// Describes how the trials differ, if they do. The medians of `real` and `simulated` must be within
+/// 10 percent. In every real failover, each Sentinel must publish the same events as one in
+/// `simulated` or `delayed`.
+fn difference(real: &[Trial], simulated: &[Trial], delayed: &[Trial]) -> Option<String> {
     let times = |trials: &[Trial]| trials.iter().map(|one| one.took_ms).collect::<Vec<_>>();
     let (theirs, ours) = (median(&times(real)), median(&times(simulated)));
-    let is_known = |event_log| simulated.iter().any(|one| one.event_logs.contains(event_log));
+    let is_known =
+        |event_log| simulated.iter().chain(delayed).any(|one| one.event_logs.contains(event_log));
     let odd: Vec<_> =
         real.iter().filter_map(|one| one.event_logs.iter().find(|it| !is_known(it))).collect();
     println!("real {theirs} ms, simulated {ours} ms; {} of {} odd", odd.len(), real.len());
@@ -186,22 +204,23 @@ fn a_failover_has_the_events_and_the_time_of_a_real_one() {
     let Some(program) = program() else { return };
     let count = std::env::var("HASHSLOT_TRIALS");
     let count = count.map_or(CONCURRENCY, |text| text.parse().expect("it is a number"));
-    let simulated = simulated(DOWN_AFTER_MS);
-    let attempt = || difference(&real(&program, count), &simulated).map_or(Ok(()), Err);
+    let (simulated, delayed) = (simulated(DOWN_AFTER_MS), delayed());
+    let attempt = || difference(&real(&program, count), &simulated, &delayed).map_or(Ok(()), Err);
     retry("the trials", 3, attempt).unwrap_or_else(|difference| panic!("{difference}"));
 }
 
 #[test]
 fn a_slower_failover_and_another_order_are_noticed() {
     let (usual, mut other) = (simulated(DOWN_AFTER_MS), simulated(DOWN_AFTER_MS));
-    assert_eq!(difference(&usual, &other), None);
-    assert!(difference(&usual, &simulated(DOWN_AFTER_MS + 500)).is_some());
+    let delayed = delayed();
+    assert_eq!(difference(&other, &usual, &delayed), None);
+    assert!(difference(&usual, &simulated(DOWN_AFTER_MS + 500), &delayed).is_some());
     for event_log in other.iter_mut().flat_map(|one| &mut one.event_logs) {
         if let Some(at) = event_log.iter().position(|event| event.contains("+selected-slave")) {
             event_log.swap(at, at + 1);
         }
     }
-    assert!(difference(&usual, &other).is_some());
+    assert!(difference(&other, &usual, &delayed).is_some());
 }
 
 #[rustfmt::skip]
