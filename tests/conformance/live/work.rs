@@ -178,13 +178,15 @@ fn after_flushall(program: Option<&ServerBinary>) -> [String; 2] {
             .for_each(|at| side.prepare(&[&format!("$ config {at} cluster-node-timeout {ms}")]));
     };
     set_timeout(&mut side, 600_000);
-    side.prepare(&["7001> SET user:1 a", "$ run 300ms"]);
     if program.is_some() {
         side.play("7001> DEBUG POPULATE 8000000 {user:1}");
         while !side.play("$ run 1s").contains("OK") {}
     } else {
         side.prepare(&["$ data 7001 4gb"]);
     }
+    // The master sends no ping during DEBUG POPULATE, so write after it. At a node timeout of
+    // 400 ms, a replica that has not heard from its master for 14 s does not start an election.
+    side.prepare(&["7001> SET user:1 a", "$ run 300ms"]);
     set_timeout(&mut side, 400);
     side.prepare(&["$ run 2s"]);
     assert_eq!(side.play("7001> FLUSHALL"), "(waiting)");
