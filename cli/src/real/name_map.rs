@@ -185,7 +185,12 @@ fn with_ids(text: &[u8], table: &BTreeMap<NodeId, NodeId>) -> Bytes {
     let mut kept = 0;
     let mut at = 0;
     while at + ID_LENGTH <= text.len() {
-        let known = NodeId::parse(&text[at..at + ID_LENGTH]).and_then(|id| table.get(&id));
+        let window = &text[at..at + ID_LENGTH];
+        if let Some(last) = window.iter().rposition(|byte| !byte.is_ascii_hexdigit()) {
+            at += last + 1;
+            continue;
+        }
+        let known = NodeId::parse(window).and_then(|id| table.get(&id));
         let Some(other) = known else {
             at += 1;
             continue;
