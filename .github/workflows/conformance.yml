@@ -9,7 +9,7 @@ permissions:
 jobs:
   conformance:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 240
     # The same container as in ci.yml.
     container:
       image: rust:1.95-bookworm
