@@ -1,7 +1,7 @@
 //! Tests in real time: real clusters, containers, newer servers and client libraries.
 //!
 //! They need an otherwise idle machine. Where a delayed process can change the result, a test
-//! retries through `hashslot_tests::report::retry`, and `make conformance` lists the retries.
+//! retries through `hashslot_tests::retry::retry`, and `make conformance` lists the retries.
 
 #![cfg(unix)]
 #![allow(clippy::unwrap_used)]

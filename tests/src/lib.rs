@@ -28,6 +28,7 @@ pub mod random_steps;
 #[cfg(unix)]
 pub mod real;
 pub mod report;
+pub mod retry;
 pub mod scripts;
 pub mod seeds;
 pub mod served;

@@ -20,21 +20,6 @@ pub fn retried(what: &str, failure: &str) {
     report("retried", &format!("{what}: {}", summary.chars().take(300).collect::<String>()));
 }
 
-/// Makes up to `attempts` attempts, and reports each repetition. The error is that of the last one.
-pub fn retry<T>(
-    what: &str,
-    attempts: u32,
-    mut attempt: impl FnMut() -> Result<T, String>,
-) -> Result<T, String> {
-    for _ in 1..attempts {
-        match attempt() {
-            Ok(value) => return Ok(value),
-            Err(failure) => retried(what, &failure),
-        }
-    }
-    attempt()
-}
-
 /// Records the duration of a test, for the list of the slowest ones.
 pub fn took(test: &str, duration: Duration) {
     append(&format!("took {:.3} {test}\n", duration.as_secs_f64()));

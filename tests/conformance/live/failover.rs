@@ -16,6 +16,7 @@ use hashslot_core::sim::step::{Line, Port};
 use hashslot_tests::live::program_of;
 use hashslot_tests::mann_whitney::{median, rank_test};
 use hashslot_tests::report::retried;
+use hashslot_tests::retry::{exclusive, shared};
 use hashslot_tests::seeds;
 use hashslot_tests::trials::{QUIET_MS, setup, simulated};
 
@@ -86,7 +87,7 @@ fn compare(version: Version) {
     let Some(program) = program_of(version) else { return };
     let count = trials();
     println!("{version}");
-    let real = real_trials(&program, version, count);
+    let real = shared(|| real_trials(&program, version, count));
     let simulated = seeds::play(SIMULATED, |seed| simulated(version, seed, NODE_TIMEOUT_MS)[3]);
     let (least, most) = (simulated.iter().min(), simulated.iter().max());
     let (&least, &most) = least.zip(most).expect("there are simulated trials");
@@ -101,7 +102,7 @@ fn compare(version: Version) {
     let outside = (0..count).zip(&real).filter(|(_, time)| !range.contains(time));
     let repeat = |(number, time): (u64, &u64)| {
         retried(&format!("{version}, trial {number}"), &format!("{time} ms, outside of {range:?}"));
-        self::real(&program, version, number)
+        exclusive(|| self::real(&program, version, number))
     };
     let again: Vec<_> = outside.map(repeat).collect();
     let outside: Vec<_> = again.iter().filter(|time| !range.contains(time)).collect();

@@ -13,7 +13,7 @@ use hashslot_core::lab::{BUILTIN_LESSONS, setup_of};
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
 use hashslot_core::sim::step::{Line, Step};
 use hashslot_tests::live::{can_partition, declares_data, needs_newer_server, program};
-use hashslot_tests::report::retried;
+use hashslot_tests::retry::retry;
 
 /// Runs a lesson on real processes and returns its rendered diagnostics; `None` if it passes.
 fn lesson_errors(program: &ServerBinary, lesson: &Arc<Lesson>) -> Option<String> {
@@ -50,12 +50,9 @@ fn every_shipped_lesson_holds_on_real_nodes() {
         });
     let lessons: Vec<_> =
         lessons.filter(|lesson| !uses_partitions(lesson) || can_partition()).collect();
-    let results = parallel::map(&lessons, lessons.len(), |lesson| lesson_errors(&program, lesson));
-    let failed = lessons.iter().zip(results).filter_map(|(lesson, found)| Some((lesson, found?)));
-    let again = |(lesson, first): (&Arc<Lesson>, String)| {
-        retried(&lesson.file, &first);
-        lesson_errors(&program, lesson).map(|second| format!("{first}\n{second}"))
-    };
-    let found: Vec<String> = failed.filter_map(again).collect();
+    let results = parallel::map(&lessons, lessons.len(), |lesson| {
+        retry(&lesson.file, 2, || lesson_errors(&program, lesson).map_or(Ok(()), Err))
+    });
+    let found: Vec<String> = results.into_iter().filter_map(Result::err).collect();
     assert!(found.is_empty(), "{}", found.join("\n"));
 }

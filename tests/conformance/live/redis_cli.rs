@@ -10,7 +10,7 @@ use hashslot_core::sim::{Setup, World};
 use hashslot_tests::binary;
 use hashslot_tests::compat::has_redis_cli;
 use hashslot_tests::live::program;
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 
 /// Starts a confined cluster of three masters.
 fn start() -> Option<Cluster> {

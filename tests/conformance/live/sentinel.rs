@@ -18,7 +18,7 @@ use hashslot_core::view::log_of;
 use hashslot_tests::live::program;
 use hashslot_tests::mann_whitney::median;
 use hashslot_tests::real::parse_command;
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 use hashslot_tests::seeds;
 
 const DOWN_AFTER_MS: u64 = 2_000;

@@ -10,7 +10,7 @@ use hashslot_core::sim::step::Line;
 use hashslot_core::store::Reply;
 use hashslot_tests::layouts::{key_per_master, random_layout};
 use hashslot_tests::live::{can_partition, program};
-use hashslot_tests::report::{retried, retry};
+use hashslot_tests::retry::retry;
 use hashslot_tests::seeds;
 
 /// The clusters that run at once; they mostly wait.
@@ -77,13 +77,11 @@ fn the_verdicts_on_machines_and_zones_agree_with_real_nodes() {
         real if real == trial.expected => Ok(()),
         real => Err(format!("{:?} in the simulator, {real:?} on real nodes", trial.expected)),
     };
-    let results = parallel::map(&trials, CONCURRENCY, check);
-    let repeat = |(trial, result): (&Trial, Result<(), String>)| {
+    let results = parallel::map(&trials, CONCURRENCY, |trial| {
         let name = format!("seed {}, {}", trial.seed, trial.step);
-        retried(&name, &result.err()?);
-        Some(format!("{name}: {}", retry(&name, 1, || check(trial)).err()?))
-    };
-    let wrong: Vec<String> = trials.iter().zip(results).filter_map(repeat).collect();
+        retry(&name, 2, || check(trial)).map_err(|failure| format!("{name}: {failure}"))
+    });
+    let wrong: Vec<String> = results.into_iter().filter_map(Result::err).collect();
     let mut counts: BTreeMap<Outcome, usize> = BTreeMap::new();
     trials.iter().for_each(|trial| *counts.entry(trial.expected).or_default() += 1);
     println!("{} losses: {counts:?}", trials.len());

@@ -7,7 +7,7 @@ use hashslot::real::ServerBinary;
 use hashslot_tests::live::play::{problems, real, simulated, write_recording};
 use hashslot_tests::live::program;
 use hashslot_tests::live::transcript::Transcript;
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 
 /// The number of clusters that run concurrently.
 const CONCURRENCY: usize = 4;

@@ -13,7 +13,7 @@ use hashslot_core::sim::step::Line;
 use hashslot_core::sim::{Session, Setup};
 use hashslot_digest::as_lesson;
 use hashslot_tests::live::program;
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::{exclusive, retry};
 use hashslot_tests::scripts::{ScriptFile, scripts};
 
 /// The time between two writes, in ms.
@@ -200,9 +200,10 @@ fn after_flushall(program: Option<&ServerBinary>) -> [String; 2] {
 #[test]
 fn a_large_flushall_causes_a_failover_and_the_keys_come_back() {
     let Some(program) = program() else { return };
-    for side in [None, Some(&program)] {
-        assert_eq!(after_flushall(side), [r#""a""#, "(integer) 1"]);
-    }
+    let expected = [r#""a""#, "(integer) 1"];
+    assert_eq!(after_flushall(None), expected);
+    // Under the load of other clusters, a healthy node may exceed so short a node timeout.
+    assert_eq!(exclusive(|| after_flushall(Some(&program))), expected);
 }
 
 /// Plays a golden script on real nodes, without its questions to Why. The error lists the replies

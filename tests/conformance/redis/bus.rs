@@ -11,6 +11,7 @@ use hashslot_tests::bus::script::{Claim, Link, PEERS, Payload, RangeSet, Script,
 use hashslot_tests::bus::shrink::{play_all, shrink};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::report::retried;
+use hashslot_tests::retry::{exclusive, shared};
 
 const A: usize = 1;
 const B: usize = 2;
@@ -60,12 +61,12 @@ fn whatever_is_said_a_node_believes_and_answers_what_a_real_one_does() {
     let mut crashes = Vec::new();
     let mut event_counts: BTreeMap<&str, usize> =
         REQUIRED_EVENTS.iter().map(|what| (*what, 0)).collect();
-    for ((seed, script), result) in seeds.zip(&scripts).zip(play_all(&scripts)) {
+    for ((seed, script), result) in seeds.zip(&scripts).zip(shared(|| play_all(&scripts))) {
         let mut played = result.unwrap().expect("Redis is installed");
         // A real node may be delayed when many run at once. Run alone, it must match in every step.
         if let Some(found) = &played.difference {
             retried(&format!("seed {seed}"), &format!("{found:#?}"));
-            played = play(script).unwrap().expect("Redis is installed");
+            played = exclusive(|| play(script)).unwrap().expect("Redis is installed");
         }
         for line in played.seen.iter().flatten() {
             let seen = event_counts.iter_mut().filter(|(what, _)| line.contains(**what));

@@ -9,7 +9,7 @@ use hashslot_core::store::{Reply, encode_command};
 use hashslot_tests::real::compare::assert_same_replies;
 use hashslot_tests::real::sim_server::SimServer;
 use hashslot_tests::real::{Mode, PeerClosed, RealServer};
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 
 use super::parse_command;
 

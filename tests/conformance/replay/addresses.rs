@@ -6,7 +6,7 @@ use hashslot::parallel;
 use hashslot_core::lesson::Lesson;
 use hashslot_digest::as_lesson;
 use hashslot_tests::live::{can_partition, program_of};
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 use hashslot_tests::scripts::scripts;
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use std::process::Stdio;
 
 use hashslot_tests::live::engine::{DockerInspector, docker, image};
-use hashslot_tests::report::retried;
+use hashslot_tests::retry::retry;
 
 use super::common::{code, command, folder, replay, source, text};
 
@@ -24,7 +24,7 @@ fn a_lesson_is_equal_in_containers_and_leaves_none() {
     ];
     let args = ["--on", "docker", "--image", &image()[..]];
     // A busy machine may miss a deadline, so a differing run is retried once.
-    for attempt in 1..=2 {
+    let equal = retry("the lesson", 2, || {
         let child = command(&folder("docker"), &source(STAGE, &lines), &args)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
@@ -39,12 +39,13 @@ fn a_lesson_is_equal_in_containers_and_leaves_none() {
             "something is left"
         );
         assert!(shown.contains("on docker (Redis 7.0."), "{shown}");
-        if code(&output) == 0 {
-            return;
+        match code(&output) {
+            0 => Ok(()),
+            1 => Err(shown),
+            code => panic!("exit code {code}: {shown}"),
         }
-        assert_eq!((code(&output), attempt), (1, 1), "{shown}");
-        retried("the lesson", &shown);
-    }
+    });
+    equal.unwrap_or_else(|shown| panic!("{shown}"));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use hashslot::real::Cluster;
 use hashslot_core::lab::setup_of;
 use hashslot_pages::{Article, Figure, Recording};
 use hashslot_tests::live::{can_partition, program_of};
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 use hashslot_tests::root;
 
 /// The number of clusters that run at the same time. They mostly wait.

@@ -3,7 +3,7 @@
 //! Each script runs on the server of its profile, and must be `equal`. `SCRIPT` selects the scripts
 //! whose path contains it. Those in [`ALWAYS`] run every time; `HASHSLOT_SCRIPTS` sets how many
 //! others run, evenly spaced, and `make soak` runs all. Several run concurrently, so real nodes may
-//! be delayed: a script that is not equal is retried alone, at most twice.
+//! be delayed: a script that is not equal is retried at most twice, the last time alone.
 //!
 //! Skipped are scripts with a step that real nodes cannot perform, those that EVIDENCE.md lists
 //! with a reason, and those that name a non-loopback address.
@@ -20,7 +20,7 @@ use hashslot_core::sim::step::{Line, Step, WorkStep};
 use hashslot_digest::as_lesson;
 use hashslot_tests::live::{can_partition, program_of};
 use hashslot_tests::real::version;
-use hashslot_tests::report::{retried, retry};
+use hashslot_tests::retry::retry;
 use hashslot_tests::scripts::{ScriptFile, scripts};
 use serde_json::Value;
 
@@ -148,13 +148,11 @@ fn golden_scripts_are_equal_on_processes_unless_a_reason_is_listed() {
     chosen.extend((0..sampled).map(|at| others[at * others.len() / sampled]));
     let count = chosen.len();
     assert!(count > 0, "no script is selected");
-    let results = parallel::map(&chosen, CONCURRENCY, |found| play_equal(found));
-    let repeat = |(found, result): (&&ScriptFile, Result<(), String>)| {
-        retried(&found.name, &result.err()?);
-        let report = retry(&found.name, 2, || play_equal(found)).err()?;
-        Some(format!("{}: {report}", found.name))
-    };
-    let wrong: Vec<String> = chosen.iter().zip(results).filter_map(repeat).collect();
+    let results = parallel::map(&chosen, CONCURRENCY, |found| {
+        let result = retry(&found.name, 3, || play_equal(found));
+        result.map_err(|report| format!("{}: {report}", found.name))
+    });
+    let wrong: Vec<String> = results.into_iter().filter_map(Result::err).collect();
     println!("{count} of {} scripts are played; {} are excused", played.len(), excused.len());
     assert!(wrong.is_empty(), "{} scripts differ:\n{}", wrong.len(), wrong.join("\n"));
 }

@@ -5,8 +5,8 @@
 //! names.
 //!
 //! A few run concurrently on each target, since they mostly wait. A lesson that differs is retried
-//! once and must then be equal: a busy machine may miss a deadline, but a wrong rule differs every
-//! time.
+//! once, alone, and must then be equal: a busy machine may miss a deadline, but a wrong rule
+//! differs every time.
 
 use std::process::Command;
 use std::time::Instant;
@@ -20,7 +20,7 @@ use hashslot_tests::binary;
 use hashslot_tests::live::engine::{docker, image};
 use hashslot_tests::live::{can_partition, needs_newer_server, program};
 use hashslot_tests::real::version;
-use hashslot_tests::report::{retried, retry};
+use hashslot_tests::retry::retry;
 use serde_json::Value;
 
 use super::common::text;
@@ -48,8 +48,12 @@ fn replay(name: &str, on: TargetKind) -> Value {
     report.unwrap_or_else(|_| panic!("{name}: {}", text(&output.stderr)))
 }
 
-fn is_equal(report: &Value) -> bool {
-    report["outcome"] == "equal"
+/// Returns the report of an equal run, or else what differs in the second one.
+fn replay_equal(name: &str, on: TargetKind) -> Result<Value, String> {
+    retry(name, 2, || match replay(name, on) {
+        report if report["outcome"] == "equal" => Ok(report),
+        report => Err(format!("{}\n{report:#}", report["differences"][0])),
+    })
 }
 
 /// Whether the built-in lesson at `index` runs on the target `on`.
@@ -81,11 +85,7 @@ fn a_short_lesson_is_equal_on_processes_and_in_containers() {
     let (Some(_), Some(_)) = (program(), docker()) else { return };
     let lesson = BuiltinLesson::find("redirects").unwrap();
     for on in TargetKind::ALL {
-        let equal = retry(on.name(), 2, || {
-            let report = replay(lesson.id, on);
-            if is_equal(&report) { Ok(()) } else { Err(format!("{report:#}")) }
-        });
-        equal.unwrap_or_else(|report| panic!("on {on}: {report}"));
+        replay_equal(lesson.id, on).unwrap_or_else(|report| panic!("on {on}: {report}"));
     }
 }
 
@@ -129,16 +129,16 @@ fn assert_all_equal(lessons: &[&str], on: TargetKind) {
     }
     binary();
     let begun = Instant::now();
-    let reports = parallel::map(lessons, CONCURRENCY, |name| replay(name, on));
+    let reports = parallel::map(lessons, CONCURRENCY, |name| replay_equal(name, on));
     println!("{} lessons on {on} took {:?}", lessons.len(), begun.elapsed());
-    for (name, mut report) in lessons.iter().zip(reports) {
-        if !is_equal(&report) {
-            retried(name, &format!("{:#}", report["differences"]));
-            report = replay(name, on);
+    let mut wrong = Vec::new();
+    for (name, report) in lessons.iter().zip(reports) {
+        match report {
+            Ok(report) => assert_documented(name, &report),
+            Err(differences) => wrong.push(format!("{name}: {differences}")),
         }
-        assert!(is_equal(&report), "{name}: {report:#}");
-        assert_documented(name, &report);
     }
+    assert!(wrong.is_empty(), "on {on}: {}", wrong.join("\n"));
 }
 
 /// Asserts that the docs name the number of seeds, and the section of each rule that a report uses.

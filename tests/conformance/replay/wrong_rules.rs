@@ -13,7 +13,7 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core::node::{BrokenRule, Profile};
 use hashslot_core::sim::{Setup, World};
 use hashslot_tests::live::{can_partition, program};
-use hashslot_tests::report::retry;
+use hashslot_tests::retry::retry;
 
 use super::common::lesson;
 

@@ -18,7 +18,7 @@ use hashslot::parallel;
 use hashslot::real::ServerBinary;
 use hashslot_core::doctor::paste::Input;
 use hashslot_core::doctor::{Paste, Report, examine};
-use hashslot_tests::{live, report};
+use hashslot_tests::{live, retry};
 
 use cluster::{Cluster, KEYS, NODES};
 use faults::{FAULTS, Fault};
@@ -34,7 +34,7 @@ const SETTLING: Duration = Duration::from_secs(6);
 fn its_repairs_heal_real_nodes() {
     let Some(program) = live::program() else { return };
     let results = parallel::map(FAULTS, THREADS, |fault| {
-        let result = report::retry(fault.name, 2, || heal(program.clone(), fault));
+        let result = retry::retry(fault.name, 2, || heal(program.clone(), fault));
         result.map_err(|failure| format!("{}: {failure}", fault.name))
     });
     let failures: Vec<String> = results.into_iter().filter_map(Result::err).collect();

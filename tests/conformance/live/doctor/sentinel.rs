@@ -8,7 +8,7 @@ use hashslot::parallel;
 use hashslot::real::ServerBinary;
 use hashslot_core::doctor::paste::Input;
 use hashslot_core::doctor::{Paste, examine};
-use hashslot_tests::{live, report};
+use hashslot_tests::{live, retry};
 
 use super::monitored::{MASTER, Monitored, Settings};
 use super::{PATIENCE, THREADS, problems, within};
@@ -62,7 +62,7 @@ const FAULTS: &[Fault] = &[
 fn its_repairs_heal_real_sentinels() {
     let Some(program) = live::program() else { return };
     let results = parallel::map(FAULTS, THREADS, |fault| {
-        let result = report::retry(fault.name, 2, || heal(&program, fault));
+        let result = retry::retry(fault.name, 2, || heal(&program, fault));
         result.map_err(|failure| format!("{}: {failure}", fault.name))
     });
     let failures: Vec<String> = results.into_iter().filter_map(Result::err).collect();
