@@ -182,8 +182,8 @@ fn real(program: &ServerBinary, count: u64) -> Vec<Trial> {
     numbers.chunks(CONCURRENCY as usize).flat_map(together).collect()
 }
 
-/// Describes how the trials differ, if they do. The medians of `real` and `simulated` must be within
-/// 10 percent. In every real failover, each Sentinel must publish the same events as one in
+/// Describes how the trials differ, if they do. The medians of `real` and `simulated` must be
+/// within 10 percent. In every real failover, each Sentinel must publish the same events as one in
 /// `simulated` or `delayed`.
 fn difference(real: &[Trial], simulated: &[Trial], delayed: &[Trial]) -> Option<String> {
     let times = |trials: &[Trial]| trials.iter().map(|one| one.took_ms).collect::<Vec<_>>();
