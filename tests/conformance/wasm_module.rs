@@ -45,16 +45,18 @@ fn build_module() -> PathBuf {
 fn digests_in_wasm(scripts: &[ScriptFile]) -> Option<Vec<String>> {
     let player = Path::new(env!("CARGO_MANIFEST_DIR")).join("conformance/wasm_module.mjs");
     let mut node = Command::new("node");
-    node.arg(player).stdin(Stdio::piped()).stdout(Stdio::piped());
+    node.arg(player).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let Ok(mut child) = node.arg(build_module()).spawn() else {
         skip("node is not installed: .ci/setup conformance");
         return None;
     };
     let sources: Vec<&str> = scripts.iter().map(|found| &*found.source).collect();
     let mut input = child.stdin.take().unwrap();
-    input.write_all(&serde_json::to_vec(&sources).unwrap()).unwrap();
+    let written = input.write_all(&serde_json::to_vec(&sources).unwrap());
     drop(input);
     let output = child.wait_with_output().unwrap();
-    assert!(output.status.success(), "the module is not played: {}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "the module is not played: {}\n{stderr}", output.status);
+    written.unwrap();
     Some(serde_json::from_slice(&output.stdout).unwrap())
 }

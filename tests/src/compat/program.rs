@@ -6,9 +6,9 @@
 //! report as JSON.
 
 use std::collections::BTreeMap;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -80,29 +80,56 @@ pub fn page(file: &str) -> PathBuf {
 /// Runs a script of `tests/clients` against a cluster, performs the actions that it requests, and
 /// returns its report.
 pub fn run(mut command: Command, file: &str, servers: &mut Servers) -> Findings {
-    let mut child = command
+    command
         .arg(page(file))
         .args(servers.ports().iter().map(u16::to_string))
-        .env("PYTHONDONTWRITEBYTECODE", "1")
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap_or_else(|error| panic!("{file} cannot be run: {error}"));
-    let mut answers = child.stdin.take().expect("its input is piped");
-    let output = BufReader::new(child.stdout.take().expect("its output is piped"));
-    let mut last = String::new();
-    for line in output.lines().map_while(Result::ok) {
+        .env("PYTHONDONTWRITEBYTECODE", "1");
+    let ScriptOutput { status, last_line, stderr } =
+        serve_requests(command, |request| fulfil(request, servers))
+            .unwrap_or_else(|error| panic!("{file} cannot be run: {error}"));
+    eprint!("{stderr}");
+    assert!(status.success(), "{file} ended with {status}");
+    serde_json::from_str(&last_line)
+        .unwrap_or_else(|error| panic!("{file} said {last_line:?}: {error}"))
+}
+
+struct ScriptOutput {
+    status: ExitStatus,
+    last_line: String,
+    stderr: String,
+}
+
+/// Runs a script to its end, and passes each of its requests to `perform`.
+///
+/// The script inherits no stream. Node sets `O_NONBLOCK` on a pipe, and on exit restores the flags
+/// that it found, so two overlapping processes leave it set. Long output of a later test then fails
+/// with `EAGAIN`.
+fn serve_requests(mut command: Command, mut perform: impl FnMut(&str)) -> io::Result<ScriptOutput> {
+    let mut child =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    let mut stdin = child.stdin.take().expect("stdin is piped");
+    let stdout = BufReader::new(child.stdout.take().expect("stdout is piped"));
+    let mut stderr = child.stderr.take().expect("stderr is piped");
+    let stderr = thread::spawn(move || {
+        let mut bytes = Vec::new();
+        stderr.read_to_end(&mut bytes).map(|_| String::from_utf8_lossy(&bytes).into_owned())
+    });
+    let mut last_line = String::new();
+    for line in stdout.lines().map_while(Result::ok) {
         match line.strip_prefix('@') {
-            Some(wish) => {
-                fulfil(wish, servers);
-                writeln!(answers, "done").expect("the page waits for it");
+            Some(request) => {
+                perform(request);
+                // If the script has exited, its status and stderr say why.
+                if writeln!(stdin, "done").is_err() {
+                    break;
+                }
             }
-            None => last = line,
+            None => last_line = line,
         }
     }
-    let status = child.wait().expect("a child can be waited for");
-    assert!(status.success(), "{file} ended with {status}");
-    serde_json::from_str(&last).unwrap_or_else(|error| panic!("{file} said {last:?}: {error}"))
+    let status = child.wait()?;
+    let stderr = stderr.join().expect("the reader does not panic")?;
+    Ok(ScriptOutput { status, last_line, stderr })
 }
 
 /// Performs a requested action: `kill`, `restart`, `succeeded` or `reshard`.
@@ -155,4 +182,21 @@ pub fn judge(side: Side, findings: &Findings) {
         println!("  {name}: {note}");
     }
     assert!(failures.is_empty(), "{client}, {side:?}:\n  {}", failures.join("\n  "));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_script_has_its_own_stderr_which_may_exceed_a_pipe() {
+        let mut command = Command::new("sh");
+        command.args(["-c", "printf %200000s >&2; echo @kill 7000; read ack; echo $ack; exit 3"]);
+        let mut requests = Vec::new();
+        let output = serve_requests(command, |request| requests.push(request.to_owned())).unwrap();
+        assert_eq!(requests, ["kill 7000"]);
+        assert_eq!(output.status.code(), Some(3));
+        assert_eq!(output.last_line, "done");
+        assert_eq!(output.stderr.len(), 200_000);
+    }
 }
