@@ -24,7 +24,7 @@ fn a_lesson_is_equal_in_containers_and_leaves_none() {
     ];
     let args = ["--on", "docker", "--image", &image()[..]];
     // A busy machine may miss a deadline, so a differing run is retried once.
-    let equal = retry("the lesson", 2, || {
+    let equal = retry("the short lesson on docker", 2, || {
         let child = command(&folder("docker"), &source(STAGE, &lines), &args)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
