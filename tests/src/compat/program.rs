@@ -115,19 +115,21 @@ fn serve_requests(mut command: Command, mut perform: impl FnMut(&str)) -> io::Re
         stderr.read_to_end(&mut bytes).map(|_| String::from_utf8_lossy(&bytes).into_owned())
     });
     let mut last_line = String::new();
+    let mut acknowledged = Ok(());
     for line in stdout.lines().map_while(Result::ok) {
         match line.strip_prefix('@') {
             Some(request) => {
                 perform(request);
-                // If the script has exited, its status and stderr say why.
-                if writeln!(stdin, "done").is_err() {
-                    break;
-                }
+                acknowledged = acknowledged.and_then(|()| writeln!(stdin, "done"));
             }
             None => last_line = line,
         }
     }
     let status = child.wait()?;
+    // The status and stderr of a failed script say more than the broken pipe.
+    if status.success() {
+        acknowledged?;
+    }
     let stderr = stderr.join().expect("the reader does not panic")?;
     Ok(ScriptOutput { status, last_line, stderr })
 }
