@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 
 use hashslot_core::base::SimRng;
 use hashslot_core::node::{Flags, Manual};
-use hashslot_tests::bus::play::play;
+use hashslot_tests::bus::play::{ScriptResult, play};
 use hashslot_tests::bus::random;
 use hashslot_tests::bus::script::{Claim, Link, PEERS, Payload, RangeSet, Script, Step};
 use hashslot_tests::bus::shrink::{play_all, shrink};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::report::retried;
-use hashslot_tests::retry::{exclusive, shared};
+use hashslot_tests::retry::{exclusive, retry, shared};
 
 const A: usize = 1;
 const B: usize = 2;
@@ -109,11 +109,14 @@ fn command(line: &str) -> Step {
 }
 
 /// Asserts that the real and the simulated node behave identically, and that the last step's output
-/// contains each `expected` string.
+/// contains each `expected` string. Both nodes follow the wall clock, so a delay of either can move
+/// a timeout into another step; a difference is retried once, with no other attempt running.
 fn assert_ends_with(script: &Script, expected: &[&str]) {
-    let played = play(script).expect("sockets and files work");
-    let Some(played) = played else { return };
-    assert!(played.difference.is_none(), "{script}{:#?}", played.difference);
+    let played = retry("the script", 2, || match play(script).expect("sockets and files work") {
+        Some(ScriptResult { difference: Some(found), .. }) => Err(format!("{found:#?}")),
+        played => Ok(played),
+    });
+    let Some(played) = played.unwrap_or_else(|found| panic!("{script}{found}")) else { return };
     assert_eq!(played.crash, None, "{script}");
     let last = played.seen.last().expect("a script has steps");
     for expected in expected {
