@@ -50,7 +50,7 @@ fn replay(name: &str, on: TargetKind) -> Value {
 
 /// Returns the report of an equal run, or else what differs in the second one.
 fn replay_equal(name: &str, on: TargetKind) -> Result<Value, String> {
-    retry(name, 2, || match replay(name, on) {
+    retry(&format!("{name} on {on}"), 2, || match replay(name, on) {
         report if report["outcome"] == "equal" => Ok(report),
         report => Err(format!("{}\n{report:#}", report["differences"][0])),
     })
