@@ -64,8 +64,9 @@ fn commands_follow_redirects_and_wait_as_in_the_simulator() {
     assert_eq!(run("> GET foo"), "\"1\"");
     assert_eq!(run("$ redis-cli -p 7002 --scan | wc -l"), "1");
     assert_eq!(run("$ redis-cli -p 7002 BLPOP {foo}list 0"), "(waiting)");
-    let shown = [run("7002> RPUSH {foo}list a"), run("$ run 1s")].concat();
-    assert!(shown.ends_with("1) \"{foo}list\"\n2) \"a\""), "{shown}");
+    // Each line of the blocked client's reply is shown by whichever of these steps it arrives in.
+    let shown = [run("7002> RPUSH {foo}list a"), run("$ run 1s")].join("\n");
+    assert!(shown.trim_end().ends_with("1) \"{foo}list\"\n2) \"a\""), "{shown}");
     assert_eq!(run("$ redis-cli -p 7001 CONFIG SET requirepass secret"), "OK");
     assert_eq!(run("$ redis-cli -p 7001 -a secret --no-auth-warning"), "");
     assert_eq!(run("7001> PING"), "PONG");
