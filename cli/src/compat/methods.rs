@@ -16,11 +16,11 @@ use crate::course::Course;
 #[cfg(unix)]
 use crate::real::Login;
 #[cfg(unix)]
-use crate::real::cluster::Cluster;
+use crate::real::observe::connection::Connection;
 #[cfg(unix)]
-use crate::real::connection::Connection;
+use crate::real::steps::cluster::Cluster;
 #[cfg(unix)]
-use crate::real::registry::{NodeRegistry, ProcessState};
+use crate::real::target::registry::{NodeRegistry, ProcessState};
 use crate::serve::resp::control::{Control, Snapshot, ThreadEnded};
 
 #[doc(hidden)]

@@ -25,61 +25,32 @@
 //!
 //! [`Step`]: hashslot_core::sim::step::Step
 
-mod add_sentinel;
-mod address;
-mod address_table;
-mod address_translator;
-mod addresses;
-mod admin;
-mod bus_protection;
-mod clean;
-mod clients;
-pub(crate) mod cluster;
-mod condition;
-mod confine;
-pub(crate) mod connection;
-mod create_cluster;
 pub mod diff;
-pub mod docker;
-mod endpoint;
 mod error;
-mod exports;
-pub(crate) mod external;
-mod faults;
-mod guard;
-mod lesson;
-mod log;
-mod machines;
-mod name_map;
-mod nodes;
-mod owner;
-mod process;
-mod redis_cli;
-pub(crate) mod registry;
-mod sentinel_view;
-mod server_binary;
-mod settings;
+pub(crate) mod observe;
+mod plan;
+pub(crate) mod steps;
 pub mod stop;
-mod target;
-mod topology;
-mod work;
+pub(crate) mod target;
 
-pub use address::Address;
-pub use clean::clean;
-pub use clients::ObservedNote;
-pub use cluster::Cluster;
-pub use connection::{Connection, RawReply};
-pub use endpoint::{Endpoint, look_up};
 pub use error::LiveError;
-pub use external::{CapturedCluster, CapturedNode, ExistingCluster, Fault, Login, connect, log_in};
-pub use lesson::play;
-pub use log::{LogLine, Stamp};
-pub use name_map::NameMap;
-pub use nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options, Persistence};
-pub use process::Processes;
+pub use observe::address::Address;
+pub use observe::connection::{Connection, RawReply};
+pub use observe::endpoint::{Endpoint, look_up};
+pub use observe::log::{LogLine, Stamp};
+pub use observe::name_map::NameMap;
+pub use observe::topology::{NodeEntry, Topology};
+pub use steps::clients::ObservedNote;
+pub use steps::cluster::Cluster;
+pub use steps::lesson::play;
+pub use target::clean::clean;
+pub use target::existing::{
+    CapturedCluster, CapturedNode, ExistingCluster, Fault, Login, connect, log_in,
+};
+pub use target::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options, Persistence};
+pub use target::process::Processes;
 #[doc(hidden)]
-pub use process::redis_server::{LOG, Process};
-pub use registry::{NodeRegistry, ProcessState};
-pub use server_binary::ServerBinary;
-pub use target::{Target, TargetKind};
-pub use topology::{NodeEntry, Topology};
+pub use target::process::redis_server::{LOG, Process};
+pub use target::registry::{NodeRegistry, ProcessState};
+pub use target::server_binary::ServerBinary;
+pub use target::{Target, TargetKind, docker};

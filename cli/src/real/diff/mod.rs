@@ -34,7 +34,7 @@ use hashslot_core::node::Profile;
 use hashslot_core::sim::step::Line;
 use hashslot_core::sim::{Setup, World};
 
-pub(super) use cli_output::waits_for_redis_cli;
+pub(crate) use cli_output::waits_for_redis_cli;
 pub use difference::{Difference, Kind, differences};
 pub use log_lines::kind_of;
 pub use masks::{masked, nodes};

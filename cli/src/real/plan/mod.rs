@@ -1,0 +1,3 @@
+//! Decides which steps may run on a target.
+
+pub(crate) mod guard;

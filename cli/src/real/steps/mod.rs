@@ -1,0 +1,12 @@
+//! Executes the steps of a script on real nodes.
+
+pub(crate) mod add_sentinel;
+pub(crate) mod addresses;
+pub(crate) mod clients;
+pub(crate) mod cluster;
+pub(crate) mod confine;
+pub(crate) mod create_cluster;
+pub(crate) mod lesson;
+pub(crate) mod machines;
+pub(crate) mod redis_cli;
+pub(crate) mod work;

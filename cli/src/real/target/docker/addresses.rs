@@ -1,0 +1,89 @@
+//! The addresses of containers: each address of a script gets one in the cluster's network.
+//!
+//! An address keeps its holder until the run ends. A node that moves gets a new container beside
+//! the holder of its new address, so the old one can refuse connections, go silent, or be taken by
+//! another node.
+
+use std::net::Ipv4Addr;
+
+use hashslot_core::base::Addr;
+use hashslot_core::sim::step::{DiskState, Port};
+
+use super::containers::Containers;
+use super::namespace;
+use super::network::NODES_MAX;
+use super::pair::Holder;
+use crate::real::target::faults::firewall::Firewall;
+use crate::real::{LiveError, LiveResult, Nodes};
+
+impl Containers {
+    /// Returns the real address that stands for the script's address `at`.
+    pub(super) fn real_addr(&mut self, at: Addr) -> Result<Addr, LiveError> {
+        let index = self.addresses.index_of(at, NODES_MAX)?;
+        Ok(Addr { ip: self.factory.network.ip(index), ..at })
+    }
+
+    /// Gives an ended node a container at the real address `addr`, with the files `data` keeps.
+    pub(super) fn relocate(&mut self, port: Port, data: DiskState, addr: Addr) -> LiveResult {
+        self.addresses.record_move()?;
+        if !self.holders.contains_key(&addr.ip) {
+            let [.., host] = addr.ip.octets();
+            let name = format!("redis-{port}-address-{host}");
+            let holder = self.docker.run(self.factory.start_holder(&name, port, addr))?;
+            self.holders.insert(addr.ip, holder);
+        }
+        self.replace(port, data, addr)?;
+        self.roll.relocate(port, addr);
+        self.firewalls.values_mut().try_for_each(Firewall::heal_all)?;
+        let cuts = Vec::from_iter(std::mem::take(&mut self.cuts));
+        self.cut_all(&cuts)
+    }
+
+    /// Silences exactly the addresses that must be silent, but not `starting`.
+    pub(super) fn update_silence(&mut self, starting: Option<Ipv4Addr>) -> LiveResult {
+        let silent = self.addresses.to_silence(&self.roll, starting);
+        for ip in &self.addresses.silent - &silent {
+            self.unsilence(ip)?;
+        }
+        silent.into_iter().try_for_each(|ip| self.silence(ip))
+    }
+
+    /// Simulates a dead machine: drops its packets if the firewall works, or else disconnects it
+    /// from the network.
+    pub(super) fn silence(&mut self, ip: Ipv4Addr) -> LiveResult {
+        if self.addresses.silent.contains(&ip) {
+            return Ok(());
+        }
+        if self.firewall_at(ip).and_then(|firewall| firewall.silence(ip)).is_err() {
+            self.docker.run(self.factory.disconnect(&self.holder(ip)?.id))?;
+        }
+        self.addresses.silent.insert(ip);
+        Ok(())
+    }
+
+    fn unsilence(&mut self, ip: Ipv4Addr) -> LiveResult {
+        match self.firewalls.get_mut(&ip).filter(|firewall| firewall.table().is_some()) {
+            Some(firewall) => firewall.unsilence(ip)?,
+            None => {
+                let holder = self.docker.run(self.factory.reconnect(self.holder(ip)?))?;
+                self.holders.insert(ip, holder);
+            }
+        }
+        self.addresses.silent.remove(&ip);
+        Ok(())
+    }
+
+    /// Returns the firewall of an address, looking up its network namespace on first use.
+    pub(super) fn firewall_at(&mut self, ip: Ipv4Addr) -> Result<&mut Firewall, LiveError> {
+        if !self.firewalls.contains_key(&ip) {
+            let found = namespace::of(&self.factory.api, self.docker.reach(), &self.holder(ip)?.id);
+            let namespace = self.docker.run(found)?;
+            self.firewalls.insert(ip, Firewall::inside(namespace));
+        }
+        Ok(self.firewalls.get_mut(&ip).expect("it was put there if it was not"))
+    }
+
+    pub(super) fn holder(&self, ip: Ipv4Addr) -> Result<&Holder, LiveError> {
+        self.holders.get(&ip).ok_or_else(|| LiveError::new(format!("no container holds {ip}")))
+    }
+}

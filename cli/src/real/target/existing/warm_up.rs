@@ -1,0 +1,63 @@
+//! Waits for a newly created cluster to list all its replicas.
+//!
+//! A node omits a replica from CLUSTER SLOTS until it has seen that replica's replication offset,
+//! which takes up to ten seconds without writes. The simulated twin is past that point, so the real
+//! cluster must catch up.
+
+use std::collections::BTreeSet;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use hashslot_core::store::Reply;
+
+use crate::real::observe::connection::Connection;
+
+/// How long to wait. A node that is still unlisted then shows up as a difference in the comparison.
+const LISTING_TIMEOUT: Duration = Duration::from_secs(25);
+const POLL: Duration = Duration::from_millis(100);
+
+/// Waits until every node lists at least `count` nodes in CLUSTER SLOTS, or until the timeout.
+pub fn wait_until_listed(nodes: &mut [Connection], count: usize) {
+    let begun = Instant::now();
+    let mut lists_all = |node: &mut Connection| match node.send(&["CLUSTER", "SLOTS"]) {
+        Ok(reply) => listed(&reply) >= count,
+        Err(_) => true,
+    };
+    while !nodes.iter_mut().all(&mut lists_all) && begun.elapsed() < LISTING_TIMEOUT {
+        thread::sleep(POLL);
+    }
+}
+
+/// Counts the distinct nodes in a CLUSTER SLOTS reply: `[first, last, node, node, ...]` for each
+/// slot range, with each node as `[host, port, id, ...]`.
+fn listed(slots: &Reply) -> usize {
+    let parts = |reply: &Reply| match reply {
+        Reply::Array(parts) => parts.clone(),
+        _ => Vec::new(),
+    };
+    let nodes = parts(slots).into_iter().flat_map(|run| parts(&run).into_iter().skip(2));
+    let ids = nodes.filter_map(|node| match parts(&node).get(2) {
+        Some(Reply::Bulk(id)) => Some(id.clone()),
+        _ => None,
+    });
+    ids.collect::<BTreeSet<_>>().len()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_of_two_runs_counts_once() {
+        let node = |id: &'static str| {
+            Reply::Array(vec![Reply::bulk("::1"), Reply::Integer(7000), Reply::bulk(id)])
+        };
+        let run = |first, last, nodes: &[&'static str]| {
+            let mut parts = vec![Reply::Integer(first), Reply::Integer(last)];
+            parts.extend(nodes.iter().map(|id| node(id)));
+            Reply::Array(parts)
+        };
+        let slots = [run(0, 9, &["a", "b"]), run(10, 19, &["c"]), run(20, 16_383, &["a", "b"])];
+        assert_eq!(listed(&Reply::Array(slots.to_vec())), 3);
+    }
+}
