@@ -114,16 +114,7 @@ const ALWAYS_ALLOWED: &[&str] = &[
 /// Commands that need permission, each with its category.
 const NEEDS_PERMISSION: &[(&str, Fault)] = &[
     ("cluster|failover", Fault::Failover),
-    ("cluster|setslot", Fault::Slots),
-    ("cluster|addslots", Fault::Slots),
-    ("cluster|addslotsrange", Fault::Slots),
-    ("cluster|delslots", Fault::Slots),
-    ("cluster|delslotsrange", Fault::Slots),
-    ("cluster|bumpepoch", Fault::Slots),
-    ("migrate", Fault::Slots),
     ("cluster|meet", Fault::Membership),
-    ("cluster|forget", Fault::Membership),
-    ("cluster|replicate", Fault::Membership),
     ("client|pause", Fault::Pause),
     ("client|unpause", Fault::Pause),
 ];
@@ -152,6 +143,9 @@ fn check_command(args: &[Bytes], allowed: &[Fault]) -> Result<(), LiveError> {
         return Ok(());
     }
     let shown = name.replace('|', " ").to_uppercase();
+    if name == "cluster|failover" && args.len() > 2 {
+        return Err(LiveError::new("FORCE and TAKEOVER can lose writes: play on processes"));
+    }
     match NEEDS_PERMISSION.iter().find(|(known, _)| *known == name) {
         Some((_, fault)) if allowed.contains(fault) => Ok(()),
         Some((_, fault)) => {
@@ -204,6 +198,10 @@ mod tests {
             "SCRIPT KILL",
             "PUBLISH a b",
             "CLUSTER RESET",
+            "CLUSTER SETSLOT 1 STABLE",
+            "CLUSTER DELSLOTS 1",
+            "CLUSTER FORGET a",
+            "CLUSTER REPLICATE a",
             "CLUSTER FLUSHSLOTS",
             "CLIENT KILL TYPE normal",
             "MONITOR",
@@ -220,6 +218,7 @@ mod tests {
             assert!(said.contains("is not sent to a cluster"), "{call}: {said}");
         }
         assert!(check_line("$ kill 7000", &Fault::ALL).contains("play the lesson on processes"));
+        assert!(check_line("7003> CLUSTER FAILOVER FORCE", &Fault::ALL).contains("can lose"));
         assert_eq!(check_line("$ run 1s", &[]), "sent");
     }
 
