@@ -134,6 +134,7 @@ impl SimRun {
         let from = self.trace.len();
         let now = output_of(step, &mut self.world, &mut self.trace, &self.names);
         let printed = printed(&self.world, &self.trace, from);
+        let printed = printed.iter().map(|line| self.names.output_to_script(line)).collect();
         said.insert(0, now);
         self.learn_ids_of(step);
         if lets_time_pass(action) {

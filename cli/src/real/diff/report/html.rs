@@ -88,8 +88,9 @@ fn table(out: &mut String, heading: &str, differences: &[Difference]) {
     for one in differences {
         let place = escaped(&format!("{}: {}", place_of(one), one.action));
         let what = escaped(&one.place);
-        let expected = escaped(&one.expected.join("\n"));
-        let (observed, rule) = (escaped(&one.observed), escaped(&rule_of(one)));
+        let (expected, observed) = one.readable();
+        let expected = escaped(&expected.join("\n"));
+        let (observed, rule) = (escaped(observed), escaped(&rule_of(one)));
         put(
             out,
             &format!(

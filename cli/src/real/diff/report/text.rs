@@ -89,10 +89,11 @@ impl Report {
         put(out, &format!("    {}: {}", place_of(one), one.action));
         let time = one.at_ms.map(|ms| format!(", {ms} ms after the first line of the step"));
         put(out, &format!("    {}{}", one.place, time.unwrap_or_default()));
-        for expected in &one.expected {
+        let (expected, observed) = one.readable();
+        for expected in expected {
             put_block(out, "simulator: ", expected, paint.good);
         }
-        put_block(out, "target:    ", &one.observed, paint.bad);
+        put_block(out, "target:    ", observed, paint.bad);
         put(out, &format!("    likely rule: {}", rule_of(one)));
     }
 
@@ -103,9 +104,9 @@ impl Report {
         }
         put(out, &format!("  {others} more, perhaps caused by the first:"));
         for one in self.differences.iter().skip(1).take(OTHERS_MAX) {
-            let observed = one.observed.lines().next().unwrap_or_default();
-            let expected =
-                one.expected.first().map_or("", |text| text.lines().next().unwrap_or(""));
+            let (expected, observed) = one.readable();
+            let observed = observed.lines().next().unwrap_or_default();
+            let expected = expected.first().map_or("", |text| text.lines().next().unwrap_or(""));
             let sides = format!("target {observed}; simulator {expected}");
             put(out, &format!("    {}: {}: {sides}", place_of(one), one.place));
         }

@@ -17,7 +17,7 @@
 use std::collections::BTreeSet;
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::node::Profile;
+use hashslot_core::node::{Profile, spec_of};
 use hashslot_core::sim::step::{DomainAction, Line, MachineStep, Step};
 use serde::Serialize;
 
@@ -69,6 +69,19 @@ pub struct Difference {
     pub rule: &'static Rule,
     /// Whether `rule` documents this difference as expected.
     pub is_explained: bool,
+    /// For a reply: `expected` and `observed` as redis-cli prints them, if that tells them apart.
+    #[serde(skip)]
+    printed: Option<(Vec<String>, String)>,
+}
+
+impl Difference {
+    /// Returns the simulated values and the real one, in the form for a person.
+    pub(crate) fn readable(&self) -> (&[String], &str) {
+        match &self.printed {
+            Some((expected, observed)) => (expected, observed),
+            None => (&self.expected, &self.observed),
+        }
+    }
 }
 
 /// A difference with its context, before a rule is assigned to it.
@@ -129,6 +142,7 @@ pub fn differences(
                 expected: one.expected.iter().map(|text| sanitize(text)).collect(),
                 observed: sanitize(&one.observed),
                 at_ms: one.at_ms,
+                printed: (one.kind == Kind::Reply).then(|| sides.printed_replies(index)).flatten(),
             });
         }
     }
@@ -148,7 +162,7 @@ struct Comparison<'a> {
     real: &'a Recording,
     simulated: &'a [Recording],
     profile: &'a Profile,
-    /// Parts of node views that are excluded from the comparison.
+    /// Parts of node views, and commands such as `cluster|info`, that are not compared.
     ignored: &'a [&'a str],
 }
 
@@ -175,6 +189,12 @@ impl<'a> Comparison<'a> {
     }
 
     fn check_reply(&self, index: usize) -> Option<Mismatch<'a>> {
+        if let Line::Step(step) = &self.real.steps[index].action
+            && let Some(spec) = step.sent_command().and_then(|args| spec_of(&args))
+            && self.ignored.contains(&spec.name)
+        {
+            return None;
+        }
         let real = self.real.steps[index].came.said.first()?;
         let is_known = self.simulated_steps(index).any(|taken| taken.came.said.contains(real));
         let first = |taken: &RecordedStep| taken.came.said.first().map(|said| shown(said));
@@ -183,6 +203,18 @@ impl<'a> Comparison<'a> {
             observed: shown(real),
             ..self.mismatch(index, Kind::Reply, "the answer")
         })
+    }
+
+    fn printed_replies(&self, index: usize) -> Option<(Vec<String>, String)> {
+        let text = |taken: &RecordedStep| sanitize(&shown(&taken.came.printed));
+        // Replies that differ only in masked parts count as one.
+        let first_like = |taken: &RecordedStep| {
+            let said = taken.came.said.first();
+            self.simulated_steps(index).find(|other| other.came.said.first() == said).map(text)
+        };
+        let expected: Vec<String> = self.simulated_steps(index).filter_map(first_like).collect();
+        let observed = text(&self.real.steps[index]);
+        (!expected.contains(&observed)).then(|| (tally(expected.into_iter()), observed))
     }
 
     fn check_timing(&self, index: usize) -> Option<Mismatch<'a>> {
@@ -397,7 +429,8 @@ fn shown(said: &[String]) -> String {
 fn tally(answers: impl Iterator<Item = String>) -> Vec<String> {
     let mut counts: Vec<(String, usize)> = Vec::new();
     let mut all = 0;
-    for answer in answers {
+    // Further runs repeat these seeds with the timing of the real one.
+    for answer in answers.take(super::SEEDS as usize) {
         all += 1;
         match counts.iter_mut().find(|(known, _)| *known == answer) {
             Some((_, count)) => *count += 1,
@@ -413,28 +446,4 @@ fn tally(answers: impl Iterator<Item = String>) -> Vec<String> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::real::diff::recording::StepResult;
-
-    /// Whether the logs of the last step count as following a kill.
-    fn ends_after_kill(lines: &[&str]) -> bool {
-        let step = |line: &&str| {
-            let came = StepResult { took: SimDuration::from_secs(1), ..StepResult::default() };
-            RecordedStep { line: 1, action: Line::parse(line).unwrap(), came }
-        };
-        let real = Recording { steps: lines.iter().map(step).collect(), findings: Vec::new() };
-        let profile = &Profile::REDIS_7_0;
-        let sides = Comparison { real: &real, simulated: &[], profile, ignored: &[] };
-        sides.is_after_kill(lines.len() - 1)
-    }
-
-    #[test]
-    fn a_kill_counts_until_the_logs_have_been_read() {
-        let (kill, ping, run) = ("$ kill 7000", "7001> PING", "$ run 1s");
-        assert!(ends_after_kill(&[kill, ping, ping, ping, run]));
-        assert!(ends_after_kill(&[run, kill, ping, ping, ping, run]));
-        assert!(!ends_after_kill(&[kill, ping, ping, ping, run, run]));
-        assert!(!ends_after_kill(&[ping, run]));
-    }
-}
+mod tests;
