@@ -22,6 +22,7 @@ mod pace;
 mod recording;
 mod report;
 mod rules;
+mod seeds;
 mod simulated;
 mod snapshot;
 mod step_output;
@@ -30,7 +31,6 @@ mod target;
 use std::sync::Arc;
 
 use hashslot_core::lesson::Lesson;
-use hashslot_core::node::Profile;
 use hashslot_core::sim::step::Line;
 use hashslot_core::sim::{Setup, World};
 
@@ -42,11 +42,11 @@ pub use pace::Pace;
 pub use recording::{RecordedStep, Recording, Stopped, lines_of};
 pub use report::{Outcome, Paint, Report, SkippedStep, TargetInfo, page};
 pub use rules::{Rule, all as all_rules};
+pub use seeds::{Simulated, report, simulate_all};
+#[doc(hidden)]
+pub use simulated::output_of;
 pub use step_output::{StepOutput, command_of, simulate};
 pub use target::{Stage, real as play_on};
-
-use crate::real::stop;
-use simulated::TimingVariation;
 
 /// The number of seeds with which a lesson is simulated.
 pub const SEEDS: u64 = 24;
@@ -68,26 +68,6 @@ pub struct Plan<'a> {
     pub form: &'a (dyn Fn(Setup) -> Option<World> + Sync),
 }
 
-/// The recordings of a lesson on simulated clusters, to be compared with a real one.
-pub struct Simulated {
-    recordings: Vec<Recording>,
-    profile: Profile,
-}
-
-/// Runs a lesson on simulated clusters, each with its own seed and timing.
-pub fn simulate_all(plan: &Plan) -> Result<Simulated, Stopped> {
-    let reference = (plan.form)(plan.setup.clone()).ok_or(Stopped)?;
-    let timings = (0..SEEDS).map(|index| TimingVariation::of(index, SEEDS));
-    let worlds =
-        timings.filter_map(|timing| Some((timing, (plan.form)(timing.setup(&plan.setup))?)));
-    let play = |(timing, world)| {
-        let worlds = (world, reference.clone());
-        simulated::simulated(plan.lesson, plan.pace, worlds, timing, stop::is_requested)
-    };
-    let recordings = worlds.map(play).collect::<Result<_, _>>()?;
-    Ok(Simulated { recordings, profile: plan.setup.profile })
-}
-
 /// Runs a lesson on a real target and compares it with the simulated runs. `on_line` is called
 /// before each line.
 pub fn compare(
@@ -98,9 +78,4 @@ pub fn compare(
 ) -> Result<Report, Stopped> {
     let real = play_on(target, plan.lesson, plan.pace, on_line)?;
     Ok(report(plan, &real, simulated))
-}
-
-/// Compares an existing real recording with the simulated runs.
-pub fn report(plan: Plan, real: &Recording, simulated: &Simulated) -> Report {
-    Report::of(plan, real, &simulated.recordings, &simulated.profile)
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Instant;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::{Finding, Lesson, Mode, Observation, Runner, RunnerRequest, Target};
@@ -47,6 +48,8 @@ pub struct StepResult {
     /// Whether the target's logs are readable.
     pub has_logs: bool,
     pub took: SimDuration,
+    /// The wall time of the whole line: `took`, a pause before it, and polling the nodes after it.
+    pub spent: SimDuration,
     /// The reason, if the target could not execute the step.
     pub not_done: Option<String>,
 }
@@ -89,6 +92,12 @@ pub fn record(
     pace: Pace,
     mut perform: impl FnMut(usize, &Line) -> Result<StepResult, Stopped>,
 ) -> Result<Recording, Stopped> {
+    let mut perform = |line, action: &Line| {
+        let begun = Instant::now();
+        let came = perform(line, action)?;
+        let spent = SimDuration::from_micros(begun.elapsed().as_micros() as u64);
+        Ok(StepResult { spent, ..came })
+    };
     let mut runner = Runner::new(Arc::clone(lesson), Mode::Test, Target::Live);
     let mut steps = Vec::new();
     loop {

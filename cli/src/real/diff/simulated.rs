@@ -8,18 +8,19 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use hashslot_core::base::SimDuration;
+use hashslot_core::base::{SimDuration, Time};
 use hashslot_core::lab::printed;
 use hashslot_core::lesson::Lesson;
+use hashslot_core::node::Fact;
 use hashslot_core::sim::client::ClientNote;
-use hashslot_core::sim::event::EventKind;
+use hashslot_core::sim::event::{EventKind, PacketSummary, ReplicationPart};
 use hashslot_core::sim::redis_cli::ProcessNote;
 use hashslot_core::sim::step::{CliCall, Line, Port, Step};
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_core::view::log_of;
 
-use super::cli_output::compared_output;
+use super::cli_output::{compared_output, waits_for_redis_cli};
 use super::log_lines::kind_of;
 use super::pace::Pace;
 use super::recording::{
@@ -80,18 +81,27 @@ impl TimingVariation {
         setup.delay.jitter = setup.delay.jitter + self.extra_jitter;
         setup
     }
+
+    /// The time that passes before a step takes effect, if it lasted as long as `real`. The exact
+    /// moment is unknown, so the variations spread it over all that are possible.
+    fn delay_before(self, step: &Step, real: &StepResult) -> SimDuration {
+        let waits =
+            step.only_waits() || waits_for_redis_cli(step) || matches!(step, Step::Command { .. });
+        let unknown = if waits { real.spent.saturating_sub(real.took) } else { real.spent };
+        SimDuration::from_micros(unknown.micros() * (self.index / 2 % 4) / 3)
+    }
 }
 
 /// The longest period of any recurring node activity: the PING in the replication stream.
 const LONGEST_PERIOD: SimDuration = SimDuration::from_secs(10);
 
 /// Runs a lesson in `world`, translating node IDs to those of `reference`. Returns `Stopped` as
-/// soon as `stop` returns true.
+/// soon as `stop` returns true. A step that has a counterpart in `real` lasts at least as long.
 pub fn simulated(
     lesson: &Arc<Lesson>,
     pace: Pace,
     (world, reference): (World, World),
-    timing: TimingVariation,
+    (timing, real): (TimingVariation, &[RecordedStep]),
     stop: impl Fn() -> bool,
 ) -> Result<Recording, Stopped> {
     let mut side = SimRun {
@@ -106,17 +116,28 @@ pub fn simulated(
     }
     side.world.run_for(timing.uptime, &mut side.trace);
     side.learn_ids();
+    let mut real = real.iter().map(|taken| &taken.came);
     let mut recording = record(lesson, pace, |_, action| match stop() {
         true => Err(Stopped),
-        false => Ok(side.perform(action, timing)),
+        false => Ok(side.perform(action, timing, real.next())),
     })?;
     side.assign_logs(&mut recording.steps);
     Ok(recording)
 }
 
 impl SimRun {
-    fn perform(&mut self, action: &Line, timing: TimingVariation) -> StepResult {
-        let Line::Step(step) = action else { return StepResult::default() };
+    fn perform(
+        &mut self,
+        action: &Line,
+        timing: TimingVariation,
+        real: Option<&StepResult>,
+    ) -> StepResult {
+        let end = real.map(|real| self.world.now() + real.spent);
+        let Line::Step(step) = action else {
+            self.catch_up(end);
+            return StepResult::default();
+        };
+        self.catch_up(real.map(|real| self.world.now() + timing.delay_before(step, real)));
         let step = &self.with_own_ids(step);
         let begun = self.world.now();
         let mut said = Vec::new();
@@ -137,16 +158,25 @@ impl SimRun {
         let printed = printed.iter().map(|line| self.names.output_to_script(line)).collect();
         said.insert(0, now);
         self.learn_ids_of(step);
+        let took = self.world.now().since(begun);
+        let mut looks = self.snapshots(real.is_some());
+        if self.catch_up(end) {
+            looks.push(snapshot_of(&self.world, &self.names));
+        }
         if lets_time_pass(action) {
             let millis = self.world.epoch().millis() + self.world.now().millis();
             self.ends.push(Stamp::of_day((millis % DAY_MS) as u32));
-        }
-        let took = self.world.now().since(begun);
-        let looks = self.snapshots();
-        if !lets_time_pass(action) {
+        } else if real.is_none() {
             self.world.run_for(timing.step_pause, &mut self.trace);
         }
         StepResult { said, printed, looks, took, ..StepResult::default() }
+    }
+
+    /// Runs until `time`, if that is in the future. Returns whether time has passed.
+    fn catch_up(&mut self, time: Option<Time>) -> bool {
+        let Some(time) = time.filter(|&time| time > self.world.now()) else { return false };
+        self.world.run_until(time, &mut self.trace);
+        true
     }
 
     fn with_own_ids(&self, step: &Step) -> Step {
@@ -197,16 +227,20 @@ impl SimRun {
         self.learn_ids();
     }
 
-    /// Takes view snapshots now and after each of the [`EXTRA_DELAYS`] delays.
-    fn snapshots(&self) -> Vec<ViewSnapshot> {
+    /// Takes view snapshots now and after each of the [`EXTRA_DELAYS`] delays. They cost most of
+    /// a run, so one is skipped after mere heartbeats, unless the run `is_thorough`.
+    fn snapshots(&self, is_thorough: bool) -> Vec<ViewSnapshot> {
         let look_at = |world: &World| snapshot_of(world, &self.names);
         let mut world = self.world.clone();
         let mut looks = vec![look_at(&world)];
         let mut after = SimDuration::ZERO;
         for later in EXTRA_DELAYS {
-            world.run_for(later.saturating_sub(after), &mut Trace::new(Level::Off));
+            let mut trace = Trace::new(Level::Full);
+            world.run_for(later.saturating_sub(after), &mut trace);
             after = later;
-            looks.push(look_at(&world));
+            if is_thorough || trace.from(0).any(|event| may_change_views(&event.kind)) {
+                looks.push(look_at(&world));
+            }
         }
         looks
     }
@@ -233,8 +267,26 @@ impl SimRun {
     }
 }
 
+fn may_change_views(event: &EventKind) -> bool {
+    match event {
+        EventKind::Fact(fact) => !matches!(**fact, Fact::LinkRefused { .. }),
+        EventKind::Received { what, .. } => !matches!(
+            what,
+            PacketSummary::Bus { .. }
+                | PacketSummary::Replication { part: ReplicationPart::Ack, .. }
+        ),
+        EventKind::Life(_) | EventKind::LinkUp { .. } | EventKind::LinkClosed { .. } => true,
+        _ => false,
+    }
+}
+
 /// Applies a step, and returns its masked output with the lesson's IDs.
-fn output_of(step: &Step, world: &mut World, trace: &mut Trace, names: &NameMap) -> Vec<String> {
+pub fn output_of(
+    step: &Step,
+    world: &mut World,
+    trace: &mut Trace,
+    names: &NameMap,
+) -> Vec<String> {
     let from = trace.len();
     let named = simulate(world, trace, step).into_iter().map(|one| match one {
         StepOutput::Answered { client, reply } => {
@@ -317,7 +369,8 @@ $ redis-cli --cluster rebalance 127.0.0.1:7000 --cluster-threshold 0.01 \\
         let pace = Pace::as_written(lesson.front.cluster.node_timeout);
         let first_move = |index| {
             let (worlds, timing) = ((world.clone(), world.clone()), TimingVariation::of(index, 24));
-            let steps = simulated(&lesson, pace, worlds, timing, || false).ok().unwrap().steps;
+            let steps =
+                simulated(&lesson, pace, worlds, (timing, &[]), || false).ok().unwrap().steps;
             steps[0].came.printed.iter().find(|line| line.starts_with("Moving")).unwrap().clone()
         };
         assert_eq!(first_move(0), first_move(2));
