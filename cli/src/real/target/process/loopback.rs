@@ -3,31 +3,38 @@
 //! A node is named by its port, and several clusters may need port 7000 at once. All of 127.0.0.0/8
 //! is local, so a cluster takes a subnet 127.0.X.0/24 and gives each node an address in it. Ports
 //! can then match the lesson's, and each link between two nodes is identified by its addresses. A
-//! socket listening on 127.0.X.255 locks the subnet, and is released however the process ends.
+//! UDP socket locks the subnet, and is released however the process ends. It is bound to the first
+//! node's address, since macOS has only the addresses that were added as aliases.
 
-use std::net::{Ipv4Addr, TcpListener};
+use std::io::{self, ErrorKind};
+use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 use std::process;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use crate::real::LiveError;
 
-/// The host number of the listener that locks a subnet.
-const MARK_HOST: u8 = 255;
+/// The port of the socket that locks a subnet.
 const MARK_PORT: u16 = 6_999;
 /// The number of candidate subnets: 127.0.1.0 to 127.0.250.0.
 const NETWORKS: u32 = 250;
+/// The aliases that are advised for nodes that a lesson adds or moves.
+const SPARE_ALIASES: u16 = 12;
 /// The offset of the bus port from the client port.
 const BUS_PORT_OFFSET: u16 = 10_000;
 
 /// Whether a running cluster holds the subnet `127.0.network.0/24`.
 pub fn is_taken(network: u8) -> bool {
-    TcpListener::bind((Ipv4Addr::new(127, 0, network, MARK_HOST), MARK_PORT)).is_err()
+    lock(network).is_err()
+}
+
+fn lock(network: u8) -> io::Result<UdpSocket> {
+    UdpSocket::bind((Ipv4Addr::new(127, 0, network, 1), MARK_PORT))
 }
 
 /// A loopback subnet reserved for one cluster.
 pub struct LoopbackSubnet {
     network: u8,
-    _mark: TcpListener,
+    _mark: UdpSocket,
 }
 
 impl LoopbackSubnet {
@@ -42,24 +49,26 @@ impl LoopbackSubnet {
         let mut why = None;
         for offset in 0..NETWORKS {
             let network = (start.wrapping_add(offset) % NETWORKS) as u8 + 1;
-            let mark = TcpListener::bind((Ipv4Addr::new(127, 0, network, MARK_HOST), MARK_PORT));
-            match mark {
-                Ok(mark) => {
-                    let ground = LoopbackSubnet { network, _mark: mark };
-                    if ground.is_free(first_port, nodes) {
-                        return Ok(ground);
-                    }
-                }
+            let subnet = lock(network).map(|mark| LoopbackSubnet { network, _mark: mark });
+            match subnet.and_then(|subnet| subnet.try_ports(first_port, nodes).map(|()| subnet)) {
+                Ok(subnet) => return Ok(subnet),
+                Err(error) if error.kind() == ErrorKind::AddrNotAvailable => {}
                 Err(error) => why = Some(error),
             }
         }
-        let why = why.map(|error| format!(" ({error})")).unwrap_or_default();
-        Err(LiveError::new(format!(
-            "no loopback network is free for ports {first_port} to {}{why}: end the programs that \
-             listen there; where 127.0.1.1 is not this machine (macOS), add it with `sudo ifconfig \
-             lo0 alias 127.0.1.1`, and so on for each node",
-            first_port + nodes.saturating_sub(1)
-        )))
+        Err(LiveError::new(match why {
+            Some(error) => format!(
+                "no loopback network is free for ports {first_port} to {} ({error}): end the \
+                 programs that listen there",
+                first_port + nodes.saturating_sub(1)
+            ),
+            None => format!(
+                "each node needs a loopback address of its own, and this machine has too few: use \
+                 --on docker, or add them, on macOS with `for n in $(seq {}); do sudo ifconfig lo0 \
+                 alias 127.0.1.$n; done`",
+                (nodes + SPARE_ALIASES).min(LoopbackSubnet::NODES_MAX)
+            ),
+        }))
     }
 
     /// Returns the address of the node with this zero-based index.
@@ -72,10 +81,12 @@ impl LoopbackSubnet {
         self.network
     }
 
-    fn is_free(&self, first_port: u16, nodes: u16) -> bool {
-        (0..nodes).all(|index| {
+    fn try_ports(&self, first_port: u16, nodes: u16) -> io::Result<()> {
+        (0..nodes).try_for_each(|index| {
             let (ip, port) = (self.ip(index), first_port + index);
-            [port, port + BUS_PORT_OFFSET].iter().all(|&port| TcpListener::bind((ip, port)).is_ok())
+            [port, port + BUS_PORT_OFFSET]
+                .iter()
+                .try_for_each(|&port| TcpListener::bind((ip, port)).map(drop))
         })
     }
 }
