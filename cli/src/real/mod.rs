@@ -51,6 +51,8 @@ pub use target::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options, P
 pub use target::process::Processes;
 #[doc(hidden)]
 pub use target::process::redis_server::{LOG, Process};
+#[doc(hidden)]
+pub use target::process::user_namespace::enter_own_network;
 pub use target::registry::{NodeRegistry, ProcessState};
 pub use target::server_binary::ServerBinary;
 pub use target::{Target, TargetKind, docker};

@@ -1,22 +1,28 @@
 //! The steps `$ redis-cli`, `$ answer` and `$ interrupt` on real nodes.
 
+use std::net::Ipv4Addr;
 use std::os::unix::fs::symlink;
 use std::process::Command;
 use std::{env, fs};
 
+use hashslot::real::docker::Reach;
 use hashslot::real::{Cluster, Options, Target};
 use hashslot_core::sim::step::{Line, Port};
 use hashslot_core::sim::{Setup, World};
 use hashslot_tests::binary;
 use hashslot_tests::compat::has_redis_cli;
+use hashslot_tests::live::engine::docker;
 use hashslot_tests::live::program;
 use hashslot_tests::retry::retry;
 
 /// Starts a confined cluster of three masters.
 fn start() -> Option<Cluster> {
-    let target = Target::Processes(program().filter(|_| has_redis_cli())?);
+    Some(start_on(&Target::Processes(program().filter(|_| has_redis_cli())?)))
+}
+
+fn start_on(target: &Target) -> Cluster {
     let options = Options { is_confined: true, ..Options::default() };
-    Some(Cluster::on(&target, &Setup { replicas: 0, ..Setup::default() }, options).unwrap())
+    Cluster::on(target, &Setup { replicas: 0, ..Setup::default() }, options).unwrap()
 }
 
 fn perform(cluster: &mut Cluster, line: &str) -> String {
@@ -32,7 +38,11 @@ fn processes_at(address: &str) -> usize {
 
 #[test]
 fn questions_take_typed_and_piped_answers_with_the_ids_of_the_script() {
-    let Some(mut cluster) = start() else { return };
+    let Some(cluster) = start() else { return };
+    assert_questions_are_answered(cluster);
+}
+
+fn assert_questions_are_answered(mut cluster: Cluster) {
     let id = World::new(cluster.setup().clone()).node(Port::new(7001).unwrap()).unwrap().id();
     let mut run = |line: &str| perform(&mut cluster, line);
     let reshard = "$ redis-cli --cluster reshard localhost:7000";
@@ -56,7 +66,11 @@ fn questions_take_typed_and_piped_answers_with_the_ids_of_the_script() {
 
 #[test]
 fn commands_follow_redirects_and_wait_as_in_the_simulator() {
-    let Some(mut cluster) = start() else { return };
+    let Some(cluster) = start() else { return };
+    assert_commands_follow_and_wait(cluster);
+}
+
+fn assert_commands_follow_and_wait(mut cluster: Cluster) {
     let mut run = |line: &str| perform(&mut cluster, line);
     assert_eq!(run("$ redis-cli -p 7000 SET foo 1"), "(error) MOVED 12182 127.0.0.1:7002");
     assert_eq!(run("$ redis-cli -c -p 7000 SET foo 1"), "OK");
@@ -77,6 +91,14 @@ fn commands_follow_redirects_and_wait_as_in_the_simulator() {
     );
     assert_eq!(run("7000> CONFIG SET cluster-preferred-endpoint-type hostname"), "OK");
     assert!(run("$ redis-cli -c -p 7000 PING").starts_with("(refused) with cluster-preferred"));
+}
+
+#[test]
+fn redis_cli_behaves_alike_in_a_container() {
+    let Some(docker) = docker() else { return };
+    let target = Target::Docker(docker.reached_by(Reach::Published(Ipv4Addr::LOCALHOST)));
+    assert_questions_are_answered(start_on(&target));
+    assert_commands_follow_and_wait(start_on(&target));
 }
 
 #[test]

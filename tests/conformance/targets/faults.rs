@@ -127,6 +127,25 @@ fn a_cut_is_felt_and_healed(mut cluster: Cluster) {
     assert_eq!(try_connect(&cluster, 7002), Ok(()));
 }
 
+/// A published message needs no reply, so it shows the direction of a cut.
+fn a_one_way_cut_holds_back_one_direction(mut cluster: Cluster) {
+    if !can_partition() {
+        return;
+    }
+    let received = |cluster: &mut Cluster, node| {
+        let info = cluster.ask_text(port(node), &["CLUSTER", "INFO"]).expect("it answers");
+        info.contains("cluster_stats_messages_publish_received")
+    };
+    run_silent(&mut cluster, &["$ config 7000 cluster-node-timeout 60000"]);
+    run_silent(&mut cluster, &["$ config 7001 cluster-node-timeout 60000", "$ cut 7000 -> 7001"]);
+    printed(&mut cluster, "7001> PUBLISH news a");
+    printed(&mut cluster, "7000> PUBLISH news b");
+    run_silent(&mut cluster, &["$ run 1s"]);
+    assert_eq!([7000, 7001].map(|node| received(&mut cluster, node)), [true, false]);
+    run_silent(&mut cluster, &["$ heal", "$ run 4s"]);
+    assert!(received(&mut cluster, 7001), "the connection has outlasted the cut");
+}
+
 fn a_new_node_joins_under_its_own_name(mut cluster: Cluster) {
     run_silent(&mut cluster, &["$ add node 7007"]);
     assert_eq!(printed(&mut cluster, "7007> CLUSTER MEET 127.0.0.1 7000"), "OK");
@@ -315,6 +334,7 @@ on_each_target! {
     a_paused_node_is_silent_and_answers_when_it_goes_on on 1 masters;
     a_killed_node_refuses_and_comes_back_with_what_is_left_on_its_disk on 1 masters;
     a_cut_is_felt_and_healed on 3 masters;
+    a_one_way_cut_holds_back_one_direction on 2 masters;
     a_new_node_joins_under_its_own_name on 1 masters;
     a_slow_or_lossy_path_is_measured_and_heals on 3 masters;
     messages_of_one_kind_are_missed_from_one_sender_only on 3 masters;

@@ -189,7 +189,7 @@ fn containers_leave_nothing_when_a_run_ends_panics_or_is_interrupted() {
     let Some(docker) = containers() else { return };
     let inspector = DockerInspector::new();
     let mut ended = Stage::start(&[&docker]);
-    assert_eq!(inspector.created_by(ended.pid()).len(), 5, "two nodes and a network");
+    assert_eq!(inspector.created_by(ended.pid()).len(), 7, "two nodes, helpers and a network");
     assert!(ended.end().success());
     assert_eq!(inspector.created_by(ended.pid()), [""; 0]);
     let mut panicked = Stage::start(&[&docker]);
@@ -241,7 +241,7 @@ fn clean_removes_containers_of_the_dead_and_nothing_else() {
     killed.signal("KILL");
     killed.wait();
     let left = inspector.created_by(killed.pid());
-    assert_eq!(left.len(), 5, "{left:?}");
+    assert_eq!(left.len(), 7, "{left:?}");
     let mut kept = Stage::start(&[&docker, "keep"]);
     assert!(kept.end().success());
     assert!(is_listening(&kept.addresses[0]), "it was told to leave its nodes");
@@ -256,7 +256,7 @@ fn clean_removes_containers_of_the_dead_and_nothing_else() {
     assert_eq!(inspector.created_by(killed.pid()), [""; 0]);
     assert_eq!(inspector.created_by(kept.pid()), [""; 0]);
     assert!(is_listening(&alive.addresses[0]), "its run is still active: {output}");
-    assert_eq!(inspector.created_by(alive.pid()).len(), 5);
+    assert_eq!(inspector.created_by(alive.pid()).len(), 7);
     assert!(alive.end().success());
     for name in foreign {
         let there = inspector.resources();

@@ -122,7 +122,7 @@ fn containers_out_of_reach_are_met_at_published_ports() {
         "-> Redirected to slot [12182] located at 127.0.0.1:7002\nOK"
     );
     assert_eq!(try_connect(&cluster, 7000), Ok(()));
-    let refused = printed(&mut cluster, "$ cut 7000 -> 7001");
+    let refused = printed(&mut cluster, "$ slow 7000 -> 7001 10ms");
     assert!(refused.contains("its engine does not run on this machine"), "{refused}");
     run_silent(&mut cluster, &["$ crash 7002", "$ run until 7000 sees 7002 fail within 20s"]);
     run_silent(&mut cluster, &["$ restart 7002", "$ run until 7002 cluster ok within 60s"]);

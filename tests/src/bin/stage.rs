@@ -24,14 +24,15 @@ mod stage {
     use hashslot_core::node::Version;
     use hashslot_core::sim::Setup;
     use hashslot_core::sim::step::Line;
+    use hashslot_tests::live::engine::HELPER_IMAGE;
 
     pub fn hold() -> Result<(), LiveError> {
         let mut words = std::env::args().skip(1);
         let target = match words.next().as_deref() {
             Some("processes") => Target::Processes(ServerBinary::find(Version::default())?),
-            Some(word) if word.starts_with("docker=") => {
-                Target::Docker(Docker::find(&word["docker=".len()..])?)
-            }
+            Some(word) if word.starts_with("docker=") => Target::Docker(
+                Docker::find(&word["docker=".len()..])?.with_helper_image(HELPER_IMAGE),
+            ),
             _ => return Err(LiveError::new("usage: stage processes|docker=IMAGE [keep]")),
         };
         let mut options = Options::default();
@@ -39,7 +40,7 @@ mod stage {
             options.afterwards = CleanupPolicy::Leave;
         }
         let mut cluster = Cluster::on(&target, &Setup { masters: 2, ..empty() }, options)?;
-        // The cut creates firewall rules that must be cleaned up too; it may be unsupported here.
+        // The cut creates firewall rules or helpers to clean up; it may be unsupported here.
         if let Ok(line) = Line::parse("$ cut 7000 -> 7001") {
             cluster.perform(&line);
         }

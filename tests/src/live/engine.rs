@@ -21,17 +21,22 @@ use tokio::runtime::{Builder, Runtime};
 use super::program;
 use crate::report::{retried, skip};
 
+/// The variable that names the image of helper containers, and the one built from local binaries.
+pub const HELPER_VAR: &str = "HASHSLOT_HELPER_IMAGE";
+pub const HELPER_IMAGE: &str = "hashslot-tests-busybox:1";
+const APPLETS: [&str; 5] = ["sh", "arp", "awk", "dd", "nc"];
+
 /// The name of the test image, which is reused between test runs.
 pub fn image() -> String {
     let program = program();
     let version = program.as_ref().map_or("none", |program| program.version());
-    format!("hashslot-tests-redis:{version}")
+    format!("hashslot-tests-redis:{version}-cli")
 }
 
 /// Connects to Docker and builds the test image if needed. Returns `None` and reports a skip if
 /// Docker is not available.
 pub fn docker() -> Option<Docker> {
-    engine(&image(), &[])
+    engine(&image(), &["redis-cli"])
 }
 
 /// The programs that the scripts of `hashslot export` need besides the server.
@@ -53,22 +58,47 @@ fn engine(image: &str, tools: &[&str]) -> Option<Docker> {
             return None;
         }
     };
+    if find(Path::new("busybox")).is_err() {
+        skip("busybox is not installed: .ci/setup containers");
+        return None;
+    }
+    let programs = [program.path()].into_iter().chain(tools.iter().map(Path::new));
+    import(&docker, programs.map(|path| (path, path)));
+    let helper = Docker::connect(HELPER_IMAGE).expect("the engine has just answered");
+    import(&helper, APPLETS.iter().map(|applet| (Path::new("busybox"), Path::new(applet))));
+    Some(docker.with_helper_image(HELPER_IMAGE))
+}
+
+/// Builds the image of `docker` from programs, each with its name there, unless it exists.
+fn import<'a>(docker: &Docker, programs: impl Iterator<Item = (&'a Path, &'a Path)>) {
     static IMPORT: Mutex<()> = Mutex::new(());
     let _alone = IMPORT.lock().unwrap_or_else(PoisonError::into_inner);
     if !docker.has_image().unwrap_or_else(|error| panic!("{error}")) {
-        let programs = [program.path()].into_iter().chain(tools.iter().map(Path::new));
         let files = pack(programs).expect("programs and their libraries can be read");
         docker.import(files.into()).unwrap_or_else(|error| panic!("{error}"));
     }
-    Some(docker)
+}
+
+fn host() -> String {
+    std::env::var("DOCKER_HOST").unwrap_or_else(|_| "unix:///var/run/docker.sock".to_owned())
+}
+
+/// The path of the engine's socket.
+pub fn socket() -> PathBuf {
+    host().strip_prefix("unix://").expect("the engine of the tests is local").into()
+}
+
+pub(super) async fn connect() -> bollard::Docker {
+    let api = bollard::Docker::connect_with_host(&host()).expect("an engine");
+    api.negotiate_version().await.expect("it answers")
 }
 
 /// Builds a tar archive of programs and their shared libraries.
-fn pack<'a>(programs: impl Iterator<Item = &'a Path>) -> io::Result<Vec<u8>> {
+fn pack<'a>(programs: impl Iterator<Item = (&'a Path, &'a Path)>) -> io::Result<Vec<u8>> {
     let mut archive = tar::Builder::new(Vec::new());
     let mut libraries = BTreeSet::new();
-    for name in programs {
-        let program = find(name)?;
+    for (program, name) in programs {
+        let program = find(program)?;
         let listed = Command::new("ldd").arg(&program).output()?;
         let listed = String::from_utf8_lossy(&listed.stdout).into_owned();
         let needed = listed.split_whitespace().filter(|word| word.starts_with('/'));
@@ -103,14 +133,9 @@ pub struct DockerInspector {
 
 impl DockerInspector {
     pub fn new() -> DockerInspector {
-        let host = std::env::var("DOCKER_HOST");
-        let host = host.unwrap_or_else(|_| "unix:///var/run/docker.sock".to_owned());
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime = runtime.expect("a runtime");
-        let api = runtime.block_on(async {
-            let api = bollard::Docker::connect_with_host(&host).expect("an engine");
-            api.negotiate_version().await.expect("it answers")
-        });
+        let api = runtime.block_on(connect());
         DockerInspector { api, runtime }
     }
 
@@ -136,6 +161,17 @@ impl DockerInspector {
         let owner = format!("/{pid}/");
         let all = self.resources().into_iter();
         all.filter(|(_, whose)| whose.contains(&owner)).map(|(name, _)| name).collect()
+    }
+
+    /// The host address of each port that the containers of the process `pid` publish.
+    pub fn published_by(&self, pid: u32) -> Vec<String> {
+        let mut containers = self.run(self.api.list_containers(None));
+        containers.retain(|one| {
+            let owner = one.labels.as_ref().and_then(|labels| labels.get("hashslot.owner"));
+            owner.is_some_and(|owner| owner.contains(&format!("/{pid}/")))
+        });
+        let ports = containers.into_iter().filter_map(|one| one.ports).flatten();
+        ports.filter_map(|port| port.public_port.map(|_| port.ip.unwrap_or_default())).collect()
     }
 
     /// Creates a stopped container that hashslot does not own.

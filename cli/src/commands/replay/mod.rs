@@ -115,6 +115,9 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
             ("LESSON", lesson.path.as_deref()),
         )?;
     }
+    if args.on == ReplayTarget::Stage(TargetKind::Processes) && !args.keep && !args.allow_outside {
+        hashslot::real::enter_own_network(&lessons);
+    }
     let mut output = Output::open(args.report, args.output.as_deref())?;
     target::end_on_ctrl_c(&args.on)?;
     let mut progress = Progress::new(lessons.len());

@@ -96,7 +96,7 @@ fn on_stage(
     args: &ReplayArgs,
     progress: &mut Progress,
 ) -> Result<Report, Failure> {
-    let target = match kind {
+    let mut target = match kind {
         TargetKind::Processes => {
             Target::Processes(ServerBinary::find_any().map_err(target_failure)?)
         }
@@ -105,6 +105,7 @@ fn on_stage(
             Target::Docker(Docker::find(image).map_err(target_failure)?)
         }
     };
+    target.prepare(lesson).map_err(target_failure)?;
     let setup = pace.stage(setup_of(&lesson.front));
     let mut options = Options { is_confined: !args.allow_outside, ..Options::default() };
     if args.keep {

@@ -24,7 +24,7 @@ pub fn play_on(
     hashslot::lessons::refuse_config(lesson)?;
     let lesson = &Arc::new(lesson.solved());
     let version = lesson.front.version;
-    let target = match target.parse().map_err(cannot)? {
+    let mut target = match target.parse().map_err(cannot)? {
         TargetKind::Processes => Target::Processes(ServerBinary::find(version).map_err(cannot)?),
         TargetKind::Docker if image.is_none() && version != Version::default() => {
             return Err(Failure::usage(format!(
@@ -36,6 +36,7 @@ pub fn play_on(
             Target::Docker(Docker::find(image.unwrap_or(DEFAULT_IMAGE)).map_err(cannot)?)
         }
     };
+    target.prepare(lesson).map_err(cannot)?;
     let setup = setup_of(&lesson.front);
     let options = Options { is_confined: !allows_outside, ..Options::default() };
     let mut cluster = Cluster::on(&target, &setup, options).map_err(cannot)?;

@@ -135,6 +135,13 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
         return Err(Failure::usage(message));
     }
     let lessons = find(args)?;
+    #[cfg(unix)]
+    if args.on == TestTarget::Processes && !args.allow_outside {
+        let parsed =
+            lessons.iter().flat_map(|found| Lesson::parse_bytes(&found.name, &found.bytes));
+        let solved: Vec<_> = parsed.map(|lesson| Arc::new(lesson.solved())).collect();
+        hashslot::real::enter_own_network(&solved);
+    }
     let form = if args.json { ReportFormat::Json } else { ReportFormat::Text };
     let codes = if args.accept { ErrorCodes::Accept } else { ErrorCodes::Keep };
     let mut report = Report::new(form, lessons.len());

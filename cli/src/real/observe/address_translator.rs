@@ -15,9 +15,17 @@ pub trait AddressTranslator {
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes>;
     /// Translates a reply to the lesson's addresses, IDs and keys.
     fn reply_to_script(&self, reply: Reply) -> Reply;
+    /// Whether clients connect to forwarded ports, which accept even if the node refuses.
+    fn is_forwarded(&self) -> bool {
+        false
+    }
 }
 
 impl AddressTranslator for NameMap {
+    fn is_forwarded(&self) -> bool {
+        !self.is_routable()
+    }
+
     fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr> {
         // The addresses of a script that has its own are never dialled.
         let may_leave =

@@ -83,6 +83,13 @@ impl NameMap {
         self.site(of).map(door).or(usual).filter(|_| !self.closed.contains(&of))
     }
 
+    /// Like [`NameMap::client_addr`], for a client in the nodes' own network.
+    pub(crate) fn announced_addr(&self, of: SocketAddrV4) -> Option<SocketAddrV4> {
+        let door = self.client_addr(of)?;
+        let behind = self.doors.iter().find(|&(ip, known)| *known == door && ip != door.ip());
+        Some(behind.map_or(door, |(&ip, _)| SocketAddrV4::new(ip, of.port())))
+    }
+
     /// Rewrites the addresses and node IDs in a command to the real ones.
     pub fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {
         let real_ip = |index: usize| {

@@ -20,6 +20,7 @@ use hashslot_core::store::{
     Protocol, Reply, decode_command, decode_reply, encode_command, encode_reply,
 };
 
+use crate::real::docker::is_refused_behind;
 use crate::real::observe::address_translator::AddressTranslator;
 use crate::real::stop;
 use crate::real::target::existing::Login;
@@ -271,7 +272,11 @@ impl Clients {
                     user.links.insert(conn, Link { to: Some(to), ..Link::default() });
                     let (addr, outbox) = (names.real_place(to), self.outbox.clone());
                     let login = self.login.clone();
-                    thread::spawn(move || run_connection(addr, (index, conn), login, &outbox));
+                    let is_forwarded = names.is_forwarded();
+                    thread::spawn(move || {
+                        let addr = addr.filter(|&addr| !(is_forwarded && is_refused_behind(addr)));
+                        run_connection(addr, (index, conn), login, &outbox);
+                    });
                 }
                 ClientEffect::Send { conn, bytes } => {
                     let stream = user.links.get(&conn).and_then(|link| link.stream.as_ref());

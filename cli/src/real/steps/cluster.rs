@@ -37,7 +37,7 @@ pub struct Cluster {
     pub(crate) clients: Clients,
     admin: Admin,
     quick_admin: Admin,
-    nodes: Box<dyn Nodes>,
+    pub(super) nodes: Box<dyn Nodes>,
     pub(crate) names: NameMap,
     ids: BTreeMap<Port, NodeId>,
     /// A simulated world with the same setup, used only for its node IDs, addresses and placement.

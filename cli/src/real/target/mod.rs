@@ -12,6 +12,7 @@ pub(crate) mod process;
 pub(crate) mod registry;
 pub(crate) mod server_binary;
 pub(crate) mod settings;
+mod support;
 
 use std::fmt;
 use std::str::FromStr;

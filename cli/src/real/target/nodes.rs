@@ -11,6 +11,7 @@ use hashslot_core::base::{Addr, SimDuration};
 use hashslot_core::node::{Service, Version};
 use hashslot_core::sim::step::{DiskState, MessageKind, Port};
 
+use super::docker::Containers;
 use crate::real::{LiveError, LogLine, NodeRegistry, ProcessState};
 
 /// The name of a node's cluster configuration file.
@@ -95,6 +96,12 @@ pub trait Nodes: Send {
 
     /// Describes the server version and backend, as in `redis-server 7.0.15 as processes`.
     fn describe(&self) -> String;
+
+    /// Returns these nodes if they are containers that hashslot has started.
+    #[doc(hidden)]
+    fn as_containers(&mut self) -> Option<&mut Containers> {
+        None
+    }
 
     /// Returns the ports of all nodes, in order of creation.
     fn ports(&self) -> Vec<Port> {

@@ -52,7 +52,7 @@ pub(super) fn site_of(address: &Address, names: &NameMap) -> Option<SocketAddrV4
 }
 
 fn place(address: &Address, names: &NameMap) -> Result<SocketAddrV4, LiveError> {
-    names.client_addr(site_of(address, names).unwrap_or(address.endpoint())).ok_or_else(|| {
+    names.announced_addr(site_of(address, names).unwrap_or(address.endpoint())).ok_or_else(|| {
         let port = address.port;
         LiveError::new(format!("there is no node {port}, so redis-cli may not connect to it"))
     })

@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use hashslot_core::base::SimRng;
 use hashslot_core::sim::redis_cli::{
     Action, Filter, Mode, Options, Outcome, ProcessNote, Program, Subcommand,
@@ -12,6 +13,8 @@ use hashslot_core::sim::step::CliCall;
 
 use super::arguments::{arguments, site_of};
 use super::child::{Answers, Child, Event};
+use super::local::LocalProcess;
+use crate::real::docker::Containers;
 use crate::real::target::process::reaper::Reaper;
 use crate::real::{LiveError, LiveResult, NameMap, stop};
 
@@ -48,8 +51,14 @@ struct Running {
 }
 
 impl RedisClis {
-    /// Starts a process. Returns false if the call has ended without one.
-    pub fn start(&mut self, call: &CliCall, names: &NameMap) -> Result<bool, LiveError> {
+    /// Starts a process, beside `containers` or else on this machine. Returns false if the call has
+    /// ended without one.
+    pub fn start(
+        &mut self,
+        call: &CliCall,
+        names: &NameMap,
+        containers: Option<&mut Containers>,
+    ) -> Result<bool, LiveError> {
         let options = call.options().map_err(LiveError::new)?;
         if let Some((output, code)) = without_a_node(&options, names) {
             self.notes.extend(last_notes(&output, &call.filters, code));
@@ -68,14 +77,11 @@ impl RedisClis {
                 Answers::Piped(text.lines().map(|line| names.text_to_real(line)).collect())
             }
         };
-        let reaper = match &mut self.reaper {
-            Some(reaper) => reaper,
-            none => none.insert(Reaper::start(Path::new("")).map_err(|error| {
-                LiveError::new(format!("no shell `sh` can be started: {error}"))
-            })?),
+        let args = arguments(&options, names)?;
+        let child = match containers {
+            Some(containers) => Child::new(containers.start_redis_cli(&args)?, answers),
+            None => self.spawn_local(&args, answers)?,
         };
-        let child = Child::spawn(&arguments(&options, names)?, answers)?;
-        reaper.track(child.pid());
         self.running.push(Running {
             child,
             options,
@@ -86,6 +92,20 @@ impl RedisClis {
             joining_since: None,
         });
         Ok(true)
+    }
+
+    fn spawn_local(&mut self, args: &[Bytes], answers: Answers) -> Result<Child, LiveError> {
+        let reaper = match &mut self.reaper {
+            Some(reaper) => reaper,
+            none => none.insert(Reaper::start(Path::new("")).map_err(|error| {
+                LiveError::new(format!("no shell `sh` can be started: {error}"))
+            })?),
+        };
+        let child = Child::new(LocalProcess::spawn(args)?, answers);
+        if let Some(pid) = child.pid() {
+            reaper.track(pid);
+        }
+        Ok(child)
     }
 
     /// Answers the most recently used process that has asked.
@@ -168,8 +188,8 @@ impl RedisClis {
     }
 
     fn finish(&mut self, mut process: Running, code: Option<u8>, names: &NameMap) {
-        if let Some(reaper) = &mut self.reaper {
-            reaper.untrack(process.child.pid());
+        if let (Some(reaper), Some(pid)) = (&mut self.reaper, process.child.pid()) {
+            reaper.untrack(pid);
         }
         let code = code.unwrap_or_else(|| process.child.exit_code());
         let output = process.take(process.output.len(), names);

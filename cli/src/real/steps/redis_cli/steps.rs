@@ -7,6 +7,7 @@ use hashslot_core::sim::client::ClientNote;
 use hashslot_core::sim::redis_cli::{Mode, Options};
 use hashslot_core::sim::step::{CliCall, ClientKind, ClientName, Step};
 
+use super::require_local_redis_cli;
 use crate::real::diff::waits_for_redis_cli;
 use crate::real::{Cluster, LiveError, LiveResult, ObservedNote, ProcessState};
 
@@ -17,12 +18,6 @@ const ENDPOINT_TYPE: &str = "cluster-preferred-endpoint-type";
 
 impl Cluster {
     pub(in crate::real) fn start_redis_cli(&mut self, call: &CliCall) -> LiveResult {
-        if !self.names.is_routable() {
-            return Err(LiveError::new(
-                "redis-cli cannot reach this engine's containers at the addresses that they \
-                 announce: play the lesson with --on processes",
-            ));
-        }
         let options = call.options().map_err(LiveError::new)?;
         let hosts = self.reference.hosts();
         options.check_addresses(hosts).map_err(LiveError::new)?;
@@ -39,7 +34,9 @@ impl Cluster {
             self.make_client(&name)?;
             self.clients.prepare(&name, server, options.auth_command().as_deref());
         }
-        if self.redis_clis.start(call, &self.names)? && !call.is_background {
+        let runs_here = self.names.is_routable() && require_local_redis_cli().is_ok();
+        let containers = self.nodes.as_containers().filter(|_| !runs_here);
+        if self.redis_clis.start(call, &self.names, containers)? && !call.is_background {
             let patience = match options.mode {
                 Mode::Cluster(_) => self.silence_max(),
                 _ => Duration::from_micros(self.setup().patience.micros()),

@@ -14,7 +14,7 @@ use super::namespace;
 use super::network::NODES_MAX;
 use super::pair::Holder;
 use crate::real::target::faults::firewall::Firewall;
-use crate::real::{LiveError, LiveResult, Nodes};
+use crate::real::{LiveError, LiveResult};
 
 impl Containers {
     /// Returns the real address that stands for the script's address `at`.
@@ -34,43 +34,7 @@ impl Containers {
         }
         self.replace(port, data, addr)?;
         self.roll.relocate(port, addr);
-        self.firewalls.values_mut().try_for_each(Firewall::heal_all)?;
-        let cuts = Vec::from_iter(std::mem::take(&mut self.cuts));
-        self.cut_all(&cuts)
-    }
-
-    /// Silences exactly the addresses that must be silent, but not `starting`.
-    pub(super) fn update_silence(&mut self, starting: Option<Ipv4Addr>) -> LiveResult {
-        let silent = self.addresses.to_silence(&self.roll, starting);
-        for ip in &self.addresses.silent - &silent {
-            self.unsilence(ip)?;
-        }
-        silent.into_iter().try_for_each(|ip| self.silence(ip))
-    }
-
-    /// Simulates a dead machine: drops its packets if the firewall works, or else disconnects it
-    /// from the network.
-    pub(super) fn silence(&mut self, ip: Ipv4Addr) -> LiveResult {
-        if self.addresses.silent.contains(&ip) {
-            return Ok(());
-        }
-        if self.firewall_at(ip).and_then(|firewall| firewall.silence(ip)).is_err() {
-            self.docker.run(self.factory.disconnect(&self.holder(ip)?.id))?;
-        }
-        self.addresses.silent.insert(ip);
-        Ok(())
-    }
-
-    fn unsilence(&mut self, ip: Ipv4Addr) -> LiveResult {
-        match self.firewalls.get_mut(&ip).filter(|firewall| firewall.table().is_some()) {
-            Some(firewall) => firewall.unsilence(ip)?,
-            None => {
-                let holder = self.docker.run(self.factory.reconnect(self.holder(ip)?))?;
-                self.holders.insert(ip, holder);
-            }
-        }
-        self.addresses.silent.remove(&ip);
-        Ok(())
+        self.update_filters()
     }
 
     /// Returns the firewall of an address, looking up its network namespace on first use.

@@ -10,29 +10,27 @@ use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use bollard::query_parameters::{
-    InspectContainerOptions, KillContainerOptionsBuilder, RemoveContainerOptionsBuilder,
-};
+use bollard::query_parameters::{InspectContainerOptions, KillContainerOptionsBuilder};
 use bytes::Bytes;
 use hashslot_core::base::{Addr, SimDuration};
 use hashslot_core::node::Service;
 use hashslot_core::sim::step::{DiskState, MessageKind, Port};
-use hashslot_core::store::Reply;
 use tokio::task::JoinSet;
 
 use super::engine::{Docker, error_message};
+use super::link_filter::LinkFilter;
 use super::network::{NODES_MAX, Network};
 use super::pair::{ContainerFactory, Holder, SETTINGS, StartConfig};
+use super::probe::version_at;
 use super::sweep::remove_run;
-use super::{archive, interrupt};
+use super::tunnel::Tunnel;
+use super::{archive, container, interrupt};
 use crate::errln;
-use crate::real::observe::connection::Connection;
 use crate::real::target::address_table::AddressTable;
 use crate::real::target::faults::firewall::Firewall;
 use crate::real::target::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
 use crate::real::target::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options};
-use crate::real::target::server_binary::{must_form_a_stage, version_in};
-use crate::real::target::{bus_protection, owner, settings};
+use crate::real::target::{owner, settings};
 use crate::real::{LiveError, NodeRegistry, ProcessState};
 
 /// How long a server may take to start.
@@ -54,8 +52,12 @@ pub struct Containers {
     /// The logs of containers that have been replaced.
     past_logs: BTreeMap<Port, String>,
     pub(super) cuts: BTreeSet<(Port, Port)>,
+    pub(super) filters: BTreeMap<Ipv4Addr, LinkFilter>,
+    /// The ID of the container for clients, once it runs.
+    pub(super) client: Option<String>,
+    pub(super) tunnel: Option<Tunnel>,
     paths: ProxiedLinks,
-    /// The firewall in each holder's network namespace.
+    /// The firewall in each holder's network namespace, which redirects to the proxies.
     pub(super) firewalls: BTreeMap<Ipv4Addr, Firewall>,
     version: String,
     /// The arguments that the image's server needs for a bus without TLS.
@@ -89,32 +91,30 @@ impl Containers {
             servers: BTreeMap::new(),
             past_logs: BTreeMap::new(),
             cuts: BTreeSet::new(),
+            filters: BTreeMap::new(),
+            client: None,
+            tunnel: None,
             paths: ProxiedLinks::default(),
             firewalls: BTreeMap::new(),
             version: String::new(),
             bus_flags: &[],
         };
         let nodes = containers.options.initial_addresses(first_port, count);
-        let started = containers.probe_server().and_then(|()| containers.start_nodes(&nodes));
-        if let Err(err) = started {
+        if let Err(err) = containers.start_all(&nodes) {
             containers.options.afterwards = CleanupPolicy::Remove;
             return Err(err);
         }
         Ok(containers)
     }
 
-    /// Asks the image's server for its version, because one that is too old exits immediately
-    /// without explanation, and then for the arguments that it needs.
-    fn probe_server(&mut self) -> LiveResult {
-        let output = |name, args| self.docker.run(self.factory.output(name, args));
-        if let Some(version) = version_in(&output("version", &["--version"])?) {
-            must_form_a_stage(&version).map_err(|err| {
-                let image = self.docker.image();
-                LiveError::new(format!("the image {image}: {err}, and name its image with --image"))
-            })?;
+    fn start_all(&mut self, nodes: &[(Port, Addr)]) -> LiveResult {
+        self.bus_flags = self.docker.probe_server()?;
+        self.find_access()?;
+        self.start_nodes(nodes)?;
+        if self.docker.expected.redis_cli {
+            self.client_container()?;
         }
-        self.bus_flags = bus_protection::flags_for(&output("probe", &bus_protection::PROBE)?);
-        Ok(())
+        if self.docker.expected.cuts { self.attach_filters() } else { Ok(()) }
     }
 
     /// Returns the name of this run, which labels all its containers and its network.
@@ -143,6 +143,7 @@ impl Containers {
             self.holders.insert(addr.ip, holder);
             self.servers.insert(port, server);
         }
+        self.update_filters()?;
         nodes.iter().try_for_each(|&(port, _)| self.await_node(port))
     }
 
@@ -253,8 +254,7 @@ impl Containers {
         let (old, holder) = (self.server(port)?, self.holder(addr.ip)?);
         let (api, factory) = (&self.factory.api, &self.factory);
         let server = self.docker.run(async {
-            let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
-            let removed = api.remove_container(old, Some(options)).await;
+            let removed = container::remove(api, old).await;
             removed.map_err(|error| LiveError::new(error_message(&error)))?;
             factory.make_node(port, &holder.id, kept, config).await
         })?;
@@ -303,6 +303,10 @@ impl LinkFaults for Containers {
 impl Nodes for Containers {
     fn roll(&self) -> &NodeRegistry {
         &self.roll
+    }
+
+    fn as_containers(&mut self) -> Option<&mut Containers> {
+        Some(self)
     }
 
     fn describe(&self) -> String {
@@ -359,7 +363,9 @@ impl Nodes for Containers {
     /// Silences the machine before killing the process, so that peers see no connection reset.
     fn crash(&mut self, port: Port) -> LiveResult {
         self.roll.may_crash(port)?;
-        self.silence(self.roll.ip(port)?)?;
+        self.attach_filters()?;
+        self.addresses.silent.insert(self.roll.ip(port)?);
+        self.update_filters()?;
         match self.roll.state(port) {
             Some(ProcessState::Running | ProcessState::Paused) => {
                 self.end(port, ProcessState::Crashed)
@@ -413,28 +419,29 @@ impl Nodes for Containers {
     }
 
     fn cut(&mut self, from: Port, to: Port) -> LiveResult {
-        let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
-        if !self.cuts.contains(&(from, to)) {
-            self.firewall(to)?.cut(source, sink)?;
-            self.cuts.insert((from, to));
-        }
-        Ok(())
+        self.cut_all(&[(from, to)])
+    }
+
+    fn cut_all(&mut self, links: &[(Port, Port)]) -> LiveResult {
+        links
+            .iter()
+            .try_for_each(|&(from, to)| self.roll.ip(from).and(self.roll.ip(to)).map(drop))?;
+        self.attach_filters()?;
+        self.cuts.extend(links);
+        self.update_filters()
     }
 
     fn heal(&mut self, from: Port, to: Port) -> LiveResult {
-        let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
+        self.roll.ip(from).and(self.roll.ip(to))?;
         self.paths.heal(from, to);
-        if self.cuts.contains(&(from, to)) {
-            self.firewall(to)?.heal(source, sink)?;
-            self.cuts.remove(&(from, to));
-        }
-        Ok(())
+        self.cuts.remove(&(from, to));
+        self.update_filters()
     }
 
     fn heal_all(&mut self) -> LiveResult {
         self.paths.heal_all();
         self.cuts.clear();
-        self.firewalls.values_mut().try_for_each(Firewall::heal_all)
+        self.update_filters()
     }
 
     fn slow(
@@ -477,16 +484,4 @@ impl Drop for Containers {
         }
         interrupt::unregister(&self.factory.run);
     }
-}
-
-/// Returns the version of the server at `addr`, or `None` until it replies and has loaded its data.
-fn version_at(addr: SocketAddrV4) -> Option<String> {
-    let mut connection = Connection::open(addr, Duration::from_secs(1)).ok()?;
-    let Reply::Bulk(info) = connection.send(&["INFO", "server"]).ok()? else { return None };
-    if connection.send(&["PING"]).ok()?.is_error() {
-        return None;
-    }
-    let info = String::from_utf8_lossy(&info).into_owned();
-    let version = info.lines().find_map(|line| line.strip_prefix("redis_version:"))?;
-    Some(version.trim().to_owned())
 }

@@ -5,8 +5,8 @@
 
 use std::env;
 use std::future::Future;
-use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
-use std::sync::Arc;
+use std::net::Ipv4Addr;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bollard::errors::Error;
@@ -15,8 +15,9 @@ use bytes::Bytes;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinSet;
 
+use super::helper::{HELPER_IMAGE, HELPER_VAR};
 use super::{host, image};
-use crate::real::LiveError;
+use crate::real::{LiveError, LiveResult};
 
 /// The timeout for every Docker API request except pulling an image.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -32,9 +33,22 @@ pub struct Docker {
     reach: Reach,
     /// Whether the daemon has an init binary to reap orphaned processes.
     init: Init,
+    /// The host name of the daemon's machine.
+    machine: String,
+    helper_image: String,
+    pub(super) expected: Expected,
+    /// Whether the image has redis-cli, once that was checked.
+    pub(super) redis_cli: Arc<OnceLock<LiveResult>>,
 }
 
-/// How this machine reaches the containers.
+/// The kinds of steps whose containers start together with the nodes.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Expected {
+    pub cuts: bool,
+    pub redis_cli: bool,
+}
+
+/// How this machine first tries to reach the containers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
     /// Directly by container IP: the bridge network is on this machine.
@@ -60,7 +74,8 @@ impl Docker {
     /// missing.
     pub fn find(image: &str) -> Result<Docker, LiveError> {
         let docker = Docker::connect(image)?;
-        docker.run(image::ensure(&docker.api, image))?;
+        let option = "--image: every image with redis-server 7.0 or newer works";
+        docker.run(image::ensure(&docker.api, image, option))?;
         Ok(docker)
     }
 
@@ -84,8 +99,49 @@ impl Docker {
             Some("") | None => Init::Missing,
             Some(_) => Init::Available,
         };
-        let reach = reach_of(host, &info);
-        Ok(Docker { api, runtime: Arc::new(runtime), image: image.to_owned(), reach, init })
+        let helper_image = env::var(HELPER_VAR).ok().filter(|name| !name.is_empty());
+        Ok(Docker {
+            api,
+            runtime: Arc::new(runtime),
+            image: image.to_owned(),
+            reach: reach_of(host, &info),
+            init,
+            machine: info.name.unwrap_or_default(),
+            helper_image: helper_image.unwrap_or_else(|| HELPER_IMAGE.to_owned()),
+            expected: Expected::default(),
+            redis_cli: Arc::default(),
+        })
+    }
+
+    /// Overrides the image of helper containers.
+    #[doc(hidden)]
+    pub fn with_helper_image(self, image: &str) -> Docker {
+        Docker { helper_image: image.to_owned(), ..self }
+    }
+
+    pub(super) fn helper_image(&self) -> &str {
+        &self.helper_image
+    }
+
+    /// Pulls the image of helper containers if it is missing.
+    pub(super) fn ensure_helper_image(&self) -> LiveResult {
+        let option = format!("{HELPER_VAR}: every image with BusyBox works");
+        self.run(image::ensure(&self.api, &self.helper_image, &option))
+    }
+
+    /// Records what the next cluster will need, and pulls or checks the images for it.
+    pub(crate) fn prepare(&mut self, expected: Expected) -> LiveResult {
+        self.expected = expected;
+        if expected.redis_cli {
+            self.require_redis_cli()?;
+        }
+        if expected.cuts { self.ensure_helper_image() } else { Ok(()) }
+    }
+
+    /// Whether the daemon runs on this machine, as far as can be told without a container.
+    pub(crate) fn is_on_this_machine(&self) -> bool {
+        let own = rustix::system::uname();
+        self.reach == Reach::Bridge && own.nodename().to_bytes() == self.machine.as_bytes()
     }
 
     /// Overrides how containers are reached.
@@ -137,21 +193,14 @@ impl Docker {
 }
 
 /// Chooses how to reach containers. Their own IPs are unreachable if the daemon is remote, rootless
-/// or in a virtual machine.
+/// or in a virtual machine. Nodes have no password, so even a remote daemon publishes ports only on
+/// its loopback address.
 fn reach_of(host: &str, info: &SystemInfo) -> Reach {
-    let elsewhere = host.strip_prefix("tcp://").or_else(|| host.strip_prefix("http://"));
-    if let Some(address) = elsewhere {
-        let found = address.trim_end_matches('/').to_socket_addrs();
-        let ip = found.ok().into_iter().flatten().find_map(|found| match found {
-            SocketAddr::V4(found) => Some(*found.ip()),
-            SocketAddr::V6(_) => None,
-        });
-        return Reach::Published(ip.unwrap_or(Ipv4Addr::LOCALHOST));
-    }
+    let is_remote = !host.starts_with("unix://");
     let is_virtual = info.operating_system.as_deref() == Some("Docker Desktop");
     let options = info.security_options.as_deref().unwrap_or_default();
     let is_rootless = options.iter().any(|option| option.contains("rootless"));
-    match cfg!(target_os = "linux") && !is_virtual && !is_rootless {
+    match cfg!(target_os = "linux") && !is_remote && !is_virtual && !is_rootless {
         true => Reach::Bridge,
         false => Reach::Published(Ipv4Addr::LOCALHOST),
     }
@@ -195,5 +244,29 @@ pub(super) fn status(error: &Error) -> Option<u16> {
     match error {
         Error::DockerResponseServerError { status_code, .. } => Some(*status_code),
         _ => None,
+    }
+}
+
+/// Whether a name or a subnet is in use. Docker has a status code for that; Podman answers 500.
+pub(super) fn is_taken(error: &Error) -> bool {
+    let says = |words| error_message(error).contains(words);
+    status(error) == Some(409) || says("already in use") || says("already used")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn podman_reports_what_is_taken_only_in_its_message() {
+        let taken = |message: &str| {
+            is_taken(&Error::DockerResponseServerError {
+                status_code: 500,
+                message: message.into(),
+            })
+        };
+        assert!(taken("that name is already in use"));
+        assert!(taken("subnet 192.0.2.0/24 is already used on the host or by another config"));
+        assert!(!taken("no space left on device"));
     }
 }

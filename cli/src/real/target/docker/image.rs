@@ -29,8 +29,8 @@ pub async fn exists(api: &Docker, image: &str) -> Result<bool, LiveError> {
     }
 }
 
-/// Pulls the image if it is missing.
-pub async fn ensure(api: &Docker, image: &str) -> Result<(), LiveError> {
+/// Pulls the image if it is missing. The error offers `option` as the way to name another one.
+pub async fn ensure(api: &Docker, image: &str, option: &str) -> Result<(), LiveError> {
     if exists(api, image).await? {
         return Ok(());
     }
@@ -43,7 +43,7 @@ pub async fn ensure(api: &Docker, image: &str) -> Result<(), LiveError> {
     Err(LiveError::new(format!(
         "there is no image {image}, and it cannot be fetched ({why}): fetch it where there is a \
          network (docker pull {image}; docker save, docker load), or name one that is there with \
-         --image: every image with redis-server 7.0 or newer works"
+         {option}"
     )))
 }
 

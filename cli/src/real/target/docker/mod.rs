@@ -10,23 +10,35 @@
 //! - [`Docker`] is a connection to the daemon, chosen as the `docker` command would choose it,
 //!   together with an image.
 //! - [`Containers`] are the nodes of a cluster: two containers per node, on a network of their own.
-//! - Partitions are firewall rules in the network namespace of each container.
+//! - A helper container in the network namespace of each node cuts its links.
+//! - Nodes are reached by the bridge, by published ports, or by a tunnel through the daemon.
 //! - [`sweep`] removes the leftovers of dead runs; a signal handler cleans up on Ctrl-C.
 
+mod access;
 mod addresses;
 mod archive;
+mod container;
 mod containers;
+mod cuts;
 mod engine;
+mod helper;
 mod host;
 mod image;
 mod interrupt;
+mod link_filter;
 mod namespace;
 mod network;
 mod pair;
+mod probe;
 mod sweep;
+mod terminal;
+mod tunnel;
 
+pub(crate) use access::is_refused_behind;
 pub use containers::Containers;
+pub(crate) use engine::Expected;
 pub use engine::{Docker, Reach};
 pub use image::DEFAULT_IMAGE;
 pub use interrupt::leave_first_interrupt;
 pub use sweep::sweep;
+pub(crate) use terminal::Terminal;

@@ -30,7 +30,7 @@ pub async fn of(api: &Docker, reach: Reach, container: &str) -> Result<PathBuf, 
 
 fn no_access(why: &str) -> LiveError {
     LiveError::new(format!(
-        "hashslot cuts paths in the network of a container, but it has no access to this network \
-         ({why}): use an engine of this Linux machine, as root"
+        "`slow` and `drop` need the network of a container, but hashslot has no access to it \
+         ({why}): use --on processes, or an engine of this Linux machine as root"
     ))
 }

@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use bollard::Docker;
 use bollard::models::{Ipam, IpamConfig, NetworkCreateRequest};
 
-use super::engine::{error_message, status};
+use super::engine::{error_message, is_taken, status};
 use super::interrupt;
 use crate::real::LiveError;
 use crate::real::target::owner;
@@ -44,7 +44,7 @@ impl Network {
             match api.create_network(network.request(run)).await {
                 Ok(_) => return Ok(network),
                 // Another Docker network already uses this subnet.
-                Err(error) if matches!(status(&error), Some(400 | 403 | 409)) => {
+                Err(error) if is_taken(&error) || matches!(status(&error), Some(400 | 403)) => {
                     why = error_message(&error);
                 }
                 Err(error) => {
@@ -65,7 +65,12 @@ impl Network {
         self.host((FIRST_HOST + index) as u8)
     }
 
-    /// Returns this machine's address on the bridge.
+    /// Returns the address of the container for clients.
+    pub fn client_ip(&self) -> Ipv4Addr {
+        self.host((FIRST_HOST + NODES_MAX) as u8)
+    }
+
+    /// Returns the host's address on the bridge.
     pub fn gateway(&self) -> Ipv4Addr {
         self.host(1)
     }
@@ -89,9 +94,8 @@ impl Network {
         }
     }
 
-    /// Whether `/proc/net/route` has a conflicting route to this subnet; false if it cannot be
-    /// read.
-    fn is_routed_here(&self) -> bool {
+    /// Whether `/proc/net/route` has a route to this subnet; false if it cannot be read.
+    pub fn is_routed_here(&self) -> bool {
         let routes = fs::read_to_string("/proc/net/route").unwrap_or_default();
         let wanted = u32::from(self.host(0));
         routes.lines().skip(1).any(|line| {

@@ -5,31 +5,29 @@
 
 use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
-use std::time::Duration;
 
 use bollard::Docker;
+use bollard::errors::Error;
 use bollard::models::{
-    ContainerCreateBody, EndpointIpamConfig, EndpointSettings, HostConfig, NetworkConnectRequest,
-    NetworkDisconnectRequest, NetworkingConfig, PortBinding,
+    ContainerCreateBody, EndpointIpamConfig, EndpointSettings, HostConfig, NetworkingConfig,
+    PortBinding,
 };
-use bollard::query_parameters::{
-    CreateContainerOptionsBuilder, InspectContainerOptions, RemoveContainerOptionsBuilder,
-};
+use bollard::query_parameters::InspectContainerOptions;
 use bytes::Bytes;
 use hashslot_core::base::Addr;
 use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::step::Port;
 
+use super::access::Access;
 use super::archive::{self, FOLDER};
-use super::engine::{Docker as Engine, Reach, error_message, status};
-use super::interrupt;
+use super::container;
+use super::engine::{Docker as Engine, error_message};
 use super::network::Network;
 use crate::real::LiveError;
-use crate::real::target::owner;
 
-const SERVER: &str = "redis-server";
-/// The timeout for a server that only prints something and exits.
-const OUTPUT_TIMEOUT: Duration = Duration::from_secs(10);
+pub const SERVER: &str = "redis-server";
+/// The port of the idle server in the container for clients.
+const CLIENT_PORT: u16 = 6379;
 pub const SETTINGS: &str = "redis.conf";
 
 /// The configuration file and command-line flags of a server.
@@ -46,7 +44,7 @@ pub struct ContainerFactory {
     pub network: Network,
     pub run: String,
     image: String,
-    reach: Reach,
+    pub access: Access,
     init: bool,
 }
 
@@ -54,9 +52,7 @@ pub struct ContainerFactory {
 #[derive(Clone, Debug)]
 pub struct Holder {
     pub id: String,
-    /// The client address within the cluster's network.
-    pub addr: SocketAddrV4,
-    /// The address at which this machine reaches `addr`. It is valid while the holder runs.
+    /// The address at which this machine reaches the client port, while the holder runs.
     pub door: SocketAddrV4,
 }
 
@@ -67,25 +63,9 @@ impl ContainerFactory {
             network,
             run,
             image: engine.image().to_owned(),
-            reach: engine.reach(),
+            access: Access::Bridge,
             init: engine.has_init(),
         }
-    }
-
-    /// Runs redis-server with `args` in a temporary container, and returns its output; empty if it
-    /// does not exit in time.
-    pub async fn output(&self, name: &str, args: &[&str]) -> Result<String, LiveError> {
-        let cmd = Some(args.iter().map(|&arg| arg.to_owned()).collect());
-        let host = HostConfig { network_mode: Some("none".to_owned()), ..HostConfig::default() };
-        let body = ContainerCreateBody { cmd, host_config: Some(host), ..self.body() };
-        let asked = self.create(&format!("redis-{name}-{}", self.run), body).await?;
-        self.start(&asked).await?;
-        let output =
-            tokio::time::timeout(OUTPUT_TIMEOUT, archive::log_to_the_end(&self.api, &asked)).await;
-        let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
-        // If this fails, the container is removed with the run.
-        let _ = self.api.remove_container(&asked, Some(options)).await;
-        Ok(output.unwrap_or_default())
     }
 
     /// Starts a node at the real address `addr`, beside its `holder` or else a new one. Returns the
@@ -119,11 +99,27 @@ impl ContainerFactory {
         port: Port,
         addr: Addr,
     ) -> Result<Holder, LiveError> {
-        let addr = endpoint_of(addr);
-        let id = self.create(name, self.holder(port, addr)).await?;
+        let args = ["--port", "0", "--unixsocket", "holder.sock"];
+        self.start_idle(name, &format!("redis-{port}"), endpoint_of(addr), &args).await
+    }
+
+    /// Starts the container for clients. Its server listens, to show whether it can be reached.
+    pub async fn start_client(&self, password: &str) -> Result<Holder, LiveError> {
+        let addr = SocketAddrV4::new(self.network.client_ip(), CLIENT_PORT);
+        self.start_idle("redis-client", "redis-client", addr, &["--requirepass", password]).await
+    }
+
+    async fn start_idle(
+        &self,
+        name: &str,
+        hostname: &str,
+        addr: SocketAddrV4,
+        args: &[&str],
+    ) -> Result<Holder, LiveError> {
+        let id = self.create(name, self.holder(hostname, addr, args)).await?;
         self.start(&id).await?;
         match self.door(&id, addr).await {
-            Ok(door) => Ok(Holder { id, addr, door }),
+            Ok(door) => Ok(Holder { id, door }),
             Err(err) => Err(self.diagnose(&id, err).await),
         }
     }
@@ -146,16 +142,7 @@ impl ContainerFactory {
 
     pub async fn start(&self, container: &str) -> Result<(), LiveError> {
         let started = self.api.start_container(container, None).await;
-        started.map_err(|error| {
-            let (why, image) = (error_message(&error), &self.image);
-            LiveError::new(match why.contains("executable file") || why.contains("no such file") {
-                true => no_server(image, &why),
-                false => format!(
-                    "a container of {image} does not start: {why}; for the reason, look at \
-                     `docker events` and the engine's log"
-                ),
-            })
-        })
+        started.map_err(|error| start_error(&self.image, SERVER, &error))
     }
 
     /// Refines a startup error: if the holder has exited, taking its network with it, its last log
@@ -168,37 +155,19 @@ impl ContainerFactory {
         }
         let log = archive::log(&self.api, holder).await;
         match log.trim_end().lines().last() {
-            Some(last) => LiveError::new(no_server(&self.image, last)),
+            Some(last) => LiveError::new(no_program(&self.image, SERVER, last)),
             // No log: the server never ran, or the container is being removed.
             None => err,
         }
     }
 
-    /// Disconnects the holder from the network, which isolates the node in both directions.
-    pub async fn disconnect(&self, holder: &str) -> Result<(), LiveError> {
-        let request = NetworkDisconnectRequest { container: holder.to_owned(), force: Some(true) };
-        let done = self.api.disconnect_network(&self.network.name, request).await;
-        done.map_err(|error| {
-            LiveError::new(format!("cannot disconnect it: {}", error_message(&error)))
-        })
-    }
-
-    /// Reconnects a holder to the network, and returns it with its new published port.
-    pub async fn reconnect(&self, holder: &Holder) -> Result<Holder, LiveError> {
-        let request = NetworkConnectRequest {
-            container: holder.id.clone(),
-            endpoint_config: Some(endpoint(*holder.addr.ip())),
-        };
-        let done = self.api.connect_network(&self.network.name, request).await;
-        done.map_err(|error| {
-            LiveError::new(format!("cannot connect it: {}", error_message(&error)))
-        })?;
-        Ok(Holder { door: self.door(&holder.id, holder.addr).await?, ..holder.clone() })
-    }
-
     /// Returns the address at which this machine reaches a holder's client address `addr`.
     async fn door(&self, holder: &str, addr: SocketAddrV4) -> Result<SocketAddrV4, LiveError> {
-        let Reach::Published(at) = self.reach else { return Ok(addr) };
+        let at = match &self.access {
+            Access::Bridge => return Ok(addr),
+            Access::Tunnel(entrance) => return entrance.open(addr).await,
+            Access::Published(at) => *at,
+        };
         let port = addr.port();
         let unknown =
             || LiveError::new(format!("the engine does not report where it publishes {port}"));
@@ -211,19 +180,18 @@ impl ContainerFactory {
         Ok(SocketAddrV4::new(at, number.ok_or_else(unknown)?))
     }
 
-    fn holder(&self, port: Port, addr: SocketAddrV4) -> ContainerCreateBody {
+    fn holder(&self, hostname: &str, addr: SocketAddrV4, args: &[&str]) -> ContainerCreateBody {
         let name = &self.network.name;
         let endpoints = HashMap::from([(name.clone(), endpoint(*addr.ip()))]);
         let host = HostConfig { network_mode: Some(name.clone()), ..self.host() };
-        let idle = ["--port", "0", "--unixsocket", "holder.sock", "--save", ""];
         let body = ContainerCreateBody {
-            hostname: Some(format!("redis-{port}")),
-            cmd: Some(idle.map(str::to_owned).to_vec()),
+            hostname: Some(hostname.to_owned()),
+            cmd: Some(args.iter().chain(&["--save", ""]).map(|&arg| arg.to_owned()).collect()),
             networking_config: Some(NetworkingConfig { endpoints_config: Some(endpoints) }),
             host_config: Some(host),
-            ..self.body()
+            ..base_body(&self.image)
         };
-        let Reach::Published(at) = self.reach else { return body };
+        let Access::Published(at) = self.access else { return body };
         let binding = PortBinding { host_ip: Some(at.to_string()), host_port: None };
         let bindings = HashMap::from([(exposed(addr.port()), Some(vec![binding]))]);
         let host = body.host_config.unwrap_or_default();
@@ -240,7 +208,7 @@ impl ContainerFactory {
         ContainerCreateBody {
             cmd: Some([format!("{FOLDER}/{SETTINGS}")].into_iter().chain(flags).collect()),
             host_config: Some(HostConfig { network_mode: mode, ..self.host() }),
-            ..self.body()
+            ..base_body(&self.image)
         }
     }
 
@@ -248,37 +216,37 @@ impl ContainerFactory {
         HostConfig { init: Some(self.init), ..HostConfig::default() }
     }
 
-    /// The settings common to both containers. They override the image's entrypoint, user and
-    /// working directory.
-    fn body(&self) -> ContainerCreateBody {
-        ContainerCreateBody {
-            image: Some(self.image.clone()),
-            entrypoint: Some(vec![SERVER.to_owned()]),
-            working_dir: Some(FOLDER.to_owned()),
-            user: Some("0:0".to_owned()),
-            labels: Some(owner::labels(&self.run)),
-            ..ContainerCreateBody::default()
-        }
-    }
-
-    /// Creates a container and returns its ID. If the name is taken, appends the name of the run.
     async fn create(&self, name: &str, body: ContainerCreateBody) -> Result<String, LiveError> {
-        let _guard = interrupt::creation_guard().await;
-        let named = |name: &str| Some(CreateContainerOptionsBuilder::default().name(name).build());
-        let mut made = self.api.create_container(named(name), body.clone()).await;
-        if made.as_ref().is_err_and(|error| status(error) == Some(409)) {
-            let longer = format!("{name}-{}", self.run);
-            made = self.api.create_container(named(&longer), body).await;
-        }
-        made.map(|made| made.id).map_err(|error| {
-            let why = error_message(&error);
-            LiveError::new(format!("the engine cannot make the container {name}: {why}"))
-        })
+        container::create(&self.api, &self.run, name, body).await
     }
 }
 
-fn no_server(image: &str, why: &str) -> String {
-    format!("the image {image} has no working {SERVER} ({why}): name another one with --image")
+/// The settings of every container of the nodes' image. They override its entrypoint, user and
+/// working directory.
+pub fn base_body(image: &str) -> ContainerCreateBody {
+    ContainerCreateBody {
+        image: Some(image.to_owned()),
+        entrypoint: Some(vec![SERVER.to_owned()]),
+        working_dir: Some(FOLDER.to_owned()),
+        user: Some("0:0".to_owned()),
+        ..ContainerCreateBody::default()
+    }
+}
+
+/// Explains why a container that runs `program` did not start.
+pub fn start_error(image: &str, program: &str, error: &Error) -> LiveError {
+    let why = error_message(error);
+    LiveError::new(match why.contains("executable file") || why.contains("no such file") {
+        true => no_program(image, program, &why),
+        false => format!(
+            "a container of {image} does not start: {why}; for the reason, look at \
+             `docker events` and the engine's log"
+        ),
+    })
+}
+
+fn no_program(image: &str, program: &str, why: &str) -> String {
+    format!("the image {image} has no working {program} ({why}): name another one with --image")
 }
 
 fn endpoint(ip: Ipv4Addr) -> EndpointSettings {

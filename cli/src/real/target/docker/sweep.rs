@@ -4,12 +4,11 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use bollard::Docker;
-use bollard::query_parameters::{
-    ListContainersOptionsBuilder, ListNetworksOptionsBuilder, RemoveContainerOptionsBuilder,
-};
+use bollard::query_parameters::{ListContainersOptionsBuilder, ListNetworksOptionsBuilder};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
+use super::container;
 use super::engine::{Docker as Engine, error_message, status};
 use crate::real::LiveError;
 use crate::real::target::owner::{OWNER, Owner, RUN};
@@ -116,8 +115,7 @@ async fn remove_containers(api: &Docker, resources: Vec<Resource>) -> Result<(),
     for Resource { id, name, .. } in resources {
         let api = api.clone();
         removals.spawn(async move {
-            let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
-            match api.remove_container(&id, Some(options)).await {
+            match container::remove(&api, &id).await {
                 Err(error) if !matches!(status(&error), Some(404 | 409)) => Err(LiveError::new(
                     format!("cannot remove container {name}: {}", error_message(&error)),
                 )),

@@ -5,13 +5,14 @@
 //! element of a set of `from . to` pairs, and a crashed machine an element of a set of addresses. A
 //! redirect to the proxy is an element of a DNAT map. A connection to be reset is a set element
 //! that expires after a minute, when the connection is gone. Packets are dropped on input, so the
-//! sender's kernel sees silence, as with a broken cable; only the packets of a crashed container
-//! are dropped on output.
+//! sender's kernel sees silence, as with a broken cable. Containers use only the redirects and
+//! the resets.
 
 use std::io::Write;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::OnceLock;
 
 use super::links::PROXY_PORTS;
 use crate::real::LiveError;
@@ -98,10 +99,6 @@ impl Firewall {
         self.change("add", "broken", &element)
     }
 
-    pub fn cut(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), LiveError> {
-        self.cut_all(&[(from, to)])
-    }
-
     /// Drops the packets of each pair of sender and receiver, in one transaction.
     pub fn cut_all(&mut self, pairs: &[(Ipv4Addr, Ipv4Addr)]) -> Result<(), LiveError> {
         if pairs.is_empty() {
@@ -173,13 +170,6 @@ impl Firewall {
              reject with tcp reset\n}}\n}}\n",
             own = PROXY_PORTS.start
         ))?;
-        if self.namespace.is_some() {
-            self.run(&format!(
-                "table ip {table} {{\n\
-                 chain mute {{\ntype filter hook output priority 0; policy accept;\n\
-                 ip saddr @silent drop\n}}\n}}\n"
-            ))?;
-        }
         self.state = State::Made;
         Ok(())
     }
@@ -196,6 +186,17 @@ impl Drop for Firewall {
             let _ = self.run(&format!("delete table ip {}\n", self.table));
         }
     }
+}
+
+/// Whether nftables is installed, and this process may use it.
+pub fn is_usable() -> bool {
+    static IS_USABLE: OnceLock<bool> = OnceLock::new();
+    *IS_USABLE.get_or_init(|| run(None, "list tables\n").is_ok())
+}
+
+/// Returns the PATH with the sbin directories, which only root has in it.
+pub fn path_with_sbin() -> String {
+    format!("{}:/usr/sbin:/sbin", std::env::var("PATH").unwrap_or_default())
 }
 
 /// Lists the tables of process clusters, each with its loopback network number.
@@ -243,10 +244,8 @@ fn run(namespace: Option<&Path>, script: &str) -> Result<(), LiveError> {
     }
 }
 
-/// Builds the `nft` command, inside `namespace` if given. Adds the sbin directories, which only
-/// root has in its PATH.
+/// Builds the `nft` command, inside `namespace` if given.
 fn nft(namespace: Option<&Path>) -> Command {
-    let path = std::env::var("PATH").unwrap_or_default();
     let mut command = match namespace {
         None => Command::new("nft"),
         Some(namespace) => {
@@ -255,6 +254,6 @@ fn nft(namespace: Option<&Path>) -> Command {
             enter
         }
     };
-    command.env("PATH", format!("{path}:/usr/sbin:/sbin"));
+    command.env("PATH", path_with_sbin());
     command
 }

@@ -10,6 +10,7 @@ pub(crate) mod reaper;
 pub(crate) mod redis_server;
 pub(crate) mod run_dir;
 mod upgrade;
+pub(crate) mod user_namespace;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;

@@ -1,0 +1,51 @@
+//! Gives a user without root a firewall: in new user and network namespaces, nftables works.
+//!
+//! A process with threads cannot enter a user namespace, so hashslot executes itself again through
+//! `unshare`. It keeps its PID and its terminal, and then reaches only its own loopback network.
+
+use std::env;
+use std::fs;
+use std::os::unix::fs::FileTypeExt;
+use std::os::unix::process::CommandExt;
+use std::process::Command;
+use std::sync::Arc;
+
+use hashslot_core::lesson::Lesson;
+
+use crate::real::target::faults::firewall;
+use crate::real::target::support::Need;
+
+/// Starts this program again in a network of its own, if `lessons` need a firewall for processes
+/// that is available only there. Otherwise returns. Call it before any output.
+pub fn enter_own_network(lessons: &[Arc<Lesson>]) {
+    // Inside, the user is root.
+    let is_needed = !rustix::process::geteuid().is_root()
+        && lessons.iter().flat_map(Need::of_lesson).any(Need::uses_firewall)
+        && !firewall::is_usable();
+    let works = || {
+        let listed = unshare().args(["nft", "list", "tables"]).output();
+        listed.is_ok_and(|output| output.status.success())
+    };
+    if is_needed
+        && !reads_a_pipe()
+        && works()
+        && let Ok(program) = env::current_exe()
+    {
+        // If this fails, the steps that need the firewall are refused.
+        let _ = unshare().arg(program).args(env::args_os().skip(1)).exec();
+    }
+}
+
+/// Whether an argument names a pipe, which cannot be read a second time.
+fn reads_a_pipe() -> bool {
+    env::args_os().flat_map(fs::metadata).any(|file| file.file_type().is_fifo())
+}
+
+/// Returns a command that runs its arguments in new namespaces.
+fn unshare() -> Command {
+    let mut command = Command::new("unshare");
+    command.args(["--user", "--map-root-user", "--net"]);
+    command.args(["sh", "-c", r#"ip link set lo up && exec "$0" "$@""#]);
+    command.env("PATH", firewall::path_with_sbin());
+    command
+}
