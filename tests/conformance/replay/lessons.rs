@@ -1,8 +1,8 @@
 //! Replays the built-in lessons with `--fast` on processes and in containers.
 //!
-//! Lessons alternate between the two targets. Each runs on both if it chooses its addresses, or if
-//! `HASHSLOT_SCRIPTS` is set, as by `make soak`. `SCRIPT=02-,10-` selects lessons by their file
-//! names.
+//! In containers, every level and lesson is tried, in the stand-in for Docker Desktop. Processes
+//! play every other lesson, and those that choose their addresses or cannot play in containers; all
+//! if `HASHSLOT_SCRIPTS` is set, as by `make soak`. `SCRIPT=02-,10-` selects by file names.
 //!
 //! A few run concurrently on each target, since they mostly wait. A lesson that differs is retried
 //! once, alone, and must then be equal: a busy machine may miss a deadline, but a wrong rule
@@ -17,7 +17,8 @@ use hashslot_core::Version;
 use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson};
 use hashslot_core::lesson::FrontMatter;
 use hashslot_tests::binary;
-use hashslot_tests::live::engine::{docker, image};
+use hashslot_tests::live::engine::{HELPER_IMAGE, HELPER_VAR, docker, image};
+use hashslot_tests::live::stand_in::StandIn;
 use hashslot_tests::live::{can_partition, needs_newer_server, program};
 use hashslot_tests::real::version;
 use hashslot_tests::retry::retry;
@@ -41,7 +42,7 @@ fn replay(name: &str, on: TargetKind) -> Value {
         command.env("HASHSLOT_REDIS_SERVER", version::program(front.version));
     }
     if on == TargetKind::Docker {
-        command.args(["--image", &image()]);
+        command.args(["--image", &image()]).env(HELPER_VAR, HELPER_IMAGE);
     }
     let output = command.output().expect("the binary runs");
     let report = serde_json::from_slice(&output.stdout);
@@ -56,26 +57,24 @@ fn replay_equal(name: &str, on: TargetKind) -> Result<Value, String> {
     })
 }
 
-/// Whether the built-in lesson at `index` runs on the target `on`.
-fn is_played(index: usize, on: TargetKind) -> bool {
-    let lesson = &BUILTIN_LESSONS[index];
-    if !can_play(lesson.source, on) {
-        return false;
-    }
-    if let Ok(wanted) = std::env::var("SCRIPT") {
-        return wanted.split(',').any(|part| lesson.file.contains(part));
-    }
-    // Each target has its own code for addresses.
-    let front = FrontMatter::parse(lesson.source);
-    front.is_some_and(|front| front.cluster.address.is_some())
-        || !can_play(lesson.source, TargetKind::Docker)
-        || TargetKind::ALL[index % TargetKind::ALL.len()] == on
-        || std::env::var_os("HASHSLOT_SCRIPTS").is_some()
+/// Whether `SCRIPT`, if it is set, selects a lesson.
+fn is_selected(lesson: &BuiltinLesson) -> bool {
+    let wanted = std::env::var("SCRIPT").unwrap_or_default();
+    wanted.split(',').any(|part| lesson.file.contains(part))
 }
 
-/// The IDs of the lessons that run on a target. The last, longest lessons come first.
-fn shipped_lessons(on: TargetKind) -> Vec<&'static str> {
-    let played = BUILTIN_LESSONS.iter().enumerate().filter(|(index, _)| is_played(*index, on));
+/// The IDs of the lessons that run on processes. The last, longest lessons come first.
+fn lessons_on_processes() -> Vec<&'static str> {
+    let wants_all = ["SCRIPT", "HASHSLOT_SCRIPTS"].iter().any(|name| std::env::var(name).is_ok());
+    let played = BUILTIN_LESSONS.iter().enumerate().filter(|(index, lesson)| {
+        // Each target has its own code for addresses.
+        let front = FrontMatter::parse(lesson.source);
+        let is_due = wants_all
+            || index % 2 == 0
+            || front.is_some_and(|front| front.cluster.address.is_some())
+            || !can_play(lesson.source, TargetKind::Docker);
+        is_due && is_selected(lesson) && can_play(lesson.source, TargetKind::Processes)
+    });
     played.map(|(_, lesson)| lesson.id).rev().collect()
 }
 
@@ -92,24 +91,59 @@ fn a_short_lesson_is_equal_on_processes_and_in_containers() {
 #[test]
 fn shipped_lessons_are_equal_on_processes() {
     let Some(_) = program() else { return };
-    assert_all_equal(&shipped_lessons(TargetKind::Processes), TargetKind::Processes);
+    assert_all_equal(&lessons_on_processes(), TargetKind::Processes);
 }
 
+/// What does not play on a laptop: simulated clients or data, an upgrade, and a slow link.
+const NOT_ON_A_LAPTOP: [&str; 5] = [
+    "09-sell-the-seat-twice.md",
+    "11-the-hot-key.md",
+    "31-endless-resync.md",
+    "32-rolling-upgrade.md",
+    "33-moving-slots-atomically.md",
+];
+
 #[test]
-fn shipped_lessons_are_equal_in_containers() {
-    let Some(_) = docker() else { return };
-    assert_all_equal(&shipped_lessons(TargetKind::Docker), TargetKind::Docker);
+fn shipped_levels_and_lessons_are_equal_in_containers_on_a_laptop() {
+    let Some(laptop) = StandIn::start() else { return };
+    let all = BUILTIN_LEVELS.iter().chain(BUILTIN_LESSONS.iter());
+    let lessons: Vec<_> = all.filter(|lesson| is_selected(lesson)).rev().collect();
+    let verdicts = parallel::map(&lessons, CONCURRENCY, |lesson| {
+        retry(&format!("{} on a laptop", lesson.id), 2, || replay_on_laptop(&laptop, lesson))
+    });
+    let wrong: Vec<String> = verdicts.into_iter().filter_map(Result::err).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Prints one row of the results. Fails unless the lesson is equal, or refused as expected.
+fn replay_on_laptop(laptop: &StandIn, lesson: &BuiltinLesson) -> Result<(), String> {
+    let mut command = laptop.hashslot();
+    command.args(["replay", lesson.id, "--fast", "--report", "json", "--on", "docker"]);
+    let output = command.args(["--image", &image()]).output().expect("the binary runs");
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let plays = report["not_done"].as_array().is_some_and(Vec::is_empty);
+    let row = match &report {
+        Value::Null => format!("refused: {}", text(&output.stderr).trim()),
+        _ if !plays => format!("skips {}", report["not_done"][0]),
+        _ if output.status.success() => "equal".to_owned(),
+        _ => format!("different: {}", report["differences"][0]),
+    };
+    println!("{}: {row}", lesson.file);
+    match NOT_ON_A_LAPTOP.iter().any(|file| lesson.file.ends_with(file)) {
+        true if !plays => {}
+        false if plays && output.status.success() => assert_documented(lesson.id, &report),
+        _ => return Err(format!("{}: {row}", lesson.file)),
+    }
+    Ok(())
 }
 
 /// Level 9 has a client beside a node, and level 11 a workload: real nodes have neither.
 #[test]
 fn the_solutions_of_levels_are_equal_on_processes() {
     let Some(_) = program() else { return };
-    let wanted = std::env::var("SCRIPT").unwrap_or_default();
-    let levels = BUILTIN_LEVELS.iter().filter(|level| {
-        ![9, 11].contains(&level.number())
-            && wanted.split(',').any(|part| level.file.contains(part))
-    });
+    let levels = BUILTIN_LEVELS
+        .iter()
+        .filter(|level| ![9, 11].contains(&level.number()) && is_selected(level));
     assert_all_equal(&levels.map(|level| level.id).collect::<Vec<_>>(), TargetKind::Processes);
 }
 

@@ -5,6 +5,7 @@ mod export;
 #[cfg(target_os = "linux")]
 mod export_scripts;
 mod faults;
+mod laptop;
 mod leftovers;
 mod lessons;
 mod protected_bus;

@@ -8,6 +8,7 @@ pub mod grammar;
 pub mod pair;
 pub mod play;
 pub mod random;
+pub mod stand_in;
 pub mod transcript;
 
 use std::process::Command;
