@@ -28,6 +28,7 @@ const HOST_VAR: &str = "DOCKER_HOST";
 #[derive(Clone)]
 pub struct Docker {
     api: bollard::Docker,
+    address: String,
     runtime: Arc<Runtime>,
     image: String,
     reach: Reach,
@@ -102,6 +103,7 @@ impl Docker {
         let helper_image = env::var(HELPER_VAR).ok().filter(|name| !name.is_empty());
         Ok(Docker {
             api,
+            address: host.to_owned(),
             runtime: Arc::new(runtime),
             image: image.to_owned(),
             reach: reach_of(host, &info),
@@ -171,6 +173,11 @@ impl Docker {
     /// Whether containers can run an init process as PID 1.
     pub(super) fn has_init(&self) -> bool {
         self.init == Init::Available
+    }
+
+    /// The daemon's address, as [`Docker::at`] takes it.
+    pub(super) fn address(&self) -> &str {
+        &self.address
     }
 
     pub(super) fn api(&self) -> &bollard::Docker {

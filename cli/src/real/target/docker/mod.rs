@@ -26,6 +26,7 @@ mod host;
 mod image;
 mod interrupt;
 mod link_filter;
+pub(crate) mod named;
 mod namespace;
 mod network;
 mod pair;

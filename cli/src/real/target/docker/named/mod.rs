@@ -1,0 +1,23 @@
+//! The containers of a user's cluster, named one by one or as a Compose project.
+//!
+//! - [`find`] lists them with the addresses of their servers. It only reads.
+//! - [`LentContainers`] injects faults into them. It acts on a container only by its ID, and only
+//!   after it has seen the node's ID inside. It never removes, recreates or reconfigures one.
+//! - A [`Loan`] describes the containers before the first fault, so that any process can bring
+//!   them back to that state.
+
+mod discovery;
+mod doors;
+mod faults;
+mod holders;
+mod identity;
+mod inspection;
+mod lent;
+mod loan;
+mod member;
+mod restrictions;
+mod server;
+
+pub use discovery::{ContainerNames, NamedContainer, find};
+pub use lent::{LentContainers, LentNode};
+pub use loan::Loan;
