@@ -27,6 +27,7 @@ pub mod ports;
 pub mod random_steps;
 #[cfg(unix)]
 pub mod real;
+pub mod released;
 pub mod report;
 pub mod retry;
 pub mod scripts;

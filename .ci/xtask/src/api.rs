@@ -122,7 +122,10 @@ impl NameList {
             let entry = self.0.get_mut(&export.path).expect("every path was added");
             for member in &export.members {
                 if listed.insert((&export.definition, name_of(member))) {
-                    entry.suffix.clone_from(&export.suffix);
+                    // Listed arguments may have been corrected by hand.
+                    if entry.suffix.is_empty() {
+                        entry.suffix.clone_from(&export.suffix);
+                    }
                     entry.members_of(release).insert(member.clone());
                 }
             }

@@ -105,7 +105,7 @@ impl BuiltinLesson {
     /// Returns lesson `id` as of commit `3bca6030`, whose class journals do not store lesson texts.
     #[doc(hidden)]
     pub fn of_first_class_release(id: &str) -> Option<&'static BuiltinLesson> {
-        // That release is scanned first, so it has every text that differs from today's.
+        // No release that is scanned before it shares a text with it, so none has another prefix.
         let released = INDEX.released.iter().filter(|old| old.path.starts_with("3bca6030-"));
         released.chain(BuiltinLesson::all()).find(|builtin| builtin.id == id)
     }

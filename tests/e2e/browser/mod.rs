@@ -35,6 +35,7 @@ mod pseudo;
 mod publish;
 mod questions;
 mod reading;
+mod released;
 mod room;
 mod sandbox;
 mod served;

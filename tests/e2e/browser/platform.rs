@@ -13,12 +13,22 @@ use serde_json::{Value, json};
 use super::course::{course, lesson, publish};
 
 const SCORE: &str = "cmi.core.score.raw";
-const STATUS: &str = "cmi.core.lesson_status";
+pub const STATUS: &str = "cmi.core.lesson_status";
 
 /// Builds a course's SCORM package and returns its files together with the mock platform's page.
 fn package(folder: &Path) -> Build {
     let path = folder.with_extension("zip");
     assert!(publish(folder, "--scorm", &path).status.success());
+    unpack(&path)
+}
+
+/// Like [`package`], with a score that counts the answers.
+pub fn scored_package(folder: &Path) -> Build {
+    let scratch = tempfile::tempdir().unwrap();
+    let path = scratch.path().join("course.zip");
+    let mut command = std::process::Command::new(hashslot_tests::binary());
+    command.arg("site").arg(folder).arg("--scorm").arg(&path).args(["--score", "answers"]);
+    assert!(command.output().unwrap().status.success());
     unpack(&path)
 }
 
@@ -36,12 +46,12 @@ fn unpack(path: &Path) -> Build {
     build
 }
 
-fn new_student(id: &str) -> Value {
+pub fn new_student(id: &str) -> Value {
     json!({ "cmi.core.student_id": id, STATUS: "not attempted" })
 }
 
 /// Launches the package for a student, and enters the lab's frame.
-async fn launch(page: &Page, computer: &BuildServer, record: &Value) {
+pub async fn launch(page: &Page, computer: &BuildServer, record: &Value) {
     page.goto(&format!("{}platform.html", computer.url)).await;
     page.evaluate(&format!("launch({record}); return true;")).await;
     page.wait_for_value("return scores.length > 0;").await;
@@ -52,7 +62,7 @@ async fn launch(page: &Page, computer: &BuildServer, record: &Value) {
 
 /// Ends the launch, and returns the student's record. Asserts that no saved score was lower than
 /// `at_launch`, or than the one before it.
-async fn leave(page: &Page, at_launch: u64) -> Value {
+pub async fn leave(page: &Page, at_launch: u64) -> Value {
     page.leave_frames().await;
     let record = page.evaluate("return leave();").await;
     let scores: Vec<u64> = serde_json::from_value(page.evaluate("return scores;").await).unwrap();
@@ -67,11 +77,20 @@ async fn finish(page: &Page, file: &str, step: &str) {
     page.click("#primary").await;
 }
 
+/// Answers the quiz "Is NAME right?", which ends its lesson.
+pub async fn answer(page: &Page, name: &str, option: usize) {
+    page.wait_for_text(".quiz", &format!("Is {name} right?")).await;
+    for part in [&format!("input[value='{option}']"), ".commit", ".continue"] {
+        page.click(&format!(".quiz {part}")).await;
+    }
+    page.find("#the-end").await;
+}
+
 async fn wait_for_score(page: &Page, score: u64) {
     page.wait_for_value(&format!("return top.record['{SCORE}'] === '{score}';")).await;
 }
 
-async fn blank(browser: &Browser) -> Page {
+pub async fn blank(browser: &Browser) -> Page {
     browser.open("about:blank", Screen::DESKTOP, Theme::Light).await
 }
 
@@ -228,33 +247,22 @@ async fn a_score_of_answers_counts_the_first_answers_on_any_computer() {
     for (file, name) in [("01-begin.md", "A"), ("02-the end.md", "B")] {
         fs::write(folder.join(file), lesson(name, "", &quiz(name))).unwrap();
     }
-    let path = folder.with_extension("zip");
-    let mut command = std::process::Command::new(hashslot_tests::binary());
-    command.arg("site").arg(&folder).arg("--scorm").arg(&path).args(["--score", "answers"]);
-    assert!(command.output().unwrap().status.success());
-    let build = unpack(&path);
+    let build = scored_package(&folder);
     let (school, home) = (BuildServer::start(&build), BuildServer::start(&build));
     let page = blank(&browser).await;
-    let answer = async |name: &str, option: usize| {
-        page.wait_for_text(".quiz", &format!("Is {name} right?")).await;
-        for part in [&format!("input[value='{option}']"), ".commit", ".continue"] {
-            page.click(&format!(".quiz {part}")).await;
-        }
-        page.find("#the-end").await;
-    };
     launch(&page, &school, &new_student("ann")).await;
-    answer("A", 1).await;
+    answer(&page, "A", 1).await;
     page.click("#lessons summary").await;
     page.click("#again").await;
-    answer("A", 0).await;
+    answer(&page, "A", 0).await;
     let ann = leave(&page, 0).await;
     assert_eq!(ann[SCORE], "0");
 
     launch(&page, &home, &ann).await;
-    answer("A", 0).await;
+    answer(&page, "A", 0).await;
     // A teacher's lesson also opens by the name of its file.
     page.evaluate("location.hash = '#lesson=the-end'; return true;").await;
-    answer("B", 0).await;
+    answer(&page, "B", 0).await;
     page.wait_for_value(&format!("return top.record['{STATUS}'] === 'completed';")).await;
     assert_eq!(leave(&page, 0).await[SCORE], "50");
 }

@@ -15,7 +15,7 @@ use super::course::{PythonServer, course, lesson, publish};
 const ANSWER: &str = "read/answers/moved-or-ask.html";
 
 /// The folder with the built-in site, as `hashslot site` writes it.
-static SITE: LazyLock<PathBuf> = LazyLock::new(|| {
+pub static SITE: LazyLock<PathBuf> = LazyLock::new(|| {
     let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("the built-in site");
     let output = Command::new(binary()).args(["site", "--out"]).arg(&out).output().unwrap();
     assert!(output.status.success(), "{output:?}");

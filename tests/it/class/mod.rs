@@ -1,7 +1,7 @@
 //! The server of a live class, with scripted pages.
 
 mod durability;
-mod follower;
+pub mod follower;
 mod following;
 mod limits;
 mod marks;

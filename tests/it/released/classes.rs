@@ -4,12 +4,16 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use hashslot_core::lab::class::{Lead, Message, Pace, Request, Vote};
-use hashslot_tests::class::{ClassServer, LESSON, PREDICTION, QUIZ, vote};
+use hashslot_core::lab::class::{
+    Lead, Message, Pace, Place, Request, Solution, StudentChange, Vote,
+};
+use hashslot_core::lab::{BuiltinLesson, own_key};
+use hashslot_tests::class::{ClassServer, GOAL, LESSON, PREDICTION, QUIZ, place, vote, with_goal};
 use hashslot_tests::{binary, root};
 use serde::{Deserialize, Serialize};
 
 use super::{assert_state, new_release, read, stored};
+use crate::class::follower::Follower;
 
 /// The state of a class after its journal was replayed.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
@@ -23,10 +27,10 @@ struct ClassState {
 fn a_class_continues_from_its_journal() {
     let mut server = ClassServer::start();
     if let Some(folder) = new_release() {
-        store_journal(&server, &folder.join("classes"));
+        store_journal(&folder.join("classes"));
     }
     let journals = stored("classes", "journal");
-    assert!(journals.len() >= 2, "{journals:?}");
+    assert!(journals.len() >= 3, "{journals:?}");
     for path in journals {
         server.kill();
         fs::copy(&path, server.folder().join(".journal")).unwrap();
@@ -75,16 +79,75 @@ fn a_released_journal_and_hand_in_give_the_marks_without_more_options() {
     assert_eq!(server.results(&["--json"]), before);
 }
 
-/// Holds a short class with every kind of record, and copies its journal and lesson into `folder`.
-fn store_journal(server: &ClassServer, folder: &Path) {
-    let mut teacher = server.teacher();
-    let ((mut first, _), (mut second, _)) = (server.student(0), server.student(1));
-    assert_eq!(first.ask(&Request::Vote(vote(PREDICTION, &[0]))), Message::Done);
-    assert_eq!(first.ask(&Request::Vote(vote(PREDICTION, &[2]))), Message::Done);
-    assert_eq!(teacher.ask(&Request::SetPace(Pace::Own)), Message::Done);
-    let answer = Vote { is_final: true, ..vote(QUIZ, &[0, 1]) };
-    assert_eq!(second.ask(&Request::Vote(answer)), Message::Done);
+/// Such a journal has only the id of a lesson. The catalogue lists a text under one release only.
+#[test]
+fn a_journal_without_texts_gets_those_of_its_release() {
+    let texts = ["lessons", "incidents"].map(|kind| stored(kind, "md")).concat();
+    for path in texts.iter().filter(|path| path.iter().any(|part| part == "3bca6030")) {
+        let (_, id) = path.file_stem().unwrap().to_str().unwrap().split_once('-').unwrap();
+        assert_eq!(BuiltinLesson::of_first_class_release(id).unwrap().source, read(path));
+    }
+}
+
+/// The lesson and the class list come from the journal alone.
+#[test]
+fn a_journal_gives_the_same_gradebook() {
+    let books = stored("classes", "csv");
+    assert!(!books.is_empty());
+    for path in books {
+        let folder = tempfile::tempdir().unwrap();
+        fs::copy(path.with_extension("journal"), folder.path().join(".journal")).unwrap();
+        let mut command = Command::new(binary());
+        let output = command.arg("results").arg(folder.path()).arg("--gradebook").output().unwrap();
+        let book = String::from_utf8(output.stdout).unwrap();
+        assert_eq!(book.trim_start_matches('\u{feff}'), read(&path), "{}", path.display());
+    }
+}
+
+/// Holds a short class with every kind of record, and stores its journal, lesson and gradebook.
+fn store_journal(folder: &Path) {
+    let text = with_goal(LESSON);
+    let (mut server, lesson) = (ClassServer::teaching(&text), own_key(&text));
+    server.kill();
+    let list = "Name,ID,Email\nAnn Lee,1,ann@uni.example\nBo Roe,2,bo@uni.example\nCy Poe,3,\n";
+    fs::write(server.home.path().join("list.csv"), list).unwrap();
+    server.restart_with(&["--students", "list.csv"]);
+
+    let join = |token, name| {
+        let mut page = server.connect();
+        assert!(matches!(page.ask(&server.join(token, name)), Message::Joined { .. }));
+        page
+    };
+    let answer = |block, options: &[usize], is_final| {
+        Request::Vote(Vote { lesson: lesson.clone(), is_final, ..vote(block, options) })
+    };
+    let manage = |student, change| Request::Manage { student, change };
+    let mut solver = Follower::open(&text);
+    solver.solve(GOAL, &[]);
+    let solution = Solution { lesson: lesson.clone(), blocks: vec![GOAL], lab: solver.link() };
+    let students = [(9, "Ann Lee"), (1, "B"), (2, "B again"), (3, "Guest")];
+    let mut pages = Vec::from(students.map(|(token, name)| join(token, name)));
+    let teacher = pages.len();
+    pages.push(server.enter_as_teacher());
+    for (page, request) in [
+        (teacher, Request::Move(Place { lesson: lesson.clone(), ..place(PREDICTION) })),
+        (0, answer(PREDICTION, &[0], false)),
+        (0, answer(PREDICTION, &[2], false)),
+        (3, answer(PREDICTION, &[2], false)),
+        (teacher, Request::SetPace(Pace::Own)),
+        (2, answer(QUIZ, &[0, 1], true)),
+        (0, Request::Solve(solution)),
+        (teacher, manage(1, StudentChange::Rename("Bo Roe".into()))),
+        (teacher, manage(2, StudentChange::MergeInto(1))),
+        (teacher, manage(3, StudentChange::Remove)),
+        (teacher, manage(0, StudentChange::Release)),
+    ] {
+        assert_eq!(pages[page].ask(&request), Message::Done, "{request:?}");
+    }
+    // Her second device has the token with which the test comes back.
+    join(0, "Ann Lee");
     fs::create_dir_all(folder).unwrap();
-    fs::write(folder.join("two-students.md"), LESSON).unwrap();
-    fs::copy(server.folder().join(".journal"), folder.join("two-students.journal")).unwrap();
+    fs::write(folder.join("every-record.md"), &text).unwrap();
+    fs::copy(server.folder().join(".journal"), folder.join("every-record.journal")).unwrap();
+    fs::write(folder.join("every-record.csv"), server.results(&["--gradebook"])).unwrap();
 }

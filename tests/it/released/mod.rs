@@ -2,6 +2,7 @@
 //! how `STORE_RELEASE=<commit>` writes them for a new release.
 
 mod classes;
+mod figures;
 mod names;
 #[cfg(unix)]
 mod routes;
@@ -17,6 +18,9 @@ mod rust_names {
 }
 
 #[rustfmt::skip]
+#[path = "../../released/27465941/program.rs"]
+mod program_27465941;
+#[rustfmt::skip]
 #[path = "../../released/3bca6030/program.rs"]
 mod program_3bca6030;
 #[rustfmt::skip]
@@ -28,44 +32,12 @@ mod program_cd5da01;
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::{env, fs};
 
-use hashslot_tests::root;
+use hashslot_tests::released::{new_release, read, releases, stored};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-
-/// The folder of each release.
-fn releases() -> Vec<PathBuf> {
-    let entries = fs::read_dir(root().join("tests/released")).unwrap();
-    let mut folders: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
-    folders.retain(|path| path.is_dir());
-    folders.sort();
-    assert!(folders.len() >= 3, "{folders:?}");
-    folders
-}
-
-/// The folder of the release named by `STORE_RELEASE`, if it is set.
-fn new_release() -> Option<PathBuf> {
-    Some(root().join("tests/released").join(env::var_os("STORE_RELEASE")?))
-}
-
-/// The files with this extension in the `kind` folder of every release.
-fn stored(kind: &str, ending: &str) -> Vec<PathBuf> {
-    let folders = releases().into_iter().map(|release| release.join(kind));
-    let mut found: Vec<PathBuf> = folders
-        .filter(|folder| folder.is_dir())
-        .flat_map(|folder| fs::read_dir(folder).unwrap())
-        .map(|entry| entry.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|extension| extension == ending))
-        .collect();
-    found.sort();
-    found
-}
-
-fn read(path: &Path) -> String {
-    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
-}
 
 /// Reads the state that is stored beside the file at `path`.
 fn state_beside<T: DeserializeOwned>(path: &Path) -> T {
@@ -118,4 +90,9 @@ fn a_program_written_against_6928b8e_runs() {
 #[test]
 fn a_program_written_against_3bca6030_runs() {
     program_3bca6030::main();
+}
+
+#[test]
+fn a_program_written_against_27465941_runs() {
+    program_27465941::main();
 }

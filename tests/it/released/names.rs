@@ -89,6 +89,8 @@ fn the_fields_of_json_stay() {
         &["odds", "tests/released/6928b8e/findings/two-masters.md", "--tries", "10", "--json"],
         &["results", "tests/released/6928b8e/results", "--json"],
         &["results", "tests/released/3bca6030/results", "--json"],
+        &["results", "tests/released/27465941/results", "--json"],
+        &["run", "where-is-my-key", "--json"],
         &["sweep", "replicas", "1", "--runs", "2", "--json"],
     ] {
         collect_fields(args, &[0], &mut found);
@@ -100,8 +102,8 @@ fn the_fields_of_json_stay() {
     collect_fields(&["test", lesson.to_str().unwrap(), "--json"], &[1], &mut found);
     collect_fields(&["test", lesson.to_str().unwrap(), "--json", "--update"], &[0], &mut found);
     for paste in stored("diagnoses", "txt") {
-        // The exit code says whether the cluster has a fault.
-        collect_fields(&["doctor", paste.to_str().unwrap(), "--json"], &[0, 1], &mut found);
+        // The exit code says whether the cluster has a fault, or the text is not understood.
+        collect_fields(&["doctor", paste.to_str().unwrap(), "--json"], &[0, 1, 2], &mut found);
     }
     assert_still_there("json.txt", &found);
 }

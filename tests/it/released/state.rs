@@ -15,7 +15,7 @@ use crate::lab::page::TestLab;
 
 /// Stored runs whose digests a correction has changed, by the end of their name. They open with a
 /// note, and to the same state apart from the digest.
-const CORRECTED: [&str; 9] = [
+const CORRECTED: [&str; 11] = [
     // Process ids are above 4194304.
     "6928b8e/links/end-of-sentinel.txt",
     "hashslot lesson sentinel",
@@ -28,7 +28,9 @@ const CORRECTED: [&str; 9] = [
     "3bca6030/sessions/recorded-redis-8-8.session",
     "3bca6030/sessions/sandbox.session",
     // A node that serves without full coverage no longer reports that all slots are covered.
-    "links/end-of-failure-detection.txt",
+    "cd5da01/links/end-of-failure-detection.txt",
+    "6928b8e/links/end-of-failure-detection.txt",
+    "3bca6030/links/end-of-failure-detection.txt",
 ];
 
 pub fn is_corrected(place: &str) -> bool {
@@ -58,6 +60,9 @@ pub struct State {
     pub sandbox: Option<Vec<(String, Vec<String>)>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub incident: Option<Attempt>,
+    /// The number of actions in a level, and whether each condition of its task holds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<(usize, Vec<bool>)>,
 }
 
 impl State {
@@ -110,6 +115,7 @@ impl State {
                 sandbox.log.into_iter().map(|entry| (entry.step, entry.printed)).collect()
             }),
             incident: shown.incident.map(Attempt::of),
+            level: shown.level.map(|level| (level.actions, level.met)),
         }
     }
 }
@@ -124,6 +130,9 @@ pub struct Attempt {
     transcript: Vec<(String, Vec<String>)>,
     /// `None` while the incident is open.
     is_solved: Option<bool>,
+    /// The cause that the learner has named.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    cause: Option<String>,
 }
 
 impl Attempt {
@@ -134,6 +143,7 @@ impl Attempt {
             hints: state.hints.len(),
             declarations: state.declarations,
             transcript: transcript.map(|typed| (typed.line, typed.printed)).collect(),
+            cause: state.debrief.as_ref().and_then(|debrief| debrief.verdict.cause.clone()?.chosen),
             is_solved: state.debrief.map(|debrief| debrief.verdict.is_solved),
         }
     }

@@ -13,7 +13,7 @@ use hashslot_core::lab::authoring::Draft;
 use hashslot_core::lab::{BuiltinLesson, Pause, Player, RequestKind, ResponseKind, paste_link};
 use hashslot_core::lesson::{Block, Lesson};
 use hashslot_core::sim::session::{Ending, Session};
-use hashslot_tests::binary;
+use hashslot_tests::{binary, root};
 
 use super::state::{DraftState, FinalState, State, is_corrected};
 use super::{assert_state, read, releases, state_beside, stored, update_state};
@@ -23,7 +23,7 @@ use crate::lab::page::TestLab;
 #[test]
 fn a_stored_link_opens_to_the_same_state() {
     let links = stored("links", "txt");
-    assert!(links.len() >= 99, "{} links", links.len());
+    assert!(links.len() >= 168, "{} links", links.len());
     for path in links {
         let found = State::of(&read(&path), &path.display().to_string());
         update_state(&path, &found);
@@ -69,9 +69,10 @@ fn a_link_from_the_middle_of_a_block_opens_there_and_one_press_finishes_the_bloc
 /// Plays each text once, and not those that are still built in: other tests play these.
 #[test]
 fn a_stored_lesson_is_still_right() {
-    let lessons =
-        ["lessons", "levels", "incidents", "findings"].map(|kind| stored(kind, "md")).concat();
-    assert!(lessons.len() >= 87, "{} lessons", lessons.len());
+    let lessons = ["lessons", "levels", "incidents", "findings", "figures"]
+        .map(|kind| stored(kind, "md"))
+        .concat();
+    assert!(lessons.len() >= 148, "{} lessons", lessons.len());
     let mut played: BTreeSet<String> =
         BuiltinLesson::all().map(|builtin| builtin.source.to_owned()).collect();
     for path in lessons {
@@ -86,10 +87,22 @@ fn a_stored_lesson_is_still_right() {
     }
 }
 
+/// An assertion is a comment, so a version that ignored it would still find the lesson right.
+#[test]
+fn each_kind_of_stored_assertion_is_still_checked() {
+    let text = read(&root().join("tests/released/27465941/figures/every-form.md"));
+    for (right, wrong) in
+        [("7001 is master", "7004 is master"), ("1s..3s", "5s.."), ("(integer) 1", "(integer) 2")]
+    {
+        let lesson = Lesson::parse("wrong.md", &text.replace(right, wrong)).unwrap();
+        assert_eq!(Player::test(Arc::new(lesson)).findings().len(), 1, "{wrong}");
+    }
+}
+
 #[test]
 fn a_stored_run_is_played_to_the_same_end() {
     let runs = stored("sessions", "session");
-    assert!(runs.len() >= 20, "{} runs", runs.len());
+    assert!(runs.len() >= 29, "{} runs", runs.len());
     let mut torn = 0;
     for path in runs {
         let text = read(&path);
@@ -136,11 +149,12 @@ fn the_progress_of_a_browser_opens_where_each_lesson_was_left() {
             let state = open(link, key);
             assert_eq!(state.lesson.as_deref(), Some(id));
             assert_eq!(state.pause == Pause::Over, word == "done", "{key}");
-            assert!(!state.done.is_empty() || state.incident.is_some(), "{key}");
+            let has_acted = state.level.is_some_and(|(actions, _)| actions > 0);
+            assert!(!state.done.is_empty() || state.incident.is_some() || has_acted, "{key}");
             lessons += 1;
         }
     }
-    assert!(lessons >= 82 && sandboxes >= 1, "{lessons} lessons, {sandboxes} sandboxes");
+    assert!(lessons >= 140 && sandboxes >= 2, "{lessons} lessons, {sandboxes} sandboxes");
 }
 
 #[test]

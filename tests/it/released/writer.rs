@@ -7,12 +7,13 @@ use std::path::PathBuf;
 use hashslot_core::lab::authoring::Draft;
 use hashslot_core::lab::hand_in::HandIn;
 use hashslot_core::lab::incident::IncidentRequest;
+use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::sandbox::{Sandbox, Shape};
 use hashslot_core::lab::{
     BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, LINK_LEAD, Pause,
     RequestKind, ResponseKind, paste_link,
 };
-use hashslot_core::lesson::RunnerRequest;
+use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_core::{SimDuration, Version};
 
 use super::state::State;
@@ -22,7 +23,7 @@ use crate::lab::page::TestLab;
 /// The prefix of the browser's keys for a site at the root of its origin.
 const SITE: &str = "hashslot / ";
 
-/// Without `STORE_RELEASE`, this writes one lesson and one incident, into a temporary folder.
+/// Without `STORE_RELEASE`, this writes one text of each kind, into a temporary folder.
 #[test]
 fn what_this_version_stores_opens_again() {
     let scratch = tempfile::tempdir().unwrap();
@@ -36,9 +37,8 @@ fn what_this_version_stores_opens_again() {
     labs.truncate(2);
     let incidents = BUILTIN_INCIDENTS.iter().take(count).map(|builtin| writer.incident(builtin));
     labs.push(incidents.collect::<Vec<_>>().remove(0));
-    for level in BUILTIN_LEVELS.iter().take(count) {
-        writer.store("levels", level.file, level.source);
-    }
+    let levels = BUILTIN_LEVELS.iter().take(count).map(|builtin| writer.level(builtin));
+    labs.push(levels.collect::<Vec<_>>().remove(0));
     writer.store("results", "bob.lab", &format!("{}\n", labs[0]));
     writer.store("results", "course.lab", &HandIn { student: "Zo\u{eb}".into(), labs }.write());
     writer.own_labs();
@@ -75,6 +75,24 @@ impl Writer {
         done
     }
 
+    /// Stores a level, the link to its solution, and its progress. Returns the link.
+    fn level(&mut self, builtin: &BuiltinLesson) -> String {
+        self.store("levels", builtin.file, builtin.source);
+        let mut page = TestLab::at(builtin.id);
+        for task in Lesson::parse(builtin.file, builtin.source).unwrap().tasks() {
+            let block = pass_guess(&mut page);
+            for written in &task.solution {
+                if page.show().lesson.block == block {
+                    act(&mut page, &[&written.step.to_string()]);
+                }
+            }
+        }
+        let done = self.link(&format!("level-{}", builtin.id), &mut page);
+        assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);
+        self.keep(&format!("lesson {}", builtin.id), format!("done {done}"));
+        done
+    }
+
     /// Stores an incident, the link to its end, and its progress. Returns the link.
     fn incident(&mut self, builtin: &BuiltinLesson) -> String {
         self.store("incidents", builtin.file, builtin.source);
@@ -96,6 +114,7 @@ impl Writer {
             ("own-runs-and-answers", own_runs()),
             ("own-lesson", own_lesson(1)),
             ("own-lesson-of-200-kb", own_lesson(4_000)),
+            ("undo-in-a-level", undo_in_a_level()),
             ("tried-remedy", tried_remedy()),
             ("sandbox", sandbox(Sandbox::default().shape, Version::Redis8_8)),
             ("sandbox-of-sentinels", sandbox(sentinels, Version::Valkey9)),
@@ -115,6 +134,12 @@ impl Writer {
         page.shown(RequestKind::Incident(IncidentRequest::Declare));
         page.shown(RequestKind::Incident(IncidentRequest::PlaySolution));
         self.link("solved-incident", &mut page);
+
+        let mut page = TestLab::at("the-new-shop");
+        page.shown(RequestKind::Incident(IncidentRequest::DeclareThenAsk));
+        page.shown(RequestKind::Incident(IncidentRequest::GiveUpThenAsk));
+        page.shown(RequestKind::Incident(IncidentRequest::NameCause { option: Some(1) }));
+        self.link("named-cause", &mut page);
     }
 
     fn drafts(&self) {
@@ -151,6 +176,28 @@ impl Writer {
         fs::create_dir_all(self.folder.join(kind)).unwrap();
         fs::write(self.folder.join(kind).join(name), text).unwrap();
     }
+}
+
+/// Answers the guess before a task of a level, if there is one. Returns the block of the task.
+fn pass_guess(page: &mut TestLab) -> usize {
+    page.play_until(|shown| !matches!(shown.lesson.ask, RunnerRequest::Quiz { .. })).lesson.block
+}
+
+fn act(page: &mut TestLab, lines: &[&str]) {
+    let lines = lines.iter().map(|&line| line.to_owned()).collect();
+    page.shown(RequestKind::Level(LevelRequest::Act(lines)));
+    page.shown(RequestKind::CatchUp);
+}
+
+/// An open level with an action of two steps, and one that was undone.
+fn undo_in_a_level() -> TestLab {
+    let mut page = TestLab::at("where-is-my-key");
+    pass_guess(&mut page);
+    act(&mut page, &["> SET a 1", "> SET {a}b 2"]);
+    pass_guess(&mut page);
+    act(&mut page, &["> SET b 1"]);
+    page.shown(RequestKind::Level(LevelRequest::Undo));
+    page
 }
 
 /// A lab with a wrong answer, its counter-run, and user branches, one of them forked in the past.

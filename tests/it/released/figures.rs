@@ -1,0 +1,66 @@
+//! A released figure, and its link `try=`, still show the same moment.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+
+use hashslot_core::lesson::{Block, Lesson};
+use hashslot_lab::reading::{Collection, Moment, PageId};
+use hashslot_pages::{Article, Figure, figure_mistakes};
+
+use super::{assert_state, new_release, read, stored};
+
+/// The steps that a [`Moment`] counts.
+fn steps_of(lesson: &Lesson) -> Vec<String> {
+    let of_block = |block: &Block| match block {
+        Block::Lab(lab) => lab.exchanges.iter().map(|step| step.action.to_string()).collect(),
+        Block::Predict(predict) => vec![predict.step.to_string()],
+        _ => Vec::new(),
+    };
+    lesson.blocks.iter().flat_map(of_block).collect()
+}
+
+#[test]
+fn a_stored_figure_has_the_same_caption_and_steps() {
+    let lessons = stored("figures", "md");
+    assert!(!lessons.is_empty());
+    for path in lessons {
+        let lesson = Lesson::parse("stored.md", &read(&path)).unwrap();
+        assert!(figure_mistakes(&lesson).is_empty(), "{}", path.display());
+        let figures = Article::new(PageId::new(Collection::Course, "stored"), lesson).figures();
+        let describe = |figure: Figure| {
+            serde_json::json!({
+                "caption": figure.caption.source,
+                "link": figure.moment().fragment(),
+                "steps": steps_of(&figure.source.lesson)[figure.steps.clone()],
+                "simulated": figure.simulated.map(|reason| reason.source),
+            })
+        };
+        assert_state(&path, &figures.into_iter().map(describe).collect::<Vec<_>>());
+    }
+}
+
+/// The last step before the moment of a `try=` fragment; `None` at the start of the run.
+fn last_step(fragment: &str) -> Option<String> {
+    let moment = Moment::of_fragment(fragment).expect(fragment);
+    let article = Article::built_in().iter().find(|article| article.id == moment.page);
+    let steps = steps_of(&article.expect(fragment).lesson);
+    steps.get(..moment.steps).expect(fragment).last().cloned()
+}
+
+/// Such a link counts the steps of today's text, so a step that is added before it moves it.
+#[test]
+fn a_link_to_a_figure_leads_to_the_same_step() {
+    if let Some(folder) = new_release().map(|release| release.join("figures")) {
+        let figures = Article::built_in().iter().flat_map(Article::figures);
+        let lines: BTreeSet<_> = figures.map(|figure| figure.moment().fragment() + "\n").collect();
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join("links.txt"), String::from_iter(lines)).unwrap();
+    }
+    let lists = stored("figures", "txt");
+    assert!(!lists.is_empty());
+    for path in lists {
+        let text = read(&path);
+        let found = text.lines().map(|link| (link.to_owned(), last_step(link)));
+        assert_state(&path, &BTreeMap::from_iter(found));
+    }
+}
