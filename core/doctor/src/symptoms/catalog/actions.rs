@@ -87,7 +87,17 @@ impl SymptomAction {
             Self::SentinelFailover => {
                 Some(message!("This loses the writes that the replica has not received."))
             }
-            _ => None,
+            Self::SetMasterauth | Self::ReplicateAgain => Some(message!(
+                "{node} then replaces its keys with those of the master. If the master may have \
+                 lost keys, compare INFO keyspace of both first.",
+                node
+            )),
+            Self::FreeDisk
+            | Self::Save
+            | Self::ScriptKill
+            | Self::FunctionKill
+            | Self::RaiseReplTimeout
+            | Self::RaiseBufferLimit => None,
         }
     }
 }

@@ -18,7 +18,7 @@ catalog! {
         "Wait, and let clients retry. If it returns again and again, read the node's log."),
     FreeMemory => sentence!("advice-oom",
         "Delete keys, raise maxmemory or add a master. For a cache, set maxmemory-policy \
-         allkeys-lru."),
+         allkeys-lru. That policy can delete any key."),
     Maxclients => sentence!("advice-maxclients",
         "Look for a program that opens connections and never closes them. Use a pool, set \
          timeout, or raise maxclients."),
@@ -28,7 +28,7 @@ catalog! {
     Unassigned => sentence!("advice-unassigned",
         "For new nodes, run redis-cli --cluster create. Otherwise start all masters, and only \
          then run redis-cli --cluster fix. First finish the move of each open slot, or fix can \
-         lose its keys."),
+         lose its keys. On Valkey 9, fix can also lose the keys outside database 0."),
     Announce => sentence!("advice-announce",
         "Set cluster-announce-ip and cluster-announce-port of each node to an address that \
          clients and the other nodes can reach."),
@@ -46,7 +46,8 @@ catalog! {
     ServerAddress => sentence!("advice-server-address",
         "Check which address the client really gets. Between containers, use the service's name."),
     NodeDown => sentence!("advice-node-down",
-        "Start the server. If another has replaced it, let the client look up the nodes again."),
+        "Start the server. If another has replaced it, let the client look up the nodes again. A \
+         master that starts without its data also empties its replicas."),
     OpenPorts => sentence!("advice-open-ports",
         "Open the port of every server to the client, not only that of the first."),
     Refresh => sentence!("advice-refresh",
@@ -81,7 +82,7 @@ catalog! {
         "The Sentinels and the servers each have their own password and TLS settings."),
     ClusterCommands => sentence!("advice-cluster-commands",
         "Change roles with CLUSTER REPLICATE and CLUSTER FAILOVER. Do not use Sentinel for a \
-         cluster."),
+         cluster. A replica that gets another master loses its present keys."),
     Wait => sentence!("advice-wait", "Wait until it has ended, at most for failover-timeout."),
     HashTags => sentence!("advice-crossslot",
         "Give keys that belong together the same hash tag, or send one command per key."),
@@ -101,7 +102,8 @@ catalog! {
     Users => sentence!("advice-users", "Each node has its own users. Give all nodes the same."),
     NoPassword => sentence!("advice-no-password", "Set requirepass on every node, or send none."),
     NoCluster => sentence!("advice-no-cluster",
-        "Start it with cluster-enabled yes, or use a client for a single server."),
+        "Start it with cluster-enabled yes, or use a client for a single server. Save its data \
+         before a restart, or it loses its keys."),
     Select => sentence!("advice-select", "Use database 0, and a prefix for the keys."),
     SendEval => sentence!("advice-noscript", "Let the client send EVAL after this error."),
     SentinelReset => Advice::ResetSentinels.sentence(),
@@ -114,9 +116,13 @@ catalog! {
     Fix => sentence!("advice-fix",
         "If no reshard is running, move the remaining keys with MIGRATE, and then change the \
          owner. With the tables of the nodes, the report has the commands. Do not use redis-cli \
-         --cluster fix, which can lose keys on Redis 8.8 and Valkey."),
-    HasSlots => sentence!("advice-has-slots", "Move them away with redis-cli --cluster reshard."),
-    ClusterEnabled => sentence!("advice-cluster-enabled", "Start it with cluster-enabled yes."),
+         --cluster fix, which can lose keys on Redis 8.8 and Valkey. On Valkey 9, move the keys \
+         of every database, or the source deletes the rest."),
+    HasSlots => sentence!("advice-has-slots",
+        "Move them away with redis-cli --cluster reshard. If Valkey 9 has several databases, use \
+         valkey-cli 9: redis-cli loses the keys outside database 0."),
+    ClusterEnabled => sentence!("advice-cluster-enabled",
+        "Start it with cluster-enabled yes. Save its data before a restart, or it loses its keys."),
     MeetName => sentence!("advice-meet-name", "Give redis-cli the IP addresses of the nodes."),
     FewNodes => sentence!("advice-few-nodes", "Use six nodes, or three and --cluster-replicas 0."),
     KeyTwice => sentence!("advice-key-twice",
@@ -124,7 +130,8 @@ catalog! {
          other."),
     Migrate => sentence!("advice-migrate",
         "Move the remaining keys with MIGRATE and a longer timeout, and then change the owner. Do \
-         not use redis-cli --cluster fix, which can lose keys on Redis 8.8 and Valkey."),
+         not use redis-cli --cluster fix, which can lose keys on Redis 8.8 and Valkey. On Valkey \
+         9, move the keys of every database, or the source deletes the rest."),
     NewTool => sentence!("advice-new-tool",
         "Use redis-cli --cluster of Redis 5 or later. It also manages older servers."),
     TribGem => sentence!("advice-trib-gem",
@@ -135,13 +142,16 @@ catalog! {
     CurrentId => sentence!("advice-current-id",
         "Take the id from the node's CLUSTER NODES. After CLUSTER MEET, wait until it is listed."),
     EmptyFirst => sentence!("advice-empty-first",
-        "Move its slots away with a reshard. FLUSHALL also empties it, but loses its keys."),
+        "Move its slots away with a reshard. FLUSHALL also empties it, but loses its keys. If \
+         Valkey 9 has several databases, use valkey-cli 9: redis-cli loses the keys outside \
+         database 0."),
     ForgetElsewhere => sentence!("advice-forget-elsewhere",
         "Send it only to the other nodes. First give the node's replicas another master."),
     CheckRole => sentence!("advice-check-role", "Look up the present roles in CLUSTER NODES."),
     Force => sentence!("advice-force",
         "Start the master again. CLUSTER FAILOVER FORCE works without it, but loses the writes \
-         that the replica has not received."),
+         that the replica has not received. A master that starts without its data also empties \
+         its replicas."),
     SentinelStart => sentence!("advice-sentinel-start",
         "Start it with redis-sentinel. Put one sentinel monitor line before the master's options."),
     WriteOnce => sentence!("advice-write-once",
@@ -181,7 +191,7 @@ catalog! {
     // Starts and crashes
     ConfLocked => sentence!("advice-conf-locked",
         "Give each node its own dir or cluster-config-file. If the other process is an earlier \
-         start of this node, stop it first."),
+         start of this node, stop it first. In a new dir, a node starts without its keys."),
     ConfCorrupt => sentence!("advice-conf-corrupt",
         "Keep a copy of the file. Check that cluster-config-file does not name redis.conf, and \
          that no newer version wrote the file. Without the file the node gets a new id: let a \
@@ -209,10 +219,13 @@ catalog! {
     PortTaken => sentence!("advice-port-taken",
         "Find the process with ss -ltnp. A cluster node also needs its port plus 10000."),
     Bind => sentence!("advice-bind", "List only addresses of this machine in bind."),
-    Maxmemory => sentence!("advice-maxmemory", "Set maxmemory well below the machine's memory."),
+    Maxmemory => sentence!("advice-maxmemory",
+        "Set maxmemory well below the machine's memory. With an eviction policy, the node then \
+         deletes the keys that do not fit."),
     Crash => sentence!("advice-crash",
         "Start it again, and keep the whole crash report for the server's maintainers. A newer \
-         patch release may correct the fault."),
+         patch release may correct the fault. A master that starts without its data also empties \
+         its replicas."),
     AofTruncated => sentence!("advice-aof-truncated",
         "Check the disk. The rest of the file was loaded."),
 
@@ -257,7 +270,8 @@ catalog! {
          firewall let the replica in."),
     Addresses => Advice::StableAddresses.sentence(),
     OwnAddress => sentence!("advice-own-address",
-        "Send it REPLICAOF with the address of the master."),
+        "Send it REPLICAOF with the address of the master. It then loses the keys that this \
+         master does not have."),
     ForeignMaster => sentence!("advice-foreign-master",
         "If it was an intruder, close the port, set a password, and set the machine up again."),
     SamePassword => sentence!("advice-same-password",
@@ -268,7 +282,7 @@ catalog! {
     MasterDisk => sentence!("advice-master-disk", "Repair the disk of the master first."),
     ReplicaChain => sentence!("advice-replica-chain",
         "Follow the chain of masters. If it is a circle, make the node with the newest data a \
-         master."),
+         master. The others then lose the keys that it does not have."),
     UpgradeReplica => sentence!("advice-upgrade-replica", "Give the replica its master's version."),
     ReplicaDisk => sentence!("advice-replica-disk",
         "Free space on the replica. It needs room for a second snapshot."),
@@ -288,7 +302,8 @@ catalog! {
     ValidityFactor => Advice::ValidityFactor.sentence(),
     Votes => sentence!("advice-votes",
         "Start the other masters, and let the replica reach them. The log of a master says why it \
-         refuses its vote. Use CLUSTER FAILOVER TAKEOVER only if most masters are gone for good."),
+         refuses its vote. Use CLUSTER FAILOVER TAKEOVER only if most masters are gone for good. \
+         It loses the writes that the replica has not received."),
     TlsCluster => sentence!("advice-tls-cluster",
         "Give all nodes the same tls-cluster, and keep clients off the bus port."),
     StrayKeys => sentence!("advice-stray-keys",
@@ -300,7 +315,9 @@ catalog! {
     BusBuffer => sentence!("advice-bus-buffer", "Use sharded Pub/Sub, or raise the limit."),
     Fsync => sentence!("advice-fsync",
         "Give the nodes faster disks, or raise cluster-node-timeout."),
-    SameId => sentence!("advice-same-id", "Give each node its own dir or cluster-config-file."),
+    SameId => sentence!("advice-same-id",
+        "Give each node its own dir or cluster-config-file. In a new dir, a node starts without \
+         its keys."),
 
     // Sentinel
     AuthPass => Advice::AuthPass.sentence(),
