@@ -17,7 +17,9 @@ use crate::copy::snapshot::slot_set;
 /// Describes the data that each action of the proposed repair can lose.
 pub fn of(case: &Case, draft: &Draft, proposal: &Proposal) -> Vec<Message> {
     let of_actions = proposal.plan.groups().filter_map(|group| of_action(case, draft, &group));
-    of_actions.chain(of_failover(case, &proposal.promoted)).collect()
+    let mut losses: Vec<_> = of_actions.chain(of_failover(case, &proposal.promoted)).collect();
+    losses.dedup();
+    losses
 }
 
 fn of_action(case: &Case, draft: &Draft, group: &ActionGroup) -> Option<Message> {
@@ -37,14 +39,14 @@ fn of_action(case: &Case, draft: &Draft, group: &ActionGroup) -> Option<Message>
                 slots = slot_ranges(&slots)
             )
         }
-        Action::FinishMoves { .. } if has_several_databases(layout) => message!(
-            "These commands move only database 0. The source deletes its keys of the slot in other \
-             databases, so first move each of them with redis-cli -n and its number in MIGRATE."
-        ),
-        Action::Heal => message!(
-            "The old master of {data} drops the writes that it accepted after it was cut off.",
-            data = data_of(layout, &layout.promoted)?
-        ),
+        Action::Heal
+        | Action::Undrop
+        | Action::On(_, NodeAction::OpenPort(_) | NodeAction::Meet(_) | NodeAction::Locate(_)) => {
+            message!(
+                "The old master of {data} drops the writes that it accepted after it was cut off.",
+                data = data_of(layout, &layout.promoted)?
+            )
+        }
         _ => return None,
     })
 }
@@ -54,21 +56,12 @@ fn of_failover(case: &Case, replicas: &[Port]) -> Option<Message> {
     let master_of = |node: usize| layout.index_of(layout.row(node).master?);
     let masters: Vec<usize> = case.indices(replicas).into_iter().filter_map(master_of).collect();
     Some(message!(
-        "Of the data in {data}, only what is on {replicas} now remains. Check it with DBSIZE \
-         first, and make sure that no client still writes to {masters}.",
+        "Of the data in {data}, only what is on {replicas} now remains. Check it with INFO \
+         keyspace first, and make sure that no client still writes to {masters}.",
         data = data_of(layout, &masters)?,
         replicas = Arg::abridged(replicas),
         masters = Arg::abridged(masters.iter().map(|&master| port(master)))
     ))
-}
-
-/// Whether the text shows a cluster of Valkey 9 that has more than database 0.
-fn has_several_databases(layout: &Layout) -> bool {
-    let is_other = |name: &String| {
-        name.strip_prefix("db").and_then(|number| number.parse::<u32>().ok()) > Some(0)
-    };
-    layout.snapshot.directive("cluster-databases").is_some_and(|count| count != "1")
-        || layout.snapshot.paste.infos.iter().flat_map(|info| info.fields.keys()).any(is_other)
 }
 
 /// Describes the slots of `nodes`, with their key count if known; `None` if they own no slots.

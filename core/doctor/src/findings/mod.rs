@@ -82,7 +82,7 @@ fn finish(case: &Case, draft: &Draft) -> TableFinding {
         other_causes: Vec::new(),
         lesson: Some(draft.lesson().to_owned()),
         repair: draft.proposal.as_ref().and_then(|proposal| repair::restate(case, draft, proposal)),
-        advice: advice.map(|advice| wording::statement(case, advice.sentence(), [])),
+        advice: advice.map(|advice| wording::advice(case, draft, &advice)),
         question: causes::question(case, draft, stated.as_ref(), certainty),
     };
     TableFinding::new(draft.problem.clone(), stated.as_ref(), finding)

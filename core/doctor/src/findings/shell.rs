@@ -1,5 +1,6 @@
 //! Renders repair operations as POSIX shell lines. Names are untrusted, so each word is quoted.
 
+use hashslot_base::hash_tag;
 use hashslot_diagnosis::action::{Operation, Word};
 use hashslot_diagnosis::evidence::{MoveStage, Peer, SlotMove};
 use hashslot_diagnosis::planner::migration::BATCH_KEYS_MAX;
@@ -16,7 +17,19 @@ use crate::report::Text;
 /// equivalent, or needs an address that the pasted text lacks.
 pub fn lines(case: &Case, operations: &[Operation]) -> Option<Vec<Text>> {
     let last = operations.iter().rposition(|operation| !operation.is_wait())?;
-    let lines = operations[..=last].iter().map(|operation| line(case, operation));
+    // The command that follows a handover tells the source, and must obey the same guard.
+    let groups = operations[..=last].chunk_by(|first, _| matches!(first, Operation::HandOver(_)));
+    let lines = groups.map(|group| match group {
+        [Operation::HandOver(open), Operation::Send { node, words }] => {
+            let (target, source) = (hand_over(case, open)?, send(case, *node, words)?);
+            Some(Text::Verbatim(format!(
+                "{target} && {source} || echo 'Stopped: slot {} is not handed over.'",
+                open.slot
+            )))
+        }
+        [operation] => line(case, operation),
+        _ => None,
+    });
     let mut lines: Vec<Text> = lines.collect::<Option<_>>()?;
     lines.dedup();
     Some(lines)
@@ -26,11 +39,16 @@ fn line(case: &Case, operation: &Operation) -> Option<Text> {
     Some(Text::Verbatim(match operation {
         Operation::Step(step) => return manual_step(case, step),
         Operation::Send { node, words } => send(case, *node, words)?,
+        Operation::Manage { subcommand, via, words } if needs_one_database(operation) => {
+            with_one_database(case, *via, &manage(case, subcommand, *via, words)?)?
+        }
         Operation::Manage { subcommand, via, words } => manage(case, subcommand, *via, words)?,
         // Guard `fix` with a check: a node whose table was not pasted can have an open slot.
         Operation::Fix { via, gives_up_masters: false } => {
             let call = |subcommand| manage(case, subcommand, *via, &[]);
-            format!("{} | grep 'slots are open' || yes yes | {}", call("check")?, call("fix")?)
+            let fix =
+                format!("{} | grep 'slots are open' || yes yes | {}", call("check")?, call("fix")?);
+            with_one_database(case, *via, &fix)?
         }
         // The doctor never advises to give up the keys of a master that may come back.
         Operation::Fix { gives_up_masters: true, .. } => return None,
@@ -73,6 +91,30 @@ fn manage(case: &Case, subcommand: &str, via: Peer, words: &[Word]) -> Option<St
     Some(arguments(case, words)?.iter().fold(call, |line, next| format!("{line} {}", word(next))))
 }
 
+/// Whether redis-cli changes the owners of slots here. It sees only the keys of database 0.
+pub fn needs_one_database(operation: &Operation) -> bool {
+    match operation {
+        Operation::Manage { subcommand, .. } => *subcommand != "call",
+        _ => matches!(operation, Operation::Fix { .. }),
+    }
+}
+
+/// Runs `line` unless a node has database 1, or does not tell (NOPERM, NOAUTH). An empty database
+/// counts, because an application can write to it meanwhile.
+fn with_one_database(case: &Case, via: Peer, line: &str) -> Option<String> {
+    let select = manage(case, "call", via, &Word::literals(["SELECT", "1"]))?;
+    Some(format!(
+        "if {select} | grep -Eq ': (OK|NO)'; \
+         then echo 'Stopped: this cluster may have several databases.'; else {line}; fi"
+    ))
+}
+
+/// The head of a loop over database 0 and the others with keys. It has no round if INFO fails.
+fn for_each_database(node: &str) -> String {
+    let numbers = r"sed -n 's/^# Keyspace.*/0/p; s/^db\([1-9][0-9]*\):.*/\1/p'";
+    format!("for db in $({node} INFO keyspace | {numbers})")
+}
+
 /// The unquoted arguments of a command, with real ids and addresses.
 fn arguments(case: &Case, words: &[Word]) -> Option<Vec<String>> {
     let mut args = Vec::new();
@@ -102,28 +144,41 @@ fn move_keys(case: &Case, SlotMove { slot, source, target, .. }: &SlotMove) -> O
     let (from, target) = (send(case, *source, &[])?, member(case, target.port)?);
     let host = word(Some(target.host()).filter(|host| !host.is_empty())?);
     let (port, timeout) = (client_port(target.process()), Operation::MIGRATE_TIMEOUT_MS);
+    let each = for_each_database(&from);
     Some(format!(
-        "while keys=$({from} --no-raw CLUSTER GETKEYSINSLOT {slot} {BATCH_KEYS_MAX} \
+        "{each}; do \
+         while keys=$({from} -n $db --no-raw CLUSTER GETKEYSINSLOT {slot} {BATCH_KEYS_MAX} \
          | sed -n 's/^ *[0-9]*) //p' | tr '\\n' ' '); [ -n \"$keys\" ]; do \
-         printf 'MIGRATE %s {port} \"\" 0 {timeout} KEYS %s\\n' {host} \"$keys\" \
-         | {from} | grep -vx -e OK -e NOKEY && break; done"
+         printf 'MIGRATE %s {port} \"\" %s {timeout} KEYS %s\\n' {host} $db \"$keys\" \
+         | {from} -n $db | grep -vx -e OK -e NOKEY && break 2; done; done"
     ))
 }
 
 /// The shell line that assigns a slot to the migration target, if the source still owns it and has
-/// no keys left. Otherwise a new owner since the paste would delete its keys.
+/// no keys left in any database. A node that loses a slot deletes its keys there. Meanwhile,
+/// MIGRATING sends all new keys to the target.
 fn hand_over(case: &Case, open: &SlotMove) -> Option<String> {
     let (slot, source, target) = (open.slot, open.source, open.target.port);
     let set_slot = |node, change| {
         let words = Word::literals(["CLUSTER", "SETSLOT", &slot.to_string(), change]);
         send(case, node, &[words, vec![Word::Id(target)]].concat())
     };
-    // SETSLOT MIGRATING serves as the ownership test: only the slot's owner accepts it.
+    // The ownership tests: only the slot's owner serves its keys, or accepts SETSLOT MIGRATING.
     let is_owner = match open.stage {
-        MoveStage::Owned => String::new(),
+        MoveStage::Owned => {
+            let key = str::from_utf8(hash_tag(open.sample_key.as_bytes())).ok()?;
+            let exists = send(case, target, &Word::literals(["EXISTS", key]))?;
+            format!("{exists} | grep -qx '[01]' && ")
+        }
         _ => format!("[ \"$({})\" = OK ] && ", set_slot(source, "MIGRATING")?),
     };
-    let count = format!("{} CLUSTER COUNTKEYSINSLOT {slot}", send(case, source, &[])?);
+    let from = send(case, source, &[])?;
+    // If SELECT fails, redis-cli says so only on stderr, and counts in database 0.
+    let count = format!(
+        "{}; do {from} --no-auth-warning -n $db CLUSTER COUNTKEYSINSLOT {slot} 2>&1; done \
+         | sort -u",
+        for_each_database(&from)
+    );
     Some(format!("{is_owner}[ \"$({count})\" = 0 ] && {}", set_slot(target, "NODE")?))
 }
 

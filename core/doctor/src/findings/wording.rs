@@ -6,7 +6,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::action::{ActionGroup, NodeAction};
-use hashslot_diagnosis::{Action, Obstacle, Problem, Wording, slot_ranges};
+use hashslot_diagnosis::{Action, Advice, Obstacle, Problem, Wording, slot_ranges};
 use hashslot_message::{Arg, Message, Sentence, message, plural, sentence};
 use hashslot_sim::step::Port;
 
@@ -77,6 +77,22 @@ pub fn heals(span: SimDuration) -> Sentence {
     sentence!("outlook-heals", "This may end by itself. In the copy, it ends after {span}.", span)
 }
 
+/// Words the advice of a finding. Unlike a simulated cluster, a real one can have more databases.
+pub fn advice(case: &Case, draft: &Draft, advice: &Advice) -> Statement<Text> {
+    let changes_owners =
+        matches!(advice, Advice::FixSlots) || matches!(draft.problem, Problem::SlotOpen(_));
+    statement(case, advice.sentence(), changes_owners.then(other_databases))
+}
+
+/// The warning for a repair that changes the owner of a slot.
+pub fn other_databases() -> Message {
+    message!(
+        "Valkey 9 can have several databases. Then redis-cli --cluster can lose keys, because it \
+         sees only database 0. Move slots with valkey-cli 9. Before you assign a slot by hand, \
+         look for its keys in every database."
+    )
+}
+
 /// Describes a group of actions, in one or more messages.
 pub fn action(group: &ActionGroup) -> Vec<Message> {
     match group.action {
@@ -90,7 +106,8 @@ pub fn action(group: &ActionGroup) -> Vec<Message> {
             let errors = message!(
                 "If MIGRATE fails, the owner stays the same. After NOAUTH, add AUTH and the \
                  password before KEYS. After BUSYKEY, both nodes have a key: compare the values. \
-                 REPLACE before KEYS keeps that of the source."
+                 REPLACE before KEYS keeps that of the source. Check first that the target has \
+                 enough memory: a full node can evict keys."
             );
             let rest = plural!(
                 left_open,

@@ -22,6 +22,7 @@ const SETTINGS: &str = "cluster-enabled yes\ncluster-node-timeout 2000\nsave \"\
 
 pub struct Cluster {
     program: ServerBinary,
+    settings: String,
     pub addresses: Vec<SocketAddrV4>,
     pub has_password: bool,
     processes: Vec<Option<Process>>,
@@ -30,10 +31,16 @@ pub struct Cluster {
 
 impl Cluster {
     pub fn create(program: ServerBinary) -> Cluster {
+        Cluster::with_settings(program, "")
+    }
+
+    /// Creates a cluster with further lines in redis.conf.
+    pub fn with_settings(program: ServerBinary, more: &str) -> Cluster {
         let first = ports::take(NODES as u16);
         let address = |node| SocketAddrV4::new(Ipv4Addr::LOCALHOST, first + node as u16);
         let mut cluster = Cluster {
             program,
+            settings: format!("{SETTINGS}{more}"),
             addresses: (0..NODES).map(address).collect(),
             has_password: false,
             processes: (0..NODES).map(|_| None).collect(),
@@ -86,7 +93,7 @@ impl Cluster {
         let (ip, port) = (address.ip().to_string(), address.port().to_string());
         let mut flags = vec!["--port", &port, "--bind", &ip, "--bind-source-addr", &ip];
         flags.extend(["--protected-mode", "no"]);
-        let process = Process::spawn(&self.program, &folder, SETTINGS, &flags).unwrap();
+        let process = Process::spawn(&self.program, &folder, &self.settings, &flags).unwrap();
         self.processes[node] = Some(process.wait_until_up(&folder, address).unwrap());
     }
 

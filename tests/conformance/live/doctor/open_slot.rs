@@ -102,6 +102,76 @@ fn a_bare_fix_loses_keys_on_redis_8_8() {
     assert!(failure.starts_with("the source has 0 keys"), "{failure}");
 }
 
+fn with_two_databases() -> Option<Cluster> {
+    Some(Cluster::with_settings(live::program_of(Version::Valkey9)?, "cluster-databases 2\n"))
+}
+
+/// Stores 150 keys of a slot in database 1 of node 0.
+fn fill_database_1(cluster: &Cluster, slot: u16) {
+    let tag = tag_of(slot);
+    let pairs: Vec<String> = (0..150).map(|number| format!("'{{{tag}}}{number}' 1")).collect();
+    assert_eq!(cluster.cli(0, &format!("-n 1 MSET {}", pairs.join(" "))), "OK");
+}
+
+fn count_in_database_1(cluster: &Cluster, node: usize, slot: u16) -> usize {
+    cluster.cli(node, &format!("-n 1 CLUSTER COUNTKEYSINSLOT {slot}")).parse().unwrap()
+}
+
+#[test]
+fn all_databases_move_while_a_client_writes() {
+    let Some(cluster) = &with_two_databases() else { return };
+    for (slot, repair) in [(1, of_doctor as Repair), (2, of_lesson)] {
+        fill_database_1(cluster, slot);
+        let begun = Move::begin(cluster, slot, 60);
+        let is_written = |number: &u32| {
+            let set = format!("SET {{{}}}new:{number} 1", begun.tag);
+            let send = |node, first| cluster.cli(node, &format!("-n 1 <<END\n{first}{set}\nEND"));
+            send(0, "") == "OK" || send(1, "ASKING\n") == "OK\nOK"
+        };
+        let written = std::thread::scope(|scope| {
+            let repairing = scope.spawn(|| begun.keeps_keys(repair).unwrap());
+            (0..).take_while(|_| !repairing.is_finished()).filter(is_written).count()
+        });
+        assert!(written > 0);
+        assert_eq!(count_in_database_1(cluster, 1, slot), 150 + written);
+    }
+}
+
+#[test]
+fn a_repair_stops_if_it_cannot_see_all_databases() {
+    let Some(cluster) = &with_two_databases() else { return };
+    let mut slots = 1..;
+    for repair in [of_doctor as Repair, of_lesson] {
+        for (denied, slot) in ["info", "select"].into_iter().zip(&mut slots) {
+            fill_database_1(cluster, slot);
+            let begun = Move::begin(cluster, slot, 60);
+            let script = repair(&begun);
+            assert_eq!(cluster.cli(0, &format!("ACL SETUSER default -{denied}")), "OK");
+            cluster.shell(&script);
+            assert_eq!(cluster.cli(0, "ACL SETUSER default +@all"), "OK");
+            assert!(cluster.cli(1, "CLUSTER NODES").contains(&format!("[{slot}-<-")), "{script}");
+            begun.keeps_keys(repair).unwrap();
+            assert_eq!(count_in_database_1(cluster, 1, slot), 150);
+        }
+    }
+}
+
+#[test]
+fn fix_is_not_run_with_several_databases() {
+    let Some(cluster) = &with_two_databases() else { return };
+    fill_database_1(cluster, 1);
+    let is_unassigned = |node| cluster.cli(node, "CLUSTER DELSLOTS 1").contains("already");
+    eventually("an unassigned slot", || cluster.running().all(is_unassigned).then_some(()));
+    let report = diagnose(&cluster.session());
+    let repair = report.findings[0].repair.as_ref().unwrap();
+    let output = cluster.shell(&repair.commands.join("\n"));
+    assert_eq!(output, "Stopped: this cluster may have several databases.");
+}
+
+fn tag_of(slot: u16) -> u32 {
+    (0..).find(|number: &u32| slot_of_key(number.to_string().as_bytes()).number() == slot).unwrap()
+}
+
 fn of_doctor(open: &Move) -> String {
     let ask = |(node, command)| {
         let line = open.cluster.command_line(node, command);
@@ -141,8 +211,7 @@ impl Move<'_> {
         let is_current = |line: &str| line.starts_with(&id) && line.contains(&epoch);
         let has_heard = |node| cluster.cli(node, "CLUSTER NODES").lines().any(is_current);
         eventually("the new epoch", || (has_heard(source) && has_heard(target)).then_some(()));
-        let is_tag = |number: &u32| slot_of_key(number.to_string().as_bytes()).number() == slot;
-        let tag = (0..).find(is_tag).unwrap();
+        let tag = tag_of(slot);
         let keys: Vec<String> = (1..KEYS).map(|number| format!("{{{tag}}}{number}")).collect();
         let send = |node, lines: &[String]| {
             let input = format!("<<'END'\n{}\nEND", lines.join("\n"));

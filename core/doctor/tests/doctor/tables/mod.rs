@@ -278,6 +278,13 @@ fn a_closed_link_is_no_outage_yet() {
     assert_eq!(found.findings[0].severity, Severity::Warning);
 }
 
+fn with_one_database(line: &str) -> String {
+    format!(
+        "if redis-cli --cluster call 192.0.2.1:6379 SELECT 1 | grep -Eq ': (OK|NO)'; \
+         then echo 'Stopped: this cluster may have several databases.'; else {line}; fi"
+    )
+}
+
 #[test]
 fn unassigned_slots_are_left_to_the_tool_that_finds_their_keys() {
     let found = report(&table("1", &["3 master - connected 10923-16380"]));
@@ -285,7 +292,7 @@ fn unassigned_slots_are_left_to_the_tool_that_finds_their_keys() {
     let (certainty, repair) = verdict(&found);
     let unless_open = "redis-cli --cluster check 192.0.2.1:6379 | grep 'slots are open' || \
                        yes yes | redis-cli --cluster fix 192.0.2.1:6379";
-    assert_eq!(repair.commands, [unless_open]);
+    assert_eq!(repair.commands, [with_one_database(unless_open)]);
     assert_eq!((certainty, repair.is_tried), (Certainty::Likely, true));
     assert_eq!(play_repair(&found), [vec!["problem-unassigned"], vec![]]);
 }
@@ -367,7 +374,7 @@ fn two_masters_with_slots_are_a_risk_that_an_empty_master_can_end() {
     let rebalance = "redis-cli --cluster rebalance 192.0.2.1:6379 --cluster-use-empty-masters";
     assert_eq!(
         (certainty, &repair.commands[..]),
-        (Certainty::Certain, &[rebalance.to_owned()][..])
+        (Certainty::Certain, &[with_one_database(rebalance)][..])
     );
 
     let excerpt = report(&table_of("9", two));

@@ -13,21 +13,24 @@ fn the_keys_of_an_open_slot_move_before_its_owner_changes() {
     let [source, target] = [21161, 21162].map(|port| format!("redis-cli -h 127.0.0.1 -p {port}"));
     let source_id = "c4bba66010feade73a5ed337afc7e023f0f68280";
     let target_id = "9bd669677998691c4b6a0e9ace353c58c0c56771";
+    let numbers = r"sed -n 's/^# Keyspace.*/0/p; s/^db\([1-9][0-9]*\):.*/\1/p'";
+    let each = format!("for db in $({source} INFO keyspace | {numbers})");
     let wanted = [
         format!("{target} CLUSTER SETSLOT 10778 IMPORTING {source_id}"),
         format!("{source} CLUSTER SETSLOT 10778 MIGRATING {target_id}"),
         format!(
-            "while keys=$({source} --no-raw CLUSTER GETKEYSINSLOT 10778 100 \
+            "{each}; do while keys=$({source} -n $db --no-raw CLUSTER GETKEYSINSLOT 10778 100 \
              | sed -n 's/^ *[0-9]*) //p' | tr '\\n' ' '); [ -n \"$keys\" ]; do \
-             printf 'MIGRATE %s 21162 \"\" 0 5000 KEYS %s\\n' 127.0.0.1 \"$keys\" \
-             | {source} | grep -vx -e OK -e NOKEY && break; done"
+             printf 'MIGRATE %s 21162 \"\" %s 5000 KEYS %s\\n' 127.0.0.1 $db \"$keys\" \
+             | {source} -n $db | grep -vx -e OK -e NOKEY && break 2; done; done"
         ),
         format!(
             "[ \"$({source} CLUSTER SETSLOT 10778 MIGRATING {target_id})\" = OK ] && \
-             [ \"$({source} CLUSTER COUNTKEYSINSLOT 10778)\" = 0 ] && \
-             {target} CLUSTER SETSLOT 10778 NODE {target_id}"
+             [ \"$({each}; do {source} --no-auth-warning -n $db CLUSTER COUNTKEYSINSLOT 10778 \
+             2>&1; done | sort -u)\" = 0 ] && {target} CLUSTER SETSLOT 10778 NODE {target_id} && \
+             {source} CLUSTER SETSLOT 10778 NODE {target_id} || \
+             echo 'Stopped: slot 10778 is not handed over.'"
         ),
-        format!("{source} CLUSTER SETSLOT 10778 NODE {target_id}"),
     ];
     assert_eq!(repair.commands, wanted);
     assert_eq!((repair.is_tried, &repair.loss), (true, &None));
@@ -43,8 +46,8 @@ fn a_move_whose_source_has_failed_over_is_finished() {
         let (_, repair) = verdict(&found);
         let new_owner = "redis-cli -h 192.0.2.11 -p 6379 CLUSTER SETSLOT 3300 NODE \
                          54c9f604bdd329fd71f2f945fc572063de090379";
-        assert_eq!((&*repair.commands[0], repair.commands.len()), (new_owner, 6));
-        assert!(repair.commands[3].starts_with("while keys=$(redis-cli -h 192.0.2.13 "));
+        assert_eq!((&*repair.commands[0], repair.commands.len()), (new_owner, 5));
+        assert!(repair.commands[3].starts_with("for db in $(redis-cli -h 192.0.2.13 "));
         assert_eq!((repair.is_tried, &repair.loss), (true, &None), "{found:#?}");
         assert_eq!(play_repair(&found), [vec!["problem-unassigned"], vec![]]);
     }
@@ -84,7 +87,8 @@ fn no_repair_closes_a_slot_whose_keys_may_be_elsewhere() {
     for text in [without_target, with_unassigned] {
         let finding = report(&text).findings.remove(0);
         assert_eq!(finding.repair, None);
-        assert!(finding.advice.unwrap().text.contains("can lose keys"));
+        let advice = finding.advice.unwrap().text;
+        assert!(advice.contains("can lose keys") && advice.contains("every database"));
     }
 }
 
@@ -94,7 +98,42 @@ fn a_repair_says_what_it_leaves_of_open_slots() {
     let text = table("1", &[&format!("1 master - connected 0-5460 {}", marks.join(" "))]);
     let found = report(&format!("{text}192.0.2.1:6379> INFO\n# Keyspace\ndb1:keys=5,expires=0\n"));
     let (_, repair) = verdict(&found);
-    assert_eq!((repair.commands.len(), repair.is_tried), (10 * 5, false));
+    assert_eq!((repair.commands.len(), repair.is_tried), (10 * 4, false));
     assert!(repair.actions.concat().contains("This leaves 2 open slots"));
-    assert!(repair.loss.as_ref().unwrap().contains("only database 0"));
+    assert_eq!(repair.loss, None);
+}
+
+/// Whether the last line of the repair changes an owner. `replies` are the arms of a `case` on the
+/// arguments of a mock redis-cli, which otherwise has two databases without keys in the slot.
+#[cfg(unix)]
+fn hands_over(line: &str, replies: &str) -> bool {
+    let mock = format!(
+        r#"mock() {{ case "$*" in {replies}
+             *keyspace) printf '# Keyspace\r\ndb0:keys=1\r\ndb12:keys=1\r\n';;
+             *COUNTKEYS*|*EXISTS*) echo 0;; *NODE*) echo changed;; *) echo OK;;
+           esac; }}"#
+    );
+    let script = format!("{mock}\n{}", line.replace("redis-cli", "mock"));
+    let output = std::process::Command::new("sh").args(["-c", &script]).output().unwrap();
+    String::from_utf8_lossy(&output.stdout).contains("changed")
+}
+
+#[cfg(unix)]
+#[test]
+fn the_owner_changes_only_if_every_database_is_known_to_be_empty() {
+    let owner = format!("1 master - connected 0-5460 [7-<-{}]", id("2"));
+    for text in [CHECK, &table("1", &[&owner])] {
+        let found = report(text);
+        let line = verdict(&found).1.commands.last().unwrap();
+        assert!(hands_over(line, ""), "{line}");
+        for replies in [
+            "*'-n 0 '*) echo 3;;",
+            "*'-n 12 '*) echo 3;;",
+            "*'-n 12 '*) echo SELECT 12 failed >&2; echo 0;;",
+            "*keyspace) echo NOPERM;;",
+            "*MIGRATING*) echo ERR;; *EXISTS*) echo MOVED;;",
+        ] {
+            assert!(!hands_over(line, replies), "{replies}\n{line}");
+        }
+    }
 }
