@@ -13,6 +13,8 @@ mod prose;
 mod release;
 #[cfg(unix)]
 mod remote;
+#[cfg(unix)]
+mod replay_source;
 mod typed;
 
 use std::io::Write;

@@ -78,6 +78,12 @@ impl Lab {
         Lab { fetch: Some(fetch), ..Lab::default() }
     }
 
+    /// The player of the open lesson, level, sandbox or run.
+    #[doc(hidden)]
+    pub fn player(&self) -> Option<&hashslot_lesson::Player> {
+        self.workspace.as_ref().map(|workspace| &workspace.player)
+    }
+
     /// Handles one request and returns its responses.
     pub fn handle(&mut self, request: Request) -> Vec<Response> {
         self.handle_in(request, || &English)

@@ -1,0 +1,181 @@
+//! Tests of the conversion, on links that a lab has written.
+
+use hashslot_core::lab::sandbox::{Sandbox, Shape};
+use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind};
+use hashslot_core::{SimDuration, Version};
+
+use super::*;
+
+/// Shares a sandbox after `lines`. A line that is a duration lets the clock run.
+fn link(sandbox: Sandbox, lines: &[&str]) -> String {
+    let mut lab = Lab::new();
+    let mut ask = |ask| lab.handle(Request { id: 0, ask }).remove(0).answer;
+    ask(RequestKind::OpenSandbox(sandbox));
+    for &line in lines {
+        ask(match (line.parse(), line.strip_prefix("seek ")) {
+            (Ok(span), _) => RequestKind::Elapse { span },
+            (_, Some(time)) => RequestKind::Seek { elapsed: time.parse().unwrap() },
+            _ => RequestKind::Do { line: line.to_owned() },
+        });
+    }
+    let ResponseKind::Link { text } = ask(RequestKind::Link) else { panic!("no link") };
+    text
+}
+
+fn steps(lines: &[&str]) -> Vec<String> {
+    let (lesson, _) = convert(&link(Sandbox::default(), lines)).unwrap();
+    lesson.source.lines().map(str::to_owned).collect()
+}
+
+fn seconds<'a>(lines: impl Iterator<Item = &'a str>) -> u64 {
+    let spans = lines.filter_map(|line| line.strip_prefix("$ run ")?.parse::<SimDuration>().ok());
+    spans.map(SimDuration::millis).sum::<u64>() / 1_000
+}
+
+#[test]
+fn a_visit_keeps_its_failover_and_loses_its_idle_time() {
+    let lines = [
+        "9s",
+        "$ workload 50/s",
+        "> SET b 1",
+        "40s",
+        "$ kill 7000",
+        "$ kill 7000",
+        "50s",
+        "$ add node 7006",
+        "30s",
+        "> GET b",
+    ];
+    let (lesson, notes) = convert(&link(Sandbox::default(), &lines)).unwrap();
+    let source = &lesson.source;
+    assert!(
+        source.starts_with("> SET b 1\n$ run 1s\n$ kill 7000\n$ run until 7003 is master"),
+        "{source}"
+    );
+    assert!(source.contains("$ add node 7006\n") && seconds(source.lines()) < 15, "{source}");
+    for word in ["traffic", "refused", "idle"] {
+        assert!(notes.iter().any(|note| note.contains(word)), "{notes:?}");
+    }
+}
+
+#[test]
+fn time_stays_where_something_depends_on_it() {
+    let forget = "7000> CLUSTER FORGET <id 7005>";
+    let runs: [(&[&str], u64); 6] = [
+        (&["$ pause 7000", "3s", "$ resume 7000"], 3),
+        (&["> SET b 1 EX 50", "30s", "> PING", "30s", "> GET b"], 50),
+        (&["> SET b 1 EX 500", "30s", "> TTL b"], 30),
+        (&["7000> BLPOP b 50", "30s", "> PING", "30s"], 49),
+        (&[forget, "35s", "> PING", "35s"], 60),
+        // The replica's data becomes too old for a failover.
+        (&["$ kill 7000", "$ pause 7001", "90s", "$ resume 7001", "40s"], 60),
+    ];
+    for (lines, least) in runs {
+        let steps = steps(lines);
+        assert!(seconds(steps.iter().map(String::as_str)) >= least, "{steps:?}");
+    }
+}
+
+#[test]
+fn only_the_shown_branch_is_played() {
+    assert_eq!(steps(&["2s", "$ kill 7000", "2s", "seek 1s", "$ kill 7001"]), ["$ kill 7001"]);
+}
+
+#[test]
+fn the_tool_runs_in_the_background_only_if_it_was_disturbed() {
+    let reshard = "$ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
+                   --cluster-to <id 7001> --cluster-slots 100 --cluster-yes";
+    assert_eq!(steps(&[reshard, "20s", "$ kill 7000"])[0], reshard);
+    assert_eq!(steps(&[reshard, "50ms", "$ kill 7000"])[0], format!("{reshard} &"));
+}
+
+#[test]
+fn other_ports_are_renamed_but_values_are_not() {
+    let sandbox =
+        Sandbox { shape: Shape::Empty { nodes: 0 }, first_port: 7001, version: Version::Valkey9 };
+    let lines = [
+        ("$ add node 7001", ""),
+        ("$ add node 7002", "$ add node 7001\n"),
+        ("7001> CLUSTER MEET 127.0.0.1 7002", "7000> CLUSTER MEET 127.0.0.1 7001\n"),
+        ("$ redis-cli -p 7002 SET 7001 <id 7001>", "$ redis-cli -p 7001 SET 7001 <id 7000>\n"),
+        ("$ partition 7001 | 7002", "$ partition 7000 | 7001\n"),
+    ];
+    let (lesson, _) = convert(&link(sandbox, &lines.map(|line| line.0))).unwrap();
+    assert_eq!(lesson.source, lines.map(|line| line.1).concat());
+    let front = lesson.front;
+    assert_eq!((front.version, front.cluster.empty, front.cluster.seed), (Version::Valkey9, 1, 7));
+}
+
+#[test]
+fn a_value_stays_a_value() {
+    let line = r#"> SET b "\n```\n$ kill 7000\n\x1b[2J<id 7000>""#;
+    assert_eq!(steps(&[line]), [line]);
+}
+
+#[test]
+fn settings_are_repeated_after_a_start() {
+    let run = "hashslot session 1\ncluster masters=1 replicas=0\nsetting timeout 90\n\
+               $ kill 7000\n$ restart 7000\n";
+    let set = "$ config 7000 timeout 90\n";
+    assert_eq!(convert(run).unwrap().0.source, format!("{set}$ kill 7000\n$ restart 7000\n{set}"));
+}
+
+#[test]
+fn a_link_is_found_in_every_form() {
+    let link = link(Sandbox::default(), &["$ kill 7000"]);
+    let url = format!("https://lab.example/?a=b#{link}");
+    let source =
+        |name: &OsStr| convert(&input::find(name).unwrap().unwrap().1[0]).unwrap().0.source;
+    for text in
+        [format!(" '{link}' "), format!("#{link}\r\n"), format!("<{url}>"), url.replace('=', "%3D")]
+    {
+        assert_eq!(source(text.as_ref()), "$ kill 7000\n", "{text}");
+    }
+    let path = std::env::temp_dir().join(format!("hashslot-saved-run-{}", std::process::id()));
+    for text in [&url, "hashslot session 1\r\ncluster masters=3\r\n$ kill 7000"] {
+        let text = format!("\u{feff} {text}\r\n");
+        for bytes in [text.encode_utf16().flat_map(u16::to_le_bytes).collect(), text.into_bytes()] {
+            hashslot::file::replace(&path, &bytes).unwrap();
+            assert_eq!(source(path.as_ref()), "$ kill 7000\n");
+        }
+    }
+    std::fs::remove_file(path).unwrap();
+    for name in ["level-1", "my#1.md", "src", "Cargo.toml"] {
+        assert!(input::find(name.as_ref()).unwrap().is_none(), "{name}");
+    }
+    assert!(input::find("https://lab.example/#sandbox".as_ref()).is_err());
+}
+
+#[test]
+fn a_refusal_names_its_cause() {
+    let run = |rest: &str| format!("hashslot session 1\ncluster replicas=0 {rest}\n");
+    let idle = link(Sandbox::default(), &["5s"]);
+    for (text, cause) in [
+        (idle[..idle.len() - 3].to_owned(), "damaged"),
+        (idle, "no step"),
+        (run("masters=1000"), "1000 nodes"),
+        (run(&format!("masters=1{}", "\n> PING".repeat(1_001))), "1000 steps"),
+        (run("masters=1\nuntil 999999s"), "too long"),
+        (run("masters=1\n> SET b 1 EX 3700\nuntil 3800s"), "an hour"),
+        (run("masters=1\nopen 1s 0 7000"), "real clients"),
+        (run("masters=1\nsetting requirepass x\n> PING"), "password"),
+    ] {
+        let error = convert(&text).unwrap_err().to_string();
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn the_runs_of_every_release_are_read() {
+    let released = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released");
+    let releases = released.read_dir().unwrap().map(|entry| entry.unwrap().path());
+    let releases: Vec<_> = releases.filter(|path| path.join("links").is_dir()).collect();
+    assert!(releases.len() >= 3);
+    for release in releases {
+        let [of_link, of_run] = [("links", "txt"), ("sessions", "session")].map(|(folder, end)| {
+            let path = release.join(format!("{folder}/own-runs-and-answers.{end}"));
+            convert(&input::find(path.as_ref()).unwrap().unwrap().1[0]).unwrap().0.source
+        });
+        assert_eq!(of_link, of_run);
+    }
+}

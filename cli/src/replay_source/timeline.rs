@@ -1,0 +1,156 @@
+//! Lists the steps of a run, each with the time until the next one.
+
+use bytes::Bytes;
+use hashslot::failure::Failure;
+use hashslot_core::sim::session::Entry;
+use hashslot_core::sim::{PendingStep, WaitOutcome};
+use hashslot_core::{
+    Condition, EventKind, Level, Port, Session, SimDuration, Step, Time, Trace, World,
+};
+
+use super::{Notes, STEPS_MAX, form};
+
+/// A step, and the wait that follows it.
+pub struct Item {
+    pub step: Step,
+    pub wait: SimDuration,
+    /// The replicas that became masters during the wait.
+    pub promoted: Vec<Port>,
+}
+
+impl Item {
+    pub fn new(step: Step) -> Item {
+        Item { step, wait: SimDuration::ZERO, promoted: Vec::new() }
+    }
+}
+
+struct Reader<'a> {
+    world: World,
+    items: Vec<Item>,
+    notes: &'a mut Notes,
+    /// The last step, if it has left redis-cli at work, as the sandbox does.
+    tool: Option<PendingStep>,
+}
+
+/// Plays the current branch again, and returns the steps that real nodes should repeat.
+pub fn of(session: &Session, notes: &mut Notes) -> Result<Vec<Item>, Failure> {
+    let script = session.branch().script();
+    let is_step =
+        |entry: &&Entry| matches!(entry, Entry::Step(step) if !matches!(**step, Step::Run(_)));
+    if script.start() > 0 || script.iter().filter(is_step).count() > STEPS_MAX {
+        let said = format!("this run has more than {STEPS_MAX} steps: save a shorter one");
+        return Err(Failure::usage(said));
+    }
+    let world = form(session.setup().clone())?;
+    let mut reader = Reader { world, items: Vec::new(), notes, tool: None };
+    for (index, entry) in script.iter().enumerate() {
+        match (entry, script.get(index + 1)) {
+            (Entry::Step(step), Some(&Entry::Break(at))) => reader.step(step, at),
+            (Entry::Step(step), _) => reader.step(step, Time::MAX),
+            (&Entry::Pass(until), _) => reader.pass(until),
+            (Entry::Break(_), _) => {}
+            (Entry::Outside(..), _) => {
+                return Err(Failure::usage(
+                    "this run has the traffic of real clients, which only the simulator repeats: \
+                     use `hashslot run`",
+                ));
+            }
+        }
+    }
+    Ok(reader.items)
+}
+
+impl Reader<'_> {
+    /// Applies a step that is interrupted at `stop`.
+    fn step(&mut self, step: &Step, stop: Time) {
+        let (before, mut trace) = (self.world.clone(), Trace::new(Level::Facts));
+        let begun = self.world.begin(step, &mut trace);
+        let is_refused = trace.from(0).any(|event| matches!(event.kind, EventKind::Refused(_)));
+        let outcome = self.world.wait(&begun, stop, &mut Trace::new(Level::Off));
+        let left_out = match step {
+            Step::RunUntil { condition, .. } if self.world.holds(condition) => None,
+            Step::Run(_) | Step::RunUntil { .. } => {
+                let end = std::mem::replace(&mut self.world, before).now();
+                return self.pass(end);
+            }
+            _ if is_refused => {
+                Some(format!("`{:.60}`, which the simulator refused", step.to_string()))
+            }
+            Step::Workload { .. } | Step::WorkloadOff => {
+                Some("the simulated traffic and its keys; only your own commands are sent".into())
+            }
+            Step::Roll { .. } => Some("`$ roll`; real nodes draw their own random numbers".into()),
+            _ => None,
+        };
+        if let Some(what) = left_out {
+            self.notes.insert(format!("left out: {what}"));
+            return;
+        }
+        self.overlap_tool();
+        self.items.push(Item::new(with_id_wildcards(step, &before)));
+        let is_tool = matches!(step, Step::RedisCli(_) | Step::Answer(_));
+        self.tool = (is_tool && outcome == WaitOutcome::ToTheStop).then_some(begun);
+    }
+
+    /// Lets the next step begin while redis-cli works, if it did so in the run.
+    fn overlap_tool(&mut self) {
+        let Some((_, last)) = self.tool.take().zip(self.items.last_mut()) else { return };
+        let note = match &mut last.step {
+            Step::RedisCli(call) => {
+                call.is_background = true;
+                "you acted while redis-cli worked; the real tool may be at another point by then"
+            }
+            _ => "you acted while redis-cli worked on your answer; here the tool finishes first",
+        };
+        self.notes.insert(note.to_owned());
+    }
+
+    fn pass(&mut self, until: Time) {
+        let (mut since, mut trace) = (self.world.now(), Trace::new(Level::Off));
+        let replicas = self.world.servers().filter(|(.., server)| server.node.master().is_some());
+        let mut replicas: Vec<Port> = replicas.map(|(_, port, _)| port).collect();
+        let ends = |tool: &mut PendingStep| {
+            self.world.wait(tool, until, &mut trace) == WaitOutcome::ToTheEnd
+        };
+        // The real step waits for the tool, so the wait begins only now.
+        if let Some((_, last)) = self.tool.take_if(ends).zip(self.items.last_mut()) {
+            (since, last.wait) = (self.world.now(), SimDuration::ZERO);
+        }
+        if until > self.world.now() {
+            self.world.run_until(until, &mut trace);
+        }
+        replicas.retain(|&port| self.world.holds(&Condition::IsMaster(port)));
+        if let Some(last) = self.items.last_mut() {
+            last.wait = last.wait + self.world.now().since(since);
+            last.promoted.extend(replicas);
+        }
+    }
+}
+
+/// Writes the present node IDs in a step as `<id PORT>`.
+fn with_id_wildcards(step: &Step, world: &World) -> Step {
+    let mut step = step.clone();
+    for (_, port, server) in world.servers() {
+        let (id, wildcard) = (server.node.id().to_string(), format!("<id {port}>"));
+        let replace = |text: &mut String| *text = text.replace(&id, &wildcard);
+        match &mut step {
+            Step::Command { args, ids, .. } => {
+                for (index, arg) in args.iter_mut().enumerate().filter(|(_, arg)| **arg == id) {
+                    *arg = wildcard.clone().into();
+                    ids.insert(index, port);
+                }
+            }
+            Step::RedisCli(call) => {
+                for arg in &mut call.args {
+                    if let Ok(text) = str::from_utf8(arg) {
+                        *arg = Bytes::from(text.replace(&id, &wildcard));
+                    }
+                }
+                call.input.iter_mut().for_each(replace);
+            }
+            Step::Answer(line) => replace(line),
+            _ => {}
+        }
+    }
+    step
+}
