@@ -161,7 +161,11 @@ impl Layout<'_> {
         let Layout { model, here, .. } = *self;
         match sheet {
             Sheet::Share => match &model.mode {
-                PageMode::Learning | PageMode::Served => html! { <Share /> },
+                PageMode::Learning => {
+                    let is_incident = matches!(model.activity(), Activity::Incident(_));
+                    html! { <Share can_replay={!is_incident} /> }
+                }
+                PageMode::Served => html! { <Share can_replay=false /> },
                 PageMode::Doctor(doctor) => {
                     html! { <ShareDiagnosis examination={doctor.examination.clone()} /> }
                 }

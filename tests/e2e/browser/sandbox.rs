@@ -78,6 +78,12 @@ async fn the_sandbox_is_accessible_and_survives_a_reload_and_a_new_visit() {
     user.press("#share").await;
     let link = "return document.querySelector('#share-sheet input')?.value || null;";
     let link = user.page.wait_for_value(link).await;
+    let (_, fragment) = link.as_str().unwrap().split_once('#').unwrap();
+    let command = "return document.querySelector('#replay-command').value;";
+    assert_eq!(user.page.evaluate(command).await, format!("hashslot replay '{fragment}'"));
+    user.press("#copy-command").await;
+    user.page.wait_for_text(".replay [role=status]", "Copied.").await;
+    assert_eq!(user.page.audit("Share").await, [""; 0]);
 
     user.page.reload().await;
     user.page.wait_for_text("#terminal-log", "OK").await;

@@ -152,4 +152,6 @@ async fn a_lesson_with_a_picture_and_a_link_opens_however_it_comes() {
     page.wait_for_text(".top .lesson-title", "T\u{e9}moin").await;
     page.click("#share").await;
     page.wait_for_text("#link-too-long", "KB long").await;
+    let command = "return document.querySelector('#replay-command').value;";
+    assert_eq!(page.evaluate(command).await, "hashslot replay 'hashslot.lab'");
 }

@@ -76,9 +76,9 @@ fn url_of(fragment: &str) -> String {
     format!("{}#{fragment}", base_url())
 }
 
-/// Selects the link and copies it with `execCommand`, which also works on remote pages served over
+/// Selects the text and copies it with `execCommand`, which also works on remote pages served over
 /// plain HTTP. Returns whether it succeeded.
-fn copy(field: &NodeRef) -> bool {
+pub fn copy(field: &NodeRef) -> bool {
     let Some(field) = field.cast::<HtmlInputElement>() else { return false };
     field.select();
     let document = document().unchecked_into::<HtmlDocument>();

@@ -2,15 +2,23 @@
 
 use yew::prelude::*;
 
-use super::link_field::{LinkField, is_long};
+use super::link_field::{LinkField, copy, is_long};
 use super::sheet::SheetPanel;
 use crate::files;
 use crate::lab::{RequestKind, ResponseKind};
 use crate::lab_client::{use_lab_client, use_response};
 use crate::locale::t;
 
+const FILE: &str = "hashslot.lab";
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    /// Whether `hashslot replay` takes this kind of lab.
+    pub can_replay: bool,
+}
+
 #[component]
-pub fn Share() -> Html {
+pub fn Share(props: &Props) -> Html {
     let client = use_lab_client();
     let refusal = use_state(|| None::<AttrValue>);
     let answer = use_response(Some(RequestKind::Link), ());
@@ -50,7 +58,7 @@ pub fn Share() -> Html {
     let is_long = is_long(text);
     let on_save = {
         let text = text.clone();
-        move |_: MouseEvent| files::save("hashslot.lab", &text)
+        move |_: MouseEvent| files::save(FILE, &text)
     };
     html! {
         <SheetPanel id="share-sheet" title={t!("Share")}>
@@ -68,6 +76,50 @@ pub fn Share() -> Html {
                     onclick={on_save}>{ t!("Save as a file") }</button>
                 { save_run }
             </p>
+            if props.can_replay { <ReplayCommand fragment={text.clone()} /> }
         </SheetPanel>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ReplayProps {
+    fragment: AttrValue,
+}
+
+/// The command that plays the lab on real servers.
+#[component]
+fn ReplayCommand(props: &ReplayProps) -> Html {
+    let (field, status) = (use_node_ref(), use_state(|| None::<String>));
+    let is_long = is_long(&props.fragment);
+    // A fragment is URL-safe base64. The page's address is left out: it can contain a quote.
+    let command = format!("hashslot replay '{}'", if is_long { FILE } else { &props.fragment });
+    let on_copy = {
+        let (field, status) = (field.clone(), status.setter());
+        move |_: MouseEvent| {
+            status.set(Some(match copy(&field) {
+                true => t!("Copied."),
+                false => t!("The command is selected: press Ctrl+C."),
+            }));
+        }
+    };
+    html! {
+        <section class="replay">
+            <h3 id="replay-title">{ t!("Try it on real servers") }</h3>
+            <p>
+                { t!("This command repeats your steps on real servers on your computer. You need \
+                      hashslot, and either Docker or redis-server.") }
+            </p>
+            if is_long {
+                <p>{ t!("First save the lab as a file. Then run the command in its folder.") }</p>
+            }
+            <p class="link-row">
+                <input id="replay-command" ref={field} type="text" readonly=true
+                    aria-labelledby="replay-title" value={command} />
+                <button id="copy-command" type="button" onclick={on_copy}>
+                    { t!("Copy the command") }
+                </button>
+            </p>
+            <p role="status" class="dim">{ (*status).clone() }</p>
+        </section>
     }
 }
