@@ -37,7 +37,9 @@ fn what_this_version_stores_opens_again() {
     labs.truncate(2);
     let incidents = BUILTIN_INCIDENTS.iter().take(count).map(|builtin| writer.incident(builtin));
     labs.push(incidents.collect::<Vec<_>>().remove(0));
-    let levels = BUILTIN_LEVELS.iter().take(count).map(|builtin| writer.level(builtin));
+    // The first level comes last: it moves thousands of slots, which is slow.
+    let levels = BUILTIN_LEVELS[1..].iter().chain(&BUILTIN_LEVELS[..1]);
+    let levels = levels.take(count).map(|builtin| writer.level(builtin));
     labs.push(levels.collect::<Vec<_>>().remove(0));
     writer.store("results", "bob.lab", &format!("{}\n", labs[0]));
     writer.store("results", "course.lab", &HandIn { student: "Zo\u{eb}".into(), labs }.write());
