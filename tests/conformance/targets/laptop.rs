@@ -62,7 +62,7 @@ fn verdict(output: io::Result<Output>) -> Result<String, String> {
     if status.success() { Ok(text) } else { Err(text) }
 }
 
-/// Asserts that [`FAULTS`] plays, that ports are published only on loopback, and that nothing stays.
+/// Asserts that [`FAULTS`] plays, publishes ports only on loopback, and leaves nothing.
 fn assert_faults_play(engine: Engine) {
     let Some(laptop) = StandIn::with(engine) else { return };
     let inspector = DockerInspector::new();
@@ -138,7 +138,8 @@ fn level_8_plays_on_processes_without_root() {
     let args = ["replay", "level-8", "--fast", "--on", "processes"];
     let replay = || verdict(laptop.hashslot().args(args).output());
     retry("level 8 without root", 2, replay).unwrap_or_else(|said| panic!("{said}"));
-    let steps = "$ slow 7000 -> 7001 10ms\n$ close 7002 bus\n$ run until 7000 sees 7002 pfail";
+    let steps = "$ slow 7000 -> 7001 10ms\n$ close 7000 bus\n$ close 7002 bus\n\
+                 $ run until 7000 sees 7002 pfail";
     verdict(test_command(&laptop, steps, "processes").output()).unwrap();
 }
 

@@ -11,14 +11,14 @@ impl Containers {
     /// Silences exactly the addresses that must be silent, but not `starting`.
     pub(super) fn update_silence(&mut self, starting: Option<Ipv4Addr>) -> LiveResult {
         let silent = self.addresses.to_silence(&self.roll, starting);
-        if !silent.is_empty() {
+        if silent.iter().any(|ip| !self.filters.contains_key(ip)) {
             self.attach_filters()?;
         }
         self.addresses.silent = silent;
         self.update_filters()
     }
 
-    /// Gives each address a filter. Call this before the first cut is recorded.
+    /// Gives each address a filter. Call this before a cut is recorded, since it may fail.
     pub(super) fn attach_filters(&mut self) -> LiveResult {
         let bare = self.holders.iter().filter(|(ip, _)| !self.filters.contains_key(ip));
         let (ips, ids): (Vec<_>, Vec<_>) = bare.map(|(&ip, holder)| (ip, &holder.id[..])).unzip();
@@ -29,12 +29,13 @@ impl Containers {
         Ok(())
     }
 
-    /// Brings the filters, if there are any, up to date with the cuts and the addresses.
+    /// Brings the filters up to date with the cuts and the addresses.
     pub(super) fn update_filters(&mut self) -> LiveResult {
-        if self.filters.is_empty() {
-            return Ok(());
+        // A new address gets its filter only on demand, so that a node that moves is back soon.
+        let mut bare = self.holders.keys().filter(|ip| !self.filters.contains_key(ip));
+        if bare.any(|&ip| !self.unreachable_from(ip).is_empty()) {
+            self.attach_filters()?;
         }
-        self.attach_filters()?;
         let wanted: Vec<_> = self.filters.keys().map(|&ip| self.unreachable_from(ip)).collect();
         let mut filters = self.filters.values_mut().zip(&wanted);
         filters.try_for_each(|(filter, ips)| filter.drop_packets_to(ips))
