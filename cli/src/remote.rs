@@ -1,15 +1,13 @@
 //! Connections from CLI commands to a real server: address or URL, credentials, TLS and timeout.
 
-use std::io::{self, ErrorKind};
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, ValueHint};
-use hashslot::real::{Address, Connection, Endpoint, LiveError, Login, log_in, look_up};
-use hashslot::tls;
+use hashslot::real::{
+    Address, ConnectOptions, Connection, Dialer, Endpoint, LiveError, look_up, no_reply,
+};
 use hashslot_core::store::Reply;
-use tokio_rustls::rustls::ClientConfig;
 
 /// The timeout for connecting, for the TLS handshake and for each reply.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -48,8 +46,7 @@ pub struct ConnectArgs {
 /// The address, credentials and TLS configuration for the nodes of one cluster.
 pub struct Remote {
     first: Address,
-    login: Option<Login>,
-    tls: Option<Arc<ClientConfig>>,
+    dialer: Dialer,
 }
 
 /// A connection to one node.
@@ -69,14 +66,12 @@ impl RemoteArgs {
 impl ConnectArgs {
     pub fn resolve(&self, node: &str) -> Result<Remote, LiveError> {
         let first: Address = node.parse()?;
-        let login = Login::of(self.password_file.as_deref(), &first)?;
-        let is_tls = self.tls || first.is_tls;
-        if !is_tls && (self.cacert.is_some() || self.cert.is_some()) {
-            return Err(LiveError::new("certificates are for TLS: add --tls"));
-        }
-        let identity = self.cert.as_deref().map(|cert| (cert, self.key.as_deref().unwrap_or(cert)));
-        let tls = is_tls.then(|| tls::client(self.cacert.as_deref(), identity)).transpose();
-        Ok(Remote { first, login, tls: tls.map_err(|error| LiveError::new(error.to_string()))? })
+        Ok(Remote { dialer: Dialer::new(self.options(), Some(&first))?, first })
+    }
+
+    pub fn options(&self) -> ConnectOptions {
+        let ConnectArgs { password_file, tls: is_tls, cacert, cert, key } = self.clone();
+        ConnectOptions { password_file, is_tls, cacert, cert, key, ..ConnectOptions::default() }
     }
 }
 
@@ -103,48 +98,16 @@ impl Remote {
         let place = look_up(host, port).map_err(|error| {
             LiveError::new(format!("{address} is not known here: {error}; check the name"))
         })?;
-        let mut connection = Connection::open(place, TIMEOUT).map_err(|error| {
-            LiveError::new(format!(
-                "{address} cannot be reached: {error}; check that a node runs there, and that this \
-                 machine may connect to it"
-            ))
-        })?;
-        if let Some(config) = &self.tls {
-            connection.start_tls(config.clone(), name).map_err(|it| tls_error(&address, &it))?;
-        }
-        log_in(&mut connection, &address, self.login.as_ref())?;
-        Ok(NodeConnection { address, is_tls: self.tls.is_some(), connection })
+        let connection = self.dialer.open_as(place, name, &address, TIMEOUT)?;
+        Ok(NodeConnection { address, is_tls: self.dialer.is_tls(), connection })
     }
-}
-
-fn tls_error(address: &str, error: &io::Error) -> LiveError {
-    let message = error.to_string();
-    LiveError::new(match error.kind() {
-        _ if message.contains("UnsupportedCertVersion") => format!(
-            "the certificate of {address} has version 1 of X.509, which hashslot cannot read: make \
-             one with an extension, such as subjectAltName"
-        ),
-        ErrorKind::InvalidData if message.contains("certificate") => format!(
-            "{address} cannot be trusted: {message}; name the authority of its certificate with \
-             --cacert"
-        ),
-        _ => {
-            format!("{address} does not answer with TLS: name its TLS port, or connect without TLS")
-        }
-    })
 }
 
 impl NodeConnection {
     /// Sends a command and returns its reply, which may be an error reply. `Err` means that the
     /// connection failed.
     pub fn send(&mut self, args: &[&str]) -> Result<Reply, LiveError> {
-        let advice = match self.is_tls {
-            true => "if it wants your certificate, add --cert and --key",
-            false => "if it wants TLS, add --tls",
-        };
-        self.connection.send(args).map_err(|error| {
-            LiveError::new(format!("{} does not answer: {error}; {advice}", self.address))
-        })
+        self.connection.send(args).map_err(|error| no_reply(&self.address, &error, self.is_tls))
     }
 
     /// Sends a command whose reply is a string. Any other reply is an error.

@@ -13,11 +13,15 @@ Examples:
   hashslot clean                                          on this machine
   DOCKER_HOST=tcp://docker.example:2375 hashslot clean    on another engine
 
+If a replay on a cluster of yours was killed, this undoes its changes. It reads the same password
+file, or else HASHSLOT_PASSWORD.
+
 It does not touch runs that are still active, or anything that hashslot has not made.
 It prints what it removes, and what it leaves for a reason.
 
 Exit codes:
   0  done
+  1  a change to a cluster of yours could not be undone; the commands for it are printed
   2  the command line could not be understood";
 
 #[derive(Debug, Parser)]
@@ -26,7 +30,10 @@ pub struct CleanArgs {}
 
 #[cfg(unix)]
 pub fn run(_: &CleanArgs) -> Result<(), Failure> {
-    let messages = hashslot::real::clean();
+    let undone = hashslot::real::undo_interrupted();
+    let is_complete = undone.iter().all(Result::is_ok);
+    let undone = undone.into_iter().map(|result| result.unwrap_or_else(|error| error.to_string()));
+    let messages: Vec<String> = undone.chain(hashslot::real::remove_leftovers()).collect();
     let mut out = output::stdout();
     for line in &messages {
         writeln!(out, "{line}")?;
@@ -34,7 +41,7 @@ pub fn run(_: &CleanArgs) -> Result<(), Failure> {
     if messages.is_empty() {
         writeln!(out, "there is nothing to remove")?;
     }
-    Ok(())
+    if is_complete { Ok(()) } else { Err(Failure::Shown) }
 }
 
 /// Reports that there is nothing to remove: real nodes are supported on Unix only.

@@ -2,6 +2,8 @@
 
 #![allow(deprecated)]
 
+#[cfg(unix)]
+pub(crate) mod existing;
 mod methods;
 mod paths;
 pub(crate) mod voters;

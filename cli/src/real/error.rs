@@ -19,3 +19,21 @@ impl fmt::Display for LiveError {
 }
 
 impl std::error::Error for LiveError {}
+
+/// Returns a [`LiveError`] with a formatted message.
+macro_rules! bail {
+    ($($message:tt)+) => {
+        return Err($crate::real::LiveError::new(format!($($message)+)))
+    };
+}
+
+/// Returns a [`LiveError`] with a formatted message, unless the condition holds.
+macro_rules! ensure {
+    ($condition:expr, $($message:tt)+) => {
+        if !$condition {
+            $crate::real::error::bail!($($message)+);
+        }
+    };
+}
+
+pub(crate) use {bail, ensure};

@@ -6,29 +6,23 @@
 //! script's terms: addresses such as `127.0.0.1:7000`, and the node IDs that the simulator would
 //! have generated. The clients are the simulator's own state machines, on real sockets.
 //!
-//! - [`Cluster`] executes a script line and returns its output. It is formed with the commands of
-//!   `redis-cli --cluster create`, evaluates conditions by polling, and translates addresses and
-//!   IDs with [`NameMap`]. [`play`] runs a lesson on it. `$ redis-cli` runs the real redis-cli.
-//! - [`Nodes`] is the interface to the real nodes of a cluster, [`Target`] the backend they run on,
-//!   and [`NodeRegistry`] tracks the state of each node's process.
-//! - [`Processes`] runs the nodes as child processes, each on its own loopback address. Partitions
-//!   use nftables, and a [`ServerBinary`] is the server binary. A watchdog shell cleans up if
-//!   hashslot is killed.
-//! - [`docker`] runs the nodes as containers. On both backends, a proxy adds latency and loss to
-//!   links, or drops bus messages by type.
-//! - [`clean()`] removes the leftovers of earlier runs; owner labels distinguish them from
-//!   resources in use.
-//! - An allow-list limits what a lesson may make a real server do. [`Address`] parses a server
-//!   address given by the user.
-//! - [`Connection`] is a RESP connection. [`Topology`] parses CLUSTER NODES, [`Endpoint`] a node
-//!   address, and [`LogLine`] a log line.
+//! The modules follow the way of a step:
+//!
+//! - `plan` decides before anything starts whether each step can and may run on the target.
+//! - `steps` has the one executor, [`Cluster`]. On an existing cluster it checks each step again,
+//!   writes it to a journal, and undoes it at the end.
+//! - `target` has the backends behind [`Nodes`]: [`Processes`], containers in [`docker`], and an
+//!   existing cluster. [`clean()`] removes what interrupted runs have left.
+//! - `observe` reads the nodes: [`Connection`], [`Topology`], [`LogLine`]. [`NameMap`] translates
+//!   addresses, IDs and keys.
+//! - [`diff`] compares the run with the simulator.
 //!
 //! [`Step`]: hashslot_core::sim::step::Step
 
 pub mod diff;
 mod error;
 pub(crate) mod observe;
-mod plan;
+pub(crate) mod plan;
 pub(crate) mod steps;
 pub mod stop;
 pub(crate) mod target;
@@ -36,17 +30,18 @@ pub(crate) mod target;
 pub use error::LiveError;
 pub use observe::address::Address;
 pub use observe::connection::{Connection, RawReply};
+pub use observe::dialer::{connect, log_in};
 pub use observe::endpoint::{Endpoint, look_up};
 pub use observe::log::{LogLine, Stamp};
+pub use observe::login::Login;
 pub use observe::name_map::NameMap;
 pub use observe::topology::{NodeEntry, Topology};
+pub use plan::access::Fault;
 pub use steps::clients::ObservedNote;
 pub use steps::cluster::Cluster;
 pub use steps::lesson::play;
 pub use target::clean::clean;
-pub use target::existing::{
-    CapturedCluster, CapturedNode, ExistingCluster, Fault, Login, connect, log_in,
-};
+pub use target::existing::{CapturedCluster, CapturedNode};
 pub use target::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options, Persistence};
 pub use target::process::Processes;
 #[doc(hidden)]
@@ -56,3 +51,17 @@ pub use target::process::user_namespace::enter_own_network;
 pub use target::registry::{NodeRegistry, ProcessState};
 pub use target::server_binary::ServerBinary;
 pub use target::{Target, TargetKind, docker};
+
+// For the commands of the binary.
+#[doc(hidden)]
+pub use {
+    observe::dialer::{ConnectOptions, Dialer, no_reply},
+    plan::access::Access,
+    plan::{Destination, ReplayPlan},
+    steps::undo::undo_interrupted,
+    target::clean::remove_leftovers,
+    target::existing::{ExistingTarget, Location},
+};
+
+#[doc(hidden)]
+pub use crate::compat::existing::ExistingCluster;

@@ -23,7 +23,9 @@ fn equal_sides_end_with_0() {
     let (shown, message) = (text(&output.stdout), text(&output.stderr));
     assert_eq!(code(&output), 0, "{shown}{message}");
     assert!(shown.starts_with("equal  made.md\n") && shown.contains("Redis 7.0."), "{shown}");
-    assert_eq!(message, "", "progress is for terminals");
+    assert!(message.contains("on new processes of Redis 7.0."), "{message}");
+    assert!(message.contains("7000> GET k\n          \"v\"\n"), "{message}");
+    assert!(!message.contains(['\r', '\x1b']), "progress is for terminals");
     let json = text(&replay(&folder, &lesson, &["--report", "json"]).stdout);
     let report: Value = serde_json::from_str(&json).expect("one object");
     assert_eq!((&report["outcome"], &report["steps"]), (&"equal".into(), &3.into()));
@@ -54,6 +56,7 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
     );
     assert_eq!(code(&output), 1, "{}", text(&output.stderr));
     assert_eq!(text(&output.stdout), "");
+    assert!(text(&output.stderr).contains("simulator: (error) ERR unknown subcommand"));
     let json = fs::read_to_string(folder.join("report.json")).expect("the report is there");
     let report: Value = serde_json::from_str(&json).expect("one object");
     let first = &report["differences"][0];

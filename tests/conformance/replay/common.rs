@@ -39,6 +39,7 @@ pub fn command(folder: &Path, lesson: &str, args: &[&str]) -> Command {
         .args(["replay", "made.md"])
         .args(args)
         .current_dir(folder)
+        .env("XDG_STATE_HOME", folder)
         .env_remove("HASHSLOT_USER")
         .env_remove("HASHSLOT_PASSWORD")
         .stdin(Stdio::null());

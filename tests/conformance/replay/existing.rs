@@ -2,7 +2,7 @@
 
 use std::net::{SocketAddr, TcpListener};
 use std::process::Output;
-use std::thread;
+
 use std::time::Duration;
 
 use hashslot::real::{Cluster, Connection, ServerBinary};
@@ -119,17 +119,7 @@ fn cluster_changes_need_allow_faults(existing: &ExistingCluster) {
     assert_eq!(role[0], Reply::bulk("master"), "nothing was done");
     let allowed = replay(&folder, &lesson, &["--on", &address, "--allow-faults", "slots,failover"]);
     assert_eq!(code(&allowed), 0, "{}", shown(&allowed));
-    let Reply::Array(role) = existing.send(7003, &["ROLE"]) else { panic!("no role") };
-    assert_eq!(role[0], Reply::bulk("master"));
-    // Restore the original roles.
-    assert_eq!(existing.send(7000, &["CLUSTER", "FAILOVER"]), Reply::ok());
-    for _ in 0..600 {
-        if has_original_topology(existing) {
-            return;
-        }
-        thread::sleep(Duration::from_millis(50));
-    }
-    panic!("7000 does not become master again, with a replica that it knows of");
+    assert!(has_original_topology(existing), "the failover is undone");
 }
 
 /// Whether 7000 is a master again and sees a replica for each master. It learns of its own replica
@@ -158,9 +148,9 @@ fn only_allowlisted_commands_are_sent(existing: &ExistingCluster) {
     let address = existing.address(7000);
     let refused = [
         ("7000> FLUSHALL", "FLUSHALL is not sent"),
-        ("7000> CONFIG SET maxmemory 1", "CONFIG SET is not sent"),
-        ("$ kill 7001", "play the lesson on processes"),
-        ("7000> GET a}b", "has no other name of the same slot"),
+        ("7000> CONFIG SET maxmemory 1", "a guest changes no setting"),
+        ("$ kill 7001", "use --on processes"),
+        ("7003> CLUSTER FAILOVER FORCE", "can lose writes"),
     ];
     for (line, why) in refused {
         let lesson = source(STAGE, &["7001> SET user:1 alice", line]);
@@ -169,10 +159,10 @@ fn only_allowlisted_commands_are_sent(existing: &ExistingCluster) {
         assert!(shown(&output).contains(why), "{line}: {}", shown(&output));
         assert!(shown(&output).contains("line 15: "), "{}", shown(&output));
     }
-    let other = source("{ masters: 5, replicas: 1 }", &["7000> PING"]);
+    let other = source("{ masters: 5, replicas: 1 }", &["7004> PING"]);
     let output = replay(&folder("list"), &other, &["--on", &address]);
     assert_eq!(code(&output), 2);
-    assert!(shown(&output).contains("begins with 5 masters"), "{}", shown(&output));
+    assert!(shown(&output).contains("no node for the role of 7004"), "{}", shown(&output));
     assert_eq!(existing.keys(), before);
 }
 

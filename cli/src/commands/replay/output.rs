@@ -17,7 +17,10 @@ const REPORT: Mode = Mode::Replace("a report of `replay`", &is_report);
 /// Whether a file starts like a report in one of the three formats.
 fn is_report(bytes: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&bytes[..bytes.len().min(4_096)]);
-    let is_text = head.lines().nth(1).is_some_and(|it| it.contains(" ms, compared with "));
+    let is_text = head
+        .lines()
+        .nth(1)
+        .is_some_and(|it| it.contains(" ms, compared with ") || it.starts_with("  not played on "));
     let is_json = head.starts_with("{\"lesson\":") && head.contains(",\"against\":{\"target\":");
     is_text || is_json || head.contains("<title>Lessons on a real cluster</title>")
 }

@@ -45,8 +45,11 @@ pub use rules::{Rule, all as all_rules};
 pub use seeds::{Simulated, report, simulate_all};
 #[doc(hidden)]
 pub use simulated::output_of;
+pub(crate) use snapshot::ROLE_PART;
 pub use step_output::{StepOutput, command_of, simulate};
 pub use target::{Stage, real as play_on};
+#[doc(hidden)]
+pub use {recording::StepResult, target::Observer, target::play_observed};
 
 /// The number of seeds with which a lesson is simulated.
 pub const SEEDS: u64 = 24;

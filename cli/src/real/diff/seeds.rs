@@ -7,13 +7,13 @@
 use hashslot_core::sim::World;
 
 use super::simulated::{TimingVariation, simulated};
-use super::{Plan, RecordedStep, Recording, Report, SEEDS, Stopped, differences};
+use super::{Plan, RecordedStep, Recording, Report, SEEDS, StepResult, Stopped, differences};
 use crate::parallel;
 use crate::real::stop;
 
 /// The recordings of a lesson on simulated clusters, to be compared with a real one.
 pub struct Simulated {
-    pub(super) recordings: Vec<Recording>,
+    recordings: Vec<Recording>,
     /// The formed cluster of each seed.
     worlds: Vec<(TimingVariation, World)>,
     /// A cluster whose nodes have the lesson's IDs.
@@ -21,6 +21,15 @@ pub struct Simulated {
 }
 
 impl Simulated {
+    /// Returns a simulated output of step `index`, if no run has the same as the real one.
+    #[doc(hidden)]
+    pub fn differing_output(&self, index: usize, real: &StepResult) -> Option<&[String]> {
+        let said = real.said.first()?;
+        let mut steps = self.recordings.iter().filter_map(|run| run.steps.get(index));
+        let first = steps.clone().next()?;
+        steps.all(|step| !step.came.said.contains(said)).then_some(&first.came.printed)
+    }
+
     fn with_seeds(plan: &Plan, seeds: u64) -> Result<Simulated, Stopped> {
         let reference = (plan.form)(plan.setup.clone()).ok_or(Stopped)?;
         let form =

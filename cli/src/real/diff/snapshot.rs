@@ -33,6 +33,9 @@ pub enum Aspect {
 /// The pseudo-part of `CLUSTER SHARDS` that records whether shards have IDs.
 pub const SHARD_IDS: &str = "ids of shards";
 
+/// The name of the one part of a reply to ROLE.
+pub const ROLE_PART: &str = "";
+
 /// The views of all nodes at one instant.
 pub type ViewSnapshot = BTreeMap<ViewKey, String>;
 
@@ -49,7 +52,11 @@ const PROBES: &[Probe] = &[
         args: &["CLUSTER", "INFO"],
         parts: |reply| fields(reply, STATE_FIELDS),
     },
-    Probe { aspect: Aspect::Role, args: &["ROLE"], parts: |reply| vec![whole(reply)] },
+    Probe {
+        aspect: Aspect::Role,
+        args: &["ROLE"],
+        parts: |reply| vec![(ROLE_PART.to_owned(), flat(reply))],
+    },
     Probe { aspect: Aspect::Nodes, args: &["CLUSTER", "NODES"], parts: lines_by_address },
     Probe { aspect: Aspect::Slots, args: &["CLUSTER", "SLOTS"], parts: items },
     Probe { aspect: Aspect::Shards, args: &["CLUSTER", "SHARDS"], parts: shards },

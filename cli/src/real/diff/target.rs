@@ -1,13 +1,14 @@
 //! The real side of a comparison: runs a lesson on a real cluster.
 
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Instant;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::{Lesson, Version};
 use hashslot_core::sim::client::ClientNote;
-use hashslot_core::sim::step::{ClientName, Line, Port, Step};
+use hashslot_core::sim::step::{Line, Port, Step};
 use hashslot_core::store::Reply;
 
 use super::cli_output::compared_output;
@@ -17,6 +18,7 @@ use super::recording::{Logged, Recording, StepResult, Stopped, lets_time_pass, r
 use super::simulated::with_relative_times;
 use super::snapshot::take_snapshot;
 use super::step_output::{StepOutput, command_of};
+use crate::real::steps::cluster::prompt_name;
 use crate::real::{Cluster, LiveError, LogLine, ObservedNote, Stamp, stop};
 
 /// The operations that a comparison needs from a real cluster. Ports, addresses and IDs are those
@@ -51,7 +53,23 @@ impl Stage for Cluster {
             line.text = self.names().text_to_script(line.text.as_bytes()).into_owned();
             line
         };
-        Some(self.nodes().log(node).into_iter().map(in_script).collect())
+        (!self.is_existing()).then(|| self.nodes().log(node).into_iter().map(in_script).collect())
+    }
+}
+
+/// Follows a run on real nodes.
+pub trait Observer {
+    fn before(&mut self, line: usize, action: &Line);
+
+    /// `index` counts the lines from 0. `Break` ends the run.
+    fn after(&mut self, _index: usize, _action: &Line, _result: &StepResult) -> ControlFlow<()> {
+        ControlFlow::Continue(())
+    }
+}
+
+impl<F: FnMut(usize, &Line)> Observer for F {
+    fn before(&mut self, line: usize, action: &Line) {
+        self(line, action);
     }
 }
 
@@ -62,16 +80,40 @@ pub fn real(
     pace: Pace,
     mut on_line: impl FnMut(usize, &Line),
 ) -> Result<Recording, Stopped> {
+    play_observed(target, lesson, pace, &mut on_line)
+}
+
+/// Runs a lesson on a real target, for as long as the observer wants.
+pub fn play_observed(
+    target: &mut impl Stage,
+    lesson: &Arc<Lesson>,
+    pace: Pace,
+    observer: &mut impl Observer,
+) -> Result<Recording, Stopped> {
     // The simulated nodes use the log messages of Redis 7.0.
     let reads_logs =
         lesson.front.version == Version::default() && !lesson.source.contains("$ upgrade ");
     let mut side = RealRun { seen: BTreeMap::new(), reads_logs, target };
     side.skip_logs();
-    record(lesson, pace, |line, action| {
-        on_line(line, action);
+    let go_on = || if stop::is_requested() { Err(Stopped) } else { Ok(()) };
+    let (mut played, mut has_ended) = (0, false);
+    let mut recording = record(lesson, pace, |line, action| {
+        if has_ended {
+            return Ok(StepResult::default());
+        }
+        observer.before(line, action);
+        go_on()?;
         let came = side.perform(action);
-        if stop::is_requested() { Err(Stopped) } else { Ok(came) }
-    })
+        go_on()?;
+        has_ended = observer.after(played, action, &came).is_break();
+        played += 1;
+        Ok(came)
+    })?;
+    if has_ended {
+        recording.steps.truncate(played);
+        recording.findings.clear();
+    }
+    Ok(recording)
 }
 
 struct RealRun<'a, T> {
@@ -133,14 +175,5 @@ impl<T: Stage> RealRun<'_, T> {
             }
         }
         Some(with_relative_times(lines))
-    }
-}
-
-/// Returns a client's name as it appears before the `>` of its prompt.
-fn prompt_name(name: &ClientName) -> String {
-    match name {
-        ClientName::Cli => String::new(),
-        ClientName::Node(port) => port.to_string(),
-        ClientName::Named(name) => name.as_str().to_owned(),
     }
 }

@@ -3,6 +3,7 @@
 use std::net::{SocketAddr, SocketAddrV4};
 
 use bytes::Bytes;
+use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
 use crate::real::NameMap;
@@ -13,12 +14,13 @@ pub trait AddressTranslator {
     fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr>;
     /// Translates a command to the real cluster's addresses, IDs and keys.
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes>;
-    /// Translates a reply to the lesson's addresses, IDs and keys.
-    fn reply_to_script(&self, reply: Reply) -> Reply;
+
     /// Whether clients connect to forwarded ports, which accept even if the node refuses.
     fn is_forwarded(&self) -> bool {
         false
     }
+    /// Translates the reply to `call` to the lesson's addresses, IDs and keys.
+    fn reply_to_script(&self, call: &[Bytes], reply: Reply) -> Reply;
 }
 
 impl AddressTranslator for NameMap {
@@ -27,6 +29,9 @@ impl AddressTranslator for NameMap {
     }
 
     fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr> {
+        if let Some(existing) = &self.existing {
+            return existing.door(Port::new(of.port()).filter(|_| of.ip().is_loopback())?);
+        }
         // The addresses of a script that has its own are never dialled.
         let may_leave =
             !self.is_confined && self.sites().next().is_none() && !self.closed.contains(&of);
@@ -38,7 +43,11 @@ impl AddressTranslator for NameMap {
         NameMap::call_to_real(self, args)
     }
 
-    fn reply_to_script(&self, reply: Reply) -> Reply {
+    fn reply_to_script(&self, call: &[Bytes], reply: Reply) -> Reply {
+        let reply = match &self.existing {
+            Some(existing) => existing.keys.hide_foreign(call, reply),
+            None => reply,
+        };
         NameMap::reply_to_script(self, reply)
     }
 }

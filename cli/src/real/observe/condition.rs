@@ -66,6 +66,9 @@ impl ClusterProbe for Cluster {
     }
 
     fn node_at(&self, host: &[u8], port: u16) -> Option<Port> {
+        if let Some(existing) = &self.names.existing {
+            return existing.node_at(str::from_utf8(host).ok()?, port);
+        }
         let ip = self.names.text_to_script(host).parse().ok()?;
         self.reference.node_at(std::net::SocketAddrV4::new(ip, port))
     }
@@ -134,8 +137,7 @@ fn evaluate(probe: &mut impl ClusterProbe, condition: &Condition) -> Option<bool
             text(probe, node, &["INFO", "persistence"])?.lines().any(|line| line == "loading:1")
         }
         Condition::Moves { source, slot } => {
-            let mark = format!("[{slot}->-");
-            peer_entry(probe, source, source)?.moving.iter().any(|open| open.starts_with(&mark))
+            peer_entry(probe, source, source)?.migrates_to(slot).is_some()
                 || exports::includes(probe, source, slot)
         }
         Condition::Settled => is_settled(probe),

@@ -1,8 +1,8 @@
 //! A blocking RESP connection to a real server, with or without TLS.
 
 use std::io::{self, Read, Write};
-use std::net::{SocketAddr, TcpStream};
-use std::sync::Arc;
+use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
@@ -31,9 +31,25 @@ impl Connection {
     pub fn open(to: impl Into<SocketAddr>, timeout: Duration) -> io::Result<Connection> {
         let stream = TcpStream::connect_timeout(&to.into(), timeout)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(timeout))?;
-        stream.set_write_timeout(Some(timeout))?;
-        Ok(Connection { stream, tls: None, buffer: BytesMut::new(), raw: BytesMut::new() })
+        let connection =
+            Connection { stream, tls: None, buffer: BytesMut::new(), raw: BytesMut::new() };
+        connection.set_timeout(Some(timeout))?;
+        Ok(connection)
+    }
+
+    pub(crate) fn is_tls(&self) -> bool {
+        self.tls.is_some()
+    }
+
+    pub(crate) fn set_timeout(&self, timeout: Option<Duration>) -> io::Result<()> {
+        self.stream.set_read_timeout(timeout)?;
+        self.stream.set_write_timeout(timeout)
+    }
+
+    /// Converts an idle connection into a byte stream without timeouts.
+    pub(crate) fn into_duplex(self) -> io::Result<Duplex> {
+        self.set_timeout(None)?;
+        Ok(Duplex { stream: self.stream, tls: self.tls.map(Mutex::new) })
     }
 
     /// Performs the TLS handshake on a new connection. `name` is the server name for SNI.
@@ -85,5 +101,44 @@ impl Connection {
             self.buffer.extend_from_slice(&chunk[..read]);
             self.raw.extend_from_slice(&chunk[..read]);
         }
+    }
+}
+
+/// A byte stream, with or without TLS, that one thread reads while another writes.
+pub(crate) struct Duplex {
+    stream: TcpStream,
+    tls: Option<Mutex<Box<ClientConnection>>>,
+}
+
+impl Duplex {
+    pub fn write(&self, bytes: &[u8]) -> io::Result<()> {
+        let mut stream = &self.stream;
+        let Some(tls) = &self.tls else { return stream.write_all(bytes) };
+        let mut tls = tls.lock().unwrap_or_else(PoisonError::into_inner);
+        Stream::new(&mut **tls, &mut stream).write_all(bytes)
+    }
+
+    /// Blocks until bytes arrive. Returns 0 at the end of the stream.
+    pub fn read(&self, buffer: &mut [u8]) -> io::Result<usize> {
+        let mut stream = &self.stream;
+        let Some(tls) = &self.tls else { return stream.read(buffer) };
+        let lock = || tls.lock().unwrap_or_else(PoisonError::into_inner);
+        loop {
+            match lock().reader().read(buffer) {
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
+                result => return result,
+            }
+            // Wait without the lock, which the writer needs.
+            stream.peek(&mut [0])?;
+            let mut tls = lock();
+            tls.read_tls(&mut stream)?;
+            tls.process_new_packets().map_err(io::Error::other)?;
+        }
+    }
+
+    /// Shuts down both directions, which ends a blocked read.
+    pub fn close(&self) {
+        // The peer may have closed it already.
+        let _ = self.stream.shutdown(Shutdown::Both);
     }
 }

@@ -13,6 +13,8 @@ use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
+use super::translator::Translator;
+
 /// The mapping between a script's addresses and node IDs and those of the real nodes.
 #[derive(Clone, Debug, Default)]
 pub struct NameMap {
@@ -30,6 +32,8 @@ pub struct NameMap {
     to_real: BTreeMap<NodeId, NodeId>,
     /// Whether clients are barred from addresses that belong to no node.
     pub(crate) is_confined: bool,
+    /// The addresses and keys of an existing cluster, whose nodes have arbitrary hosts and ports.
+    pub(crate) existing: Option<Translator>,
 }
 
 const ID_LENGTH: usize = 40;
@@ -104,7 +108,11 @@ impl NameMap {
             Some(ip) => Bytes::from(ip.to_string()),
             None => with_ids(arg, &self.to_real),
         };
-        args.iter().enumerate().map(argument).collect()
+        let mut real = args.iter().enumerate().map(argument).collect();
+        if let Some(existing) = &self.existing {
+            existing.rewrite_call(args, &mut real);
+        }
+        real
     }
 
     /// Rewrites the node IDs in a text to the real ones.
@@ -132,11 +140,18 @@ impl NameMap {
 
     /// Rewrites the addresses and node IDs in a reply to those of the script.
     pub fn reply_to_script(&self, reply: Reply) -> Reply {
+        self.rewrite_texts(match &self.existing {
+            Some(existing) => existing.reply_to_script(reply),
+            None => reply,
+        })
+    }
+
+    fn rewrite_texts(&self, reply: Reply) -> Reply {
         let all = |replies: Vec<Reply>| -> Vec<Reply> {
-            replies.into_iter().map(|reply| self.reply_to_script(reply)).collect()
+            replies.into_iter().map(|reply| self.rewrite_texts(reply)).collect()
         };
         let both = |pairs: Vec<(Reply, Reply)>| -> Vec<(Reply, Reply)> {
-            let pair = |(key, value)| (self.reply_to_script(key), self.reply_to_script(value));
+            let pair = |(key, value)| (self.rewrite_texts(key), self.rewrite_texts(value));
             pairs.into_iter().map(pair).collect()
         };
         match reply {

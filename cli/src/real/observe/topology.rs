@@ -49,8 +49,7 @@ impl Topology {
 
     /// Returns the number of assigned slots.
     pub fn slot_count(&self) -> u32 {
-        let lengths = self.rows.iter().flat_map(|row| &row.slots).map(length);
-        lengths.sum()
+        self.rows.iter().map(NodeEntry::slot_count).sum()
     }
 
     /// Whether two views agree on every node's role, master, slots and FAIL flag.
@@ -94,6 +93,34 @@ impl NodeEntry {
     pub fn tls_port(&self) -> Option<u16> {
         let port = self.address.split(',').find_map(|field| field.strip_prefix("tls-port="))?;
         port.parse().ok().filter(|&port| port != 0)
+    }
+
+    /// Returns the node to which this one migrates a slot.
+    pub(crate) fn migrates_to(&self, slot: Slot) -> Option<NodeId> {
+        self.peer_after(&format!("[{slot}->-"))
+    }
+
+    /// Returns the node from which this one imports a slot.
+    pub(crate) fn imports_from(&self, slot: Slot) -> Option<NodeId> {
+        self.peer_after(&format!("[{slot}-<-"))
+    }
+
+    pub(crate) fn has_open(&self, slot: Slot) -> bool {
+        self.migrates_to(slot).or(self.imports_from(slot)).is_some()
+    }
+
+    fn peer_after(&self, mark: &str) -> Option<NodeId> {
+        let id = self.moving.iter().find_map(|open| open.strip_prefix(mark)?.strip_suffix(']'))?;
+        NodeId::parse(id.as_bytes())
+    }
+
+    /// Whether the node is flagged as failing, or is not fully known.
+    pub(crate) fn is_unhealthy(&self) -> bool {
+        ["fail", "fail?", "handshake", "noaddr"].iter().any(|flag| self.has(flag))
+    }
+
+    pub(crate) fn slot_count(&self) -> u32 {
+        self.slots.iter().map(length).sum()
     }
 
     pub fn owns(&self, slot: Slot) -> bool {

@@ -12,12 +12,13 @@ use hashslot_core::sim::network::paths::AddrLookup;
 use hashslot_core::sim::step::{AddressStep, DiskState, Port, Step};
 use hashslot_core::sim::{EventKind, Level, Trace, World};
 
+use crate::real::plan::require_real;
 use crate::real::{Cluster, LiveError, LiveResult, ProcessState};
 
 impl Cluster {
     pub(crate) fn execute_address_step(&mut self, step: &AddressStep) -> LiveResult {
         let whole = Step::Address(step.clone());
-        let refused = |why: &str| Err(LiveError::new(format!("{why}: write `lab on=simulator`")));
+
         match *step {
             AddressStep::Restart { node, data, .. } => self.restart_at(&whole, node, data),
             AddressStep::AddNode { node, .. } => self.add_node_at(&whole, node),
@@ -27,9 +28,9 @@ impl Cluster {
                 self.reference = after;
                 Ok(())
             }
-            AddressStep::Publish { .. } => refused("real nodes have no outer network"),
-            AddressStep::Name { .. } => refused("real clients do not resolve simulated names"),
-            AddressStep::Client { .. } => refused("real clients all run in one place"),
+            AddressStep::Publish { .. } | AddressStep::Name { .. } | AddressStep::Client { .. } => {
+                require_real(&whole)
+            }
         }
     }
 

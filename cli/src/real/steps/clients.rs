@@ -4,9 +4,9 @@
 //! module performs its effects. Each connection has a thread that connects and reads. All input
 //! arrives through one channel, and its addresses and IDs are translated to those of the script.
 
-use std::collections::BTreeMap;
-use std::io::{Read, Write};
-use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::collections::{BTreeMap, VecDeque};
+use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -22,8 +22,9 @@ use hashslot_core::store::{
 
 use crate::real::docker::is_refused_behind;
 use crate::real::observe::address_translator::AddressTranslator;
+use crate::real::observe::connection::Duplex;
+use crate::real::observe::dialer::Dialer;
 use crate::real::stop;
-use crate::real::target::existing::Login;
 
 /// How long the kernel tries to connect (Linux: `tcp_syn_retries`).
 const CONNECT_MAX: Duration = Duration::from_secs(127);
@@ -53,8 +54,7 @@ pub struct Clients {
     noted: Vec<ObservedNote>,
     /// Events of other clients, deferred because one client got an immediate reply.
     deferred: Vec<ObservedNote>,
-    /// The credentials that every new connection sends first.
-    login: Option<Login>,
+    dialer: Dialer,
     timeout: SimDuration,
 }
 
@@ -68,8 +68,10 @@ struct User {
 #[derive(Default)]
 struct Link {
     to: Option<Endpoint>,
-    stream: Option<TcpStream>,
+    stream: Option<Arc<Duplex>>,
     rest: BytesMut,
+    /// The commands that await their replies, in the script's terms.
+    pending: VecDeque<Vec<Bytes>>,
 }
 
 /// A message from a connection's reader thread.
@@ -80,7 +82,7 @@ struct Arrival {
 }
 
 enum SocketEvent {
-    Up(TcpStream),
+    Up(Arc<Duplex>),
     Refused,
     Bytes(Bytes),
     Closed,
@@ -88,8 +90,8 @@ enum SocketEvent {
 
 impl Clients {
     /// Creates an empty set of clients. `timeout` is how long a step waits for a reply before the
-    /// script continues. `login`, if given, is sent on every connection.
-    pub fn new(timeout: SimDuration, login: Option<Login>) -> Clients {
+    /// script continues.
+    pub fn new(timeout: SimDuration, dialer: Dialer) -> Clients {
         let (outbox, inbox) = channel();
         Clients {
             begun: Instant::now(),
@@ -98,7 +100,7 @@ impl Clients {
             outbox,
             noted: Vec::new(),
             deferred: Vec::new(),
-            login,
+            dialer,
             timeout,
         }
     }
@@ -130,13 +132,24 @@ impl Clients {
         }
     }
 
+    /// Removes the clients, and closes their connections.
+    pub fn remove_all(&mut self) {
+        let links = self.users.drain(..).flat_map(|user| user.links.into_values());
+        links.filter_map(|link| link.stream).for_each(|stream| stream.close());
+        (self.outbox, self.inbox) = channel();
+    }
+
     /// Ends all connections to `node`, an address in the script's terms.
     pub fn disconnect_from(&mut self, node: Endpoint) {
         let links = self.users.iter().flat_map(|user| user.links.values());
         links
             .filter(|link| link.to == Some(node))
             .filter_map(|it| it.stream.as_ref())
-            .for_each(close);
+            .for_each(|stream| stream.close());
+    }
+
+    pub fn get(&self, name: &ClientName) -> Option<&Client> {
+        self.users.iter().find(|user| user.name == *name).map(|user| &user.client)
     }
 
     /// Whether the named client is waiting for a reply.
@@ -235,7 +248,7 @@ impl Clients {
         let Arrival { user, conn, event } = arrival;
         let Some(link) = self.users[user].links.get_mut(&conn) else {
             if let SocketEvent::Up(stream) = event {
-                close(&stream);
+                stream.close();
             }
             return;
         };
@@ -254,7 +267,7 @@ impl Clients {
             }
             SocketEvent::Bytes(bytes) => {
                 link.rest.extend_from_slice(&bytes);
-                let bytes = translated(&mut link.rest, names);
+                let bytes = link.take_replies(names);
                 self.dispatch(user, ClientInput::Received { conn, bytes }, names);
             }
         }
@@ -271,23 +284,21 @@ impl Clients {
                 ClientEffect::Connect { conn, to } => {
                     user.links.insert(conn, Link { to: Some(to), ..Link::default() });
                     let (addr, outbox) = (names.real_place(to), self.outbox.clone());
-                    let login = self.login.clone();
+                    let dialer = self.dialer.clone();
                     let is_forwarded = names.is_forwarded();
                     thread::spawn(move || {
                         let addr = addr.filter(|&addr| !(is_forwarded && is_refused_behind(addr)));
-                        run_connection(addr, (index, conn), login, &outbox);
+                        run_connection(addr, (index, conn), &dialer, &outbox);
                     });
                 }
                 ClientEffect::Send { conn, bytes } => {
-                    let stream = user.links.get(&conn).and_then(|link| link.stream.as_ref());
-                    if let Some(mut stream) = stream {
-                        // The reader thread reports a closed connection.
-                        let _ = stream.write_all(&command_to_real(bytes, names));
+                    if let Some(link) = user.links.get_mut(&conn) {
+                        link.send(&bytes, names, &self.dialer);
                     }
                 }
                 ClientEffect::Close { conn } => {
                     if let Some(Link { stream: Some(stream), .. }) = user.links.remove(&conn) {
-                        close(&stream);
+                        stream.close();
                     }
                 }
                 ClientEffect::Note(note) => {
@@ -301,18 +312,8 @@ impl Clients {
 
 impl Drop for Clients {
     fn drop(&mut self) {
-        for link in self.users.iter().flat_map(|user| user.links.values()) {
-            if let Some(stream) = &link.stream {
-                close(stream);
-            }
-        }
+        self.remove_all();
     }
-}
-
-/// Shuts down both directions, which ends the connection's reader thread.
-fn close(stream: &TcpStream) {
-    // The peer may have closed it already.
-    let _ = stream.shutdown(Shutdown::Both);
 }
 
 /// The body of a connection's thread: connects, authenticates, then forwards received bytes until
@@ -320,24 +321,16 @@ fn close(stream: &TcpStream) {
 fn run_connection(
     addr: Option<SocketAddr>,
     (user, conn): (usize, ConnId),
-    login: Option<Login>,
+    dialer: &Dialer,
     outbox: &Sender<Arrival>,
 ) {
     let tell = |event| outbox.send(Arrival { user, conn, event }).is_ok();
-    let open = || -> std::io::Result<(TcpStream, TcpStream)> {
-        let addr = addr.ok_or(std::io::ErrorKind::ConnectionRefused)?;
-        let mut stream = TcpStream::connect_timeout(&addr, CONNECT_MAX)?;
-        stream.set_nodelay(true)?;
-        if let Some(login) = &login {
-            login.authenticate(&mut stream)?;
-        }
-        Ok((stream.try_clone()?, stream))
-    };
-    let Ok((ours, mut stream)) = open() else {
+    let open = |addr| dialer.open(addr, CONNECT_MAX).ok()?.into_duplex().ok();
+    let Some(stream) = addr.and_then(open).map(Arc::new) else {
         tell(SocketEvent::Refused);
         return;
     };
-    if !tell(SocketEvent::Up(ours)) {
+    if !tell(SocketEvent::Up(Arc::clone(&stream))) {
         return;
     }
     let mut chunk = [0; 16 * 1024];
@@ -353,22 +346,29 @@ fn run_connection(
     }
 }
 
-/// Rewrites an encoded command from the script's addresses and IDs to the real ones.
-fn command_to_real(bytes: Bytes, names: &impl AddressTranslator) -> Bytes {
-    match decode_command(&mut BytesMut::from(&bytes[..])) {
-        Ok(Some(args)) => encode_command(&names.call_to_real(&args)),
-        Ok(None) | Err(_) => bytes,
+impl Link {
+    /// Sends encoded commands with the real addresses, IDs and keys.
+    fn send(&mut self, bytes: &[u8], names: &impl AddressTranslator, dialer: &Dialer) {
+        let Some(stream) = &self.stream else { return };
+        let mut rest = BytesMut::from(bytes);
+        while let Ok(Some(args)) = decode_command(&mut rest) {
+            // The reader thread reports a closed connection.
+            let _ = stream.write(&encode_command(&dialer.authorize(names.call_to_real(&args))));
+            self.pending.push_back(args.to_vec());
+        }
     }
-}
 
-/// Consumes the complete replies in `rest` and re-encodes them with the script's addresses and IDs.
-fn translated(rest: &mut BytesMut, names: &impl AddressTranslator) -> Bytes {
-    let mut out = BytesMut::new();
-    while let Ok(Some(reply)) = decode_reply(rest) {
-        let reply = names.reply_to_script(reply);
-        encode_reply(&reply, protocol_of(&reply), &mut out);
+    /// Consumes the complete replies, and re-encodes them in the script's terms.
+    fn take_replies(&mut self, names: &impl AddressTranslator) -> Bytes {
+        let mut out = BytesMut::new();
+        while let Ok(Some(reply)) = decode_reply(&mut self.rest) {
+            let call =
+                if matches!(reply, Reply::Push(_)) { None } else { self.pending.pop_front() };
+            let reply = names.reply_to_script(&call.unwrap_or_default(), reply);
+            encode_reply(&reply, protocol_of(&reply), &mut out);
+        }
+        out.freeze()
     }
-    out.freeze()
 }
 
 /// Returns a protocol in which the reply round-trips: RESP2 if it has a null array, since RESP3 has

@@ -6,7 +6,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,7 +14,7 @@ use hashslot_core::base::{NodeId, SimDuration};
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::{
-    ClientKind, ClientName, DiskState, Line, MessageKind, Party, PathDirection, Port, Query, Step,
+    ClientKind, ClientName, DiskState, Line, PathDirection, Port, Query, Step,
 };
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
@@ -22,9 +22,12 @@ use hashslot_core::store::Reply;
 use super::clients::{Clients, ObservedNote};
 use super::create_cluster;
 use super::redis_cli::RedisClis;
-use crate::real::observe::admin::Admin;
+use super::safeguard::Safeguard;
+use crate::real::observe::admin::{Admin, BUSY_TIMEOUT, REPLY_TIMEOUT};
 use crate::real::observe::condition;
-use crate::real::target::faults::links::packet_type;
+use crate::real::observe::dialer::Dialer;
+use crate::real::plan::require_real;
+
 use crate::real::target::nodes::{LiveResult, NODES_CONF, Nodes, Options, Persistence};
 use crate::real::target::settings;
 use crate::real::{LiveError, NameMap, ProcessState, ServerBinary, Target, Topology};
@@ -35,14 +38,16 @@ pub struct Cluster {
     /// Whether a redirect may name a host, which redis-cli would resolve.
     pub(crate) may_name_hosts: bool,
     pub(crate) clients: Clients,
-    admin: Admin,
+    pub(super) admin: Admin,
     quick_admin: Admin,
     pub(super) nodes: Box<dyn Nodes>,
     pub(crate) names: NameMap,
-    ids: BTreeMap<Port, NodeId>,
+    pub(super) ids: BTreeMap<Port, NodeId>,
     /// A simulated world with the same setup, used only for its node IDs, addresses and placement.
     pub(crate) reference: World,
     has_simulated_ids: bool,
+    /// Present on an existing cluster, until its changes are undone.
+    pub(super) safeguard: Option<Safeguard>,
 }
 
 impl Cluster {
@@ -70,25 +75,32 @@ impl Cluster {
         options.settings.splice(0..0, settings::of_a_setup(setup));
         options.sentinels = setup.sentinel_ports();
         options.addresses = settings::addresses(setup);
-        let is_confined = options.is_confined;
-        let mut cluster = Cluster {
-            redis_clis: RedisClis::default(),
-            may_name_hosts: false,
-            clients: Clients::new(setup.patience, None),
-            admin: Admin::default(),
-            quick_admin: Admin::with_short_timeout(),
-            has_simulated_ids: options.has_simulated_ids,
-            nodes: target.start(setup.first_port, setup.nodes(), options)?,
-            names: NameMap::default(),
-            ids: BTreeMap::new(),
-            reference: World::new(setup.clone()),
-        };
+        let Options { is_confined, has_simulated_ids, .. } = options;
+        let nodes = target.start(setup.first_port, setup.nodes(), options)?;
+        let mut cluster = Cluster::new(nodes, World::new(setup.clone()), &Dialer::default());
+        cluster.has_simulated_ids = has_simulated_ids;
         for port in cluster.nodes.ports() {
             cluster.register_new_node(port)?;
         }
         create_cluster::create_cluster(&mut cluster, setup)?;
         cluster.names.is_confined = is_confined;
         Ok(cluster)
+    }
+
+    pub(super) fn new(nodes: Box<dyn Nodes>, reference: World, dialer: &Dialer) -> Cluster {
+        Cluster {
+            redis_clis: RedisClis::default(),
+            may_name_hosts: false,
+            clients: Clients::new(reference.setup().patience, dialer.clone()),
+            admin: Admin::new(dialer.clone(), REPLY_TIMEOUT),
+            quick_admin: Admin::new(dialer.clone(), BUSY_TIMEOUT),
+            nodes,
+            names: NameMap::default(),
+            ids: BTreeMap::new(),
+            reference,
+            has_simulated_ids: false,
+            safeguard: None,
+        }
     }
 
     pub fn nodes(&self) -> &dyn Nodes {
@@ -132,13 +144,17 @@ impl Cluster {
 
     pub fn ask_text(&mut self, port: Port, words: &[&str]) -> Option<String> {
         let addr = self.admin_addr(port)?;
-        self.admin.text(port, addr, words)
+        self.admin.query_text(port, addr, words)
     }
 
     /// Returns the address for out-of-band commands, or `None` if the node is not running.
-    fn admin_addr(&self, port: Port) -> Option<SocketAddrV4> {
+    pub(super) fn admin_addr(&self, port: Port) -> Option<SocketAddr> {
         let is_running = self.nodes.standing(port) == Some(ProcessState::Running);
-        self.nodes.door(port).filter(|_| is_running)
+        let door = match &self.names.existing {
+            Some(existing) => existing.door(port),
+            None => self.nodes.door(port).map(SocketAddr::from),
+        };
+        door.filter(|_| is_running)
     }
 
     /// Returns a node's parsed `CLUSTER NODES` reply.
@@ -181,6 +197,7 @@ impl Cluster {
     /// step succeeded.
     pub fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, LiveResult) {
         let verdict = match self.reference.with_ids(step).map(Cow::into_owned) {
+            Ok(step) if self.is_existing() => self.execute_guarded(&step),
             Ok(step) => self.execute(&step),
             Err(hint) => refused(&hint),
         };
@@ -241,10 +258,8 @@ impl Cluster {
             Step::Answer(line) => self.answer_redis_cli(line),
             Step::Interrupt => self.redis_clis.interrupt(&self.names),
             Step::Work(step) => super::work::apply(self, step),
-            Step::Roll { .. } => refused("a real node draws its own random numbers"),
-            Step::Clock { .. } => refused("processes on one machine share its clock"),
-            Step::Workload { .. } | Step::WorkloadOff => {
-                refused("there is no workload on a real cluster: send commands yourself")
+            Step::Roll { .. } | Step::Clock { .. } | Step::Workload { .. } | Step::WorkloadOff => {
+                require_real(step)
             }
         }
     }
@@ -311,6 +326,9 @@ impl Cluster {
         let mut trace = Trace::new(Level::Off);
         self.reference.begin(&Step::Kill(port), &mut trace);
         self.reference.begin(&Step::Restart { node: port, data }, &mut trace);
+        if self.is_existing() {
+            return self.reconnect(port);
+        }
         // A node that is still loading cannot tell its ID. It has kept its files.
         if super::work::is_on(self, port, "loading") { Ok(()) } else { self.register_node(port) }
     }
@@ -359,89 +377,11 @@ impl Cluster {
         Ok(())
     }
 
-    /// Applies `act` to the link between two nodes, in one or both directions. Fails for `outside`.
-    fn between(
-        &mut self,
-        from: Party,
-        to: Party,
-        way: PathDirection,
-        act: impl Fn(&mut dyn Nodes, Port, Port) -> LiveResult,
-    ) -> LiveResult {
-        match (from, to) {
-            (Party::Node(from), Party::Node(to)) => self.each_way(from, to, way, act),
-            (Party::Outside, _) | (_, Party::Outside) => {
-                refused("`outside` works only in the simulator: name two nodes")
-            }
-        }
-    }
-
-    fn each_way(
-        &mut self,
-        from: Port,
-        to: Port,
-        way: PathDirection,
-        act: impl Fn(&mut dyn Nodes, Port, Port) -> LiveResult,
-    ) -> LiveResult {
-        if from == to {
-            return refused("a node has no path to itself: name two nodes");
-        }
-        act(&mut *self.nodes, from, to)?;
-        match way {
-            PathDirection::OneWay => Ok(()),
-            PathDirection::BothWays => act(&mut *self.nodes, to, from),
-        }
-    }
-
-    pub(crate) fn partition(&mut self, groups: &[Vec<Port>]) -> LiveResult {
-        let group_of = |port: Port| groups.iter().position(|group| group.contains(&port));
-        let ports = self.nodes.ports();
-        let links = ports.iter().flat_map(|&from| ports.iter().map(move |&to| (from, to)));
-        let links: Vec<_> = links.filter(|&(from, to)| group_of(from) != group_of(to)).collect();
-        self.nodes.cut_all(&links)
-    }
-
-    /// Drops bus messages of one type. If the target cannot filter by sender, falls back to the
-    /// receiver's packet filter when the sender is its only peer.
-    fn drop_messages(
-        &mut self,
-        kind: MessageKind,
-        from: Port,
-        to: Port,
-        way: PathDirection,
-    ) -> LiveResult {
-        let dropped =
-            self.each_way(from, to, way, |nodes, from, to| nodes.drop_kind(kind, from, to));
-        let Err(err) = dropped else { return Ok(()) };
-        let is_alone = !self.nodes.ports().iter().any(|&port| port != to && port != from);
-        let Some(number) = packet_type(kind).filter(|_| is_alone && from != to) else {
-            return Err(err);
-        };
-        self.filter(to, i32::from(number))?;
-        match way {
-            PathDirection::OneWay => Ok(()),
-            PathDirection::BothWays => self.filter(from, i32::from(number)),
-        }
-    }
-
-    fn drop_none(&mut self) -> LiveResult {
-        self.nodes.drop_none()?;
-        let mut running = self.nodes.ports();
-        running.retain(|&port| self.admin_addr(port).is_some());
-        running.into_iter().try_for_each(|port| self.filter(port, -1))
-    }
-
-    /// Makes a node drop incoming bus messages of type `number`
-    /// (`DEBUG DROP-CLUSTER-PACKET-FILTER`); -1 clears the filter.
-    pub fn filter(&mut self, node: Port, number: i32) -> LiveResult {
-        let number = number.to_string();
-        self.admin_command(node, &["DEBUG", "DROP-CLUSTER-PACKET-FILTER", &number])
-    }
-
     fn configure(&mut self, node: Port, name: &str, value: &[u8]) -> LiveResult {
         self.admin_command(node, &["CONFIG", "SET", name, &String::from_utf8_lossy(value)])
     }
 
-    fn admin_command(&mut self, node: Port, words: &[&str]) -> LiveResult {
+    pub(super) fn admin_command(&mut self, node: Port, words: &[&str]) -> LiveResult {
         match self.ask_node(node, words) {
             Some(Reply::Error(error)) => Err(LiveError::new(error)),
             Some(_) => Ok(()),
@@ -461,12 +401,12 @@ impl Cluster {
     }
 }
 
-fn refused(why: &str) -> LiveResult {
+pub(super) fn refused(why: &str) -> LiveResult {
     Err(LiveError::new(why))
 }
 
 /// Returns a client's name as it appears before the `>` of its prompt.
-fn prompt_name(name: &ClientName) -> String {
+pub(crate) fn prompt_name(name: &ClientName) -> String {
     match name {
         ClientName::Cli => String::new(),
         ClientName::Node(port) => port.to_string(),

@@ -1,10 +1,10 @@
-//! Applies the [guard](crate::real::plan::guard) to the steps of a [`Cluster`].
+//! Applies the [confinement](crate::real::plan::confinement) to the steps of a [`Cluster`].
 
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::Step;
 use hashslot_core::store::Reply;
 
-use crate::real::plan::guard::{self, Scope};
+use crate::real::plan::confinement::{self, Scope};
 use crate::real::{Cluster, LiveError, LiveResult};
 
 impl Cluster {
@@ -22,7 +22,7 @@ impl Cluster {
             ip_of: &|port| self.nodes().place(port).map(|addr| *addr.ip()),
             has_sentinels: self.setup().sentinels > 0,
         };
-        guard::check(step, &scope).and_then(|()| self.check_redirects(step)).map_err(|why| {
+        confinement::check(step, &scope).and_then(|()| self.check_redirects(step)).map_err(|why| {
             LiveError::new(format!("{why}; if you trust this lesson, add --allow-outside"))
         })
     }

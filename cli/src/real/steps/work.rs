@@ -3,8 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use hashslot_core::sim::step::{Port, WorkStep};
+use hashslot_core::sim::step::{Port, Step, WorkStep};
 
+use crate::real::plan::require_real;
 use crate::real::target::nodes::{LiveResult, NODES_CONF, Nodes};
 use crate::real::{Cluster, LiveError};
 
@@ -19,12 +20,7 @@ pub fn apply(cluster: &mut Cluster, step: &WorkStep) -> LiveResult {
             limit_file_size(cluster.nodes(), port, Some(bytes))
         }
         WorkStep::FreeDisk(port) => limit_file_size(cluster.nodes(), port, None),
-        WorkStep::Data { .. } => Err(LiveError::new(
-            "a real node holds only real data: write it, for example with DEBUG POPULATE",
-        )),
-        _ => Err(LiveError::new(
-            "real disks and links keep their speed: use rdb-key-save-delay and key-load-delay",
-        )),
+        _ => require_real(&Step::Work(step.clone())),
     }
 }
 

@@ -14,10 +14,18 @@ use super::faults::firewall;
 use super::owner::Owner;
 use super::process::loopback;
 use super::process::run_dir::RunDir;
+use crate::real::steps::undo::undo_interrupted;
 
-/// Removes leftover processes, directories, firewall tables and containers. Returns one message for
-/// each item removed or skipped.
+/// Undoes interrupted replays on existing clusters, and removes leftover processes, directories,
+/// firewall tables and containers. Returns one message for each item removed or skipped.
 pub fn clean() -> Vec<String> {
+    let undone = undo_interrupted().into_iter();
+    let undone = undone.map(|result| result.unwrap_or_else(|error| error.to_string()));
+    undone.chain(remove_leftovers()).collect()
+}
+
+/// Removes what runs on nodes of our own have left.
+pub fn remove_leftovers() -> Vec<String> {
     let mut messages = Vec::new();
     for (folder, owner) in RunDir::all() {
         match owner {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
+use hashslot_core::doctor::Release;
 use hashslot_core::node::Version;
 
 use super::bus_protection;
@@ -23,6 +24,7 @@ const MIN_MAJOR: u32 = 7;
 pub struct ServerBinary {
     path: PathBuf,
     version: String,
+    is_valkey: bool,
     bus_flags: OnceLock<&'static [&'static str]>,
 }
 
@@ -84,7 +86,13 @@ impl ServerBinary {
         })?;
         match version_in(&String::from_utf8_lossy(&output.stdout)) {
             Some(version) => {
-                Ok(ServerBinary { path: path.to_owned(), version, bus_flags: OnceLock::new() })
+                let is_valkey = output.stdout.starts_with(b"Valkey");
+                Ok(ServerBinary {
+                    path: path.to_owned(),
+                    version,
+                    is_valkey,
+                    bus_flags: OnceLock::new(),
+                })
             }
             None => Err(LiveError::new(format!(
                 "{shown} does not say which version it is: set {SERVER_VAR} to the path of a \
@@ -115,6 +123,10 @@ impl ServerBinary {
             let stderr = output.map(|output| output.stderr).unwrap_or_default();
             bus_protection::flags_for(&String::from_utf8_lossy(&stderr))
         })
+    }
+
+    pub(crate) fn release(&self) -> Release {
+        Release { is_valkey: self.is_valkey, version: self.version.clone() }
     }
 
     pub fn path(&self) -> &Path {

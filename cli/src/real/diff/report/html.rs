@@ -55,10 +55,11 @@ fn section(out: &mut String, index: usize, report: &Report) {
     let (title, word) = (escaped(&report.title), report.word());
     put(out, &format!("<section id=\"r{index}\">\n<h2>{title}</h2>"));
     let about = format!(
-        "{} lines of {} on {} (Redis {}), node-timeout {} ms, compared with {} seeds",
+        "{} lines of {} on {} ({} {}), node-timeout {} ms, compared with {} seeds",
         report.steps,
         report.lesson,
         report.against.target,
+        report.server,
         report.against.version,
         report.node_timeout_ms,
         report.seeds

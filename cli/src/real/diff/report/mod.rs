@@ -52,6 +52,8 @@ pub struct Report {
     pub lesson: String,
     pub title: String,
     pub against: TargetInfo,
+    /// The name of the target's server: `Redis` or `Valkey`.
+    pub server: &'static str,
     pub node_timeout_ms: u64,
     /// Whether the node-timeout is shorter than that of the lesson.
     pub is_fast: bool,
@@ -92,6 +94,7 @@ impl Report {
             lesson: plan.lesson.file.clone(),
             title: plan.lesson.front.title.clone(),
             against: plan.against,
+            server: "Redis",
             node_timeout_ms: plan.pace.node_timeout().millis(),
             is_fast: plan.pace.is_fast(),
             seeds: SEEDS,
@@ -103,6 +106,14 @@ impl Report {
             findings,
             again: plan.again,
         }
+    }
+
+    /// Returns the report of a lesson that was not played.
+    #[doc(hidden)]
+    pub fn refused(plan: Plan, obstacles: Vec<SkippedStep>) -> Report {
+        let profile = plan.setup.profile;
+        let empty = Report::of(plan, &Recording::default(), &[], &profile);
+        Report { outcome: Outcome::Incomplete, seeds: 0, not_done: obstacles, ..empty }
     }
 
     /// Returns the first difference, which may have caused the others.

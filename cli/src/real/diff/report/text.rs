@@ -1,9 +1,11 @@
 //! Renders a comparison report as terminal text.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use super::{Difference, Outcome, Report};
+use super::{Difference, Outcome, Report, SkippedStep};
 use crate::plural::counted;
+use crate::terminal::sanitize;
 
 /// Maximum number of differences listed after the first.
 const OTHERS_MAX: usize = 8;
@@ -41,19 +43,19 @@ impl Report {
         };
         let (target, version) = (&self.against.target, &self.against.version);
         let pace = format!("node-timeout {} ms", self.node_timeout_ms);
-        let about = format!(
-            "{} lines on {target} (Redis {version}), {pace}, compared with {} seeds",
-            self.steps, self.seeds
-        );
+        let target = format!("{target} ({})", format!("{} {version}", self.server).trim_end());
+        let about = match self.seeds {
+            0 => format!("not played on {target}; nothing was started or changed"),
+            seeds => {
+                format!("{} lines on {target}, {pace}, compared with {seeds} seeds", self.steps)
+            }
+        };
         put(&mut out, &format!("{word}  {}", self.lesson));
         put(&mut out, &(paint.dim)(&format!("  {about}")));
         for warning in &self.against.warnings {
             put(&mut out, &format!("  warning: {warning}"));
         }
-        for one in &self.not_done {
-            put(&mut out, &format!("  not done: line {}: {}", one.line, one.action));
-            put(&mut out, &format!("    {}", one.why));
-        }
+        out.push_str(&SkippedStep::list("not done: ", &self.not_done));
         if let Some(first) = self.first() {
             put(&mut out, &(paint.strong)("  The first difference"));
             self.difference(&mut out, first, paint);
@@ -66,7 +68,7 @@ impl Report {
             put(&mut out, &format!("    target: {}", one.observed));
             put(&mut out, &format!("    by: {}", rule_of(one)));
         }
-        if self.outcome != Outcome::Equal {
+        if self.outcome != Outcome::Equal && self.seeds > 0 {
             put(&mut out, &format!("  again: {}", self.again));
         }
         out
@@ -113,6 +115,28 @@ impl Report {
         if others > OTHERS_MAX {
             put(out, "    ... (all of them: --report json)");
         }
+    }
+}
+
+impl SkippedStep {
+    /// Lists each reason once, with the first step that it concerns and the lines of the others.
+    #[doc(hidden)]
+    pub fn list(lead: &str, steps: &[SkippedStep]) -> String {
+        let (mut out, mut listed) = (String::new(), BTreeSet::new());
+        for first in steps.iter().filter(|step| listed.insert(&step.why)) {
+            let others = steps.iter().filter(|step| step.why == first.why).skip(1);
+            let lines: Vec<String> = others.map(|step| step.line.to_string()).collect();
+            let also = match lines.len() {
+                0 => String::new(),
+                1..=OTHERS_MAX => format!("  (also line {})", lines.join(", ")),
+                count => format!("  (and {count} more)"),
+            };
+            let place =
+                if first.line == 0 { String::new() } else { format!("line {}: ", first.line) };
+            put(&mut out, &sanitize(&format!("  {lead}{place}{}{also}", first.action)));
+            put_block(&mut out, "", &first.why, &sanitize);
+        }
+        out
     }
 }
 

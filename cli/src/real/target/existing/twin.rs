@@ -1,4 +1,4 @@
-//! Builds a simulated cluster with the topology of an existing one.
+//! Builds a simulated cluster with the topology and the settings of an existing one.
 //!
 //! It is formed with the usual commands: slots, epochs, MEET, REPLICATE.
 
@@ -18,12 +18,36 @@ const POLL: SimDuration = SimDuration::from_millis(100);
 /// How long it takes until the replication offsets of all replicas are known to all nodes.
 const OFFSET_GOSSIP_TIME: SimDuration = SimDuration::from_secs(25);
 
+/// Parts of the names of the settings that a twin takes from the real nodes.
+#[rustfmt::skip]
+const COPIED: &[&str] = &[
+    "-max-", "append", "busy-reply", "client-output", "cluster-", "latency-monitor", "maxclients",
+    "maxmemory", "min-replicas", "notify-", "repl-", "replica-", "save", "slowlog-",
+];
+/// The exceptions: addresses are translated instead.
+const NOT_COPIED: &[&str] = &["announce-", "cluster-enabled", "endpoint", "port"];
+
+impl CapturedNode {
+    fn copied_settings(&self) -> impl Iterator<Item = (&String, &String)> {
+        let has = |name: &str, parts: &[&str]| parts.iter().any(|part| name.contains(part));
+        self.settings.iter().filter(move |(name, _)| has(name, COPIED) && !has(name, NOT_COPIED))
+    }
+}
+
 impl CapturedCluster {
+    /// Returns `setup` with the settings of the first node, as far as the simulator has them.
+    pub(crate) fn configure(&self, mut setup: Setup) -> Setup {
+        for (name, value) in self.members.iter().take(1).flat_map(CapturedNode::copied_settings) {
+            let _ = setup.config.set_at_start_for(&setup.profile, name, value);
+        }
+        setup
+    }
+
     /// Builds a simulated cluster with this topology from `setup`. Returns `None` if it does not
     /// form.
     pub fn twin(&self, setup: Setup) -> Option<World> {
         let nodes = u16::try_from(self.members.len()).ok()?;
-        let setup = Setup { masters: 0, replicas: 0, empty: nodes, ..setup };
+        let setup = Setup { masters: 0, replicas: 0, empty: nodes, address: None, ..setup };
         let mut builder =
             TwinBuilder { world: World::new(setup), trace: Trace::new(Level::Off), joined: 0 };
         let (masters, replicas): (Vec<usize>, Vec<usize>) =
@@ -40,6 +64,14 @@ impl CapturedCluster {
             let id = builder.world.server(node(member.master?))?.node.id().to_string();
             builder.command(node(index), &["CLUSTER", "REPLICATE", &id])?;
             builder.wait(|builder| builder.has_replicas(count + 1))?;
+        }
+        for (index, member) in self.members.iter().enumerate() {
+            let is_own = |(name, value): &(&String, &String)| {
+                self.members[0].settings.get(*name) != Some(value)
+            };
+            for (name, value) in member.copied_settings().filter(is_own) {
+                builder.command(node(index), &["CONFIG", "SET", name, value]);
+            }
         }
         builder.world.run_for(OFFSET_GOSSIP_TIME, &mut builder.trace);
         builder.is_settled().then_some(builder.world)
@@ -148,6 +180,7 @@ mod tests {
     use hashslot_core::sim::step::Port;
 
     use super::*;
+    use crate::real::observe::query::NodeQuery;
 
     fn member(
         index: u16,
@@ -162,6 +195,8 @@ mod tests {
             port: Port::new(7000 + index).unwrap(),
             place: "10.0.0.1:6379".parse().unwrap(),
             hosts: Vec::new(),
+            announced: crate::real::Endpoint::parse("10.0.0.1:6379").unwrap(),
+            settings: [("cluster-node-timeout".to_owned(), format!("400{index}"))].into(),
             id: NodeId::parse("a".repeat(40).as_bytes()).unwrap(),
             master,
             config_epoch,
@@ -181,8 +216,15 @@ mod tests {
             ],
             current_epoch: 11,
             version: "7.0.15".to_owned(),
+            is_valkey: false,
         };
-        let world = captured.twin(Setup::default()).expect("it forms");
+        let mut world = captured.twin(captured.configure(Setup::default())).expect("it forms");
+        for member in &captured.members {
+            assert_eq!(
+                world.settings(member.port, "cluster-node-timeout").unwrap(),
+                member.settings
+            );
+        }
         for (_, _, server) in world.servers() {
             assert_eq!(server.node.current_epoch(), 11);
         }

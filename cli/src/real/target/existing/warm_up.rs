@@ -10,21 +10,33 @@ use std::time::{Duration, Instant};
 
 use hashslot_core::store::Reply;
 
-use crate::real::observe::connection::Connection;
+use super::{CapturedCluster, CapturedNode};
+use crate::real::observe::dialer::{Dialer, REPLY_TIMEOUT};
+use crate::real::{Connection, LiveResult, stop};
 
 /// How long to wait. A node that is still unlisted then shows up as a difference in the comparison.
 const LISTING_TIMEOUT: Duration = Duration::from_secs(25);
 const POLL: Duration = Duration::from_millis(100);
 
-/// Waits until every node lists at least `count` nodes in CLUSTER SLOTS, or until the timeout.
-pub fn wait_until_listed(nodes: &mut [Connection], count: usize) {
-    let begun = Instant::now();
-    let mut lists_all = |node: &mut Connection| match node.send(&["CLUSTER", "SLOTS"]) {
-        Ok(reply) => listed(&reply) >= count,
-        Err(_) => true,
-    };
-    while !nodes.iter_mut().all(&mut lists_all) && begun.elapsed() < LISTING_TIMEOUT {
-        thread::sleep(POLL);
+impl CapturedCluster {
+    /// Waits until every node lists all masters and replicas in CLUSTER SLOTS, or the timeout.
+    pub(crate) fn wait_until_listed(&self, dialer: &Dialer) -> LiveResult {
+        let serves = |node: &&CapturedNode| !node.slots.is_empty() || node.master.is_some();
+        let count = self.members.iter().filter(serves).count();
+        let nodes = self.members.iter().map(|node| dialer.open(node.place, REPLY_TIMEOUT));
+        let mut nodes: Vec<Connection> = nodes.collect::<Result<_, _>>()?;
+        let begun = Instant::now();
+        let mut lists_all = |node: &mut Connection| match node.send(&["CLUSTER", "SLOTS"]) {
+            Ok(reply) => listed(&reply) >= count,
+            Err(_) => true,
+        };
+        while !nodes.iter_mut().all(&mut lists_all)
+            && begun.elapsed() < LISTING_TIMEOUT
+            && !stop::is_requested()
+        {
+            thread::sleep(POLL);
+        }
+        Ok(())
     }
 }
 

@@ -18,8 +18,8 @@ const REDIS_CLI: &str = "REDISCLI_AUTH";
 /// A user name and password. Deliberately implements neither `Display` nor `Debug`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Login {
-    user: Option<String>,
-    password: String,
+    pub(super) user: Option<String>,
+    pub(super) password: String,
     /// Whether the password came from `REDISCLI_AUTH`, which may be meant for another server.
     is_ambient: bool,
 }
@@ -37,7 +37,7 @@ impl Login {
         Login::resolve(file, address.user.clone(), address.password.clone())
     }
 
-    fn resolve(
+    pub(super) fn resolve(
         file: Option<&Path>,
         user: Option<String>,
         password: Option<String>,

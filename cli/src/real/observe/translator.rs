@@ -1,4 +1,4 @@
-//! Translates addresses, node IDs and keys between an existing cluster and the lesson.
+//! Translates addresses and keys between an existing cluster and the lesson.
 //!
 //! The nodes have arbitrary hosts and ports, so a host is always translated together with its port:
 //! joined by a colon, as adjacent elements, or as two fields. A cluster may refer to a node by IP
@@ -7,69 +7,58 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
+use std::net::{Ipv4Addr, SocketAddr};
 
 use bytes::Bytes;
-use hashslot_core::base::NodeId;
-use hashslot_core::node::specs;
+use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
-use super::allow_list::name_of;
 use super::keys::Keys;
-use crate::real::observe::address_translator::AddressTranslator;
-use crate::real::{Endpoint, NameMap};
+use crate::real::Endpoint;
 
 /// The mapping of nodes and keys between an existing cluster and the lesson.
-#[derive(Default)]
+#[derive(Clone, Debug)]
 pub struct Translator {
     nodes: BTreeMap<Port, RealNode>,
-    ids: NameMap,
-    keys: Keys,
+    pub keys: Keys,
 }
 
-/// A node's real address, and the hosts by which the cluster refers to it.
+#[derive(Clone, Debug)]
 struct RealNode {
-    addr: SocketAddr,
+    /// The address at which this machine reaches the node.
+    door: SocketAddr,
+    /// The node's address in CLUSTER NODES.
+    announced: Endpoint,
+    /// The hosts by which the cluster may refer to the node.
     hosts: Vec<String>,
 }
 
 impl Translator {
     pub fn new(keys: Keys) -> Translator {
-        Translator { keys, ..Translator::default() }
+        Translator { keys, nodes: BTreeMap::new() }
     }
 
-    pub fn add(
-        &mut self,
-        port: Port,
-        (addr, hosts): (SocketAddr, &[String]),
-        real: NodeId,
-        in_lesson: NodeId,
-    ) {
-        let mut hosts = hosts.to_vec();
-        hosts.push(addr.ip().to_string());
+    pub fn add(&mut self, port: Port, door: SocketAddr, announced: Endpoint) {
+        let mut hosts = vec![announced.host.clone(), announced.hostname.clone()];
+        hosts.extend((door.port() == announced.port).then(|| door.ip().to_string()));
         hosts.retain(|host| !host.is_empty());
-        self.nodes.insert(port, RealNode { addr, hosts });
-        self.ids.add_id(real, in_lesson);
+        self.nodes.insert(port, RealNode { door, announced, hosts });
     }
 
-    pub fn keys(&self) -> &Keys {
-        &self.keys
+    pub fn door(&self, port: Port) -> Option<SocketAddr> {
+        self.nodes.get(&port).map(|known| known.door)
     }
 
-    pub fn addr(&self, port: Port) -> Option<SocketAddr> {
-        self.nodes.get(&port).map(|known| known.addr)
-    }
-
-    pub fn ports(&self) -> impl Iterator<Item = Port> + '_ {
-        self.nodes.keys().copied()
+    pub fn set_door(&mut self, port: Port, door: SocketAddr) {
+        self.nodes.entry(port).and_modify(|known| known.door = door);
     }
 
     /// Returns the lesson port of the only node that matches `host` and `port`. An empty host
     /// matches any.
     pub fn node_at(&self, host: &str, port: u16) -> Option<Port> {
         let is_meant = |known: &RealNode| {
-            known.addr.port() == port
+            known.announced.port == port
                 && (host.is_empty() || known.hosts.iter().any(|one| one.eq_ignore_ascii_case(host)))
         };
         let mut found = self.nodes.iter().filter(|(_, known)| is_meant(known));
@@ -83,9 +72,8 @@ impl Translator {
         if host.is_empty() { None } else { self.node_at(host, port) }
     }
 
-    /// Rewrites the real node IDs and addresses in a text to those of the lesson.
+    /// Rewrites the real addresses in a text to those of the lesson.
     pub fn text(&self, text: &str) -> String {
-        let text = self.ids.text_to_script(text.as_bytes()).into_owned();
         let mut lines: Vec<String> = text.split('\n').map(|line| self.line(line)).collect();
         self.fields_of_info(&mut lines);
         lines.join("\n")
@@ -181,7 +169,7 @@ impl Translator {
     /// Rewrites a node entry of CLUSTER SHARDS, a flat key/value array.
     fn node_of_shards(&self, items: &mut Vec<Reply>) {
         let at = |name: &'static str| items.iter().position(|item| *item == Reply::bulk(name));
-        let (Some(ip), Some(port)) = (at("ip"), at("port")) else { return };
+        let (Some(ip), Some(port)) = (at("ip"), at("port").or(at("tls-port"))) else { return };
         if ip + 1 >= items.len() || port + 1 >= items.len() {
             return;
         }
@@ -189,6 +177,7 @@ impl Translator {
         let known = number.parse().ok().and_then(|number| self.node_at(&host, number));
         let Some(known) = known else { return };
         let (endpoint, hostname) = (at("endpoint"), at("hostname"));
+        items[port] = Reply::bulk("port");
         items[port + 1] = same_type_as(&items[port + 1], &known.to_string());
         if host.is_empty() {
             return;
@@ -202,45 +191,41 @@ impl Translator {
             items.drain(hostname..hostname + 2);
         }
     }
-}
 
-impl AddressTranslator for Translator {
-    fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr> {
-        Some(Port::new(of.port()).and_then(|port| self.addr(port)).unwrap_or(of.into()))
-    }
-
-    fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {
-        let name = name_of(args);
-        let spec = specs().find(|spec| spec.name == name);
-        let keys: Vec<usize> =
-            spec.map(|spec| spec.key_positions(args).collect()).unwrap_or_default();
-        let mut real = self.ids.call_to_real(args);
-        for (index, arg) in args.iter().enumerate() {
-            if keys.contains(&index)
-                && let Some(key) = self.keys.real(arg)
-            {
-                real[index] = key.clone();
-            }
-            let port = |next: &Bytes| Port::parse(std::str::from_utf8(next).ok()?);
-            if &arg[..] == b"127.0.0.1"
-                && let Some(addr) = args.get(index + 1).and_then(port).and_then(|at| self.addr(at))
-            {
-                real[index] = addr.ip().to_string().into();
-                real[index + 1] = addr.port().to_string().into();
-            }
+    /// Writes the real keys and addresses of the lesson's command `args` into `real`, its copy.
+    pub fn rewrite_call(&self, args: &[Bytes], real: &mut Vec<Bytes>) {
+        self.keys.rewrite_call(args, real);
+        let (host_at, is_meet) = match spec_of(args).map(|spec| spec.name) {
+            Some("migrate") => (1, false),
+            Some("cluster|meet") => (2, true),
+            _ => return,
+        };
+        let port = args.get(host_at + 1).and_then(|port| Port::parse(str::from_utf8(port).ok()?));
+        let Some(RealNode { announced, .. }) = port.and_then(|port| self.nodes.get(&port)) else {
+            return;
+        };
+        real[host_at] = announced.host.clone().into();
+        real[host_at + 1] = announced.port.to_string().into();
+        if is_meet {
+            real.truncate(host_at + 2);
+            real.extend(announced.bus_port.map(|port| port.to_string().into()));
         }
-        real
     }
 
-    fn reply_to_script(&self, reply: Reply) -> Reply {
+    pub fn reply_to_script(&self, reply: Reply) -> Reply {
         match reply {
             Reply::Simple(text) => Reply::Simple(Cow::Owned(self.text(&text))),
-            Reply::Error(text) => Reply::Error(self.text(&text)),
+            Reply::Error(text) => Reply::Error(self.keys.error_to_script(self.text(&text))),
             Reply::Bulk(bytes) => Reply::Bulk(self.bulk(&bytes)),
             Reply::Verbatim { format, text } => Reply::Verbatim { format, text: self.bulk(&text) },
             Reply::Array(items) => Reply::Array(self.list(items)),
             Reply::Set(items) => Reply::Set(self.list(items)),
             Reply::Push(items) => Reply::Push(self.list(items)),
+            Reply::Map(pairs) => {
+                let flat = pairs.into_iter().flat_map(|(name, value)| [name, value]).collect();
+                let mut flat = self.list(flat).into_iter();
+                Reply::Map(std::iter::from_fn(|| flat.next().zip(flat.next())).collect())
+            }
             other => other,
         }
     }
@@ -268,13 +253,16 @@ mod tests {
 
     fn translator() -> Translator {
         let mut keys = Keys::default();
-        keys.add(&Bytes::from("x")).unwrap();
+        keys.add(&Bytes::from("x"));
         let mut translator = Translator::new(keys);
-        let id = |digit: char| NodeId::parse(digit.to_string().repeat(40).as_bytes()).unwrap();
-        let addr = |port| SocketAddr::new(Ipv4Addr::new(10, 0, 0, 5).into(), port);
-        let hosts = ["172.17.0.2".to_owned(), "a.example".to_owned()];
-        translator.add(Port::new(7000).unwrap(), (addr(6379), &hosts), id('a'), id('1'));
-        translator.add(Port::new(7001).unwrap(), (addr(6380), &hosts), id('b'), id('2'));
+        for (name, port) in [(7000, 6379), (7001, 6380)] {
+            let announced = Endpoint::parse(&format!("172.17.0.2:{port}@1{port},a.example"));
+            translator.add(
+                Port::new(name).unwrap(),
+                ([10, 0, 0, 5], port).into(),
+                announced.unwrap(),
+            );
+        }
         translator
     }
 
@@ -284,10 +272,15 @@ mod tests {
 
     #[test]
     fn calls_go_out_with_other_keys_and_places() {
-        let real = |line: &str| translator().call_to_real(&call(line));
+        let real = |line: &str| {
+            let mut real = call(line);
+            translator().rewrite_call(&call(line), &mut real);
+            real
+        };
         assert_eq!(real("SET x x"), call("SET hs:{x} x"));
         assert_eq!(real("CLUSTER KEYSLOT x"), call("CLUSTER KEYSLOT x"));
-        assert_eq!(real("CLUSTER MEET 127.0.0.1 7001"), call("CLUSTER MEET 10.0.0.5 6380"));
+        assert_eq!(real("CLUSTER MEET 127.0.0.1 7001"), call("CLUSTER MEET 172.17.0.2 6380 16380"));
+        assert_eq!(real("RPUSH x 127.0.0.1 7001"), call("RPUSH hs:{x} 127.0.0.1 7001"));
     }
 
     #[test]
@@ -298,7 +291,7 @@ mod tests {
             Reply::error("MOVED 12 127.0.0.1:7001")
         );
         let nodes = format!("{} 10.0.0.5:6379@16379 master -\n", "a".repeat(40));
-        let ours = format!("{} 127.0.0.1:7000@17000 master -\n", "1".repeat(40));
+        let ours = format!("{} 127.0.0.1:7000@17000 master -\n", "a".repeat(40));
         assert_eq!(back(Reply::bulk(nodes)), Reply::bulk(ours));
         let pair =
             |ip: &'static str, port| Reply::Array(vec![Reply::bulk(ip), Reply::Integer(port)]);

@@ -1,0 +1,163 @@
+//! The command line of `hashslot replay`.
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use clap::{Parser, ValueEnum, ValueHint};
+use hashslot::failure::Failure;
+use hashslot::lessons::LessonParser;
+use hashslot::overwritten;
+use hashslot::real::{Fault, Location, TargetKind};
+
+use super::target::ReplayTarget;
+use crate::remote::ConnectArgs;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot replay level-8                            lose a write on real Redis
+  hashslot replay a-master-dies --on docker --step   in containers, step by step
+  hashslot replay redirects --on redis.example:6379  on your cluster, as a guest
+  hashslot replay level-10 --on redis.example:6379 --allow-faults slots
+  hashslot replay a-master-dies --on compose:cluster --lend
+  hashslot replay gossip split-brain --fast --report html --output report.html
+
+The plan and each real reply go to standard error. The report compares the run with many simulated
+ones: if the real cluster does something that none of them does, this is a difference.
+
+On your cluster, a lesson has keys of its own, with the prefix hs:. A step that could lose a key of
+yours is refused, and every change is undone at the end.
+
+Environment:
+  HASHSLOT_REDIS_SERVER             another redis-server than the one on the PATH
+  DOCKER_HOST, DOCKER_CONTEXT       another Docker engine, as for docker itself
+  HASHSLOT_USER, HASHSLOT_PASSWORD  for your cluster; never on the command line
+
+Exit codes:
+  0    equal, or each difference is explained; with --dry-run, all of it plays
+  1    different
+  2    it could not be played, or not all of it, or a change could not be undone
+  130  interrupted by Ctrl-C; everything is undone or removed, except with --keep";
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct ReplayArgs {
+    /// Levels and lessons (names, numbers, files or folders), share links, .lab or .session files
+    #[arg(value_name = "LESSON", required_unless_present = "dry_run", value_parser = LessonParser,
+        hide_possible_values = true)]
+    pub lessons: Vec<OsString>,
+    /// New nodes: `processes` or `docker`. Your cluster: HOST:PORT,..., compose:PROJECT or
+    /// containers:NAME,... [default: processes if there is a redis-server, else docker]
+    #[arg(long, value_name = "TARGET")]
+    pub on: Option<String>,
+    /// Only list what plays on the target, and why the rest does not; without LESSON, of all
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Wait for Enter before each command and each fault
+    #[arg(long)]
+    pub step: bool,
+    /// Play with a node-timeout of two seconds, on both sides; not as a guest
+    #[arg(long)]
+    pub fast: bool,
+    /// How to report
+    #[arg(long, value_enum, default_value = "text", value_name = "FORM")]
+    pub report: ReportFormat,
+    /// Write the report to this file
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub output: Option<PathBuf>,
+    /// An image with redis-server 7.0 or newer, for the containers [default: redis:7.0.15]
+    #[arg(long, value_name = "IMAGE", help_heading = "New nodes")]
+    pub image: Option<String>,
+    /// Leave the nodes running at the end, until `hashslot clean`
+    #[arg(long, help_heading = "New nodes")]
+    pub keep: bool,
+    /// Let the lesson send any command to the nodes, and name any address
+    #[arg(long, help_heading = "New nodes")]
+    pub allow_outside: bool,
+    /// The changes that a guest may make: failover, slots, membership, pause
+    #[arg(long, value_name = "KIND", value_delimiter = ',', help_heading = "Your cluster")]
+    pub allow_faults: Vec<Fault>,
+    /// Let the lesson kill, pause, cut and configure the named containers; they must hold no key
+    #[arg(long, help_heading = "Your cluster")]
+    pub lend: bool,
+    #[command(flatten, next_help_heading = "Your cluster")]
+    pub connect: ConnectArgs,
+}
+
+/// How a report is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum ReportFormat {
+    /// For a person
+    Text,
+    /// For programs: one JSON object for each lesson, each on its own line
+    Json,
+    /// For a browser: one page that needs nothing else
+    Html,
+}
+
+impl ReplayArgs {
+    /// Rejects options that would have no effect on the chosen target.
+    pub fn check_for(&self, on: &ReplayTarget) -> Result<(), Failure> {
+        let is_existing = matches!(on, ReplayTarget::Existing(_));
+        let is_named = matches!(on, ReplayTarget::Existing(Location::Containers(_)));
+        let (own, existing) =
+            ("nodes that hashslot starts", "a cluster that exists, --on HOST:PORT");
+        let mut options = vec![
+            (self.fast && is_existing && !self.lend, "--fast", "new nodes or a lent cluster"),
+            (self.keep && is_existing, "--keep", own),
+            (self.allow_outside && is_existing, "--allow-outside", own),
+            (
+                self.image.is_some() && *on != ReplayTarget::Own(TargetKind::Docker),
+                "--image",
+                "containers, --on docker",
+            ),
+            (self.lend && !is_named, "--lend", "--on compose:PROJECT or containers:NAME,..."),
+            (!self.allow_faults.is_empty() && !is_existing, "--allow-faults", existing),
+            (self.connect.options().is_tls && !is_existing, "--tls", existing),
+        ];
+        for (option, path) in self.files() {
+            options.push((!is_existing, option, existing));
+            overwritten::refuse(("--output", self.output.as_deref()), (option, Some(&path)))?;
+        }
+        match options.into_iter().find(|(is_unused, ..)| *is_unused) {
+            Some((_, option, place)) => {
+                Err(Failure::usage(format!("{option} is for {place}; leave it out with --on {on}")))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the command line that repeats the replay of one lesson.
+    pub fn rerun_command(&self, name: &str, on: &ReplayTarget) -> String {
+        let faults: Vec<&str> = self.allow_faults.iter().map(|fault| fault.name()).collect();
+        let (on, faults, files) = (on.to_string(), faults.join(","), self.files());
+        let mut words = vec!["hashslot", "replay", name, "--on", &on];
+        words.extend(self.image.iter().flat_map(|image| ["--image", image]));
+        let flags = [
+            (self.fast, &["--fast"][..]),
+            (!faults.is_empty(), &["--allow-faults", &faults]),
+            (self.allow_outside, &["--allow-outside"]),
+            (self.lend, &["--lend"]),
+            (self.connect.options().is_tls, &["--tls"]),
+        ];
+        words.extend(flags.into_iter().filter(|(is_set, _)| *is_set).flat_map(|(_, flag)| flag));
+        words.extend(
+            files.iter().flat_map(|(option, path)| [*option, Path::to_str(path).unwrap_or("FILE")]),
+        );
+        words.into_iter().map(shell_word).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the files for connecting, each with its option.
+    fn files(&self) -> Vec<(&'static str, PathBuf)> {
+        let options = self.connect.options();
+        let paths = [options.password_file, options.cacert, options.cert, options.key];
+        let named = ["--password-file", "--cacert", "--cert", "--key"].into_iter().zip(paths);
+        named.filter_map(|(option, path)| Some((option, path?))).collect()
+    }
+}
+
+fn shell_word(word: &str) -> String {
+    match word.chars().all(|letter| letter.is_alphanumeric() || "-_./:,=@".contains(letter)) {
+        true => word.to_owned(),
+        false => format!("'{}'", word.replace('\'', r"'\''")),
+    }
+}

@@ -1,0 +1,128 @@
+//! One replay: plan, play, undo, compare.
+
+use std::thread;
+
+use hashslot::failure::Failure;
+use hashslot::progress;
+use hashslot::real::diff::{
+    self, Outcome, Report, Simulated, SkippedStep, Stopped, TargetInfo, play_observed, simulate_all,
+};
+use hashslot::real::{Cluster, Destination, LiveError, LiveResult, ReplayPlan, stop};
+use hashslot_core::doctor::Release;
+
+use super::transcript::{Transcript, print_plan};
+use super::{NamedLesson, ReplayArgs, ReplayTarget, target_failure};
+use crate::errln;
+
+pub fn replay(
+    named: &NamedLesson,
+    on: &ReplayTarget,
+    args: &ReplayArgs,
+) -> Result<Report, Failure> {
+    progress::set("planning");
+    let mut plan =
+        ReplayPlan::new(&named.lesson, on.open(args)?, args.fast).map_err(target_failure)?;
+    if stop::is_requested() {
+        return Err(Failure::Interrupted);
+    }
+    let mut report = match plan.obstacles.is_empty() {
+        true => play(&mut plan, args)?,
+        false => with_comparison(&plan, |sides| Report::refused(sides, plan.obstacles.clone())),
+    };
+    report.against.target = on.to_string();
+    report.again = args.rerun_command(&named.name, on);
+    report.node_timeout_ms = plan.setup.config.node_timeout_ms;
+    if plan.release.is_some_and(|release| release.is_valkey) {
+        report.server = "Valkey";
+    }
+    Ok(report)
+}
+
+fn play(plan: &mut ReplayPlan, args: &ReplayArgs) -> Result<Report, Failure> {
+    print_plan(plan);
+    let (mut cluster, simulated) = start(plan)?;
+    let mut transcript = Transcript::new(plan, &simulated, args.step);
+    let recording = play_observed(&mut cluster, &plan.lesson, plan.pace, &mut transcript);
+    let finished = finish(cluster, plan, args);
+    let Ok(recording) = recording else {
+        return Err(finished
+            .map_or_else(|error| Failure::usage(error.to_string()), |()| Failure::Interrupted));
+    };
+    progress::set("comparing");
+    let mut report = with_comparison(plan, |sides| diff::report(sides, &recording, &simulated));
+    if let Err(error) = finished {
+        if args.output.is_some() {
+            errln!("hashslot: {error}");
+        }
+        report.not_done.push(SkippedStep {
+            line: 0,
+            action: "undoing".to_owned(),
+            why: error.to_string(),
+        });
+        report.outcome = Outcome::Incomplete;
+    }
+    Ok(report)
+}
+
+/// Gets both sides ready.
+fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
+    let simulate = |plan: &ReplayPlan| {
+        with_comparison(plan, |sides| simulate_all(&sides)).map_err(|Stopped| {
+            target_failure(LiveError::new("the simulated cluster does not form"))
+        })
+    };
+    if matches!(plan.destination, Destination::Existing(_)) {
+        progress::set("simulating a cluster like yours");
+        let simulated = simulate(plan)?;
+        return Ok((plan.start().map_err(target_failure)?, simulated));
+    }
+    progress::set("starting the nodes");
+    let (simulated, cluster) = thread::scope(|scope| {
+        // Simulate in parallel, since forming the real cluster is mostly waiting.
+        let simulating = scope.spawn(|| simulate(plan));
+        let cluster = plan.start();
+        (simulating.join().expect("the simulator does not panic"), cluster)
+    });
+    let mut cluster = cluster.map_err(target_failure)?;
+    let first = cluster.nodes().ports().first().copied();
+    let info = first.and_then(|port| cluster.ask_text(port, &["INFO", "server"]));
+    let is_other_server = plan.follow(Release::read(&info.unwrap_or_default()));
+    Ok((cluster, if is_other_server { simulate(plan)? } else { simulated? }))
+}
+
+/// Undoes the changes to an existing cluster, or removes our own nodes.
+fn finish(mut cluster: Cluster, plan: &ReplayPlan, args: &ReplayArgs) -> LiveResult {
+    errln!("");
+    if args.keep {
+        let nodes = cluster.nodes();
+        let doors = nodes.ports().into_iter().filter_map(|port| nodes.door(port));
+        let doors: Vec<String> = doors.map(|door| door.to_string()).collect();
+        errln!(
+            "Left running: {}, at {}. `hashslot clean` ends them.",
+            nodes.describe(),
+            doors.join(", ")
+        );
+    }
+    progress::set("cleaning up");
+    if plan.changes.is_empty() {
+        return cluster.restore_existing();
+    }
+    errln!("Undoing the changes ...");
+    cluster.restore_existing()?;
+    errln!("Your cluster has its keys, slots, roles and settings as before.\n");
+    Ok(())
+}
+
+/// Passes the inputs of the comparison to `action`. [`replay`] adds the command line's parts.
+fn with_comparison<T>(plan: &ReplayPlan, action: impl FnOnce(diff::Plan) -> T) -> T {
+    let version = plan.release.clone().unwrap_or_default().version;
+    action(diff::Plan {
+        lesson: &plan.lesson,
+        pace: plan.pace,
+        against: TargetInfo { target: String::new(), version, warnings: plan.warnings() },
+        again: String::new(),
+        leaves_out: &plan.leaves_out,
+        setup: plan.setup.clone(),
+        form: &|setup| plan.form(setup),
+    })
+}

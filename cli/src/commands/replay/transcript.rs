@@ -1,0 +1,175 @@
+//! Shows a replay on standard error as it happens: the plan, then each step with its real reply.
+
+use std::io::{self, IsTerminal};
+use std::ops::ControlFlow;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use hashslot::real::diff::{Observer, Simulated, StepResult, command_of, lines_of};
+use hashslot::real::{Access, Destination, ExistingTarget, ReplayPlan, Target, stop};
+use hashslot::terminal::{Style, Terminal, sanitize};
+use hashslot::{output, progress};
+use hashslot_core::node::spec_of;
+use hashslot_core::sim::step::{Line, Step};
+
+use crate::errln;
+
+/// The width of the column of times.
+const INDENT: usize = 10;
+/// The most lines of one reply that are shown, and the most characters of one line.
+const LINES_MAX: usize = 60;
+const COLUMNS_MAX: usize = 400;
+const STOP_POLL: Duration = Duration::from_millis(20);
+
+pub fn print_plan(plan: &ReplayPlan) {
+    let server = plan.release.as_ref().map(ToString::to_string).unwrap_or_default();
+    let place = match &plan.destination {
+        Destination::Own(Target::Processes(_), _) => format!("new processes of {server}"),
+        Destination::Own(Target::Docker(docker), _) => {
+            format!("new containers of {}", docker.image())
+        }
+        Destination::Existing(target) if target.access == Access::Lent => {
+            format!("your {server}, lent")
+        }
+        Destination::Existing(_) => format!("your {server}, as a guest"),
+    };
+    let title = Terminal::stderr().paint(Style::Title, &sanitize(&plan.lesson.front.title));
+    errln!("{title}: on {}", sanitize(&place));
+    if let Destination::Existing(target) = &plan.destination {
+        print_nodes(target);
+        if !plan.changes.is_empty() {
+            errln!("It will do this, and undo it at the end:");
+        }
+        plan.changes.iter().for_each(|change| errln!("  {}", sanitize(change)));
+    }
+    errln!("The replies are real, but have the lesson's names for addresses and ids.\n");
+}
+
+fn print_nodes(target: &ExistingTarget) {
+    let members = &target.captured.members;
+    for node in members {
+        let role = node
+            .master
+            .map_or("master".to_owned(), |at| format!("replica of {}", members[at].port));
+        let container = target.container_of(node).map(|name| format!(" ({name})"));
+        errln!(
+            "  {}  {role:<15}  is your {}{}",
+            node.port,
+            node.place,
+            container.unwrap_or_default()
+        );
+    }
+}
+
+pub struct Transcript<'a> {
+    plan: &'a ReplayPlan,
+    simulated: &'a Simulated,
+    terminal: Terminal,
+    begun: Instant,
+    is_stepping: bool,
+    /// The lines that have begun, and all lines.
+    position: (usize, usize),
+}
+
+impl<'a> Transcript<'a> {
+    pub fn new(plan: &'a ReplayPlan, simulated: &'a Simulated, is_stepping: bool) -> Self {
+        if is_stepping {
+            errln!("Press Enter to run each step. Time goes on for the nodes while you wait.\n");
+        }
+        let position = (0, lines_of(&plan.lesson, plan.pace).len());
+        Transcript {
+            plan,
+            simulated,
+            terminal: Terminal::stderr(),
+            begun: Instant::now(),
+            is_stepping,
+            position,
+        }
+    }
+
+    fn print(&self, style: Style, lead: &str, lines: &[String]) {
+        let lines: Vec<&str> = lines.iter().flat_map(|text| text.lines()).collect();
+        for line in lines.iter().take(LINES_MAX) {
+            errln!(
+                "{:INDENT$}{}",
+                "",
+                self.terminal.paint(style, &format!("{lead}{}", shortened(line)))
+            );
+        }
+        if lines.len() > LINES_MAX {
+            errln!("{:INDENT$}... ({} lines in all)", "", lines.len());
+        }
+    }
+
+    fn print_difference(&self, step: &Step, simulated: &[String]) {
+        let spec = Some(command_of(step)).filter(|args| !args.is_empty()).and_then(spec_of);
+        let simulated = if simulated.is_empty() { &["(no output)".to_owned()] } else { simulated };
+        match spec.is_some_and(|spec| self.plan.leaves_out.contains(&spec.name)) {
+            true => {
+                self.print(Style::Dim, "", &["(not compared: it depends on your data)".to_owned()])
+            }
+            false => self.print(Style::Bad, "simulator: ", simulated),
+        }
+    }
+}
+
+impl Observer for Transcript<'_> {
+    fn before(&mut self, line: usize, action: &Line) {
+        self.position.0 += 1;
+        progress::set(format!("step {} of {}", self.position.0, self.position.1));
+        // Line 0 is the wait before the last comparison.
+        let (Line::Step(step), 1..) = (action, line) else { return };
+        let time = self
+            .terminal
+            .paint(Style::Dim, &format!("{:6.1} s", self.begun.elapsed().as_secs_f32()));
+        let text = format!(
+            "{time}  {}",
+            self.terminal.paint(Style::Strong, &shortened(&step.to_string()))
+        );
+        if !self.is_stepping || step.only_waits() {
+            return errln!("{text}");
+        }
+        // A terminal echoes the line break.
+        let end = if io::stdin().is_terminal() { "" } else { "\n" };
+        self.is_stepping = progress::waiting(|| {
+            output::to_stderr(&format!(
+                "{text}  {}{end}",
+                self.terminal.paint(Style::Dim, "[Enter]")
+            ));
+            await_enter()
+        });
+    }
+
+    fn after(&mut self, index: usize, action: &Line, result: &StepResult) -> ControlFlow<()> {
+        self.print(Style::Plain, "", &result.printed);
+        if result.not_done.is_some() {
+            return ControlFlow::Break(());
+        }
+        if let (Line::Step(step), Some(simulated)) =
+            (action, self.simulated.differing_output(index, result))
+        {
+            self.print_difference(step, simulated);
+        }
+        ControlFlow::Continue(())
+    }
+}
+
+/// Waits for a line of input. Returns false at its end, or if the run is interrupted.
+fn await_enter() -> bool {
+    let reader =
+        thread::spawn(|| io::stdin().read_line(&mut String::new()).is_ok_and(|read| read > 0));
+    while !reader.is_finished() {
+        if stop::is_requested() {
+            return false;
+        }
+        thread::sleep(STOP_POLL);
+    }
+    reader.join().unwrap_or(false)
+}
+
+fn shortened(line: &str) -> String {
+    match line.char_indices().nth(COLUMNS_MAX) {
+        Some((end, _)) => sanitize(&line[..end]) + " ...",
+        None => sanitize(line.trim_end()),
+    }
+}

@@ -1,0 +1,142 @@
+//! What the owner of an existing cluster allows.
+
+use hashslot_core::base::nearest;
+
+use super::effect::Effect;
+use crate::real::LiveResult;
+use crate::real::error::{bail, ensure};
+
+/// The terms on which a lesson plays on an existing cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Access {
+    /// The cluster may be in use. The lesson has its own keys, and may make these changes.
+    Guest(Vec<Fault>),
+    /// The cluster is empty, and the lesson may also break it.
+    Lent,
+}
+
+impl Access {
+    pub(crate) fn permits(&self, effect: &Effect) -> LiveResult {
+        let Access::Guest(allowed) = self else { return Ok(()) };
+        let lend = "that needs an empty cluster in containers, and --lend";
+        let fault = match effect {
+            Effect::Reads | Effect::Writes => return Ok(()),
+            Effect::SetSlot(..) | Effect::Migrate { .. } | Effect::BumpEpoch => Fault::Slots,
+            Effect::Failover { is_forced: false } => Fault::Failover,
+            Effect::Meet => Fault::Membership,
+            Effect::Pause(_) | Effect::Unpause => Fault::Pause,
+            Effect::Failover { .. } => bail!("FORCE and TAKEOVER can lose writes: {lend}"),
+            Effect::Configure(_) => bail!("a guest changes no setting: {lend}"),
+            Effect::Machine => bail!("a guest stops no node and cuts no link: {lend}"),
+            Effect::Intrudes(why) => bail!("{why}: {lend}"),
+        };
+        ensure!(
+            allowed.contains(&fault),
+            "this changes the cluster: allow it with --allow-faults {}",
+            fault.name()
+        );
+        Ok(())
+    }
+}
+
+/// A category of cluster changes that the user can permit with `--allow-faults`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fault {
+    /// CLUSTER FAILOVER: a master and its replica swap roles.
+    Failover,
+    /// Moving a slot that has no foreign key.
+    Slots,
+    /// CLUSTER MEET between two nodes of the cluster.
+    Membership,
+    /// CLIENT PAUSE and UNPAUSE.
+    Pause,
+}
+
+impl Fault {
+    pub const ALL: [Fault; 4] = [Fault::Failover, Fault::Slots, Fault::Membership, Fault::Pause];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Fault::Failover => "failover",
+            Fault::Slots => "slots",
+            Fault::Membership => "membership",
+            Fault::Pause => "pause",
+        }
+    }
+}
+
+impl std::str::FromStr for Fault {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Fault, String> {
+        let names = || Fault::ALL.iter().map(|fault| fault.name());
+        let found = Fault::ALL.into_iter().find(|fault| fault.name() == text);
+        found.ok_or_else(|| match nearest(text, names()) {
+            Some(near) => format!("there is no kind `{text}`; did you mean {near}?"),
+            None => format!("the kinds are {}", names().collect::<Vec<_>>().join(", ")),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_core::sim::step::Step;
+
+    use super::*;
+
+    /// Asserts which of a guest, a guest with all faults, and a borrower may send each command.
+    fn assert_allowed(commands: &str, expected: [bool; 3]) {
+        for command in commands.split("; ") {
+            let effect = Effect::of(&Step::parse(&format!("7000> {command}")).unwrap(), &|_| None);
+            let all = [Access::Guest(vec![]), Access::Guest(Fault::ALL.into()), Access::Lent];
+            let allowed = all
+                .map(|access| effect.as_ref().is_ok_and(|effect| access.permits(effect).is_ok()));
+            assert_eq!(allowed, expected, "{command}");
+        }
+    }
+
+    #[test]
+    fn a_guest_reads_and_has_keys_of_every_type() {
+        assert_allowed(
+            "GET k; GET; HSET h a 1; LPUSH l a; ZUNIONSTORE a 1 b; XREAD STREAMS s 0; WATCH k; \
+             MEMORY USAGE k; cluster nodes; DBSIZE; SCAN 0 COUNT 100; CONFIG GET maxmemory",
+            [true, true, true],
+        );
+    }
+
+    #[test]
+    fn a_change_of_the_cluster_needs_permission() {
+        assert_allowed(
+            "CLUSTER FAILOVER; CLUSTER SETSLOT 1 STABLE; MIGRATE 127.0.0.1 7001 k 0 9; \
+             CLUSTER BUMPEPOCH; CLIENT PAUSE 100; CLUSTER MEET 127.0.0.1 7001",
+            [false, true, true],
+        );
+        let refusal = Access::Guest(vec![Fault::Pause]).permits(&Effect::BumpEpoch).unwrap_err();
+        assert!(refusal.to_string().ends_with("--allow-faults slots"));
+    }
+
+    #[test]
+    fn what_affects_other_users_needs_a_lent_cluster() {
+        assert_allowed(
+            "CLUSTER FAILOVER FORCE; CLUSTER FAILOVER TAKEOVER; EVAL x 1 k; EVALSHA x 1 k; KEYS *; \
+             SCAN 0 COUNT 9999999; CONFIG SET maxmemory 1; PUBLISH a b; SPUBLISH a b; SLOWLOG GET; \
+             CLIENT KILL TYPE normal; CLUSTER REPLICATE a; DEBUG SLEEP 1; SCRIPT KILL",
+            [false, false, true],
+        );
+    }
+
+    #[test]
+    fn what_cannot_be_undone_is_never_sent() {
+        assert_allowed(
+            "FLUSHALL; FLUSHDB; SWAPDB 0 1; SELECT 1; MOVE k 1; COPY a b DB 1; SORT k GET x*; \
+             SORT k STORE a STORE b; GEORADIUS k 0 0 1 km STORE a STORE b; RESTORE a 0 b; SAVE; \
+             CONFIG REWRITE; CONFIG SET requirepass a; CONFIG SET hz 9 APPENDONLY no; SHUTDOWN; \
+             CONFIG GET *; CONFIG GET masterauth; ACL SETUSER a; AUTH a; HELLO 3 AUTH a b; RESET; \
+             CLUSTER RESET; CLUSTER FLUSHSLOTS; CLUSTER DELSLOTS 1; CLUSTER ADDSLOTS 1; MONITOR; \
+             CLUSTER FORGET a; CLUSTER MIGRATION IMPORT 1 1; RANDOMKEY; CLIENT REPLY OFF; \
+             MIGRATE 127.0.0.1 7001 k 1 9; CLIENT PAUSE 99999999; FCALL f 1 k; FUNCTION FLUSH; \
+             EVAL \"redis.call('FlushAll')\" 0; DEBUG RELOAD; SFLUSH 0 9",
+            [false, false, false],
+        );
+    }
+}

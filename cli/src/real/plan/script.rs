@@ -1,0 +1,140 @@
+//! The steps of a lesson, with the first obstacle that was found for each.
+
+use std::collections::BTreeMap;
+
+use hashslot_core::node::spec_of;
+use hashslot_core::sim::step::{AddressStep, DiskState, Line, Party, Step, WorkStep};
+use hashslot_core::sim::{Level, Trace, World};
+use hashslot_core::store::Reply;
+
+use crate::real::diff::{SkippedStep, StepOutput, command_of, simulate};
+use crate::real::error::bail;
+use crate::real::{LiveError, LiveResult, stop};
+
+pub struct Script {
+    /// Each step with its line in the lesson.
+    steps: Vec<(usize, Step)>,
+    /// By the index of the step; `None` stands for the whole lesson.
+    obstacles: BTreeMap<Option<usize>, LiveError>,
+}
+
+impl Script {
+    /// Collects the steps, and refuses those that no real node can do. A replay asks no queries.
+    pub fn new(lines: Vec<(usize, Line)>) -> Script {
+        let steps = lines.into_iter().filter_map(|(number, line)| match line {
+            Line::Step(step) => Some((number, step)),
+            Line::Ask(_) => None,
+        });
+        let mut script = Script { steps: steps.collect(), obstacles: BTreeMap::new() };
+        script.check(require_real);
+        script
+    }
+
+    pub fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.steps.iter().map(|(_, step)| step)
+    }
+
+    pub fn is_clear(&self) -> bool {
+        self.obstacles.is_empty()
+    }
+
+    pub fn refuse(&mut self, why: LiveError) {
+        self.obstacles.entry(None).or_insert(why);
+    }
+
+    /// Applies a rule to each step that has no obstacle yet.
+    pub fn check(&mut self, mut rule: impl FnMut(&Step) -> LiveResult) {
+        for (index, (_, step)) in self.steps.iter().enumerate() {
+            if !self.obstacles.contains_key(&Some(index))
+                && let Err(why) = rule(step)
+            {
+                self.obstacles.insert(Some(index), why);
+            }
+        }
+    }
+
+    /// Passes each step to `play`, up to the first obstacle: after it, the state is not known.
+    pub fn rehearse(&mut self, mut play: impl FnMut(&Step) -> LiveResult) {
+        let mut is_clear = self.is_clear();
+        self.check(|step| match is_clear {
+            true if stop::is_requested() => bail!("it was interrupted"),
+            true => play(step).inspect_err(|_| is_clear = false),
+            false => Ok(()),
+        });
+    }
+
+    pub fn into_obstacles(self) -> Vec<SkippedStep> {
+        let obstacles = self.obstacles.into_iter().map(|(index, why)| {
+            let (line, action) = match index.map(|index| &self.steps[index]) {
+                Some((line, step)) => (*line, step.to_string()),
+                None => (0, "the lesson's cluster".to_owned()),
+            };
+            SkippedStep { line, action, why: why.to_string() }
+        });
+        obstacles.collect()
+    }
+}
+
+/// Simulates a step. Fails if it is refused, or if only another server has its command. A condition
+/// that does not come true is a result, which real nodes can have too.
+pub fn simulate_step(world: &mut World, step: &Step) -> LiveResult {
+    for output in simulate(world, &mut Trace::new(Level::Facts), step) {
+        match output {
+            StepOutput::Refused(why) if !step.only_waits() => bail!("{why}"),
+            StepOutput::Answered { reply: Reply::Error(error), .. }
+                if error.starts_with("ERR unknown ") && is_of_newer_server(step) =>
+            {
+                let server = world.setup().profile.version.title();
+                bail!(
+                    "{server} lacks this command: name a newer server with --image or \
+                     HASHSLOT_REDIS_SERVER"
+                )
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn is_of_newer_server(step: &Step) -> bool {
+    let args = command_of(step);
+    !args.is_empty() && spec_of(args).is_some_and(|spec| spec.since > "7.0.0")
+}
+
+/// Fails for a step that only the simulator can do.
+pub fn require_real(step: &Step) -> LiveResult {
+    let only_simulated = |why: &str| bail!("{why}: write `lab on=simulator`");
+    match &*step.without_address() {
+        Step::Roll { .. } => bail!("a real node draws its own random numbers"),
+        Step::Clock { .. } => bail!("processes on one machine share its clock"),
+        Step::Workload { .. } | Step::WorkloadOff => {
+            bail!("there is no workload on a real cluster: send commands yourself")
+        }
+        Step::Work(WorkStep::Data { .. }) => {
+            bail!("a real node holds only real data: write it, for example with DEBUG POPULATE")
+        }
+        Step::Work(WorkStep::DiskRate { .. } | WorkStep::Bandwidth { .. }) => bail!(
+            "real disks and links keep their speed: use rdb-key-save-delay and key-load-delay"
+        ),
+        Step::Restart { data: DiskState::TornConfig, .. } => {
+            only_simulated("a real node does not start with a torn nodes.conf")
+        }
+        Step::Cut { from, to, .. } | Step::Slow { from, to, .. } | Step::Heal(Some((from, to)))
+            if [from, to].contains(&&Party::Outside) =>
+        {
+            bail!("`outside` works only in the simulator: name two nodes")
+        }
+        _ => match step {
+            Step::Address(AddressStep::Publish { .. }) => {
+                only_simulated("real nodes have no outer network")
+            }
+            Step::Address(AddressStep::Name { .. }) => {
+                only_simulated("real clients do not resolve simulated names")
+            }
+            Step::Address(AddressStep::Client { .. }) => {
+                only_simulated("real clients all run in one place")
+            }
+            _ => Ok(()),
+        },
+    }
+}

@@ -1,0 +1,204 @@
+//! The executor on an existing cluster: each step is checked, written to the journal, and undone at
+//! the end.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use hashslot_core::sim::World;
+use hashslot_core::sim::step::{Port, Step};
+
+use super::journal::{Change, Journal, Original};
+use super::undo::{self, apply_settings};
+use crate::errln;
+use crate::real::error::{bail, ensure};
+use crate::real::observe::keys::keys_of;
+use crate::real::observe::query::{NodeQuery, Settings};
+use crate::real::observe::translator::Translator;
+use crate::real::plan::effect::Effect;
+use crate::real::plan::existing::Review;
+use crate::real::plan::safety::{Safety, has_foreign_keys};
+use crate::real::target::settings;
+use crate::real::{Cluster, ExistingTarget, LiveError, LiveResult};
+
+/// How long a node of a lent cluster may be busy or loading.
+const BUSY_MAX: Duration = Duration::from_secs(10);
+
+pub struct Safeguard {
+    review: Review,
+    safety: Safety,
+    journal: Journal,
+    /// The settings of each node before the replay.
+    settings: BTreeMap<Port, Settings>,
+    /// The nodes that got SIGTERM, and may have ended.
+    terminated: BTreeSet<Port>,
+    /// Whether a step has failed. The later ones were planned for another state.
+    is_halted: bool,
+}
+
+impl Cluster {
+    /// Begins a run on an existing cluster. `twin` has the lesson's node IDs and timing.
+    pub(crate) fn on_existing(
+        target: &ExistingTarget,
+        review: Review,
+        twin: World,
+    ) -> Result<Cluster, LiveError> {
+        let (nodes, loan) = match target.lent_containers()? {
+            Some(mut containers) => {
+                containers.prepare(&review.faults)?;
+                let loan = containers.loan();
+                (Box::new(containers) as _, Some(loan))
+            }
+            None => (target.guest_nodes(), None),
+        };
+        let mut cluster = Cluster::new(nodes, twin, &target.dialer);
+        cluster.admin = target.admin();
+        let mut translator = Translator::new(review.keys.clone());
+        let members = &target.captured.members;
+        for node in members {
+            let Some(namesake) = cluster.reference.node(node.port) else {
+                bail!("the twin lacks {}", node.port)
+            };
+            cluster.names.add_id(node.id, namesake.id());
+            cluster.ids.insert(node.port, node.id);
+            translator.add(node.port, node.place, node.announced.clone());
+        }
+        cluster.names.existing = Some(translator);
+        let is_lent = loan.is_some();
+        cluster.safeguard = Some(Safeguard {
+            safety: Safety::new(target.access.clone(), review.keys.all_real().cloned().collect()),
+            review,
+            journal: Journal::create(Original::of(target, loan))?,
+            settings: members.iter().map(|node| (node.port, node.settings.clone())).collect(),
+            terminated: BTreeSet::new(),
+            is_halted: false,
+        });
+        if is_lent {
+            members.iter().try_for_each(|node| cluster.configure_lent(node.port))?;
+        }
+        Ok(cluster)
+    }
+
+    pub(crate) fn is_existing(&self) -> bool {
+        self.names.existing.is_some()
+    }
+
+    /// Undoes the changes to an existing cluster, as dropping it does. The error lists what is
+    /// left, with the commands that undo it.
+    pub fn restore_existing(&mut self) -> LiveResult {
+        let Some(safeguard) = self.safeguard.take() else { return Ok(()) };
+        // A blocked command must not run later.
+        self.clients.remove_all();
+        undo::finish(safeguard.journal, &mut self.admin)
+    }
+
+    pub(super) fn execute_guarded(&mut self, step: &Step) -> LiveResult {
+        let result = self.admit(step).and_then(|is_change| {
+            self.execute(step)?;
+            let is_pending =
+                matches!(step, Step::Command { client, .. } if self.clients.is_waiting(client));
+            ensure!(
+                !(is_change && is_pending),
+                "the node does not answer, so its state is not known"
+            );
+            Ok(())
+        });
+        if let Some(safeguard) = &mut self.safeguard {
+            safeguard.is_halted |= result.is_err() && !step.only_waits();
+        }
+        result
+    }
+
+    /// Checks a step and writes it down. Returns whether it is a guest's change of the cluster.
+    fn admit(&mut self, step: &Step) -> Result<bool, LiveError> {
+        let mut running = self.nodes().ports();
+        running.retain(|&node| self.admin_addr(node).is_some());
+        let Some(guard) = self.safeguard.as_mut().filter(|guard| !guard.is_halted) else {
+            bail!("the run has ended")
+        };
+        let effect = guard.review.effect_of(step, &self.reference)?;
+        let mut client = None;
+        if let Step::Command { client: name, args, .. } = step {
+            ensure!(
+                keys_of(args).all(|key| guard.review.keys.real(key).is_some()),
+                "this key is not in the plan"
+            );
+            client = self.clients.get(name);
+        }
+        let node = guard.safety.check(step, &effect, client, &mut self.admin)?;
+        let is_lent = guard.journal.original.loan.is_some();
+        if is_lent && effect != Effect::Reads {
+            guard.require_unused(&running, &mut self.admin)?;
+        }
+        if let Step::Terminate(node) = step {
+            guard.terminated.insert(*node);
+        }
+        guard.record(&effect, node)?;
+        Ok(!is_lent && node.is_some())
+    }
+
+    /// Finds a restarted node of a lent cluster, whose published port may have changed.
+    pub(super) fn reconnect(&mut self, node: Port) -> LiveResult {
+        if let (Some(door), Some(existing)) = (self.nodes().door(node), &mut self.names.existing) {
+            existing.set_door(node, door.into());
+            self.admin.set_door(node, door.into());
+        }
+        self.configure_lent(node)
+    }
+
+    /// Gives a lent node the settings with which its twin starts: its own, and the lesson's timing.
+    fn configure_lent(&mut self, node: Port) -> LiveResult {
+        let Some(guard) = &mut self.safeguard else { return Ok(()) };
+        guard.terminated.remove(&node);
+        let mut wanted = guard.settings[&node].clone();
+        // All of them, since a restart loses whatever the owner has set at run time.
+        let change = Change::Settings(node, wanted.clone());
+        if !guard.journal.changes.contains(&change) {
+            guard.journal.record(change)?;
+        }
+        wanted.extend(settings::of_a_setup(self.reference.setup()));
+        self.admin.poll(BUSY_MAX, |admin| apply_settings(admin, node, &wanted))
+    }
+}
+
+impl Safeguard {
+    /// Fails if an application has written to the lent cluster.
+    fn require_unused(&self, running: &[Port], nodes: &mut impl NodeQuery) -> LiveResult {
+        for &node in running.iter().filter(|node| !self.terminated.contains(node)) {
+            ensure!(
+                !nodes.poll(BUSY_MAX, |nodes| has_foreign_keys(nodes, node, &self.safety.own))?,
+                "{node} has got a key that is not the lesson's: a lent cluster must stay unused"
+            );
+        }
+        Ok(())
+    }
+
+    fn record(&mut self, effect: &Effect, node: Option<Port>) -> LiveResult {
+        let has_keys = self.journal.changes.iter().any(|change| matches!(change, Change::Keys(_)));
+        let change = match *effect {
+            Effect::Writes | Effect::Intrudes(_) if !has_keys => {
+                Some(Change::Keys(self.safety.own.iter().cloned().collect()))
+            }
+            Effect::SetSlot(slot, _) => Some(Change::Slot(slot)),
+            Effect::Failover { .. } => node.map(Change::Failover),
+            Effect::Pause(_) => node.map(Change::Pause),
+            Effect::Configure(ref names) => {
+                let known = node.and_then(|node| self.settings.get(&node));
+                ensure!(
+                    known.is_some_and(|known| names.iter().all(|name| known.contains_key(name))),
+                    "CONFIG GET does not list this setting, so it could not be restored"
+                );
+                None
+            }
+            _ => None,
+        };
+        change.map_or(Ok(()), |change| self.journal.record(change))
+    }
+}
+
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        if let Err(error) = self.restore_existing() {
+            errln!("hashslot: {error}");
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Interrupts a lesson after each step, and its undoing at each command, on a simulated cluster to
+//! which an application writes before every command.
+
+use hashslot_core::sim::step::{ClientName, Step};
+use hashslot_core::sim::{Level, Setup, Trace, World};
+use hashslot_core::store::Reply;
+use serde_json::json;
+
+use super::*;
+use crate::real::diff::{StepOutput, simulate};
+use crate::real::observe::query::args_of;
+use crate::real::plan::effect::Effect;
+use crate::real::plan::existing::Review;
+use crate::real::plan::safety::Safety;
+use crate::real::{Access, Fault};
+
+const OWN: &str = "hs:{ann}";
+const LESSON: [&str; 7] = [
+    "7000> SET hs:{ann} ours",
+    "7001> CLUSTER SETSLOT 2326 IMPORTING <id 7000>",
+    "7000> CLUSTER SETSLOT 2326 MIGRATING <id 7001>",
+    "7000> MIGRATE 127.0.0.1 7001 hs:{ann} 0 5000",
+    "7001> CLUSTER SETSLOT 2326 NODE <id 7001>",
+    "7000> CLUSTER SETSLOT 2326 NODE <id 7001>",
+    "7003> CLUSTER FAILOVER",
+];
+
+#[derive(Clone)]
+struct InUse {
+    world: World,
+    acknowledged: Vec<String>,
+    /// The number of changing commands that still get through.
+    budget: usize,
+}
+
+impl InUse {
+    fn new() -> InUse {
+        let world = World::try_formed(Setup { masters: 3, replicas: 1, ..Setup::default() });
+        InUse { world: world.unwrap(), acknowledged: Vec::new(), budget: usize::MAX }
+    }
+
+    fn ask(&mut self, client: ClientName, args: Vec<Bytes>) -> Reply {
+        let outputs =
+            simulate(&mut self.world, &mut Trace::new(Level::Facts), &Step::command(client, args));
+        match outputs.last() {
+            Some(StepOutput::Answered { reply, .. }) => reply.clone(),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    fn write(&mut self) {
+        let key = format!("{{ann}}:{}", self.acknowledged.len());
+        if self.ask(ClientName::Cli, args_of(&["SET", &key, "theirs"])) == Reply::ok() {
+            self.acknowledged.push(key);
+        }
+    }
+
+    fn shape(&mut self) -> serde_json::Value {
+        let views = Views::agreed(&mut self.world, AGREEMENT_TIMEOUT).unwrap();
+        let nodes = views.all().map(|(port, own)| {
+            let master = own.master.and_then(|id| views.port_of(id));
+            json!({ "port": port, "id": own.id, "door": "127.0.0.1:1", "master": master,
+                "slots": own.slots, "open": own.moving })
+        });
+        nodes.collect()
+    }
+
+    /// Plays lines as a guest. The application starts after the check of line `writes_from`.
+    fn play(&mut self, lines: &[&str], writes_from: usize) -> (Vec<Change>, LiveResult) {
+        let mut safety = Safety::new(Access::Guest(Fault::ALL.into()), [OWN.into()].into());
+        let mut changes = vec![Change::Keys(vec![OWN.into()])];
+        let result = lines.iter().enumerate().try_for_each(|(index, line)| {
+            let step = self.world.with_ids(&Step::parse(line).unwrap()).unwrap().into_owned();
+            let effect = Review::default().effect_of(&step, &self.world)?;
+            let node = safety.check(&step, &effect, None, &mut self.world)?;
+            match effect {
+                Effect::SetSlot(slot, _) => changes.push(Change::Slot(slot)),
+                Effect::Failover { .. } => changes.extend(node.map(Change::Failover)),
+                _ => {}
+            }
+            if index >= writes_from {
+                self.write();
+            }
+            self.world.apply(&step, &mut Trace::new(Level::Off));
+            Ok(())
+        });
+        (changes, result)
+    }
+
+    /// Undoes `changes` in two parts, for every point at which the first part can end.
+    fn assert_undone(&self, shape: &serde_json::Value, changes: &[Change]) {
+        let original = json!({ "format": "", "connect": crate::real::ConnectOptions::default(),
+            "nodes": shape, "node_timeout_ms": 15_000 });
+        let original: Original = serde_json::from_value(original).unwrap();
+        for budget in 0.. {
+            let mut cluster = InUse { budget, ..self.clone() };
+            let is_whole = Undo::new(&original, changes, &mut cluster).run().is_ok();
+            cluster.budget = usize::MAX;
+            if !is_whole {
+                Undo::new(&original, changes, &mut cluster).run().unwrap();
+            }
+            assert_eq!(cluster.shape(), *shape, "{changes:?}, {budget}");
+            assert!(!cluster.acknowledged.is_empty());
+            let mut expected: Vec<Bytes> =
+                cluster.acknowledged.into_iter().map(Bytes::from).collect();
+            expected.sort();
+            for (port, expected) in [(7000, expected), (7001, Vec::new())] {
+                let mut found =
+                    cluster.world.list(Port::new(port).unwrap(), 0, &["KEYS", "*"]).unwrap();
+                found.sort();
+                assert_eq!(found, expected, "{changes:?}, {budget}");
+            }
+            if is_whole {
+                return;
+            }
+        }
+    }
+}
+
+impl NodeQuery for InUse {
+    fn ports(&self) -> Vec<Port> {
+        self.world.ports()
+    }
+
+    fn call(&mut self, node: Port, db: u32, args: &[Bytes]) -> Result<Reply, LiveError> {
+        if !args
+            .iter()
+            .any(|arg| ["SETSLOT", "MIGRATE", "FAILOVER", "DEL"].iter().any(|word| arg == word))
+        {
+            return self.world.call(node, db, args);
+        }
+        ensure!(self.budget > 0, "killed");
+        self.budget -= 1;
+        self.write();
+        Ok(self.ask(ClientName::Node(node), args.to_vec()))
+    }
+
+    fn now(&self) -> Duration {
+        NodeQuery::now(&self.world)
+    }
+
+    fn sleep(&mut self, span: Duration) {
+        // A killed process does not retry.
+        self.world.sleep(if self.budget == 0 { span * 200 } else { span });
+    }
+}
+
+#[test]
+fn no_interruption_loses_a_key() {
+    let mut before = InUse::new();
+    let shape = before.shape();
+    for played in 1..=LESSON.len() {
+        let mut cluster = before.clone();
+        let (changes, result) = cluster.play(&LESSON[..played], 3);
+        assert_eq!(result, Ok(()));
+        cluster.assert_undone(&shape, &changes);
+    }
+}
+
+#[test]
+fn a_key_that_arrives_between_a_check_and_its_step_stops_the_move() {
+    for (writes_from, why) in [(0, "is not opened"), (1, "is not opened"), (2, "would delete them")]
+    {
+        let mut cluster = InUse::new();
+        let shape = cluster.shape();
+        let (changes, result) = cluster.play(&LESSON, writes_from);
+        assert!(result.unwrap_err().to_string().ends_with(why));
+        cluster.assert_undone(&shape, &changes);
+    }
+}
+
+#[test]
+fn a_step_out_of_order_is_refused() {
+    let before = InUse::new();
+    for (played, lines, why) in [
+        (1, &[LESSON[2]][..], "this order"),
+        (1, &[LESSON[4]], "this order"),
+        (2, &[LESSON[4]], "this order"),
+        (2, &[LESSON[3]], "is not moving"),
+        (3, &[LESSON[4]], "would delete"),
+        (4, &[LESSON[5]], "this order"),
+        (4, &["7000> CLUSTER SETSLOT 2326 STABLE"], "this order"),
+        (4, &["7001> CLUSTER SETSLOT 2326 STABLE"], "this order"),
+        (4, &["7000> CLUSTER SETSLOT 2326 NODE <id 7000>"], "this order"),
+        (4, &["7002> CLUSTER SETSLOT 2326 IMPORTING <id 7000>"], "this order"),
+        (4, &["7004> CLUSTER FAILOVER"], "open slot"),
+        (4, &["7000> CLUSTER BUMPEPOCH"], "open slot"),
+        (4, &["7001> MULTI", LESSON[4]], "inside MULTI"),
+        (0, &["7001> MULTI", "7001> SCAN 0"], "inside MULTI"),
+        (3, &["7001> CLIENT PAUSE 9000 WRITE", LESSON[3]], "is paused"),
+        (0, &["7001> CLIENT UNPAUSE"], "its own pause"),
+    ] {
+        let (_, result) = before.clone().play(&[&LESSON[..played], lines].concat(), usize::MAX);
+        assert!(
+            result.as_ref().is_err_and(|error| error.to_string().contains(why)),
+            "{lines:?}: {result:?}"
+        );
+    }
+}
