@@ -9,6 +9,7 @@ mod endpoints;
 mod existing;
 mod figures;
 mod golden;
+mod guest;
 mod lessons;
 mod playable;
 mod wrong_rules;

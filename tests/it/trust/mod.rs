@@ -4,6 +4,8 @@ mod class;
 mod output;
 #[cfg(unix)]
 mod remote;
+#[cfg(unix)]
+mod replay;
 mod settings;
 
 use std::path::Path;
