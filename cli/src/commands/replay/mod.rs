@@ -80,7 +80,7 @@ fn read_all(argument: &OsStr, output: Option<&Path>) -> Result<Vec<NamedLesson>,
     let protect = |path| overwritten::refuse(("--output", output), ("LESSON", path));
     let named = |name: &OsStr, lesson: Arc<Lesson>| {
         lessons::refuse_incident(&lesson)?;
-        lessons::refuse_config(&lesson)?;
+
         Ok(NamedLesson { name: name.to_string_lossy().into_owned(), lesson })
     };
 

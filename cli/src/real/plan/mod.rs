@@ -25,7 +25,7 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core::node::Version;
 use hashslot_core::sim::{Setup, World};
 
-use crate::real::diff::{Pace, SkippedStep, lines_of};
+use crate::real::diff::{Pace, SkippedStep};
 use crate::real::docker::Docker;
 use crate::real::{Access, Cluster, ExistingTarget, LiveError, LiveResult, Options, Target};
 use existing::Review;
@@ -83,7 +83,7 @@ impl ReplayPlan {
             written_for: lesson.front.version,
             review: None,
         };
-        let mut script = Script::new(lines_of(lesson, pace));
+        let mut script = Script::of(lesson, pace);
         match destination {
             Destination::Own(target, options) => plan.check_own(&mut script, &target, &options)?,
             Destination::Existing(target) => plan.check_existing(&mut script, target)?,

@@ -15,7 +15,7 @@ use hashslot_core::sim::step::{AddressStep, Step};
 use super::confinement::{self, Scope};
 use super::script::simulate_step;
 use super::{ReplayPlan, Script};
-use crate::real::diff::{Pace, lines_of};
+use crate::real::diff::Pace;
 use crate::real::docker::DEFAULT_IMAGE;
 use crate::real::error::ensure;
 use crate::real::{LiveError, LiveResult, Options, Target};
@@ -26,8 +26,7 @@ const FUTURE_IP: Ipv4Addr = Ipv4Addr::new(192, 0, 2, 1);
 impl ReplayPlan {
     /// Whether a backend can do every step of a lesson, with its server. Simulates nothing.
     pub fn is_supported(lesson: &Arc<Lesson>, target: &Target) -> bool {
-        let mut script =
-            Script::new(lines_of(lesson, Pace::as_written(lesson.front.cluster.node_timeout)));
+        let mut script = Script::of(lesson, Pace::as_written(lesson.front.cluster.node_timeout));
         check_support(&mut script, lesson, target);
         let has_server =
             release_of(target).is_some_and(|release| release.nearest() == lesson.front.version);

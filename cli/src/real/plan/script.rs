@@ -1,13 +1,16 @@
 //! The steps of a lesson, with the first obstacle that was found for each.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use hashslot_core::lesson::Lesson;
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{AddressStep, DiskState, Line, Party, Step, WorkStep};
 use hashslot_core::sim::{Level, Trace, World};
 use hashslot_core::store::Reply;
 
-use crate::real::diff::{SkippedStep, StepOutput, command_of, simulate};
+use crate::lessons::refuse_config;
+use crate::real::diff::{Pace, SkippedStep, StepOutput, command_of, lines_of, simulate};
 use crate::real::error::bail;
 use crate::real::{LiveError, LiveResult, stop};
 
@@ -19,6 +22,14 @@ pub struct Script {
 }
 
 impl Script {
+    pub fn of(lesson: &Arc<Lesson>, pace: Pace) -> Script {
+        let mut script = Script::new(lines_of(lesson, pace));
+        if let Err(why) = refuse_config(lesson) {
+            script.refuse(LiveError::new(why.to_string()));
+        }
+        script
+    }
+
     /// Collects the steps, and refuses those that no real node can do. A replay asks no queries.
     pub fn new(lines: Vec<(usize, Line)>) -> Script {
         let steps = lines.into_iter().filter_map(|(number, line)| match line {
