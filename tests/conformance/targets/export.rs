@@ -239,11 +239,7 @@ impl ComposeProject<'_> {
     /// reports a skip if Docker Compose is missing.
     fn up(folder: &Path) -> Option<ComposeProject<'_>> {
         static SUBNET: Mutex<()> = Mutex::new(());
-        let compose = root().join(".tools/compose/docker-compose");
-        if !compose.exists() {
-            skip("Docker Compose is not in .tools/compose: .ci/servers");
-            return None;
-        }
+        let compose = hashslot_tests::live::compose::program()?;
         let _subnet = SUBNET.lock().unwrap_or_else(PoisonError::into_inner);
         let project = ComposeProject { compose, folder, _subnet };
         stdout_of(project.run(&["up", "--detach"]));

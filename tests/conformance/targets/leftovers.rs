@@ -17,7 +17,7 @@ use hashslot_tests::live::program;
 
 /// Serializes the tests that leak resources on purpose, because `clean` removes the leftovers of
 /// every run.
-fn lock_clean() -> MutexGuard<'static, ()> {
+pub(crate) fn lock_clean() -> MutexGuard<'static, ()> {
     static ALONE: Mutex<()> = Mutex::new(());
     ALONE.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -6,7 +6,7 @@ mod export;
 mod export_scripts;
 mod faults;
 mod laptop;
-mod leftovers;
+pub(crate) mod leftovers;
 mod lessons;
 mod protected_bus;
 mod troubles;

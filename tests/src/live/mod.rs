@@ -3,6 +3,7 @@
 //! Tests report a skip and pass if redis-server 7.0 is not installed, or if they need network
 //! partitions and those are unavailable. With `CI=true` they fail instead.
 
+pub mod compose;
 pub mod engine;
 pub mod grammar;
 pub mod pair;
