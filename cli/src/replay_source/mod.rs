@@ -89,6 +89,9 @@ fn convert(text: &str) -> Result<(Lesson, Notes), Failure> {
     if items.is_empty() {
         return Err(Failure::usage("this run has no step yet: do something, then share it again"));
     }
+    if !session.is_at_end() {
+        notes.insert("the link shows an earlier moment, but its run is played to the end".into());
+    }
     ports::renumber(&mut items, session.branch().world(), &mut notes)?;
     let mut lesson = empty_lesson(player);
     // A sandbox can start without a node, but a lesson cannot.

@@ -79,6 +79,8 @@ fn time_stays_where_something_depends_on_it() {
 #[test]
 fn only_the_shown_branch_is_played() {
     assert_eq!(steps(&["2s", "$ kill 7000", "2s", "seek 1s", "$ kill 7001"]), ["$ kill 7001"]);
+    let (_, notes) = convert(&link(Sandbox::default(), &["2s", "$ kill 7000", "seek 1s"])).unwrap();
+    assert!(notes.iter().any(|note| note.contains("earlier moment")), "{notes:?}");
 }
 
 #[test]
