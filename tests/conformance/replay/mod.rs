@@ -11,5 +11,6 @@ mod figures;
 mod golden;
 mod guest;
 mod lessons;
+mod link;
 mod playable;
 mod wrong_rules;

@@ -83,7 +83,10 @@ fn read_all(argument: &OsStr, output: Option<&Path>) -> Result<Vec<NamedLesson>,
 
         Ok(NamedLesson { name: name.to_string_lossy().into_owned(), lesson })
     };
-
+    if let Some(runs) = crate::replay_source::read(argument)? {
+        protect(Some(Path::new(argument)))?;
+        return runs.into_iter().map(|run| named(argument, run)).collect();
+    }
     let all = lessons::find_all(argument)?;
     all.iter().try_for_each(|found| protect(found.path.as_deref()))?;
     all.iter()

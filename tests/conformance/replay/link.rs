@@ -1,0 +1,35 @@
+//! The link of a sandbox plays on real nodes.
+
+use std::process::Command;
+
+use hashslot_core::lab::sandbox::Sandbox;
+use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind};
+use hashslot_tests::retry::retry;
+use hashslot_tests::{binary, live};
+
+use super::common::{code, text};
+
+#[test]
+fn a_real_replica_takes_over_as_in_the_sandbox() {
+    let Some(_) = live::program() else { return };
+    let mut lab = Lab::new();
+    let mut ask = |ask| lab.handle(Request { id: 0, ask }).remove(0).answer;
+    ask(RequestKind::OpenSandbox(Sandbox { first_port: 30_001, ..Sandbox::default() }));
+    for line in
+        ["$ workload 50/s", "> SET b 41", "$ kill 30001", "$ add node 30007", "30004> INCR b"]
+    {
+        ask(RequestKind::Do { line: line.to_owned() });
+        ask(RequestKind::Elapse { span: "60s".parse().unwrap() });
+    }
+    let ResponseKind::Link { text: link } = ask(RequestKind::Link) else { panic!("no link") };
+    let shown = retry("the link", 2, || {
+        let output =
+            Command::new(binary()).args(["replay", &link, "--on", "processes"]).output().unwrap();
+        let shown = [text(&output.stderr), text(&output.stdout)].concat();
+        if code(&output) == 0 { Ok(shown) } else { Err(shown) }
+    });
+    let shown = shown.unwrap_or_else(|shown| panic!("{shown}"));
+    for part in ["left out: the simulated traffic", "7003> INCR b", "(integer) 42", "equal  link"] {
+        assert!(shown.contains(part), "{part}: {shown}");
+    }
+}
