@@ -1,5 +1,6 @@
 //! The checks for a cluster that hashslot did not start. They only read it.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
@@ -60,7 +61,11 @@ impl Review {
         let containers = target.lent_containers()?;
         let mut review = Review::default();
         script.check(|step| {
-            let step = &*reference.with_ids(step).map_err(LiveError::new)?;
+            let step = &*match step {
+                // The nodes of a machine depend on earlier steps, so the rehearsal resolves them.
+                Step::Machine(_) => Cow::Borrowed(step),
+                _ => reference.with_ids(step).map_err(LiveError::new)?,
+            };
             let args = command_of(step);
             if !args.is_empty() && spec_of(args).is_none() && preflight.is_unknown(&args[0]) {
                 review.unknown_commands.insert(args[0].clone());
