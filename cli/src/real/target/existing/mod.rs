@@ -8,6 +8,7 @@ mod twin;
 mod warm_up;
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::path::Path;
 
 use hashslot_core::base::{Addr, NodeId};
@@ -77,9 +78,9 @@ impl ExistingTarget {
         else {
             bail!("the settings of {door} cannot be read: --lend needs a user who may run CONFIG")
         };
-        let (Ok(ip), Some(bus_port)) = (announced.host.parse(), announced.bus_port) else {
-            bail!("the node at {door} announces no IPv4 address: leave --lend out")
-        };
+        // A node may announce a name. Faults use the addresses of its container.
+        let ip = announced.host.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        let bus_port = announced.bus_port.unwrap_or_default();
         let addr = Addr { bus_port, ..Addr::of(ip, announced.port) };
         let nodes_conf = Path::new(dir).join(file).display().to_string();
         Ok(LentNode { port, id, container, door, addr, nodes_conf })

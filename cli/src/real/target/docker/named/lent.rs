@@ -28,7 +28,7 @@ pub struct LentNode {
     pub container: NamedContainer,
     /// The one of the container's doors at which the node has answered.
     pub door: SocketAddr,
-    /// The address that the node announces to its peers.
+    /// The address that the node announces to its peers; the IP is unspecified for a name.
     pub addr: Addr,
     /// The absolute path of nodes.conf in the container.
     pub nodes_conf: String,
