@@ -45,7 +45,7 @@ impl Cluster {
 
     fn crash_all(&mut self, nodes: &[Port]) -> LiveResult {
         let up: Vec<Port> = nodes.iter().copied().filter(|&it| !self.has_crashed(it)).collect();
-        up.into_iter().try_for_each(|node| self.nodes_mut().crash(node))
+        self.nodes_mut().crash_all(&up)
     }
 
     fn restore(&mut self, nodes: &[Port]) -> LiveResult {

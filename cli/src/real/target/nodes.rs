@@ -160,6 +160,11 @@ pub trait Nodes: Send {
     /// Crashes the node's machine: the process is killed and all its packets are dropped.
     fn crash(&mut self, port: Port) -> LiveResult;
 
+    /// Crashes each of these nodes, at one instant if the backend can.
+    fn crash_all(&mut self, ports: &[Port]) -> LiveResult {
+        ports.iter().try_for_each(|&port| self.crash(port))
+    }
+
     /// Restarts a killed or crashed node. `data` selects which of its files survive.
     fn restart(&mut self, port: Port, data: DiskState) -> LiveResult;
 

@@ -149,17 +149,25 @@ impl Nodes for LentContainers {
         }
     }
 
-    /// Silences the container before killing it, so that peers see no connection reset.
     fn crash(&mut self, port: Port) -> LiveResult {
-        self.supports(&Step::Crash(port))?;
-        self.roll.may_crash(port)?;
-        self.attach_filters(&self.ports())?;
-        if self.is_up(port) {
-            self.block(port, self.peer_ips(port, |_| true))?;
+        self.crash_all(&[port])
+    }
+
+    /// Silences all the containers first: a kill is slow, and peers must see no connection reset.
+    fn crash_all(&mut self, ports: &[Port]) -> LiveResult {
+        for &port in ports {
+            self.supports(&Step::Crash(port))?;
+            self.roll.may_crash(port)?;
         }
-        self.roll.set_state(port, ProcessState::Crashed);
+        self.attach_filters(&self.ports())?;
+        for &port in ports {
+            if self.is_up(port) {
+                self.block(port, self.peer_ips(port, |_| true))?;
+            }
+            self.roll.set_state(port, ProcessState::Crashed);
+        }
         self.update_filters()?;
-        self.stop(port, ProcessState::Crashed)
+        ports.iter().try_for_each(|&port| self.stop(port, ProcessState::Crashed))
     }
 
     fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
