@@ -58,7 +58,7 @@ fn replay_equal(name: &str, on: TargetKind) -> Result<Value, String> {
 }
 
 /// Whether `SCRIPT`, if it is set, selects a lesson.
-fn is_selected(lesson: &BuiltinLesson) -> bool {
+pub(super) fn is_selected(lesson: &BuiltinLesson) -> bool {
     let wanted = std::env::var("SCRIPT").unwrap_or_default();
     wanted.split(',').any(|part| lesson.file.contains(part))
 }

@@ -10,6 +10,8 @@ mod existing;
 mod figures;
 mod golden;
 mod guest;
+mod layouts;
+mod lent;
 mod lessons;
 mod link;
 mod playable;
