@@ -120,9 +120,26 @@ mod tests {
         assert_allowed(
             "CLUSTER FAILOVER FORCE; CLUSTER FAILOVER TAKEOVER; EVAL x 1 k; EVALSHA x 1 k; KEYS *; \
              SCAN 0 COUNT 9999999; CONFIG SET maxmemory 1; PUBLISH a b; SPUBLISH a b; SLOWLOG GET; \
-             CLIENT KILL TYPE normal; CLUSTER REPLICATE a; DEBUG SLEEP 1; SCRIPT KILL",
+             CLIENT KILL TYPE normal; CLUSTER REPLICATE a; DEBUG SLEEP 1; SCRIPT KILL; LCS a b; \
+             SRANDMEMBER s -9999999",
             [false, false, true],
         );
+    }
+
+    #[test]
+    fn a_nul_byte_hides_no_option() {
+        for command in [
+            r#"SORT k "store\x00" theirs"#,
+            r#"SORT_RO k "get\x00" {k}*"#,
+            r#"GEORADIUS k 0 0 1 km "store\x00" theirs"#,
+            r#"GEORADIUSBYMEMBER k m 1 km "store\x00" theirs"#,
+            r#"COPY a b "db\x00" 1"#,
+            r#"XREAD "streams\x00" theirs STREAMS 0 0"#,
+            r#"MIGRATE 127.0.0.1 7001 "" 0 9 "keys\x00" theirs"#,
+        ] {
+            assert_allowed(command, [false; 3]);
+        }
+        assert_allowed(r#"SET k "a\x00b""#, [true; 3]);
     }
 
     #[test]
@@ -135,7 +152,8 @@ mod tests {
              CLUSTER RESET; CLUSTER FLUSHSLOTS; CLUSTER DELSLOTS 1; CLUSTER ADDSLOTS 1; MONITOR; \
              CLUSTER FORGET a; CLUSTER MIGRATION IMPORT 1 1; RANDOMKEY; CLIENT REPLY OFF; \
              MIGRATE 127.0.0.1 7001 k 1 9; CLIENT PAUSE 99999999; FCALL f 1 k; FUNCTION FLUSH; \
-             EVAL \"redis.call('FlushAll')\" 0; DEBUG RELOAD; SFLUSH 0 9",
+             EVAL \"redis.call('FlushAll')\" 0; DEBUG RELOAD; SFLUSH 0 9; \
+             MIGRATE 127.0.0.1 7000 k 0 2000000000",
             [false, false, false],
         );
     }

@@ -56,6 +56,8 @@ pub enum SlotState {
 pub const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// The most keys that a guest lists in one command, which blocks the server meanwhile.
 const LISTED_MAX: i64 = 1_000;
+/// The longest timeout of MIGRATE, that of redis-cli. The source is blocked while it waits.
+const MIGRATE_MS_MAX: i64 = 60_000;
 
 /// Keyless commands that only read, or change only their connection.
 #[rustfmt::skip]
@@ -84,7 +86,7 @@ const INTRUDES: &[(&str, &[&str])] = &[
     ("this erases statistics", &["config|resetstat", "latency|reset", "slowlog|reset"]),
     ("this can end the work of other clients", &["client|kill", "script|kill"]),
     ("a replica that changes its master drops its copy", &["cluster|replicate"]),
-    (BLOCKS, &["keys"]),
+    (BLOCKS, &["keys", "lcs"]),
 ];
 const BLOCKS: &str = "this can block the server";
 
@@ -147,6 +149,16 @@ fn of_command(
         !(is_script && words.iter().any(|word| word.contains("flush"))),
         "a script that may flush is not sent to your cluster"
     );
+    // A server reads an option up to a NUL, so it could find a keyword that we do not.
+    let has_fixed_keys = spec.is_some_and(|spec| {
+        spec.keys.first > 0 && !spec.flags.contains(Flags::MOVABLE_KEYS) && name != "copy"
+    });
+    ensure!(
+        has_fixed_keys
+            || matches!(name, "echo" | "ping")
+            || !args.iter().any(|arg| arg.contains(&0)),
+        "a NUL byte could hide an option of this command: leave it out"
+    );
     let node = |id: &str| port_of(NodeId::parse(id.as_bytes())?);
     let intrusion = INTRUDES.iter().find(|(_, names)| names.contains(&name));
     let effect = match words[..] {
@@ -164,7 +176,16 @@ fn of_command(
         }
         ["config", "set", ref pairs @ ..] => Some(configure(pairs.iter().step_by(2).copied())?),
         ["cluster", "setslot", slot, ref state @ ..] => set_slot(slot, state, node),
-        ["migrate", _, port, _, "0", _, ref options @ ..] => migrate(args, port, options),
+        ["srandmember" | "hrandfield" | "zrandmember", _, count, ..]
+            if integer(count).is_some_and(|count| count < -LISTED_MAX) =>
+        {
+            Some(Effect::Intrudes(BLOCKS))
+        }
+        ["migrate", _, port, _, "0", timeout, ref options @ ..]
+            if integer(timeout) <= Some(MIGRATE_MS_MAX) =>
+        {
+            migrate(args, port, options)
+        }
         ["cluster", "bumpepoch"] => Some(Effect::BumpEpoch),
         ["cluster", "failover", ref mode @ ..] => {
             Some(Effect::Failover { is_forced: !mode.is_empty() })
@@ -196,7 +217,7 @@ fn of_key_command(spec: &Spec, args: &[Bytes], words: &[&str]) -> Option<Effect>
     let count = |wanted: &[&str]| words.iter().filter(|word| wanted.contains(word)).count();
     // With these options, a command reaches other keys or databases than its key specs say.
     let is_confined = match spec.name {
-        "sort" | "sort_ro" => count(&["by", "get"]) == 0 && count(&["store"]) <= 1,
+        "sort" | "sort_ro" => count(&["by", "get", "store"]) == 0,
         "georadius" | "georadiusbymember" => count(&["store", "storedist"]) == 0,
         "xread" | "xreadgroup" => count(&["streams"]) <= 1,
         "copy" => count(&["db"]) == 0,

@@ -99,11 +99,14 @@ impl Review {
 
     /// Plays the lesson on the twin, under the rules that the executor will apply.
     pub fn rehearse(&self, script: &mut Script, target: &ExistingTarget, mut twin: World) {
-        let own = self.keys.all_real().filter_map(|key| self.keys.in_lesson(key)).cloned();
-        let mut safety = Safety::new(target.access.clone(), own.collect());
+        let mut safety =
+            Safety::new(target.access.clone(), self.keys.all_real().cloned().collect());
         let memory_max = peak_memory(&mut twin) + (GUEST_MB_MAX << 20);
         script.rehearse(|step| {
-            let step = &twin.with_ids(step).map_err(LiveError::new)?.into_owned();
+            let step = &mut twin.with_ids(step).map_err(LiveError::new)?.into_owned();
+            if let Step::Command { args, .. } = step {
+                self.keys.rewrite_call(&args.clone(), args);
+            }
             let effect = self.effect_of(step, &twin)?;
             let client = match step {
                 Step::Command { client, .. } => {
@@ -174,10 +177,11 @@ impl Preflight<'_> {
     /// Whether every node reports that it has no command of this name.
     fn is_unknown(&mut self, name: &Bytes) -> bool {
         let query = ["COMMAND".into(), "INFO".into(), name.clone()];
-        self.admin.ports().into_iter().all(|node| match self.admin.call(node, 0, &query) {
-            Ok(Reply::Array(found)) => matches!(found[..], [Reply::Null | Reply::NullArray]),
-            _ => false,
-        })
+        name.iter().all(u8::is_ascii_alphabetic)
+            && self.admin.ports().into_iter().all(|node| match self.admin.call(node, 0, &query) {
+                Ok(Reply::Array(found)) => matches!(found[..], [Reply::Null | Reply::NullArray]),
+                _ => false,
+            })
     }
 
     fn check_effect(&mut self, effect: &Effect) -> LiveResult {
