@@ -40,7 +40,8 @@ impl Views {
         })
     }
 
-    fn check_agreement(&self) -> LiveResult {
+    /// Fails if the cluster has other nodes than those that were read.
+    pub fn check_members(&self) -> LiveResult {
         for (by, table) in &self.0 {
             ensure!(
                 table.rows.len() == self.0.len(),
@@ -48,6 +49,13 @@ impl Views {
                 table.rows.len(),
                 self.0.len()
             );
+        }
+        Ok(())
+    }
+
+    fn check_agreement(&self) -> LiveResult {
+        self.check_members()?;
+        for (by, table) in &self.0 {
             for (of, own) in self.all() {
                 let is_current = |row: &NodeEntry| {
                     !row.is_unhealthy()

@@ -169,7 +169,11 @@ impl Preflight<'_> {
                 counted(keys, "key", "keys")
             );
         }
-        let eviction = if is_lent { Ok(()) } else { require_no_eviction(&mut admin) };
+        let eviction = admin
+            .ports()
+            .into_iter()
+            .filter(|_| !is_lent)
+            .try_for_each(|node| require_no_eviction(&mut admin, node));
         let views = Views::read(&mut admin)?;
         Ok(Preflight { target, admin, views, permissions: Permissions::of(target), eviction })
     }

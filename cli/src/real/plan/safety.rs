@@ -261,13 +261,11 @@ pub fn has_foreign_keys(
 }
 
 /// Fails if a node evicts. Whatever memory is free now, an application may fill it meanwhile.
-pub fn require_no_eviction(nodes: &mut impl NodeQuery) -> LiveResult {
-    for node in nodes.ports() {
-        let policy = nodes.info(node, "memory", "maxmemory_policy")?;
-        ensure!(
-            policy == "noeviction" || nodes.info(node, "memory", "maxmemory")? == "0",
-            "{node} has maxmemory and the policy {policy}, so this could evict keys of yours"
-        );
-    }
+pub fn require_no_eviction(nodes: &mut impl NodeQuery, node: Port) -> LiveResult {
+    let policy = nodes.info(node, "memory", "maxmemory_policy")?;
+    ensure!(
+        policy == "noeviction" || nodes.info(node, "memory", "maxmemory")? == "0",
+        "{node} has maxmemory and the policy {policy}, so this could evict keys of yours"
+    );
     Ok(())
 }

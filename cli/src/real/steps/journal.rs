@@ -20,6 +20,7 @@ use serde::{Deserialize, Serialize};
 use crate::real::docker::named::Loan;
 use crate::real::error::{bail, ensure};
 use crate::real::observe::query::Settings;
+use crate::real::plan::effect::PAUSE_MAX;
 use crate::real::{ConnectOptions, ExistingTarget, LiveError, LiveResult};
 
 const FORMAT: &str = "hashslot replay 1";
@@ -56,6 +57,8 @@ pub enum Change {
     Pause(Port),
     /// A node had these settings.
     Settings(Port, Settings),
+    /// The replay has set these settings of a node.
+    Configured(Port, Vec<String>),
 }
 
 impl Original {
@@ -135,7 +138,12 @@ impl Journal {
         if original.format != FORMAT || original.nodes.is_empty() {
             return Err(io::Error::other("it is not of this version of hashslot"));
         }
-        let changes = lines.map(serde_json::from_slice).collect::<Result<_, _>>()?;
+        let mut changes: Vec<Change> =
+            lines.map(serde_json::from_slice).collect::<Result<_, _>>()?;
+        // By then, a pause can only be somebody else's.
+        if file.metadata()?.modified()?.elapsed().is_ok_and(|age| age > PAUSE_MAX) {
+            changes.retain(|change| !matches!(change, Change::Pause(_)));
+        }
         Ok(Some(Journal { path: path.to_owned(), file, original, changes }))
     }
 
@@ -148,10 +156,8 @@ impl Journal {
 
     /// Writes a change down. It must not be made if this fails.
     pub fn record(&mut self, change: Change) -> LiveResult {
-        if self.changes.last() != Some(&change) {
-            append(&self.file, &change).map_err(|error| unwritable(&self.path, &error))?;
-            self.changes.push(change);
-        }
+        append(&self.file, &change).map_err(|error| unwritable(&self.path, &error))?;
+        self.changes.push(change);
         Ok(())
     }
 
@@ -196,7 +202,8 @@ mod tests {
         r#"{"format":"hashslot replay 1","connect":{"is_tls":false,"server_names":{}},"nodes":[{"#,
         r#""port":7000,"id":"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa","door":"127.0.0.1:1","#,
         r#""slots":[{"first":0,"last":16383}]}],"node_timeout_ms":5000}"#,
-        "\n{\"keys\":[[104,115,58,255]]}\n{\"slot\":9}\n{\"failover\":7000}\n{\"pause\":7000}\n",
+        "\n{\"keys\":[[104,115,58,255]]}\n{\"slot\":9}\n{\"failover\":7000}\n",
+        "{\"configured\":[7000,[\"hz\"]]}\n",
         "{\"settings\":[7000,{\"hz\":\"10\"}]}\n",
     );
 

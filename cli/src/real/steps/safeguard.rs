@@ -155,7 +155,12 @@ impl Cluster {
         if !guard.journal.changes.contains(&change) {
             guard.journal.record(change)?;
         }
-        wanted.extend(settings::of_a_setup(self.reference.setup()));
+        let timing = settings::of_a_setup(self.reference.setup());
+        guard.journal.record(Change::Configured(
+            node,
+            timing.iter().map(|(name, _)| name.clone()).collect(),
+        ))?;
+        wanted.extend(timing);
         self.admin.poll(BUSY_MAX, |admin| apply_settings(admin, node, &wanted))
     }
 }
@@ -187,7 +192,7 @@ impl Safeguard {
                     known.is_some_and(|known| names.iter().all(|name| known.contains_key(name))),
                     "CONFIG GET does not list this setting, so it could not be restored"
                 );
-                None
+                node.map(|node| Change::Configured(node, names.clone()))
             }
             _ => None,
         };

@@ -43,7 +43,7 @@ fn commands(original: &Original, change: &Change) -> Vec<String> {
         Change::Slot(slot) => vec![move_back(original, *slot)],
         Change::Failover(node) => vec![fail_back(*node)],
         Change::Pause(node) => vec![at(*node, "CLIENT UNPAUSE")],
-        Change::Settings(node, _) => {
+        Change::Settings(node, _) | Change::Configured(node, _) => {
             let settings = "CONFIG SET the settings that the journal lists. `docker restart` also resets\n    \
                  them, and frees a blocked node, but loses keys that are not on disk.";
             vec![Some(settings.to_owned()), fail_back(*node)]

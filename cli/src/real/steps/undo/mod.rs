@@ -5,6 +5,7 @@
 
 mod advice;
 mod roles;
+mod settings;
 mod slots;
 #[cfg(test)]
 mod tests;
@@ -22,13 +23,14 @@ use super::journal::{Change, Journal, Original};
 use crate::real::error::{bail, ensure};
 use crate::real::observe::admin::Admin;
 use crate::real::observe::dialer::REPLY_TIMEOUT;
-use crate::real::observe::query::{NodeQuery, Settings};
+use crate::real::observe::query::NodeQuery;
 use crate::real::observe::views::Views;
 use crate::real::plan::effect::PAUSE_MAX;
 use crate::real::plan::safety::{
     AGREEMENT_TIMEOUT, FAILOVER_TIME, await_promotion, has_foreign_keys,
 };
 use crate::real::{Dialer, LiveError, LiveResult};
+pub use settings::apply_settings;
 
 /// Undoes the journals of replays that were killed. Returns a message or an error for each.
 pub fn undo_interrupted() -> Vec<Result<String, LiveError>> {
@@ -50,16 +52,24 @@ fn undo_file(path: &Path) -> Result<String, LiveError> {
     let mut admin = Admin::new(Dialer::new(connect.clone(), None).map_err(left)?, REPLY_TIMEOUT);
     nodes.iter().for_each(|node| admin.set_door(node.port, node.door));
     let door = nodes[0].door;
-    let is_gone = match loan {
-        Some(loan) => loan.give_back().map_err(left)?.is_empty(),
-        None => {
-            admin.set_timeout(PAUSE_MAX + REPLY_TIMEOUT);
-            let views = Views::read(&mut admin).map_err(left)?;
-            nodes.iter().all(|node| views.port_of(node.id).is_none())
-        }
-    };
+    admin.set_timeout(PAUSE_MAX + REPLY_TIMEOUT);
+    let has_containers = loan
+        .as_ref()
+        .map(|loan| loan.give_back())
+        .transpose()
+        .map_err(left)?
+        .map(|doors| !doors.is_empty());
+    // New containers on the old volumes are the same cluster.
+    let is_gone = has_containers != Some(true)
+        && match Views::read(&mut admin) {
+            Ok(views) => nodes.iter().all(|node| views.port_of(node.id).is_none()),
+            Err(_) if loan.is_some() => true,
+            Err(error) => return Err(left(error)),
+        };
     match is_gone {
-        true => journal.remove().map(|()| format!("removed {shown}: its cluster no longer exists")),
+        true => journal.remove().map(|()| {
+            format!("removed {shown}: its nodes are gone; their volumes may keep changes")
+        }),
         false => finish(journal, &mut admin)
             .map(|()| format!("undid the changes of a replay in the cluster of {door}")),
     }
@@ -115,8 +125,9 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
         for node in &self.original.nodes {
             ensure!(views[node.port].id == node.id, "another node is at {} now", node.door);
         }
-        self.restore_nodes()?;
+        self.end_pauses_and_failover();
         let is_unused = self.is_lent_and_unused()?;
+        let left = self.restore_settings(is_unused)?;
         // The roles come last: a replica of Redis 7.0 does not inherit open slots.
         for slot in self.slots.clone() {
             self.return_slot(slot, is_unused)?;
@@ -127,19 +138,20 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
             // A promoted replica may have had a key that its master had not yet deleted.
             self.delete_keys()?;
         }
+        ensure!(
+            left.is_empty(),
+            "the cluster holds keys now, so settings are left: {}",
+            left.join(", ")
+        );
         Ok(())
     }
 
-    /// Ends pauses, restores settings, and waits for a failover that is in progress.
-    fn restore_nodes(&mut self) -> LiveResult {
+    /// Ends pauses, and waits for a failover that is in progress.
+    fn end_pauses_and_failover(&mut self) {
         for change in self.changes {
-            match change {
+            if let Change::Pause(node) = change {
                 // A pause also ends by itself.
-                Change::Pause(node) => drop(self.nodes.send(*node, &["CLIENT", "UNPAUSE"])),
-                Change::Settings(node, settings) => self
-                    .nodes
-                    .poll(AGREEMENT_TIMEOUT, |nodes| apply_settings(nodes, *node, settings))?,
-                _ => {}
+                let _ = self.nodes.send(*node, &["CLIENT", "UNPAUSE"]);
             }
         }
         let last = self.changes.iter().rfind(|change| matches!(change, Change::Failover(_)));
@@ -147,7 +159,6 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
             // A failover that has timed out is over as well.
             let _ = await_promotion(self.nodes, *replica, FAILOVER_TIME);
         }
-        Ok(())
     }
 
     /// Whether replicas may change their masters, which drops their copies.
@@ -187,17 +198,4 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
         let slot = is_unused.then(|| Slot::all().find(is_unmoved)).flatten();
         slot.and_then(|slot| views.owner(slot).ok()).unwrap_or_else(|| views.shard_master(master))
     }
-}
-
-/// Sets those of the `wanted` settings that a node has otherwise.
-pub fn apply_settings(nodes: &mut impl NodeQuery, node: Port, wanted: &Settings) -> LiveResult {
-    let current = nodes.settings(node, "*")?;
-    // In reverse, so that maxmemory-policy is restored before maxmemory.
-    for (name, value) in wanted.iter().rev() {
-        // `replicaof` only reports the role, and a name with `slave` is an alias.
-        if current.get(name) != Some(value) && name != "replicaof" && !name.contains("slave") {
-            nodes.send(node, &["CONFIG", "SET", name, value])?;
-        }
-    }
-    Ok(())
 }

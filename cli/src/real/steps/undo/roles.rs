@@ -9,7 +9,7 @@ use crate::real::LiveResult;
 use crate::real::error::{bail, ensure};
 use crate::real::observe::query::{NodeQuery, field};
 use crate::real::observe::views::Views;
-use crate::real::plan::safety::await_promotion;
+use crate::real::plan::safety::{await_promotion, require_no_eviction};
 
 /// The time between two attempts. A master pauses its clients for up to ten seconds in each.
 const RETRY_AFTER: Duration = Duration::from_secs(11);
@@ -64,6 +64,9 @@ impl<Q: NodeQuery> Undo<'_, Q> {
                 _ => (master, successor),
             };
             self.attach(candidate, of, is_unused)?;
+            if !is_unused {
+                require_no_eviction(self.nodes, candidate)?;
+            }
             self.promote(candidate)?;
         }
         bail!("the masters keep changing")

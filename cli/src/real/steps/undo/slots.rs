@@ -10,6 +10,7 @@ use super::Undo;
 use crate::real::error::{bail, ensure};
 use crate::real::observe::query::{NodeQuery, args_of};
 use crate::real::observe::views::Views;
+use crate::real::plan::safety::require_no_eviction;
 use crate::real::{Endpoint, LiveError, LiveResult};
 
 /// The number of keys in one MIGRATE, as in redis-cli.
@@ -22,11 +23,16 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         let Some(original) = self.original.owner(slot) else { return Ok(()) };
         // Each round clears one master, and the last two bring the slot home and find it there.
         for _ in 0..self.original.nodes.len() + 2 {
-            let views = self.agree_on_owner(slot)?;
+            let views = self.agree_on_owner(slot, is_unused)?;
             let (owner, home) =
                 (views.owner(slot)?, self.successor(&views, original.port, is_unused));
             match self.unfinished_target(&views, slot, owner)?.unwrap_or(home) {
-                target if target != owner => self.move_slot(&views, slot, owner, target)?,
+                target if target != owner => {
+                    if !is_unused {
+                        require_room(self.nodes, slot, owner, target)?;
+                    }
+                    self.move_slot(&views, slot, owner, target)?;
+                }
                 _ if views[owner].has_open(slot) => {
                     return set_slot(self.nodes, owner, slot, &["STABLE"]);
                 }
@@ -37,10 +43,14 @@ impl<Q: NodeQuery> Undo<'_, Q> {
     }
 
     /// Tells the masters who owns a slot, and waits until all nodes agree.
-    fn agree_on_owner(&mut self, slot: Slot) -> Result<Views, LiveError> {
+    fn agree_on_owner(&mut self, slot: Slot, is_unused: bool) -> Result<Views, LiveError> {
         self.nodes.poll(self.timeout, |nodes| {
             let views = Views::read(nodes)?;
-            let Ok(owner) = views.owner(slot) else { return claim_abandoned(nodes, &views, slot) };
+            views.check_members()?;
+            let owner = match views.owner(slot) {
+                Err(_) if is_unused => return claim_abandoned(nodes, &views, slot),
+                owner => owner?,
+            };
             let id = views[owner].id.to_string();
             for (node, own) in views.masters().filter(|(node, _)| *node != owner) {
                 // A server refuses this if it would give a slot away in which it has keys.
@@ -101,6 +111,25 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         ensure!(is_ready, "something else has changed slot {slot} during its move");
         set_slot(self.nodes, target, slot, &["NODE", &target_id])
     }
+}
+
+/// Fails if the keys of a slot may make `target` evict, or may not fit. Much can have been written
+/// before `hashslot clean`. The size is estimated from the source's mean.
+fn require_room(nodes: &mut impl NodeQuery, slot: Slot, source: Port, target: Port) -> LiveResult {
+    let mut bytes = |node, name| {
+        nodes.info(node, "memory", name).map(|text| text.parse::<usize>().unwrap_or(0))
+    };
+    let (limit, used, at_source) =
+        (bytes(target, "maxmemory")?, bytes(target, "used_memory")?, bytes(source, "used_memory")?);
+    if limit == 0 {
+        return Ok(());
+    }
+    require_no_eviction(nodes, target)?;
+    let mean = at_source / nodes.key_counts(source)?.values().sum::<usize>().max(1);
+    let room = limit.saturating_sub(used) / mean.max(1);
+    let keys: usize = nodes.keys_in_slot(source, slot, room + 1)?.values().map(Vec::len).sum();
+    ensure!(keys <= room, "slot {slot} may not fit into {target}: raise its maxmemory");
+    Ok(())
 }
 
 /// Assigns a slot that its owner has given away, but that the receiver does not claim. Only a lent

@@ -89,9 +89,7 @@ impl InUse {
 
     /// Undoes `changes` in two parts, for every point at which the first part can end.
     fn assert_undone(&self, shape: &serde_json::Value, changes: &[Change]) {
-        let original = json!({ "format": "", "connect": crate::real::ConnectOptions::default(),
-            "nodes": shape, "node_timeout_ms": 15_000 });
-        let original: Original = serde_json::from_value(original).unwrap();
+        let original = original(shape);
         for budget in 0.. {
             let mut cluster = InUse { budget, ..self.clone() };
             let is_whole = Undo::new(&original, changes, &mut cluster).run().is_ok();
@@ -117,9 +115,16 @@ impl InUse {
     }
 }
 
+fn original(shape: &serde_json::Value) -> Original {
+    let connect = crate::real::ConnectOptions::default();
+    let stored =
+        json!({ "format": "", "connect": connect, "nodes": shape, "node_timeout_ms": 15_000 });
+    serde_json::from_value(stored).unwrap()
+}
+
 impl NodeQuery for InUse {
     fn ports(&self) -> Vec<Port> {
-        self.world.ports()
+        self.world.ports()[..6].to_vec()
     }
 
     fn call(&mut self, node: Port, db: u32, args: &[Bytes]) -> Result<Reply, LiveError> {
@@ -195,5 +200,41 @@ fn a_step_out_of_order_is_refused() {
             result.as_ref().is_err_and(|error| error.to_string().contains(why)),
             "{lines:?}: {result:?}"
         );
+    }
+}
+
+#[test]
+fn a_late_clean_respects_what_the_owner_has_done_since() {
+    let mut before = InUse::new();
+    let original = original(&before.shape());
+    let (mut changes, _) = before.play(&LESSON[..6], usize::MAX);
+    let third = Port::new(7002).unwrap();
+    changes.push(Change::Settings(third, before.settings(third, "*").unwrap()));
+    let resharded = [
+        "$ add node 7006",
+        "7006> CLUSTER MEET 127.0.0.1 7001",
+        "$ run 20s",
+        "7006> CLUSTER SETSLOT 2326 IMPORTING <id 7001>",
+        "7006> CLUSTER SETSLOT 2326 NODE <id 7006>",
+        "$ run 1s",
+    ];
+    for (since, why) in [
+        (&resharded[..], "knows 7 nodes"),
+        (&["7000> CONFIG SET maxmemory 1gb maxmemory-policy allkeys-lru"], "could evict"),
+        (&["7000> CONFIG SET maxmemory 1"], "may not fit"),
+        (&["7002> CONFIG SET appendfsync always"], "appendfsync of 7002 was"),
+    ] {
+        let mut cluster = before.clone();
+        for line in since {
+            cluster.world.apply(&Step::parse(line).unwrap(), &mut Trace::new(Level::Off));
+        }
+        cluster.write();
+        let error = Undo::new(&original, &changes, &mut cluster).run().unwrap_err().to_string();
+        assert!(error.contains(why), "{error}");
+        assert_eq!(
+            cluster.ask(ClientName::Cli, args_of(&["GET", "{ann}:0"])),
+            Reply::bulk("theirs")
+        );
+        assert!(Views::read(&mut cluster).unwrap().all().all(|(_, own)| own.moving.is_empty()));
     }
 }
