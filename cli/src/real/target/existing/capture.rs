@@ -14,6 +14,7 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
 use super::reach::{Doors, endpoint_of, table, text};
+use super::warm_up::await_formation;
 use crate::real::error::ensure;
 use crate::real::observe::admin::Admin;
 use crate::real::observe::dialer::{Dialer, REPLY_TIMEOUT};
@@ -67,6 +68,9 @@ impl CapturedCluster {
     pub(super) fn read(doors: &mut Doors) -> Result<CapturedCluster, LiveError> {
         let (_, at) = doors.found[0];
         let connection = &mut doors.dialer.open(at, REPLY_TIMEOUT)?;
+        if !doors.containers.is_empty() {
+            await_formation(connection, at)?;
+        }
         let first_view = table(connection, at)?;
         journal::require_none(first_view.rows.iter().map(|row| row.id))?;
         ensure!(

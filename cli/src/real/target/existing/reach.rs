@@ -193,7 +193,12 @@ impl Doors {
             return Ok(None);
         };
         // Without a hostname, expect the name that the user gave, as in a cluster-wide certificate.
-        let given = self.dialer.options.server_names.get(&first);
+        let given = self
+            .dialer
+            .options
+            .server_names
+            .get(&first)
+            .filter(|name| name.parse::<IpAddr>().is_err());
         let name = Some(&at.hostname).filter(|name| !name.is_empty()).or(given);
         let name = name.cloned().unwrap_or_else(|| door.ip().to_string());
         let shown = format!("{door}, which the cluster announces,");

@@ -1,22 +1,48 @@
-//! Waits for a newly created cluster to list all its replicas.
+//! Waits for a newly created cluster to form, and to list all its replicas.
 //!
 //! A node omits a replica from CLUSTER SLOTS until it has seen that replica's replication offset,
 //! which takes up to ten seconds without writes. The simulated twin is past that point, so the real
 //! cluster must catch up.
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use hashslot_core::store::Reply;
 
+use super::reach::{table, text};
 use super::{CapturedCluster, CapturedNode};
 use crate::real::observe::dialer::{Dialer, REPLY_TIMEOUT};
+use crate::real::observe::query::field;
 use crate::real::{Connection, LiveResult, stop};
 
 /// How long to wait. A node that is still unlisted then shows up as a difference in the comparison.
 const LISTING_TIMEOUT: Duration = Duration::from_secs(25);
 const POLL: Duration = Duration::from_millis(100);
+
+/// The uptime, in seconds, up to which a node's cluster may still be forming.
+const FORMING_S: u32 = 20;
+
+/// Waits until a node that has just started serves, and knows a role for each peer.
+/// `docker compose up -d` returns before that.
+pub fn await_formation(node: &mut Connection, at: SocketAddr) -> LiveResult {
+    while !stop::is_requested() {
+        let server = text(node, at, &["INFO", "server"])?;
+        let uptime = field(&server, "uptime_in_seconds").and_then(|text| text.parse::<u32>().ok());
+        let is_formed = field(&text(node, at, &["CLUSTER", "INFO"])?, "cluster_state")
+            == Some("ok")
+            && table(node, at)?
+                .rows
+                .iter()
+                .all(|row| row.master.is_some() || !row.slots.is_empty());
+        if is_formed || uptime.is_none_or(|seconds| seconds >= FORMING_S) {
+            break;
+        }
+        thread::sleep(POLL);
+    }
+    Ok(())
+}
 
 impl CapturedCluster {
     /// Waits until every node lists all masters and replicas in CLUSTER SLOTS, or the timeout.
