@@ -6,6 +6,7 @@ mod command;
 mod common;
 mod docker;
 mod endpoints;
+mod examples;
 mod existing;
 mod figures;
 mod golden;

@@ -30,6 +30,7 @@ yours is refused, and every change is undone at the end.
 Environment:
   HASHSLOT_REDIS_SERVER             another redis-server than the one on the PATH
   DOCKER_HOST, DOCKER_CONTEXT       another Docker engine, as for docker itself
+  HASHSLOT_HELPER_IMAGE             another image with BusyBox, for cuts between containers
   HASHSLOT_USER, HASHSLOT_PASSWORD  for your cluster; never on the command line
 
 Exit codes:

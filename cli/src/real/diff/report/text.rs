@@ -128,7 +128,7 @@ impl SkippedStep {
             let lines: Vec<String> = others.map(|step| step.line.to_string()).collect();
             let also = match lines.len() {
                 0 => String::new(),
-                1..=OTHERS_MAX => format!("  (also line {})", lines.join(", ")),
+                1..=OTHERS_MAX => format!("  (also {})", lines.join(", ")),
                 count => format!("  (and {count} more)"),
             };
             let place =
