@@ -59,6 +59,7 @@ fn slot_move(tag: &str, source: u16, target: u16) -> Vec<String> {
         "$ run 200ms".to_owned(),
         format!("{source}> MIGRATE 127.0.0.1 {target} \"\" 0 5000 KEYS {tag}"),
         format!("{target}> CLUSTER SETSLOT {slot} NODE <id {target}>"),
+        format!("{source}> CLUSTER SETSLOT {slot} NODE <id {target}>"),
     ]
 }
 
