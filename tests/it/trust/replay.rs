@@ -16,7 +16,7 @@ fn replay(served: &Served, steps: &str, args: &[&str]) -> (i32, String) {
     command.env("DOCKER_HOST", format!("unix://{}/none", folder.path().display()));
     let (code, stdout, stderr) = outcome(command.args(args).env("XDG_STATE_HOME", folder.path()));
     assert!(!folder.path().join("hashslot").exists(), "nothing was begun");
-    (code, stdout + &stderr)
+    (code, [stdout, stderr].concat())
 }
 
 #[test]
