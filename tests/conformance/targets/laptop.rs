@@ -11,7 +11,9 @@ use std::time::Duration;
 
 use hashslot::real::Target;
 use hashslot::real::docker::{Docker, Reach};
-use hashslot_tests::live::engine::{self, DockerInspector, HELPER_VAR, docker, image};
+use hashslot_tests::live::engine::{
+    self, DockerInspector, HELPER_IMAGE, HELPER_VAR, docker, image,
+};
 use hashslot_tests::live::stand_in::{Engine, StandIn};
 use hashslot_tests::live::{can_partition, program};
 use hashslot_tests::report::skip;
@@ -39,14 +41,19 @@ $ kill 7001
 7001> PING
 Could not connect to Redis at 127.0.0.1:7001: Connection refused";
 
-/// Returns `hashslot test` for a lesson of these steps on three masters.
-fn test_command(laptop: &StandIn, steps: &str, on: &str) -> Command {
+/// Writes `made.md`, a lesson of these steps on three masters.
+fn write_lesson(laptop: &StandIn, steps: &str) {
     let lesson = format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: A test\nabout: A test.\nminutes: 1\n\
          misconception: None.\ncluster: {{ masters: 3, replicas: 0, node-timeout: 1s }}\n---\n\n\
          # A test\n\n```lab\n{steps}\n```\n"
     );
     fs::write(laptop.home().join("made.md"), lesson).unwrap();
+}
+
+/// Returns `hashslot test` for a lesson of these steps.
+fn test_command(laptop: &StandIn, steps: &str, on: &str) -> Command {
+    write_lesson(laptop, steps);
     let mut command = laptop.hashslot();
     command.args(["test", "made.md", "--on", on]).stdout(Stdio::piped()).stderr(Stdio::piped());
     if on == "docker" {
@@ -126,6 +133,28 @@ fn only_a_lesson_that_cuts_needs_the_helper_image() {
     play(PING).unwrap();
     let refused = play("$ cut 7000 -> 7001").unwrap_err();
     assert!(refused.contains(missing) && refused.contains(HELPER_VAR), "{refused}");
+}
+
+#[test]
+fn a_dry_run_names_what_a_laptop_cannot_do() {
+    let Some(laptop) = StandIn::start() else { return };
+    let dry_run = |steps, args: &[&str]| {
+        write_lesson(&laptop, steps);
+        verdict(laptop.hashslot().args(["replay", "made.md", "--dry-run"]).args(args).output())
+    };
+    dry_run(FAULTS, &["--on", "docker", "--image", &image()]).unwrap();
+    let steps = "$ slow 7000 -> 7001 10ms\n$ close 7001\n$ disk 7000 full\n\
+                 $ upgrade 7002 to redis-8.8\n$ redis-cli -p 7000 PING";
+    write_lesson(&laptop, steps);
+    // Neither the PATH nor this image has a redis-cli.
+    let mut bare = laptop.command("env");
+    bare.args(["PATH=", "./hashslot", "replay", "made.md", "--dry-run", "--on", "docker"]);
+    let refused = verdict(bare.args(["--image", HELPER_IMAGE]).output()).unwrap_err();
+    for why in ["need root", "stay open", "be filled", "same server", "no working redis-cli"] {
+        assert!(refused.contains(why), "{why}: {refused}");
+    }
+    let refused = dry_run(FAULTS, &["--on", "processes", "--allow-outside"]).unwrap_err();
+    assert!(refused.contains("to drop packets between processes"), "{refused}");
 }
 
 #[test]
