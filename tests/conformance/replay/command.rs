@@ -56,7 +56,7 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
     );
     assert_eq!(code(&output), 1, "{}", text(&output.stderr));
     assert_eq!(text(&output.stdout), "");
-    assert!(text(&output.stderr).contains("simulator: (error) ERR unknown subcommand"));
+    assert!(text(&output.stderr).contains("simulator: ERR unknown subcommand"));
     let json = fs::read_to_string(folder.join("report.json")).expect("the report is there");
     let report: Value = serde_json::from_str(&json).expect("one object");
     let first = &report["differences"][0];

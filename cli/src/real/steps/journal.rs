@@ -126,7 +126,7 @@ impl Journal {
         Ok(Journal { path: path.to_owned(), file, original, changes: Vec::new() })
     }
 
-    /// Opens the journal of a replay that has ended. Removes it if not even its first line is whole.
+    /// Opens the journal of a replay that has ended. Removes it if it has no whole line.
     pub fn open(path: &Path) -> io::Result<Option<Journal>> {
         let file = File::open(path)?;
         file.try_lock()?;

@@ -44,9 +44,11 @@ fn commands(original: &Original, change: &Change) -> Vec<String> {
         Change::Failover(node) => vec![fail_back(*node)],
         Change::Pause(node) => vec![at(*node, "CLIENT UNPAUSE")],
         Change::Settings(node, _) | Change::Configured(node, _) => {
-            let settings = "CONFIG SET the settings that the journal lists. `docker restart` also resets\n    \
-                 them, and frees a blocked node, but loses keys that are not on disk.";
-            vec![Some(settings.to_owned()), fail_back(*node)]
+            let settings = [
+                "CONFIG SET the settings that the journal lists. `docker restart` also resets",
+                "them, and frees a blocked node, but loses keys that are not on disk.",
+            ];
+            vec![Some(settings.join("\n    ")), fail_back(*node)]
         }
     };
     lines.into_iter().flatten().collect()

@@ -18,7 +18,10 @@ impl<Q: NodeQuery> Undo<'_, Q> {
     pub(super) fn restore_roles(&mut self, is_unused: bool) -> LiveResult {
         let original = self.original;
         let is_affected = |master: &Port| {
-            let in_shard = |change: &Change| matches!(change, Change::Failover(node) if original.shard_master(*node) == *master);
+            let in_shard = |change: &Change| match change {
+                Change::Failover(node) => original.shard_master(*node) == *master,
+                _ => false,
+            };
             original.loan.is_some() || self.changes.iter().any(in_shard)
         };
         let masters = original.nodes.iter().filter(|node| !node.slots.is_empty());

@@ -14,7 +14,10 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         for change in self.changes {
             let Change::Settings(node, original) = change else { continue };
             let is_ours = |name| {
-                self.changes.iter().any(|change| matches!(change, Change::Configured(of, names) if of == node && names.contains(name)))
+                self.changes.iter().any(|change| match change {
+                    Change::Configured(of, names) => of == node && names.contains(name),
+                    _ => false,
+                })
             };
             let may_evict = |name: &str, value: &str| {
                 name.starts_with("maxmemory") && !matches!(value, "0" | "noeviction")

@@ -222,7 +222,7 @@ fn a_late_clean_respects_what_the_owner_has_done_since() {
         (&resharded[..], "knows 7 nodes"),
         (&["7000> CONFIG SET maxmemory 1gb maxmemory-policy allkeys-lru"], "could evict"),
         (&["7000> CONFIG SET maxmemory 1"], "may not fit"),
-        (&["7002> CONFIG SET appendfsync always"], "appendfsync of 7002 was"),
+        (&["7002> CONFIG SET appendfsync no"], "appendfsync of 7002 was"),
     ] {
         let mut cluster = before.clone();
         for line in since {
