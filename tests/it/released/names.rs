@@ -30,14 +30,16 @@ fn collect_help_names(command: &[&str], found: &mut BTreeSet<String>) {
         if line.is_empty() {
             continue;
         }
+        // `replay` has the groups "New nodes" and "Your cluster".
+        let has_options = ["Options:", "New", "Your"].contains(&part);
         if !line.starts_with(' ') {
             part = word;
         } else if part.starts_with("Commands") && word != "help" {
             commands.push(word.to_owned());
-        } else if part == "Options:" && line.trim_start().starts_with("- ") {
+        } else if has_options && line.trim_start().starts_with("- ") {
             let value = line.split_whitespace().nth(1).unwrap().trim_end_matches(':');
             add(&[&option, value]);
-        } else if part == "Options:" && word.starts_with('-') {
+        } else if has_options && word.starts_with('-') {
             let long = line.split_whitespace().find(|word| word.starts_with("--")).unwrap();
             option = long.to_owned();
             add(&[long]);
