@@ -1,11 +1,12 @@
 //! The checks for nodes that hashslot starts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
 use hashslot_core::base::Addr;
 use hashslot_core::doctor::Release;
+use hashslot_core::lab::setup_of;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::{Version, spec_of};
 use hashslot_core::sim::World;
@@ -82,13 +83,26 @@ fn check_support(script: &mut Script, lesson: &Lesson, target: &Target) {
         matches!(step, Step::Address(AddressStep::Restart { .. } | AddressStep::AddNode { .. }))
     };
     let has_addresses = lesson.front.cluster.address.is_some() || script.steps().any(moves);
+    let is_pair = setup_of(&lesson.front).nodes() == 2
+        && !script.steps().any(|step| matches!(step, Step::AddNode(_)));
+    let mut moved = BTreeSet::new();
     script.check(|step| {
         let needs_proxy = matches!(step, Step::Slow { .. } | Step::Drop { .. });
         ensure!(
             !(has_addresses && needs_proxy),
             "`slow` and `drop` need real nodes at their usual addresses: write `lab on=simulator`"
         );
-        target.supports(step)
+        match step {
+            // The receiver's own packet filter does this.
+            Step::Drop { .. } if is_pair => Ok(()),
+            // No address is vacated, since 127.0.0.1 stays.
+            Step::Address(AddressStep::Restart { node, .. })
+                if lesson.front.cluster.address.is_none() && moved.insert(*node) =>
+            {
+                Ok(())
+            }
+            _ => target.supports(step),
+        }
     });
 }
 
