@@ -109,9 +109,12 @@ fn an_existing_cluster_gets_no_redis_cli() {
     let front = LESSON.split_once("$ ").unwrap().0.replace("empty: 7", "masters: 3, replicas: 0");
     fs::write(folder.path().join("a.md"), front + "$ redis-cli -p 7000 PING\nPONG\n```\n").unwrap();
     let mut command = Command::new(binary());
-    let output = command.args(["replay", "a.md", "--on", &address]).current_dir(&folder).output();
+    let output = command
+        .args(["replay", "a.md", "--on", &address, "--report", "json"])
+        .current_dir(&folder)
+        .output();
     let stderr = String::from_utf8(output.unwrap().stderr).unwrap();
-    assert!(stderr.contains("redis-cli is not run on a cluster that exists already"), "{stderr}");
+    assert!(stderr.contains("redis-cli is not run on your cluster"), "{stderr}");
 }
 
 #[test]

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use hashslot::failure::Failure;
 use hashslot::lessons::{self, LessonSource};
 use hashslot::overwritten;
-use hashslot::real::diff::Outcome;
+use hashslot::real::diff::{Outcome, SkippedStep};
 use hashslot::real::{LiveError, TargetKind, enter_own_network, stop};
 use hashslot::terminal::Terminal;
 use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS};
@@ -57,6 +57,9 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
             play::replay(named, &on, args).map_err(|failure| signals::explain(failure, &on))?;
         outcomes.push(report.outcome);
         let is_refused = report.seeds == 0;
+        if args.output.is_some() || args.report != ReportFormat::Text {
+            hashslot::output::to_stderr(&SkippedStep::list("not done: ", &report.not_done));
+        }
         output.add(report)?;
         if let Some(other) = is_refused.then(|| on.alternative(&named.lesson)).flatten() {
             errln!("New nodes can do all its steps: use --on {other}");

@@ -51,9 +51,6 @@ fn play(plan: &mut ReplayPlan, args: &ReplayArgs) -> Result<Report, Failure> {
     progress::set("comparing");
     let mut report = with_comparison(plan, |sides| diff::report(sides, &recording, &simulated));
     if let Err(error) = finished {
-        if args.output.is_some() {
-            errln!("hashslot: {error}");
-        }
         report.not_done.push(SkippedStep {
             line: 0,
             action: "undoing".to_owned(),
