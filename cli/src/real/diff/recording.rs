@@ -52,6 +52,8 @@ pub struct StepResult {
     pub spent: SimDuration,
     /// The reason, if the target could not execute the step.
     pub not_done: Option<String>,
+    /// Whether a restarted node's address was silent for a moment before its start.
+    pub was_silent: bool,
 }
 
 /// A line of a node's log.

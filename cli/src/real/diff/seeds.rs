@@ -81,10 +81,14 @@ mod tests {
 
     /// A master that has started reports `cluster_state:fail` for two seconds.
     fn restart(then: &str) -> Arc<Lesson> {
+        after_kill(&format!("$ restart 7000\n{then}"))
+    }
+
+    fn after_kill(then: &str) -> Arc<Lesson> {
         let text = format!(
             "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1\nmisconception: M\n\
              cluster: {{ masters: 3, replicas: 0 }}\n---\n\n\
-             ```lab\n$ kill 7000\n$ restart 7000\n{then}```\n"
+             ```lab\n$ kill 7000\n{then}```\n"
         );
         Arc::new(Lesson::parse("restart.md", &text).unwrap())
     }
@@ -99,6 +103,20 @@ mod tests {
             leaves_out: &[],
             setup: setup_of(&lesson.front),
             form: &World::try_formed,
+        }
+    }
+
+    #[test]
+    fn only_a_silent_address_excuses_a_late_reconnection() {
+        let lesson = after_kill("$ run 90s\n$ restart 7000\n$ run until 7001 cluster ok\n");
+        let simulated = Simulated::with_seeds(&plan(&lesson), 8).unwrap();
+        let mut real = simulated.recordings[0].clone();
+        real.steps[2].came.spent = SimDuration::from_millis(1_700);
+        real.steps[3].came.took = SimDuration::from_millis(900);
+        for was_silent in [false, true] {
+            real.steps[2].came.was_silent = was_silent;
+            let found = report(plan(&lesson), &real, &simulated).differences;
+            assert_eq!(found.is_empty(), was_silent, "{found:?}");
         }
     }
 

@@ -137,6 +137,14 @@ impl SimRun {
             self.catch_up(end);
             return StepResult::default();
         };
+        // A peer that connects to a silent address has to wait for the retransmission of its SYN.
+        if let Step::Restart { node, .. } = *step
+            && real.is_some_and(|real| real.was_silent)
+            && timing.index % 2 == 1
+            && self.world.placement().neighbours(node).iter().all(|&other| other == node)
+        {
+            self.world.apply(&Step::Crash(node), &mut self.trace);
+        }
         self.catch_up(real.map(|real| self.world.now() + timing.delay_before(step, real)));
         let step = &self.with_own_ids(step);
         let begun = self.world.now();

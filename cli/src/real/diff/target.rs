@@ -32,9 +32,19 @@ pub trait Stage {
     fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply>;
     /// Returns a node's log, or `None` if this target cannot read it.
     fn log(&self, node: Port) -> Option<Vec<LogLine>>;
+
+    /// Whether a node's address belongs to nobody while the node is being restarted.
+    fn is_silent_in_restart(&self) -> bool {
+        false
+    }
 }
 
 impl Stage for Cluster {
+    /// The holder of a lent container's address must give it up first.
+    fn is_silent_in_restart(&self) -> bool {
+        self.is_existing()
+    }
+
     fn ports(&self) -> Vec<Port> {
         self.nodes().ports()
     }
@@ -129,7 +139,8 @@ impl<T: Stage> RealRun<'_, T> {
         let begun = Instant::now();
         let (noted, verdict) = self.target.apply(step);
         let took = SimDuration::from_micros(begun.elapsed().as_micros() as u64);
-        let mut came = StepResult { took, ..StepResult::default() };
+        let was_silent = matches!(step, Step::Restart { .. }) && self.target.is_silent_in_restart();
+        let mut came = StepResult { took, was_silent, ..StepResult::default() };
         let (mut said, mut of_redis_cli) = (Vec::new(), Vec::new());
         for ObservedNote { client, kind, note } in noted {
             came.printed.extend(note.lines(&prompt_name(&client), kind));

@@ -5,6 +5,7 @@ use std::fmt::Write;
 
 use super::{Difference, Outcome, Report, SkippedStep};
 use crate::plural::counted;
+use crate::real::diff::Kind;
 use crate::terminal::sanitize;
 
 /// Maximum number of differences listed after the first.
@@ -61,6 +62,14 @@ impl Report {
             self.difference(&mut out, first, paint);
         }
         self.others(&mut out);
+        if !self.differences.is_empty()
+            && self.differences.iter().all(|one| one.kind != Kind::Reply)
+        {
+            put(
+                &mut out,
+                "  Every reply was equal. A busy machine can change times, logs and views.",
+            );
+        }
         for (count, one) in self.explanations() {
             let what = counted(count, "difference", "differences");
             let place = format!("{}, {}", place_of(one), one.place);
