@@ -17,7 +17,7 @@ const NAME_MAX: usize = 60;
 pub fn list(lessons: &[NamedLesson], on: &ReplayTarget, args: &ReplayArgs) -> Result<(), Failure> {
     let (destination, terminal, mut out) = (on.open(args)?, Terminal::stdout(), output::stdout());
     let mut playing = 0;
-    for NamedLesson { name, lesson } in lessons {
+    for NamedLesson { name, lesson, .. } in lessons {
         let name = sanitize(if name.len() > NAME_MAX { &lesson.file } else { name });
         progress::set(format!("planning {name}"));
         let plan =

@@ -2,6 +2,7 @@
 //! compares the run with the simulator.
 
 mod args;
+mod captions;
 mod dry_run;
 mod output;
 mod play;
@@ -24,13 +25,16 @@ use hashslot_core::lesson::{Lesson, render_all};
 
 use crate::errln;
 pub use args::{ReplayArgs, ReportFormat};
+use captions::Captions;
 use output::Output;
 use target::ReplayTarget;
 
 /// A lesson, with the argument that names it.
 struct NamedLesson {
     name: String,
+    /// A level has its solution in place of its tasks.
     lesson: Arc<Lesson>,
+    captions: Captions,
 }
 
 pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
@@ -84,7 +88,11 @@ fn read_all(argument: &OsStr, output: Option<&Path>) -> Result<Vec<NamedLesson>,
     let named = |name: &OsStr, lesson: Arc<Lesson>| {
         lessons::refuse_incident(&lesson)?;
 
-        Ok(NamedLesson { name: name.to_string_lossy().into_owned(), lesson })
+        Ok(NamedLesson {
+            name: name.to_string_lossy().into_owned(),
+            lesson: Arc::new(lesson.solved()),
+            captions: Captions::of(&lesson),
+        })
     };
     if let Some(runs) = crate::replay_source::read(argument)? {
         protect(Some(Path::new(argument)))?;
@@ -99,7 +107,7 @@ fn read_all(argument: &OsStr, output: Option<&Path>) -> Result<Vec<NamedLesson>,
 
 fn parse(found: &LessonSource) -> Result<Arc<Lesson>, Failure> {
     let lesson = Lesson::parse_bytes(&found.name, &found.bytes);
-    lesson.map(|lesson| Arc::new(lesson.solved())).map_err(|mistakes| {
+    lesson.map(Arc::new).map_err(|mistakes| {
         hashslot::output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));
         Failure::usage(format!("{} has mistakes: correct them, then replay it", found.name))
     })

@@ -26,7 +26,7 @@ pub fn replay(
         return Err(Failure::Interrupted);
     }
     let mut report = match plan.obstacles.is_empty() {
-        true => play(&mut plan, args)?,
+        true => play(&mut plan, named, args)?,
         false => with_comparison(&plan, |sides| Report::refused(sides, plan.obstacles.clone())),
     };
     report.against.target = on.to_string();
@@ -38,10 +38,10 @@ pub fn replay(
     Ok(report)
 }
 
-fn play(plan: &mut ReplayPlan, args: &ReplayArgs) -> Result<Report, Failure> {
+fn play(plan: &mut ReplayPlan, named: &NamedLesson, args: &ReplayArgs) -> Result<Report, Failure> {
     print_plan(plan);
     let (mut cluster, simulated) = start(plan)?;
-    let mut transcript = Transcript::new(plan, &simulated, args.step);
+    let mut transcript = Transcript::new(plan, &simulated, named.captions.clone(), args.step);
     let recording = play_observed(&mut cluster, &plan.lesson, plan.pace, &mut transcript);
     let finished = finish(cluster, plan, args);
     let Ok(recording) = recording else {

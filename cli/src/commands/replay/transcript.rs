@@ -12,7 +12,8 @@ use hashslot::{output, progress};
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{Line, Step};
 
-use crate::errln;
+use super::captions::Captions;
+use crate::{errln, prose};
 
 /// The width of the column of times.
 const INDENT: usize = 10;
@@ -64,6 +65,7 @@ fn print_nodes(target: &ExistingTarget) {
 pub struct Transcript<'a> {
     plan: &'a ReplayPlan,
     simulated: &'a Simulated,
+    captions: Captions,
     terminal: Terminal,
     begun: Instant,
     is_stepping: bool,
@@ -72,7 +74,12 @@ pub struct Transcript<'a> {
 }
 
 impl<'a> Transcript<'a> {
-    pub fn new(plan: &'a ReplayPlan, simulated: &'a Simulated, is_stepping: bool) -> Self {
+    pub fn new(
+        plan: &'a ReplayPlan,
+        simulated: &'a Simulated,
+        captions: Captions,
+        is_stepping: bool,
+    ) -> Self {
         if is_stepping {
             errln!("Press Enter to run each step. Time goes on for the nodes while you wait.\n");
         }
@@ -80,6 +87,7 @@ impl<'a> Transcript<'a> {
         Transcript {
             plan,
             simulated,
+            captions,
             terminal: Terminal::stderr(),
             begun: Instant::now(),
             is_stepping,
@@ -119,6 +127,9 @@ impl Observer for Transcript<'_> {
         progress::set(format!("step {} of {}", self.position.0, self.position.1));
         // Line 0 is the wait before the last comparison.
         let (Line::Step(step), 1..) = (action, line) else { return };
+        if let Some(caption) = self.captions.take_before(line) {
+            errln!("\n{}", prose::lines(&caption, &self.terminal).join("\n"));
+        }
         let time = self
             .terminal
             .paint(Style::Dim, &format!("{:6.1} s", self.begun.elapsed().as_secs_f32()));

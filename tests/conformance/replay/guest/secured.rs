@@ -77,6 +77,7 @@ fn a_guest_plays_and_cleans_with_tls_and_a_user() {
     };
     for (user, lesson, tls, code, wanted) in [
         ("admin", "level-10", &TLS[..], 0, "(error) ASK 2326 127.0.0.1:7001"),
+        ("app", "level-2", &TLS, 0, "Store a key with you"),
         ("app", "hash-slots", &TLS, 0, "CONFIG GET is refused"),
         ("app", "level-10", &TLS, 2, "could not be moved back"),
         ("app", "level-5", &TLS[..3], 2, "add --cert and --key"),

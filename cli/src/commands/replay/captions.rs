@@ -1,0 +1,33 @@
+//! The headings of a lesson and the tasks of a level, which say what the steps of a replay show.
+
+use std::collections::BTreeMap;
+
+use hashslot_core::lesson::{Block, Lesson, Markdown, Node};
+
+/// The captions that are not shown yet, by their line in the lesson.
+#[derive(Clone)]
+pub struct Captions(BTreeMap<usize, Markdown>);
+
+impl Captions {
+    pub fn of(lesson: &Lesson) -> Captions {
+        let caption = |block: &Block| match block {
+            Block::Task(task) => Some((task.line, task.text.clone())),
+            Block::Prose(prose) => {
+                let heading = prose
+                    .text
+                    .nodes
+                    .iter()
+                    .rfind(|node| matches!(node, Node::Heading { level: 2.., .. }))?;
+                Some((prose.line, Markdown { source: String::new(), nodes: vec![heading.clone()] }))
+            }
+            _ => None,
+        };
+        Captions(lesson.blocks.iter().filter_map(caption).collect())
+    }
+
+    /// Removes the captions before a line, and returns the last: the others have no real step.
+    pub fn take_before(&mut self, line: usize) -> Option<Markdown> {
+        let later = self.0.split_off(&line);
+        std::mem::replace(&mut self.0, later).into_values().next_back()
+    }
+}
