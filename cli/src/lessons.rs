@@ -43,7 +43,7 @@ fn from_built_in(builtin: &BuiltinLesson) -> LessonSource {
     LessonSource { name: builtin.file.to_owned(), bytes, path: None }
 }
 
-/// Finds a lesson by built-in ID, number or file path.
+/// Finds a lesson by built-in ID, number or title, or by file path.
 pub fn find(name: &OsStr) -> Result<LessonSource, Failure> {
     // An edited copy of a built-in lesson has the same file name.
     let is_own = looks_like_path(Path::new(name)) && Path::new(name).is_file();
@@ -52,7 +52,11 @@ pub fn find(name: &OsStr) -> Result<LessonSource, Failure> {
     }
     let path = Path::new(name);
     if !path.exists() && !looks_like_path(path) {
-        return Err(Failure::usage(unknown(&name.to_string_lossy())));
+        let titled = BuiltinLesson::all()
+            .find(|builtin| name.eq_ignore_ascii_case(builtin.describe().title));
+        return titled
+            .map(from_built_in)
+            .ok_or_else(|| Failure::usage(unknown(&name.to_string_lossy())));
     }
     read(path)
 }

@@ -43,10 +43,11 @@ services:
 
   create:
     image: ${REDIS_IMAGE:-redis:7.0.15}
+    # In this order, 7003 becomes the replica of 7000, as in the lessons.
     command: >
       redis-cli --cluster create
       redis-7000:7000 redis-7001:7001 redis-7002:7002
-      redis-7003:7003 redis-7004:7004 redis-7005:7005
+      redis-7005:7005 redis-7003:7003 redis-7004:7004
       --cluster-replicas 1 --cluster-yes
     depends_on: [redis-7000, redis-7001, redis-7002, redis-7003, redis-7004, redis-7005]
     # A node may not listen yet at the first attempt.

@@ -71,7 +71,9 @@ fn the_simulated_run_finds_what_depends_on_the_state() {
 #[test]
 fn a_lesson_needs_only_the_nodes_that_it_uses() {
     let served = Served::start(&["--masters", "4", "--replicas", "0"]);
-    let (_, shown) = replay(&served, "> PING", &["hash-slots", "redirects", "--dry-run"]);
+    let (_, shown) =
+        replay(&served, "> PING", &["hash-slots", "redirects", "a master dies", "--dry-run"]);
     assert!(shown.starts_with("plays    hash-slots\n"), "{shown}");
     assert!(shown.contains("no node for the role of 7003"), "{shown}");
+    assert!(shown.contains("its faults need exactly 3 masters, with 1 replica each"), "{shown}");
 }

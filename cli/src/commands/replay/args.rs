@@ -100,6 +100,12 @@ impl ReplayArgs {
     pub fn check_for(&self, on: &ReplayTarget) -> Result<(), Failure> {
         let is_existing = matches!(on, ReplayTarget::Existing(_));
         let is_named = matches!(on, ReplayTarget::Existing(Location::Containers(_)));
+        if self.lend && !is_named {
+            return Err(Failure::usage(
+                "--lend needs your cluster's containers: write --on compose:PROJECT (see `docker \
+                 compose ls`) or --on containers:NAME,...",
+            ));
+        }
         let (own, existing) =
             ("nodes that hashslot starts", "a cluster that exists, --on HOST:PORT");
         let mut options = vec![
@@ -111,7 +117,6 @@ impl ReplayArgs {
                 "--image",
                 "containers, --on docker",
             ),
-            (self.lend && !is_named, "--lend", "--on compose:PROJECT or containers:NAME,..."),
             (!self.allow_faults.is_empty() && !is_existing, "--allow-faults", existing),
             (self.connect.options().is_tls && !is_existing, "--tls", existing),
         ];

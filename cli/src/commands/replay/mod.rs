@@ -66,7 +66,7 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
         }
         output.add(report)?;
         if let Some(other) = is_refused.then(|| on.alternative(&named.lesson)).flatten() {
-            errln!("New nodes can do all its steps: use --on {other}");
+            errln!("Or play it on new nodes, which can do all its steps: use --on {other}");
         }
     }
     output.end()?;

@@ -18,7 +18,7 @@ pub enum Access {
 impl Access {
     pub(crate) fn permits(&self, effect: &Effect) -> LiveResult {
         let Access::Guest(allowed) = self else { return Ok(()) };
-        let lend = "that needs an empty cluster in containers, and --lend";
+        let lend = "if your cluster is empty, lend it with --on compose:PROJECT --lend";
         let fault = match effect {
             Effect::Reads | Effect::Writes => return Ok(()),
             Effect::SetSlot(..) | Effect::Migrate { .. } | Effect::BumpEpoch => Fault::Slots,
