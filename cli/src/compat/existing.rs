@@ -27,7 +27,8 @@ impl ExistingCluster {
         reference: &World,
     ) -> Result<ExistingCluster, LiveError> {
         let (access, dialer) = (Access::Guest(allowed.to_vec()), Dialer::without_tls(login));
-        let target = ExistingTarget { captured, access, dialer, containers: BTreeMap::new() };
+        let target =
+            ExistingTarget { captured, access, dialer, containers: BTreeMap::new(), lent: None };
         let mut script = Script::new(lines.to_vec());
         let review = Review::of(&mut script, &target, reference)?;
         review.rehearse(&mut script, &target, reference.clone());

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
+use std::sync::PoisonError;
 
 use bytes::Bytes;
 use hashslot_core::base::{quote_arg, slot_of_key};
@@ -58,7 +59,7 @@ impl Review {
         reference: &World,
     ) -> Result<Review, LiveError> {
         let mut preflight = Preflight::new(target)?;
-        let containers = target.lent_containers()?;
+
         let mut review = Review::default();
         script.check(|step| {
             let step = &*match step {
@@ -72,7 +73,9 @@ impl Review {
             }
             let effect = review.effect_of(step, reference)?;
             target.access.permits(&effect)?;
-            containers.iter().try_for_each(|containers| containers.supports(step))?;
+            if let Some(containers) = &target.lent {
+                containers.lock().unwrap_or_else(PoisonError::into_inner).supports(step)?;
+            }
             preflight.check_effect(&effect)?;
             review.faults.extend((effect == Effect::Machine).then(|| step.clone()));
             review.effects.push(effect);

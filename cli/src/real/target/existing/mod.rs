@@ -10,6 +10,7 @@ mod warm_up;
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::path::Path;
+use std::sync::{Arc, Mutex};
 
 use hashslot_core::base::{Addr, NodeId};
 
@@ -31,6 +32,8 @@ pub struct ExistingTarget {
     pub(crate) dialer: Dialer,
     /// The named container at whose address each node has answered.
     pub(crate) containers: BTreeMap<NodeId, NamedContainer>,
+    /// The verified containers of a lent cluster, shared by the plans of all lessons.
+    pub(crate) lent: Option<Arc<Mutex<LentContainers>>>,
 }
 
 impl ExistingTarget {
@@ -42,7 +45,17 @@ impl ExistingTarget {
     ) -> Result<ExistingTarget, LiveError> {
         let mut doors = reach::Doors::of(location, options)?;
         let captured = CapturedCluster::read(&mut doors)?;
-        Ok(ExistingTarget { captured, access, dialer: doors.dialer, containers: doors.containers })
+        let target = ExistingTarget {
+            captured,
+            access,
+            dialer: doors.dialer,
+            containers: doors.containers,
+            lent: None,
+        };
+        Ok(ExistingTarget {
+            lent: target.lent_containers()?.map(Mutex::new).map(Arc::new),
+            ..target
+        })
     }
 
     /// Returns the name of a node's container, if the user has named it.
