@@ -22,6 +22,8 @@ use crate::real::{LiveError, LiveResult};
 
 /// The most free addresses below a node's that get a holder.
 pub const GAPS_MAX: usize = 16;
+/// How many holders may miss an address that the engine is still freeing.
+const ATTEMPTS: usize = 4;
 /// The arguments of a server that listens on no port and writes nothing to disk.
 const IDLE: [&str; 6] = ["--port", "0", "--unixsocket", "/dev/shm/holder.sock", "--save", ""];
 
@@ -35,9 +37,17 @@ pub struct Holders<'a> {
 impl Holders<'_> {
     /// Takes the addresses and DNS names of a stopped container.
     pub fn hold(self, member: &Member) -> LiveResult {
-        for attachment in &member.attachments {
-            if self.fill_gaps(member, attachment)?.occupant.is_some() {
-                continue;
+        member
+            .attachments
+            .iter()
+            .try_for_each(|attachment| self.occupy(member, attachment).map(drop))
+    }
+
+    /// Starts holders until a container has the address, and returns that container's ID.
+    fn occupy(self, member: &Member, attachment: &Attachment) -> Result<String, LiveError> {
+        for _ in 0..ATTEMPTS {
+            if let Some(occupant) = self.fill_gaps(member, attachment)?.occupant {
+                return Ok(occupant);
             }
             let ipv4_address = attachment.is_static.then(|| attachment.ip.to_string());
             let aliases = attachment.aliases.iter().chain([&member.name]).cloned();
@@ -49,14 +59,17 @@ impl Holders<'_> {
             };
             self.start(member, &attachment.network, endpoint)?;
         }
-        Ok(())
+        Err(not_reserved(member))
     }
 
-    /// Makes a stopped container's addresses the next ones that the engine assigns, whether or not
-    /// they were held.
+    /// Makes a stopped container's addresses the next ones that the engine assigns. It first takes
+    /// any that is not held: the engine lists an address as free before it can assign it again.
     pub fn release(self, member: &Member) -> LiveResult {
         for attachment @ Attachment { ip, .. } in &member.attachments {
-            let Some(occupant) = self.fill_gaps(member, attachment)?.occupant else { continue };
+            let occupant = self.occupy(member, attachment)?;
+            if occupant == member.id {
+                continue;
+            }
             let ours = list(self.docker, &[&format!("{}={}", owner::RUN, self.run)])?;
             if !ours.iter().any(|holder| holder.id.as_ref() == Some(&occupant)) {
                 return Err(LiveError::new(format!(
@@ -79,10 +92,7 @@ impl Holders<'_> {
             }
             self.start(member, &attachment.network, EndpointSettings::default())?;
         }
-        Err(LiveError::new(format!(
-            "the address of {} cannot be reserved: give it a fixed one (`ipv4_address`)",
-            member.name
-        )))
+        Err(not_reserved(member))
     }
 
     /// Starts a holder. It runs the node's server, the only program known to be on the engine.
@@ -105,6 +115,13 @@ impl Holders<'_> {
         let started = self.docker.run(api.start_container(&holder, None));
         started.map_err(|error| failed(&format!("hold the address of {}", member.name), &error))
     }
+}
+
+fn not_reserved(member: &Member) -> LiveError {
+    LiveError::new(format!(
+        "the address of {} cannot be reserved: give it a fixed one (`ipv4_address`)",
+        member.name
+    ))
 }
 
 /// The state of a network's addresses, up to that of a node.

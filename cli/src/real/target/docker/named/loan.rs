@@ -127,7 +127,12 @@ impl Loan {
         let holders = Holders { docker, run: &self.run };
         for _ in 0..ATTEMPTS {
             if holders.release(member).is_ok() {
-                break;
+                member.start(docker)?;
+                if member.check_addresses(docker).is_ok() {
+                    return Ok(());
+                }
+                // Another container has stopped meanwhile, and freed a lower address.
+                member.signal(docker, "SIGKILL")?;
             }
             thread::sleep(RETRY_DELAY);
         }
