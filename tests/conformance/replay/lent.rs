@@ -2,10 +2,11 @@
 //! Docker Desktop. `SCRIPT=08-,12-` selects built-in lessons by file names.
 
 use std::collections::BTreeSet;
+use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::Mutex;
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS};
 use hashslot_tests::live::compose::{ComposeCluster, Layout, docker};
@@ -90,6 +91,18 @@ impl Lender {
         assert_eq!(self.cluster.inspect(1, "{{.State.Status}}"), "exited");
         assert_eq!(self.cluster.cuts_of(0).len(), 5);
         replay
+    }
+
+    /// Sends SIGKILL to a replay. `clean` must restore the cluster, and then change nothing.
+    fn kill_and_clean(&self, mut replay: Child) {
+        replay.kill().unwrap();
+        replay.wait().unwrap();
+        for _ in 0..2 {
+            let output = self.laptop.hashslot().arg("clean").output().unwrap();
+            assert_eq!(code(&output), 0, "{}", printed(&output));
+            self.cluster.assert_restored(&self.before, &printed(&output));
+            assert_eq!(DockerInspector::new().created_by(replay.id()), [""; 0]);
+        }
     }
 
     /// Replays a built-in lesson. Returns the outcome, or else why a step was not executed.
@@ -231,6 +244,14 @@ fn nodes_that_announce_their_names_can_be_lent() {
 }
 
 #[test]
+fn a_replica_that_was_cut_off_is_returned_empty() {
+    let Some(lender) = Lender::start() else { return };
+    // TCP retransmits the second write after about 13 seconds, and then after 26.
+    let lines = ["> SET b 1", "$ run 2s", "$ cut 7000 -> 7003", "> SET b 2", "$ run 14s"];
+    assert_played(&lender.replay(&lines));
+}
+
+#[test]
 fn ctrl_c_returns_a_killed_a_paused_and_a_cut_node() {
     let Some(lender) = Lender::start() else { return };
     let replay = lender.spawn_amid_faults();
@@ -243,15 +264,21 @@ fn ctrl_c_returns_a_killed_a_paused_and_a_cut_node() {
 #[test]
 fn clean_returns_a_killed_a_paused_and_a_cut_node_after_sigkill() {
     let Some(lender) = Lender::start() else { return };
-    let mut replay = lender.spawn_amid_faults();
+    let replay = lender.spawn_amid_faults();
     let _alone = lock_clean();
-    replay.kill().unwrap();
-    replay.wait().unwrap();
-    for _ in 0..2 {
-        let output = lender.laptop.hashslot().arg("clean").output().unwrap();
-        assert_eq!(code(&output), 0, "{}", printed(&output));
-        lender.cluster.assert_restored(&lender.before, &printed(&output));
-        assert_eq!(DockerInspector::new().created_by(replay.id()), [""; 0]);
+    lender.kill_and_clean(replay);
+}
+
+#[test]
+fn a_node_keeps_its_address_if_sigkill_interrupts_its_return() {
+    let Some(lender) = Lender::start() else { return };
+    let _alone = lock_clean();
+    for delay_ms in [50, 100, 150, 250, 500] {
+        let mut replay = lender.spawn(&["$ kill 7004"]);
+        let mut lines = BufReader::new(replay.stderr.as_mut().unwrap()).lines();
+        assert!(lines.any(|line| line.unwrap().starts_with("Undoing")));
+        thread::sleep(Duration::from_millis(delay_ms));
+        lender.kill_and_clean(replay);
     }
 }
 

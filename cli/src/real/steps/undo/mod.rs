@@ -137,6 +137,7 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
         if self.original.loan.is_some() {
             // A promoted replica may have had a key that its master had not yet deleted.
             self.delete_keys()?;
+            self.await_deletion()?;
         }
         ensure!(
             left.is_empty(),
@@ -183,6 +184,23 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
             while let Some(key) = left.first() {
                 nodes.require(views.owner(slot_of_key(key))?, 0, &["DEL".into(), key.clone()])?;
                 left.pop_first();
+            }
+            Ok(())
+        })
+    }
+
+    /// Waits until the replicas have lost the lesson's keys too. After a cut, a replication link
+    /// counts as up while TCP still waits to retransmit.
+    fn await_deletion(&mut self) -> LiveResult {
+        let slots: BTreeSet<Slot> = self.keys.iter().map(|key| slot_of_key(key)).collect();
+        self.nodes.poll(self.timeout, |nodes| {
+            for node in nodes.ports() {
+                for &slot in &slots {
+                    let found = nodes.keys_in_slot(node, slot, self.keys.len())?;
+                    let has_own =
+                        found.get(&0).into_iter().flatten().any(|key| self.keys.contains(key));
+                    ensure!(!has_own, "{node} still has a key of the lesson");
+                }
             }
             Ok(())
         })
