@@ -14,7 +14,8 @@ use std::sync::{Arc, Mutex};
 
 use hashslot_core::base::{Addr, NodeId};
 
-use super::docker::named::{LentContainers, LentNode, NamedContainer};
+use super::docker::named::{LentContainers, LentNode, NamedContainer, verify};
+use super::docker::{DEFAULT_IMAGE, Docker};
 use crate::real::error::bail;
 use crate::real::observe::admin::Admin;
 use crate::real::observe::dialer::{ConnectOptions, Dialer, REPLY_TIMEOUT};
@@ -52,6 +53,12 @@ impl ExistingTarget {
             containers: doors.containers,
             lent: None,
         };
+        // With a forwarded socket, another cluster of this machine may have the published ports.
+        if let Some(node) =
+            target.captured.members.iter().find_map(|node| target.lent_node(node).ok())
+        {
+            verify(&Docker::connect(DEFAULT_IMAGE)?, &node)?;
+        }
         Ok(ExistingTarget {
             lent: target.lent_containers()?.map(Mutex::new).map(Arc::new),
             ..target

@@ -19,5 +19,6 @@ mod restrictions;
 mod server;
 
 pub use discovery::{ContainerNames, NamedContainer, find};
+pub use identity::verify;
 pub use lent::{LentContainers, LentNode};
 pub use loan::Loan;
