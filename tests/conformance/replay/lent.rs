@@ -150,7 +150,7 @@ fn a_foreign_key_stops_the_run_before_the_next_fault_and_survives() {
     let output = replay.wait_with_output().unwrap();
     let refused = &report(&output)["not_done"][0];
     assert_eq!(refused["action"], "$ kill 7002", "{}", printed(&output));
-    assert!(refused["why"].to_string().contains("must stay unused") && code(&output) != 0);
+    assert!(refused["why"].to_string().contains("must stay unused") && code(&output) == 2);
     assert!(!printed(&output).contains("secret"));
     assert_eq!(cluster.inspect(2, LIFE), life);
     cluster.await_health();

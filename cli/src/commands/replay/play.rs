@@ -56,6 +56,9 @@ fn play(plan: &mut ReplayPlan, named: &NamedLesson, args: &ReplayArgs) -> Result
             action: "undoing".to_owned(),
             why: error.to_string(),
         });
+    }
+    // Whatever has stopped the run, such as a foreign key, may have caused differences before.
+    if matches!(plan.destination, Destination::Existing(_)) && !report.not_done.is_empty() {
         report.outcome = Outcome::Incomplete;
     }
     Ok(report)
