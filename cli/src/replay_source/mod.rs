@@ -34,7 +34,7 @@ const STEPS_MAX: usize = 1_000;
 /// The time to simulate one run. A few bytes can describe hours of work.
 const READING_MAX: Duration = Duration::from_secs(60);
 
-/// What the user must know about the differences between a run and its lesson.
+/// Warnings about the differences between a run and its lesson.
 type Notes = BTreeSet<String>;
 
 /// Returns a lesson for each run in a link or a saved file; `None` if `name` is neither.

@@ -18,7 +18,7 @@ use super::Notes;
 use super::timeline::Item;
 
 const SAMPLE: SimDuration = SimDuration::from_millis(100);
-/// What remains of a wait in which nothing happens.
+/// The duration to which an idle wait is shortened.
 const IDLE: SimDuration = SimDuration::from_secs(1);
 /// How much later than in the simulator a chain of timers may end on real nodes.
 const MARGIN: SimDuration = SimDuration::from_secs(4);
@@ -26,7 +26,7 @@ const MARGIN: SimDuration = SimDuration::from_secs(4);
 const QUIET_MIN: SimDuration = SimDuration::from_secs(8);
 const QUIET_MAX: SimDuration = SimDuration::from_secs(180);
 
-/// What a cluster shows, without counters and timers.
+/// The observable state of a cluster, without counters and timers.
 #[derive(PartialEq)]
 struct State {
     nodes: Vec<NodeState>,

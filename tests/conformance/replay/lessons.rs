@@ -94,7 +94,7 @@ fn shipped_lessons_are_equal_on_processes() {
     assert_all_equal(&lessons_on_processes(), TargetKind::Processes);
 }
 
-/// What does not play on a laptop: simulated clients or data, an upgrade, and a slow link.
+/// The lessons that need simulated clients or data, an upgrade, or a slow link.
 const NOT_ON_A_LAPTOP: [&str; 5] = [
     "09-sell-the-seat-twice.md",
     "11-the-hot-key.md",

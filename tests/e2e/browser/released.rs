@@ -1,4 +1,4 @@
-//! What a released site left in a folder, a browser or a learning platform still counts.
+//! The files, browser storage and SCORM records of a released site still open.
 //! `tests/released/README.md` describes the files, which `STORE_RELEASE=<commit>` writes.
 
 use std::fs;

@@ -34,7 +34,7 @@ const SOCKET: &str = "docker.sock";
 /// An address that exists only in the namespace.
 const REMOTE: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(192, 0, 2, 1), 2375);
 
-/// What the stand-in sees of the engine.
+/// The stand-in's access to the engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Engine {
     /// Its socket and its published ports.

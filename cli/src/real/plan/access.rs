@@ -1,4 +1,4 @@
-//! What the owner of an existing cluster allows.
+//! The access levels of an existing cluster: guest and lent.
 
 use hashslot_core::base::nearest;
 

@@ -1,4 +1,4 @@
-//! What a step does to a cluster, as far as its words tell.
+//! Classifies a step by its effect on the cluster, from its arguments alone.
 //!
 //! This is an allow-list. A step without an [`Effect`] is never executed on an existing cluster.
 

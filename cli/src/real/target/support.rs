@@ -1,4 +1,4 @@
-//! What a step needs from a backend, and whether this machine has it.
+//! The backend capabilities that steps require, and their availability on this machine.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use crate::real::diff::{Pace, lines_of};
 use crate::real::steps::redis_cli::require_local_redis_cli;
 use crate::real::{LiveError, LiveResult, ServerBinary, Target};
 
-/// What a step needs beyond starting, signalling and querying nodes.
+/// A capability beyond starting, signalling and querying nodes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Need {
     /// A cut link, a crashed machine or a vacated address.

@@ -19,7 +19,7 @@ const QUESTIONS: [&str; 3] = ["(from  to )? ", "receiving node ID? ", "Source no
 /// The most that redis-cli reads for one answer, without the line end.
 const ANSWER_BYTES_MAX: usize = 254;
 
-/// What a child has done.
+/// An event of a child process.
 pub enum Event {
     Printed(Vec<u8>),
     /// It waits for the user's answer.

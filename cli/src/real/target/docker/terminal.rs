@@ -25,7 +25,7 @@ pub(crate) struct Terminal {
     id: String,
     input: Mutex<Input>,
     output: Mutex<Output>,
-    /// What the terminal has yet to echo.
+    /// The input that the terminal has yet to echo.
     echo: Mutex<Vec<u8>>,
 }
 

@@ -19,7 +19,7 @@ pub struct Door {
     pub addr: SocketAddr,
 }
 
-/// Where this machine is, relative to the engine.
+/// The location of the engine, relative to this machine.
 struct Location {
     /// The address of the engine's machine.
     engine: IpAddr,

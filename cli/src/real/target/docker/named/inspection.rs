@@ -1,4 +1,4 @@
-//! What the engine reports about a container.
+//! The result of inspecting a container.
 
 use std::collections::HashMap;
 use std::net::Ipv4Addr;

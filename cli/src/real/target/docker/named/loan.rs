@@ -35,7 +35,7 @@ pub struct Loan {
     pub(super) members: Vec<Member>,
 }
 
-/// What an attempt could not restore.
+/// The changes that an attempt could not undo.
 #[derive(Default)]
 struct Remainder {
     errors: BTreeSet<String>,

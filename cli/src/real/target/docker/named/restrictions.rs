@@ -15,7 +15,7 @@ use crate::real::target::owner;
 /// The labels of orchestrators that replace a container when it exits.
 const ORCHESTRATORS: [&str; 2] = ["com.docker.swarm.task.id", "io.kubernetes.pod.name"];
 
-/// What decides the faults that a container may get. Each method returns the reason against a
+/// The limits on the faults of a container. Each method returns the reason against a
 /// fault, with a remedy, or `None` if it is allowed.
 pub struct Restrictions {
     pub container: Inspection,
@@ -104,7 +104,7 @@ pub fn is_reached_directly(container: &Inspection, ip: Ipv4Addr, host: &str) -> 
     })
 }
 
-/// Where a file of a container is stored.
+/// The storage behind a file of a container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Storage<'a> {
     Disk,
