@@ -31,28 +31,23 @@ use crate::commands::sweep::SweepArgs;
 use crate::commands::test::TestArgs;
 use crate::commands::variant::VariantArgs;
 
+/// Replaces clap's list, which would repeat every option of `serve`. Marking those as hidden would
+/// also remove their names from usage errors.
+const OPTIONS: &str =
+    "  -h, --help     Print help; `hashslot COMMAND --help` lists a command's options
+  -V, --version  Print version";
+
 const EXAMPLES: &str = "\
 Examples:
-  hashslot                          open the lab in the browser
-  hashslot run level-1              play a level or a lesson in the terminal
-  hashslot new my-lesson.md         begin a lesson of your own
-  hashslot serve my-lesson.md       look at your own lesson while you write it
-  hashslot serve --redis            a cluster for real clients, on ports 7000 to 7005
-  hashslot ctl do '$ kill 7001'     kill one of its nodes
-  hashslot doctor nodes.txt         what is wrong with a cluster of your own?
-  hashslot check db.example:7000    what is open on a cluster of your own?
-  hashslot help variant             options and examples of one command
+  hashslot                   open the lab; for OPTIONS, see `hashslot serve --help`
+  hashslot run level-1       play the first level in the terminal
+  hashslot serve --redis     simulate a cluster for real clients, on ports 7000 to 7005
+  hashslot replay level-8    lose a write on real Redis
 
-Exit codes:
-  0  done
-  1  failed; the reason is on standard error
-  2  the command line could not be understood, or names something that does not exist
-
+Exit codes: 0 success, 1 failure (see standard error), 2 usage error or missing input.
 There are no colours if the output is not a terminal or NO_COLOR is set.";
 
 /// A flight simulator for Redis Cluster.
-///
-/// Without a command it serves the lab and opens it in the browser.
 #[derive(Debug, Parser)]
 #[command(version, after_help = EXAMPLES, args_conflicts_with_subcommands = true)]
 pub struct Args {
@@ -89,7 +84,7 @@ impl Args {
         }
         let template = format!(
             "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{list}\
-             {style}Options:{style:#}\n{{options}}{{after-help}}"
+             {style}Options:{style:#}\n{OPTIONS}{{after-help}}"
         );
         let matches = command.help_template(template).get_matches();
         Args::from_arg_matches(&matches).unwrap_or_else(|error| error.exit())
@@ -98,54 +93,54 @@ impl Args {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Serve the lab and open it in the browser (what happens without a command)
+    /// Serve the lab in the browser (default), or a simulated cluster with --redis
     Serve(ServeCommand),
-    /// Control a cluster that `hashslot serve --redis` serves
+    /// Inspect a running `hashslot serve --redis` and inject faults
     Ctl(CtlArgs),
-    /// Play a lesson in the terminal
+    /// Play a level or lesson in the terminal
     Run(RunArgs),
-    /// Write a new lesson, with an example of each kind of block
+    /// Create a lesson from a template
     New(NewArgs),
-    /// Write an extension with which VS Code colours and completes lessons
+    /// Generate a VS Code extension for lessons: syntax highlighting and completion
     Editor(EditorArgs),
-    /// Write your lessons and the lab as a web site
+    /// Build a static website from your lessons and the lab
     Site(SiteArgs),
-    /// Check lessons: every step, prediction and counter-run
+    /// Test lessons against their expected output
     Test(TestArgs),
-    /// Teach a live class: students join on their phones, vote, and hand in
+    /// Host a live class with polls and submissions
     Class(ClassArgs),
-    /// Write a lesson a little differently for each student
+    /// Generate a variant of a lesson for each student
     Variant(VariantArgs),
-    /// Show what students have done, from the files that they saved on the page
+    /// Grade students' submissions and export a gradebook
     Results(ResultsArgs),
-    /// Play lessons on a real cluster and compare it with the simulator
+    /// Replay lessons on a real cluster and compare it with the simulator
     #[cfg(unix)]
     Replay(ReplayArgs),
-    /// Find what is wrong with a cluster, from its output or its logs: it only reads
+    /// Diagnose a cluster from its command output or logs (read-only)
     Doctor(DoctorArgs),
-    /// Check the security of a cluster that exists: it only reads settings
+    /// Audit the security configuration of a running cluster (read-only)
     #[cfg(unix)]
     Check(CheckArgs),
-    /// Make a lesson that begins with a cluster that exists: it only reads
+    /// Capture a running cluster's topology as a lesson (read-only)
     #[cfg(unix)]
     Capture(CaptureArgs),
-    /// Write what starts a real cluster like that of a lesson
+    /// Generate a Compose file, Kubernetes manifests or a script for a lesson's cluster
     Export(ExportArgs),
-    /// Find the run in which a write gets lost, and make a lesson of it
+    /// Search fault schedules for a failure, such as a lost write; save it as a lesson
     Explore(ExploreArgs),
-    /// Write what happened in a run: as text, JSON, a Mermaid diagram or a ShiViz log
+    /// Export a run's event trace as text, JSON, a Mermaid diagram or a ShiViz log
     Events(EventsArgs),
-    /// Tell how likely a failure was, and when it was too late to prevent it
+    /// Estimate the probability of a failure, and when it became inevitable
     Odds(OddsArgs),
-    /// Measure the same failure in many clusters, with different settings
+    /// Run a parameter sweep: measure one failure under different settings
     Sweep(SweepArgs),
-    /// Open a prompt on a simulated cluster, with rewind, branches, save and load
+    /// Open a REPL on a simulated cluster, with rewind, branches, save and load
     Shell(ShellArgs),
-    /// Remove what earlier runs on real nodes have left behind
+    /// Clean up after earlier runs on real nodes
     Clean(CleanArgs),
-    /// Show the hash slot of keys
+    /// Compute the hash slot of keys
     Slot(SlotArgs),
-    /// Print a script that completes hashslot's commands in a shell
+    /// Generate a shell completion script
     Completion(CompletionArgs),
 }
 

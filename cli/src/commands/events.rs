@@ -18,7 +18,7 @@ Examples:
   hashslot events a-master-dies --from 5s --to 12s --as mermaid > failover.mmd
   hashslot events a-master-dies --as shiviz > log.txt
                                                     for https://bestchai.bitbucket.io/shiviz/
-  hashslot events my-lesson.md --as json --all      every message, one JSON object per line
+  hashslot events my-lesson.md --json --all         every message, one JSON object per line
 
 GitHub, GitLab and many editors show Mermaid diagrams, in a block that begins with ```mermaid.
 
@@ -26,7 +26,7 @@ Exit codes:
   0  done
   2  there is no such lesson, it has mistakes, or its first events are not kept";
 
-/// For whom the events are written.
+/// The output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
     /// A line for each event, for people
@@ -47,9 +47,12 @@ pub struct EventsArgs {
     /// A lesson: its name, its number or its file; or a saved run
     #[arg(value_name = "LESSON", value_parser = LessonParser, hide_possible_values = true)]
     lesson: OsString,
-    /// How they are written
+    /// The output format
     #[arg(long = "as", value_name = "FORM", value_enum, default_value_t = Form::Text)]
     form: Form,
+    /// Print one JSON object per event; short for --as json
+    #[arg(long, conflicts_with = "form")]
+    json: bool,
     /// Begin at this time of the run
     #[arg(long, value_name = "SPAN", default_value = "0s")]
     from: SimDuration,
@@ -66,7 +69,8 @@ pub fn run(args: &EventsArgs) -> Result<(), Failure> {
     let detail = if args.all { Detail::All } else { Detail::News };
     let events = Events::of(&session, args.from..=args.to.unwrap_or(SimDuration::MAX), detail)
         .map_err(|error| Failure::usage(format!("{error}: add --from {}", error.kept_from)))?;
-    let text = match args.form {
+    let form = if args.json { Form::Json } else { args.form };
+    let text = match form {
         Form::Text => events.text(),
         Form::Json => events.json(),
         Form::Mermaid => events.mermaid(),

@@ -53,18 +53,6 @@ fn every_shell_gets_a_completion() {
 }
 
 #[test]
-fn a_site_is_not_written_over_other_files() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("no site");
-    std::fs::create_dir_all(&folder).expect("the folder for tests is there");
-    std::fs::write(folder.join("thesis.txt"), "mine").expect("the folder is there");
-    let named = folder.to_str().expect("its path is text");
-    let output = hashslot(&["site", "--out", named]);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(said.contains("name a new folder") || said.contains("has no page"), "{said}");
-    assert_eq!(std::fs::read_dir(&folder).expect("it is there").count(), 1);
-}
-
-#[test]
 fn a_file_goes_before_the_built_in_lesson_of_the_same_name() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("same name");
     std::fs::create_dir_all(&folder).expect("the folder for tests is there");
@@ -74,4 +62,22 @@ fn a_file_goes_before_the_built_in_lesson_of_the_same_name() {
     let output = command.args(["test", "03-redirects.md"]).output().expect("it was built");
     assert!(!output.status.success(), "{}", printed(&output));
     assert!(hashslot(&["test", "03-redirects.md"]).status.success());
+}
+
+#[test]
+fn the_first_help_fits_50_lines_and_leaves_the_options_to_serve() {
+    for flag in ["--help", "-h", "help"] {
+        let help = printed(&hashslot(&[flag]));
+        assert!(help.lines().count() <= 50 && help.lines().all(|line| line.len() <= 100), "{help}");
+        assert!(help.contains("serve --help") && !help.contains("--masters"), "{help}");
+        assert!(help.contains("export      Generate a Compose file"), "{help}");
+    }
+    assert!(printed(&hashslot(&["serve", "--help"])).contains("--masters <N>"));
+}
+
+#[test]
+fn events_json_is_short_for_as_json() {
+    let events = printed(&hashslot(&["events", "redirects", "--json"]));
+    assert!(events.starts_with('{'), "{events}");
+    assert_eq!(events, printed(&hashslot(&["events", "redirects", "--as", "json"])));
 }

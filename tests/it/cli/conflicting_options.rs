@@ -59,6 +59,7 @@ fn options_that_do_not_go_together_are_refused_by_their_names() {
         ("serve --redis --password-file secret --record secret", ["--record", "--password-file"]),
         ("serve --redis --first-port 23000 --port 23003", ["--port 23003", "--first-port"]),
         ("ctl save secret --password-file secret", ["save", "--password-file"]),
+        ("events 8 --json --as mermaid", ["--json", "--as"]),
         ("test --update", ["--update", "FILES"]),
         ("test mine.md --accept", ["--accept", "--update"]),
         ("test mine.md --update --on processes", ["--update", "--on"]),
@@ -99,11 +100,10 @@ fn options_of_replay_that_do_not_go_together_are_refused_by_their_names() {
         ("--on 127.0.0.1:1 --keep", ["--keep", "--on 127.0.0.1:1"]),
         ("--on docker --allow-faults slots", ["--allow-faults", "--on docker"]),
         ("--on processes --password-file secret", ["--password-file", "--on processes"]),
-        ("--output mine.md", ["--output", "LESSON"]),
-        (
-            "--on 127.0.0.1:1 --password-file secret --output secret",
-            ["--output", "--password-file"],
-        ),
+        ("--on processes --json --report html", ["--json", "--report"]),
+        ("--on processes --out mine.md", ["--out", "LESSON"]),
+        ("--output mine.md", ["--out", "LESSON"]),
+        ("--on 127.0.0.1:1 --password-file secret --output secret", ["--out", "--password-file"]),
     ];
     for (options, names) in rows {
         let printed = refused(&folder, &format!("replay mine.md {options}"));

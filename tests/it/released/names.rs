@@ -18,12 +18,24 @@ fn print(args: &[&str], codes: &[i32]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
+/// Whether the parser accepts `args`, of which the last may be an option without its value.
+fn parses(args: &[&str]) -> bool {
+    let output = Command::new(binary()).args(args).arg("--help").output().unwrap();
+    let lacks_value = format!("a value is required for '{} <", args.last().unwrap());
+    output.status.success() || String::from_utf8_lossy(&output.stderr).contains(&lacks_value)
+}
+
 /// Collects the subcommands, options and named values from the help texts, recursively, each
-/// prefixed with its command.
+/// prefixed with its command. Those of `serve` also count without the prefix, if they parse so.
 fn collect_help_names(command: &[&str], found: &mut BTreeSet<String>) {
     let help = print(&[command, &["--help"]].concat(), &[0]);
     let (mut part, mut option) = ("", String::new());
-    let mut add = |words: &[&str]| found.insert([command, words].concat().join(" "));
+    let mut add = |words: &[&str], args: &[&str]| {
+        found.insert([command, words].concat().join(" "));
+        if command == ["serve"] && parses(args) {
+            found.insert(words.join(" "));
+        }
+    };
     let mut commands = Vec::new();
     for line in help.lines() {
         let word = line.split_whitespace().next().unwrap_or_default();
@@ -38,16 +50,16 @@ fn collect_help_names(command: &[&str], found: &mut BTreeSet<String>) {
             commands.push(word.to_owned());
         } else if has_options && line.trim_start().starts_with("- ") {
             let value = line.split_whitespace().nth(1).unwrap().trim_end_matches(':');
-            add(&[&option, value]);
+            add(&[&option, value], &[&option, value]);
         } else if has_options && word.starts_with('-') {
             let long = line.split_whitespace().find(|word| word.starts_with("--")).unwrap();
             option = long.to_owned();
-            add(&[long]);
+            add(&[long], &[long]);
         }
         if let Some((_, values)) = line.split_once("[possible values: ") {
             let values = values.trim_end_matches(']').split(", ");
             values.for_each(|value| {
-                add(&[value]);
+                add(&[value], &[&option, value]);
             });
         }
     }
@@ -62,6 +74,10 @@ fn commands_options_and_values_stay() {
     let mut found = BTreeSet::new();
     collect_help_names(&[], &mut found);
     assert!(found.contains("serve --trace facts") && found.contains("ctl events --limit"));
+    assert!(!parses(&["--no-such-option"]) && !parses(&["--trace", "no-such-value"]));
+    // An alias that the help does not list.
+    assert!(parses(&["replay", "--output", "report.txt"]));
+    found.insert("replay --output".to_owned());
     assert_still_there("command-line.txt", &found);
 }
 

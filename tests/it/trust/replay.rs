@@ -77,3 +77,18 @@ fn a_lesson_needs_only_the_nodes_that_it_uses() {
     assert!(shown.contains("no node for the role of 7003"), "{shown}");
     assert!(shown.contains("its faults need exactly 3 masters, with 1 replica each"), "{shown}");
 }
+
+#[test]
+fn a_refusal_is_reported_as_json_in_both_spellings() {
+    let (served, folder) = (Served::start(&[]), tempdir().unwrap());
+    for (format, out) in [("--json", "--out"), ("--report=json", "--output")] {
+        let file = folder.path().join(out);
+        let (code, shown) =
+            replay(&served, "> FLUSHALL", &["t.md", format, out, file.to_str().unwrap()]);
+        assert_eq!(code, 2, "{shown}");
+        let report: serde_json::Value = serde_json::from_slice(&fs::read(file).unwrap()).unwrap();
+        assert_eq!(report["outcome"], "incomplete");
+        let (_, shown) = replay(&served, "> FLUSHALL", &["t.md", format, "--dry-run"]);
+        assert!(shown.starts_with('{') && shown.contains(r#""plays":false"#), "{shown}");
+    }
+}

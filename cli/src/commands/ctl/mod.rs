@@ -76,15 +76,15 @@ enum Verb {
     },
     /// Stop the clock; clients wait
     Pause,
-    /// Let the clock run again
+    /// Resume the clock
     Resume,
-    /// Set how fast time passes
+    /// Set the simulation speed
     Speed {
         /// From 0.1 to 1000 times real time; at 0, time passes only when you say `$ run 5s`
         #[arg(value_parser = speed_percent)]
         times: u32,
     },
-    /// Show what happened
+    /// List the events of the cluster
     Events {
         /// Only from this position on
         #[arg(long, value_name = "POSITION")]
@@ -93,7 +93,7 @@ enum Verb {
         #[arg(long, value_name = "N", default_value_t = 20)]
         limit: u64,
     },
-    /// Show why an event happened
+    /// Show the causes of an event
     Why {
         /// The position, as `events` shows it
         position: u64,

@@ -19,7 +19,7 @@ Examples:
   hashslot replay redirects --on redis.example:6379  on your cluster, as a guest
   hashslot replay level-10 --on redis.example:6379 --allow-faults slots
   hashslot replay a-master-dies --on compose:cluster --lend
-  hashslot replay gossip split-brain --fast --report html --output report.html
+  hashslot replay gossip split-brain --fast --report html --out report.html
 
 The plan and each real reply go to standard error. The report compares the run with many simulated
 ones: if the real cluster does something that none of them does, this is a difference.
@@ -59,11 +59,14 @@ pub struct ReplayArgs {
     /// Play with a node-timeout of two seconds, on both sides; not as a guest
     #[arg(long)]
     pub fast: bool,
-    /// How to report
+    /// The format of the report
     #[arg(long, value_enum, default_value = "text", value_name = "FORM")]
-    pub report: ReportFormat,
+    report: ReportFormat,
+    /// Report one JSON object per lesson; short for --report json
+    #[arg(long, conflicts_with = "report")]
+    json: bool,
     /// Write the report to this file
-    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long = "out", alias = "output", value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub output: Option<PathBuf>,
     /// An image with redis-server 7.0 or newer, for the containers [default: redis:7.0.15]
     #[arg(long, value_name = "IMAGE", help_heading = "New nodes")]
@@ -96,6 +99,11 @@ pub enum ReportFormat {
 }
 
 impl ReplayArgs {
+    /// Returns the format that `--report` or `--json` selects.
+    pub fn format(&self) -> ReportFormat {
+        if self.json { ReportFormat::Json } else { self.report }
+    }
+
     /// Rejects options that would have no effect on the chosen target.
     pub fn check_for(&self, on: &ReplayTarget) -> Result<(), Failure> {
         let is_existing = matches!(on, ReplayTarget::Existing(_));
@@ -122,7 +130,7 @@ impl ReplayArgs {
         ];
         for (option, path) in self.files() {
             options.push((!is_existing, option, existing));
-            overwritten::refuse(("--output", self.output.as_deref()), (option, Some(&path)))?;
+            overwritten::refuse(("--out", self.output.as_deref()), (option, Some(&path)))?;
         }
         match options.into_iter().find(|(is_unused, ..)| *is_unused) {
             Some((_, option, place)) => {

@@ -24,7 +24,7 @@ pub fn list(lessons: &[NamedLesson], on: &ReplayTarget, args: &ReplayArgs) -> Re
             ReplayPlan::new(lesson, destination.clone(), args.fast).map_err(target_failure)?;
         let ReplayPlan { obstacles, changes, .. } = plan;
         playing += usize::from(obstacles.is_empty());
-        if args.report == ReportFormat::Json {
+        if args.format() == ReportFormat::Json {
             let row = json!({ "lesson": lesson.file, "name": name, "plays": obstacles.is_empty(),
                 "changes": changes, "not_done": obstacles });
             writeln!(out, "{row}")?;
@@ -39,7 +39,7 @@ pub fn list(lessons: &[NamedLesson], on: &ReplayTarget, args: &ReplayArgs) -> Re
         }
         out.flush()?;
     }
-    if args.report != ReportFormat::Json {
+    if args.format() != ReportFormat::Json {
         writeln!(
             out,
             "{playing} of {} can be played on {on}. Nothing was started or changed.",

@@ -53,7 +53,7 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::list(&lessons, &on, args);
     }
-    let mut output = Output::open(args.report, args.output.as_deref())?;
+    let mut output = Output::open(args.format(), args.output.as_deref())?;
     signals::stop_gracefully(&on)?;
     let mut outcomes = Vec::new();
     for named in &lessons {
@@ -61,7 +61,7 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
             play::replay(named, &on, args).map_err(|failure| signals::explain(failure, &on))?;
         outcomes.push(report.outcome);
         let is_refused = report.seeds == 0;
-        if args.output.is_some() || args.report != ReportFormat::Text {
+        if args.output.is_some() || args.format() != ReportFormat::Text {
             hashslot::output::to_stderr(&SkippedStep::list("not done: ", &report.not_done));
         }
         output.add(report)?;
@@ -84,7 +84,7 @@ fn built_in_names() -> Vec<OsString> {
 
 /// Reads the lessons that one argument names. None of their files may be the `output`.
 fn read_all(argument: &OsStr, output: Option<&Path>) -> Result<Vec<NamedLesson>, Failure> {
-    let protect = |path| overwritten::refuse(("--output", output), ("LESSON", path));
+    let protect = |path| overwritten::refuse(("--out", output), ("LESSON", path));
     let named = |name: &OsStr, lesson: Arc<Lesson>| {
         lessons::refuse_incident(&lesson)?;
 

@@ -72,7 +72,7 @@ impl Output {
             for report in &self.reports {
                 print(&painted(report, Terminal::stdout()))?;
             }
-            Err(Failure::usage(format!("{failure}; name another file with --output")))
+            Err(Failure::usage(format!("{failure}; name another file with --out")))
         })
     }
 
@@ -87,7 +87,7 @@ impl Output {
 
 fn unwritable(path: &Path, error: &io::Error) -> Failure {
     let shown = path.display();
-    Failure::usage(format!("{shown} cannot be written: {error}; name another file with --output"))
+    Failure::usage(format!("{shown} cannot be written: {error}; name another file with --out"))
 }
 
 fn json(report: &Report) -> Result<String, Failure> {
