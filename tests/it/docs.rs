@@ -44,10 +44,10 @@ fn evidence_names_folders_of_scripts_that_exist() {
     }
 }
 
-/// The cells of each row of the evidence tables, from the `checked by` column on.
+/// The last two cells of each row of the evidence tables: `checked by` and `compared by`.
 fn checks(text: &str) -> impl Iterator<Item = &str> {
     let rules = text.lines().filter(|line| line.starts_with('|') && line.matches('|').count() >= 4);
-    rules.filter_map(|row| row.splitn(3, '|').nth(2))
+    rules.flat_map(|row| row.rsplit('|').skip(1).take(2))
 }
 
 /// Whether a name in the evidence table exists: a folder of golden scripts, a recorded transcript,
@@ -79,27 +79,42 @@ fn evidence_names_tests_and_transcripts_that_exist() {
     assert!(!exists("tests/it/nothing.rs"));
 }
 
-/// The rule names on a page: the first cells of the tables whose header starts with `rule`.
-fn rules(text: &str) -> Vec<&str> {
+/// The cells of each row of the tables whose header starts with `rule`.
+fn rules(text: &str) -> Vec<Vec<&str>> {
     let tables = text.split("\n| rule |").skip(1);
     let rows =
         tables.flat_map(|table| table.lines().skip(2).take_while(|row| row.starts_with('|')));
-    rows.filter_map(|row| row.split('|').nth(1)).collect()
+    rows.map(|row| row.trim_matches('|').split('|').map(str::trim).collect()).collect()
 }
 
 #[test]
-fn evidence_has_a_row_for_each_rule_of_fidelity() {
+fn evidence_describes_each_rule_and_names_its_tests() {
+    let text = read(&root().join("tests/EVIDENCE.md"));
+    assert!(rules(&text).len() > 100);
+    for row in rules(&text) {
+        assert!(row.len() == 5 && !row.contains(&""), "incomplete row: {row:?}");
+    }
+}
+
+#[test]
+fn fidelity_and_evidence_agree_on_which_rules_differ() {
     let fidelity = read(&root().join("docs/FIDELITY.md"));
     let evidence = read(&root().join("tests/EVIDENCE.md"));
-    assert!(rules(&fidelity).len() > 100);
-    assert_eq!(rules(&fidelity), rules(&evidence));
+    let listed: Vec<_> = rules(&fidelity).iter().map(|row| (row[0], row[1] != "None.")).collect();
+    let expected: Vec<_> = rules(&evidence)
+        .iter()
+        .map(|row| (row[0], row[1].contains("[Differs](")))
+        .filter(|&(name, differs)| differs || listed.contains(&(name, false)))
+        .collect();
+    assert!(listed.len() > 50);
+    assert_eq!(listed, expected);
 }
 
 #[test]
-fn fidelity_tells_of_every_rule_that_an_explanation_names() {
-    let text = read(&root().join("docs/FIDELITY.md"));
+fn evidence_has_every_rule_that_an_explanation_names() {
+    let text = read(&root().join("tests/EVIDENCE.md"));
     for rule in hashslot_core::view::RULES {
-        assert!(text.contains(&format!("`{rule}`")), "docs/FIDELITY.md does not tell of {rule}");
+        assert!(text.contains(&format!("`{rule}`")), "tests/EVIDENCE.md does not name {rule}");
     }
 }
 
