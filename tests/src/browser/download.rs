@@ -5,19 +5,14 @@ use std::fs;
 use serde_json::json;
 
 use super::page::Page;
-use super::root;
 
 impl Page {
-    /// Clicks a button that downloads `file` and returns its contents. The file stays in
-    /// `target/downloads`.
+    /// Clicks a button that downloads `file` and returns its contents.
     pub async fn download(&self, button: &str, file: &str) -> Vec<u8> {
-        let folder = root().join("target/downloads");
-        let path = folder.join(file);
-        fs::create_dir_all(&folder).expect("target can be written");
-        if path.exists() {
-            fs::remove_file(&path).expect("target can be written");
-        }
-        let params = json!({ "behavior": "allow", "downloadPath": folder });
+        // Tests run in parallel and save files of the same name.
+        let folder = tempfile::tempdir().expect("a temporary directory can be created");
+        let path = folder.path().join(file);
+        let params = json!({ "behavior": "allow", "downloadPath": folder.path() });
         self.cdp("Browser.setDownloadBehavior", params).await;
         self.click(button).await;
         // Chromium creates an empty file first, and then moves the complete one there.
