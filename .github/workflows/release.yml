@@ -106,7 +106,8 @@ jobs:
     needs: wheels
     runs-on: ubuntu-latest
     # The first release waits about an hour for the rate limit on new crates.
-    timeout-minutes: 90
+    # The first release waits ten minutes for each new crate after the fifth.
+    timeout-minutes: 240
     environment: release
     permissions:
       contents: read
