@@ -19,7 +19,8 @@ pub struct File {
 pub static FILES: &[File] = &include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
 /// The error message for a binary without the web app.
-pub const NO_PAGE: &str = "this binary has no page: run `make build`, which builds the page, too";
+pub const NO_PAGE: &str =
+    "this binary has no page: `make run` builds and opens the lab, and `make build` embeds it here";
 
 /// Looks up the file for a URL path; `/` maps to `index.html`.
 pub fn find(path: &str) -> Option<&'static File> {

@@ -102,10 +102,6 @@ pub fn run(args: &ServeArgs) -> Result<(), Failure> {
 }
 
 fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
-    let wants_page = !args.redis.no_page;
-    if wants_page && !args.redis.redis && web_assets::FILES.is_empty() {
-        return Err(Failure::new(web_assets::NO_PAGE));
-    }
     let nodes = args.redis.redis.then(|| args.redis.ports()).flatten();
     args.redis.refuse_contradictions()?;
     if !args.allow_host.is_empty() && !args.redis.redis && lesson.is_none() {
@@ -113,6 +109,9 @@ fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
             "--allow-host does nothing here: the lab answers to every name. It is for a LESSON.md \
              of yours, and for --redis",
         ));
+    }
+    if !args.redis.redis && web_assets::FILES.is_empty() {
+        return Err(Failure::new(web_assets::NO_PAGE));
     }
     let listener = listen::open(args.bind, args.port, nodes)?;
     let address = listener.local_addr()?;

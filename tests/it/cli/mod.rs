@@ -127,11 +127,8 @@ fn warnings_are_printed_and_fail_nothing() {
     fs::create_dir(folder.join("course")).unwrap();
     let lesson = format!("{NEW_LESSON}```quizz\nWhich?\n( ) a\n(x) b\n```\n");
     fs::write(folder.join("course/mine.md"), lesson).unwrap();
-    let calls: [&[&str]; 3] = [
-        &["test", "course", "--strict"],
-        &["test", "course", "--seeds", "2"],
-        &["site", "course", "--out", "public"],
-    ];
+    let calls: [&[&str]; 2] =
+        [&["test", "course", "--strict"], &["test", "course", "--seeds", "2"]];
     for args in calls {
         let output = hashslot(&folder, args, "");
         let warnings = text(&output.stderr);

@@ -1,0 +1,4 @@
+//! The commands that need the page embedded in the binary, tested without a browser.
+
+mod serve;
+mod site;
