@@ -5,6 +5,8 @@
 mod addresses;
 mod class;
 mod cli;
+#[cfg(unix)]
+mod conformance_parts;
 mod diagnosis;
 mod docs;
 mod doctor;
