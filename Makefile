@@ -2,9 +2,9 @@
 
 # For `make run` and `make watch`: options of `hashslot serve`, such as ARGS="--no-open --port 9000".
 ARGS ?=
-# For `make test`: the areas to test, such as PARTS="lessons docs"; everything if it is empty.
+# For `make test`: the areas to test, such as PARTS="lessons docs"; if empty, all that need only Rust.
 # For `make bench`: what to measure, such as PARTS="clients groups"; everything if it is empty.
-# For `make conformance`: what to check, such as PARTS="servers fuzz"; everything if it is empty.
+# For `make conformance`: what to check, such as PARTS="replay fuzz"; if empty, all that has not passed.
 PARTS ?=
 # For `make clients`: further clients, such as CLIENTS='"Jedis 6=java -cp jedis.jar:. Steady"'.
 CLIENTS ?=
@@ -17,11 +17,11 @@ help: ## List these targets
 run: ## Build the lab, serve it, and open it in the browser
 	@.ci/setup build
 	@[ -e target/site/index.html ] || echo "Building the lab (about eight minutes on two cores, only the first time) ..."
-	cargo xtask run $(ARGS)
+	cargo run --package xtask -- run $(ARGS)
 
 watch: ## The same, and update the page whenever a lesson, a style sheet or its code changes
 	@.ci/setup build
-	cargo xtask watch $(ARGS)
+	cargo run --package xtask -- watch $(ARGS)
 
 build: app ## Build the page and the program, without starting it
 	cargo build --bin hashslot
@@ -29,7 +29,7 @@ build: app ## Build the page and the program, without starting it
 install: app ## Install the optimised program, with its page, into cargo's bin folder
 	cargo install --locked --force --path cli
 
-test: ## Run the tests that give the same verdict every time; PARTS selects areas
+test: ## Run the tests that need only Rust; PARTS selects areas
 	.ci/tests $(PARTS)
 
 conformance: ## Check against real clusters in real time, and try the packages; needs an idle machine
@@ -63,8 +63,9 @@ clients: ## Watch client libraries in ten situations, and write the table of doc
 	.ci/setup conformance
 	cargo run -p hashslot-tests --features tools --bin clients -- $(CLIENTS)
 
-soak: ## Run both tiers with many more seeds, calls, trials and scripts; takes hours
+soak: ## Run all tiers with many more seeds, calls, trials and scripts; takes hours
 	HASHSLOT_SEEDS=10000 HASHSLOT_CALLS=1000000 HASHSLOT_SCRIPTS=1000 .ci/tests
+	HASHSLOT_SEEDS=10000 HASHSLOT_CALLS=1000000 HASHSLOT_SCRIPTS=1000 .ci/tests e2e
 	HASHSLOT_SEEDS=10000 HASHSLOT_CALLS=1000000 HASHSLOT_SCRIPTS=1000 HASHSLOT_TRIALS=40 \
 	    .ci/conformance servers
 	.ci/fuzz 600

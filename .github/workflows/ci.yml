@@ -1,4 +1,4 @@
-# Runs the three parts of .ci/run in parallel, for every pull request and every change of main.
+# Runs the four parts of .ci/run in parallel, for every pull request and every change of main.
 name: ci
 on:
   pull_request:
@@ -16,7 +16,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: test, command: make test, minutes: 45 }
+          - { name: test, command: make test, minutes: 35 }
+          - { name: e2e, command: make test PARTS=e2e, minutes: 45 }
           - { name: lint, command: make lint, minutes: 25 }
           - { name: real-nodes, command: .ci/real-nodes, minutes: 35 }
     runs-on: ubuntu-latest
@@ -42,8 +43,29 @@ jobs:
           cache-directories: .tools
           save-if: ${{ github.ref == 'refs/heads/main' }}
       - run: ${{ matrix.command }}
-      - if: failure() && matrix.name == 'test'
+      - if: failure() && matrix.name == 'e2e'
         uses: actions/upload-artifact@v4
         with:
           name: screenshots
           path: target/screenshots
+  # The README's commands, without root, on another system and on the `rust-version` of Cargo.toml.
+  portable:
+    name: ${{ matrix.os }}, Rust ${{ matrix.rust }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: macos-latest, rust: stable }
+          - { os: ubuntu-latest, rust: "1.92" }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    env:
+      RUSTUP_TOOLCHAIN: ${{ matrix.rust }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - uses: Swatinem/rust-cache@v2
+        with:
+          save-if: ${{ github.ref == 'refs/heads/main' }}
+      - run: make test
+      - run: make site

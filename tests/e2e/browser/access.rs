@@ -17,7 +17,7 @@ async fn axe_finds_nothing_serious_on_any_screen() {
             if scene.is_for_projector { &[Screen::PROJECTOR] } else { &SCREENS };
         let looks = screens.iter().flat_map(|&it| [(it, Theme::Light), (it, Theme::Dark)]);
         let mut looks: Vec<(Screen, Theme)> = looks.collect();
-        // `make test` audits each scene in one screen and theme, in rotation; `make conformance`
+        // `.ci/run` audits each scene in one screen and theme, in rotation; `make conformance`
         // audits all.
         if !seeds::is_thorough() {
             looks = vec![looks[index % looks.len()]];
@@ -78,7 +78,7 @@ async fn every_stop_of_the_keyboard_is_seen() {
     let names = ["after-the-failover", "own-runs", "beliefs", "counter-run"];
     let mut problems = Vec::new();
     for (index, scene) in SCENES.iter().filter(|scene| names.contains(&scene.name)).enumerate() {
-        // `make test` checks each scene on one screen, in rotation.
+        // `.ci/run` checks each scene on one screen, in rotation.
         let usual = [SCREENS[index % SCREENS.len()]];
         let screens: &[Screen] = if seeds::is_thorough() { &SCREENS } else { &usual };
         let page = scene.open(&browser, &server.url, screens[0], Theme::Light).await;

@@ -1,6 +1,6 @@
 //! Plays lessons with real input: the keyboard only, the mouse, and touch on a phone.
 //!
-//! `make test` plays one lesson with each device. `make conformance` plays all with the keyboard
+//! `.ci/run` plays one lesson with each device. `make conformance` plays all with the keyboard
 //! and a third each with mouse and touch, and `make soak` all with every device.
 
 use hashslot_core::lab::BUILTIN_LESSONS;

@@ -146,7 +146,7 @@ async fn shipped_lessons_and_a_file_from_windows_come_back_unchanged() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
-    // `make test` copies every tenth, which includes a level and an incident.
+    // `.ci/run` copies every tenth, which includes a level and an incident.
     let is_listed = |lesson: &&BuiltinLesson| {
         lesson.is_level() || lesson.is_incident() || course_order().any(|id| id == lesson.id)
     };

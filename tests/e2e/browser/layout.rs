@@ -1,4 +1,4 @@
-//! Nothing covers the text, the task or the next action on a small screen. `make test` checks one
+//! Nothing covers the text, the task or the next action on a small screen. `.ci/run` checks one
 //! lesson on each screen, and an incident; `make conformance` checks all of them on all screens.
 
 use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS};

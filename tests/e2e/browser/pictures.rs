@@ -1,4 +1,4 @@
-//! The picture checks of `all_lessons` at further sizes. `make test` inspects one lesson at all
+//! The picture checks of `all_lessons` at further sizes. `.ci/run` inspects one lesson at all
 //! sizes. `make conformance` inspects every lesson at all sizes, in Chromium and in Firefox.
 
 use hashslot_core::lab::BUILTIN_LESSONS;

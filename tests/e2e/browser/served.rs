@@ -70,7 +70,7 @@ async fn a_served_cluster_fits_every_screen_and_everybody_can_use_it() {
     let served = stepped();
     let mut breaches = Vec::new();
     for (screen, name) in [(Screen::DESKTOP, "desktop"), (Screen::PHONE, "phone")] {
-        // `make test` covers two of the four combinations.
+        // `.ci/run` covers two of the four combinations.
         let usual = if screen == Screen::PHONE { Theme::Dark } else { Theme::Light };
         for theme in [Theme::Light, Theme::Dark] {
             if theme != usual && !is_thorough() {

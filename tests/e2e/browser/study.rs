@@ -20,7 +20,7 @@ async fn opened(steps: &str, tab: &str) -> Option<(Browser, FileServer, Page)> {
 async fn inspect(page: &Page, name: &str) {
     for theme in [Theme::Dark, Theme::Light] {
         page.set_theme(theme).await;
-        // `make test` covers two of the six combinations.
+        // `.ci/run` covers two of the six combinations.
         let screens: &[Screen] = match theme {
             _ if is_thorough() => &[Screen::PHONE, Screen::TABLET, Screen::DESKTOP],
             Theme::Dark => &[Screen::PHONE],
