@@ -2,10 +2,9 @@
 //!
 //! The differences are listed here by hand. A test checks the command list against a real server.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_core::node::specs;
-use hashslot_core::store::Spec;
 
 /// Commands that are implemented but can differ from the real server, each with the difference.
 pub const DIFFERENT: &[(&str, &str)] = &[
@@ -20,49 +19,45 @@ pub const ABSENT: &[(&str, &str, &str)] = &[];
 const HEAD: &str = "\
 # Commands
 
-Every command of Redis 7.0.15, and what you can expect of it on a simulated node of a cluster.
-*Works* means: the reply is the same as on the real server, except for things that Redis leaves
-open, such as the order of the members of a set. What holds for all commands, and what is different
-without a cluster, is on the page [Fidelity](FIDELITY.md).
+The commands of Redis 7.0.15 on a simulated cluster node. A command *works* if its reply is that of
+the real server, apart from what Redis leaves unspecified, such as the order of a set's members.
+[Fidelity](FIDELITY.md) has the limits that all commands share, and what differs without a cluster.
+`COMMAND DOCS name` describes a command.
+
+As in Redis, cluster mode refuses FAILOVER, MOVE, REPLICAOF, SLAVEOF and SWAPDB, and SELECT accepts
+only database 0. There are no modules: MODULE LIST is empty, and MODULE LOAD, LOADEX and UNLOAD are
+disabled.
 
 ";
 
 /// Generates the contents of `docs/COMMANDS.md`.
 pub fn page() -> String {
-    let mut groups: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
-    let mut add = |group, name: &str, cells: String| {
-        groups.entry(group).or_default().insert(name.replace('|', " "), cells);
-    };
+    let mut groups: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
     for spec in specs() {
-        let different = DIFFERENT.iter().find(|(name, _)| *name == spec.name);
-        let state = different.map_or("works", |(_, how)| how);
-        add(spec.group.name(), spec.name, format!("{} | {state}", summary(spec)));
+        groups.entry(spec.group.name()).or_default().insert(display_name(spec.name));
     }
-    for (name, group, why) in ABSENT {
-        add(group, name, format!("| **missing:** {why}"));
-    }
-    let all: usize = groups.values().map(BTreeMap::len).sum();
-    let work = all - DIFFERENT.len() - ABSENT.len();
+    let implemented: usize = groups.values().map(BTreeSet::len).sum();
+    let (work, all) = (implemented - DIFFERENT.len(), implemented + ABSENT.len());
     let mut page = format!(
-        "{HEAD}**{work} of {all} commands work**, subcommands included. {} differ in something, \
-         and {} are missing.\n",
-        DIFFERENT.len(),
-        ABSENT.len()
+        "{HEAD}**{work} of {all} commands work**, subcommands included.\n\n\
+         ## Exceptions\n\n| command | difference |\n|---|---|\n"
     );
-    for (group, commands) in groups {
-        page += &format!(
-            "\n## {}\n\n| command | what it does | state |\n|---|---|---|\n",
-            title(group)
-        );
-        for (name, cells) in commands {
-            page += &format!("| {} | {cells} |\n", name.to_ascii_uppercase());
-        }
+    for (name, how) in DIFFERENT {
+        page += &format!("| {} | {how} |\n", display_name(name));
+    }
+    for (name, _, why) in ABSENT {
+        page += &format!("| {} | **missing:** {why} |\n", display_name(name));
+    }
+    page += "\n## Commands by group\n\n| group | commands |\n|---|---|\n";
+    for (group, names) in groups {
+        page += &format!("| {} | {} |\n", title(group), Vec::from_iter(names).join(", "));
     }
     page
 }
 
-fn summary(spec: &Spec) -> String {
-    spec.summary.trim_end_matches('.').replace('|', "\\|")
+/// Turns `script|debug` into `SCRIPT DEBUG`.
+fn display_name(name: &str) -> String {
+    name.replace('|', " ").to_ascii_uppercase()
 }
 
 fn title(group: &str) -> String {
