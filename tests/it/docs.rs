@@ -100,11 +100,11 @@ fn evidence_describes_each_rule_and_names_its_tests() {
 fn fidelity_and_evidence_agree_on_which_rules_differ() {
     let fidelity = read(&root().join("docs/FIDELITY.md"));
     let evidence = read(&root().join("tests/EVIDENCE.md"));
-    let listed: Vec<_> = rules(&fidelity).iter().map(|row| (row[0], row[1] != "None.")).collect();
+    let listed: Vec<_> = rules(&fidelity).iter().map(|row| row[0]).collect();
     let expected: Vec<_> = rules(&evidence)
         .iter()
-        .map(|row| (row[0], row[1].contains("[Differs](")))
-        .filter(|&(name, differs)| differs || listed.contains(&(name, false)))
+        .filter(|row| row[1].contains("[Differs]("))
+        .map(|row| row[0])
         .collect();
     assert!(listed.len() > 50);
     assert_eq!(listed, expected);

@@ -1,4 +1,4 @@
-//! Every rule that a replay report can name appears in `docs/FIDELITY.md`.
+//! Every rule that a replay report can name appears in `tests/EVIDENCE.md`.
 
 use std::fs;
 use std::path::Path;
@@ -7,7 +7,7 @@ use hashslot::real::diff::all_rules;
 
 #[test]
 fn every_rule_that_may_be_named_is_on_the_page() {
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/FIDELITY.md");
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("EVIDENCE.md");
     let page = fs::read_to_string(page).expect("the page is there");
     for rule in all_rules() {
         let heading = format!("\n## {}\n", rule.section);

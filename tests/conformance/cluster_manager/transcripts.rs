@@ -71,7 +71,7 @@ fn difference(expected: &str, shown: &str) -> Option<String> {
     ))
 }
 
-/// Replays a session. Nodes, real ones too, may lose a slot that is moved back (docs/FIDELITY.md,
+/// Replays a session. Nodes, real ones too, may lose a slot that is moved back (tests/EVIDENCE.md,
 /// "Epochs and slots") and then never agree; in that case the session is retried once. Any other
 /// panic is propagated.
 fn play(session: &Session, side: Side) -> Option<SessionResult> {

@@ -87,7 +87,7 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
     assert!(page.starts_with("<!doctype html>") && page.ends_with("</html>\n"));
     assert!(page.contains("DEBUG HTSTATS-KEY &lt;script&gt;") && !page.contains("<script>"));
     assert!(!page.contains("http") && !page.contains("src="), "it needs nothing else");
-    assert!(page.contains("FIDELITY.md") && page.contains("different"));
+    assert!(page.contains("EVIDENCE.md") && page.contains("different"));
 }
 
 #[test]

@@ -1,5 +1,5 @@
 //! Mutation tests for replay: a deliberately wrong simulator rule must be detected at the right
-//! step and attributed to the right rule of `docs/FIDELITY.md`. The same real run must equal the
+//! step and attributed to the right rule of `tests/EVIDENCE.md`. The same real run must equal the
 //! correct simulator, which shows that the mutation is the cause.
 
 use std::sync::Arc;

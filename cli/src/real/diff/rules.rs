@@ -1,4 +1,4 @@
-//! Maps a difference to the rule of `docs/FIDELITY.md` that it probably concerns.
+//! Maps a difference to the rule of `tests/EVIDENCE.md` that it probably concerns.
 //!
 //! Lookup tables, tried in order, match a keyword of the step or of the observation. A rule is
 //! identified by its section in that document and the first words of its table row.
@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::difference::{Kind, Mismatch};
 
-/// A row of a table in `docs/FIDELITY.md`.
+/// A row of a table in `tests/EVIDENCE.md`.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct Rule {
     pub section: &'static str,
@@ -88,7 +88,7 @@ static SLOW_EXIT: Rule = rule(NETWORK, "The end of a killed process takes a mome
 static SLOW_START: Rule = rule(NETWORK, "The start of a process takes a moment");
 static RETRANSMIT: Rule = rule(NETWORK, "Data that does not arrive is sent again after 200 ms");
 
-/// Returns every rule, so a test can check that the fidelity document has them all.
+/// Returns every rule, so a test can check that `tests/EVIDENCE.md` has them all.
 pub fn all() -> Vec<&'static Rule> {
     vec![
         &LINKS,

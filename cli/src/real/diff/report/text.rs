@@ -157,9 +157,9 @@ pub(super) fn place_of(one: &Difference) -> String {
     }
 }
 
-/// Formats the reference to a difference's rule in the fidelity document.
+/// Formats the reference to a difference's rule in `tests/EVIDENCE.md`.
 pub(super) fn rule_of(one: &Difference) -> String {
-    format!("docs/FIDELITY.md, {}: \"{} ...\"", one.rule.section, one.rule.row)
+    format!("tests/EVIDENCE.md, {}: \"{} ...\"", one.rule.section, one.rule.row)
 }
 
 fn put(out: &mut String, line: &str) {
