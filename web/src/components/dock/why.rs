@@ -131,7 +131,7 @@ fn why_buttons(shown: &ViewState, position: Option<usize>, client: &LabClient) -
 /// Renders the name of the Redis function that decided an event.
 fn rule(function: &str) -> Html {
     let title =
-        t!("The Redis function that decides this. docs/FIDELITY.md says how it is modelled.");
+        t!("The Redis function that decides this. tests/EVIDENCE.md says how it is modelled.");
     html! {
         <p class="rule" {title}>
             { markup!("rule: {function}", function = html! { <code>{ function }</code> }) }
