@@ -11,6 +11,7 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::UNIX_EPOCH;
 use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
@@ -19,7 +20,11 @@ fn main() -> io::Result<()> {
     let site = find_site(&out)?;
     // Create the directory, because cargo reruns the script on every build if a watched path is
     // missing.
-    fs::create_dir_all(&site)?;
+    if !site.exists() {
+        fs::create_dir_all(&site)?;
+        // Backdate it where the system allows, or cargo sees a change and compiles the crate again.
+        let _ = fs::File::open(&site).and_then(|folder| folder.set_modified(UNIX_EPOCH));
+    }
     // `index.html` has a hash of all embedded files. The directory also gets the static pages,
     // which this program writes, and which must not cause a rebuild.
     let index = site.join("index.html");
