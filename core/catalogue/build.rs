@@ -7,6 +7,8 @@
 //! A wasm build embeds only each lesson's front matter, and with the feature `runtime-catalogue`
 //! nothing: it then does not depend on any lesson file.
 
+#![allow(clippy::disallowed_methods, reason = "a build script reads and writes files")]
+
 mod scan;
 
 use std::path::PathBuf;

@@ -3,6 +3,8 @@
 //! A packaged crate can hold only its own folder, so `texts` has symlinks into the repository,
 //! unless git creates none.
 
+#![allow(clippy::disallowed_methods, reason = "a build script reads and writes files")]
+
 use std::path::PathBuf;
 use std::{env, fs, io};
 

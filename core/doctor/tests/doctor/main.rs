@@ -1,6 +1,8 @@
 //! Tests of the doctor through its public interface.
 
 #![allow(clippy::unwrap_used)]
+#![allow(clippy::disallowed_methods, reason = "tests read fixtures")]
+#![allow(clippy::disallowed_types, reason = "a test runs a remedy in `sh`")]
 
 mod containers;
 mod errors;

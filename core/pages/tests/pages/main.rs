@@ -1,6 +1,7 @@
 //! Tests of the static pages that need no browser.
 
 #![allow(clippy::unwrap_used)]
+#![allow(clippy::disallowed_methods, reason = "tests read fixtures")]
 
 mod answers;
 mod built_in;
