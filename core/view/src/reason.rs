@@ -10,7 +10,7 @@ use crate::{Because, EventDescription, Names, describe_event, rule_of, why};
 pub struct Reason {
     /// The description of the event at this link of the chain.
     pub told: EventDescription,
-    /// The Redis C function whose logic produced the event, as named in `docs/FIDELITY.md`.
+    /// The Redis C function whose logic produced the event, as named in `tests/EVIDENCE.md`.
     pub rule: Option<String>,
     /// Contributing events, such as a second vote or another failure report.
     pub also: Vec<EventDescription>,

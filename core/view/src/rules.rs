@@ -1,8 +1,8 @@
 //! Rules: maps each event to the Redis function that decides it.
 //!
-//! The names let a reader check an explanation against the Redis source or `docs/FIDELITY.md`. User
-//! steps, network events and hazards (which no node observes) have no rule. A test checks that
-//! FIDELITY.md mentions every name.
+//! The names let a reader check an explanation against the Redis source or `tests/EVIDENCE.md`.
+//! User steps, network events and hazards (which no node observes) have no rule. A test checks that
+//! EVIDENCE.md mentions every name.
 
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{Event, EventKind};
@@ -106,7 +106,7 @@ pub const RULES: [&str; 47] = [
     SENTINEL_FAILOVER,
 ];
 
-/// Names the Redis C function whose logic produces `event`, if any; see `docs/FIDELITY.md`.
+/// Names the Redis C function whose logic produces `event`, if any; see `tests/EVIDENCE.md`.
 pub fn rule_of(event: &Event) -> Option<&'static str> {
     match &event.kind {
         EventKind::Fact(fact) => super::facts::rule_of(fact),

@@ -1,7 +1,8 @@
 # SUMMARY
 #
 #   kubectl apply -f FILE                                 start it
-#   kubectl wait --for=condition=complete job/hashslot    wait until it is ready
+#   kubectl wait --for=condition=complete job/hashslot --timeout=10m
+#                                                         wait until it is ready
 #   kubectl exec -it hashslot-0 -- REACH
 #   kubectl delete -f FILE                                stop it; its volumes stay
 apiVersion: v1

@@ -9,12 +9,13 @@
 //! 2. Without NOW, the server pauses writes and waits for its replicas to catch up, for at most
 //!    `shutdown-timeout`.
 //! 3. With SAFE and without FORCE, a master with slots keeps running (Valkey 9).
-//! 4. The server fsyncs the AOF, and saves a snapshot if there are save points or with SAVE.
+//! 4. The server fsyncs the AOF, and saves a snapshot if there are save points or with SAVE. If
+//!    the save fails on a full disk, it keeps running, unless FORCE was given.
 //! 5. With FAILOVER, the last replica that has acknowledged the whole stream is told, in the
 //!    stream, to run CLUSTER FAILOVER FORCE (Valkey 9).
 //!
-//! How we differ: saving cannot fail. A master finds a replica's node id by its port; in Valkey the
-//! replica sends it in the handshake.
+//! How we differ: a master finds a replica's node id by its port; in Valkey the replica sends it in
+//! the handshake.
 
 use bytes::Bytes;
 use hashslot_base::ConnId;
