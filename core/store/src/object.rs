@@ -35,7 +35,7 @@ pub(super) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "object|encoding",
-            summary: "In which form the value of a key is kept",
+            summary: "Get the internal encoding of a key's value",
             ..OBJECT
         },
         run: |call| {
@@ -46,7 +46,7 @@ pub(super) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "object|refcount",
-            summary: "How many keys share the value of a key",
+            summary: "Get the reference count of a key's value",
             ..OBJECT
         },
         run: |call| {
@@ -55,13 +55,17 @@ pub(super) const COMMANDS: &[DataCommand] = &[
         },
     },
     DataCommand {
-        spec: Spec { name: "object|idletime", summary: "For how long nobody used a key", ..OBJECT },
+        spec: Spec {
+            name: "object|idletime",
+            summary: "Get a key's idle time in seconds",
+            ..OBJECT
+        },
         run: |call| access_stat(call, AccessStat::Idle),
     },
     DataCommand {
         spec: Spec {
             name: "object|freq",
-            summary: "How often a key is used",
+            summary: "Get a key's LFU access counter",
             since: "4.0.0",
             ..OBJECT
         },
@@ -73,7 +77,7 @@ pub(super) const COMMANDS: &[DataCommand] = &[
             arity: -3,
             flags: Flags::READONLY,
             usage: "key [SAMPLES count]",
-            summary: "How much memory a key takes",
+            summary: "Estimate a key's memory usage in bytes",
             since: "4.0.0",
             group: Group::Server,
             tips: &[],

@@ -23,31 +23,41 @@ use crate::server::Server;
 
 pub(super) static SUBCOMMANDS: &[Subcommand] = &[
     Subcommand {
-        spec: spec("cluster|addslots", -3, "slot [slot ...]", "Take slots that nobody owns."),
+        spec: spec(
+            "cluster|addslots",
+            -3,
+            "slot [slot ...]",
+            "Assign unassigned slots to this node.",
+        ),
         run: |cluster, _, args, server| {
             cluster.change_slots(Change::Add, parse_slot_list(args), server)
         },
     },
     Subcommand {
-        spec: range_spec("cluster|addslotsrange", "Take ranges of slots that nobody owns."),
+        spec: range_spec("cluster|addslotsrange", "Assign unassigned slot ranges to this node."),
         run: |cluster, _, args, server| {
             cluster.change_slots(Change::Add, parse_slot_ranges(args), server)
         },
     },
     Subcommand {
-        spec: spec("cluster|delslots", -3, "slot [slot ...]", "Forget who owns slots."),
+        spec: spec(
+            "cluster|delslots",
+            -3,
+            "slot [slot ...]",
+            "Mark slots as unassigned on this node.",
+        ),
         run: |cluster, _, args, server| {
             cluster.change_slots(Change::Delete, parse_slot_list(args), server)
         },
     },
     Subcommand {
-        spec: range_spec("cluster|delslotsrange", "Forget who owns ranges of slots."),
+        spec: range_spec("cluster|delslotsrange", "Mark slot ranges as unassigned on this node."),
         run: |cluster, _, args, server| {
             cluster.change_slots(Change::Delete, parse_slot_ranges(args), server)
         },
     },
     Subcommand {
-        spec: spec("cluster|flushslots", 2, "", "Let go of all slots of this node."),
+        spec: spec("cluster|flushslots", 2, "", "Unassign all slots of this node."),
         run: flush_slots,
     },
 ];

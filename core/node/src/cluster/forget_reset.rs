@@ -67,33 +67,38 @@ impl Blacklist {
 
 pub(super) static SUBCOMMANDS: &[Subcommand] = &[
     Subcommand {
-        spec: spec("cluster|forget", 3, "node-id", "Take a node out of this node's table."),
+        spec: spec("cluster|forget", 3, "node-id", "Remove a node from the node table."),
         run: forget,
     },
     Subcommand {
         spec: Spec {
             flags: Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::STALE),
-            ..spec("cluster|reset", -2, "[HARD|SOFT]", "Take this node out of the cluster.")
+            ..spec("cluster|reset", -2, "[HARD|SOFT]", "Reset this node's cluster state.")
         },
         run: reset,
     },
     Subcommand {
-        spec: spec("cluster|saveconfig", 2, "", "Write nodes.conf now."),
+        spec: spec("cluster|saveconfig", 2, "", "Save nodes.conf to disk."),
         run: |cluster, _, _, _| {
             cluster.save_config();
             Ok(Reply::ok())
         },
     },
     Subcommand {
-        spec: varying_query(spec("cluster|links", 2, "", "The bus links of this node, both ways."))
-            .since("7.0.0"),
+        spec: varying_query(spec(
+            "cluster|links",
+            2,
+            "",
+            "List inbound and outbound cluster bus links.",
+        ))
+        .since("7.0.0"),
         run: |cluster, _, _, server| Ok(introspection::links(cluster, server)),
     },
     Subcommand {
         spec: Spec {
             flags: Flags::LOADING.with(Flags::STALE),
             since: "5.0.0",
-            ..spec("cluster|help", 2, "", "The subcommands and what they do.")
+            ..spec("cluster|help", 2, "", "List the subcommands.")
         },
         run: |_, _, _, _server| Ok(help_lines(introspection::HELP)),
     },

@@ -36,7 +36,7 @@ pub(super) static SUBCOMMANDS: &[Subcommand] = &[Subcommand {
         "cluster|setslot",
         -4,
         "slot IMPORTING node-id|MIGRATING node-id|NODE node-id|STABLE",
-        "Open a slot, close it, or say whose it is.",
+        "Set a slot's migration state or owner.",
     ),
     run: set_slot,
 }];

@@ -31,7 +31,7 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
             arity: -2,
             flags: NO_AUTH_OK,
             usage: "[username] password",
-            summary: "Say who one is.",
+            summary: "Authenticate the connection.",
             group: Group::Connection,
             hides: |args, place| args.len() <= 3 && place > 0,
             ..Spec::BLANK
@@ -44,7 +44,7 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
             arity: -1,
             flags: NO_AUTH_OK,
             usage: "[protover [AUTH username password] [SETNAME clientname]]",
-            summary: "Greet the server, and choose the protocol.",
+            summary: "Negotiate the protocol version, and optionally authenticate.",
             since: "6.0.0",
             group: Group::Connection,
             hides: |args, place| Spec::is_after(args, "auth", 2, place, 2),

@@ -325,7 +325,7 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             flags: ADMIN_WITH_DATA.with(Flags::NO_MULTI),
-            ..spec("save", 1, "", "Make a snapshot of the keys.")
+            ..spec("save", 1, "", "Save an RDB snapshot synchronously.")
         },
         run: Handler::Reply(|server, _, _| {
             server.require_no_child()?;
@@ -333,7 +333,7 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("bgsave", -1, "[SCHEDULE]", "Make a snapshot of the keys aside."),
+        spec: spec("bgsave", -1, "[SCHEDULE]", "Save an RDB snapshot in the background."),
         run: Handler::Reply(|server, _, args| {
             match &args[1..] {
                 [] => {}
@@ -346,7 +346,7 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("bgrewriteaof", 1, "", "Write the append-only file anew."),
+        spec: spec("bgrewriteaof", 1, "", "Rewrite the AOF in the background."),
         run: Handler::Reply(|server, _, _| {
             server.block_for_fork();
             server.rewrite_aof();
@@ -361,14 +361,14 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
             flags: LOADING_STALE.with(Flags::FAST),
             tips: &["nondeterministic_output"],
             categories: Some(Categories::ADMIN.with(Categories::DANGEROUS)),
-            ..spec("lastsave", 1, "", "When the last snapshot was made.")
+            ..spec("lastsave", 1, "", "Get the Unix time of the last save.")
         },
         run: Handler::Reply(|server, _, _| Ok(Reply::Integer(server.disk.saved_at_s as i64))),
     },
     ServerCommand {
         spec: Spec {
             flags: ADMIN.with(Flags::NO_MULTI).with(Flags::ALLOW_BUSY),
-            ..spec("shutdown", -1, "[NOSAVE | SAVE] [NOW] [FORCE] [ABORT]", "End the process.")
+            ..spec("shutdown", -1, "[NOSAVE | SAVE] [NOW] [FORCE] [ABORT]", "Shut down the server.")
         },
         run: Handler::WithMode(super::shutdown::command),
     },

@@ -110,7 +110,6 @@ fn truncate_args(spec: &Spec, args: &[Bytes]) -> Vec<Bytes> {
 const fn spec(name: &'static str, arity: i32, usage: &'static str) -> Spec {
     const COMMON: Spec = Spec {
         flags: LOADING_STALE.with(Flags::ADMIN),
-        summary: "The calls that took long.",
         since: "2.2.12",
         group: Group::Server,
         ..Spec::BLANK
@@ -121,11 +120,12 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str) -> Spec {
 pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: spec("slowlog|get", -2, "[count]")
+            .summary("Get the latest slow log entries.")
             .tips(&["request_policy:all_nodes", "nondeterministic_output"]),
         run: Handler::Reply(|server, _, args| slowlog_get(&server.slow_log, args)),
     },
     ServerCommand {
-        spec: spec("slowlog|len", 2, "").tips(&[
+        spec: spec("slowlog|len", 2, "").summary("Count the slow log entries.").tips(&[
             "request_policy:all_nodes",
             "response_policy:agg_sum",
             "nondeterministic_output",
@@ -136,6 +136,7 @@ pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
     },
     ServerCommand {
         spec: spec("slowlog|reset", 2, "")
+            .summary("Clear the slow log.")
             .tips(&["request_policy:all_nodes", "response_policy:all_succeeded"]),
         run: Handler::Reply(|server, _, _| {
             server.slow_log.entries.clear();
@@ -145,7 +146,7 @@ pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             flags: LOADING_STALE,
-            summary: "What there is of this command.",
+            summary: "List the subcommands.",
             since: "6.2.0",
             ..spec("slowlog|help", 2, "")
         },

@@ -72,7 +72,7 @@ const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {
 }
 
 pub(super) const COMMANDS: &[ServerCommand] = &[
-    ServerCommand { spec: spec("multi", 1, "Begin to queue calls."), run: Handler::Reply(multi) },
+    ServerCommand { spec: spec("multi", 1, "Start a transaction."), run: Handler::Reply(multi) },
     ServerCommand {
         spec: Spec {
             flags: LOADING_STALE
@@ -80,12 +80,12 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
                 .with(Flags::SKIP_SLOWLOG)
                 .with(Flags::NOT_QUEUED)
                 .with(Flags::ENDS_MULTI),
-            ..spec("exec", 1, "Run all queued calls.")
+            ..spec("exec", 1, "Execute the transaction.")
         },
         run: Handler::WithMode(exec),
     },
     ServerCommand {
-        spec: Spec { since: "2.0.0", ..spec("discard", 1, "Forget all queued calls.") },
+        spec: Spec { since: "2.0.0", ..spec("discard", 1, "Discard the transaction.") },
         run: Handler::Reply(discard),
     },
     ServerCommand {
@@ -94,16 +94,12 @@ pub(super) const COMMANDS: &[ServerCommand] = &[
             keys: KeySpec::ALL,
             since: "2.2.0",
             uses: &[KeyUse::READS_METADATA],
-            ..spec("watch", -2, "Have EXEC fail if a key changes before it.")
+            ..spec("watch", -2, "Abort the next EXEC if any of the keys changes.")
         },
         run: Handler::Reply(watch::watch),
     },
     ServerCommand {
-        spec: Spec {
-            flags: BUSY_OK,
-            since: "2.2.0",
-            ..spec("unwatch", 1, "Watch no key any more.")
-        },
+        spec: Spec { flags: BUSY_OK, since: "2.2.0", ..spec("unwatch", 1, "Unwatch all keys.") },
         run: Handler::Reply(watch::unwatch),
     },
 ];

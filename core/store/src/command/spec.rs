@@ -318,6 +318,11 @@ impl Spec {
         Spec { since, ..self }
     }
 
+    /// Sets the one-line description.
+    pub const fn summary(self, summary: &'static str) -> Spec {
+        Spec { summary, ..self }
+    }
+
     /// Returns the spec with `tips` replaced.
     pub const fn tips(self, tips: &'static [&'static str]) -> Spec {
         Spec { tips, ..self }

@@ -80,7 +80,7 @@ pub(super) const COMMANDS: &[DataCommand] = &[
             flags: WRITE_GROW.with(Flags::MOVABLE_KEYS).with(Flags::READS_OTHERS),
             usage: "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] \
                     [ASC|DESC] [ALPHA] [STORE destination]",
-            summary: "Give the elements of a list, a set or a sorted set in order, or store them",
+            summary: "Sort a list, set or sorted set, and optionally store the result",
             rules: &[KeyRule::at(1, KeyUse::READS), BY_PATTERN, STORED],
             ..SORT
         },
@@ -92,7 +92,7 @@ pub(super) const COMMANDS: &[DataCommand] = &[
             flags: Flags::READONLY.with(Flags::MOVABLE_KEYS),
             usage: "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] \
                     [ASC|DESC] [ALPHA]",
-            summary: "Give the elements of a list, a set or a sorted set in order",
+            summary: "Sort a list, set or sorted set (read-only)",
             since: "7.0.0",
             rules: &[KeyRule::at(1, KeyUse::READS), BY_PATTERN],
             finds: None,

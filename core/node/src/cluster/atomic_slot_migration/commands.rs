@@ -16,7 +16,7 @@ pub(in crate::cluster) const SUBCOMMANDS: &[Subcommand] = &[
             "cluster|migrateslots",
             -4,
             "SLOTSRANGE start-slot end-slot [start-slot end-slot ...] NODE node-id",
-            "Move slots to another master, with all their keys.",
+            "Migrate slots atomically to another master.",
         )),
         run: migrate_slots,
     },
@@ -25,18 +25,23 @@ pub(in crate::cluster) const SUBCOMMANDS: &[Subcommand] = &[
             "cluster|getslotmigrations",
             2,
             "",
-            "The moves of slots, and how far they are.",
+            "List slot migrations and their state.",
         ))),
         run: |cluster, _, _, _| {
             Ok(Reply::Array(cluster.slot_migrations.all().iter().map(Job::reply).collect()))
         },
     },
     Subcommand {
-        spec: since_9(spec("cluster|cancelslotmigrations", 2, "", "Stop moving slots away.")),
+        spec: since_9(spec(
+            "cluster|cancelslotmigrations",
+            2,
+            "",
+            "Cancel outgoing slot migrations.",
+        )),
         run: cancel,
     },
     Subcommand {
-        spec: since_9(spec("cluster|syncslots", -3, "", "For nodes that move slots.")),
+        spec: since_9(spec("cluster|syncslots", -3, "", "Internal: coordinate a slot migration.")),
         run: sync_slots,
     },
 ];

@@ -34,7 +34,7 @@ static NEWER_SUBCOMMANDS: &[(VersionCheck, Subcommand)] = &[
     (
         |profile| profile.shards_have_ids,
         Subcommand {
-            spec: query(spec("cluster|myshardid", 2, "", "The id of this node's shard."))
+            spec: query(spec("cluster|myshardid", 2, "", "Get this node's shard ID."))
                 .since("7.2.0"),
             run: |cluster, _, _, _| {
                 Ok(cluster.shard_of(MYSELF).map_or(Reply::Null, |id| Reply::bulk(id.to_string())))
@@ -50,7 +50,7 @@ static NEWER_SUBCOMMANDS: &[(VersionCheck, Subcommand)] = &[
                     "cluster|slot-stats",
                     -4,
                     "SLOTSRANGE start-slot end-slot | ORDERBY metric [LIMIT limit] [ASC | DESC]",
-                    "How many keys and how much load the slots of this shard have.",
+                    "Get key counts and load statistics per slot.",
                 )
             }
             .tips(&["nondeterministic_output", "request_policy:all_shards"])
@@ -61,7 +61,12 @@ static NEWER_SUBCOMMANDS: &[(VersionCheck, Subcommand)] = &[
     (
         |profile| profile.commands.has_replicate_no_one,
         Subcommand {
-            spec: spec("cluster|replicate", -3, "node-id | NO ONE", "Follow a master, or none."),
+            spec: spec(
+                "cluster|replicate",
+                -3,
+                "node-id | NO ONE",
+                "Replicate a master, or stop replicating.",
+            ),
             run: replicate,
         },
     ),
@@ -154,12 +159,17 @@ static SUBCOMMANDS: &[Subcommand] = &[
             "cluster|info",
             2,
             "",
-            "The state of the cluster, as this node sees it.",
+            "Get this node's view of the cluster state.",
         )),
         run: |cluster, _, _, server| Ok(introspection::info(cluster, server)),
     },
     Subcommand {
-        spec: varying_query(spec("cluster|nodes", 2, "", "What this node believes of every node.")),
+        spec: varying_query(spec(
+            "cluster|nodes",
+            2,
+            "",
+            "List known nodes with their roles and slots.",
+        )),
         run: |cluster, client, _, server| Ok(introspection::nodes(cluster, client, server)),
     },
     Subcommand {
@@ -167,7 +177,7 @@ static SUBCOMMANDS: &[Subcommand] = &[
             "cluster|slots",
             2,
             "",
-            "Who serves which slots, as this node believes.",
+            "List slot ranges and the nodes serving them.",
         )),
         run: |cluster, client, _, server| Ok(introspection::slots(cluster, client, server)),
     },
@@ -176,17 +186,17 @@ static SUBCOMMANDS: &[Subcommand] = &[
             "cluster|shards",
             2,
             "",
-            "The masters, their slots and their replicas.",
+            "List shards with their slots and nodes.",
         ))
         .since("7.0.0"),
         run: |cluster, client, _, server| Ok(introspection::shards(cluster, client, server)),
     },
     Subcommand {
-        spec: query(spec("cluster|myid", 2, "", "This node's id.")),
+        spec: query(spec("cluster|myid", 2, "", "Get this node's ID.")),
         run: |cluster, _, _, _| Ok(Reply::bulk(cluster.id().to_string())),
     },
     Subcommand {
-        spec: query(spec("cluster|keyslot", 3, "key", "The hash slot of a key.")),
+        spec: query(spec("cluster|keyslot", 3, "key", "Compute the hash slot of a key.")),
         run: |_, _, args, _| Ok(Reply::Integer(i64::from(slot_of_key(&args[2]).number()))),
     },
     Subcommand {
@@ -194,7 +204,7 @@ static SUBCOMMANDS: &[Subcommand] = &[
             "cluster|countkeysinslot",
             3,
             "slot",
-            "How many keys of a slot are here.",
+            "Count this node's keys in a slot.",
         )),
         run: |_, _, args, server| {
             let slot = slot_numbered(hashslot_store::integer_argument(&args[2])?);
@@ -203,17 +213,27 @@ static SUBCOMMANDS: &[Subcommand] = &[
         },
     },
     Subcommand {
-        spec: varying_query(spec("cluster|getkeysinslot", 4, "slot count", "Some keys of a slot.")),
+        spec: varying_query(spec(
+            "cluster|getkeysinslot",
+            4,
+            "slot count",
+            "List this node's keys in a slot.",
+        )),
         run: get_keys_in_slot,
     },
     Subcommand {
-        spec: spec("cluster|meet", -4, "ip port [cluster-bus-port]", "Greet another node."),
+        spec: spec(
+            "cluster|meet",
+            -4,
+            "ip port [cluster-bus-port]",
+            "Start a handshake with another node.",
+        ),
         run: super::meet::meet,
     },
     Subcommand {
         spec: admin_query(
             "cluster|count-failure-reports",
-            "How many others say that a node fails.",
+            "Count the active failure reports for a node.",
         ),
         // This node's own PFAIL flag is not counted.
         run: |cluster, _, args, server| {
@@ -222,12 +242,11 @@ static SUBCOMMANDS: &[Subcommand] = &[
         },
     },
     Subcommand {
-        spec: admin_query("cluster|replicas", "What this node believes of the replicas.")
-            .since("5.0.0"),
+        spec: admin_query("cluster|replicas", "List the replicas of a master.").since("5.0.0"),
         run: replicas,
     },
     Subcommand {
-        spec: admin_query("cluster|slaves", "The same as REPLICAS, by its older name."),
+        spec: admin_query("cluster|slaves", "Deprecated alias of CLUSTER REPLICAS."),
         run: replicas,
     },
     Subcommand {
@@ -235,7 +254,7 @@ static SUBCOMMANDS: &[Subcommand] = &[
         run: replicate,
     },
     Subcommand {
-        spec: spec("cluster|bumpepoch", 2, "", "Take a greater config epoch, asking nobody.")
+        spec: spec("cluster|bumpepoch", 2, "", "Bump the config epoch without consensus.")
             .tips(NONDETERMINISTIC),
         run: |cluster, _, _, server| {
             let word =
@@ -247,12 +266,17 @@ static SUBCOMMANDS: &[Subcommand] = &[
     Subcommand {
         spec: Spec {
             flags: ADMIN_FLAGS.with(Flags::CHANGES_MASTERS),
-            ..spec("cluster|failover", -2, "[FORCE | TAKEOVER]", "Take over from the master.")
+            ..spec(
+                "cluster|failover",
+                -2,
+                "[FORCE | TAKEOVER]",
+                "Start a manual failover on a replica.",
+            )
         },
         run: manual_failover::command,
     },
     Subcommand {
-        spec: spec("cluster|set-config-epoch", 3, "config-epoch", "Give a new node its epoch."),
+        spec: spec("cluster|set-config-epoch", 3, "config-epoch", "Set a new node's config epoch."),
         run: set_config_epoch,
     },
 ];

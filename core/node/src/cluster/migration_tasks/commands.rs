@@ -18,13 +18,13 @@ pub(in crate::cluster) const SUBCOMMANDS: &[Subcommand] = &[
             -4,
             "IMPORT start-slot end-slot [start-slot end-slot ...] | STATUS ALL | STATUS ID task-id \
              | CANCEL ALL | CANCEL ID task-id",
-            "Fetch slots from another master, with all their keys.",
+            "Start, cancel or inspect an atomic slot import.",
         )
         .since("8.4.0"),
         run: migration,
     },
     Subcommand {
-        spec: spec("cluster|syncslots", -3, "", "For nodes that move slots.")
+        spec: spec("cluster|syncslots", -3, "", "Internal: coordinate a slot migration.")
             .tips(&["nondeterministic_output"])
             .since("8.4.0"),
         run: sync_slots,

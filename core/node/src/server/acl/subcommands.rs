@@ -38,41 +38,43 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             "acl|cat",
             -2,
             "[category]",
-            "The categories, or the commands in one.",
+            "List ACL categories, or the commands in one.",
         )),
         run: Handler::WithMode(|_, mode, _, args| categories(mode, args)),
     },
     ServerCommand {
-        spec: spec("acl|deluser", -3, "username [username ...]", "Remove users."),
+        spec: spec("acl|deluser", -3, "username [username ...]", "Delete ACL users."),
         run: Handler::Response(deluser),
     },
     ServerCommand {
         spec: Spec {
             since: "7.0.0",
-            ..spec("acl|dryrun", -4, "username command [arg ...]", "Whether a user may say this.")
+            ..spec(
+                "acl|dryrun",
+                -4,
+                "username command [arg ...]",
+                "Check whether a user may run a command.",
+            )
         },
         run: Handler::WithMode(dry_run),
     },
     ServerCommand {
-        spec: non_admin(spec("acl|genpass", -2, "[bits]", "A password that is hard to guess.")),
+        spec: non_admin(spec("acl|genpass", -2, "[bits]", "Generate a random password.")),
         run: Handler::Reply(genpass),
     },
     ServerCommand {
-        spec: spec("acl|getuser", 3, "username", "What is known of a user."),
+        spec: spec("acl|getuser", 3, "username", "Get a user's ACL rules."),
         run: Handler::WithMode(|server, mode, _, args| {
             let user = server.acl.user(&args[2]);
             Ok(user.map_or(Reply::Null, |user| describe::getuser_reply(&table(mode), user)).into())
         }),
     },
     ServerCommand {
-        spec: Spec {
-            flags: LOADING_STALE,
-            ..spec("acl|help", 2, "", "What there is of this command.")
-        },
+        spec: Spec { flags: LOADING_STALE, ..spec("acl|help", 2, "", "List the subcommands.") },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::ACL))),
     },
     ServerCommand {
-        spec: spec("acl|list", 2, "", "The rules of all users."),
+        spec: spec("acl|list", 2, "", "List all users with their ACL rules."),
         run: Handler::WithMode(|server, mode, _, _| {
             let table = table(mode);
             let users = server.acl.users.iter();
@@ -81,27 +83,30 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             Ok(Reply::Array(lines.collect()).into())
         }),
     },
-    ServerCommand { spec: spec("acl|load", 2, "", "Read the users from a file."), run: no_file() },
     ServerCommand {
-        spec: spec("acl|log", -2, "[count|RESET]", "Who was refused, and why."),
+        spec: spec("acl|load", 2, "", "Reload users from the ACL file."),
+        run: no_file(),
+    },
+    ServerCommand {
+        spec: spec("acl|log", -2, "[count|RESET]", "List or clear ACL denials."),
         run: Handler::Reply(log),
     },
-    ServerCommand { spec: spec("acl|save", 2, "", "Write the users into a file."), run: no_file() },
+    ServerCommand { spec: spec("acl|save", 2, "", "Save users to the ACL file."), run: no_file() },
     ServerCommand {
         spec: Spec {
             hides: |_, place| place >= 2,
-            ..spec("acl|setuser", -3, "username [rule [rule ...]]", "Make or change a user.")
+            ..spec("acl|setuser", -3, "username [rule [rule ...]]", "Create or modify an ACL user.")
         },
         run: Handler::WithMode(setuser),
     },
     ServerCommand {
-        spec: spec("acl|users", 2, "", "The names of all users."),
+        spec: spec("acl|users", 2, "", "List all usernames."),
         run: Handler::Reply(|server, _, _| {
             Ok(Reply::Array(server.acl.users.keys().cloned().map(Reply::Bulk).collect()))
         }),
     },
     ServerCommand {
-        spec: non_admin(spec("acl|whoami", 2, "", "The user of this connection.")),
+        spec: non_admin(spec("acl|whoami", 2, "", "Get the connection's username.")),
         run: Handler::Reply(|server, conn, _| {
             Ok(Reply::Bulk(server.client(conn).expect(CONNECTED).user.clone()))
         }),

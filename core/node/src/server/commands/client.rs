@@ -35,34 +35,39 @@ const fn admin(spec: Spec) -> Spec {
 
 pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("client|getname", 2, "", "The name of this connection.").since("2.6.9"),
+        spec: spec("client|getname", 2, "", "Get the connection name.").since("2.6.9"),
         run: Handler::Reply(get_name),
     },
     ServerCommand {
         spec: Spec {
             flags: LOADING_STALE,
             since: "5.0.0",
-            ..spec("client|help", 2, "", "What there is of CLIENT.")
+            ..spec("client|help", 2, "", "List the subcommands.")
         },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::CLIENT))),
     },
     ServerCommand {
-        spec: spec("client|info", 2, "", "The line of this connection.")
+        spec: spec("client|info", 2, "", "Describe this connection.")
             .tips(&["nondeterministic_output"])
             .since("6.2.0"),
         run: Handler::Reply(client_list::info),
     },
     ServerCommand {
-        spec: admin(spec("client|kill", -3, "ip:port | option value ...", "End connections.")),
+        spec: admin(spec(
+            "client|kill",
+            -3,
+            "ip:port | option value ...",
+            "Close client connections.",
+        )),
         run: Handler::Response(client_list::kill),
     },
     ServerCommand {
-        spec: admin(spec("client|list", -2, "[TYPE type] [ID id ...]", "All connections."))
+        spec: admin(spec("client|list", -2, "[TYPE type] [ID id ...]", "List client connections."))
             .tips(&["nondeterministic_output"]),
         run: Handler::Reply(client_list::list),
     },
     ServerCommand {
-        spec: admin(spec("client|no-evict", 3, "<ON|OFF>", "Spare this connection's memory."))
+        spec: admin(spec("client|no-evict", 3, "<ON|OFF>", "Set exemption from client eviction."))
             .since("7.0.0"),
         run: Handler::Reply(|server, conn, args| {
             let no_evict = match args[2].to_ascii_lowercase().as_slice() {
@@ -79,32 +84,43 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     command::GETREDIR,
     command::CACHING,
     ServerCommand {
-        spec: admin(spec("client|unblock", -3, "client-id [TIMEOUT|ERROR]", "Wake a client."))
-            .since("5.0.0"),
+        spec: admin(spec(
+            "client|unblock",
+            -3,
+            "client-id [TIMEOUT|ERROR]",
+            "Unblock a blocked client.",
+        ))
+        .since("5.0.0"),
         run: Handler::Reply(blocking::unblock),
     },
     ServerCommand {
-        spec: spec("client|id", 2, "", "The number of this connection.").since("5.0.0"),
+        spec: spec("client|id", 2, "", "Get the connection's client ID.").since("5.0.0"),
         run: Handler::Reply(|server, conn, _| {
             Ok(Reply::Integer(server.client(conn).expect(CONNECTED).id as i64))
         }),
     },
     ServerCommand {
-        spec: admin(spec("client|pause", -3, "timeout [WRITE|ALL]", "Have calls wait."))
-            .since("2.9.50"),
+        spec: admin(spec(
+            "client|pause",
+            -3,
+            "timeout [WRITE|ALL]",
+            "Pause all client commands, or only writes.",
+        ))
+        .since("2.9.50"),
         run: Handler::Reply(pause),
     },
     ServerCommand {
-        spec: spec("client|reply", 3, "<ON|OFF|SKIP>", "Whether calls are answered.")
+        spec: spec("client|reply", 3, "<ON|OFF|SKIP>", "Enable, disable or skip replies.")
             .since("3.2.0"),
         run: Handler::Response(reply),
     },
     ServerCommand {
-        spec: spec("client|setname", 3, "connection-name", "Name this connection.").since("2.6.9"),
+        spec: spec("client|setname", 3, "connection-name", "Set the connection name.")
+            .since("2.6.9"),
         run: Handler::Reply(set_name),
     },
     ServerCommand {
-        spec: admin(spec("client|unpause", 2, "", "Let calls that wait go on.")).since("6.2.0"),
+        spec: admin(spec("client|unpause", 2, "", "Resume paused clients.")).since("6.2.0"),
         run: Handler::Reply(|server, _, _| {
             server.unpause_clients(PausePurpose::Command);
             Ok(Reply::ok())
@@ -119,7 +135,7 @@ pub(in crate::server) const SINCE_7_2: &[ServerCommand] = &[
             "client|setinfo",
             4,
             "<LIB-NAME libname|LIB-VER libver>",
-            "Tell which library this client uses.",
+            "Set the client library's name or version.",
         )
         .since("7.2.0"),
         run: Handler::Reply(|_, _, args| {
@@ -133,7 +149,7 @@ pub(in crate::server) const SINCE_7_2: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("client|no-touch", 3, "<ON|OFF>", "Have no use of keys remembered.")
+        spec: spec("client|no-touch", 3, "<ON|OFF>", "Set whether commands update LRU/LFU data.")
             .since("7.2.0"),
         run: Handler::Reply(|_, _, args| match &args[2].to_ascii_lowercase()[..] {
             b"on" | b"off" => Ok(Reply::ok()),

@@ -17,7 +17,7 @@ pub(in crate::server) const SELECT: ServerCommand = ServerCommand {
         arity: 2,
         flags: LOADING_STALE.with(Flags::FAST),
         usage: "index",
-        summary: "Change the database; a cluster has only number 0.",
+        summary: "Select a database; a cluster has only database 0.",
         since: "1.0.0",
         group: Group::Connection,
         ..Spec::BLANK
@@ -34,7 +34,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
             keys: KeySpec::ONE,
             uses: &[KeyUse::CHANGES],
             usage: "key db",
-            summary: "Not in cluster mode.",
+            summary: "Move a key to another database; not in cluster mode.",
             since: "1.0.0",
             group: Group::Generic,
             ..Spec::BLANK
@@ -47,7 +47,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
             arity: 3,
             flags: Flags::WRITE.with(Flags::FAST),
             usage: "index1 index2",
-            summary: "Not in cluster mode.",
+            summary: "Swap two databases; not in cluster mode.",
             since: "4.0.0",
             group: Group::Server,
             categories: Some(Categories::KEYSPACE.with(Categories::DANGEROUS)),

@@ -39,13 +39,13 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             "function|list",
             -2,
             "[LIBRARYNAME library-name-pattern] [WITHCODE]",
-            "The libraries.",
+            "List function libraries.",
         )
         .tips(&["nondeterministic_output_order"]),
         run: Handler::Reply(|server, _, args| list(server, &args[2..])),
     },
     ServerCommand {
-        spec: spec("function|dump", 2, "", "All libraries as a payload."),
+        spec: spec("function|dump", 2, "", "Serialize all libraries."),
         run: Handler::Reply(|server, _, _| Ok(Reply::Bulk(server.keyspace.libraries().payload()))),
     },
     ServerCommand {
@@ -53,26 +53,26 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             "function|restore",
             -3,
             "serialized-value [FLUSH|APPEND|REPLACE]",
-            "Take libraries from a payload.",
+            "Restore libraries from a dump.",
         )),
         run: Handler::Reply(restore),
     },
     ServerCommand {
-        spec: write_spec(spec("function|flush", -2, "[ASYNC|SYNC]", "Remove all libraries.")),
+        spec: write_spec(spec("function|flush", -2, "[ASYNC|SYNC]", "Delete all libraries.")),
         run: Handler::Reply(flush),
     },
     ServerCommand {
-        spec: write_spec(spec("function|delete", 3, "library-name", "Remove a library.")),
+        spec: write_spec(spec("function|delete", 3, "library-name", "Delete a library.")),
         run: Handler::Reply(delete),
     },
     ServerCommand {
-        spec: denyoom_spec(spec("function|load", -3, "[REPLACE] function-code", "Make a library.")),
+        spec: denyoom_spec(spec("function|load", -3, "[REPLACE] function-code", "Load a library.")),
         run: Handler::Reply(load),
     },
     ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
-            ..spec("function|kill", 2, "", "End the function that runs.")
+            ..spec("function|kill", 2, "", "Kill the running function.")
         }
         .tips(&["request_policy:all_shards", "response_policy:one_succeeded"]),
         run: Handler::WithMode(|server, mode, _, _| busy::kill(server, mode, ScriptKind::Function)),
@@ -80,7 +80,7 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
-            ..spec("function|stats", 2, "", "Which function runs, and how many there are.")
+            ..spec("function|stats", 2, "", "Get the running function and engine statistics.")
         }
         .tips(&[
             "nondeterministic_output",
@@ -92,7 +92,7 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             flags: LOADING_STALE,
-            ..spec("function|help", 2, "", "What there is of FUNCTION.")
+            ..spec("function|help", 2, "", "List the subcommands.")
         },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::FUNCTION))),
     },

@@ -14,7 +14,7 @@ pub fn lines(text: &'static str) -> Reply {
 
 /// Builds the spec of a HELP subcommand.
 pub(in crate::server) const fn spec(name: &'static str, group: Group, since: &'static str) -> Spec {
-    let summary = "What there is of this command.";
+    let summary = "List the subcommands.";
     Spec { name, group, since, arity: 2, flags: LOADING_STALE, summary, ..Spec::BLANK }
 }
 

@@ -16,7 +16,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[ServerCommand {
         arity: -1,
         flags: Flags::READONLY.with(Flags::FAST),
         usage: "[VERSION version]",
-        summary: "The version of this server.",
+        summary: "Show the server version.",
         since: "5.0.0",
         group: Group::Server,
         ..Spec::BLANK

@@ -199,7 +199,7 @@ const COMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             flags: Flags::FAST.with(Flags::SETS_ASKING),
-            ..spec("asking", 1, "Have an importing slot serve the next call.")
+            ..spec("asking", 1, "Let the next command access an importing slot.")
         }
         .with_categories(Categories::CONNECTION),
         run: Handler::Reply(|server, conn, _| {
@@ -208,7 +208,7 @@ const COMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("readonly", 1, "Accept reads from a replica of the slot's owner.")
+        spec: spec("readonly", 1, "Enable replica reads on this connection.")
             .with_categories(Categories::CONNECTION),
         run: Handler::Reply(|server, conn, _| {
             server.client_mut(conn).expect(CONNECTED).reads = Reads::FromReplica;
@@ -216,7 +216,7 @@ const COMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("readwrite", 1, "Accept reads from masters only.")
+        spec: spec("readwrite", 1, "Disable replica reads on this connection.")
             .with_categories(Categories::CONNECTION),
         run: Handler::Reply(|server, conn, _| {
             server.client_mut(conn).expect(CONNECTED).reads = Reads::FromMaster;
@@ -230,7 +230,7 @@ const COMMANDS: &[ServerCommand] = &[
             group: Group::Generic,
             tips: &["request_policy:all_shards", "response_policy:agg_min"],
             categories: Some(Categories::CONNECTION),
-            ..spec("wait", 3, "Wait until replicas have this client's writes.")
+            ..spec("wait", 3, "Block until replicas acknowledge this client's writes.")
         },
         run: Handler::Response(wait::wait),
     },
@@ -239,7 +239,7 @@ const COMMANDS: &[ServerCommand] = &[
             flags: ADMIN,
             since: "1.0.0",
             group: Group::Server,
-            ..spec("monitor", 1, "See the calls of all clients.")
+            ..spec("monitor", 1, "Stream the commands of all clients.")
         },
         run: Handler::Response(monitor::monitor),
     },
@@ -261,7 +261,7 @@ const COMMANDS: &[ServerCommand] = &[
             flags: NO_AUTH_OK.with(Flags::NOT_QUEUED).with(Flags::ALLOW_SUBSCRIBED),
             since: "6.2.0",
             group: Group::Connection,
-            ..spec("reset", 1, "Have the connection as it was when it was new.")
+            ..spec("reset", 1, "Reset the connection state.")
         },
         run: Handler::Reply(|server, conn, _| {
             if server.replication.has_replica(conn) {
@@ -278,7 +278,7 @@ const COMMANDS: &[ServerCommand] = &[
             since: "1.0.0",
             group: Group::Generic,
             tips: &["request_policy:all_shards", "nondeterministic_output"],
-            ..spec("randomkey", 1, "A key at random.")
+            ..spec("randomkey", 1, "Get a random key.")
         },
         run: Handler::Reply(|server, _, _| Ok(server.random_key())),
     },
@@ -288,7 +288,7 @@ const COMMANDS: &[ServerCommand] = &[
             since: "2.8.12",
             group: Group::Server,
             categories: Some(Categories::ADMIN.with(Categories::DANGEROUS)),
-            ..spec("role", 1, "The node's part in replication.")
+            ..spec("role", 1, "Get the replication role and state.")
         },
         run: Handler::Reply(|server, client, _| Ok(role::role(server, client))),
     },
@@ -304,7 +304,7 @@ const COMMANDS: &[ServerCommand] = &[
                 "response_policy:special",
             ],
             categories: Some(Categories::DANGEROUS),
-            ..spec("info", -1, "What the server says of itself.")
+            ..spec("info", -1, "Get server state and statistics.")
         },
         run: Handler::WithMode(|server, mode, _, args| {
             Ok(info::server_info(server, mode, &args[1..]).into())

@@ -16,11 +16,7 @@ const fn empty_list() -> Handler {
 }
 
 const fn module(name: &'static str, arity: i32, usage: &'static str, since: &'static str) -> Spec {
-    Spec {
-        flags: ADMIN_WITH_DATA,
-        since,
-        ..spec(name, arity, usage, "Not allowed, as the settings have it.")
-    }
+    Spec { flags: ADMIN_WITH_DATA, since, ..spec(name, arity, usage, "Load a module (disabled).") }
 }
 
 /// A handler that returns the error of a server started without `enable-module-command`.
@@ -39,7 +35,7 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
         spec: Spec {
             flags: Flags::ADMIN.with(Flags::NOSCRIPT),
             since: "4.0.0",
-            ..spec("module|list", 2, "", "The modules; there are none.")
+            ..spec("module|list", 2, "", "List loaded modules (always empty).")
         }
         .tips(&["nondeterministic_output_order"]),
         run: empty_list(),
@@ -57,7 +53,10 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
         ),
         run: not_allowed(),
     },
-    ServerCommand { spec: module("module|unload", 3, "name", "4.0.0"), run: not_allowed() },
+    ServerCommand {
+        spec: module("module|unload", 3, "name", "4.0.0").summary("Unload a module (disabled)."),
+        run: not_allowed(),
+    },
     ServerCommand {
         spec: help::spec("module|help", Group::Server, "5.0.0"),
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::MODULE))),

@@ -38,7 +38,7 @@ const fn shard_spec(spec: Spec, keys: KeySpec) -> Spec {
 
 pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("subscribe", -2, SUBSCRIBE, "channel [channel ...]", "Listen to channels."),
+        spec: spec("subscribe", -2, SUBSCRIBE, "channel [channel ...]", "Subscribe to channels."),
         run: Handler::Response(|server, conn, args| {
             subscribe(server, conn, SubscriptionKind::Channel, args)
         }),
@@ -49,7 +49,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
             -1,
             SUBSCRIBE,
             "[channel [channel ...]]",
-            "Stop listening to channels, or to all of them.",
+            "Unsubscribe from some or all channels.",
         ),
         run: Handler::Response(|server, conn, args| {
             unsubscribe(server, conn, SubscriptionKind::Channel, args)
@@ -61,7 +61,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
             -2,
             SUBSCRIBE,
             "pattern [pattern ...]",
-            "Listen to all channels whose names match.",
+            "Subscribe to channel patterns.",
         ),
         run: Handler::Response(|server, conn, args| {
             subscribe(server, conn, SubscriptionKind::Pattern, args)
@@ -73,7 +73,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
             -1,
             SUBSCRIBE,
             "[pattern [pattern ...]]",
-            "Stop listening to patterns, or to all of them.",
+            "Unsubscribe from some or all patterns.",
         ),
         run: Handler::Response(|server, conn, args| {
             unsubscribe(server, conn, SubscriptionKind::Pattern, args)
@@ -85,7 +85,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
             3,
             PUBLISH,
             "channel message",
-            "Say something on a channel, at all nodes.",
+            "Publish a message to a channel, cluster-wide.",
         ),
         run: Handler::WithMode(|server, mode, _, args| {
             publish(server, mode, PublishScope::Everybody, args)
@@ -98,7 +98,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
                 -2,
                 SUBSCRIBE,
                 "shardchannel [shardchannel ...]",
-                "Listen to channels of one slot's shard.",
+                "Subscribe to shard channels.",
             ),
             KeySpec::ALL,
         ),
@@ -113,7 +113,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
                 -1,
                 SUBSCRIBE,
                 "[shardchannel [shardchannel ...]]",
-                "Stop listening to channels of a shard.",
+                "Unsubscribe from shard channels.",
             ),
             KeySpec::ALL,
         ),
@@ -128,7 +128,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
                 3,
                 PUBLISH,
                 "shardchannel message",
-                "Say something on a channel of a shard, at its nodes.",
+                "Publish a message to a shard channel.",
             ),
             KeySpec::ONE,
         ),
@@ -146,13 +146,13 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             -2,
             PUBSUB,
             "[pattern]",
-            "The channels that somebody listens to here.",
+            "List channels with subscribers on this node.",
         )
         .since("2.8.0"),
         run: Handler::Reply(|server, _, args| channels(server, SubscriptionKind::Channel, args)),
     },
     ServerCommand {
-        spec: spec("pubsub|numpat", 2, PUBSUB, "", "How many patterns are listened to here.")
+        spec: spec("pubsub|numpat", 2, PUBSUB, "", "Count subscribed patterns on this node.")
             .since("2.8.0"),
         run: Handler::Reply(|server, _, _| {
             Ok(Reply::Integer(server.pubsub.active(SubscriptionKind::Pattern).len() as i64))
@@ -164,7 +164,7 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             -2,
             PUBSUB,
             "[channel [channel ...]]",
-            "How many listen to each channel here.",
+            "Count this node's subscribers per channel.",
         )
         .since("2.8.0"),
         run: Handler::Reply(|server, _, args| Ok(numsub(server, SubscriptionKind::Channel, args))),
@@ -175,7 +175,7 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             -2,
             PUBSUB,
             "[pattern]",
-            "The channels of the shard that somebody listens to here.",
+            "List shard channels with subscribers on this node.",
         )
         .since("7.0.0"),
         run: Handler::Reply(|server, _, args| channels(server, SubscriptionKind::Shard, args)),
@@ -186,14 +186,13 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
             -2,
             PUBSUB,
             "[shardchannel [shardchannel ...]]",
-            "How many listen to each channel of the shard here.",
+            "Count this node's subscribers per shard channel.",
         )
         .since("7.0.0"),
         run: Handler::Reply(|server, _, args| Ok(numsub(server, SubscriptionKind::Shard, args))),
     },
     ServerCommand {
-        spec: spec("pubsub|help", 2, LOADING_STALE, "", "The subcommands and what they do.")
-            .since("6.2.0"),
+        spec: spec("pubsub|help", 2, LOADING_STALE, "", "List the subcommands.").since("6.2.0"),
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::PUBSUB))),
     },
 ];

@@ -15,7 +15,7 @@ use crate::server::replication::{failover, replicaof};
 const fn spec(name: &'static str, arity: i32, usage: &'static str, since: &'static str) -> Spec {
     const COMMON: Spec = Spec {
         flags: Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::STALE),
-        summary: "Change which server is the master; not in cluster mode.",
+        summary: "Replicate a master, or stop replicating; not in cluster mode.",
         group: Group::Server,
         ..Spec::BLANK
     };
@@ -33,7 +33,8 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
     replicaof("replicaof", "5.0.0"),
     replicaof("slaveof", "1.0.0"),
     ServerCommand {
-        spec: spec("failover", -1, "[TO host port [FORCE]] [ABORT] [TIMEOUT ms]", "6.2.0"),
+        spec: spec("failover", -1, "[TO host port [FORCE]] [ABORT] [TIMEOUT ms]", "6.2.0")
+            .summary("Start a coordinated failover to a replica; not in cluster mode."),
         run: Handler::Reply(failover_command),
     },
 ];

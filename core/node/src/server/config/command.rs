@@ -26,13 +26,18 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 
 pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("config|get", -3, "parameter [parameter ...]", "The values of settings."),
+        spec: spec("config|get", -3, "parameter [parameter ...]", "Get configuration parameters."),
         run: Handler::Reply(|server, _, args| Ok(get(server, &args[2..]))),
     },
     ServerCommand {
         spec: Spec {
             hides: is_secret,
-            ..spec("config|set", -4, "parameter value [parameter value ...]", "Change settings.")
+            ..spec(
+                "config|set",
+                -4,
+                "parameter value [parameter value ...]",
+                "Set configuration parameters.",
+            )
         }
         .tips(&["request_policy:all_nodes", "response_policy:all_succeeded"]),
         run: Handler::WithMode(|server, mode, _, args| {
@@ -42,14 +47,14 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("config|resetstat", 2, "", "Begin to count anew."),
+        spec: spec("config|resetstat", 2, "", "Reset the INFO statistics."),
         run: Handler::Reply(|server, _, _| {
             server.stats.reset();
             Ok(Reply::ok())
         }),
     },
     ServerCommand {
-        spec: spec("config|rewrite", 2, "", "Keep the settings for the next start.").since("2.8.0"),
+        spec: spec("config|rewrite", 2, "", "Persist the running configuration.").since("2.8.0"),
         run: Handler::Reply(|server, _, _| {
             server.config_file = server.config.clone();
             server.config_file.users = server.acl.users_to_persist(&server.config);
@@ -61,7 +66,7 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
         spec: Spec {
             flags: LOADING_STALE,
             since: "5.0.0",
-            ..spec("config|help", 2, "", "What there is of CONFIG.")
+            ..spec("config|help", 2, "", "List the subcommands.")
         },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::CONFIG))),
     },

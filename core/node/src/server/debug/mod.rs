@@ -43,7 +43,7 @@ pub(super) const COMMANDS: &[ServerCommand] = &[ServerCommand {
         // longer one would change their replay. DEBUG HELP lists all subcommands.
         usage: "SLEEP seconds | CLUSTERLINK KILL to|from|all node-id | \
                 DROP-CLUSTER-PACKET-FILTER type",
-        summary: "Disturb this node.",
+        summary: "Inspect internals or inject faults, for testing.",
         since: "1.0.0",
         group: Group::Server,
         ..Spec::BLANK

@@ -12,29 +12,32 @@ const PER_NODE_TIPS: &[&str] =
     &["nondeterministic_output", "request_policy:all_nodes", "response_policy:special"];
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, flags: Flags) -> Spec {
-    const SUMMARY: &str = "How long the process was held up, if that was measured.";
-    const COMMON: Spec =
-        Spec { since: "2.8.13", group: Group::Server, summary: SUMMARY, ..Spec::BLANK };
+    const COMMON: Spec = Spec { since: "2.8.13", group: Group::Server, ..Spec::BLANK };
     Spec { name, arity, usage, flags, tips: PER_NODE_TIPS, ..COMMON }
 }
 
 pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("latency|latest", 2, "", ADMIN),
+        spec: spec("latency|latest", 2, "", ADMIN)
+            .summary("Get the latest latency spike of each event."),
         run: Handler::Reply(|server, _, _| Ok(latest(server))),
     },
     ServerCommand {
-        spec: spec("latency|history", 3, "event", ADMIN),
+        spec: spec("latency|history", 3, "event", ADMIN)
+            .summary("Get the latency samples of an event."),
         run: Handler::Reply(|server, _, args| {
             Ok(Reply::Array(series(server, &args[2]).map_or_else(Vec::new, history)))
         }),
     },
     ServerCommand {
-        spec: spec("latency|reset", -2, "[event [event ...]]", ADMIN).tips(ALL_SUCCEEDED_TIPS),
+        spec: spec("latency|reset", -2, "[event [event ...]]", ADMIN)
+            .summary("Clear the latency samples of some or all events.")
+            .tips(ALL_SUCCEEDED_TIPS),
         run: Handler::Reply(|server, _, args| Ok(reset(server, &args[2..]))),
     },
     ServerCommand {
-        spec: spec("latency|graph", 3, "event", ADMIN),
+        spec: spec("latency|graph", 3, "event", ADMIN)
+            .summary("Plot the latency samples of an event."),
         run: Handler::Reply(|server, _, args| {
             let event = arg_text(&args[2]);
             let found = series(server, &args[2]);
@@ -45,15 +48,17 @@ pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("latency|doctor", 2, "", ADMIN),
+        spec: spec("latency|doctor", 2, "", ADMIN).summary("Diagnose latency spikes."),
         run: Handler::Reply(|server, _, _| Ok(Reply::verbatim(doctor::report(server)))),
     },
     ServerCommand {
-        spec: spec("latency|histogram", -2, "[command [command ...]]", ADMIN).since("7.0.0"),
+        spec: spec("latency|histogram", -2, "[command [command ...]]", ADMIN)
+            .summary("Get cumulative latency histograms per command.")
+            .since("7.0.0"),
         run: Handler::Reply(|server, _, args| Ok(histogram(server, &args[2..]))),
     },
     ServerCommand {
-        spec: spec("latency|help", 2, "", LOADING_STALE).tips(&[]),
+        spec: spec("latency|help", 2, "", LOADING_STALE).summary("List the subcommands.").tips(&[]),
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::LATENCY))),
     },
 ];

@@ -30,30 +30,30 @@ const fn spec(name: &'static str, summary: &'static str) -> Spec {
 
 pub(in crate::server) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("memory|stats", "What takes how much memory."),
+        spec: spec("memory|stats", "Get a breakdown of memory usage."),
         run: Handler::Reply(|server, _, _| Ok(stats(server))),
     },
     ServerCommand {
-        spec: spec("memory|doctor", "What is wrong with the memory."),
+        spec: spec("memory|doctor", "Diagnose memory problems."),
         run: Handler::Reply(|server, _, _| {
             Ok(Reply::verbatim(doctor_report(&MemoryStats::of(server))))
         }),
     },
     ServerCommand {
-        spec: spec("memory|malloc-stats", "What the allocator says of itself."),
+        spec: spec("memory|malloc-stats", "Get allocator statistics."),
         run: Handler::Reply(|_, _, _| {
             Ok(Reply::bulk("Stats not supported for the current allocator"))
         }),
     },
     ServerCommand {
-        spec: spec("memory|purge", "Give back what is not needed.")
+        spec: spec("memory|purge", "Release unused allocator memory.")
             .tips(&["request_policy:all_shards", "response_policy:all_succeeded"]),
         run: Handler::Reply(|_, _, _| Ok(Reply::ok())),
     },
     ServerCommand {
         spec: Spec {
             flags: LOADING_STALE,
-            ..spec("memory|help", "What there is of this command.").tips(&[])
+            ..spec("memory|help", "List the subcommands.").tips(&[])
         },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::MEMORY))),
     },

@@ -92,13 +92,18 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 
 pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("sync", 1, "", "Get a snapshot, and then every write."),
+        spec: spec("sync", 1, "", "Internal: request a full resynchronization."),
         run: Handler::Response(|server, conn, _| sync(server, conn, SyncCommand::Sync, None)),
     },
     ServerCommand {
         spec: Spec {
             since: "2.8.0",
-            ..spec("psync", -3, "replicationid offset", "Get what follows in a history of writes.")
+            ..spec(
+                "psync",
+                -3,
+                "replicationid offset",
+                "Internal: request a partial resynchronization.",
+            )
         },
         run: Handler::Response(psync),
     },
@@ -106,7 +111,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
         spec: Spec {
             flags: ADMIN.with(Flags::ALLOW_BUSY),
             since: "3.0.0",
-            ..spec("replconf", -1, "[option value ...]", "Say what one is as a replica.")
+            ..spec("replconf", -1, "[option value ...]", "Internal: configure a replication link.")
         },
         run: Handler::Response(replconf),
     },

@@ -61,18 +61,13 @@ const EVALSHA_USAGE: &str = "sha1 numkeys [key [key ...]] [arg [arg ...]]";
 
 pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: script_spec(spec("eval", -3, EVAL_USAGE, "Run a script.")),
+        spec: script_spec(spec("eval", -3, EVAL_USAGE, "Run a Lua script.")),
         run: Handler::WithMode(|server, mode, conn, args| {
             eval(server, mode, conn, args, ScriptAccess::Write)
         }),
     },
     ServerCommand {
-        spec: read_only_script_spec(spec(
-            "eval_ro",
-            -3,
-            EVAL_USAGE,
-            "Run a script that only reads.",
-        )),
+        spec: read_only_script_spec(spec("eval_ro", -3, EVAL_USAGE, "Run a read-only Lua script.")),
         run: Handler::WithMode(|server, mode, conn, args| {
             eval(server, mode, conn, args, ScriptAccess::Read)
         }),
@@ -80,7 +75,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             rules: &[KeyRule::counted(2, KeyUse::CHANGES)],
-            ..script_spec(spec("evalsha", -3, EVALSHA_USAGE, "Run a script that the server knows."))
+            ..script_spec(spec("evalsha", -3, EVALSHA_USAGE, "Run a cached script by its SHA1."))
         },
         run: Handler::WithMode(|server, mode, conn, args| {
             evalsha(server, mode, conn, args, ScriptAccess::Write)
@@ -93,7 +88,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
                 "evalsha_ro",
                 -3,
                 EVALSHA_USAGE,
-                "The same, of one that only reads.",
+                "Run a cached read-only script by its SHA1.",
             ))
         },
         run: Handler::WithMode(|server, mode, conn, args| {
@@ -106,12 +101,12 @@ const ALL_NODES_TIPS: &[&str] = &["request_policy:all_nodes", "response_policy:a
 
 pub(in crate::server) const SCRIPT_SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("script|debug", 3, "<YES|SYNC|NO>", "Debug scripts, which is not possible.")
+        spec: spec("script|debug", 3, "<YES|SYNC|NO>", "Set the script debug mode (unsupported).")
             .since("3.2.0"),
         run: Handler::Reply(debug),
     },
     ServerCommand {
-        spec: spec("script|exists", -3, "sha1 [sha1 ...]", "Which scripts the server knows.")
+        spec: spec("script|exists", -3, "sha1 [sha1 ...]", "Check whether scripts are cached.")
             .tips(&["request_policy:all_shards", "response_policy:agg_logical_and"]),
         run: Handler::Reply(|server, _, args| {
             let is_known = |digest: &Bytes| server.scripts.has(digest);
@@ -120,13 +115,14 @@ pub(in crate::server) const SCRIPT_SUBCOMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: spec("script|flush", -2, "[ASYNC|SYNC]", "Forget all scripts.").tips(ALL_NODES_TIPS),
+        spec: spec("script|flush", -2, "[ASYNC|SYNC]", "Flush the script cache.")
+            .tips(ALL_NODES_TIPS),
         run: Handler::Reply(flush),
     },
     ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
-            ..spec("script|kill", 2, "", "End the script that runs.")
+            ..spec("script|kill", 2, "", "Kill the running script.")
         }
         .tips(&["request_policy:all_shards", "response_policy:one_succeeded"]),
         run: Handler::WithMode(|server, mode, _, _| busy::kill(server, mode, ScriptKind::Script)),
@@ -134,7 +130,7 @@ pub(in crate::server) const SCRIPT_SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             flags: Flags::NOSCRIPT.with(Flags::STALE),
-            ..spec("script|load", 3, "script", "Have the server know a script.")
+            ..spec("script|load", 3, "script", "Add a script to the cache.")
         }
         .tips(ALL_NODES_TIPS),
         run: Handler::Reply(|server, _, args| server.scripts.add(&args[2]).map(Reply::Bulk)),
@@ -143,7 +139,7 @@ pub(in crate::server) const SCRIPT_SUBCOMMANDS: &[ServerCommand] = &[
         spec: Spec {
             flags: LOADING_STALE,
             since: "5.0.0",
-            ..spec("script|help", 2, "", "What there is of SCRIPT.")
+            ..spec("script|help", 2, "", "List the subcommands.")
         },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::SCRIPT))),
     },

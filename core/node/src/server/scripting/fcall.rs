@@ -36,7 +36,7 @@ pub(in crate::server) const COMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: read_only_script_spec(spec("fcall_ro", "Call a function that only reads.")),
+        spec: read_only_script_spec(spec("fcall_ro", "Call a read-only function.")),
         run: Handler::WithMode(|server, mode, conn, args| {
             fcall(server, mode, conn, args, ScriptAccess::Read)
         }),

@@ -32,7 +32,7 @@ pub(in crate::server) const TRACKING: ServerCommand = command(
         arity: -3,
         usage: "<ON|OFF> [REDIRECT client-id] [PREFIX prefix ...] [BCAST] [OPTIN] [OPTOUT] \
                 [NOLOOP]",
-        summary: "Have changes of keys told, as the options say.",
+        summary: "Enable or disable key tracking for client-side caching.",
         ..COMMON
     },
     client_tracking,
@@ -42,7 +42,7 @@ pub(in crate::server) const TRACKINGINFO: ServerCommand = command(
     Spec {
         name: "client|trackinginfo",
         arity: 2,
-        summary: "What this one tracks.",
+        summary: "Get the connection's tracking state.",
         since: "6.2.0",
         ..COMMON
     },
@@ -50,7 +50,12 @@ pub(in crate::server) const TRACKINGINFO: ServerCommand = command(
 );
 
 pub(in crate::server) const GETREDIR: ServerCommand = command(
-    Spec { name: "client|getredir", arity: 2, summary: "Who hears its messages.", ..COMMON },
+    Spec {
+        name: "client|getredir",
+        arity: 2,
+        summary: "Get the client ID that receives invalidations.",
+        ..COMMON
+    },
     |server, conn, _| Ok(redirection(server, conn)),
 );
 
@@ -59,7 +64,7 @@ pub(in crate::server) const CACHING: ServerCommand = command(
         name: "client|caching",
         arity: 3,
         usage: "<YES|NO>",
-        summary: "Whether the next keys are tracked.",
+        summary: "Set tracking for the next command's keys.",
         ..COMMON
     },
     client_caching,

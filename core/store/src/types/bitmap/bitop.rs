@@ -19,7 +19,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
         flags: WRITE_GROW.with(Flags::READS_OTHERS),
         keys: KeySpec::new(2, -1, 1),
         usage: "<AND|OR|XOR|NOT> destination key [key ...]",
-        summary: "Store what a bitwise operation makes of strings",
+        summary: "Store the result of a bitwise operation on strings",
         since: "2.6.0",
         rules: &[KeyRule::at(2, KeyUse::REPLACES), KeyRule::rest(3, KeyUse::READS)],
         ..BITMAP

@@ -38,7 +38,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -3,
             flags: Flags::READONLY,
             usage: "key bit [start [end [BYTE|BIT]]]",
-            summary: "Find the first bit of a string that is set, or that is not",
+            summary: "Find the first set or clear bit in a string",
             since: "2.8.7",
             uses: &[KeyUse::READS],
             ..BITMAP

@@ -26,7 +26,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: WRITE_GROW,
             usage: "key [GET encoding offset|SET encoding offset value|\
                     INCRBY encoding offset increment|OVERFLOW <WRAP|SAT|FAIL> ...]",
-            summary: "Read and write numbers of any width in a string",
+            summary: "Get, set or increment integer bit fields in a string",
             since: "3.2.0",
             uses: &[KeyUse::MAY_CHANGE],
             ..BITMAP
@@ -39,7 +39,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -2,
             flags: READ_FAST,
             usage: "key [GET encoding offset ...]",
-            summary: "Read numbers of any width in a string",
+            summary: "Get integer bit fields from a string",
             since: "6.0.0",
             uses: &[KeyUse::READS],
             ..BITMAP

@@ -27,7 +27,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: WRITE_GROW,
             usage: "key offset value",
-            summary: "Set or clear a bit of a string, and get what it was",
+            summary: "Set or clear a bit, and return its old value",
             since: "2.2.0",
             uses: &[KeyUse::CHANGES],
             ..BITMAP

@@ -24,7 +24,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -5,
             flags: WRITE_GROW,
             usage: "key [NX|XX] [CH] longitude latitude member [longitude latitude member ...]",
-            summary: "Add places to a sorted set, or move them",
+            summary: "Add or update members of a geospatial index",
             uses: &[KeyUse::ADJUSTS],
             ..GEO
         },
@@ -35,27 +35,19 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "geodist",
             arity: -4,
             usage: "key member1 member2 [M|KM|FT|MI]",
-            summary: "Get the distance between two places",
+            summary: "Get the distance between two geospatial members",
             ..READ
         },
         run: geodist,
     },
     DataCommand {
-        spec: Spec {
-            name: "geohash",
-            summary: "Get places as the letters and digits of a standard geohash",
-            ..EACH
-        },
+        spec: Spec { name: "geohash", summary: "Get the geohash strings of members", ..EACH },
         run: |call| {
             reply_per_member(call, Reply::Null, |point, _| Reply::bulk(point.geohash_string()))
         },
     },
     DataCommand {
-        spec: Spec {
-            name: "geopos",
-            summary: "Get the longitude and the latitude of places",
-            ..EACH
-        },
+        spec: Spec { name: "geopos", summary: "Get the longitude and latitude of members", ..EACH },
         run: |call| reply_per_member(call, Reply::NullArray, Point::reply),
     },
 ];

@@ -34,7 +34,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             usage: "key <FROMMEMBER member|FROMLONLAT longitude latitude> \
                     <BYRADIUS radius unit|BYBOX width height unit> [ASC|DESC] \
                     [COUNT count [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]",
-            summary: "Find the places within a circle or a box",
+            summary: "Find geospatial members within a radius or box",
             since: "6.2.0",
             ..READ
         },
@@ -49,7 +49,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             usage: "destination source <FROMMEMBER member|FROMLONLAT longitude latitude> \
                     <BYRADIUS radius unit|BYBOX width height unit> [ASC|DESC] \
                     [COUNT count [ANY]] [STOREDIST]",
-            summary: "Find the places within a circle or a box, and store them under another key",
+            summary: "Store the geospatial members within a radius or box",
             since: "6.2.0",
             uses: &[KeyUse::REPLACES, KeyUse::READS],
             ..GEO
@@ -67,7 +67,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -6,
             usage: "key longitude latitude radius M|KM|FT|MI [WITHCOORD] [WITHDIST] [WITHHASH] \
                     [COUNT count [ANY]] [ASC|DESC] [STORE key] [STOREDIST key]",
-            summary: "Find the places within a distance of a point",
+            summary: "Find members within a radius of a point",
             rules: &[
                 KeyRule::at(1, KeyUse::READS),
                 KeyRule::after("STORE", 6, KeyUse::REPLACES),
@@ -83,7 +83,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -6,
             usage: "key longitude latitude radius M|KM|FT|MI [WITHCOORD] [WITHDIST] [WITHHASH] \
                     [COUNT count [ANY]] [ASC|DESC]",
-            summary: "Find the places within a distance of a point, without storing them",
+            summary: "Find members within a radius of a point (read-only)",
             since: "3.2.10",
             ..READ
         },
@@ -95,7 +95,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -5,
             usage: "key member radius M|KM|FT|MI [WITHCOORD] [WITHDIST] [WITHHASH] \
                     [COUNT count [ANY]] [ASC|DESC] [STORE key] [STOREDIST key]",
-            summary: "Find the places within a distance of another place",
+            summary: "Find members within a radius of another member",
             rules: &[
                 KeyRule::at(1, KeyUse::READS),
                 KeyRule::after("STORE", 5, KeyUse::REPLACES),
@@ -111,7 +111,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -5,
             usage: "key member radius M|KM|FT|MI [WITHCOORD] [WITHDIST] [WITHHASH] \
                     [COUNT count [ANY]] [ASC|DESC]",
-            summary: "Find the places within a distance of another place, without storing them",
+            summary: "Find members within a radius of another member (read-only)",
             since: "3.2.10",
             ..READ
         },

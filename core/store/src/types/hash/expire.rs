@@ -59,7 +59,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "hexpireat",
             usage: "key unix-time-seconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
-            summary: "Set the second in which fields expire",
+            summary: "Set field expiry as Unix time in seconds",
             ..SETS_TTL
         },
         run: |call| hexpire_generic(call, TimeForm::AtSeconds),
@@ -68,27 +68,23 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "hpexpireat",
             usage: "key unix-time-milliseconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
-            summary: "Set the millisecond in which fields expire",
+            summary: "Set field expiry as Unix time in milliseconds",
             ..SETS_TTL
         },
         run: |call| hexpire_generic(call, TimeForm::AtMillis),
     },
     DataCommand {
-        spec: Spec { name: "httl", summary: "The time to live of fields in seconds", ..READS_TTL },
+        spec: Spec { name: "httl", summary: "Get the TTL of fields in seconds", ..READS_TTL },
         run: |call| httl_generic(call, |at, now_ms| in_seconds(remaining_ms(at, now_ms))),
     },
     DataCommand {
-        spec: Spec {
-            name: "hpttl",
-            summary: "The time to live of fields in milliseconds",
-            ..READS_TTL
-        },
+        spec: Spec { name: "hpttl", summary: "Get the TTL of fields in milliseconds", ..READS_TTL },
         run: |call| httl_generic(call, remaining_ms),
     },
     DataCommand {
         spec: Spec {
             name: "hexpiretime",
-            summary: "The second in which fields expire",
+            summary: "Get field expiry as Unix time in seconds",
             ..READS_TTL
         },
         run: |call| httl_generic(call, |at, _| in_seconds(at.millis())),
@@ -96,7 +92,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "hpexpiretime",
-            summary: "The millisecond in which fields expire",
+            summary: "Get field expiry as Unix time in milliseconds",
             ..READS_TTL
         },
         run: |call| httl_generic(call, |at, _| at.millis()),
@@ -106,7 +102,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "hpersist",
             arity: -5,
             usage: "key FIELDS numfields field [field ...]",
-            summary: "Let fields live on without an end",
+            summary: "Remove the TTL of fields",
             ..SETS_TTL
         },
         run: hpersist,

@@ -32,7 +32,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "hincrbyfloat",
             usage: "key field float",
-            summary: "Increment the number in a field by the given amount, fractions included",
+            summary: "Increment a hash field by a floating-point amount",
             since: "2.6.0",
             ..COUNTER
         },

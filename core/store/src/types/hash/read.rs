@@ -107,7 +107,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "hscan",
-            summary: "Go through the fields of a hash step by step",
+            summary: "Iterate over hash fields with a cursor",
             group: Group::Hash,
             ..SCAN_MEMBERS
         },
@@ -120,7 +120,7 @@ pub(crate) const NO_VALUES: &[DataCommand] = &[DataCommand {
     spec: Spec {
         name: "hscan",
         usage: "key cursor [MATCH pattern] [COUNT count] [NOVALUES]",
-        summary: "Go through the fields of a hash step by step",
+        summary: "Iterate over hash fields with a cursor",
         group: Group::Hash,
         ..SCAN_MEMBERS
     },

@@ -16,7 +16,7 @@ const SET: Spec = Spec {
     arity: -4,
     flags: WRITE_GROW_FAST,
     usage: "key field value [field value ...]",
-    summary: "Give fields of a hash their values",
+    summary: "Set fields of a hash",
     uses: &[KeyUse::ADJUSTS],
     ..HASH
 };
@@ -36,7 +36,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: WRITE_GROW_FAST,
             usage: "key field value",
-            summary: "Give a field of a hash its value, only if there is no such field",
+            summary: "Set a hash field only if it does not exist",
             uses: &[KeyUse::GROWS],
             ..HASH
         },

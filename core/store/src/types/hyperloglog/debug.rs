@@ -22,7 +22,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: WRITE_GROW.with(Flags::ADMIN),
             keys: KeySpec::new(2, 2, 1),
             usage: "subcommand key",
-            summary: "Look into a HyperLogLog",
+            summary: "Inspect the internals of a HyperLogLog",
             uses: &[KeyUse::INSPECTS],
             ..HYPERLOGLOG
         },
@@ -34,7 +34,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 1,
             flags: Flags::ADMIN,
             keys: KeySpec::NONE,
-            summary: "Test the code for HyperLogLogs",
+            summary: "Run the HyperLogLog self-test",
             ..HYPERLOGLOG
         },
         run: |_| Ok(Reply::ok().into()),

@@ -52,7 +52,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: Flags::READONLY.with(Flags::MAY_REPLICATE),
             keys: KeySpec::ALL,
             usage: "key [key ...]",
-            summary: "Estimate how many different elements HyperLogLogs have seen",
+            summary: "Estimate the cardinality of the union of HyperLogLogs",
             uses: &[KeyUse::ESTIMATES],
             ..HYPERLOGLOG
         },
@@ -65,7 +65,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: WRITE_GROW.with(Flags::READS_OTHERS),
             keys: KeySpec::ALL,
             usage: "destination [source ...]",
-            summary: "Add to a HyperLogLog what others have seen",
+            summary: "Merge HyperLogLogs into a destination key",
             rules: &[
                 KeyRule::at(1, KeyUse::CHANGES_AND_GROWS),
                 KeyRule {

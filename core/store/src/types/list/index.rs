@@ -18,7 +18,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 2,
             flags: READ_FAST,
             usage: "key",
-            summary: "Count the elements of a list",
+            summary: "Get the length of a list",
             uses: &[KeyUse::READS_METADATA],
             ..LIST
         },
@@ -33,7 +33,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 3,
             flags: Flags::READONLY,
             usage: "key index",
-            summary: "Get the element at a place of a list",
+            summary: "Get a list element by index",
             uses: &[KeyUse::READS],
             ..LIST
         },
@@ -45,7 +45,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: Flags::READONLY,
             usage: "key start stop",
-            summary: "Get the elements of a list from one place to another",
+            summary: "Get list elements by index range",
             uses: &[KeyUse::READS],
             ..LIST
         },
@@ -57,7 +57,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: WRITE_GROW,
             usage: "key index element",
-            summary: "Replace the element at a place of a list",
+            summary: "Set a list element by index",
             uses: &[KeyUse::ADJUSTS],
             ..LIST
         },
@@ -69,7 +69,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: Flags::WRITE,
             usage: "key start stop",
-            summary: "Keep the elements of a list from one place to another, and no others",
+            summary: "Trim a list to an index range",
             uses: &[KeyUse::SHRINKS],
             ..LIST
         },

@@ -32,7 +32,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "lmove",
             arity: 5,
             usage: "source destination LEFT|RIGHT LEFT|RIGHT",
-            summary: "Take an element from an end of a list and add it to an end of another one",
+            summary: "Pop an element from one list and push it to another",
             since: "6.2.0",
             ..MOVE
         },
@@ -47,7 +47,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "rpoplpush",
             arity: 3,
             usage: "source destination",
-            summary: "Take the last element of a list and make it the first of another one",
+            summary: "Pop the tail of one list and push it to the head of another",
             since: "1.2.0",
             ..MOVE
         },
@@ -61,7 +61,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "blmove",
             arity: 6,
             usage: "source destination LEFT|RIGHT LEFT|RIGHT timeout",
-            summary: "Do as LMOVE does, or wait until there is an element",
+            summary: "Move an element between lists; block while the source is empty",
             since: "6.2.0",
             ..BLOCKING_MOVE
         },
@@ -72,7 +72,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "brpoplpush",
             arity: 4,
             usage: "source destination timeout",
-            summary: "Do as RPOPLPUSH does, or wait until there is an element",
+            summary: "Move a list's tail to another's head; block while the source is empty",
             since: "2.2.0",
             ..BLOCKING_MOVE
         },

@@ -33,7 +33,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "blpop",
-            summary: "Take the first element of the first list that is there, or wait for one",
+            summary: "Pop the head of the first non-empty list, or block",
             ..BLOCKING_POP
         },
         run: |call| blocking_pop(call, End::Left),
@@ -41,7 +41,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "brpop",
-            summary: "Take the last element of the first list that is there, or wait for one",
+            summary: "Pop the tail of the first non-empty list, or block",
             ..BLOCKING_POP
         },
         run: |call| blocking_pop(call, End::Right),
@@ -52,7 +52,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -4,
             flags: Flags::WRITE.with(Flags::MOVABLE_KEYS),
             usage: "numkeys key [key ...] LEFT|RIGHT [COUNT count]",
-            summary: "Take elements from the first list that is there",
+            summary: "Pop elements from the first non-empty list",
             rules: &[KeyRule::counted(1, KeyUse::TAKES)],
             ..POP_MANY
         },
@@ -64,7 +64,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -5,
             flags: BLOCKING_WRITE.with(Flags::MOVABLE_KEYS),
             usage: "timeout numkeys key [key ...] LEFT|RIGHT [COUNT count]",
-            summary: "Take elements from the first list that is there, or wait for one",
+            summary: "Pop elements from the first non-empty list, or block",
             rules: &[KeyRule::counted(2, KeyUse::TAKES)],
             ..POP_MANY
         },

@@ -28,7 +28,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "lpush",
-            summary: "Add elements to the left end of a list, which is made if there is none",
+            summary: "Push elements to the head of a list, creating it if needed",
             ..PUSH
         },
         run: |call| push(call, End::Left),
@@ -36,7 +36,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "rpush",
-            summary: "Add elements to the right end of a list, which is made if there is none",
+            summary: "Push elements to the tail of a list, creating it if needed",
             ..PUSH
         },
         run: |call| push(call, End::Right),
@@ -44,7 +44,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "lpushx",
-            summary: "Add elements to the left end of a list, if there is one",
+            summary: "Push elements to the head of an existing list",
             since: "2.2.0",
             ..PUSH
         },
@@ -53,18 +53,18 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "rpushx",
-            summary: "Add elements to the right end of a list, if there is one",
+            summary: "Push elements to the tail of an existing list",
             since: "2.2.0",
             ..PUSH
         },
         run: |call| pushx(call, End::Right),
     },
     DataCommand {
-        spec: Spec { name: "lpop", summary: "Take elements from the left end of a list", ..POP },
+        spec: Spec { name: "lpop", summary: "Pop elements from the head of a list", ..POP },
         run: |call| pop(call, End::Left),
     },
     DataCommand {
-        spec: Spec { name: "rpop", summary: "Take elements from the right end of a list", ..POP },
+        spec: Spec { name: "rpop", summary: "Pop elements from the tail of a list", ..POP },
         run: |call| pop(call, End::Right),
     },
 ];

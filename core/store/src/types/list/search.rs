@@ -20,7 +20,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -3,
             flags: Flags::READONLY,
             usage: "key element [RANK rank] [COUNT num-matches] [MAXLEN len]",
-            summary: "Find the places of an element in a list",
+            summary: "Find the indexes of an element in a list",
             since: "6.0.6",
             uses: &[KeyUse::READS],
             ..LIST
@@ -33,7 +33,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 5,
             flags: WRITE_GROW,
             usage: "key BEFORE|AFTER pivot element",
-            summary: "Put an element before or after another one of a list",
+            summary: "Insert a list element before or after a pivot",
             since: "2.2.0",
             uses: &[KeyUse::GROWS],
             ..LIST
@@ -46,7 +46,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: Flags::WRITE,
             usage: "key count element",
-            summary: "Take out the elements of a list that are equal to this one",
+            summary: "Remove occurrences of an element from a list",
             uses: &[KeyUse::SHRINKS],
             ..LIST
         },

@@ -40,52 +40,32 @@ const STORES: Spec = Spec {
 
 pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
-        spec: Spec {
-            name: "sunion",
-            summary: "Get the members that are in any of several sets",
-            ..RETURNS
-        },
+        spec: Spec { name: "sunion", summary: "Get the union of sets", ..RETURNS },
         run: |call| reply_with(call, union),
     },
     DataCommand {
-        spec: Spec {
-            name: "sinter",
-            summary: "Get the members that are in all of several sets",
-            ..RETURNS
-        },
+        spec: Spec { name: "sinter", summary: "Get the intersection of sets", ..RETURNS },
         run: |call| reply_with(call, intersection),
     },
     DataCommand {
-        spec: Spec {
-            name: "sdiff",
-            summary: "Get the members of a set that are in none of the others",
-            ..RETURNS
-        },
+        spec: Spec { name: "sdiff", summary: "Get the difference of sets", ..RETURNS },
         run: |call| reply_with(call, difference),
     },
     DataCommand {
-        spec: Spec {
-            name: "sunionstore",
-            summary: "Store the members that are in any of several sets",
-            ..STORES
-        },
+        spec: Spec { name: "sunionstore", summary: "Store the union of sets", ..STORES },
         run: |call| store(call, union, "sunionstore"),
     },
     DataCommand {
         spec: Spec {
             name: "sinterstore",
-            summary: "Store the members that are in all of several sets",
+            summary: "Store the intersection of sets",
             rules: &[KeyRule::at(1, KeyUse::ADJUSTS), KeyRule::rest(2, KeyUse::READS)],
             ..STORES
         },
         run: |call| store(call, intersection, "sinterstore"),
     },
     DataCommand {
-        spec: Spec {
-            name: "sdiffstore",
-            summary: "Store the members of a set that are in none of the others",
-            ..STORES
-        },
+        spec: Spec { name: "sdiffstore", summary: "Store the difference of sets", ..STORES },
         run: |call| store(call, difference, "sdiffstore"),
     },
     DataCommand {
@@ -95,7 +75,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: Flags::READONLY.with(Flags::MOVABLE_KEYS),
             keys: KeySpec::NONE,
             usage: "numkeys key [key ...] [LIMIT limit]",
-            summary: "Count the members that are in all of several sets",
+            summary: "Get the cardinality of the intersection of sets",
             since: "7.0.0",
             rules: &[KeyRule::counted(1, KeyUse::READS)],
             ..SET

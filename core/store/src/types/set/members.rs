@@ -32,7 +32,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -3,
             flags: WRITE_FAST,
             usage: "key member [member ...]",
-            summary: "Take members out of a set",
+            summary: "Remove members from a set",
             uses: &[KeyUse::SHRINKS],
             ..SET
         },
@@ -57,7 +57,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 3,
             flags: READ_FAST,
             usage: "key member",
-            summary: "Tell whether a set has a member",
+            summary: "Test set membership",
             uses: &[KeyUse::READS_METADATA],
             ..SET
         },
@@ -69,7 +69,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -3,
             flags: READ_FAST,
             usage: "key member [member ...]",
-            summary: "Tell of each of several members whether a set has it",
+            summary: "Test set membership of several values",
             since: "6.2.0",
             uses: &[KeyUse::READS],
             ..SET
@@ -104,7 +104,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "sscan",
-            summary: "Go through the members of a set page by page",
+            summary: "Iterate over a set with a cursor",
             group: Group::Set,
             ..SCAN_MEMBERS
         },

@@ -48,7 +48,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "spop",
             flags: WRITE_FAST,
-            summary: "Take one or more members out of a set at random",
+            summary: "Pop random members from a set",
             uses: &[KeyUse::TAKES],
             ..RANDOM
         },

@@ -28,7 +28,7 @@ pub(super) const XADD: DataCommand = DataCommand {
         flags: WRITE_GROW_FAST,
         usage: "key [NOMKSTREAM] [<MAXLEN|MINID> [=|~] threshold [LIMIT count]] <*|id> field value \
                 [field value ...]",
-        summary: "Add an entry at the end of a stream",
+        summary: "Append an entry to a stream",
         uses: &[KeyUse {
             note: Some("UPDATE instead of INSERT because of the optional trimming feature"),
             ..KeyUse::ADJUSTS
@@ -45,7 +45,7 @@ pub(super) const XTRIM: DataCommand = DataCommand {
         arity: -4,
         flags: Flags::WRITE,
         usage: "key <MAXLEN|MINID> [=|~] threshold [LIMIT count]",
-        summary: "Drop the oldest entries of a stream",
+        summary: "Trim a stream by length or minimum ID",
         uses: &[KeyUse::SHRINKS],
         tips: &["nondeterministic_output"],
         ..STREAM

@@ -31,7 +31,7 @@ pub(super) const XCLAIM: DataCommand = DataCommand {
         name: "xclaim",
         usage: "key group consumer min-idle-time id [id ...] [IDLE ms] \
                 [TIME unix-time-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID last-id]",
-        summary: "Take over entries that are pending with another consumer",
+        summary: "Claim pending entries for a consumer",
         uses: &[KeyUse::ADJUSTS],
         ..CLAIM
     },
@@ -42,7 +42,7 @@ pub(super) const XAUTOCLAIM: DataCommand = DataCommand {
     spec: Spec {
         name: "xautoclaim",
         usage: "key group consumer min-idle-time start [COUNT count] [JUSTID]",
-        summary: "Take over whatever has been pending for long",
+        summary: "Scan for idle pending entries and claim them",
         since: "6.2.0",
         uses: &[KeyUse::SHRINKS],
         ..CLAIM

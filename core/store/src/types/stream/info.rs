@@ -27,7 +27,7 @@ pub(super) const STREAM: DataCommand = DataCommand {
         name: "xinfo|stream",
         arity: -3,
         usage: "key [FULL [COUNT count]]",
-        summary: "What there is to know of a stream",
+        summary: "Get the metadata of a stream",
         ..XINFO
     },
     run: xinfo_stream,
@@ -38,7 +38,7 @@ pub(super) const GROUPS: DataCommand = DataCommand {
         name: "xinfo|groups",
         arity: 3,
         usage: "key",
-        summary: "The groups of a stream",
+        summary: "List a stream's consumer groups",
         ..XINFO
     },
     run: |call| {
@@ -58,7 +58,7 @@ pub(super) const CONSUMERS: DataCommand = DataCommand {
         name: "xinfo|consumers",
         arity: 4,
         usage: "key group",
-        summary: "The consumers of a group",
+        summary: "List the consumers of a group",
         tips: &["nondeterministic_output"],
         ..XINFO
     },

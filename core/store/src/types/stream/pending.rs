@@ -22,7 +22,7 @@ pub(super) const XACK: DataCommand = DataCommand {
         arity: -4,
         flags: WRITE_FAST.with(Flags::GIVES_OLD),
         usage: "key group id [id ...]",
-        summary: "Confirm that entries are dealt with, so that they are no longer pending",
+        summary: "Acknowledge pending entries of a consumer group",
         uses: &[KeyUse::ADJUSTS],
         ..STREAM
     },
@@ -35,7 +35,7 @@ pub(super) const XPENDING: DataCommand = DataCommand {
         arity: -3,
         flags: Flags::READONLY,
         usage: "key group [[IDLE min-idle-time] start end count [consumer]]",
-        summary: "What a group has given out and nobody has confirmed yet",
+        summary: "Inspect the pending entries list of a consumer group",
         uses: &[KeyUse::READS],
         tips: &["nondeterministic_output"],
         ..STREAM

@@ -23,7 +23,7 @@ pub(super) const XLEN: DataCommand = DataCommand {
         arity: 2,
         flags: READ_FAST,
         usage: "key",
-        summary: "How many entries a stream has",
+        summary: "Get the length of a stream",
         uses: &[KeyUse::READS_METADATA],
         ..STREAM
     },
@@ -37,7 +37,7 @@ pub(super) const XRANGE: DataCommand = DataCommand {
     spec: Spec {
         name: "xrange",
         usage: "key start end [COUNT count]",
-        summary: "The entries of a stream from one id to another",
+        summary: "Get stream entries by ID range",
         ..RANGE
     },
     run: |call| {
@@ -52,7 +52,7 @@ pub(super) const XREVRANGE: DataCommand = DataCommand {
     spec: Spec {
         name: "xrevrange",
         usage: "key end start [COUNT count]",
-        summary: "The entries of a stream from one id back to another",
+        summary: "Get stream entries by ID range, in reverse",
         ..RANGE
     },
     run: |call| {
@@ -82,7 +82,7 @@ pub(super) const XSETID: DataCommand = DataCommand {
         arity: -3,
         flags: WRITE_GROW_FAST,
         usage: "key last-id [ENTRIESADDED entries-added] [MAXDELETEDID max-deleted-id]",
-        summary: "Say which id a stream has given last",
+        summary: "Set the last ID of a stream",
         uses: &[KeyUse::ADJUSTS],
         ..STREAM
     },

@@ -19,7 +19,7 @@ pub(super) const XREAD: DataCommand = DataCommand {
         arity: -4,
         flags: Flags::READONLY.with(Flags::BLOCKING).with(Flags::MOVABLE_KEYS),
         usage: "[COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]",
-        summary: "The entries behind an id in one or more streams; can wait for them",
+        summary: "Read entries after an ID from streams, optionally blocking",
         rules: &[keys_after_streams(1)],
         ..READS
     },

@@ -28,8 +28,7 @@ pub(super) const XREADGROUP: DataCommand = DataCommand {
         flags: Flags::WRITE.with(Flags::BLOCKING).with(Flags::MOVABLE_KEYS).with(Flags::GIVES_OLD),
         usage: "GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key \
                 [key ...] id [id ...]",
-        summary: "Entries for one consumer of a group, new ones or those it has not confirmed yet; \
-                  can wait for new ones",
+        summary: "Read new or pending entries as a group consumer, optionally blocking",
         rules: &[keys_after_streams(4)],
         ..READS
     },

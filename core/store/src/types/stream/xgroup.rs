@@ -22,7 +22,7 @@ pub(super) const CREATE: DataCommand = DataCommand {
         arity: -5,
         flags: WRITE_GROW,
         usage: "key group <id|$> [MKSTREAM] [ENTRIESREAD entries-read]",
-        summary: "Make a group of consumers",
+        summary: "Create a consumer group",
         uses: &[KeyUse::GROWS],
         ..XGROUP
     },
@@ -34,7 +34,7 @@ pub(super) const SETID: DataCommand = DataCommand {
         name: "xgroup|setid",
         arity: -5,
         usage: "key group <id|$> [ENTRIESREAD entries-read]",
-        summary: "Say which entry a group has given out last",
+        summary: "Set a group's last delivered ID",
         uses: &[KeyUse::ADJUSTS],
         ..XGROUP
     },
@@ -46,7 +46,7 @@ pub(super) const DESTROY: DataCommand = DataCommand {
         name: "xgroup|destroy",
         arity: 4,
         usage: "key group",
-        summary: "Remove a group with all that is pending",
+        summary: "Delete a consumer group and its pending list",
         uses: &[KeyUse::SHRINKS],
         ..XGROUP
     },
@@ -72,7 +72,7 @@ pub(super) const DELCONSUMER: DataCommand = DataCommand {
         name: "xgroup|delconsumer",
         arity: 5,
         usage: "key group consumer",
-        summary: "Remove a consumer from a group with all that is pending with it",
+        summary: "Delete a consumer and its pending list",
         uses: &[KeyUse::SHRINKS],
         ..XGROUP
     },

@@ -18,7 +18,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[DataCommand {
         arity: 3,
         flags: WRITE_GROW_FAST,
         usage: "key float",
-        summary: "Increment the number that a key holds by the given amount, fractions included",
+        summary: "Increment a key's value by a floating-point amount",
         since: "2.6.0",
         uses: &[KeyUse::CHANGES],
         ..STRING

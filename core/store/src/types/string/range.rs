@@ -16,7 +16,7 @@ const GETRANGE: Spec = Spec {
     arity: 4,
     flags: Flags::READONLY,
     usage: "key start end",
-    summary: "Get a part of the string stored at a key",
+    summary: "Get a substring by byte range",
     uses: &[KeyUse::READS],
     ..STRING
 };
@@ -30,7 +30,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: WRITE_GROW,
             usage: "key offset value",
-            summary: "Overwrite a part of a string, from an offset on",
+            summary: "Overwrite a string starting at an offset",
             since: "2.2.0",
             uses: &[KeyUse::ADJUSTS],
             ..STRING

@@ -21,7 +21,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: -4,
             flags: WRITE_GROW_FAST,
             usage: "key [NX|XX] [GT|LT] [CH] [INCR] score member [score member ...]",
-            summary: "Add members to a sorted set, or give them new scores",
+            summary: "Add members to a sorted set, or update their scores",
             since: "1.2.0",
             uses: &[KeyUse::ADJUSTS],
             ..ZSET
@@ -34,7 +34,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             arity: 4,
             flags: WRITE_GROW_FAST,
             usage: "key increment member",
-            summary: "Add to the score of a member of a sorted set",
+            summary: "Increment the score of a sorted set member",
             since: "1.2.0",
             uses: &[KeyUse::CHANGES],
             ..ZSET

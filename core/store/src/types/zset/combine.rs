@@ -41,7 +41,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "zunion",
             usage: "numkeys key [key ...] [WEIGHTS weight [weight ...]] \
                     [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]",
-            summary: "Get the members that any of several sorted sets has",
+            summary: "Get the union of sorted sets",
             ..RETURNS
         },
         run: |call| reply_with(call, Operation::Union),
@@ -51,7 +51,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "zinter",
             usage: "numkeys key [key ...] [WEIGHTS weight [weight ...]] \
                     [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]",
-            summary: "Get the members that all of several sorted sets have",
+            summary: "Get the intersection of sorted sets",
             ..RETURNS
         },
         run: |call| reply_with(call, Operation::Intersection),
@@ -60,7 +60,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zdiff",
             usage: "numkeys key [key ...] [WITHSCORES]",
-            summary: "Get the members of a sorted set that none of several others has",
+            summary: "Get the difference of sorted sets",
             ..RETURNS
         },
         run: |call| reply_with(call, Operation::Difference),
@@ -69,7 +69,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zintercard",
             usage: "numkeys key [key ...] [LIMIT limit]",
-            summary: "Count the members that all of several sorted sets have",
+            summary: "Get the cardinality of the intersection of sorted sets",
             since: "7.0.0",
             ..RETURNS
         },
@@ -80,7 +80,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "zunionstore",
             usage: "destination numkeys key [key ...] [WEIGHTS weight [weight ...]] \
                     [AGGREGATE <SUM|MIN|MAX>]",
-            summary: "Store the members that any of several sorted sets has",
+            summary: "Store the union of sorted sets",
             ..STORE
         },
         run: |call| store_all(call, Operation::Union, "zunionstore"),
@@ -90,7 +90,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             name: "zinterstore",
             usage: "destination numkeys key [key ...] [WEIGHTS weight [weight ...]] \
                     [AGGREGATE <SUM|MIN|MAX>]",
-            summary: "Store the members that all of several sorted sets have",
+            summary: "Store the intersection of sorted sets",
             ..STORE
         },
         run: |call| store_all(call, Operation::Intersection, "zinterstore"),
@@ -99,7 +99,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zdiffstore",
             usage: "destination numkeys key [key ...]",
-            summary: "Store the members of a sorted set that none of several others has",
+            summary: "Store the difference of sorted sets",
             since: "6.2.0",
             ..STORE
         },

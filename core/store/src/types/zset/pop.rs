@@ -35,25 +35,17 @@ const BLOCKING_POP: Spec = Spec {
 
 pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
-        spec: Spec {
-            name: "zpopmin",
-            summary: "Remove and return the members with the least scores",
-            ..POP
-        },
+        spec: Spec { name: "zpopmin", summary: "Pop the members with the lowest scores", ..POP },
         run: |call| pop_one(call, Direction::Asc),
     },
     DataCommand {
-        spec: Spec {
-            name: "zpopmax",
-            summary: "Remove and return the members with the greatest scores",
-            ..POP
-        },
+        spec: Spec { name: "zpopmax", summary: "Pop the members with the highest scores", ..POP },
         run: |call| pop_one(call, Direction::Desc),
     },
     DataCommand {
         spec: Spec {
             name: "bzpopmin",
-            summary: "Remove and return the member with the least score, or wait for one",
+            summary: "Pop the member with the lowest score, or block",
             ..BLOCKING_POP
         },
         run: |call| blocking_pop(call, Direction::Asc),
@@ -61,7 +53,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "bzpopmax",
-            summary: "Remove and return the member with the greatest score, or wait for one",
+            summary: "Pop the member with the highest score, or block",
             ..BLOCKING_POP
         },
         run: |call| blocking_pop(call, Direction::Desc),
@@ -73,7 +65,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: Flags::WRITE.with(Flags::MOVABLE_KEYS),
             keys: KeySpec::NONE,
             usage: "numkeys key [key ...] MIN|MAX [COUNT count]",
-            summary: "Remove and return members of the first sorted set that is there",
+            summary: "Pop members from the first non-empty sorted set",
             since: "7.0.0",
             rules: &[KeyRule::counted(1, KeyUse::TAKES)],
             ..ZSET
@@ -87,7 +79,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: Flags::WRITE.with(Flags::MOVABLE_KEYS).with(Flags::BLOCKING),
             keys: KeySpec::NONE,
             usage: "timeout numkeys key [key ...] MIN|MAX [COUNT count]",
-            summary: "Remove and return members of the first sorted set there is, or wait for one",
+            summary: "Pop members from the first non-empty sorted set, or block",
             since: "7.0.0",
             rules: &[KeyRule::counted(2, KeyUse::TAKES)],
             ..ZSET

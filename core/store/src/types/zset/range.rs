@@ -22,7 +22,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrange",
             usage: "key start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]",
-            summary: "Get the members between two ranks, scores or texts",
+            summary: "Get members by rank, score or lexicographic range",
             since: "1.2.0",
             ..RANGE
         },
@@ -32,7 +32,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrevrange",
             usage: "key start stop [WITHSCORES]",
-            summary: "Get the members between two ranks, the greatest score first",
+            summary: "Get members by rank range, in descending order",
             since: "1.2.0",
             ..RANGE
         },
@@ -42,7 +42,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrangebyscore",
             usage: "key min max [WITHSCORES] [LIMIT offset count]",
-            summary: "Get the members with a score between two scores",
+            summary: "Get members by score range",
             since: "1.0.5",
             ..RANGE
         },
@@ -52,7 +52,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrevrangebyscore",
             usage: "key max min [WITHSCORES] [LIMIT offset count]",
-            summary: "Get the members with a score between two scores, the greatest first",
+            summary: "Get members by score range, in descending order",
             since: "2.2.0",
             ..RANGE
         },
@@ -62,7 +62,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrangebylex",
             usage: "key min max [LIMIT offset count]",
-            summary: "Get the members between two texts, if all have the same score",
+            summary: "Get members by lexicographic range",
             since: "2.8.9",
             ..RANGE
         },
@@ -72,7 +72,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrevrangebylex",
             usage: "key max min [LIMIT offset count]",
-            summary: "Get the members between two texts, the last first, if all scores are equal",
+            summary: "Get members by lexicographic range, in descending order",
             since: "2.8.9",
             ..RANGE
         },
@@ -85,7 +85,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
             flags: WRITE_GROW.with(Flags::READS_OTHERS),
             keys: KeySpec::new(1, 2, 1),
             usage: "dst src min max [BYSCORE|BYLEX] [REV] [LIMIT offset count]",
-            summary: "Store the members between two ranks, scores or texts under another key",
+            summary: "Store a rank, score or lexicographic range in another key",
             since: "6.2.0",
             uses: &[KeyUse::REPLACES, KeyUse::READS],
             ..ZSET

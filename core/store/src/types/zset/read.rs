@@ -64,7 +64,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrank",
             usage: "key member",
-            summary: "Get the place of a member, counted from the least score",
+            summary: "Get a member's rank by ascending score",
             since: "2.0.0",
             uses: &[KeyUse::READS],
             ..READ
@@ -75,7 +75,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zrevrank",
             usage: "key member",
-            summary: "Get the place of a member, counted from the greatest score",
+            summary: "Get a member's rank by descending score",
             since: "2.0.0",
             uses: &[KeyUse::READS],
             ..READ
@@ -85,7 +85,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "zcount",
-            summary: "Count the members with a score between two scores",
+            summary: "Count the members in a score range",
             since: "2.0.0",
             ..COUNT
         },
@@ -94,7 +94,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "zlexcount",
-            summary: "Count the members between two texts, if all have the same score",
+            summary: "Count the members in a lexicographic range",
             since: "2.8.9",
             ..COUNT
         },
@@ -103,7 +103,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "zscan",
-            summary: "Go through the members of a sorted set, page by page",
+            summary: "Iterate over a sorted set with a cursor",
             group: Group::SortedSet,
             ..SCAN_MEMBERS
         },
@@ -147,7 +147,7 @@ pub(crate) const WITH_SCORE: &[DataCommand] = &[
             name: "zrank",
             arity: -3,
             usage: "key member [WITHSCORE]",
-            summary: "Get the place of a member, counted from the least score",
+            summary: "Get a member's rank by ascending score",
             since: "2.0.0",
             uses: &[KeyUse::READS],
             ..READ
@@ -159,7 +159,7 @@ pub(crate) const WITH_SCORE: &[DataCommand] = &[
             name: "zrevrank",
             arity: -3,
             usage: "key member [WITHSCORE]",
-            summary: "Get the place of a member, counted from the greatest score",
+            summary: "Get a member's rank by descending score",
             since: "2.0.0",
             uses: &[KeyUse::READS],
             ..READ

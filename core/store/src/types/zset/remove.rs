@@ -31,7 +31,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
         spec: Spec {
             name: "zremrangebyrank",
             usage: "key start stop",
-            summary: "Remove the members between two ranks",
+            summary: "Remove the members in a rank range",
             since: "2.0.0",
             ..RANGE
         },
@@ -40,7 +40,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "zremrangebyscore",
-            summary: "Remove the members with a score between two scores",
+            summary: "Remove the members in a score range",
             since: "1.2.0",
             ..RANGE
         },
@@ -49,7 +49,7 @@ pub(crate) const COMMANDS: &[DataCommand] = &[
     DataCommand {
         spec: Spec {
             name: "zremrangebylex",
-            summary: "Remove the members between two texts, if all have the same score",
+            summary: "Remove the members in a lexicographic range",
             since: "2.8.9",
             ..RANGE
         },

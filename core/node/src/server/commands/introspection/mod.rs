@@ -43,20 +43,25 @@ const ANY_ORDER: &[&str] = &["nondeterministic_output_order"];
 
 /// COMMAND without a subcommand.
 pub(super) const COMMAND: ServerCommand = ServerCommand {
-    spec: spec("command", -1, "", "All commands.").tips(ANY_ORDER),
+    spec: spec("command", -1, "", "Get all command metadata.").tips(ANY_ORDER),
     run: Handler::WithMode(|_, mode, _, _| Ok(all(mode).into())),
 };
 
 pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
-        spec: spec("command|count", 2, "", "How many commands there are."),
+        spec: spec("command|count", 2, "", "Count the supported commands."),
         run: Handler::WithMode(|_, mode, _, _| {
             Ok(Reply::Integer(commands(mode).count() as i64).into())
         }),
     },
     ServerCommand {
-        spec: spec("command|info", -2, "[command-name [command-name ...]]", "What commands are.")
-            .tips(ANY_ORDER),
+        spec: spec(
+            "command|info",
+            -2,
+            "[command-name [command-name ...]]",
+            "Get command metadata.",
+        )
+        .tips(ANY_ORDER),
         run: Handler::WithMode(|_, mode, _, args| {
             let info = |spec| info::entry(mode, spec);
             let info_of = |name: &Bytes| lookup(mode, name).map_or(Reply::Null, info);
@@ -69,7 +74,12 @@ pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
     ServerCommand {
         spec: Spec {
             since: "7.0.0",
-            ..spec("command|docs", -2, "[command-name [command-name ...]]", "Words on commands.")
+            ..spec(
+                "command|docs",
+                -2,
+                "[command-name [command-name ...]]",
+                "Get command documentation.",
+            )
         }
         .tips(ANY_ORDER),
         run: Handler::WithMode(|_, mode, _, args| {
@@ -88,14 +98,14 @@ pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
                 "command|list",
                 -2,
                 "[FILTERBY MODULE module-name|ACLCAT category|PATTERN pattern]",
-                "The names of commands.",
+                "List command names.",
             )
         }
         .tips(ANY_ORDER),
         run: Handler::WithMode(|_, mode, _, args| list(mode, &args[2..]).map(Response::Reply)),
     },
     ServerCommand {
-        spec: spec("command|getkeys", -4, "command [argument ...]", "The keys of a call."),
+        spec: spec("command|getkeys", -4, "command [argument ...]", "Extract a command's keys."),
         run: Handler::WithMode(|_, mode, _, args| {
             let keys = get_keys(mode, &args[2..])?.into_iter();
             Ok(Reply::Array(keys.map(|(key, _)| Reply::Bulk(key)).collect()).into())
@@ -108,7 +118,7 @@ pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
                 "command|getkeysandflags",
                 -4,
                 "command [argument ...]",
-                "The keys of a call, and what it does to them.",
+                "Extract a command's keys and their access flags.",
             )
         },
         run: Handler::WithMode(|_, mode, _, args| {
@@ -117,7 +127,7 @@ pub(super) const SUBCOMMANDS: &[ServerCommand] = &[
         }),
     },
     ServerCommand {
-        spec: Spec { since: "5.0.0", ..spec("command|help", 2, "", "What there is of COMMAND.") },
+        spec: Spec { since: "5.0.0", ..spec("command|help", 2, "", "List the subcommands.") },
         run: Handler::Reply(|_, _, _| Ok(help::lines(help::COMMAND))),
     },
 ];
