@@ -80,8 +80,9 @@ impl ServerBinary {
         let shown = path.display();
         let output = Command::new(path).arg("--version").output().map_err(|error| {
             LiveError::new(format!(
-                "{shown} cannot be run: {error}. Install Redis 7.0 (on Debian: sudo apt-get \
-                 install redis-server), or set {SERVER_VAR} to the path of its redis-server"
+                "{shown} cannot be run: {error}. Install Redis 7.0 (on Debian 12: sudo apt-get \
+                 install redis-server; elsewhere: redis-server=7.0 from conda-forge), or \
+                 set {SERVER_VAR} to the path of its redis-server"
             ))
         })?;
         match version_in(&String::from_utf8_lossy(&output.stdout)) {
