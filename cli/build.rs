@@ -71,14 +71,21 @@ fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
     let cargo = env_var("CARGO");
     let steps = [
         &["rustup", "target", "add", "wasm32-unknown-unknown"][..],
-        &[&cargo, "run", "--quiet", "--locked", "--package", "xtask", "--", "site"],
+        &[&cargo, "run", "--locked", "--package", "xtask", "--", "site"],
     ];
+    if let Some(mut terminal) = terminal() {
+        let _ = writeln!(terminal, "\nBuilding hashslot's web app; this takes several minutes ...");
+    }
     // The target may be installed without rustup, so only the last step must succeed.
     let succeeded = steps.map(|step| {
         let mut command = Command::new(step[0]);
         command.args(&step[1..]).current_dir(root).env("CARGO_TARGET_DIR", root.join("target"));
         // These variables apply to this crate, not to the nested build.
         command.env_remove("CARGO_ENCODED_RUSTFLAGS").env_remove("CARGO_BUILD_TARGET");
+        if let Some(terminal) = terminal() {
+            // The outer cargo already draws a progress bar.
+            command.stderr(terminal).env("CARGO_TERM_PROGRESS_WHEN", "never");
+        }
         command.status().is_ok_and(|status| status.success())
     });
     if !succeeded[1] {
@@ -91,6 +98,11 @@ fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
     }
     fs::remove_dir_all(root.join("target"))?;
     Ok(site)
+}
+
+/// Opens the controlling terminal, if any. Cargo hides the standard streams of a build script.
+fn terminal() -> Option<fs::File> {
+    fs::File::options().write(true).open(if cfg!(windows) { "CONOUT$" } else { "/dev/tty" }).ok()
 }
 
 /// Lists the site's files, sorted by name for a reproducible binary.
