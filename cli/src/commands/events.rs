@@ -2,9 +2,11 @@
 
 use std::ffi::OsString;
 use std::io::Write;
+use std::path::PathBuf;
 
-use clap::{Parser, ValueEnum};
+use clap::{Parser, ValueEnum, ValueHint};
 use hashslot::failure::Failure;
+use hashslot::file::{self, Mode};
 use hashslot::lessons::LessonParser;
 use hashslot::output;
 use hashslot_core::analysis::export::{Detail, Events};
@@ -62,6 +64,9 @@ pub struct EventsArgs {
     /// Pings, pongs and the bytes of clients, too
     #[arg(long)]
     all: bool,
+    /// Write to this new file instead of standard output
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    out: Option<PathBuf>,
 }
 
 pub fn run(args: &EventsArgs) -> Result<(), Failure> {
@@ -77,5 +82,8 @@ pub fn run(args: &EventsArgs) -> Result<(), Failure> {
         Form::Shiviz => events.shiviz(),
         Form::RedisCli => events.transcript(),
     };
-    Ok(output::stdout().write_all(text.as_bytes())?)
+    match &args.out {
+        Some(path) => file::write(path, text.as_bytes(), Mode::New),
+        None => Ok(output::stdout().write_all(text.as_bytes())?),
+    }
 }

@@ -43,7 +43,7 @@ pub struct OddsArgs {
     #[arg(long)]
     json: bool,
     /// Write a line for each moment into this file
-    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long, visible_alias = "out", value_name = "FILE", value_hint = ValueHint::FilePath)]
     csv: Option<PathBuf>,
 }
 

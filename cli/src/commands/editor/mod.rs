@@ -44,6 +44,10 @@ pub struct EditorArgs {
     #[arg(value_name = "FILE", default_value = "hashslot-lessons.vsix")]
     #[arg(value_hint = ValueHint::FilePath, conflicts_with = "print")]
     file: PathBuf,
+    /// The same as FILE
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(conflicts_with_all = ["file", "print"])]
+    out: Option<PathBuf>,
     /// Print one part instead
     #[arg(long, value_name = "PART")]
     print: Option<Part>,
@@ -61,8 +65,9 @@ pub fn run(args: &EditorArgs) -> Result<(), Failure> {
         Some(Part::Grammar) => writeln!(out, "{:#}", grammar::grammar())?,
         Some(Part::Schema) => write!(out, "{SCHEMA}")?,
         None => {
-            archive::write(&args.file, &extension())?;
-            writeln!(out, "wrote  {}", sanitize(&args.file.display().to_string()))?;
+            let path = args.out.as_ref().unwrap_or(&args.file);
+            archive::write(path, &extension())?;
+            writeln!(out, "wrote  {}", sanitize(&path.display().to_string()))?;
         }
     }
     Ok(())

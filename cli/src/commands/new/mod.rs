@@ -31,10 +31,14 @@ pub struct NewArgs {
     /// The file to write; it must not exist yet
     #[arg(value_name = "FILE", default_value = "my-lesson.md", value_hint = ValueHint::FilePath)]
     file: PathBuf,
+    /// The same as FILE
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(conflicts_with = "file")]
+    out: Option<PathBuf>,
 }
 
 pub fn run(args: &NewArgs) -> Result<(), Failure> {
-    let mut path = args.file.clone();
+    let mut path = args.out.as_ref().unwrap_or(&args.file).clone();
     if path.extension().is_none() {
         path.set_extension("md");
     }

@@ -12,11 +12,13 @@ mod task;
 mod work;
 
 use std::ffi::OsString;
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
 use hashslot::class::{StoredClass, Syllabus};
 use hashslot::failure::Failure;
+use hashslot::file::{self, Mode};
 use hashslot::{class_list, output};
 
 use crate::errln;
@@ -68,9 +70,15 @@ pub struct ResultsArgs {
     /// Print one JSON object per line, with every question
     #[arg(long)]
     json: bool,
+    /// Write to this new file instead of standard output
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    out: Option<PathBuf>,
 }
 
 pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
+    if let Some(path) = &args.out {
+        file::check(path, Mode::New)?;
+    }
     let copies = Copies::read(&args.lessons)?;
     let syllabi: Vec<Syllabus> =
         args.lessons.iter().map(|name| Syllabus::read(name)).collect::<Result<_, _>>()?;
@@ -90,15 +98,19 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     }
     rows.extend(submissions::rows(found, &copies));
     let columns: Vec<_> = copies.lessons().flat_map(columns::of).collect();
-    let mut out = output::stdout();
+    let mut out: Vec<u8> = Vec::new();
     match (args.csv, args.json) {
         _ if args.gradebook => Gradebook::new(&list, &members, &rows).write(&mut out)?,
-        (true, _) => {
-            table::write_csv(&rows, &columns, &mut out)?;
-            table::unverified(&rows).inspect(|note| errln!("{note}"));
-        }
+        (true, _) => table::write_csv(&rows, &columns, &mut out)?,
         (_, true) => table::write_json(&rows, &mut out)?,
         _ => table::write_text(&rows, &mut out)?,
+    }
+    match &args.out {
+        Some(path) => file::write(path, &out, Mode::New)?,
+        None => output::stdout().write_all(&out)?,
+    }
+    if args.csv {
+        table::unverified(&rows).inspect(|note| errln!("{note}"));
     }
     match rows.iter().all(|row| row.work.is_ok()) {
         true => Ok(()),

@@ -66,7 +66,7 @@ pub struct SweepArgs {
     #[arg(long)]
     json: bool,
     /// Write a line for each run into this file
-    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(long, visible_alias = "out", value_name = "FILE", value_hint = ValueHint::FilePath)]
     csv: Option<PathBuf>,
 }
 
