@@ -7,7 +7,7 @@ const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::TABLET, Screen::PHONE];
 
 #[tokio::test]
 async fn axe_finds_nothing_serious_on_any_screen() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -51,7 +51,7 @@ const BARRIERS: &str = "
 
 #[tokio::test]
 async fn barriers_are_found() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -71,7 +71,7 @@ const TAB_STOPS: [&str; 5] = ["#play", "#why", "#share", "#track", "#next-event"
 
 #[tokio::test]
 async fn every_stop_of_the_keyboard_is_seen() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

@@ -43,7 +43,7 @@ fn every_lesson_has_a_test() {
 
 async fn play(id: &str) {
     let index = BUILTIN_LESSONS.iter().position(|lesson| lesson.id == id).expect("it is built in");
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let (screen, theme) = (usual_screen(index), [Theme::Light, Theme::Dark][index % 2]);
     let page = browser.open(&server.lesson(id), screen, theme).await;

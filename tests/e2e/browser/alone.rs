@@ -54,7 +54,7 @@ const INJECTION: &str = "
 
 #[tokio::test]
 async fn a_foreign_script_does_not_run_and_reaches_nobody() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

@@ -37,7 +37,7 @@ async fn moment(page: &Page) -> Value {
 #[tokio::test]
 async fn levels_are_won_and_fit_on_a_desktop_and_a_phone() {
     for (device, first) in [(InputDevice::Mouse, 0), (InputDevice::Touch, 11)] {
-        let Some(browser) = Browser::start().await else { return };
+        let Some(browser) = Browser::pooled().await else { return };
         let (server, mut faults) = (FileServer::start().await, Vec::new());
         for index in if seeds::is_thorough() { 0..WAYS.len() } else { first..first + 1 } {
             let id = BUILTIN_LEVELS[index].id;
@@ -65,7 +65,7 @@ async fn levels_are_won_and_fit_on_a_desktop_and_a_phone() {
 
 #[tokio::test]
 async fn the_switch_and_a_shared_link_keep_the_moment() {
-    let (Some(browser), Some(other)) = (Browser::start().await, Browser::start().await) else {
+    let (Some(browser), Some(other)) = (Browser::pooled().await, Browser::pooled().await) else {
         return;
     };
     let server = FileServer::start().await;
@@ -97,7 +97,7 @@ async fn the_switch_and_a_shared_link_keep_the_moment() {
 
 #[tokio::test]
 async fn a_static_page_follows_the_browser_and_its_switch_keeps_the_section() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let page = browser.open_in(CHINESE, &server.url, Screen::PHONE).await;
     page.find("html[lang=zh-Hans] .course-page .translation-note").await;
@@ -149,7 +149,7 @@ async fn an_edited_po_file_shows_without_a_build_and_a_stale_paragraph_is_marked
 
 #[tokio::test]
 async fn a_long_lesson_stays_english_as_a_whole_and_says_so() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open_in(CHINESE, &server.lesson("hash-slots"), Screen::DESKTOP).await;
     wait_for_language(&page, "main .translation-note", true).await;
@@ -160,7 +160,7 @@ async fn a_long_lesson_stays_english_as_a_whole_and_says_so() {
 async fn a_class_with_both_languages_has_right_totals() {
     let mut browsers = Vec::new();
     for _ in 0..3 {
-        let Some(browser) = Browser::start().await else { return };
+        let Some(browser) = Browser::pooled().await else { return };
         browsers.push(browser);
     }
     let server = ClassServer::start();
@@ -196,7 +196,7 @@ async fn a_class_with_both_languages_has_right_totals() {
 
 #[tokio::test]
 async fn an_input_method_keeps_its_keys_and_an_escaped_reply_shows_its_text() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open_in(CHINESE, &format!("{}#sandbox", server.url), Screen::DESKTOP).await;
     page.find("#stage .node").await;

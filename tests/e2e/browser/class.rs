@@ -39,7 +39,7 @@ pub async fn assert_accessible(page: &Page, name: &str) {
 async fn a_teacher_and_three_students_join_vote_reveal_follow_and_hand_in() {
     let mut browsers = Vec::new();
     for _ in 0..4 {
-        let Some(browser) = Browser::start().await else { return };
+        let Some(browser) = Browser::pooled().await else { return };
         browsers.push(browser);
     }
     let server = ClassServer::start();
@@ -150,7 +150,7 @@ async fn answer_at_own_pace(teacher: &Page, [ann, _, cy]: [&Page; 3]) {
 
 #[tokio::test]
 async fn a_vote_made_while_the_server_is_dead_arrives_once_and_survives_a_reload() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let mut server = ClassServer::start();
     let teacher = server.teacher();
     let ann = join(&browser, &server, "Ann", Screen::DESKTOP).await;

@@ -41,7 +41,7 @@ async fn press_until(teacher: &Page, card: &str, part: &str) {
 
 #[tokio::test]
 async fn a_long_question_and_its_bars_fit_a_small_projector() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let long = "The replica asks every master for a vote, and waits until most have answered";
     let options: String =
         ["x", " ", " ", " ", " "].map(|mark| format!("({mark}) {long}\n")).concat();
@@ -63,7 +63,7 @@ async fn a_long_question_and_its_bars_fit_a_small_projector() {
 
 #[tokio::test]
 async fn a_student_votes_through_a_proxy_and_is_told_if_it_is_not_set_up() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let mut server = ClassServer::start();
     for (number, prefix) in [Prefix::Stripped, Prefix::Kept].into_iter().enumerate() {
         let url = format!("http://{HOST}:{}{PATH}/", path_proxy::start(&server.address, prefix));
@@ -91,7 +91,7 @@ async fn a_student_votes_through_a_proxy_and_is_told_if_it_is_not_set_up() {
 
 #[tokio::test]
 async fn a_teacher_whom_nobody_joins_is_told_what_to_try() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let mut server = ClassServer::start();
     server.kill();
     server.restart_with(&["--public-url", "https://lab.example/redis"]);
@@ -106,7 +106,7 @@ async fn a_teacher_whom_nobody_joins_is_told_what_to_try() {
 
 #[tokio::test]
 async fn a_student_takes_her_place_back_on_a_phone_and_her_goal_is_counted() {
-    let (Some(first), Some(second)) = (Browser::start().await, Browser::start().await) else {
+    let (Some(first), Some(second)) = (Browser::pooled().await, Browser::pooled().await) else {
         return;
     };
     let lesson = with_goal(LESSON);
@@ -153,7 +153,7 @@ async fn a_student_takes_her_place_back_on_a_phone_and_her_goal_is_counted() {
 
 #[tokio::test]
 async fn the_page_shows_no_verdict_for_a_late_vote_and_says_that_the_first_answer_counts() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = ClassServer::start();
     let mut teacher = server.teacher();
     let ann = join(&browser, &server, "Ann", Screen::DESKTOP).await;

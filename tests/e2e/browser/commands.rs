@@ -4,7 +4,7 @@ use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 
 #[tokio::test]
 async fn typed_commands_of_all_kinds_work_on_the_same_keys() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

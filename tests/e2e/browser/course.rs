@@ -100,7 +100,7 @@ async fn assert_outline(page: &Page) {
 
 #[tokio::test]
 async fn the_root_address_opens_the_course_and_back_returns_to_it() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = CliServer::start();
@@ -119,7 +119,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
 
 #[tokio::test]
 async fn the_course_page_passes_the_audit() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = CliServer::start();
@@ -155,7 +155,7 @@ async fn a_visit_to_the_course_page_is_enough_for_offline_use() {
 
 #[tokio::test]
 async fn a_finished_variant_counts_for_its_lesson() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let folder = course("a course with variants");

@@ -21,7 +21,7 @@ async fn assert_reported(page: &Page, error: &str) {
 
 #[tokio::test]
 async fn a_panic_in_the_worker_is_reported_and_a_reload_continues() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser
         .open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light)
@@ -43,7 +43,7 @@ async fn a_panic_in_the_worker_is_reported_and_a_reload_continues() {
 
 #[tokio::test]
 async fn a_panic_on_the_page_and_a_worker_that_cannot_start_are_reported() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     for (worker, error) in [
         ("postMessage(new Uint8Array(12).fill(255))", PANIC),
         ("throw new Error('<b>out of slots</b>')", "<b>out of slots</b>"),
@@ -60,7 +60,7 @@ async fn a_panic_on_the_page_and_a_worker_that_cannot_start_are_reported() {
 
 #[tokio::test]
 async fn a_panic_in_a_study_is_reported_above_the_sheet() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = open_study(&browser, &server, "$ kill 7001", "search").await.expecting_crash();
     page.evaluate(CORRUPT_REQUESTS).await;

@@ -9,7 +9,7 @@ use hashslot_tests::seeds;
 
 /// Plays the lesson `usual`, and in the longer runs also those whose index `is_turn` accepts.
 async fn play(device: InputDevice, theme: Theme, usual: &str, is_turn: fn(usize) -> bool) {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let is_soak = std::env::var_os("HASHSLOT_SCRIPTS").is_some();
     let further = BUILTIN_LESSONS.iter().enumerate().filter(|&(index, lesson)| {

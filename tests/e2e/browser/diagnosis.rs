@@ -4,7 +4,7 @@ use hashslot_tests::browser::{Browser, FileServer, Screen, Theme, open_run};
 
 #[tokio::test]
 async fn why_names_the_obstacle_and_one_click_heals_a_branch() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let steps = "$ kill 7000\n$ kill 7001\n$ run 20s";
     for (screen, theme) in [(Screen::DESKTOP, Theme::Light), (Screen::PHONE, Theme::Dark)] {

@@ -18,7 +18,7 @@ pub async fn replay(page: &Page, saved: &str) -> Value {
 
 #[tokio::test]
 async fn the_page_plays_the_same_runs_as_the_program() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;

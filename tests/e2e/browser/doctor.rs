@@ -9,7 +9,7 @@ const CONFIG: &str =
 const FAILED_MASTER: &str = ".node[data-truth=gone][aria-label*='192.0.2.13']";
 
 async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
-    let browser = Browser::start().await?;
+    let browser = Browser::pooled().await?;
     let server = FileServer::start().await;
     let page = browser.open(&format!("{}#diagnose", server.url), screen, Theme::Light).await;
     Some((browser, server, page))

@@ -26,7 +26,7 @@ async fn count(page: &Page, selector: &str) -> serde_json::Value {
 
 #[tokio::test]
 async fn a_newcomer_gets_one_button_and_it_opens_level_1() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#progress", "12 levels").await;
@@ -43,7 +43,7 @@ async fn a_newcomer_gets_one_button_and_it_opens_level_1() {
 
 #[tokio::test]
 async fn the_button_continues_with_the_first_level_that_is_not_won() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let door = format!("{}lessons.html", server.url);
     let page = browser.open(&door, Screen::DESKTOP, Theme::Light).await;
@@ -65,7 +65,7 @@ async fn the_button_continues_with_the_first_level_that_is_not_won() {
 
 #[tokio::test]
 async fn a_lesson_that_left_the_list_keeps_its_link_and_its_progress() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let page = browser.open(&server.lesson("why-a-cluster"), Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text(TITLE, "Why a cluster?").await;

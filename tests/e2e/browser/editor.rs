@@ -54,7 +54,7 @@ async fn save(page: &Page, file: &str) -> Vec<u8> {
 
 #[tokio::test]
 async fn a_lesson_with_a_prediction_a_quiz_and_a_goal_is_written_by_doing_it() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
     assert_eq!(page.audit("editor-start").await, Vec::<String>::new());
@@ -119,7 +119,7 @@ async fn a_lesson_with_a_prediction_a_quiz_and_a_goal_is_written_by_doing_it() {
 
 #[tokio::test]
 async fn a_mistake_is_marked_in_place_and_a_correction_can_be_undone() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
     page.drop_file("typo.md", &WRITTEN.replace("$ kill 7001", "$ kil 7001")).await;
@@ -143,7 +143,7 @@ async fn a_mistake_is_marked_in_place_and_a_correction_can_be_undone() {
 
 #[tokio::test]
 async fn shipped_lessons_and_a_file_from_windows_come_back_unchanged() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
     // `.ci/run` copies every tenth, which includes a level and an incident.
@@ -202,7 +202,7 @@ async fn a_draft_survives_a_reload_with_a_full_or_a_blocked_storage() {
 
 #[tokio::test]
 async fn the_sandbox_becomes_a_lesson_and_its_state_an_incident() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open(&format!("{}#sandbox", server.url), Screen::DESKTOP, Theme::Dark).await;
     let stored = "Object.entries(localStorage).find(([key]) => key.endsWith('sandbox'))?.[1]";
@@ -235,7 +235,7 @@ async fn the_sandbox_becomes_a_lesson_and_its_state_an_incident() {
 #[tokio::test]
 async fn a_draft_that_is_open_twice_loses_no_key() {
     const TYPED: &str = "Every key of this sentence arrives in both pages.";
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = start_page(&browser, &server, Screen::DESKTOP).await;
     page.click("#new-lesson").await;

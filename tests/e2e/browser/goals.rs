@@ -21,7 +21,7 @@ async fn run_step(page: &Page, line: &str) {
 
 #[tokio::test]
 async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -73,7 +73,7 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
 
 #[tokio::test]
 async fn one_click_wins_the_first_goal_and_its_result_stays() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let mut twin = Twin::of_lesson("why-a-cluster");
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
@@ -103,7 +103,7 @@ async fn one_click_wins_the_first_goal_and_its_result_stays() {
 
 #[tokio::test]
 async fn the_lesson_returns_to_its_own_run_when_the_next_step_needs_it() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let mut twin = Twin::of_lesson("a-master-dies");
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));

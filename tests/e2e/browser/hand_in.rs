@@ -6,7 +6,7 @@ use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 
 #[tokio::test]
 async fn one_file_has_the_name_and_every_lesson_that_was_begun() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let ids = [BUILTIN_INCIDENTS[0].id, BUILTIN_INCIDENTS[1].id];
     let page = browser.open(&server.lesson(ids[0]), Screen::DESKTOP, Theme::Light).await;

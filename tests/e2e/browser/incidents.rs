@@ -32,7 +32,7 @@ async fn enter(page: &Page, line: &str) {
 
 #[tokio::test]
 async fn the_cause_is_hidden_until_the_repair_is_checked() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open(&server.lesson("hash-slots"), Screen::DESKTOP, Theme::Light).await;
     page.find("#stage .node").await;
@@ -87,7 +87,7 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
 
 #[tokio::test]
 async fn giving_up_on_a_phone_does_not_count_as_done() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let course = format!("{}lessons.html", server.url);
     let page = browser.open(&course, Screen::PHONE, Theme::Dark).await;

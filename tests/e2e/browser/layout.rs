@@ -8,7 +8,7 @@ use hashslot_tests::seeds;
 const LAYOUT: &str = include_str!("layout.js");
 
 async fn inspect(screen: Screen, usual_lesson: &str) {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let lessons = BUILTIN_LESSONS
         .iter()

@@ -80,7 +80,7 @@ pub async fn play_until(page: &Page, wanted: &str) -> Vec<String> {
 
 #[tokio::test]
 async fn a_lesson_is_played_from_its_first_word_to_its_last() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -163,7 +163,7 @@ async fn ask_why(page: &Page) {
 
 #[tokio::test]
 async fn a_lesson_is_played_by_the_keyboard_on_a_phone() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

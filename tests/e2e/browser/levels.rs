@@ -113,7 +113,7 @@ fn node(port: u16) -> String {
 
 /// Audits each level once in its middle; `make conformance` audits it after every gesture.
 async fn wins(levels: std::ops::Range<usize>, device: InputDevice) {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     for index in levels {
         let (id, way) = (BUILTIN_LEVELS[index].id, WAYS[index]);
@@ -158,7 +158,7 @@ async fn level_1_is_won_by_touch() {
 
 #[tokio::test]
 async fn level_1_is_won_by_typing_the_commands() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let level = &BUILTIN_LEVELS[0];
     let url = server.lesson(level.id);
@@ -175,7 +175,7 @@ async fn level_1_is_won_by_typing_the_commands() {
 
 #[tokio::test]
 async fn the_number_of_slots_is_chosen_by_keyboard_and_by_dragging_the_grip() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let url = server.lesson(BUILTIN_LEVELS[0].id);
     let player = Player::open(&browser, &url, InputDevice::Keyboard, Theme::Light).await;

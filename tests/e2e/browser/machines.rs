@@ -16,7 +16,7 @@ The nodes have been placed.
 ";
 
 async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
-    let browser = Browser::start().await?;
+    let browser = Browser::pooled().await?;
     let server = FileServer::start().await;
     let page = browser.open(&server.lesson("hash-slots"), screen, Theme::Light).await;
     page.use_manual_clock().await;

@@ -21,6 +21,7 @@ mod goals;
 mod hand_in;
 mod incidents;
 mod installed;
+mod isolation;
 mod kept;
 mod layout;
 mod lesson;

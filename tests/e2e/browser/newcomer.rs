@@ -11,7 +11,7 @@ async fn text(page: &Page, selector: &str) -> String {
 
 #[tokio::test]
 async fn one_press_plays_an_election_vote_by_vote_before_its_output_appears() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -35,7 +35,7 @@ async fn one_press_plays_an_election_vote_by_vote_before_its_output_appears() {
 
 #[tokio::test]
 async fn a_kill_in_the_middle_of_a_lesson_forks_and_the_way_back_restores() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

@@ -16,7 +16,7 @@ pub fn usual_screen(index: usize) -> Screen {
 
 /// Inspects lessons on the screen that comes `shift` places after their usual one.
 async fn inspect(shift: usize) {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let mut faults = Vec::new();
     for (index, lesson) in BUILTIN_LESSONS.iter().enumerate() {
@@ -62,7 +62,7 @@ fn slow_pictures_are_readable_in_firefox() {
 
 #[tokio::test]
 async fn the_inspection_finds_covered_text_and_a_hidden_action() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let address = format!("{}#lesson=first-five-minutes", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;

@@ -10,7 +10,7 @@ const PFAIL: &str = "$ run until 7000 sees 7001 pfail";
 
 /// Opens the lesson "A master dies".
 async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
-    let browser = Browser::start().await?;
+    let browser = Browser::pooled().await?;
     let server = FileServer::start().await;
     let address = format!("{}#lesson=a-master-dies", server.url);
     let page = browser.open(&address, screen, Theme::Light).await;

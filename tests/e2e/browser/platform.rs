@@ -96,7 +96,7 @@ pub async fn blank(browser: &Browser) -> Page {
 
 #[tokio::test]
 async fn two_students_on_one_computer_keep_their_own_progress() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let computer = BuildServer::start(&package(&course("two students")));
@@ -128,7 +128,7 @@ async fn two_students_on_one_computer_keep_their_own_progress() {
 
 #[tokio::test]
 async fn one_student_continues_on_a_second_computer() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let build = package(&course("two computers"));
@@ -202,7 +202,7 @@ async fn a_changed_course_keeps_finished_lessons_and_the_score() {
 
 #[tokio::test]
 async fn progress_of_the_released_package_opens_and_counts_for_nobody() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let folder = course("a released package");
@@ -241,7 +241,7 @@ async fn progress_of_the_released_package_opens_and_counts_for_nobody() {
 
 #[tokio::test]
 async fn a_score_of_answers_counts_the_first_answers_on_any_computer() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let folder = course("answers");
     let quiz = |name| format!("```quiz\nIs {name} right?\n(x) Yes\n( ) No\n```\n");
     for (file, name) in [("01-begin.md", "A"), ("02-the end.md", "B")] {
@@ -269,7 +269,7 @@ async fn a_score_of_answers_counts_the_first_answers_on_any_computer() {
 
 #[tokio::test]
 async fn a_lesson_of_the_site_comes_before_a_built_in_one_of_its_name() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let folder = course("same name");
     fs::write(folder.join("03-redirects.md"), lesson("Our redirects", "", "Text.")).unwrap();
     let server = BuildServer::start(&package(&folder));

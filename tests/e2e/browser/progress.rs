@@ -36,7 +36,7 @@ async fn wait_until_stored(page: &Page, key: &str) {
 
 #[tokio::test]
 async fn a_lesson_of_ones_own_goes_on_where_it_was_left() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -72,7 +72,7 @@ async fn a_lesson_of_ones_own_goes_on_where_it_was_left() {
 
 #[tokio::test]
 async fn a_lesson_that_came_by_a_link_goes_on_where_it_was_left() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -93,7 +93,7 @@ async fn a_lesson_that_came_by_a_link_goes_on_where_it_was_left() {
 /// Covers the ways in which mail and chat programs mangle a link.
 #[tokio::test]
 async fn a_link_that_was_changed_on_its_way_opens_or_says_what_is_wrong() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -120,7 +120,7 @@ async fn a_link_that_was_changed_on_its_way_opens_or_says_what_is_wrong() {
 
 #[tokio::test]
 async fn a_lesson_and_the_course_begin_again_and_that_can_be_undone() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -153,7 +153,7 @@ async fn a_lesson_and_the_course_begin_again_and_that_can_be_undone() {
 
 #[tokio::test]
 async fn a_full_storage_is_reported_once_and_a_reload_loses_nothing() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -186,7 +186,7 @@ const RELEASED: [(&str, &str); 3] = [
 
 #[tokio::test]
 async fn what_the_released_page_kept_opens_whole() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -205,7 +205,7 @@ async fn what_the_released_page_kept_opens_whole() {
 
 #[tokio::test]
 async fn what_the_released_page_kept_opens_in_a_full_storage() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

@@ -44,7 +44,7 @@ impl Faults {
 
 #[tokio::test]
 async fn a_level_and_its_panels() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open_in(PSEUDO, &server.lesson("a-server-dies"), Screen::DESKTOP).await;
     let player = Player::of(page, InputDevice::Mouse).await;
@@ -70,7 +70,7 @@ async fn a_level_and_its_panels() {
 
 #[tokio::test]
 async fn an_answer() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let path = "read/answers/moved-or-ask.html";
     let translation = Arc::new(Translation::new(Language::PSEUDO));
@@ -92,7 +92,7 @@ async fn an_answer() {
 
 #[tokio::test]
 async fn an_incident() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open_in(PSEUDO, &server.lesson("too-many-redirects"), Screen::DESKTOP).await;
     let mut faults = Faults::except(&["shop", r"\(error\) .*", "SET .*", "INFO replication"]);
@@ -107,7 +107,7 @@ async fn an_incident() {
 
 #[tokio::test]
 async fn the_sandbox() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open_in(PSEUDO, &format!("{}#sandbox", server.url), Screen::DESKTOP).await;
     page.find("#stage .node").await;
@@ -127,7 +127,7 @@ async fn the_sandbox() {
 
 #[tokio::test]
 async fn a_student_in_a_class() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = ClassServer::start();
     let _teacher = server.teacher();
     let link = format!("http://{}/?code={}", server.address, server.code);

@@ -222,7 +222,7 @@ async fn two_sites_on_one_origin_share_no_progress_and_no_cache() {
 
 #[tokio::test]
 async fn progress_of_a_released_site_opens_on_that_site_only() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let (folder, source) = other_course("released site b");

@@ -188,7 +188,7 @@ const SHOW_ALL: &str = "
 
 #[tokio::test]
 async fn twenty_questions_are_answered_in_three_actions_at_most() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let document = include_str!("../../../docs/teach.md");

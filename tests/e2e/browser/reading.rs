@@ -44,7 +44,7 @@ async fn search(page: &Page, query: &str) {
 
 #[tokio::test]
 async fn try_it_yourself_shows_the_picture_of_every_answer() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = PythonServer::start(&SITE);
     let page =
         browser.open(&format!("{}{ANSWER}", server.url), Screen::DESKTOP, Theme::Light).await;
@@ -75,7 +75,7 @@ async fn try_it_yourself_shows_the_picture_of_every_answer() {
 
 #[tokio::test]
 async fn every_page_reads_on_a_phone_without_scripts() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = PythonServer::start(&SITE);
     // A listing of the file server has no policy against frames.
     let page = browser.open(&format!("{}read/", server.url), Screen::PHONE, Theme::Light).await;
@@ -100,7 +100,7 @@ async fn every_page_reads_on_a_phone_without_scripts() {
 
 #[tokio::test]
 async fn the_largest_answer_loads_at_most_150_kb() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = PythonServer::start(&SITE);
     let paths = answers().map(|answer| answer.id.path());
     let largest = paths.max_by_key(|path| SITE.join(path).metadata().unwrap().len()).unwrap();
@@ -114,7 +114,7 @@ async fn the_largest_answer_loads_at_most_150_kb() {
 
 #[tokio::test]
 async fn each_kind_of_page_and_the_search_pass_the_audit() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let (desktop, phone) = ((Screen::DESKTOP, Theme::Light), (Screen::PHONE, Theme::Dark));
     let page = browser.blank(desktop.0, desktop.1).await;
@@ -141,7 +141,7 @@ async fn each_kind_of_page_and_the_search_pass_the_audit() {
 
 #[tokio::test]
 async fn the_search_opens_a_page_from_the_course_from_a_page_and_from_the_lab() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = PythonServer::start(&SITE);
     let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
     for start in ["lessons.html", ANSWER, "index.html#lesson=redirects"] {
@@ -157,7 +157,7 @@ async fn the_search_opens_a_page_from_the_course_from_a_page_and_from_the_lab() 
 
 #[tokio::test]
 async fn a_teachers_lesson_is_read_found_and_tried_and_stays_text() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let folder = course("a course to read");
     let text = "Text.\n\n## Zebra <u>two</u>\n\n节点7001是主节点 <u>three</u>\n\n\
         ```lab\n> SET b 2\nOK\n```";

@@ -73,7 +73,7 @@ fn a_new_site_replaces_the_files_of_a_released_one_and_no_others() {
 
 #[tokio::test]
 async fn a_chosen_language_is_read_from_either_storage() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let (page, build) = (blank(&browser).await, Build::of_site());
     if let Some(release) = new_release() {
         let server = BuildServer::start(&build);
@@ -95,7 +95,7 @@ async fn a_chosen_language_is_read_from_either_storage() {
 /// Ann has finished both lessons of `course/`, with one right answer.
 #[tokio::test]
 async fn points_are_read_from_the_platform_alone_and_from_the_browser_alone() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let page = blank(&browser).await;
     if let Some(release) = new_release() {
         let server = BuildServer::start(&scored_package(&release.join("course")));

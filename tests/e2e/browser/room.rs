@@ -9,7 +9,7 @@ const ESCAPE: &str = "\u{e00c}";
 
 #[tokio::test]
 async fn a_clicker_goes_through_the_whole_lesson() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -42,7 +42,7 @@ async fn a_clicker_goes_through_the_whole_lesson() {
 
 #[tokio::test]
 async fn escape_closes_the_menu_before_all_else() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -61,7 +61,7 @@ async fn escape_closes_the_menu_before_all_else() {
 
 #[tokio::test]
 async fn the_whole_lesson_is_printed_with_its_questions() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

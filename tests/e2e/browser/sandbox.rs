@@ -5,7 +5,7 @@ use hashslot_tests::browser::{Browser, FileServer, InputDevice, SandboxUser, key
 use serde_json::json;
 
 async fn grows_and_shrinks(device: InputDevice) {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, device).await;
     user.grow_and_shrink().await;
@@ -34,7 +34,7 @@ async fn slow_a_cluster_grows_and_shrinks_by_keyboard() {
 
 #[tokio::test]
 async fn the_keyboard_operates_buttons_menus_and_forms() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Keyboard).await;
     user.speed_up().await;
@@ -50,7 +50,7 @@ async fn the_keyboard_operates_buttons_menus_and_forms() {
 
 #[tokio::test]
 async fn a_finger_drags_slots_and_undoes_it() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Touch).await;
     let before = user.cluster().await;
@@ -64,7 +64,7 @@ async fn a_finger_drags_slots_and_undoes_it() {
 
 #[tokio::test]
 async fn the_sandbox_is_accessible_and_survives_a_reload_and_a_new_visit() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
     user.press("#write").await;
@@ -97,7 +97,7 @@ async fn the_sandbox_is_accessible_and_survives_a_reload_and_a_new_visit() {
 
 #[tokio::test]
 async fn the_terminal_continues_lines_answers_questions_and_interrupts() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
     let page = &user.page;
@@ -122,7 +122,7 @@ async fn the_terminal_continues_lines_answers_questions_and_interrupts() {
 
 #[tokio::test]
 async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_guide() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
     let page = &user.page;
@@ -166,7 +166,7 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
 
 #[tokio::test]
 async fn a_key_is_asked_for_and_moved_by_hand_and_a_node_gets_a_machine() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let user = SandboxUser::enter(&browser, &server, InputDevice::Keyboard).await;
     user.speed_up().await;

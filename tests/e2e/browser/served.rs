@@ -17,7 +17,7 @@ fn stepped() -> Served {
 
 #[tokio::test]
 async fn the_page_shows_the_redirects_and_the_failover_of_a_served_cluster() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let served = stepped();
     let page = browser.open(&served.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#far-end", "No client is connected").await;
@@ -64,7 +64,7 @@ async fn each_world_keeps_its_state_and_the_address_remembers_which_is_shown() {
 
 #[tokio::test]
 async fn a_served_cluster_fits_every_screen_and_everybody_can_use_it() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let served = stepped();
@@ -93,7 +93,7 @@ async fn a_served_cluster_fits_every_screen_and_everybody_can_use_it() {
 
 #[tokio::test]
 async fn a_site_of_plain_files_offers_no_served_cluster() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let site = FileServer::start().await;

@@ -6,7 +6,7 @@ use serde_json::json;
 use super::lesson::play_until;
 
 async fn opened(lesson: &str) -> Option<(Browser, FileServer, Page)> {
-    let browser = Browser::start().await?;
+    let browser = Browser::pooled().await?;
     let server = FileServer::start().await;
     let address = format!("{}#lesson={lesson}", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;

@@ -25,7 +25,7 @@ async fn assert_lab_works(page: &Page) {
 
 #[tokio::test]
 async fn the_lab_starts_from_the_command_line() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = CliServer::start();
@@ -47,7 +47,7 @@ async fn the_lab_starts_from_any_file_server_under_a_sub_path() {
 
 #[tokio::test]
 async fn the_lab_fits_every_screen_in_light_and_dark() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -67,7 +67,7 @@ async fn the_lab_fits_every_screen_in_light_and_dark() {
 
 #[tokio::test]
 async fn an_address_opens_a_lesson_and_a_wrong_one_says_which_there_are() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -82,7 +82,7 @@ async fn an_address_opens_a_lesson_and_a_wrong_one_says_which_there_are() {
 
 #[tokio::test]
 async fn the_text_of_the_lesson_is_shown_before_the_simulator_is_loaded() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start_hanging_on("hashslot_bg.wasm").await;
     let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
     for (fragment, title) in

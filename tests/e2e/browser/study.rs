@@ -9,7 +9,7 @@ use hashslot_tests::seeds::is_thorough;
 use serde_json::{Value, json};
 
 async fn opened(steps: &str, tab: &str) -> Option<(Browser, FileServer, Page)> {
-    let browser = Browser::start().await?;
+    let browser = Browser::pooled().await?;
     let server = FileServer::start().await;
     let page = open_study(&browser, &server, steps, tab).await;
     Some((browser, server, page))
@@ -225,7 +225,7 @@ async fn the_run_and_its_pictures_are_saved_as_files() {
 
 #[tokio::test]
 async fn a_run_with_sentinels_is_drawn() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let mut twin = Twin::of_lesson("sentinel");
     let end = twin.play().present;

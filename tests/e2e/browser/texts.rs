@@ -13,7 +13,7 @@ const HARMFUL: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Harm\nabout: Harm.
 
 #[tokio::test]
 async fn dropped_files_open_or_say_why_not_and_the_page_lives() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -42,7 +42,7 @@ async fn dropped_files_open_or_say_why_not_and_the_page_lives() {
 
 #[tokio::test]
 async fn a_shared_link_opens_as_it_was_and_a_damaged_one_says_so() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -76,7 +76,7 @@ async fn a_shared_link_opens_as_it_was_and_a_damaged_one_says_so() {
 
 #[tokio::test]
 async fn a_finger_scrolls_the_lesson_and_a_mouse_drags_time() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;
@@ -109,7 +109,7 @@ const PICTURE: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\u{e9}moin\nabout
 
 #[tokio::test]
 async fn a_lesson_with_a_picture_and_a_link_opens_however_it_comes() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let server = FileServer::start().await;

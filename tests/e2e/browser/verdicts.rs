@@ -30,7 +30,7 @@ How many slots are there?
 
 #[tokio::test]
 async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
-    let Some(browser) = Browser::start().await else { return };
+    let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open(&server.lesson("hash-slots"), Screen::LAPTOP, Theme::Light).await;
     page.use_manual_clock().await;

@@ -9,7 +9,7 @@ use super::lesson::play_until;
 
 #[tokio::test]
 async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/lessons/en/03-redirects.md");
@@ -49,7 +49,7 @@ async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
 
 #[tokio::test]
 async fn a_lesson_that_cannot_be_loaded_is_reported_with_the_reason() {
-    let Some(browser) = Browser::start().await else {
+    let Some(browser) = Browser::pooled().await else {
         return;
     };
     let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/lessons/en/03-redirects.md");

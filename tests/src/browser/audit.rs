@@ -42,7 +42,9 @@ impl Page {
             skip("axe-core is not in .tools: .ci/setup test");
             return Vec::new();
         };
-        self.evaluate(&format!("if (!window.axe) {{ {axe}\n }} return true;")).await;
+        if self.evaluate("return !window.axe;").await == true {
+            self.evaluate(&format!("{axe}\nreturn true;")).await;
+        }
         let found = self.evaluate(&format!("return (async () => {{ {RUN} }})();")).await;
         let violations = found.as_array().expect("axe gives a list");
         violations.iter().map(|breach| format!("{screen_name}\n{}", describe(breach))).collect()

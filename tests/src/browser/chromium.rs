@@ -1,23 +1,18 @@
-//! The Chromium and chromedriver processes.
+//! The Chromium process.
 //!
-//! Each `Browser` has its own driver, Chromium and profile, so tests can run in parallel. The flags
-//! turn off Chromium's background requests, and no host name but loopback resolves: a request that
-//! should not be made fails.
-
-use std::io::{self, BufRead, BufReader, Write};
-use std::net::TcpStream;
-use std::path::Path;
-use std::process::{Child, Command, Stdio};
-use std::time::Duration;
+//! Each `Browser` has a driver, a Chromium and a profile to itself, so tests can run in parallel.
+//! The flags turn off Chromium's background requests, and no host name but loopback resolves: a
+//! request that should not be made fails.
 
 use serde_json::json;
 use thirtyfour::common::capabilities::chromium::ChromiumLikeCapabilities;
 use thirtyfour::{CapabilitiesHelper, ChromeCapabilities, LoggingPrefsLogLevel, WebDriver};
 
 use super::clock::CLOCK;
+use super::driver::Driver;
 use super::page::{Page, Screen, Theme};
+use super::pool;
 use super::prerequisites::{self, Programs};
-use crate::ports;
 use crate::user::is_root;
 use crate::wait::TIMEOUT;
 
@@ -60,15 +55,48 @@ const FLAGS: [&str; 13] = [
 /// Chromium starts as root only with its sandbox disabled.
 const ROOT_FLAG: &str = "--no-sandbox";
 
-const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// A running Chromium.
-pub struct Browser {
-    session: WebDriver,
+/// A Chromium process with its driver and session.
+pub(super) struct Chromium {
+    pub session: WebDriver,
     driver: Driver,
 }
 
+impl Chromium {
+    pub async fn launch(
+        driver: Driver,
+        programs: &Programs,
+        storage: Storage,
+        flags: &[&str],
+    ) -> Chromium {
+        let url = format!("http://127.0.0.1:{}", driver.port);
+        let session = WebDriver::new(url, capabilities(programs, storage, flags))
+            .await
+            .expect("chromedriver starts Chromium");
+        Chromium { session, driver }
+    }
+
+    /// Closes the current tab. Returns the number of remaining tabs, or `None` after an error.
+    pub fn close_tab(&self) -> Option<usize> {
+        let path = format!("/session/{}/window", self.session.session_id());
+        self.driver.request("DELETE", &path).ok()?["value"].as_array().map(Vec::len)
+    }
+}
+
+/// Exclusive use of a Chromium.
+pub struct Browser {
+    /// `None` only during the drop.
+    chromium: Option<Chromium>,
+    is_pooled: bool,
+}
+
 impl Browser {
+    /// Like [`Browser::start`], but reuses a process in which the wasm module is already compiled.
+    /// Not for measurements, or for tests of the clipboard or the storage quota.
+    pub async fn pooled() -> Option<Browser> {
+        let chromium = Some(pool::acquire(&prerequisites::find_programs()?).await);
+        Some(Browser { chromium, is_pooled: true }.with_scripts(Storage::Open).await)
+    }
+
     /// Starts Chromium. Returns `None` and reports a skip if it is not available.
     pub async fn start() -> Option<Browser> {
         Browser::start_with(Storage::Open).await
@@ -78,43 +106,55 @@ impl Browser {
     pub async fn start_with(storage: Storage) -> Option<Browser> {
         let programs = prerequisites::find_programs()?;
         let driver = Driver::start(&programs.chromedriver);
-        let url = format!("http://127.0.0.1:{}", driver.port);
-        let session = WebDriver::new(url, capabilities(&programs, storage))
-            .await
-            .expect("chromedriver starts Chromium");
-        let browser = Browser { session, driver };
-        browser.run_in_every_document(CLOCK).await;
+        let chromium = Some(Chromium::launch(driver, &programs, storage, &[]).await);
+        Some(Browser { chromium, is_pooled: false }.with_scripts(storage).await)
+    }
+
+    async fn with_scripts(self, storage: Storage) -> Browser {
+        self.run_in_every_document(CLOCK).await;
         if storage == Storage::Open {
-            browser.run_in_every_document("delete Navigator.prototype.serviceWorker;").await;
+            self.run_in_every_document("delete Navigator.prototype.serviceWorker;").await;
         }
-        Some(browser)
+        self
+    }
+
+    fn chromium(&self) -> &Chromium {
+        self.chromium.as_ref().expect("the browser is not dropped")
     }
 
     async fn run_in_every_document(&self, script: &str) {
-        let (cdp, params) = (self.session.cdp(), json!({ "source": script }));
+        let (cdp, params) = (self.chromium().session.cdp(), json!({ "source": script }));
         let sent = cdp.send_raw("Page.addScriptToEvaluateOnNewDocument", params).await;
         sent.expect("Chromium accepts a script");
     }
 
     /// Opens a blank page with this screen size and theme.
     pub async fn blank(&self, screen: Screen, theme: Theme) -> Page {
-        Page::blank(self.session.clone(), screen, theme).await
+        Page::blank(self.chromium().session.clone(), screen, theme).await
     }
 
     /// The PID of chromedriver, the ancestor of Chromium's processes.
     pub(crate) fn driver_id(&self) -> u32 {
-        self.driver.process.id()
+        self.chromium().driver.process.id()
     }
 
     /// Opens a URL with this screen size and theme.
     pub async fn open(&self, url: &str, screen: Screen, theme: Theme) -> Page {
-        Page::open(self.session.clone(), url, screen, theme).await
+        Page::open(self.chromium().session.clone(), url, screen, theme).await
+    }
+}
+
+impl Drop for Browser {
+    fn drop(&mut self) {
+        if let Some(chromium) = self.chromium.take().filter(|_| self.is_pooled) {
+            pool::release(chromium);
+        }
     }
 }
 
 /// Leaves the session for the driver to end. The session's own cleanup would block for two minutes
 /// on a connection whose runtime has stopped.
-impl Drop for Browser {
+impl Drop for Chromium {
     fn drop(&mut self) {
         // An error means that the session has ended already.
         let _ = self.session.clone().leak();
@@ -122,10 +162,10 @@ impl Drop for Browser {
 }
 
 /// Builds the session capabilities. The driver creates a fresh profile and deletes it at the end.
-fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
+fn capabilities(programs: &Programs, storage: Storage, flags: &[&str]) -> ChromeCapabilities {
     let mut wanted = ChromeCapabilities::new();
     let reason = "capabilities are plain JSON";
-    for flag in FLAGS.into_iter().chain(is_root().then_some(ROOT_FLAG)) {
+    for flag in FLAGS.iter().chain(flags).copied().chain(is_root().then_some(ROOT_FLAG)) {
         wanted.add_arg(flag).expect(reason);
     }
     if storage == Storage::Blocked {
@@ -139,57 +179,4 @@ fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
     wanted.set_browser_log_level(LoggingPrefsLogLevel::All).expect(reason);
     wanted.set_logging_prefs("performance", LoggingPrefsLogLevel::All).expect(reason);
     wanted
-}
-
-/// Builds a command that runs `program` without `CAP_SYS_NICE`. As root, Chromium would raise its
-/// priority and distort the timing of real servers that run next to it.
-fn without_sys_nice(program: &Path) -> Command {
-    const SETPRIV: &str = "/usr/bin/setpriv";
-    if !is_root() || !Path::new(SETPRIV).exists() {
-        return Command::new(program);
-    }
-    let mut command = Command::new(SETPRIV);
-    command.arg("--bounding-set=-sys_nice").arg(program);
-    command
-}
-
-/// A chromedriver process, shut down on drop.
-struct Driver {
-    process: Child,
-    port: u16,
-}
-
-impl Driver {
-    fn start(program: &Path) -> Driver {
-        let port = ports::take(1);
-        let mut process = without_sys_nice(program)
-            .arg(format!("--port={port}"))
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("chromedriver can be started");
-        let output = process.stdout.take().expect("its output is piped");
-        let driver = Driver { process, port };
-        let mut lines = BufReader::new(output).lines().map_while(Result::ok);
-        assert!(lines.any(|line| line.contains("started successfully")), "chromedriver has ended");
-        driver
-    }
-
-    /// Tells the driver to stop Chromium, delete the profile, and exit.
-    fn shut_down(&self) -> io::Result<()> {
-        let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
-        stream.set_read_timeout(Some(SHUTDOWN_TIMEOUT))?;
-        stream.write_all(b"GET /shutdown HTTP/1.1\r\nHost: localhost\r\n\r\n")?;
-        io::copy(&mut stream, &mut io::sink())?;
-        Ok(())
-    }
-}
-
-impl Drop for Driver {
-    fn drop(&mut self) {
-        // If the shutdown request fails, killing the process is the fallback.
-        let _ = self.shut_down();
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
 }

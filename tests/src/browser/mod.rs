@@ -10,7 +10,8 @@
 //! Rendering is inspected on a manual clock, also in `Firefox`.
 //!
 //! A test opens a `Page`, waits for conditions on it, and ends with `assert_clean`: no console
-//! errors and no third-party requests. Every process is stopped on drop, also after a panic.
+//! errors and no third-party requests. Every process is stopped on drop, also after a panic;
+//! only `Browser::pooled` keeps Chromium for the next test, until the test program ends.
 //!
 //! No test may race the page's clock. Each action and each lookup first waits until the page is
 //! idle. A test may wait in real time only for a state that lasts. For one that passes during
@@ -24,6 +25,7 @@ mod builds;
 mod chromium;
 mod clock;
 mod download;
+mod driver;
 mod drop;
 mod firefox;
 mod input;
@@ -33,6 +35,7 @@ mod language;
 mod large;
 mod page;
 mod play;
+mod pool;
 mod prerequisites;
 mod progress;
 mod recorder;
