@@ -1,47 +1,54 @@
-//! Plays each built-in lesson once in a real browser, event by event on a manual clock.
+//! Each built-in lesson opens in a real browser, and its wasm module reproduces the native digest.
+//! `.ci/run` plays a sample event by event on a manual clock, and `make conformance` the others.
 //!
 //! In every picture, no text covers other text or is cut off, the stage and the next action are in
 //! view, and neither output nor failure marks are ahead of the stage. The page offers the same
-//! actions as a native lab, and its wasm module reproduces the native digest.
+//! actions as a native lab.
 
 use hashslot_core::lab::{BUILTIN_LESSONS, Player};
 use hashslot_core::lesson::Lesson;
-use hashslot_tests::browser::{Browser, CliServer, Theme};
+use hashslot_tests::browser::{Browser, CliServer, FileServer, Screen, Theme};
 
 use super::digests::replay;
 use super::pictures::usual_screen;
 
-/// Defines one test for each lesson, named after its id.
-macro_rules! lesson_tests {
-    ($($name:ident,)*) => {
-        const TESTS: &[&str] = &[$(stringify!($name)),*];
-        $(
-            #[tokio::test]
-            async fn $name() {
-                play(&stringify!($name).replace('_', "-")).await;
-            }
-        )*
-    };
+/// Lessons with different stages. `layout` and `devices` play further ones.
+const SAMPLE: [&str; 4] = ["first-five-minutes", "a-master-dies", "sentinel", "machines-and-zones"];
+
+#[tokio::test]
+async fn every_lesson_opens_and_has_the_native_digest() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let first = server.lesson(BUILTIN_LESSONS[0].id);
+    let page = browser.open(&first, Screen::DESKTOP, Theme::Light).await;
+    for builtin in BUILTIN_LESSONS {
+        println!("{}", builtin.id);
+        let lesson = Lesson::parse(builtin.file, builtin.source).unwrap();
+        page.goto(&server.lesson(builtin.id)).await;
+        page.wait_for_text(".top .lesson-title", &lesson.front.title.replace('`', "")).await;
+        page.find("body:has(#primary) #stage .node").await;
+        let saved = Player::test(lesson.into()).session().save().unwrap();
+        assert_eq!(replay(&page, &saved).await, "same");
+    }
+    page.assert_clean().await;
 }
 
-lesson_tests! {
-    first_five_minutes, hash_slots, create_a_cluster, redirects, from_outside, replication, gossip,
-    failure_detection, a_master_dies, planned_failover, moving_slots, growing_and_shrinking,
-    split_brain, open_slots, restart_and_persistence, data_types, transactions_and_scripts,
-    pubsub_and_streams, caches, locks, memory, clients_in_production, security,
-    monitoring_and_backup, running_it_for_real, troubleshooting, client_side_caching, sentinel,
-    why_a_cluster, machines_and_zones, new_addresses, endless_resync, rolling_upgrade,
-    moving_slots_atomically,
+#[tokio::test]
+async fn a_sample_is_played_event_by_event() {
+    for id in SAMPLE {
+        play(id).await;
+    }
 }
 
-#[test]
-fn every_lesson_has_a_test() {
-    for name in BUILTIN_LESSONS.iter().map(|lesson| lesson.id.replace('-', "_")) {
-        assert!(TESTS.contains(&name.as_str()), "add {name} to `lesson_tests!` in {}", file!());
+#[tokio::test]
+async fn slow_the_others_are_played_event_by_event() {
+    for lesson in BUILTIN_LESSONS.iter().filter(|lesson| !SAMPLE.contains(&lesson.id)) {
+        play(lesson.id).await;
     }
 }
 
 async fn play(id: &str) {
+    println!("{id}");
     let index = BUILTIN_LESSONS.iter().position(|lesson| lesson.id == id).expect("it is built in");
     let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
@@ -49,9 +56,5 @@ async fn play(id: &str) {
     let page = browser.open(&server.lesson(id), screen, theme).await;
     let faults = page.inspect_lesson(id, screen).await;
     assert!(faults.is_empty(), "{}", faults.join("\n"));
-
-    let lesson = &BUILTIN_LESSONS[index];
-    let player = Player::test(Lesson::parse(lesson.file, lesson.source).unwrap().into());
-    assert_eq!(replay(&page, &player.session().save().unwrap()).await, "same");
     page.assert_clean().await;
 }

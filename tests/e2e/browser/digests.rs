@@ -18,13 +18,25 @@ pub async fn replay(page: &Page, saved: &str) -> Value {
 
 #[tokio::test]
 async fn the_page_plays_the_same_runs_as_the_program() {
+    compare_digests(8).await;
+}
+
+#[tokio::test]
+async fn slow_every_script_has_the_native_digest() {
+    compare_digests(1).await;
+}
+
+/// Replays every `stride`th script of each folder, and the recorded runs.
+async fn compare_digests(stride: usize) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     let mut saved = String::new();
-    for run in runs() {
+    let runs = runs();
+    let folders = runs.chunk_by(|a, b| a.name.split('/').next() == b.name.split('/').next());
+    for run in folders.flat_map(|folder| folder.iter().step_by(stride)) {
         saved = hashslot_digest::session(&run.name, &run.source).unwrap().save().unwrap();
         assert_eq!(replay(&page, &saved).await, "same", "{}", run.name);
     }

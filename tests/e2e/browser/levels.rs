@@ -111,7 +111,7 @@ fn node(port: u16) -> String {
     format!("#stage .node[data-port='{port}']")
 }
 
-/// Audits each level once in its middle; `make conformance` audits it after every gesture.
+/// Audits every third level in its middle; `make conformance` audits all after every gesture.
 async fn wins(levels: std::ops::Range<usize>, device: InputDevice) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
@@ -125,7 +125,7 @@ async fn wins(levels: std::ops::Range<usize>, device: InputDevice) {
             }
             println!("{id}: {gesture:?}");
             player.make(gesture).await;
-            if number == way.len() / 2 - 1 || seeds::is_thorough() {
+            if (index % 3 == 0 && number == way.len() / 2 - 1) || seeds::is_thorough() {
                 player.page.wait_until_stable().await;
                 assert_eq!(player.page.audit(id).await, Vec::<String>::new());
             }

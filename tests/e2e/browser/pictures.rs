@@ -7,7 +7,7 @@ use hashslot_tests::seeds;
 use serde_json::json;
 
 const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::LAPTOP, Screen::PHONE];
-const AT_ALL_SIZES: &str = "a-master-dies";
+const AT_ALL_SIZES: &str = "first-five-minutes";
 
 /// The screen on which `all_lessons` plays the lesson at `index`.
 pub fn usual_screen(index: usize) -> Screen {

@@ -43,14 +43,24 @@ async fn search(page: &Page, query: &str) {
 }
 
 #[tokio::test]
-async fn try_it_yourself_shows_the_picture_of_every_answer() {
+async fn try_it_yourself_shows_the_picture_of_an_answer() {
+    try_answers(12).await;
+}
+
+#[tokio::test]
+async fn slow_try_it_yourself_shows_the_picture_of_every_answer() {
+    try_answers(1).await;
+}
+
+/// Opens the figures of every `stride`th answer in the lab.
+async fn try_answers(stride: usize) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = PythonServer::start(&SITE);
     let page =
         browser.open(&format!("{}{ANSWER}", server.url), Screen::DESKTOP, Theme::Light).await;
     page.click("a.try").await;
     page.find(".resumed.visit").await;
-    for answer in answers() {
+    for answer in answers().step_by(stride) {
         let path = answer.id.path();
         let read = format!(
             "{CONTENT_OF} return fetch('{path}').then((reply) => reply.text()).then((html) =>
@@ -74,7 +84,17 @@ async fn try_it_yourself_shows_the_picture_of_every_answer() {
 }
 
 #[tokio::test]
-async fn every_page_reads_on_a_phone_without_scripts() {
+async fn pages_read_on_a_phone_without_scripts() {
+    read_on_a_phone(10).await;
+}
+
+#[tokio::test]
+async fn slow_every_page_reads_on_a_phone_without_scripts() {
+    read_on_a_phone(1).await;
+}
+
+/// Checks the lists and every `stride`th article.
+async fn read_on_a_phone(stride: usize) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = PythonServer::start(&SITE);
     // A listing of the file server has no policy against frames.
@@ -82,7 +102,7 @@ async fn every_page_reads_on_a_phone_without_scripts() {
     let lists =
         ["read/answers/index.html", "read/glossary/index.html"].map(|path| (path.into(), 0));
     let articles = Article::built_in().iter().map(|page| (page.id.path(), page.figures().len()));
-    for (path, figures) in articles.chain(lists) {
+    for (path, figures) in articles.step_by(stride).chain(lists) {
         let inspect = format!(
             "const frame = Object.assign(document.createElement('iframe'),
                 {{ sandbox: 'allow-same-origin', width: 360, height: 700, src: '../{path}' }});
