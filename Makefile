@@ -44,7 +44,7 @@ site: app ## Write the lab, the answers and the lessons to read as static files 
 	cargo xtask pages
 
 translations: ## Update the PO files from the English source, and list what is missing, stale or wrong
-	cargo run --quiet -p hashslot-tests --bin translations
+	cargo run --quiet --bin translations
 
 pictures: build ## Retake the pictures of the README, the docs and the course page
 	.ci/setup test

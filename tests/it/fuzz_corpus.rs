@@ -21,7 +21,7 @@ fn corpus_inputs_do_not_panic() {
 fn mutated_corpus_inputs_do_not_panic() {
     for (target, feed) in TARGETS {
         let inputs: Vec<Vec<u8>> = corpus(target).into_iter().map(|(_, bytes)| bytes).collect();
-        for seed in 0..seeds::count_by_tier(1_000, 3_000) {
+        for seed in 0..seeds::count_by_tier(300, 3_000) {
             let input = mutate(&inputs, seed);
             let result = std::panic::catch_unwind(|| feed(&input));
             assert!(result.is_ok(), "{target}, seed {seed}: {}", input.escape_ascii());

@@ -46,7 +46,7 @@ fn random_cluster_commands_violate_no_invariant() {
 fn the_page_shows_and_explains_any_state() {
     // One diagnosis simulates far more than all the lines of a run.
     let is_diagnosed = |index| if seeds::is_thorough() { index % 10 == 0 } else { index == 50 };
-    seeds::play(seeds::count_by_tier(12, 200), |seed| {
+    seeds::play(seeds::count_by_tier(4, 200), |seed| {
         let mut rng = SimRng::new(seed, "operations on the page", 0);
         let session = Session::new(setup_of(seed, &mut rng));
         let ports: Vec<u16> = (7000..7000 + session.setup().nodes()).collect();

@@ -5,13 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
-/// The root of the repository.
-pub fn root() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
-        .parent()
-        .expect("this package is a folder of the workspace")
-        .to_owned()
-}
+use crate::root;
 
 /// The binary under test: the one named by `HASHSLOT_BIN`, as `make test` sets it. Otherwise it is
 /// built on first use in this test's profile, because cargo builds it only for its own package's

@@ -1,4 +1,4 @@
-//! Shared test support. The tests are in `it/`, `golden/`, `e2e/` and `conformance/`.
+//! Support for the tests of the program and the page: `it/`, `e2e/` and `conformance/`.
 
 #[cfg(feature = "browser")]
 pub mod bench;
@@ -10,33 +10,24 @@ pub mod bus;
 pub mod class;
 #[cfg(all(unix, feature = "tools"))]
 pub mod client_matrix;
-pub mod cluster_manager;
-pub mod commands;
 #[cfg(unix)]
 pub mod compat;
-pub mod external_clients;
 #[cfg(unix)]
 pub mod fuzz;
-pub mod layouts;
 #[cfg(unix)]
 pub mod live;
 pub mod mann_whitney;
-pub mod messages;
 pub mod path_proxy;
 pub mod ports;
-pub mod random_steps;
 #[cfg(unix)]
 pub mod real;
-pub mod released;
-pub mod report;
 pub mod retry;
-pub mod scripts;
-pub mod seeds;
 pub mod served;
-pub mod shape;
-pub mod translations;
-pub mod trials;
 pub mod user;
 pub mod wait;
 
-pub use binary::{binary, root};
+pub use binary::binary;
+pub use hashslot_core_tests::{
+    cluster_manager, commands, external_clients, layouts, messages, random_steps, released, report,
+    root, scripts, seeds, shape, translations, trials,
+};

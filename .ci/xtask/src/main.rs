@@ -26,7 +26,7 @@ usage: cargo xtask TASK
 
   site               build the page into target/site
   site --wasm-pack   the same with wasm-pack, as for the packages; fails if the result differs
-  pages              build the program, and add its static pages to target/site
+  pages              add the static pages to target/site
   run [OPTIONS]      build the page and serve it; the options are those of `hashslot serve`
   watch [OPTIONS]    the same, and rebuild on every change; --port and --no-open only
   api COMMIT         add the exported Rust names to the released ones, as those of COMMIT";

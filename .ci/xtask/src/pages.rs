@@ -1,7 +1,6 @@
-//! The static pages of `target/site`. They come from runs of the native simulator, so the CLI
-//! writes them, after the lab is served.
+//! The static pages of `target/site`. They come from runs of the native simulator, so they are
+//! written after the lab is served.
 
-use std::process::Stdio;
 use std::{fs, thread};
 
 use anyhow::Result;
@@ -16,11 +15,11 @@ use crate::{cargo, execute, root, site_dir, target_dir};
 /// The folder of the static pages within a site.
 pub const FOLDER: &str = "read";
 
-/// Builds the CLI, and adds the pages of `hashslot site` to the site.
+/// Builds the core natively, and adds the static pages to the site.
 pub fn build() -> Result<()> {
     let (published, folder) = (target_dir().join("pages"), site_dir().join(FOLDER));
-    let args = ["run", "--quiet", "--bin", "hashslot", "--", "site", "--out"];
-    execute(cargo().current_dir(root()).args(args).arg(&published).stdout(Stdio::null()))?;
+    let args = ["run", "--quiet", "--bin", "write-pages", "--"];
+    execute(cargo().current_dir(root()).args(args).arg(site_dir()).arg(&published))?;
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
     }

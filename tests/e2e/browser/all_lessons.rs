@@ -41,6 +41,7 @@ async fn a_sample_is_played_event_by_event() {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_the_others_are_played_event_by_event() {
     for lesson in BUILTIN_LESSONS.iter().filter(|lesson| !SAMPLE.contains(&lesson.id)) {
         play(lesson.id).await;

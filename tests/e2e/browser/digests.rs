@@ -22,6 +22,7 @@ async fn the_page_plays_the_same_runs_as_the_program() {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_every_script_has_the_native_digest() {
     compare_digests(1).await;
 }

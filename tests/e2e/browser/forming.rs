@@ -12,6 +12,7 @@ async fn wait_for_status(page: &Page, text: &str) {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_a_large_cluster_says_how_far_it_is_and_forms_or_is_stopped() {
     let Some(browser) = Browser::start().await else {
         return;

@@ -162,6 +162,7 @@ async fn ask_why(page: &Page) {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_a_lesson_is_played_by_the_keyboard_on_a_phone() {
     let Some(browser) = Browser::pooled().await else {
         return;

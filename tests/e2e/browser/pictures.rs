@@ -43,6 +43,7 @@ async fn pictures_are_readable_at_a_third_size() {
 }
 
 #[test]
+#[ignore = "make conformance runs it"]
 fn slow_pictures_are_readable_in_firefox() {
     if !seeds::is_thorough() {
         return;

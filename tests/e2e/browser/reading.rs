@@ -48,6 +48,7 @@ async fn try_it_yourself_shows_the_picture_of_an_answer() {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_try_it_yourself_shows_the_picture_of_every_answer() {
     try_answers(1).await;
 }
@@ -89,6 +90,7 @@ async fn pages_read_on_a_phone_without_scripts() {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_every_page_reads_on_a_phone_without_scripts() {
     read_on_a_phone(1).await;
 }

@@ -28,6 +28,7 @@ async fn a_cluster_grows_and_shrinks_by_mouse() {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_a_cluster_grows_and_shrinks_by_keyboard() {
     grows_and_shrinks(InputDevice::Keyboard).await;
 }

@@ -133,6 +133,7 @@ async fn a_longer_timeout_is_seen_beside_the_run_and_can_be_opened() {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_a_failure_is_found_played_and_followed_to_its_point_of_no_return() {
     let Some((_browser, _server, page)) = opened("$ kill 7001", "odds").await else { return };
     page.click("#study-odds .primary").await;
@@ -176,6 +177,7 @@ async fn play_to_end(page: &Page, title: &str) {
 }
 
 #[tokio::test]
+#[ignore = "make conformance runs it"]
 async fn slow_many_runs_become_histograms_and_can_be_stopped() {
     let Some((_browser, _server, page)) = opened("$ kill 7001", "sweep").await else { return };
     fill(&page, "Runs", "100000\n").await;

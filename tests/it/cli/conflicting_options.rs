@@ -36,6 +36,7 @@ fn options_that_do_not_go_together_are_refused_by_their_names() {
     let rows = [
         ("--no-open run 8", ["--no-open", "run"]),
         ("--port 9000 slot foo", ["--port", "slot"]),
+        ("editor --out a --print schema", ["--out", "--print"]),
         ("--masters 5", ["--masters", "--redis"]),
         ("serve --record run.session", ["--record", "--redis"]),
         ("serve --allow-host lab.example", ["--allow-host", "--redis"]),

@@ -90,12 +90,17 @@ fn a_lesson_can_be_read_by_programs() {
 }
 
 #[test]
-fn shipped_lessons_pass_their_test() {
+#[ignore = "make conformance runs it"]
+fn slow_shipped_lessons_pass_their_test() {
     let output = hashslot(&tests_dir(), &["test", "--strict"], "");
     assert_eq!(code(&output), 0);
     assert!(text(&output.stderr).is_empty());
     assert_golden("test-shipped.txt", &text(&output.stdout));
-    let items = json_lines(&hashslot(&tests_dir(), &["test", "1", "3", "--json"], ""));
+}
+
+#[test]
+fn selected_lessons_pass_their_test() {
+    let items = json_lines(&hashslot(&tests_dir(), &["test", "1", "3", "--strict", "--json"], ""));
     let end = items.last().unwrap();
     assert_eq!((end["lessons"].as_u64(), end["passed"].as_u64()), (Some(2), Some(2)));
 }

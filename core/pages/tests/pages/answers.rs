@@ -1,4 +1,4 @@
-//! The form of the built-in answers, and their evidence. `tests/golden` plays their runs.
+//! The form of the built-in answers, and their evidence. `tests/core/golden` plays their runs.
 
 use std::collections::BTreeSet;
 

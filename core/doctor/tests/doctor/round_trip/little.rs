@@ -279,6 +279,7 @@ fn little_evidence_names_the_cause_or_the_command_that_does() {
 }
 
 #[test]
+#[ignore = "make conformance runs it"]
 fn slow_little_evidence_is_enough_in_500_systems() {
     assert_causes_are_named(500);
 }

@@ -422,11 +422,13 @@ fn a_healthy_cluster_has_no_fault() {
 }
 
 #[test]
+#[ignore = "make conformance runs it"]
 fn slow_the_planted_cause_is_named_in_500_clusters() {
     assert_causes_are_named(500);
 }
 
 #[test]
+#[ignore = "make conformance runs it"]
 fn slow_500_healthy_clusters_have_no_fault() {
     assert_no_fault_is_found(500);
 }

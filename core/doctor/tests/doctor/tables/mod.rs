@@ -436,6 +436,7 @@ fn scrambled_tables_cause_no_panic() {
 }
 
 #[test]
+#[ignore = "make conformance runs it"]
 fn slow_many_scrambled_tables_cause_no_panic() {
     (30..600).for_each(examine_scrambled);
 }

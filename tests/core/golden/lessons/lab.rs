@@ -1,0 +1,71 @@
+//! Plays a lesson through the serialized lab protocol, with the requests that the web app sends.
+
+use hashslot_core::lab::{Pause, RequestKind, ResponseKind, ViewState};
+use hashslot_core::node::Opinion;
+use hashslot_core_tests::test_lab::TestLab;
+
+use super::LessonFile;
+
+/// The maximum length of a built-in lesson's link, in bytes.
+const LINK_MAX: usize = 2_048;
+
+pub fn plays_in_the_lab(file: &LessonFile) {
+    let (mut page, last) = played(file);
+    assert!(last.branch().is_none());
+    assert!(!last.lesson.done.is_empty());
+    let present = page.present();
+    assert!(present.is_present && present.elapsed == last.present);
+    assert_link(file, &mut page);
+    checked_opinions(&mut page, &last);
+}
+
+/// Asserts that the check of opinions has something to check.
+pub fn assert_opinions_are_seen(files: &[LessonFile]) {
+    let mut seen = 0;
+    let is_enough = |file: &LessonFile| {
+        let (mut page, last) = played(file);
+        seen += checked_opinions(&mut page, &last);
+        seen > 20
+    };
+    assert!(files.iter().any(is_enough), "{seen} opinions were seen");
+}
+
+fn played(file: &LessonFile) -> (TestLab, ViewState) {
+    let mut page = file.open();
+    let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
+    (page, last)
+}
+
+/// The link opens the same in a fresh lab. It is short, unless it must carry an edited text.
+fn assert_link(file: &LessonFile, page: &mut TestLab) {
+    let link = page.link();
+    assert!(link.len() < LINK_MAX || file.builtin().is_none(), "a link of {} bytes", link.len());
+    let in_an_address = |c: char| c.is_ascii_alphanumeric() || "=.-_".contains(c);
+    assert!(link.chars().all(in_an_address), "{link}");
+    let (_, opened) = page.reopened();
+    assert_eq!(opened.id.as_deref(), file.builtin().map(|builtin| builtin.id));
+}
+
+/// At each marked moment, every node shown as flagging another PFAIL or FAIL has its own earlier or
+/// simultaneous event that says so. Returns the number of such opinions.
+fn checked_opinions(page: &mut TestLab, last: &ViewState) -> usize {
+    let mut count = 0;
+    for mark in &last.marks {
+        let shown = page.shown(RequestKind::ShowEvent { position: mark.position });
+        for node in &shown.stage.nodes {
+            let is_bad = |opinion| matches!(opinion, Opinion::Pfail | Opinion::Fail);
+            for belief in node.opinions.iter().filter(|belief| is_bad(belief.opinion)) {
+                let ask = RequestKind::WhyBelief { by: belief.by, of: node.port };
+                let ResponseKind::Why(chain) = page.request(ask) else { panic!("no chain") };
+                let told = &chain.first().expect("a belief has an event").told;
+                let place = format!("{}: {}", mark.text, told.text);
+                assert!(told.elapsed <= shown.elapsed, "{place}");
+                assert!(told.node == belief.by.to_string(), "{place}");
+                let says_so = told.text.contains("FAIL") || told.text.contains("failed");
+                assert!(says_so && told.text.contains(&node.port.to_string()), "{place}");
+                count += 1;
+            }
+        }
+    }
+    count
+}

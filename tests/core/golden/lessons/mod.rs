@@ -1,0 +1,128 @@
+//! The tests of each lesson in `docs/lessons/en`: `lessons/FILE` plays it as it is written, and
+//! `lessons/FILE::CLAIM` checks one more claim.
+
+mod form;
+mod lab;
+mod other_servers;
+
+use std::fs;
+use std::sync::Arc;
+
+use hashslot_core::lab::{BuiltinLesson, Player};
+use hashslot_core::lesson::{Colour, Finding, Lesson, render_all};
+use hashslot_core_tests::test_lab::TestLab;
+use hashslot_core_tests::{root, seeds};
+use libtest_mimic::Trial;
+
+use crate::{digests, english, trial};
+
+/// The suffix of a test's name, and the test.
+pub type Check = (&'static str, fn(&LessonFile));
+
+const CHECKS: [Check; 5] = [
+    ("", plays_as_written),
+    ("::holds_under_other_seeds", holds_under_other_seeds),
+    ("::has_no_cheaper_solution", has_no_cheaper_solution),
+    ("::differs_on_the_newest_servers_as_listed", other_servers::differs_as_listed),
+    ("::plays_in_the_lab", lab::plays_in_the_lab),
+];
+
+/// The limit for the runs of one search for a cheaper solution.
+const TRIES_MAX: usize = 20_000;
+
+pub fn trials() -> Vec<Trial> {
+    let files = LessonFile::all_in("en");
+    let mut trials = trials_of("lessons", &files, &CHECKS);
+    trials.push(trial("lessons/the_course_is_complete", move || {
+        form::assert_course(&files);
+        other_servers::assert_lists_only(&files);
+        lab::assert_opinions_are_seen(&files);
+    }));
+    trials
+}
+
+/// One test for each file and check.
+pub fn trials_of(prefix: &str, files: &[LessonFile], checks: &[Check]) -> Vec<Trial> {
+    let mut trials = Vec::new();
+    for file in files {
+        for &(suffix, check) in checks {
+            let file = file.clone();
+            trials.push(trial(format!("{prefix}/{}{suffix}", file.name), move || check(&file)));
+        }
+    }
+    trials
+}
+
+/// A lesson or an incident, as it is on disk now.
+#[derive(Clone)]
+pub struct LessonFile {
+    pub name: String,
+    pub source: String,
+}
+
+impl LessonFile {
+    /// The files of a folder in `docs/lessons`, sorted by name.
+    pub fn all_in(folder: &str) -> Vec<LessonFile> {
+        let entries = fs::read_dir(root().join("docs/lessons").join(folder)).unwrap();
+        let read = |entry: fs::DirEntry| LessonFile {
+            name: entry.file_name().into_string().unwrap(),
+            source: fs::read_to_string(entry.path()).unwrap(),
+        };
+        let mut files: Vec<LessonFile> = entries.map(|entry| read(entry.unwrap())).collect();
+        files.sort_by(|one, other| one.name.cmp(&other.name));
+        files
+    }
+
+    pub fn parse(&self) -> Lesson {
+        Lesson::parse(&self.name, &self.source)
+            .unwrap_or_else(|errors| panic!("{}", render_all(&errors, Colour::Plain)))
+    }
+
+    /// The built-in copy, unless the file was edited after this test was compiled.
+    pub fn builtin(&self) -> Option<&'static BuiltinLesson> {
+        BuiltinLesson::find(&self.name).filter(|builtin| builtin.source == self.source)
+    }
+
+    /// Opens the built-in copy in a lab, or else the edited text.
+    pub fn open(&self) -> TestLab {
+        if let Some(builtin) = self.builtin() {
+            return TestLab::at(builtin.id);
+        }
+        let mut page = TestLab::new();
+        page.open(&self.name, &self.source);
+        page
+    }
+}
+
+/// Panics if the run has a finding or a warning.
+pub fn assert_clean(player: &Player, run: &str) {
+    assert_no_findings(player.lesson(), player.findings(), run);
+    let warnings = player.warnings();
+    assert!(warnings.is_empty(), "{run}:\n{}", render_all(&warnings, Colour::Plain));
+}
+
+/// Panics with the diagnostics of the findings, if there are any.
+pub fn assert_no_findings(lesson: &Lesson, findings: &[Finding], run: &str) {
+    let diagnostics: Vec<_> = findings.iter().map(|finding| finding.diagnostic(lesson)).collect();
+    assert!(diagnostics.is_empty(), "{run}:\n{}", render_all(&diagnostics, Colour::Plain));
+}
+
+fn plays_as_written(file: &LessonFile) {
+    let player = Player::test(file.parse().into());
+    form::assert_lesson(player.lesson());
+    assert_clean(&player, "with its own seed");
+    english::assert_spans_fit_the_run(player.session());
+    digests::assert_listed(&format!("lessons/{}", file.name), player.session());
+}
+
+pub fn holds_under_other_seeds(file: &LessonFile) {
+    let lesson = file.parse();
+    for seed in 0..seeds::count_by_tier(1, 30) {
+        assert_clean(&Player::test_with_seed(&lesson, seed), &format!("with seed {seed}"));
+    }
+}
+
+fn has_no_cheaper_solution(file: &LessonFile) {
+    let lesson = Arc::new(file.parse());
+    assert_no_findings(&lesson, &Player::search(Arc::clone(&lesson), TRIES_MAX), "in the search");
+}

@@ -1,0 +1,53 @@
+//! The tests of each golden script, lesson, level, incident and answer, named after its file.
+//!
+//! The files are read at run time, so an edited one is tested without compiling. Scripts and
+//! lessons must end with the digest in `digests.txt`. `UPDATE_GOLDEN=1` rewrites the digests and
+//! the expected output of scripts.
+
+#![allow(clippy::unwrap_used)]
+
+mod answers;
+mod determinism;
+mod digests;
+mod english;
+mod incidents;
+mod lessons;
+mod levels;
+mod pseudo;
+mod scripts;
+
+use std::env;
+use std::process::ExitCode;
+
+use libtest_mimic::{Arguments, Trial};
+
+fn main() -> ExitCode {
+    let groups = [
+        lessons::trials(),
+        levels::trials(),
+        incidents::trials(),
+        answers::trials(),
+        scripts::trials(),
+    ];
+    let mut trials: Vec<Trial> = groups.into_iter().flatten().collect();
+    let names: Vec<String> = trials.iter().map(|trial| trial.name().to_owned()).collect();
+    trials.push(trial("no_script_or_lesson_is_missing", move || digests::assert_all_exist(&names)));
+
+    let conclusion = libtest_mimic::run(&Arguments::from_args(), trials);
+    if is_updating() {
+        digests::write();
+    }
+    conclusion.exit_code()
+}
+
+fn is_updating() -> bool {
+    env::var_os("UPDATE_GOLDEN").is_some()
+}
+
+/// Creates a test that fails by panicking.
+fn trial(name: impl Into<String>, test: impl FnOnce() + Send + 'static) -> Trial {
+    Trial::test(name, move || {
+        test();
+        Ok(())
+    })
+}

@@ -1,0 +1,101 @@
+//! The goals of the built-in lessons: time passes by itself, and the result stays on display.
+
+use hashslot_core::lab::{BUILTIN_LESSONS, Pause, RequestKind, ViewState};
+use hashslot_core::lesson::{Block, Goal, Lesson, RunnerRequest};
+use hashslot_core::sim::step::Step;
+use hashslot_core::view::ProcessStatus;
+use hashslot_core_tests::test_lab::TestLab;
+
+fn is_at_goal(shown: &ViewState) -> bool {
+    matches!(shown.lesson.ask, RunnerRequest::Goal { .. })
+}
+
+fn is_reached(shown: &ViewState) -> bool {
+    matches!(shown.lesson.ask, RunnerRequest::GoalVerdict { spent: Some(_), .. })
+}
+
+fn is_stopped(shown: &ViewState, port: u16) -> bool {
+    shown.stage.nodes.iter().any(|node| node.port == port && node.truth == ProcessStatus::Gone)
+}
+
+fn at_first_goal(lesson: &str) -> TestLab {
+    let mut page = TestLab::at(lesson);
+    page.play_until(is_at_goal);
+    page.present();
+    page
+}
+
+/// Takes the steps of the solution without its waits. If it begins with one, time passes once.
+fn solve(page: &mut TestLab, goal: &Goal) -> ViewState {
+    let mut shown = page.present();
+    for (index, written) in goal.solution.iter().enumerate() {
+        match &written.step {
+            Step::Run(_) | Step::RunUntil { .. } if index > 0 => continue,
+            Step::Run(_) | Step::RunUntil { .. } => page.shown(RequestKind::PlayOn),
+            step => page.shown(RequestKind::Do { line: step.to_string() }),
+        };
+        shown = page.present();
+        assert!(!shown.lesson.is_out_of_steps || is_reached(&shown), "line {}", written.line);
+    }
+    shown
+}
+
+#[test]
+fn no_goal_needs_a_wait_after_a_step() {
+    let mut missed = Vec::new();
+    for builtin in BUILTIN_LESSONS {
+        let lesson = Lesson::parse(builtin.file, builtin.source).unwrap();
+        let mut page = TestLab::at(builtin.id);
+        for (index, block) in lesson.blocks.iter().enumerate() {
+            let Block::Goal(goal) = block else { continue };
+            page.play_until(|shown| shown.lesson.block == index);
+            if !is_reached(&solve(&mut page, goal)) {
+                missed.push(format!("{}:{}", builtin.file, goal.line));
+            }
+        }
+    }
+    assert_eq!(missed, [""; 0]);
+}
+
+#[test]
+fn time_waits_for_the_second_step_of_a_race() {
+    let mut page = at_first_goal("a-master-dies");
+    let before = page.show().present;
+    page.print("$ cut 7000 <-> 7002");
+    assert_eq!(page.present().present, before);
+    page.print("$ cut 7000 <-> 7004");
+    assert!(is_reached(&page.present()));
+}
+
+#[test]
+fn only_a_wrong_last_step_is_a_setback() {
+    let mut page = at_first_goal("why-a-cluster");
+    page.print("$ kill 7002");
+    assert!(!page.show().lesson.is_out_of_steps, "the stage has yet to play it");
+    assert!(page.present().lesson.is_out_of_steps);
+}
+
+#[test]
+fn the_result_stays_to_the_end_of_a_lesson_and_in_its_link() {
+    let mut page = at_first_goal("why-a-cluster");
+    page.print("$ kill 7000");
+    page.shown(RequestKind::ContinueWithResult);
+    let end = page.play_until(|shown| shown.lesson.pause == Pause::Over);
+    assert!(is_stopped(&end, 7000) && end.lesson.shows_result);
+    page.reopened();
+    assert!(!is_stopped(&page.shown(RequestKind::BackToLesson), 7000));
+}
+
+#[test]
+fn the_result_stays_until_a_step_needs_the_run_of_the_lesson() {
+    let mut page = at_first_goal("a-master-dies");
+    let own = page.digest();
+    page.print("$ cut 7000 <-> 7004");
+    assert!(page.shown(RequestKind::ContinueWithResult).lesson.can_read_on());
+    let waiting = page.play_until(|shown| !shown.lesson.can_read_on());
+    assert!(waiting.lesson.pause == Pause::Away && waiting.lesson.shows_result);
+    page.reopened();
+    let back = page.shown(RequestKind::BackToLesson);
+    assert!(back.lesson.pause == Pause::Waiting && !back.lesson.shows_result);
+    assert_eq!(page.digest(), own);
+}

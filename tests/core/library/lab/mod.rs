@@ -1,0 +1,11 @@
+//! Tests of the lab's request/response protocol, without a browser.
+
+mod authoring;
+mod event_filter;
+mod faults;
+mod goals;
+mod hostile;
+mod lessons;
+mod levels;
+pub mod links;
+mod sandbox;

@@ -1,0 +1,8 @@
+//! Lesson files: parsing, diagnostics and running.
+
+mod documented;
+mod errors;
+mod goals;
+mod intent;
+mod parser;
+mod runner;

@@ -1,0 +1,30 @@
+//! Integration tests of the library, and the checks of the docs and the sources.
+
+#![allow(clippy::unwrap_used)]
+
+mod addresses;
+mod diagnosis;
+mod docs;
+mod exploration;
+mod failover_timing;
+mod incidents;
+mod lab;
+mod lesson;
+mod nodes_conf;
+mod redis_cli;
+mod released;
+mod sentences;
+mod sentinel_faults;
+mod single_timings;
+mod step_grammar;
+mod survival;
+mod tidy;
+mod translations;
+
+use proptest::test_runner::{Config, RngSeed};
+
+/// A proptest config with a fixed seed. `HASHSLOT_SEEDS` sets the number of cases.
+fn fixed_seed() -> Config {
+    let cases = hashslot_core_tests::seeds::count(256) as u32;
+    Config { cases, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::default() }
+}

@@ -1,0 +1,259 @@
+//! Writes the files of a release: links, saved runs, browser progress, results, diagnoses, drafts.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+
+use hashslot_core::lab::authoring::Draft;
+use hashslot_core::lab::hand_in::HandIn;
+use hashslot_core::lab::incident::IncidentRequest;
+use hashslot_core::lab::level::LevelRequest;
+use hashslot_core::lab::sandbox::{Sandbox, Shape};
+use hashslot_core::lab::{
+    BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, LINK_LEAD, Pause,
+    RequestKind, ResponseKind, paste_link,
+};
+use hashslot_core::lesson::{Lesson, RunnerRequest};
+use hashslot_core::{SimDuration, Version};
+use hashslot_core_tests::test_lab::TestLab;
+
+use super::state::State;
+use super::{new_release, read};
+
+/// The prefix of the browser's keys for a site at the root of its origin.
+const SITE: &str = "hashslot / ";
+
+/// Without `STORE_RELEASE`, this writes one text of each kind, into a temporary folder.
+#[test]
+fn what_this_version_stores_opens_again() {
+    let scratch = tempfile::tempdir().unwrap();
+    let (folder, count) = match new_release() {
+        Some(folder) => (folder, usize::MAX),
+        None => (scratch.path().to_owned(), 1),
+    };
+    let mut writer = Writer { folder, kept: BTreeMap::new() };
+    let lessons = BUILTIN_LESSONS.iter().take(count).map(|builtin| writer.lesson(builtin));
+    let mut labs: Vec<String> = lessons.collect();
+    labs.truncate(2);
+    let incidents = BUILTIN_INCIDENTS.iter().take(count).map(|builtin| writer.incident(builtin));
+    labs.push(incidents.collect::<Vec<_>>().remove(0));
+    // The first level comes last: it moves thousands of slots, which is slow.
+    let levels = BUILTIN_LEVELS[1..].iter().chain(&BUILTIN_LEVELS[..1]);
+    let levels = levels.take(count).map(|builtin| writer.level(builtin));
+    labs.push(levels.collect::<Vec<_>>().remove(0));
+    writer.store("results", "bob.lab", &format!("{}\n", labs[0]));
+    writer.store("results", "course.lab", &HandIn { student: "Zo\u{eb}".into(), labs }.write());
+    writer.own_labs();
+    writer.drafts();
+    writer.diagnoses();
+    writer.keep("last", "a-master-dies".to_owned());
+    writer.keep("theme", "dark".to_owned());
+    let progress = serde_json::to_string_pretty(&writer.kept).unwrap() + "\n";
+    writer.store("", "progress.json", &progress);
+}
+
+struct Writer {
+    folder: PathBuf,
+    /// The browser's storage.
+    kept: BTreeMap<String, String>,
+}
+
+impl Writer {
+    /// Stores a lesson, the link to its end, and its progress. Returns the link.
+    fn lesson(&mut self, builtin: &BuiltinLesson) -> String {
+        self.store("lessons", builtin.file, builtin.source);
+        let mut page = TestLab::at(builtin.id);
+        page.play_until(|shown| shown.lesson.done.len() >= 2);
+        let begun = page.link();
+        page.play_until(|shown| shown.lesson.pause == Pause::Over);
+        page.present();
+        let done = self.link(&format!("end-of-{}", builtin.id), &mut page);
+        assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);
+        let progress = match builtin.number() % 2 {
+            0 => format!("begun {begun}"),
+            _ => format!("done {done}"),
+        };
+        self.keep(&format!("lesson {}", builtin.id), progress);
+        done
+    }
+
+    /// Stores a level, the link to its solution, and its progress. Returns the link.
+    fn level(&mut self, builtin: &BuiltinLesson) -> String {
+        self.store("levels", builtin.file, builtin.source);
+        let mut page = TestLab::at(builtin.id);
+        for task in Lesson::parse(builtin.file, builtin.source).unwrap().tasks() {
+            let block = pass_guess(&mut page);
+            for written in &task.solution {
+                if page.show().lesson.block == block {
+                    act(&mut page, &[&written.step.to_string()]);
+                }
+            }
+        }
+        let done = self.link(&format!("level-{}", builtin.id), &mut page);
+        assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);
+        self.keep(&format!("lesson {}", builtin.id), format!("done {done}"));
+        done
+    }
+
+    /// Stores an incident, the link to its end, and its progress. Returns the link.
+    fn incident(&mut self, builtin: &BuiltinLesson) -> String {
+        self.store("incidents", builtin.file, builtin.source);
+        let mut page = TestLab::at(builtin.id);
+        page.shown(RequestKind::Incident(IncidentRequest::Start { seed: 1 }));
+        page.print("7000> ROLE");
+        page.shown(RequestKind::Incident(IncidentRequest::GiveUp));
+        let done = self.link(&format!("incident-{}", builtin.id), &mut page);
+        assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);
+        self.keep(&format!("lesson {}", builtin.id), format!("done {done}"));
+        done
+    }
+
+    /// Stores labs that have every source and every action of a link between them.
+    fn own_labs(&mut self) {
+        let sentinels = Shape::Sentinel { replicas: 1, sentinels: 3 };
+        for (name, mut page) in [
+            ("just-opened", TestLab::at("redirects")),
+            ("own-runs-and-answers", own_runs()),
+            ("own-lesson", own_lesson(1)),
+            ("own-lesson-of-200-kb", own_lesson(4_000)),
+            ("undo-in-a-level", undo_in_a_level()),
+            ("tried-remedy", tried_remedy()),
+            ("sandbox", sandbox(Sandbox::default().shape, Version::Redis8_8)),
+            ("sandbox-of-sentinels", sandbox(sentinels, Version::Valkey9)),
+        ] {
+            let link = self.link(name, &mut page);
+            self.store("sessions", &format!("{name}.session"), &page.saved().1);
+            if name == "sandbox" {
+                self.keep(name, link);
+            }
+        }
+        let mut page = TestLab::at("the-new-shop");
+        page.print("shop> GET {bob}:cart");
+        page.shown(RequestKind::Incident(IncidentRequest::Hint));
+        page.shown(RequestKind::Incident(IncidentRequest::Declare));
+        self.link("open-incident", &mut page);
+        page.print("$ client shop aware via 7000");
+        page.shown(RequestKind::Incident(IncidentRequest::Declare));
+        page.shown(RequestKind::Incident(IncidentRequest::PlaySolution));
+        self.link("solved-incident", &mut page);
+
+        let mut page = TestLab::at("the-new-shop");
+        page.shown(RequestKind::Incident(IncidentRequest::DeclareThenAsk));
+        page.shown(RequestKind::Incident(IncidentRequest::GiveUpThenAsk));
+        page.shown(RequestKind::Incident(IncidentRequest::NameCause { option: Some(1) }));
+        self.link("named-cause", &mut page);
+    }
+
+    fn drafts(&self) {
+        let text = "---\r\ntitle: Gr\u{fc}\u{df}e\r\n---\r\n";
+        let utf16: Vec<u8> =
+            format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        self.store("drafts", "new.txt", &Draft::new("", &text.replace('\r', "")).store());
+        self.store("drafts", "utf-16.txt", &Draft::of_file("a.md", &utf16).unwrap().store());
+    }
+
+    /// Stores a link for each text in `diagnoses/` that has none.
+    fn diagnoses(&self) {
+        for entry in fs::read_dir(self.folder.join("diagnoses")).into_iter().flatten() {
+            let path = entry.unwrap().path();
+            if !path.with_extension("link").exists() {
+                let link = paste_link::write(&read(&path)) + "\n";
+                fs::write(path.with_extension("link"), link).unwrap();
+            }
+        }
+    }
+
+    fn link(&self, name: &str, page: &mut TestLab) -> String {
+        let link = page.link();
+        assert!(link.starts_with(LINK_LEAD));
+        self.store("links", &format!("{name}.txt"), &format!("{link}\n"));
+        link
+    }
+
+    fn keep(&mut self, key: &str, value: String) {
+        self.kept.insert(format!("{SITE}{key}"), value);
+    }
+
+    fn store(&self, kind: &str, name: &str, text: &str) {
+        fs::create_dir_all(self.folder.join(kind)).unwrap();
+        fs::write(self.folder.join(kind).join(name), text).unwrap();
+    }
+}
+
+/// Answers the guess before a task of a level, if there is one. Returns the block of the task.
+fn pass_guess(page: &mut TestLab) -> usize {
+    page.play_until(|shown| !matches!(shown.lesson.ask, RunnerRequest::Quiz { .. })).lesson.block
+}
+
+fn act(page: &mut TestLab, lines: &[&str]) {
+    let lines = lines.iter().map(|&line| line.to_owned()).collect();
+    page.shown(RequestKind::Level(LevelRequest::Act(lines)));
+    page.shown(RequestKind::CatchUp);
+}
+
+/// An open level with an action of two steps, and one that was undone.
+fn undo_in_a_level() -> TestLab {
+    let mut page = TestLab::at("where-is-my-key");
+    pass_guess(&mut page);
+    act(&mut page, &["> SET a 1", "> SET {a}b 2"]);
+    pass_guess(&mut page);
+    act(&mut page, &["> SET b 1"]);
+    page.shown(RequestKind::Level(LevelRequest::Undo));
+    page
+}
+
+/// A lab with a wrong answer, its counter-run, and user branches, one of them forked in the past.
+fn own_runs() -> TestLab {
+    let mut page = TestLab::at("a-master-dies");
+    page.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Predict { .. }));
+    page.shown(RequestKind::Choose { option: 2 });
+    page.shown(RequestKind::WhatIf { option: 2 });
+    page.shown(RequestKind::Seek { elapsed: SimDuration::from_secs(1) });
+    page.print("$ kill 7002");
+    page.print("$ run 12s");
+    page.print("> SET user:1 \"two words\"");
+    page.shown(RequestKind::PlayOn);
+    page.shown(RequestKind::BackToLesson);
+    page.print("$ partition 7000 7003 | 7001 7002 7004 7005");
+    page.shown(RequestKind::PlayOn);
+    page
+}
+
+/// A lab with a custom lesson that has `paragraphs` extra paragraphs.
+fn own_lesson(paragraphs: usize) -> TestLab {
+    let builtin = BUILTIN_LESSONS.iter().find(|builtin| builtin.id == "redirects").unwrap();
+    let more =
+        (0..paragraphs).map(|number| format!("\n\nParagraph {number}: gr\u{fc}\u{df}e, <b>."));
+    let source = [builtin.source.replace("user:1", "user:2"), more.collect(), "\n".into()].concat();
+    let mut page = TestLab::new();
+    page.open("my own lesson.md", &source);
+    page.play_until(|shown| shown.lesson.done.len() >= 2);
+    page
+}
+
+/// A lab in which a shard is down, and the first remedy of the diagnosis was tried.
+fn tried_remedy() -> TestLab {
+    let mut page = TestLab::at("a-master-dies");
+    for line in ["$ kill 7001", "$ kill 7004", "$ run 10s"] {
+        page.print(line);
+        page.shown(RequestKind::CatchUp);
+    }
+    let ResponseKind::Diagnosis(found) = page.request(RequestKind::Diagnose { node: 7000 }) else {
+        panic!("7000 exists")
+    };
+    page.shown(RequestKind::Try { lines: found.finding.unwrap().remedies.remove(0).steps });
+    page.shown(RequestKind::CatchUp);
+    page
+}
+
+/// A sandbox in which the first master was killed, and time has passed.
+fn sandbox(shape: Shape, version: Version) -> TestLab {
+    let mut page = TestLab::new();
+    page.shown(RequestKind::OpenSandbox(Sandbox { shape, version, ..Sandbox::default() }));
+    for (line, seconds) in [("7000> SET {bar}:1 alice", 1), ("$ kill 7000", 10)] {
+        page.print(line);
+        page.shown(RequestKind::Elapse { span: SimDuration::from_secs(seconds) });
+    }
+    page.print("$ redis-cli -p 7001 role");
+    page
+}

@@ -1,0 +1,386 @@
+//! The style rules that a machine can check: layers, sizes, banned words and module comments.
+
+use std::fs;
+use std::net::Ipv4Addr;
+use std::path::{Path, PathBuf};
+
+use hashslot_core_tests::messages::untranslated;
+
+/// A banned text, where the ban applies, and the advice to give.
+struct Ban {
+    text: &'static str,
+    scope: Scope,
+    instead: &'static str,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scope {
+    Everywhere,
+    Core,
+    /// The Rust code that runs in the browser: the core and the web app.
+    Page,
+    /// Everything but the web app, whose input fields have an attribute of that name.
+    OutsideTheWeb,
+}
+
+const fn ban(text: &'static str, scope: Scope, instead: &'static str) -> Ban {
+    Ban { text, scope, instead }
+}
+
+/// Marks a test that `make conformance` runs; it selects them by the prefix `slow_`.
+const SLOW: &str = "#[ignore = \"make conformance runs it\"]";
+
+const FINISH: &str = "finish it, or leave it out";
+const TIME: &str = "time comes in as an argument";
+const LIBM: &str = "std's differs between native and wasm: use integer arithmetic";
+
+const BANS: &[Ban] = &[
+    ban("TODO", Scope::Everywhere, FINISH),
+    ban("FIXME", Scope::Everywhere, FINISH),
+    ban("XXX", Scope::Everywhere, FINISH),
+    ban("todo!", Scope::Everywhere, FINISH),
+    ban("unimplemented!", Scope::Everywhere, FINISH),
+    ban("not yet implemented", Scope::Everywhere, FINISH),
+    ban("for now", Scope::Everywhere, FINISH),
+    ban("placeholder", Scope::OutsideTheWeb, FINISH),
+    ban("#[ignore", Scope::Everywhere, "a test that is not run shows nothing"),
+    ban("target_arch", Scope::Page, "clippy checks this code for the host only"),
+    ban("dbg!", Scope::Everywhere, "take it out"),
+    ban("/work/", Scope::Everywhere, "a path of one machine is of no use on another"),
+    ban("/tmp/", Scope::Everywhere, "a path of one machine is of no use on another"),
+    ban("/root/", Scope::Everywhere, "a path of one machine is of no use on another"),
+    ban("print!(", Scope::Core, "core has no terminal: return the text"),
+    ban("println!(", Scope::Core, "core has no terminal: return the text"),
+    ban("HashMap", Scope::Core, "its order is random: BTreeMap, or a dense index"),
+    ban("HashSet", Scope::Core, "its order is random: BTreeSet, or a dense index"),
+    ban("std::time", Scope::Core, TIME),
+    ban("SystemTime", Scope::Core, TIME),
+    ban("Instant", Scope::Core, TIME),
+    ban("std::thread", Scope::Core, "core is one thread of events"),
+    ban("std::fs", Scope::Core, "files are for front ends"),
+    ban("std::env", Scope::Core, "the environment is for front ends"),
+    ban(" rand::", Scope::Core, "use the seeded `SimRng`"),
+    ban(".sin()", Scope::Core, LIBM),
+    ban(".cos()", Scope::Core, LIBM),
+    ban(".tan()", Scope::Core, LIBM),
+    ban(".atan2(", Scope::Core, LIBM),
+    ban(".exp()", Scope::Core, LIBM),
+    ban(".ln()", Scope::Core, LIBM),
+    ban(".log2()", Scope::Core, LIBM),
+    ban(".log10()", Scope::Core, LIBM),
+    ban(".powf(", Scope::Core, LIBM),
+    ban(".powi(", Scope::Core, LIBM),
+    ban(".cbrt()", Scope::Core, LIBM),
+    ban(".hypot(", Scope::Core, LIBM),
+];
+
+/// The field limit of `Node`, which only composes a server with its cluster state or Sentinel.
+const NODE_FIELDS_MAX: usize = 8;
+const LINES_MAX: usize = 500;
+const COLUMNS_MAX: usize = 100;
+/// Tables with one entry per line, which may be longer and wider.
+const TABLES: &[&str] = &["cli/src/commands/shell/builtins.rs"];
+
+/// A file of the repository: its path from the top, with `/`, and its text.
+struct File {
+    path: String,
+    text: String,
+}
+
+impl File {
+    fn is_rust(&self) -> bool {
+        self.path.ends_with(".rs")
+    }
+
+    fn is_in(&self, folder: &str) -> bool {
+        self.path.starts_with(folder)
+    }
+
+    /// Whether this is library source of one of the core's crates.
+    fn is_core(&self) -> bool {
+        self.is_in("core/") && self.path.contains("/src/")
+    }
+
+    fn name(&self) -> &str {
+        self.path.rsplit('/').next().unwrap()
+    }
+
+    fn is_test(&self) -> bool {
+        self.is_in("tests/") || self.path.contains("/tests/") || self.name().starts_with("test")
+    }
+
+    /// The text before the unit tests, which come last.
+    fn code(&self) -> &str {
+        self.text.split("#[cfg(test)]\nmod tests").next().unwrap()
+    }
+}
+
+/// All text files of the repository, except generated ones and this file.
+fn files() -> Vec<File> {
+    let root = &hashslot_core_tests::root();
+    let mut found = Vec::new();
+    collect(root, &mut found);
+    let files = found.into_iter().filter_map(|path| {
+        let parts = path.strip_prefix(root).unwrap().iter();
+        let name: Vec<&str> = parts.map(|part| part.to_str().unwrap()).collect();
+        Some(File { path: name.join("/"), text: fs::read_to_string(&path).ok()? })
+    });
+    let files: Vec<File> = files.filter(|file| file.path != "tests/core/library/tidy.rs").collect();
+    assert!(files.len() > 300, "only {} files were found", files.len());
+    files
+}
+
+fn collect(folder: &Path, found: &mut Vec<PathBuf>) {
+    const WRITTEN_BY_TOOLS: [&str; 5] = [".git", ".tools", "target", "Cargo.lock", "node_modules"];
+    let mut entries: Vec<PathBuf> =
+        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    entries.sort();
+    for path in entries {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        if WRITTEN_BY_TOOLS.contains(&name) || path.is_symlink() {
+            continue;
+        }
+        if path.is_dir() {
+            collect(&path, found);
+        } else {
+            found.push(path);
+        }
+    }
+}
+
+/// Asserts that a check finds nothing in any file.
+fn nothing(check: impl Fn(&File) -> Vec<String>) {
+    let found: Vec<String> = files().iter().flat_map(check).collect();
+    assert!(found.is_empty(), "\n{}", found.join("\n"));
+}
+
+#[test]
+fn banned_words_are_not_used() {
+    nothing(|file| {
+        let applies = |ban: &&Ban| match ban.scope {
+            Scope::Everywhere => true,
+            Scope::Core => file.is_core(),
+            Scope::Page => file.is_core() || file.is_in("web/src/"),
+            Scope::OutsideTheWeb => !file.is_in("web/"),
+        };
+        let bans: Vec<&Ban> = BANS.iter().filter(applies).collect();
+        let mut found = Vec::new();
+        for (index, line) in file.text.lines().enumerate().filter(|(_, line)| *line != SLOW) {
+            for ban in bans.iter().filter(|ban| line.contains(ban.text)) {
+                let (path, number) = (&file.path, index + 1);
+                found.push(format!("{path}:{number}: `{}`: {}", ban.text, ban.instead));
+            }
+        }
+        found
+    });
+}
+
+#[test]
+fn only_the_slow_tests_are_left_to_conformance() {
+    nothing(|file| {
+        let pairs = file.text.lines().zip(file.text.lines().skip(1));
+        let is_slow = |line: &str| file.is_test() && line.contains("fn slow_");
+        pairs
+            .filter(|(above, line)| (*above == SLOW) != is_slow(line))
+            .map(|(_, line)| format!("{}: {line}: `slow_` and {SLOW} go together", file.path))
+            .collect()
+    });
+}
+
+/// An example that is pasted must not connect to a real machine in the reader's network.
+#[test]
+fn examples_have_no_private_addresses() {
+    /// Docker networks that a text describes or creates.
+    const NETWORKS: [(&str, &str); 5] = [
+        ("cli/src/real/target/docker/network.rs", "10.201."),
+        ("core/analysis/src/deploy/compose", "172.30.77."),
+        ("docs/lessons/en/04-", "172.18.0."),
+        ("docs/lessons/en/24-", "172.28.0."),
+        ("docs/real-clusters.md", "172.30.77."),
+    ];
+    nothing(|file| {
+        let is_allowed =
+            |word: &str| NETWORKS.iter().any(|(at, net)| file.is_in(at) && word.starts_with(net));
+        let is_private = |word: &&str| {
+            word.parse::<Ipv4Addr>().is_ok_and(|ip| ip.is_private() || ip.is_link_local())
+        };
+        let words = file.code().split(|c: char| !c.is_ascii_digit() && c != '.');
+        let found = words.map(|word| word.trim_matches('.')).filter(is_private);
+        found
+            .filter(|word| !file.is_test() && !is_allowed(word))
+            .map(|word| format!("{}: {word}: use a name under .example, or 127.0.0.1", file.path))
+            .collect()
+    });
+}
+
+#[test]
+fn nothing_is_unwrapped_outside_of_tests() {
+    nothing(|file| {
+        let is_program = file.is_core() || file.is_in("cli/src/") || file.is_in("web/src/");
+        if !is_program || !file.is_rust() || file.is_test() {
+            return Vec::new();
+        }
+        let lines = file.code().lines().enumerate();
+        lines
+            .filter(|(_, line)| line.contains(".unwrap()"))
+            .map(|(index, _)| format!("{}:{}: say why it must hold", file.path, index + 1))
+            .collect()
+    });
+}
+
+#[test]
+fn files_and_lines_are_short() {
+    nothing(|file| {
+        let is_generated = file.is_in("tests/released/");
+        if !file.is_rust() || is_generated || TABLES.contains(&&file.path[..]) {
+            return Vec::new();
+        }
+        let mut found = Vec::new();
+        let lines = file.text.lines().count();
+        if lines > LINES_MAX && !file.is_test() {
+            found.push(format!("{}: {lines} lines: split it by concern", file.path));
+        }
+        let is_long = |(_, line): &(usize, &str)| line.chars().count() > COLUMNS_MAX;
+        let long = file.text.lines().enumerate().filter(is_long);
+        found.extend(long.map(|(index, line)| {
+            format!("{}:{}: {} columns", file.path, index + 1, line.chars().count())
+        }));
+        found
+    });
+}
+
+#[test]
+fn every_file_opens_with_a_module_comment() {
+    nothing(|file| {
+        let is_open = !file.is_rust() || !file.is_in("core/") || file.text.starts_with("//! ");
+        (!is_open).then(|| format!("{}: begin with `//!`", file.path)).into_iter().collect()
+    });
+}
+
+/// Cargo holds the layers between crates; this holds those within one.
+#[test]
+fn modules_do_not_depend_on_higher_layers() {
+    const FORBIDDEN: [(&str, &[&str]); 5] = [
+        ("core/node/src/io/", &["server", "cluster", "sentinel"]),
+        ("core/node/src/server/", &["cluster", "sentinel"]),
+        ("core/node/src/cluster/", &["sentinel"]),
+        ("core/node/src/sentinel/", &["cluster"]),
+        ("core/lesson/src/format/", &["runner", "player", "checks", "goal::", "level::"]),
+    ];
+    for (folder, modules) in FORBIDDEN {
+        assert!(files().iter().any(|file| file.is_in(folder)), "{folder} is gone");
+        nothing(|file| {
+            let is_checked = file.is_in(folder) && !file.is_test();
+            let uses = |module: &&&str| file.code().contains(&format!("crate::{module}"));
+            let used = modules.iter().filter(|module| is_checked && uses(module));
+            used.map(|module| format!("{} may not use `{module}`", file.path)).collect()
+        });
+    }
+}
+
+#[test]
+fn a_node_only_composes_its_parts() {
+    let files = files();
+    let node = files.iter().find(|file| file.path == "core/node/src/lib.rs").unwrap();
+    let (_, fields) = node.text.split_once("pub struct Node {\n").unwrap();
+    let fields = fields.lines().take_while(|line| *line != "}").filter(|line| line.contains(": "));
+    let count = fields.count();
+    assert!((1..=NODE_FIELDS_MAX).contains(&count), "a node has {count} fields");
+}
+
+#[test]
+fn the_program_prints_and_writes_files_in_one_way() {
+    const OWNERS: [&str; 4] = ["output.rs", "progress.rs", "terminal.rs", "file.rs"];
+    const CALLS: [&str; 5] = ["println!", "eprint!", "io::stderr()", "fs::write(", "File::create"];
+    nothing(|file| {
+        let Some(name) = file.path.strip_prefix("cli/src/").filter(|_| file.is_rust()) else {
+            return Vec::new();
+        };
+        // The files of real nodes are in folders of their own.
+        let is_adapter = name.starts_with("real/") && !name.starts_with("real/diff/");
+        if OWNERS.contains(&name) || is_adapter || file.is_test() {
+            return Vec::new();
+        }
+        let found = CALLS.iter().filter(|call| file.code().contains(**call));
+        found.map(|call| format!("{}: {call}: use `output` or `file`", file.path)).collect()
+    });
+}
+
+/// The HTML attributes whose values a user reads.
+const TEXT_ATTRIBUTES: [&str; 5] = ["alt", "aria-label", "aria-valuetext", "placeholder", "title"];
+
+/// The editor and the teacher's side of a class, which stay English.
+const FOR_TEACHERS: [&str; 3] =
+    ["web/src/editor/", "web/src/class/roster.rs", "web/src/class/student_form.rs"];
+
+/// Whether a file is code of the page that students see.
+fn is_for_students(file: &File) -> bool {
+    let is_exempt = file.is_test() || FOR_TEACHERS.iter().any(|path| file.is_in(path));
+    file.is_in("web/src/") && file.is_rust() && !is_exempt
+}
+
+#[test]
+fn the_page_shows_students_only_messages() {
+    /// Texts that read as English, but are never translated.
+    const VERBATIM: [&str; 6] = [
+        // The output of redis-cli.
+        "Could not connect",
+        "*** Please",
+        // A condition in the syntax of steps.
+        "7004 is master",
+        // Errors for the browser's console.
+        "it is gone",
+        "no canvas",
+        "no style",
+    ];
+    for path in FOR_TEACHERS {
+        assert!(files().iter().any(|file| file.is_in(path)), "{path} is gone");
+    }
+    nothing(|file| {
+        if !is_for_students(file) {
+            return Vec::new();
+        }
+        let advise = |(line, text)| format!("{}:{line}: {text:?}: use `t!`", file.path);
+        let found = untranslated(file.code(), &TEXT_ATTRIBUTES).into_iter();
+        found.filter(|(_, text)| !VERBATIM.contains(&text.as_str())).map(advise).collect()
+    });
+}
+
+#[test]
+fn the_page_renders_messages_in_its_locale() {
+    nothing(|file| {
+        let lines = file.code().lines().zip(1..).filter(|_| is_for_students(file));
+        lines
+            .filter(|(line, _)| line.contains(".english()") || line.contains("::english"))
+            .map(|(_, number)| format!("{}:{number}: use `locale::render`", file.path))
+            .collect()
+    });
+}
+
+#[test]
+fn text_that_bypasses_messages_is_told_from_code() {
+    let bypassing = [
+        r#"html! { <p>{ "started" }</p> }"#,
+        r#"html! { <p>{ count }{ " keys" }</p> }"#,
+        r#"html! { <p>{ format!("{count} runs") }</p> }"#,
+        r#"html! { <input aria-label="key" class="no line" /> }"#,
+        r#"let button = button("undo", "Undo");"#,
+        r#"let label = name.unwrap_or_else(|| "Course");"#,
+        r#"let note = format!("{node} is down");"#,
+        r#"t!("It is {what}.", what = "a master")"#,
+    ];
+    for source in bypassing {
+        assert_eq!(untranslated(source, &TEXT_ATTRIBUTES).len(), 1, "{source}");
+    }
+    let accepted = [
+        r#"html! { <p title={t!("The key")}>{ tn!(n, "A key", "{count} keys") }{ " " }</p> }"#,
+        r#"html! { <p class={if lost { "lost" } else { "dim" }} id={format!("row-{n}")} /> }"#,
+        r#"html! { <code>{ format!("redis-cli -c -p {port}") }</code> }"#,
+        r#"perform("$ place 7000 on m1 in zone a")"#,
+        r#"element("button, a, input").expect("the page has a button")"#,
+        r#"match key { "Escape" | "Enter" => send("CLUSTER NODES") }"#,
+    ];
+    for source in accepted {
+        assert_eq!(untranslated(source, &TEXT_ATTRIBUTES), [], "{source}");
+    }
+}

@@ -1,0 +1,172 @@
+//! A test client for the lab. Every response goes through both encodings: postcard, as for the web
+//! app, and JSON, as for other clients of a served cluster.
+
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::{Lab, Request, RequestKind, Response, ResponseKind, ViewState};
+use hashslot_core::lesson::RunnerRequest;
+use hashslot_core::view::ProcessStatus;
+
+use crate::shape;
+
+/// A lab with a client that sends it requests in place of the web app.
+pub struct TestLab {
+    lab: Lab,
+    sent: u64,
+}
+
+/// The response to opening a text: the built-in lesson's ID if any, the shown state, and an
+/// optional note.
+pub struct Opened {
+    pub id: Option<String>,
+    pub shown: ViewState,
+    pub note: Option<String>,
+}
+
+impl Default for TestLab {
+    fn default() -> TestLab {
+        TestLab::new()
+    }
+}
+
+impl TestLab {
+    pub fn new() -> TestLab {
+        TestLab { lab: Lab::new(), sent: 0 }
+    }
+
+    /// Creates a lab with the built-in `lesson` open.
+    pub fn at(lesson: &str) -> TestLab {
+        let mut page = TestLab::new();
+        page.shown(RequestKind::Open { lesson: lesson.to_owned() });
+        page
+    }
+
+    /// Sends a request and returns the response. Checks that only postcard carries messages.
+    pub fn request(&mut self, ask: RequestKind) -> ResponseKind {
+        self.sent += 1;
+        let request = serde_json::to_string(&Request { id: self.sent, ask }).unwrap();
+        let responses = self.lab.handle(serde_json::from_str(&request).unwrap());
+        let text = serde_json::to_string(&responses).unwrap();
+        shape::assert_no_message(&text);
+        let from_json: Vec<Response> = serde_json::from_str(&text).unwrap();
+        assert_eq!(serde_json::to_string(&from_json).unwrap(), text);
+        let bytes = postcard::to_allocvec(&responses).unwrap();
+        let mut received: Vec<Response> = postcard::from_bytes(&bytes).unwrap();
+        assert_eq!(received, responses);
+        let response = received.pop().expect("every request is answered");
+        assert_eq!(response.id, self.sent);
+        response.answer
+    }
+
+    pub fn shown(&mut self, ask: RequestKind) -> ViewState {
+        match self.request(ask) {
+            ResponseKind::Shown(shown)
+            | ResponseKind::Opened { shown, .. }
+            | ResponseKind::Did { shown, .. } => *shown,
+            other => panic!("expected to be shown something, got {other:?}"),
+        }
+    }
+
+    pub fn show(&mut self) -> ViewState {
+        self.shown(RequestKind::Show)
+    }
+
+    /// Runs a script line and returns its output.
+    pub fn print(&mut self, line: &str) -> Vec<String> {
+        match self.request(RequestKind::Do { line: line.to_owned() }) {
+            ResponseKind::Did { printed, .. } => printed,
+            other => panic!("{line} should be done, not {other:?}"),
+        }
+    }
+
+    /// Sends a request that must be rejected and returns the hint.
+    pub fn hint(&mut self, ask: RequestKind) -> String {
+        match self.request(ask) {
+            ResponseKind::Refused { hint } => hint,
+            other => panic!("expected a refusal, got {other:?}"),
+        }
+    }
+
+    pub fn open_text(&mut self, file: &str, source: &str) -> ResponseKind {
+        self.request(RequestKind::OpenText { file: file.to_owned(), source: source.to_owned() })
+    }
+
+    /// Opens a text; panics if it is rejected.
+    pub fn open(&mut self, file: &str, source: &str) -> Opened {
+        match self.open_text(file, source) {
+            ResponseKind::Opened { id, shown, note, .. } => Opened { id, shown: *shown, note },
+            other => panic!("{file} should open, but: {other:?}"),
+        }
+    }
+
+    /// Returns the lab's share link.
+    pub fn link(&mut self) -> String {
+        match self.request(RequestKind::Link) {
+            ResponseKind::Link { text } => text,
+            other => panic!("expected a link, got {other:?}"),
+        }
+    }
+
+    /// Opens the share link in a fresh lab, and asserts that state and digest are the same there.
+    pub fn reopened(&mut self) -> (TestLab, Opened) {
+        let link = self.link();
+        let (shown, digest) = (self.show(), self.digest());
+        let mut fresh = TestLab::new();
+        let opened = fresh.open("link", &link);
+        assert_eq!(opened.note, None);
+        assert_eq!(opened.shown, shown);
+        assert_eq!(fresh.digest(), digest);
+        assert_eq!(fresh.link(), link, "shared on, it is the same link");
+        (fresh, opened)
+    }
+
+    /// Saves the run and returns the file name and its contents.
+    pub fn saved(&mut self) -> (String, String) {
+        match self.request(RequestKind::SaveRun) {
+            ResponseKind::Saved { file, text } => (file, text),
+            other => panic!("expected a run, got {other:?}"),
+        }
+    }
+
+    /// The digest of the run at the time shown.
+    pub fn digest(&mut self) -> Vec<String> {
+        self.print("$ digest")
+    }
+
+    /// Seeks to the present.
+    pub fn present(&mut self) -> ViewState {
+        self.shown(RequestKind::Seek { elapsed: SimDuration::MAX })
+    }
+
+    /// Performs the lesson's next action, answering any question with `option`.
+    pub fn advance(&mut self, shown: &ViewState, option: usize) -> ViewState {
+        match &shown.lesson.ask {
+            RunnerRequest::Predict { .. } => self.shown(RequestKind::Choose { option }),
+            RunnerRequest::Quiz { .. } => {
+                self.shown(RequestKind::ChooseAll { options: vec![option] })
+            }
+            _ => self.shown(RequestKind::Continue),
+        }
+    }
+
+    /// Plays the lesson until the predicate holds.
+    pub fn play_until(&mut self, predicate: impl Fn(&ViewState) -> bool) -> ViewState {
+        let mut shown = self.show();
+        for _ in 0..300 {
+            if predicate(&shown) {
+                return shown;
+            }
+            shown = self.advance(&shown, 0);
+        }
+        panic!("the lesson does not get there: {:?}", shown.lesson.ask)
+    }
+}
+
+/// Whether any node's process is gone.
+pub fn killed(shown: &ViewState) -> bool {
+    shown.stage.nodes.iter().any(|node| node.truth == ProcessStatus::Gone)
+}
+
+/// Returns a predicate for whether the lesson has run `step`.
+pub fn has_done(step: &str) -> impl Fn(&ViewState) -> bool {
+    move |shown| shown.lesson.done.iter().any(|done| done.step == step)
+}

@@ -1,0 +1,184 @@
+//! The English texts that are to be translated, by domain.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson};
+use hashslot_core::lesson::{Inline, Lesson};
+use hashslot_pages::{Article, glossary_texts};
+use hashslot_translation::{
+    Domain, WORDINGS_CONTEXT, key_of, key_of_plain, paragraphs_of, texts_of,
+};
+use polib::message::MessageView;
+use serde_json::Value;
+
+use super::scripts;
+use crate::messages::{calls_below, table_texts};
+use crate::root;
+
+const FOLDERS: [&str; 3] = ["core", "web/src", "cli/src/course"];
+/// The doctor's findings and the editor stay English.
+const ENGLISH_ONLY: [&str; 3] = ["core/doctor/", "core/lab/src/authoring/", "web/src/editor/"];
+
+/// The identity of an entry of a PO file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Key {
+    pub context: Option<String>,
+    pub text: String,
+    pub plural: Option<String>,
+}
+
+impl Key {
+    pub(super) fn of(entry: &dyn MessageView) -> Key {
+        Key {
+            context: entry.msgctxt().map(str::to_owned),
+            text: entry.msgid().to_owned(),
+            plural: entry.msgid_plural().ok().map(str::to_owned),
+        }
+    }
+}
+
+/// A text to translate.
+#[derive(Clone, Debug, Default)]
+pub struct Entry {
+    pub key: Key,
+    /// The files that have the text. Line numbers would change the PO file with every edit.
+    pub files: Vec<String>,
+    /// A note for the translator.
+    pub comment: String,
+}
+
+/// The entries of each domain, in the order of the source.
+pub fn entries() -> BTreeMap<Domain, Vec<Entry>> {
+    let mut source = Source::default();
+    source.add_messages();
+    source.add_scripts();
+    for (domain, folder, builtins) in [
+        (Domain::Levels, "levels", BUILTIN_LEVELS),
+        (Domain::Incidents, "incidents", BUILTIN_INCIDENTS),
+    ] {
+        for builtin in builtins {
+            let file = format!("docs/lessons/{folder}/{}", builtin.file);
+            source.add_lesson(domain, &file, &parse(builtin));
+        }
+    }
+    for lesson in BUILTIN_LESSONS {
+        let (info, file) = (lesson.describe(), format!("docs/lessons/en/{}", lesson.file));
+        for text in [info.title, info.about] {
+            source.add(Domain::Lessons, &file, &[key_of_plain(&text)]);
+        }
+        // Answers borrow the runs of lessons, and so their labels.
+        source.add_names(&file, &parse(lesson));
+    }
+    let answers = Article::built_in().iter().filter(|page| page.id.collection.has_answers());
+    answers.for_each(|answer| source.add_answer(answer));
+    source.add_paragraphs(Domain::Glossary, "docs/GLOSSARY.md", &glossary_texts());
+    source.entries
+}
+
+fn parse(builtin: &BuiltinLesson) -> Lesson {
+    Lesson::parse(builtin.file, builtin.source).expect("a test plays every built-in text")
+}
+
+#[derive(Default)]
+struct Source {
+    entries: BTreeMap<Domain, Vec<Entry>>,
+    /// The domain and the index of each key. All prose shares its keys, so they are under `None`.
+    places: BTreeMap<(Option<Domain>, Key), (Domain, usize)>,
+}
+
+impl Source {
+    /// Adds a text, or a singular and a plural.
+    fn add(&mut self, domain: Domain, file: &str, forms: &[String]) {
+        let key = Key { context: None, text: forms[0].clone(), plural: forms.get(1).cloned() };
+        self.entry(domain, file, key);
+    }
+
+    fn entry(&mut self, domain: Domain, file: &str, key: Key) -> &mut Entry {
+        let scope = (!domain.is_prose()).then_some(domain);
+        let (domain, index) = *self.places.entry((scope, key.clone())).or_insert_with(|| {
+            let entries = self.entries.entry(domain).or_default();
+            entries.push(Entry { key, ..Entry::default() });
+            (domain, entries.len() - 1)
+        });
+        let entry = &mut self.entries.entry(domain).or_default()[index];
+        if !entry.files.iter().any(|known| known == file) {
+            entry.files.push(file.to_owned());
+        }
+        entry
+    }
+
+    fn add_messages(&mut self) {
+        for call in FOLDERS.into_iter().flat_map(calls_below) {
+            let is_english = ENGLISH_ONLY.iter().any(|folder| call.path.starts_with(folder));
+            if !is_english && !has_only_parameters(&call.forms[0]) {
+                let (text, plural) = (call.forms[0].clone(), call.forms.get(1).cloned());
+                self.entry(
+                    Domain::Messages,
+                    &call.path,
+                    Key { context: call.context, text, plural },
+                );
+            }
+        }
+        for text in table_texts() {
+            self.add(Domain::Messages, "tests/core/src/messages/mod.rs", &[text.to_owned()]);
+        }
+    }
+
+    fn add_scripts(&mut self) {
+        let read = |file: &str| fs::read_to_string(root().join(file)).expect("the file is UTF-8");
+        let folder = fs::read_dir(root().join("web/static")).expect("the folder exists");
+        let name = |entry: fs::DirEntry| format!("web/static/{}", entry.file_name().display());
+        let mut files: Vec<String> = folder.flatten().map(name).collect();
+        files.sort();
+        for file in files.iter().filter(|file| file.ends_with(".js")) {
+            for forms in scripts::templates(&read(file)) {
+                self.add(Domain::Scripts, file, &forms);
+            }
+        }
+        let file = "web/static/stages.json";
+        let stages: Value = serde_json::from_str(&read(file)).expect("the file is JSON");
+        let frames = stages["hero"].as_array().into_iter().flatten();
+        for caption in frames.filter_map(|frame| frame["caption"].as_str()) {
+            self.add(Domain::Scripts, file, &[caption.to_owned()]);
+        }
+    }
+
+    fn add_paragraphs(&mut self, domain: Domain, file: &str, paragraphs: &[Vec<Inline>]) {
+        paragraphs.iter().for_each(|paragraph| self.add(domain, file, &[key_of(paragraph)]));
+    }
+
+    fn add_lesson(&mut self, domain: Domain, file: &str, lesson: &Lesson) {
+        self.add_paragraphs(domain, file, &texts_of(lesson));
+        self.add_names(file, lesson);
+    }
+
+    fn add_names(&mut self, file: &str, lesson: &Lesson) {
+        for (_, name) in &lesson.front.staging.names {
+            self.add(Domain::Messages, file, std::slice::from_ref(name));
+        }
+    }
+
+    fn add_answer(&mut self, answer: &Article) {
+        let file = format!("docs/lessons/{}/{}", answer.id.collection.folder(), answer.lesson.file);
+        self.add_lesson(Domain::Answers, &file, &answer.lesson);
+        for figure in answer.figures() {
+            for text in [&figure.caption].into_iter().chain(&figure.simulated) {
+                self.add_paragraphs(Domain::Answers, &file, &paragraphs_of(text));
+            }
+        }
+        let text = answer.lesson.front.title.clone();
+        let key = Key { context: Some(WORDINGS_CONTEXT.into()), text, plural: None };
+        self.entry(Domain::Answers, &file, key).comment = format!(
+            "Other wordings for the search, one on each line:\n{}",
+            answer.wordings().join("\n")
+        );
+    }
+}
+
+/// Whether a template is the same in every language, such as `{first} {next}`.
+fn has_only_parameters(template: &str) -> bool {
+    let is_parameter =
+        |word: &str| word.starts_with('{') && word.ends_with('}') && word.matches('{').count() == 1;
+    template.split(' ').all(is_parameter)
+}
