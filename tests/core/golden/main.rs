@@ -15,6 +15,7 @@ mod lessons;
 mod levels;
 mod pseudo;
 mod scripts;
+mod stage;
 
 use std::env;
 use std::process::ExitCode;
@@ -28,6 +29,7 @@ fn main() -> ExitCode {
         incidents::trials(),
         answers::trials(),
         scripts::trials(),
+        stage::trials(),
     ];
     let mut trials: Vec<Trial> = groups.into_iter().flatten().collect();
     let names: Vec<String> = trials.iter().map(|trial| trial.name().to_owned()).collect();

@@ -5,34 +5,41 @@ use hashslot_core::node::Opinion;
 use hashslot_core_tests::test_lab::TestLab;
 
 use super::LessonFile;
+use crate::stage::StageCheck;
 
 /// The maximum length of a built-in lesson's link, in bytes.
 const LINK_MAX: usize = 2_048;
 
 pub fn plays_in_the_lab(file: &LessonFile) {
-    let (mut page, last) = played(file);
+    let stage = StageCheck::new(file.parse());
+    let (mut page, last) = played(file, &stage);
     assert!(last.branch().is_none());
     assert!(!last.lesson.done.is_empty());
     let present = page.present();
     assert!(present.is_present && present.elapsed == last.present);
     assert_link(file, &mut page);
-    checked_opinions(&mut page, &last);
+    checked_opinions(&mut page, &last, &stage);
 }
 
-/// Asserts that the check of opinions has something to check.
+/// Asserts that the checks of opinions and of message labels have something to check.
 pub fn assert_opinions_are_seen(files: &[LessonFile]) {
-    let mut seen = 0;
+    let (mut seen, mut labels) = (0, 0);
     let is_enough = |file: &LessonFile| {
-        let (mut page, last) = played(file);
-        seen += checked_opinions(&mut page, &last);
-        seen > 20
+        let stage = StageCheck::new(file.parse());
+        let (mut page, last) = played(file, &stage);
+        seen += checked_opinions(&mut page, &last, &stage);
+        labels += stage.message_labels();
+        seen > 20 && labels > 20
     };
-    assert!(files.iter().any(is_enough), "{seen} opinions were seen");
+    assert!(files.iter().any(is_enough), "{seen} opinions and {labels} labels were seen");
 }
 
-fn played(file: &LessonFile) -> (TestLab, ViewState) {
+fn played(file: &LessonFile, stage: &StageCheck) -> (TestLab, ViewState) {
     let mut page = file.open();
-    let last = page.play_until(|shown| shown.lesson.pause == Pause::Over);
+    let last = page.play_until(|shown| {
+        stage.assert_legible(shown);
+        shown.lesson.pause == Pause::Over
+    });
     (page, last)
 }
 
@@ -47,11 +54,12 @@ fn assert_link(file: &LessonFile, page: &mut TestLab) {
 }
 
 /// At each marked moment, every node shown as flagging another PFAIL or FAIL has its own earlier or
-/// simultaneous event that says so. Returns the number of such opinions.
-fn checked_opinions(page: &mut TestLab, last: &ViewState) -> usize {
+/// simultaneous event that says so. Returns the number of such opinions. Also checks the stage.
+fn checked_opinions(page: &mut TestLab, last: &ViewState, stage: &StageCheck) -> usize {
     let mut count = 0;
     for mark in &last.marks {
         let shown = page.shown(RequestKind::ShowEvent { position: mark.position });
+        stage.assert_legible(&shown);
         for node in &shown.stage.nodes {
             let is_bad = |opinion| matches!(opinion, Opinion::Pfail | Opinion::Fail);
             for belief in node.opinions.iter().filter(|belief| is_bad(belief.opinion)) {
