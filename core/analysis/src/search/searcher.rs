@@ -233,7 +233,8 @@ mod tests {
     #[test]
     fn each_way_of_a_hazard_is_found_in_few_steps() {
         let mut left = Property::HAZARDS.to_vec();
-        for seed in 1..200 {
+        // The first seeds have sufficed so far. The rest run only if a correction changes that.
+        for seed in [1, 2, 151].into_iter().chain(3..200) {
             let ground = SeededCluster::new(&setup(seed)).unwrap();
             for (property, acts) in ground.search(SearchStrategy::Random, &left).leads {
                 let Some(place) = left.iter().position(|one| *one == property) else { continue };
