@@ -2,7 +2,7 @@
 
 # For `make run` and `make watch`: options of `hashslot serve`, such as ARGS="--no-open --port 9000".
 ARGS ?=
-# For `make test`: the areas to test, such as PARTS="lessons docs"; if empty, all that need only Rust.
+# For `make test`: the areas to test, such as PARTS="lessons docs"; if empty, the core.
 # For `make bench`: what to measure, such as PARTS="clients groups"; everything if it is empty.
 # For `make conformance`: what to check, such as PARTS="replay fuzz"; if empty, all that has not passed.
 PARTS ?=
@@ -29,7 +29,7 @@ build: app ## Build the page and the program, without starting it
 install: app ## Install the optimised program, with its page, into cargo's bin folder
 	cargo install --locked --force --path cli
 
-test: ## Run the tests that need only Rust; PARTS selects areas
+test: ## Run the tests of the core, which need only Rust; PARTS selects areas
 	.ci/tests $(PARTS)
 
 conformance: ## Check against real clusters in real time, and try the packages; needs an idle machine
