@@ -20,7 +20,7 @@ mod stage;
 use std::env;
 use std::process::ExitCode;
 
-use libtest_mimic::{Arguments, Trial};
+use libtest_mimic::{Arguments, FormatSetting, Trial};
 
 fn main() -> ExitCode {
     let groups = [
@@ -35,7 +35,10 @@ fn main() -> ExitCode {
     let names: Vec<String> = trials.iter().map(|trial| trial.name().to_owned()).collect();
     trials.push(trial("no_script_or_lesson_is_missing", move || digests::assert_all_exist(&names)));
 
-    let conclusion = libtest_mimic::run(&Arguments::from_args(), trials);
+    let mut arguments = Arguments::from_args();
+    // Otherwise `--quiet` still prints the name of each test.
+    arguments.format = arguments.format.or(arguments.quiet.then_some(FormatSetting::Terse));
+    let conclusion = libtest_mimic::run(&arguments, trials);
     if is_updating() {
         digests::write();
     }
