@@ -36,8 +36,8 @@ fn main() -> ExitCode {
     trials.push(trial("no_script_or_lesson_is_missing", move || digests::assert_all_exist(&names)));
 
     let mut arguments = Arguments::from_args();
-    // Otherwise `--quiet` still prints the name of each test.
-    arguments.format = arguments.format.or(arguments.quiet.then_some(FormatSetting::Terse));
+    // Cargo does not pass `--quiet` to a custom harness.
+    arguments.format.get_or_insert(FormatSetting::Terse);
     let conclusion = libtest_mimic::run(&arguments, trials);
     if is_updating() {
         digests::write();
