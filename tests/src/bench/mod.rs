@@ -33,8 +33,8 @@ use std::io;
 
 use serde::Serialize;
 
-use crate::binary::root;
 use crate::browser::CliServer;
+use crate::root;
 
 /// The bound that a measured value should meet.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -13,8 +13,8 @@ use redis::Commands;
 use redis::cluster::ClusterClient;
 
 use super::command;
-use crate::binary::root;
 use crate::compat::program::{node, page, python};
+use crate::root;
 
 /// The pause between two writes, and the number of keys.
 const PAUSE: Duration = Duration::from_millis(20);

@@ -16,8 +16,8 @@ use serde::Deserialize;
 
 use super::redis_cli::{self, Input};
 use super::{Servers, Side};
-use crate::binary::root;
 use crate::report::skip;
+use crate::root;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(50);

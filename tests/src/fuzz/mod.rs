@@ -13,7 +13,7 @@ pub mod resp;
 use std::fs;
 use std::path::PathBuf;
 
-use crate::binary::root;
+use crate::root;
 
 /// A fuzz target: its name and its function.
 pub type Target = (&'static str, fn(&[u8]));

@@ -15,9 +15,9 @@ use hashslot_core::store::Reply;
 use tempfile::TempDir;
 
 use super::engine;
-use crate::binary::root;
 use crate::ports;
 use crate::report::skip;
+use crate::root;
 use crate::wait::eventually;
 
 const PORTS: u16 = 7;

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use hashslot_core::node::{Profile, Version};
 use hashslot_core::store::{self, Args, Context, DataCommand, Keyspace, Outcome, Reply};
 
-use crate::binary::root;
+use crate::root;
 
 /// The path of a version's server. `.ci/servers` installs all but the oldest.
 pub fn program(version: Version) -> PathBuf {
