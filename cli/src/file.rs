@@ -213,13 +213,20 @@ fn with_suffix(path: &Path, end: &str) -> PathBuf {
 
 /// A text file in any encoding that [`Document`] reads.
 pub fn read_text(path: &Path) -> Result<String, Failure> {
-    let unreadable = |why: String| Failure::usage(format!("{} cannot be read: {why}", shown(path)));
-    let bytes = fs::read(path).map_err(|error| unreadable(error.to_string()))?;
+    decode(path, &fs::read(path).map_err(|error| unreadable(path, error))?)
+}
+
+/// Decodes the contents of the text file `path`.
+pub(crate) fn decode(path: &Path, bytes: &[u8]) -> Result<String, Failure> {
     if bytes.starts_with(b"PK\x03\x04") {
-        return Err(unreadable("it is a spreadsheet or an archive; save it as text or CSV".into()));
+        return Err(unreadable(path, "it is a spreadsheet or an archive; save it as text or CSV"));
     }
-    let document = Document::read(&bytes).map_err(|why| unreadable(why.to_string()))?;
+    let document = Document::read(bytes).map_err(|why| unreadable(path, why))?;
     Ok(document.text.into_owned())
+}
+
+pub(crate) fn unreadable(path: &Path, why: impl std::fmt::Display) -> Failure {
+    Failure::usage(format!("{} cannot be read: {why}", shown(path)))
 }
 
 /// Reads a password from the first line of a file. Fails if that line is empty.

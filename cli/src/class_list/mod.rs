@@ -1,7 +1,9 @@
 //! A class list, as `variant`, `class` and `results` read it.
 
 mod encoding;
+mod limits;
 mod names;
+mod sheet;
 mod table;
 
 use std::path::Path;
@@ -10,7 +12,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
 use crate::file::shown;
+pub use limits::check_lengths;
 pub use names::{find, is_same_name, make_unique, normalized};
+pub use sheet::{Sheet, Worksheet};
 
 /// A student on a class list. It is a part of the stored journal of a class.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +32,11 @@ impl Person {
         Person { name: normalized(name), ..Person::default() }
     }
 
+    /// Whether only the name is known.
+    pub fn is_bare(&self) -> bool {
+        self.id.is_empty() && self.email.is_empty()
+    }
+
     /// Whether `other` is this student, perhaps on a corrected list.
     pub fn is(&self, other: &Person) -> bool {
         let pairs = [(&self.id, &other.id), (&self.email, &other.email)];
@@ -36,23 +45,40 @@ impl Person {
     }
 }
 
-/// Reads a list, in the order of its file. Names may repeat.
-pub fn read(path: &Path) -> Result<Vec<Person>, Failure> {
-    let text = encoding::read_text(path)?;
-    table::parse(&text).map_err(|why| Failure::usage(format!("{}, {why}", shown(path))))
+/// The students of a list, with the table that they were read from.
+#[derive(Clone, Debug, Default)]
+pub struct ClassList {
+    pub people: Vec<Person>,
+    pub sheet: Sheet,
 }
 
-/// Reads a list in which no two entries are equal. Unlike [`make_unique`], this adds no id or
-/// e-mail address to a name, so students may see the names.
-pub fn read_distinct(path: &Path) -> Result<Vec<Person>, Failure> {
-    let mut list = read(path)?;
-    if list.is_empty() {
-        let said = format!("{} has no students: write one name in each line", shown(path));
-        return Err(Failure::usage(said));
+impl ClassList {
+    /// Reads a list in which no two entries are equal. Unlike [`make_unique`], this adds no id or
+    /// e-mail address to a name, so students may see the names.
+    pub fn read(path: &Path) -> Result<ClassList, Failure> {
+        let ClassList { mut people, sheet } = parse_file(path)?;
+        if people.is_empty() {
+            let said = format!("{} has no students: write one name in each line", shown(path));
+            return Err(Failure::usage(said));
+        }
+        let mut bare: Vec<Person> = people.iter().filter(|one| one.is_bare()).cloned().collect();
+        make_unique(&mut bare);
+        people.iter_mut().filter(|one| one.is_bare()).zip(bare).for_each(|(old, new)| *old = new);
+        Ok(ClassList { people, sheet })
     }
-    let is_bare = |person: &Person| person.id.is_empty() && person.email.is_empty();
-    let mut bare: Vec<Person> = list.iter().filter(|person| is_bare(person)).cloned().collect();
-    make_unique(&mut bare);
-    list.iter_mut().filter(|person| is_bare(person)).zip(bare).for_each(|(old, new)| *old = new);
-    Ok(list)
+}
+
+/// Reads a list, in the order of its file. Names may repeat.
+pub fn read(path: &Path) -> Result<Vec<Person>, Failure> {
+    Ok(parse_file(path)?.people)
+}
+
+/// The students of [`ClassList::read`].
+pub fn read_distinct(path: &Path) -> Result<Vec<Person>, Failure> {
+    Ok(ClassList::read(path)?.people)
+}
+
+fn parse_file(path: &Path) -> Result<ClassList, Failure> {
+    let text = encoding::read_text(path)?;
+    table::parse(&text).map_err(|why| Failure::usage(format!("{}, {why}", shown(path))))
 }

@@ -48,7 +48,8 @@ fn is_similar(one: &[String], other: &[String]) -> bool {
     let spells = |words: &[String], text: &str| {
         (0..words.len()).any(|start| [&words[start..], &words[..start]].concat().concat() == text)
     };
-    spells(one, &other.concat()) || spells(other, &one.concat())
+    let (first, second) = (one.concat(), other.concat());
+    first.len() == second.len() && (spells(one, &second) || spells(other, &first))
 }
 
 /// Disambiguates students with the same name by appending their ID, e-mail address or a number.

@@ -6,7 +6,7 @@ use std::collections::HashSet;
 
 use unicode_normalization::UnicodeNormalization;
 
-use super::{Person, normalized};
+use super::{ClassList, Person, Sheet, limits, normalized};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Column {
@@ -14,20 +14,23 @@ enum Column {
     First,
     Last,
     Id,
+    /// The id in a table without a column [`Column::Id`].
+    OtherId,
     Email,
 }
 
 /// The recognized header names of each column, in lower case and with letters and digits only.
 #[rustfmt::skip]
-const HEADERS: [(Column, &[&str]); 5] = [
+const HEADERS: [(Column, &[&str]); 6] = [
     (Column::Name, &["name", "fullname", "student", "studentname", "students", "姓名", "学生姓名",
-        "學生姓名", "学生", "學生"]),
+        "學生姓名", "学生", "學生", "全名", "vollständigername"]),
     (Column::First, &["firstname", "givenname", "forename", "vorname", "prénom", "nombre", "名",
         "名字"]),
     (Column::Last, &["lastname", "surname", "familyname", "nachname", "nom", "apellidos", "姓",
         "姓氏"]),
     (Column::Id, &["id", "idnumber", "studentid", "studentnumber", "matrikelnummer", "学号",
         "學號", "id号", "学籍号"]),
+    (Column::OtherId, &["orgdefinedid", "sisuserid", "sisid", "userid", "studentno", "idnummer"]),
     (Column::Email, &["email", "emailaddress", "mail", "emailadresse", "email地址", "电子邮件",
         "电子邮件地址", "電子郵件", "電子郵件地址", "邮箱", "电子邮箱", "電子信箱"]),
 ];
@@ -40,6 +43,8 @@ const SUMMARIES: [&str; 19] = [
 ];
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 const TITLE_ROWS_MAX: usize = 10;
+/// A longer cell is neither a heading nor the label of a total.
+const LABEL_BYTES_MAX: usize = 200;
 
 /// Whether one of the first lines is a header with a Chinese name of a column.
 pub fn has_chinese_header(text: &str) -> bool {
@@ -50,7 +55,7 @@ pub fn has_chinese_header(text: &str) -> bool {
 }
 
 /// Parses a class list, keeping the order of the file. The error says what to change.
-pub fn parse(text: &str) -> Result<Vec<Person>, String> {
+pub fn parse(text: &str) -> Result<ClassList, String> {
     // A list that was copied from a chat may have the fences of a code block.
     let unfenced = |line| if str::starts_with(line, "```") { "\n" } else { line };
     let lines: Vec<&str> = text.split_inclusive('\n').map(unfenced).collect();
@@ -60,13 +65,20 @@ pub fn parse(text: &str) -> Result<Vec<Person>, String> {
             .into_iter()
             .max_by_key(|(columns, _)| (columns.iter().flatten().count(), columns.len()))
             .unwrap_or_default();
-        if columns.iter().flatten().any(|it| matches!(it, Column::Name | Column::Last)) {
-            return table(&lines[start + 1..].concat(), separator, &columns, start + 1);
+        let header = records(lines[start], separator).next().unwrap_or_default();
+        let sheet = Sheet { header, ..Sheet::default() };
+        let has_names =
+            columns.contains(&Some(Column::Name)) || columns.contains(&Some(Column::Last));
+        if has_names || sheet.worksheet().is_some() {
+            return table(&lines[start + 1..].concat(), separator, &columns, sheet, start + 1);
         }
     }
+    let mut list = ClassList::default();
     let is_name = |line: &str| !line.trim().is_empty() && !is_summary(line);
-    let numbered = lines.iter().enumerate().filter(|(_, line)| is_name(line));
-    numbered.map(|(index, line)| listed(line.trim(), index + 1)).collect()
+    for (line, number) in lines.iter().zip(1..).filter(|(line, _)| is_name(line)) {
+        limits::push(&mut list.people, listed(line.trim(), number)?, number)?;
+    }
+    Ok(list)
 }
 
 fn records(text: &str, separator: u8) -> impl Iterator<Item = csv::StringRecord> + '_ {
@@ -80,16 +92,20 @@ fn header(line: &str, separator: u8) -> Vec<Option<Column>> {
     records(line, separator).next().unwrap_or_default().iter().map(column).collect()
 }
 
+/// The letters and digits of a heading or a label, in lower case; empty for a longer text.
+pub fn folded(cell: &str) -> String {
+    let cell = if cell.len() > LABEL_BYTES_MAX { "" } else { cell };
+    cell.nfkc().filter(|letter| letter.is_alphanumeric()).collect::<String>().to_lowercase()
+}
+
 fn column(cell: &str) -> Option<Column> {
-    let word: String = cell.nfkc().filter(|letter| letter.is_alphanumeric()).collect();
-    let word = word.to_lowercase();
+    let word = folded(cell);
     HEADERS.iter().find(|(_, words)| words.contains(&&*word)).map(|(column, _)| *column)
 }
 
 /// Whether a cell labels a row of totals, as in `Total` or `Total: 25`.
 fn is_summary(cell: &str) -> bool {
-    let word: String = cell.nfkc().filter(|letter| letter.is_alphabetic()).collect();
-    SUMMARIES.contains(&&*word.to_lowercase())
+    SUMMARIES.contains(&&*folded(cell).replace(char::is_numeric, ""))
 }
 
 /// Joins the parts of a name. Chinese, Japanese and Korean names begin with the family name.
@@ -107,11 +123,12 @@ fn table(
     text: &str,
     separator: u8,
     columns: &[Option<Column>],
+    mut sheet: Sheet,
     before: usize,
-) -> Result<Vec<Person>, String> {
-    let (mut students, mut ids) = (Vec::new(), HashSet::new());
+) -> Result<ClassList, String> {
+    let (mut people, mut ids, worksheet) = (Vec::new(), HashSet::new(), sheet.worksheet());
     for record in records(text, separator) {
-        let line = before as u64 + record.position().map_or(1, |position| position.line());
+        let line = before + record.position().map_or(1, |position| position.line() as usize);
         let cell = |wanted| match columns.iter().position(|it| *it == Some(wanted)) {
             // In a single column, `Lee, Ann` is one name.
             Some(_) if columns.len() == 1 => {
@@ -133,22 +150,40 @@ fn table(
             (false, true) => whole,
             _ => full_name(&first, &last),
         };
-        let student = Person { name, id: cell(Column::Id), email: cell(Column::Email) };
+        let id = match columns.contains(&Some(Column::Id)) {
+            true => cell(Column::Id),
+            // Brightspace writes `#` before an id.
+            false => cell(Column::OtherId).trim_start_matches('#').to_owned(),
+        };
+        let mut student = Person { name, id, email: cell(Column::Email) };
+        let participant = worksheet.and_then(|columns| record.get(columns.identifier));
+        let participant = normalized(participant.unwrap_or_default());
+        if student.is_bare() {
+            student.id.clone_from(&participant);
+        }
+        // With anonymous submissions, a worksheet has no names.
+        if student.name.is_empty() {
+            student.name.clone_from(&participant);
+        }
         let label = record.iter().find(|cell| !cell.trim().is_empty()).unwrap_or_default();
         let is_total = is_summary(&student.name) || is_summary(label);
         if student == Person::default() || is_total && !student.email.contains('@') {
+            if record.iter().any(|cell| folded(cell) == "pointspossible") {
+                sheet.points = Some(record);
+            }
             continue;
         }
         if student.name.is_empty() {
             return Err(format!("line {line} has no name: add one, or remove the line"));
         }
         // A student in two groups has two rows.
-        let key = (student.name.clone(), student.id.clone(), student.email.clone());
-        if student.id.is_empty() && student.email.is_empty() || ids.insert(key) {
-            students.push(student);
+        let key = (student.name.clone(), student.id.clone(), student.email.clone(), participant);
+        if student.is_bare() || ids.insert(key) {
+            limits::push(&mut people, student, line)?;
+            sheet.rows.push(record);
         }
     }
-    Ok(students)
+    Ok(ClassList { people, sheet })
 }
 
 /// Parses one line of a list without a header. Fails if it looks like a table row.
@@ -174,7 +209,7 @@ mod tests {
     use crate::class_list::make_unique;
 
     fn names(text: &str) -> Vec<String> {
-        let mut students = parse(text).unwrap();
+        let mut students = parse(text).unwrap().people;
         make_unique(&mut students);
         students.into_iter().map(|student| student.name).collect()
     }
@@ -191,7 +226,7 @@ mod tests {
             assert_eq!(names(&table), expected, "{separator}");
             assert_eq!(names(&format!("Class of 2026\n\n{table}")), expected, "{separator}");
         }
-        assert_eq!(parse(table).unwrap()[1].email, "b@uni.example");
+        assert_eq!(parse(table).unwrap().people[1].email, "b@uni.example");
     }
 
     #[test]

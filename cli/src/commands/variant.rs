@@ -122,6 +122,7 @@ fn students(args: &VariantArgs) -> Result<Vec<Person>, Failure> {
     }
     let mut students: Vec<Person> = Vec::new();
     for student in args.student.iter().map(|name| Person::named(name)) {
+        class_list::check_lengths(&student, "--student").map_err(Failure::usage)?;
         let is_known = students.iter().chain(&listed).any(|known| known.name == student.name);
         students.extend((!is_known && !student.name.is_empty()).then_some(student));
     }

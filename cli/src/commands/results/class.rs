@@ -58,7 +58,8 @@ pub fn rows(class: &StoredClass, copies: &Copies) -> Vec<Row> {
             marks.others.push(Err(NO_LESSON.to_owned()));
         }
         let (student, person) = (sanitize(&student.name), person_of(student));
-        let row = |work| Row { student: student.clone(), person: person.clone(), work };
+        let row =
+            |work| Row { student: student.clone(), person: person.clone(), account: None, work };
         rows.extend(marks.into_works(ledger).into_iter().map(row));
     }
     rows
@@ -173,6 +174,7 @@ impl<'a> Marks<'a> {
         let tasks = tasks.filter_map(|(task, block)| task.or_else(|| untried(block)));
         let mut work = work.unwrap_or_else(Work::untouched);
         work.lesson.clone_from(&latest.lesson.front.title);
+        work.is_level = latest.lesson.is_level();
         work.tasks = tasks.chain(earlier.into_values()).collect();
         let remarks = [
             (!self.handed_in.contains(&*latest.name)).then_some(NOT_HANDED_IN),

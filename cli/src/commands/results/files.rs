@@ -27,6 +27,8 @@ const TEACHERS: [&str; 5] = ["csv", "json", "jsonl", "md", "xlsx"];
 pub struct Submission {
     /// The student's name, derived from the file's path within the directory or archive.
     pub student: String,
+    /// The whole path, in which an archive counts as a directory.
+    pub path: PathBuf,
     /// The saved lab or course, or the reason why the file is neither.
     pub text: Result<String, String>,
 }
@@ -43,7 +45,11 @@ pub fn find(path: &Path, of_class: Option<&[HandInFile]>) -> Result<Vec<Submissi
         entries = unzip(path).map_err(unreadable)?;
     } else if path.is_file() {
         let name = Path::new(path.file_name().unwrap_or_default());
-        return Ok(vec![Submission { student: name_of(name), text: read(path) }]);
+        return Ok(vec![Submission {
+            student: name_of(name),
+            path: path.to_owned(),
+            text: read(path),
+        }]);
     } else {
         walk(path, Path::new(""), &mut entries).map_err(unreadable)?;
     }
@@ -72,7 +78,7 @@ pub fn find(path: &Path, of_class: Option<&[HandInFile]>) -> Result<Vec<Submissi
     });
     Ok(entries
         .into_iter()
-        .map(|(name, text)| Submission { student: name_of(&name), text })
+        .map(|(name, text)| Submission { student: name_of(&name), path: path.join(name), text })
         .collect())
 }
 

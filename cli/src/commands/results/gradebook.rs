@@ -1,107 +1,141 @@
 //! `--gradebook`: one CSV row for each student. A right answer and a reached goal are one point.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 
-use hashslot::class_list::{self, Person};
+use hashslot::class_list::{ClassList, Person, is_same_name};
 
+use super::account::Account;
+use super::matching::{self, Match, Unmatched};
 use super::table::{Row, cell};
 use super::work::Work;
 
-/// The students, and for each of them the rows of the results.
+const REPEATED: &str = "this name has several results in one lesson: the best counts";
+
 pub struct Gradebook<'a> {
-    people: Vec<Person>,
-    /// The number of `people` that come from a class list; they are first.
-    listed: usize,
-    rows: BTreeMap<usize, Vec<&'a Row>>,
+    pub students: Vec<Student<'a>>,
+    /// The number of `students` that come from a class list; they are first, in its order.
+    pub listed: usize,
+    /// Each title, with its points without those of removed tasks, which only some students have.
+    pub lessons: Vec<(&'a str, usize)>,
+}
+
+pub struct Student<'a> {
+    pub person: Person,
+    pub rows: Vec<&'a Row>,
+    unmatched: Option<Unmatched>,
+}
+
+#[derive(Clone, Copy, Default)]
+pub struct Score {
+    pub points: usize,
+    pub possible: usize,
 }
 
 impl<'a> Gradebook<'a> {
-    /// `list` has the entries of class lists, and `members` the students of live classes.
-    pub fn new(list: &[Person], members: &[Person], rows: &'a [Row]) -> Gradebook<'a> {
-        let mut book = Gradebook { people: Vec::new(), listed: 0, rows: BTreeMap::new() };
-        for person in list {
-            let is_new = !book.people.iter().any(|known| known.is(person));
-            book.people.extend(is_new.then(|| person.clone()));
-        }
-        book.listed = book.people.len();
+    /// `members` are the students of live classes.
+    pub fn new(list: &ClassList, members: &[Person], rows: &'a [Row]) -> Gradebook<'a> {
+        let people = list.people.iter().cloned();
+        let students = people.map(|person| Student { person, rows: Vec::new(), unmatched: None });
+        let (students, listed) = (students.collect(), list.people.len());
+        let mut book = Gradebook { students, listed, lessons: Vec::new() };
         for person in members {
-            book.place_of(person);
+            book.student(person, matching::find_person(&list.people, person));
         }
+        let accounts = rows.iter().filter_map(|row| row.account.as_ref()).collect();
+        let matches = matching::find_accounts(list, accounts);
+        let has_namesake = |own: &Account| {
+            matches.keys().any(|other| other.id != own.id && is_same_name(&other.name, &own.name))
+        };
         for row in rows {
-            let place = book.place_of(&row.person);
-            book.rows.entry(place).or_default().push(row);
+            let student = match row.account.as_ref().map(|account| (account, matches[account])) {
+                Some((account, Err(why))) if has_namesake(account) => {
+                    let why = if listed == 0 { Unmatched::SeveralAccounts } else { why };
+                    book.student(&Person::named(&account.label(&account.name)), Err(why))
+                }
+                Some((_, found)) => book.student(&row.person, found),
+                None => book.student(&row.person, matching::find_person(&list.people, &row.person)),
+            };
+            student.rows.push(row);
+        }
+        for work in book.students.iter().flat_map(Student::works) {
+            match book.lessons.iter_mut().find(|(title, _)| *title == work.title()) {
+                Some((_, possible)) => *possible = work.scored().count().min(*possible),
+                None => book.lessons.push((work.title(), work.scored().count())),
+            }
         }
         book
     }
 
-    /// Finds or adds a student. A name that fits several entries of the list gets its own row.
-    fn place_of(&mut self, person: &Person) -> usize {
-        let (list, others) = self.people.split_at(self.listed);
-        let entry = match class_list::find(list, &person.name)[..] {
-            _ if !(person.id.is_empty() && person.email.is_empty()) => {
-                list.iter().position(|entry| entry.is(person))
-            }
-            [found] => list.iter().position(|entry| entry == found),
-            _ => None,
-        };
-        let other = || others.iter().position(|known| known.is(person));
-        entry.or_else(|| other().map(|index| self.listed + index)).unwrap_or_else(|| {
-            self.people.push(person.clone());
-            self.people.len() - 1
+    /// Returns the matched entry of the list, or else finds or adds a student after the list.
+    fn student(&mut self, person: &Person, found: Match) -> &mut Student<'a> {
+        let place = found.unwrap_or_else(|why| {
+            let mut others = self.listed..self.students.len();
+            others.find(|&place| self.students[place].person.is(person)).unwrap_or_else(|| {
+                let unmatched = (self.listed > 0 || why != Unmatched::NotListed).then_some(why);
+                self.students.push(Student { person: person.clone(), rows: Vec::new(), unmatched });
+                self.students.len() - 1
+            })
+        });
+        &mut self.students[place]
+    }
+
+    pub fn total(&self, student: &Student) -> Score {
+        self.lessons.iter().fold(Score::default(), |sum, &(title, possible)| {
+            let score = student.score(title).unwrap_or(Score { points: 0, possible });
+            Score { points: sum.points + score.points, possible: sum.possible + score.possible }
         })
     }
 
     /// Writes the CSV, with a byte order mark for spreadsheets.
     pub fn write(&self, out: &mut impl Write) -> io::Result<()> {
-        // A lesson's points without those of removed tasks, which only some students have.
-        let mut lessons: Vec<(&str, usize)> = Vec::new();
-        for work in self.rows.values().flatten().filter_map(|row| row.work.as_ref().ok()) {
-            match lessons.iter_mut().find(|(title, _)| *title == work.title()) {
-                Some((_, possible)) => *possible = work.tasks.len().min(*possible),
-                None => lessons.push((work.title(), work.tasks.len())),
-            }
-        }
-        let titles: String = lessons.iter().map(|(title, _)| cell(title) + ",").collect();
+        let titles: String = self.lessons.iter().map(|(title, _)| cell(title) + ",").collect();
         write!(out, "\u{feff}name,id,email,{titles}total,possible,remark\r\n")?;
-        for (place, Person { name, id, email }) in self.people.iter().enumerate() {
-            let rows = self.rows.get(&place).map_or(&[][..], Vec::as_slice);
+        for student in &self.students {
+            let Person { name, id, email } = &student.person;
             write!(out, "{},{},{},", cell(name), cell(id), cell(email))?;
-            let (mut total, mut possible) = (0, 0);
-            for &(title, usual) in &lessons {
-                let works = rows.iter().filter_map(|row| row.work.as_ref().ok());
-                let works = works.filter(|work| work.title() == title);
-                let best = works.max_by_key(|work| (work.is_verified, points(work)));
-                total += best.map_or(0, points);
-                possible += best.map_or(usual, |work| work.tasks.len());
-                write!(out, "{},", best.map(|work| points(work).to_string()).unwrap_or_default())?;
+            for (title, _) in &self.lessons {
+                let points = student.score(title).map(|score| score.points.to_string());
+                write!(out, "{},", points.unwrap_or_default())?;
             }
-            write!(out, "{total},{possible},{}\r\n", cell(&self.remark(place, rows)))?;
+            let Score { points, possible } = self.total(student);
+            write!(out, "{points},{possible},{}\r\n", cell(&student.remark()))?;
         }
         Ok(())
     }
+}
 
-    /// What a teacher should check before using a student's row.
-    fn remark(&self, place: usize, rows: &[&Row]) -> String {
-        let (list, mut remarks) = (&self.people[..self.listed], BTreeSet::new());
-        if place >= self.listed && !list.is_empty() {
-            remarks.insert(match class_list::find(list, &self.people[place].name).len() {
-                0 => "not on the class list",
-                _ => "several students on the class list have this name",
-            });
-        }
-        remarks.extend(rows.is_empty().then_some("no work"));
-        for row in rows {
+impl<'a> Student<'a> {
+    pub fn works(&self) -> impl Iterator<Item = &'a Work> {
+        self.rows.iter().filter_map(|row| row.work.as_ref().ok())
+    }
+
+    /// The best result in a lesson.
+    pub fn score(&self, title: &str) -> Option<Score> {
+        let works = self.works().filter(|work| work.title() == title);
+        let best = works.max_by_key(|work| (work.is_verified, points(work)))?;
+        Some(Score { points: points(best), possible: best.scored().count() })
+    }
+
+    /// What a teacher should check before using the student's marks.
+    pub fn remark(&self) -> String {
+        let mut remarks = BTreeSet::from_iter(self.unmatched.map(Unmatched::remark));
+        remarks.extend(self.rows.is_empty().then_some("no work"));
+        for row in &self.rows {
             match &row.work {
                 Ok(work) if work.is_verified => remarks.extend(work.remark.as_deref()),
                 Ok(_) => remarks.extend(["unverified: name your lessons with --lessons"]),
                 Err(why) => remarks.extend([why.as_str()]),
             }
         }
+        // Without an id, two results in one lesson may be those of two students.
+        let lacks_id = self.rows.iter().any(|row| row.account.is_none() && row.person.is_bare());
+        let titles: BTreeSet<&str> = self.works().map(Work::title).collect();
+        remarks.extend((lacks_id && titles.len() < self.works().count()).then_some(REPEATED));
         Vec::from_iter(remarks).join("; ")
     }
 }
 
 fn points(work: &Work) -> usize {
-    work.tasks.iter().filter(|task| task.is_right == Some(true)).count()
+    work.scored().filter(|task| task.is_right == Some(true)).count()
 }

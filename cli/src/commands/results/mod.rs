@@ -1,10 +1,13 @@
 //! `hashslot results FILES...`: the marks of a live class, or of the labs that students have saved.
 
+mod account;
 mod class;
 mod columns;
 mod copies;
 mod files;
 mod gradebook;
+mod import;
+mod matching;
 mod submissions;
 mod summary;
 mod table;
@@ -17,13 +20,15 @@ use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
 use hashslot::class::{StoredClass, Syllabus};
+use hashslot::class_list::ClassList;
 use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
-use hashslot::{class_list, output};
+use hashslot::output;
 
 use crate::errln;
 use copies::Copies;
 use gradebook::Gradebook;
+use import::Import;
 
 pub use table::cell;
 
@@ -35,6 +40,8 @@ Examples:
   hashslot results monday --csv > monday.csv
   hashslot results monday --gradebook --students class.csv > marks.csv
                                         one row for each student, with id, e-mail and total
+  hashslot results submissions.zip --for-import --students export.csv --out marks.csv
+                                        the file that Canvas or Moodle imports
   hashslot results monday --json        for programs, one JSON object per line
   hashslot results monday --lessons my-lessons
                                         check the files against your own lessons
@@ -45,7 +52,7 @@ folder, is the name in the table. hashslot plays each file again, so it counts w
 
 Exit codes:
   0  all files were read
-  1  some files could not be read; the table says why
+  1  some files could not be read, or --for-import left out some work; the output says why
   2  there is no such file, or no saved lab in the folder";
 
 #[derive(Debug, Parser)]
@@ -67,6 +74,10 @@ pub struct ResultsArgs {
     /// Print a table for a gradebook, with one row and a total for each student
     #[arg(long, conflicts_with_all = ["csv", "json"])]
     gradebook: bool,
+    /// Print the gradebook for the importer of Canvas or Moodle; --students names that platform's
+    /// export. Work that matches nobody is reported on standard error
+    #[arg(long, requires = "students", conflicts_with_all = ["csv", "json"])]
+    for_import: bool,
     /// Print one JSON object per line, with every question
     #[arg(long)]
     json: bool,
@@ -82,7 +93,7 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     let copies = Copies::read(&args.lessons)?;
     let syllabi: Vec<Syllabus> =
         args.lessons.iter().map(|name| Syllabus::read(name)).collect::<Result<_, _>>()?;
-    let given = args.students.as_deref().map(class_list::read_distinct).transpose()?;
+    let given = args.students.as_deref().map(ClassList::read).transpose()?;
     let (mut rows, mut found) = (Vec::new(), Vec::new());
     let (mut list, mut members) = (given.clone().unwrap_or_default(), Vec::new());
     for path in &args.files {
@@ -90,16 +101,27 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
         found.extend(files::find(path, stored.as_ref().map(|class| &*class.hand_ins))?);
         let Some(stored) = &mut stored else { continue };
         match &given {
-            Some(given) => stored.ledger.set_list(given.clone()),
-            None => list.extend_from_slice(&stored.ledger.list),
+            Some(given) => stored.ledger.set_list(given.people.clone()),
+            None => {
+                let mut new = stored.ledger.list.clone();
+                new.retain(|person| !list.people.iter().any(|known| known.is(person)));
+                list.people.extend(new);
+            }
         }
         members.extend(stored.ledger.members().map(|(_, student)| class::person_of(student)));
         rows.extend(class::rows(stored, &copies));
     }
-    rows.extend(submissions::rows(found, &copies));
+    rows.extend(submissions::rows(found, &list.people, &copies));
     let columns: Vec<_> = copies.lessons().flat_map(columns::of).collect();
     let mut out: Vec<u8> = Vec::new();
+    let mut is_complete = rows.iter().all(|row| row.work.is_ok());
     match (args.csv, args.json) {
+        _ if args.for_import => {
+            let book = Gradebook::new(&list, &members, &rows);
+            let import = Import::new(&book, &list.sheet)?;
+            import.write(&mut out)?;
+            is_complete &= import.report(&book);
+        }
         _ if args.gradebook => Gradebook::new(&list, &members, &rows).write(&mut out)?,
         (true, _) => table::write_csv(&rows, &columns, &mut out)?,
         (_, true) => table::write_json(&rows, &mut out)?,
@@ -112,7 +134,7 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
     if args.csv {
         table::unverified(&rows).inspect(|note| errln!("{note}"));
     }
-    match rows.iter().all(|row| row.work.is_ok()) {
+    match is_complete {
         true => Ok(()),
         false => Err(Failure::Shown),
     }

@@ -8,6 +8,7 @@ use hashslot::terminal::sanitize;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
+use super::account::Account;
 use super::columns::Column;
 use super::summary;
 use super::task::Task;
@@ -19,6 +20,8 @@ pub struct Row {
     pub student: String,
     /// The student for the gradebook: an entry of a class list, or only a name.
     pub person: Person,
+    /// The account, if the work comes from a learning platform.
+    pub account: Option<Account>,
     /// The student's work, or the reason why the file cannot be read.
     pub work: Result<Work, String>,
 }

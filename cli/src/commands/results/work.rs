@@ -26,6 +26,8 @@ pub struct Work {
     pub incident: Option<Verdict>,
     /// Whether the marks come from a built-in lesson or from one of the teacher's.
     pub is_verified: bool,
+    #[serde(skip)]
+    pub is_level: bool,
     /// The title of the teacher's copy, which a variant may have changed.
     #[serde(skip)]
     original_title: Option<String>,
@@ -35,6 +37,11 @@ impl Work {
     /// The work of a student without a saved lab.
     pub fn untouched() -> Work {
         Work { is_verified: true, ..Work::default() }
+    }
+
+    /// The tasks that are worth a point. A level asks for a guess before it teaches the answer.
+    pub fn scored(&self) -> impl Iterator<Item = &Task> {
+        self.tasks.iter().filter(|task| task.is_goal || !self.is_level)
     }
 
     /// The title under which the work of different students is compared.
@@ -80,6 +87,7 @@ fn replay(student: &str, text: String) -> Result<Work, String> {
                 remark: note,
                 incident: shown.incident.clone().and_then(|it| Some(it.debrief?.verdict)),
                 is_verified: true,
+                is_level: lesson.is_level(),
                 original_title: None,
             })
         }

@@ -1,6 +1,11 @@
 //! A simulated class: thirty students play a lesson and save it, and `hashslot results` reports on
 //! their files. Also covers per-student lesson variants.
 
+mod importers;
+mod lists;
+mod out;
+mod platforms;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
