@@ -25,6 +25,9 @@ pub const GOAL: usize = 7;
 /// The step that reaches that goal.
 pub const SOLUTION: &str = "7002> SET a 1";
 
+/// A level: a task, a guess whose second option is right, and another task.
+pub const LEVEL: &str = include_str!("../cli/class-level.md");
+
 /// Appends a goal to a text of [`LESSON`].
 pub fn with_goal(lesson: &str) -> String {
     let goal = "Store a key.\ntools: SET\nlimit: 3\nwhen: SET answers OK";

@@ -63,7 +63,7 @@ pub fn App(props: &Props) -> Html {
     use_input_methods();
     use_keys(model, client);
     use_hover_highlight();
-    let course = use_course(&here.lessons);
+    let (course, on_course) = use_course(&here.lessons);
     let palette = use_palette(model.lesson.as_ref(), model.shown.as_deref());
     // An author sees a draft as it is written.
     let is_editing = matches!(model.mode, PageMode::Editor { .. });
@@ -109,7 +109,7 @@ pub fn App(props: &Props) -> Html {
     };
     match class_course {
         Some(course) => {
-            html! { <ClassRoot model={here} client={page} {course}>{ app }</ClassRoot> }
+            html! { <ClassRoot model={here} client={page} {course} {on_course}>{ app }</ClassRoot> }
         }
         None => app,
     }

@@ -9,7 +9,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::lab::LessonInfo;
-use crate::texts;
+use crate::{class, texts};
 
 /// The part of the course that an entry belongs to. A teacher's course has only lessons.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,29 +37,35 @@ pub struct Entry {
     pub part: Part,
 }
 
+/// The contents of `worlds.json`.
 #[derive(Deserialize)]
-struct Offered {
+pub struct Offered {
     #[serde(default)]
-    course: Vec<Entry>,
+    pub course: Vec<Entry>,
+    /// The build id of the page, if the server runs a class.
+    pub build: Option<String>,
+}
+
+/// Fetches `worlds.json`; `None` if that fails.
+pub async fn offered() -> Option<Offered> {
+    serde_json::from_str(&texts::load("worlds.json").await.ok()?).ok()
 }
 
 /// The lessons that `worlds.json` lists; none on a site with the built-in course.
 pub async fn load() -> Vec<Entry> {
-    let text = texts::load("worlds.json").await.unwrap_or_default();
-    serde_json::from_str(&text).map(|Offered { course }| course).unwrap_or_default()
+    offered().await.map(|offered| offered.course).unwrap_or_default()
 }
 
 /// The lessons in the order of the course: those that `worlds.json` lists, or else the built-in
-/// ones.
+/// ones. The callback replaces them.
 #[hook]
-pub fn use_course(built_in: &Rc<Vec<LessonInfo>>) -> Rc<Vec<Entry>> {
+pub fn use_course(built_in: &Rc<Vec<LessonInfo>>) -> (Rc<Vec<Entry>>, Callback<Vec<Entry>>) {
     let own = use_state_eq(Rc::<Vec<Entry>>::default);
-    let setter = own.setter();
-    use_effect_with((), move |()| {
-        spawn_local(async move { setter.set(Rc::new(load().await)) });
-    });
+    let on_course = use_callback(own.setter(), |course, setter| setter.set(Rc::new(course)));
+    let on_load = on_course.clone();
+    use_effect_with((), move |()| spawn_local(async move { on_load.emit(load().await) }));
     let built_in = use_memo(built_in.clone(), |all| entries(all));
-    if own.is_empty() { built_in } else { (*own).clone() }
+    (if own.is_empty() && !class::is_offered() { built_in } else { (*own).clone() }, on_course)
 }
 
 /// The built-in course: the levels, the lessons by chapter, and the incidents.

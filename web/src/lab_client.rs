@@ -133,6 +133,11 @@ impl LabClient {
         self.state.borrow_mut().link = Some(link);
     }
 
+    /// The lab as a link, after the last action.
+    pub fn checkpoint(&self) -> Option<String> {
+        self.state.borrow().link.clone()
+    }
+
     /// The URL fragment that was opened last; empty if there is none.
     pub fn address(&self) -> String {
         self.state.borrow().address.clone().unwrap_or_default()
@@ -161,8 +166,7 @@ impl LabClient {
         self.transport.restart();
         let model = self.model.clone();
         model.dispatch(Action::Busy(false));
-        let kept = self.state.borrow().link.clone();
-        let Some(source) = kept else {
+        let Some(source) = self.checkpoint() else {
             // Allow the same URL fragment to be opened again.
             self.state.borrow_mut().address = None;
             return model

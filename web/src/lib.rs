@@ -39,6 +39,7 @@ mod playback;
 mod polling;
 mod reading;
 mod reveal;
+mod revision;
 mod sandbox;
 mod score;
 mod storage;

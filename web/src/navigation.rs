@@ -12,7 +12,6 @@ use gloo::utils::{document_element, window};
 use hashslot_core::lab::sandbox::{SANDBOX_KEY, Sandbox};
 use hashslot_core::lesson::Block;
 use hashslot_lab::reading::Moment;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::cluster_switch::{self, ServerMode};
@@ -24,7 +23,7 @@ use crate::locale::t;
 use crate::model::{Action, Activity, Arrival, Model, Playback};
 use crate::reveal::is_setup;
 use crate::storage::{self, OWN_PREFIX, Progress};
-use crate::{course, doctor, editor, incident, reading, score, texts};
+use crate::{course, doctor, editor, incident, reading, revision, score};
 
 /// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`), `#sandbox`, `#diagnose`,
 /// `#write`, the moment of a figure (`#try=...`), or a whole lab (`#lab=...`). A fragment for the
@@ -39,6 +38,9 @@ pub fn use_address(client: &LabClient, offer: ServerMode) {
                 match doctor::is_address(&fragment) {
                     true if doctor::is_address(&link) => doctor::open(&link, &client),
                     true => doctor::open(&fragment, &client),
+                    false if arrival.is_own() && offer != ServerMode::Lesson => {
+                        revision::resume_current(link, open_request(&fragment), &client);
+                    }
                     false => resume(link, arrival, open_request(&fragment), &client),
                 }
             }
@@ -91,7 +93,7 @@ pub fn navigate(fragment: &str, client: &LabClient) {
 
 fn open_fragment(fragment: &str, client: &LabClient) {
     if fragment.starts_with(LINK_LEAD) {
-        return open_text("link".to_owned(), fragment.to_owned(), None, client, |_| ());
+        return open_text("link".to_owned(), fragment.to_owned(), client, |_| ());
     }
     if doctor::is_address(fragment) {
         return doctor::open(fragment, client);
@@ -103,7 +105,7 @@ fn open_fragment(fragment: &str, client: &LabClient) {
         return reading::open(moment, client.clone());
     }
     if let Some(file) = file_of_fragment(fragment) {
-        return open_course_file(file.to_owned(), client.clone());
+        return revision::open_course_file(file.to_owned(), None, client);
     }
     match fragment.strip_prefix("lesson=") {
         Some(name) if !name.is_empty() => open_named_lesson(name.to_owned(), client.clone()),
@@ -143,34 +145,16 @@ fn open_named_lesson(name: String, client: LabClient) {
     let own = document_element().get_attribute("data-course").unwrap_or_default();
     let mut files = own.split(' ').filter_map(file_of_fragment);
     match files.find(|file| course::is_named(file, &name)) {
-        Some(file) => open_course_file(file.to_owned(), client),
+        Some(file) => revision::open_course_file(file.to_owned(), None, &client),
         None => open_lesson(&name, &client),
     }
-}
-
-fn open_course_file(file: String, client: LabClient) {
-    spawn_local(async move {
-        let entry = course::load()
-            .await
-            .into_iter()
-            .find(|entry| file_of_fragment(&entry.address) == Some(&file));
-        let former_key = entry.and_then(|entry| entry.former_key);
-        let file = format!("{file}.md");
-        match texts::load(&format!("course/{file}")).await {
-            Ok(source) => open_text(file, source, former_key, &client, |_| ()),
-            Err(_) => {
-                let hint = t!("There is no lesson \"{file}\" here. Choose another one:", file);
-                show_open_error(hint, &client);
-            }
-        }
-    });
 }
 
 /// Opens a lesson at its stored progress, or from the beginning.
 fn open_lesson(key: &str, client: &LabClient) {
     let from_start = RequestKind::Open { lesson: key.to_owned() };
     match Progress::of(key) {
-        Some(own) => resume(own.link, Arrival::Resumed, from_start, client),
+        Some(own) => revision::resume_current(own.link, from_start, client),
         None if key.starts_with(OWN_PREFIX) => {
             let hint = t!(
                 "This lesson came from a file of your own, and the browser has lost it. Open the \
@@ -216,7 +200,7 @@ pub fn resume(link: String, arrival: Arrival, instead: RequestKind, client: &Lab
 /// counts as a change.
 pub fn open_file(file: String, source: String, client: &LabClient) {
     let handle = client.clone();
-    open_text(file, source, None, client, move |own| {
+    open_text(file, source, client, move |own| {
         let address = own.map(|key| format!("lesson={key}")).unwrap_or_default();
         cluster_switch::push_fragment(&address);
         handle.record_address(&address);
@@ -225,12 +209,10 @@ pub fn open_file(file: String, source: String, client: &LabClient) {
 
 /// Opens a text: a lesson, a run, or a shared lab. If it holds no progress, the user's stored
 /// progress is resumed; if both have progress, it opens as a visit and the stored progress is kept.
-/// `on_own` gets the lesson's key, or `None` for a visit or a failure. Progress under `former_key`
-/// is used if there is none under the lesson's key.
-fn open_text(
+/// `on_own` gets the lesson's key, or `None` for a visit or a failure.
+pub fn open_text(
     file: String,
     source: String,
-    former_key: Option<String>,
     client: &LabClient,
     on_own: impl FnOnce(Option<&str>) + 'static,
 ) {
@@ -241,7 +223,7 @@ fn open_text(
             on_own(None);
             return again.dispatch(Action::Answered(answer));
         };
-        let own = Progress::of(key).or_else(|| Progress::of(&former_key?));
+        let own = Progress::of(key);
         let is_begun = is_begun(Some(lesson), shown);
         let is_visit = own.is_some() && is_begun;
         on_own((!is_visit).then_some(key));
@@ -342,7 +324,8 @@ fn saved_times(model: &Model, shown: &ViewState) -> [u64; 2] {
     }
 }
 
-fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
+/// Whether the learner has done anything in the lab.
+pub fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
     match Activity::of(shown) {
         Activity::Incident(incident) => incident::is_begun(incident),
         Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => {

@@ -22,6 +22,10 @@ const LESSON: &str = "lesson ";
 const FINISHED: &str = "finished";
 /// The storage key for the user's own lessons: one line with key and title for each, newest first.
 const OWN: &str = "own";
+/// The key prefix that marks a text whose progress has all moved to a revision.
+const REPLACED: &str = "replaced ";
+/// The key prefix that marks a text that came from this site.
+const PUBLISHED: &str = "published ";
 const OWN_MAX: usize = 40;
 /// The key prefix of lessons that are not built in.
 pub const OWN_PREFIX: &str = "own-";
@@ -105,6 +109,7 @@ impl Progress {
 
 /// Moves a lesson to the front of the user's own lessons, and evicts the oldest beyond `OWN_MAX`.
 fn touch_own_lesson(lesson: &str, title: &str) {
+    remove(&format!("{REPLACED}{lesson}"));
     let mut all = own_lessons();
     all.retain(|(key, _)| key != lesson);
     all.insert(0, (lesson.to_owned(), title.to_owned()));
@@ -118,6 +123,28 @@ pub fn own_lessons() -> Vec<(String, String)> {
     let text = get(OWN).unwrap_or_default();
     let lines = text.lines().filter_map(|line| line.split_once(' '));
     lines.map(|(key, title)| (key.to_owned(), title.to_owned())).collect()
+}
+
+/// Like [`own_lessons`], without the texts that a revision has replaced.
+pub fn listed_lessons() -> Vec<(String, String)> {
+    let is_listed = |(key, _): &(String, String)| {
+        get(&format!("{REPLACED}{key}")).and_then(|revision| Progress::of(&revision)).is_none()
+    };
+    own_lessons().into_iter().filter(is_listed).collect()
+}
+
+/// Records that all progress in `lesson` has moved to `revision`. Nothing is deleted.
+pub fn mark_replaced(lesson: &str, revision: &str) {
+    set(&format!("{REPLACED}{lesson}"), revision);
+}
+
+pub fn mark_published(lesson: &str) {
+    set(&format!("{PUBLISHED}{lesson}"), "1");
+}
+
+/// Whether this browser got the text with this key from the site's course.
+pub fn was_published(lesson: &str) -> bool {
+    get(&format!("{PUBLISHED}{lesson}")).is_some()
 }
 
 /// Whether a learning platform reports the lesson as finished, possibly on another computer.

@@ -127,6 +127,10 @@ impl State {
             (Some(Member::Student(student)), Request::HandIn { labs }) => {
                 self.hand_in(student, labs)?;
             }
+            (Some(Member::Student(student)), Request::Recall { level }) => {
+                let lab = level.and_then(|key| self.room.last_solution(student, &key));
+                return Ok(Message::Recalled { votes: self.room.votes_of(student), lab });
+            }
             (Some(member), request @ Request::Manage { .. }) => {
                 self.room.handle(member, request.clone(), Instant::now())?;
                 self.disconnect_changed(&request);

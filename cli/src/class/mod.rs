@@ -78,7 +78,7 @@ Exit codes:
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
 pub struct ClassArgs {
-    /// A built-in lesson, a lesson of your own, or a folder of lessons
+    /// A built-in lesson, `levels` for all levels, a lesson of your own, or a folder of lessons
     #[arg(value_name = "LESSON|FOLDER", value_hint = ValueHint::AnyPath)]
     lessons: OsString,
     /// The folder that keeps the class [default: class- and the name of the lesson or folder]

@@ -22,9 +22,9 @@ use super::connection::{self, FRAME_BYTES_MAX};
 use super::hub::Hub;
 use super::public_url::PublicUrl;
 use super::syllabus::{ClassLesson, Syllabus};
-use crate::errln;
 use crate::serve::http::Guard;
 use crate::serve::static_files;
+use crate::{errln, web_assets};
 
 /// The most open WebSockets: a full class, and pages that are reconnecting.
 const CONNECTIONS_MAX: usize = 700;
@@ -139,9 +139,10 @@ async fn worlds_json(State(site): State<Arc<Site>>) -> Json<Value> {
     };
     let lessons = &site.syllabus.lessons;
     let course: Vec<Value> = lessons.iter().map(entry).collect();
-    Json(
-        json!({ "served": false, "class": site.id, "first": lessons[0].address, "course": course }),
-    )
+    Json(json!({
+        "served": false, "class": site.id, "build": web_assets::build(),
+        "first": lessons[0].address, "course": course,
+    }))
 }
 
 async fn lesson_text(State(site): State<Arc<Site>>, Path(file): Path<String>) -> Response {

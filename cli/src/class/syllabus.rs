@@ -4,13 +4,16 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::sync::Arc;
 
-use hashslot_core::lab::{BuiltinLesson, own_key};
+use hashslot_core::lab::{BUILTIN_LEVELS, BuiltinLesson, own_key};
 use hashslot_core::lesson::{Block, Lesson, Marks};
 
 use crate::course::{Folder, address, without_notes};
 use crate::failure::Failure;
 use crate::lessons::{self, LessonSource};
 use crate::terminal::sanitize;
+
+/// The name of all built-in levels, unless a file or folder has it.
+const LEVELS: &str = "levels";
 
 /// The lessons of a class, in order; at least one.
 #[derive(Clone)]
@@ -30,8 +33,14 @@ pub struct ClassLesson {
 }
 
 impl Syllabus {
-    /// Reads a built-in lesson, a file or a folder. Fails if a lesson does not parse.
+    /// Reads a built-in lesson, all levels, a file or a folder. Fails if a lesson does not parse.
     pub fn read(name: &OsStr) -> Result<Syllabus, Failure> {
+        if name.eq_ignore_ascii_case(LEVELS) && !Path::new(name).exists() {
+            let read =
+                |level: &BuiltinLesson| ClassLesson::read(&lessons::find(level.id.as_ref())?);
+            let lessons = BUILTIN_LEVELS.iter().map(read).collect::<Result<_, _>>()?;
+            return Ok(Syllabus { name: LEVELS.to_owned(), lessons });
+        }
         let found = lessons::find_all(name)?;
         let lessons: Arc<[_]> = found.iter().map(ClassLesson::read).collect::<Result<_, _>>()?;
         let name = match Path::new(name).canonicalize() {

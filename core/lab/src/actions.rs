@@ -118,6 +118,14 @@ impl ActionLog {
         }
     }
 
+    pub fn push(&mut self, action: Action) {
+        self.0.push(action);
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &Action> {
+        self.0.iter()
+    }
+
     /// Returns the requests that replay the log; `None` if there are too many.
     pub fn requests(&self) -> Option<Vec<RunRequest>> {
         let times = |action: &Action| match action {
@@ -128,7 +136,7 @@ impl ActionLog {
             _ => 2,
         };
         let total = self.0.iter().map(times).try_fold(0_usize, usize::checked_add)?;
-        (total <= 2 * ACTIONS_MAX).then(|| self.0.iter().flat_map(requests_of).collect())
+        (total <= 2 * ACTIONS_MAX).then(|| self.0.iter().flat_map(Action::requests).collect())
     }
 }
 
@@ -140,31 +148,36 @@ fn upgrade_line(line: &str) -> String {
     }
 }
 
-fn requests_of(action: &Action) -> Vec<RunRequest> {
-    let play = |request| vec![RunRequest::Play(request)];
-    let lesson = |request| play(PlayRequest::Lesson(request));
-    let at = |past: Option<SimDuration>, request| {
-        let seek = CursorRequest::Seek(past.unwrap_or(SimDuration::MAX));
-        vec![RunRequest::Cursor(seek), RunRequest::Play(request)]
-    };
-    match action.clone() {
-        Action::Continue(times) => {
-            vec![RunRequest::Play(PlayRequest::Lesson(LessonRequest::Continue)); times as usize]
+impl Action {
+    /// The requests that replay this action.
+    pub fn requests(&self) -> Vec<RunRequest> {
+        let play = |request| vec![RunRequest::Play(request)];
+        let lesson = |request| play(PlayRequest::Lesson(request));
+        let at = |past: Option<SimDuration>, request| {
+            let seek = CursorRequest::Seek(past.unwrap_or(SimDuration::MAX));
+            vec![RunRequest::Cursor(seek), RunRequest::Play(request)]
+        };
+        match self.clone() {
+            Action::Continue(times) => {
+                vec![RunRequest::Play(PlayRequest::Lesson(LessonRequest::Continue)); times as usize]
+            }
+            Action::ContinueWithResult => lesson(LessonRequest::ContinueWithResult),
+            Action::Choose(option) => lesson(LessonRequest::Choose(option)),
+            Action::ChooseAll(options) => lesson(LessonRequest::ChooseAll(options)),
+            Action::WhatIf(option) => lesson(LessonRequest::WhatIf(option)),
+            Action::Do(past, line) => {
+                at(past, PlayRequest::Do(TypedLine::parse(upgrade_line(&line))))
+            }
+            Action::DoWithIds(past, line) => at(past, PlayRequest::Do(TypedLine::parse(line))),
+            Action::PlayOn(past) => at(past, PlayRequest::PlayOn),
+            Action::Try(past, lines) => at(past, PlayRequest::Try(lines)),
+            Action::Elapse(span) => play(PlayRequest::Elapse(span)),
+            Action::Incident(request) => play(PlayRequest::Incident(request)),
+            Action::Level(request) => play(PlayRequest::Level(request)),
+            Action::BackToLesson => play(PlayRequest::BackToLesson),
+            Action::Switch(branch) => play(PlayRequest::Switch(branch)),
+            Action::Drop(branch) => play(PlayRequest::Drop(branch)),
         }
-        Action::ContinueWithResult => lesson(LessonRequest::ContinueWithResult),
-        Action::Choose(option) => lesson(LessonRequest::Choose(option)),
-        Action::ChooseAll(options) => lesson(LessonRequest::ChooseAll(options)),
-        Action::WhatIf(option) => lesson(LessonRequest::WhatIf(option)),
-        Action::Do(past, line) => at(past, PlayRequest::Do(TypedLine::parse(upgrade_line(&line)))),
-        Action::DoWithIds(past, line) => at(past, PlayRequest::Do(TypedLine::parse(line))),
-        Action::PlayOn(past) => at(past, PlayRequest::PlayOn),
-        Action::Try(past, lines) => at(past, PlayRequest::Try(lines)),
-        Action::Elapse(span) => play(PlayRequest::Elapse(span)),
-        Action::Incident(request) => play(PlayRequest::Incident(request)),
-        Action::Level(request) => play(PlayRequest::Level(request)),
-        Action::BackToLesson => play(PlayRequest::BackToLesson),
-        Action::Switch(branch) => play(PlayRequest::Switch(branch)),
-        Action::Drop(branch) => play(PlayRequest::Drop(branch)),
     }
 }
 

@@ -31,6 +31,7 @@ pub mod paste_link;
 pub mod reading;
 mod request;
 mod response;
+pub mod revision;
 pub mod sandbox;
 mod served;
 mod share_link;
@@ -126,6 +127,7 @@ impl Lab {
             LabRequest::Open(OpenRequest::Sandbox(sandbox)) => self.open_sandbox(sandbox),
             LabRequest::Open(OpenRequest::Again) => self.open_again(),
             LabRequest::Open(OpenRequest::SkipTo { steps }) => self.skip_to(steps),
+            LabRequest::Open(OpenRequest::CarryOver { lab }) => self.carry_over(&lab),
             LabRequest::Author(request) => self.on_author(request),
             LabRequest::Run(request) => {
                 let workspace = self.workspace.as_mut().ok_or_else(nothing_open)?;

@@ -136,14 +136,11 @@ impl Lab {
         answer
     }
 
-    /// Opens a shared lab by replaying its actions.
-    fn open_link(&mut self, text: &str) -> LabResult {
-        let saved = share_link::read(text)?;
-        let asks = saved.deeds.requests().ok_or(LinkError::Damaged)?;
-        // Keep the current lab until the replay has succeeded.
+    /// Opens `source` in a new lab, and returns that lab and its response.
+    pub(super) fn reopened(&self, source: &LabSource) -> Result<(Lab, ResponseKind), Refusal> {
         let mut fresh = Lab { fetch: self.fetch, ..Lab::default() };
         fresh.viewpoint.traffic = self.viewpoint.traffic;
-        let opened = match &saved.opened {
+        let opened = match source {
             LabSource::Shelved { id, sum } => fresh.open_builtin_version(id, sum)?,
             LabSource::Text { source, .. } if is_link(source) => {
                 return Err(LinkError::Damaged.into());
@@ -151,8 +148,18 @@ impl Lab {
             LabSource::Text { file, source } => fresh.open_text(file, source)?,
             LabSource::Sandbox(sandbox) => fresh.open_sandbox(*sandbox)?,
         };
+        Ok((fresh, opened))
+    }
+
+    /// Opens a shared lab by replaying its actions.
+    fn open_link(&mut self, text: &str) -> LabResult {
+        let saved = share_link::read(text)?;
+        let asks = saved.deeds.requests().ok_or(LinkError::Damaged)?;
+        // Keep the current lab until the replay has succeeded.
+        let (mut fresh, opened) = self.reopened(&saved.opened)?;
         let Some(workspace) = &mut fresh.workspace else { return Ok(opened) };
         let refused = workspace.replay(&asks, &mut fresh.viewpoint).ok_or(LinkError::Endless)?;
+        workspace.pending.clone_from(&saved.pending);
         let note = workspace.difference(&saved, refused);
         // If the replay diverged, the saved trace position would point to a different event.
         workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
@@ -182,7 +189,11 @@ impl Workspace {
 
     /// Replays `asks` and returns how many were rejected; `None` if the simulated time limit is
     /// exceeded.
-    fn replay(&mut self, asks: &[RunRequest], viewpoint: &mut Viewpoint) -> Option<usize> {
+    pub(super) fn replay(
+        &mut self,
+        asks: &[RunRequest],
+        viewpoint: &mut Viewpoint,
+    ) -> Option<usize> {
         let nodes = u64::from(self.player.session().setup().nodes());
         let time_max = Session::node_time_max(nodes);
         let mut refused = 0;
@@ -203,6 +214,7 @@ impl Workspace {
             elapsed: self.cursor.at.since(self.origin()),
             position: self.cursor.position,
             digest: self.digest(),
+            pending: self.pending.clone(),
         }
     }
 

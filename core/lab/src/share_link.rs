@@ -22,6 +22,7 @@ use miniz_oxide::{DataFormat, MZFlush, MZStatus};
 use serde::{Deserialize, Serialize};
 
 use crate::actions::ActionLog;
+use crate::revision::Pending;
 use crate::sandbox::Sandbox;
 
 /// The prefix of an encoded lab.
@@ -52,6 +53,9 @@ pub struct Saved {
     /// The digest at the end of the run, in hexadecimal.
     #[serde(rename = "h")]
     pub digest: String,
+    /// Work from an earlier revision of the lesson, on tasks that are still ahead.
+    #[serde(rename = "w", default, skip_serializing_if = "Pending::is_empty")]
+    pub pending: Pending,
 }
 
 /// The source that a lab was opened from.
@@ -233,6 +237,7 @@ mod tests {
             elapsed: SimDuration::from_millis(6_310),
             position: Some(77),
             digest: "0123456789abcdef".to_owned(),
+            pending: Pending::new(),
         }
     }
 

@@ -37,6 +37,18 @@ impl Follower {
         }
     }
 
+    pub fn shown(&mut self) -> lab::ViewState {
+        let ResponseKind::Shown(shown) = self.ask(RequestKind::CatchUp) else { panic!() };
+        *shown
+    }
+
+    /// Opens `source` with the work of this lab.
+    pub fn carried_to(&mut self, source: &str) -> Follower {
+        let mut revised = Follower::open(source);
+        revised.ask(RequestKind::CarryOver { lab: self.link() });
+        revised
+    }
+
     pub fn link(&mut self) -> String {
         let ResponseKind::Link { text } = self.ask(RequestKind::Link) else { panic!() };
         text

@@ -6,8 +6,10 @@ mod following;
 mod limits;
 mod marks;
 mod model;
+mod page;
 mod people;
 mod privacy;
+mod revisions;
 mod votes;
 
 use std::process::{Command, Output};

@@ -1,4 +1,5 @@
-//! Random classes on a real server, compared with a simple model of the rule for marks.
+//! Random classes on a real server, compared with a simple model of the rule for marks, and with
+//! what the students' pages show.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,9 +11,13 @@ use hashslot_tests::seeds;
 use serde_json::{Value, json};
 
 use super::follower::Follower;
+use super::page::StudentPage;
 
 const STUDENTS: usize = 3;
 const STEPS: usize = 60;
+/// The options of the prediction and of the quiz.
+const REPLIES: [&str; 3] = ["\"alice\"", "(nil)", "(error) MOVED 10778 127.0.0.1:7001"];
+const NODES: [&str; 3] = ["The master 7001", "Its replica 7004", "The master 7000"];
 
 /// The lesson after some edits.
 #[derive(Clone, Copy, Default)]
@@ -90,6 +95,8 @@ struct Class {
     model: Model,
     /// The number of each student's token.
     devices: [usize; STUDENTS],
+    /// More students, who act through the model of the web app.
+    pages: [StudentPage; 2],
 }
 
 impl Class {
@@ -183,22 +190,52 @@ impl Class {
         }
     }
 
-    fn assert_results(&self) {
+    fn step_page(&mut self) {
+        let page = &mut self.pages[self.rng.index(2)];
+        page.act(&mut self.rng);
+        if self.rng.index(2) == 0 {
+            page.sync(&self.server, &self.text.source());
+        }
+    }
+
+    /// Each answer on a page is in the results, unless the page says that it is not counted.
+    fn assert_pages(&mut self, rows: &[Value]) {
+        for page in &mut self.pages {
+            let row = rows.iter().find(|row| row["student"] == page.name);
+            let tasks = row.map_or(&Value::Null, |row| &row["work"]["tasks"]);
+            for (index, (question, block)) in self.text.questions().into_iter().enumerate() {
+                let chosen = &tasks[index]["chosen"][0]["text"];
+                let marked = [REPLIES, NODES][index].iter().position(|text| chosen == text);
+                // The answer to an earlier wording counts until there is a new one.
+                if page.counted(block).is_some() || question.is_none_or(|wording| wording == 0) {
+                    assert_eq!(page.counted(block), marked);
+                }
+                let is_shown = |vote: &Vote| vote.block == block && !vote.options.is_empty();
+                if let Some(shown) = page.answers().into_iter().find(is_shown) {
+                    let counts = page.counted(block).is_some() && marked == Some(shown.options[0]);
+                    assert_eq!(page.account.is_uncounted(&shown), !counts);
+                }
+            }
+            assert!(page.solved().is_empty() || tasks[2]["is_right"] == true);
+        }
+    }
+
+    fn assert_results(&mut self) {
+        self.pages.iter_mut().for_each(|page| page.sync(&self.server, &self.text.source()));
         let lines = self.server.results(&["--json"]);
         let rows: Vec<Value> =
             lines.lines().map(|row| serde_json::from_str(row).unwrap()).collect();
+        self.assert_pages(&rows);
         for student in 0..STUDENTS {
             let mut own = rows.iter().filter(|row| row["student"] == format!("S{student}"));
             let tasks = own.next().map_or(&Value::Null, |row| &row["work"]["tasks"]);
             let found = [0, 1].map(|index| tasks[index]["chosen"][0]["text"].clone());
             let mut wordings = (0..=self.text.wording).rev();
             let quiz = wordings.find_map(|wording| self.model.option(student, Some(wording)));
-            let replies = ["\"alice\"", "(nil)", "(error) MOVED 10778 127.0.0.1:7001"];
-            let nodes = ["The master 7001", "Its replica 7004", "The master 7000"];
             let prediction = self.model.option(student, None);
             assert_eq!(
                 found,
-                [json!(prediction.map(|at| replies[at])), json!(quiz.map(|at| nodes[at]))]
+                [json!(prediction.map(|at| REPLIES[at])), json!(quiz.map(|at| NODES[at]))]
             );
             assert_eq!(tasks[0]["is_right"], json!(prediction.map(|option| option == 2)));
             assert_eq!(tasks[2]["is_right"] == true, self.model.solvers.contains(&student));
@@ -209,8 +246,9 @@ impl Class {
     fn assert_projector(&mut self) {
         self.lead(0, false);
         let tallies = self.page(None).overview(|all| !all.tallies.is_empty()).tallies;
-        for (tally, (question, _)) in tallies.iter().zip(self.text.questions()) {
+        for (tally, (question, block)) in tallies.iter().zip(self.text.questions()) {
             let options = (0..STUDENTS).filter_map(|student| self.model.option(student, question));
+            let options = options.chain(self.pages.iter().filter_map(|page| page.counted(block)));
             let count = |option| options.clone().filter(|&own| own == option).count();
             assert_eq!(tally.counts, [0, 1, 2].map(count));
         }
@@ -223,12 +261,15 @@ fn the_results_of_random_classes_equal_the_model() {
         println!("HASHSLOT_SEED={seed}");
         let (text, rng) = (Text::default(), SimRng::new(seed, "class", 0));
         let server = ClassServer::teaching(&text.source());
-        let mut class = Class { server, rng, text, model: Model::default(), devices: [0, 1, 2] };
+        let pages = [1_000, 1_001].map(|device| StudentPage::open(device, &text.source()));
+        let mut class =
+            Class { server, rng, text, model: Model::default(), devices: [0, 1, 2], pages };
         (0..STUDENTS).for_each(|student| drop(class.page(Some(student))));
         let mut earlier = text;
         for step in 1..=STEPS {
             class.step(&mut earlier);
-            if step % (STEPS / 2) == 0 {
+            class.step_page();
+            if step % (STEPS / 4) == 0 {
                 class.assert_results();
             }
         }

@@ -3,10 +3,10 @@
 
 use hashslot_core::lab::class::{Request, Vote};
 use hashslot_core::lesson::{Block, Marks};
+use hashslot_lab::class::Delivery;
 use yew::prelude::*;
 
 use super::question::{Props, legend, letter, options};
-use super::state::Delivery;
 use super::use_class;
 use crate::locale::{self, t};
 
@@ -14,9 +14,9 @@ use crate::locale::{self, t};
 pub fn Ballot(props: &Props) -> Html {
     let (class, block) = (use_class(), props.index);
     let lesson = class.lesson.as_deref().unwrap_or_default().to_owned();
-    let counted = class.state.counted(&lesson, block).map_or(&[][..], |vote| &vote.options);
-    let is_final = class.state.counted(&lesson, block).is_some_and(|vote| vote.is_final);
-    let attempt = class.state.attempt(&lesson, block).filter(|(vote, _)| !vote.is_final);
+    let counted = class.state.account.counted(&lesson, block).map_or(&[][..], |vote| &vote.options);
+    let is_final = class.state.account.counted(&lesson, block).is_some_and(|vote| vote.is_final);
+    let attempt = class.state.account.attempt(&lesson, block).filter(|(vote, _)| !vote.is_final);
     let chosen = match attempt {
         Some((vote, Delivery::Sending)) => vote.options.clone(),
         _ => counted.to_vec(),

@@ -1,11 +1,10 @@
 //! The hooks that move a follower's lab to the teacher's place.
 
 use gloo::timers::callback::Timeout;
-use hashslot_core::lab::class::{Place, step_towards};
+use hashslot_core::lab::class::Place;
 use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
-use super::state::Delivery;
 use super::{Class, Mode};
 use crate::components::lesson::{element, scroll_to};
 use crate::course::Entry;
@@ -43,16 +42,10 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     };
     let open = target.zip(model.shown.as_ref().filter(|_| is_led));
     let step = open.and_then(|(target, shown)| {
-        // The lab gets only a vote that counts, so it waits for the server's reply.
-        let (lesson, block) = (&target.lesson, shown.lesson.block);
-        if state.attempt(lesson, block).is_some_and(|(_, sent)| *sent == Delivery::Sending) {
-            return None;
-        }
-        let vote = state.counted(lesson, block);
         let step = match model.hold {
             // The projector has moved on, so the rest of the playback is skipped.
             Some(_) => target.is_ahead_of(&shown.lesson).then_some(RequestKind::CatchUp),
-            None => step_towards(target, &shown.lesson, vote.map_or(&[], |vote| &vote.options)),
+            None => state.account.step_towards(target, &shown.lesson),
         };
         Some((step?, shown.lesson.block, shown.lesson.ask.clone()))
     });

@@ -1,16 +1,16 @@
 //! The button with which a student sends the progress in all lessons of the class to the teacher.
 
 use hashslot_core::lab::class::{HAND_IN_BYTES_MAX, Request};
-use hashslot_lab::class::Refusal;
+use hashslot_lab::class::{Delivery, Refusal};
 use yew::prelude::*;
 
-use super::state::Delivery;
+use super::state::Event;
 use super::{Class, use_class};
+use crate::course::Entry;
 use crate::lab::{RequestKind, ResponseKind};
-use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{self, t};
-use crate::model::Action;
-use crate::storage::Progress;
+use crate::lab_client::use_lab_client;
+use crate::locale::t;
+use crate::storage::{Progress, own_lessons};
 
 #[component]
 pub fn HandInButton() -> Html {
@@ -21,24 +21,28 @@ pub fn HandInButton() -> Html {
         Some(Delivery::Stored) => t!("Handed in \u{2713}"),
     };
     let onclick = move |_: MouseEvent| {
-        let (class, handle) = (class.clone(), client.clone());
+        let class = class.clone();
         // The storage may be full, so the open lesson comes from the lab.
-        client.fetch(RequestKind::Link, move |answer| hand_in(&class, &answer, &handle));
+        client.fetch(RequestKind::Link, move |answer| hand_in(&class, &answer));
     };
     html! { <button class="hand-in" type="button" aria-live="polite" {onclick}>{ name }</button> }
 }
 
-fn hand_in(class: &Class, open: &ResponseKind, client: &LabClient) {
-    let lab = |key: &String| match open {
-        ResponseKind::Link { text } if class.lesson.as_deref() == Some(key) => Some(text.clone()),
-        _ => Progress::of(key).map(|progress| progress.link),
+fn hand_in(class: &Class, open: &ResponseKind) {
+    // A lesson that was edited since the student had it open is handed in as it was.
+    let earlier = |entry: &Entry| {
+        let is_earlier = |(key, title): &(String, String)| {
+            *title == entry.title && class.course.iter().all(|other| other.key != *key)
+        };
+        Progress::of(&own_lessons().into_iter().find(is_earlier)?.0)
     };
-    let request = Request::HandIn { labs: class.lessons.iter().filter_map(lab).collect() };
+    let lab = |entry: &Entry| match open {
+        ResponseKind::Link { text } if class.own_lesson() == Some(&entry.key) => Some(text.clone()),
+        _ => Progress::of(&entry.key).or_else(|| earlier(entry)).map(|progress| progress.link),
+    };
+    let request = Request::HandIn { labs: class.course.iter().filter_map(lab).collect() };
     match serde_json::to_string(&request).is_ok_and(|text| text.len() <= HAND_IN_BYTES_MAX) {
         true => class.on_send.emit(request),
-        false => {
-            let notice = locale::render(&Refusal::HandInTooLarge.reason());
-            client.dispatch(Action::Notice(Some(notice.into())));
-        }
+        false => class.state.dispatch(Event::Refusal(Some(Refusal::HandInTooLarge))),
     }
 }

@@ -5,6 +5,7 @@
 //! controls of the class. `page.js` decides the role, and gives each class its own storage.
 
 mod ballot;
+mod banner;
 mod fit;
 mod follow;
 mod foot;
@@ -21,13 +22,16 @@ mod solvers;
 mod state;
 mod student_form;
 mod tools;
+mod update;
+
+use std::rc::Rc;
 
 use gloo::utils::document_element;
 use hashslot_core::lab::class::Request;
 use hashslot_lab::class::Refusal;
 use yew::prelude::*;
 
-use crate::locale;
+use crate::{course, locale};
 pub use foot::foot;
 pub use hand_in::HandInButton;
 pub use question::Question;
@@ -56,8 +60,17 @@ struct Class {
     on_send: Callback<Request>,
     /// The storage key of the open lesson, if it is one of the class.
     lesson: Option<AttrValue>,
-    /// The storage keys of all lessons of the class.
-    lessons: Vec<String>,
+    /// Whether the open lab is the user's work, and not a link that somebody has shared.
+    is_own: bool,
+    /// The lessons of the class; empty until they are loaded.
+    course: Rc<Vec<course::Entry>>,
+}
+
+impl Class {
+    /// The storage key of the open lesson, if the work in it counts.
+    fn own_lesson(&self) -> Option<&str> {
+        self.lesson.as_deref().filter(|_| self.is_own)
+    }
 }
 
 /// Whether the server of this page runs a class.

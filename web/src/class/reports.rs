@@ -1,11 +1,11 @@
 //! The hooks that report to the class what happens in the lab: the place, answers and solutions.
 
 use hashslot_core::lab::class::{Place, Request, Solution, Vote};
-use hashslot_core::lesson::Block;
+use hashslot_lab::class::{answers, solved_blocks};
 use yew::prelude::*;
 
 use super::{Class, Mode};
-use crate::lab::{Lesson, RequestKind, ResponseKind, RunnerRequest, ViewState};
+use crate::lab::{RequestKind, ResponseKind};
 use crate::lab_client::LabClient;
 use crate::model::{Activity, Model};
 
@@ -34,13 +34,12 @@ pub fn use_reports(class: &Class, model: &Model, client: &LabClient) {
         }
     });
 
-    // A link that somebody has shared is not this student's work.
     let own = open.zip(model.lesson.as_ref());
-    let own = own.filter(|_| is_student && model.arrival.is_own());
-    let given = own.map(|((key, shown), lesson)| answers(key, lesson, shown));
+    let own = own.filter(|_| is_student && class.is_own);
+    let given = own.map(|((key, shown), lesson)| answers(key, lesson, &shown.lesson));
     let (on_send, state) = (class.on_send.clone(), state.clone());
     use_effect_with(given, move |given| {
-        let news = given.iter().flatten().filter(|vote| state.is_news(vote));
+        let news = given.iter().flatten().filter(|vote| state.account.is_news(vote));
         let news: Vec<Vote> = news.cloned().collect();
         news.into_iter().for_each(|vote| on_send.emit(Request::Vote(vote)));
     });
@@ -55,30 +54,4 @@ pub fn use_reports(class: &Class, model: &Model, client: &LabClient) {
             }
         });
     });
-}
-
-/// The questions whose verdict the lab has. One that was passed unanswered has no options.
-fn answers(key: &str, lesson: &Lesson, shown: &ViewState) -> Vec<Vote> {
-    let vote = |(&block, verdict): (&usize, &RunnerRequest)| {
-        let options = match (verdict, lesson.blocks.get(block)?) {
-            (RunnerRequest::Verdict { chosen, .. }, Block::Predict(predict)) => {
-                Vec::from_iter(predict.options.get(*chosen).map(|_| *chosen))
-            }
-            (RunnerRequest::QuizVerdict { chosen, .. }, _) => chosen.clone(),
-            _ => return None,
-        };
-        Some(Vote { lesson: key.to_owned(), block, options, is_final: true })
-    };
-    shown.lesson.verdicts.iter().filter_map(vote).collect()
-}
-
-fn solved_blocks(shown: &ViewState) -> Vec<usize> {
-    if let Activity::Incident(incident) = Activity::of(shown) {
-        return Vec::from_iter(incident.is_solved().then_some(Solution::INCIDENT));
-    }
-    let verdicts = shown.lesson.verdicts.iter();
-    let reached = verdicts.filter(|(_, verdict)| {
-        matches!(verdict, RunnerRequest::GoalVerdict { spent: Some(_), .. })
-    });
-    reached.map(|(&block, _)| block).collect()
 }

@@ -4,9 +4,10 @@
 use std::rc::Rc;
 
 use gloo::utils::document_element;
-use hashslot_core::lab::class::{Message, Request, Vote};
+use hashslot_core::lab::class::{Request, Vote};
 use yew::prelude::*;
 
+use super::banner::banner;
 use super::follow::{use_following, use_question_in_view};
 use super::invitation::{InvitationSheet, use_is_overdue};
 use super::join::Join;
@@ -14,8 +15,9 @@ use super::reports::use_reports;
 use super::roster::RosterSheet;
 use super::socket::Socket;
 use super::solvers::SolverCount;
-use super::state::{Entry, Event, State};
-use super::{Class, ClassSheet, Mode, render_reason};
+use super::state::{Entry, State};
+use super::update::{use_current_text, use_offer, use_recall};
+use super::{Class, ClassSheet, Mode};
 use crate::lab_client::LabClient;
 use crate::model::{Action, Model, Sheet};
 use crate::{course, storage};
@@ -29,20 +31,30 @@ pub struct Props {
     pub model: UseReducerHandle<Model>,
     pub client: LabClient,
     pub course: Rc<Vec<course::Entry>>,
+    /// Replaces `course`.
+    pub on_course: Callback<Vec<course::Entry>>,
     pub children: Html,
 }
 
 #[component]
 pub fn ClassRoot(props: &Props) -> Html {
-    let Props { model, client, course, children } = props;
+    let Props { model, client, course, on_course, children } = props;
     let state = use_reducer_eq(State::default);
-    let on_send = use_socket(&state, client);
+    let on_send = use_socket(&state);
     let secret = use_memo((), |()| document_element().get_attribute("data-secret"));
-    let lessons: Vec<String> = course.iter().map(|entry| entry.key.clone()).collect();
-    let is_of_class =
-        |key: &AttrValue| !model.mode.is_doctor() && lessons.iter().any(|known| known == key);
-    let lesson = model.key.clone().filter(is_of_class);
-    let class = Class { state: state.clone(), on_send: on_send.clone(), lesson, lessons };
+    let is_of_class = |key: &AttrValue| {
+        !model.mode.is_doctor() && course.iter().any(|entry| entry.key == key.as_str())
+    };
+    let class = Class {
+        state: state.clone(),
+        on_send: on_send.clone(),
+        lesson: model.key.clone().filter(is_of_class),
+        is_own: model.arrival.is_own(),
+        course: course.clone(),
+    };
+    let is_old_build = use_offer(state.connections, on_course);
+    use_current_text(&class, model, client);
+    use_recall(&class, model, client);
     use_reports(&class, model, client);
     let is_overdue = use_is_overdue(&state, client);
     use_following(&class, model, client, course);
@@ -52,11 +64,10 @@ pub fn ClassRoot(props: &Props) -> Html {
         let (entry, outage) = (state.entry.clone(), state.outage.clone());
         return html! { <Join {entry} {outage} secret={(*secret).clone()} {on_send} /> };
     };
+    let banner = banner(&class, model, client, is_old_build);
     html! {
         <ContextProvider<Class> context={class}>
-            if let Some(outage) = &state.outage {
-                <p class="notice outage" role="alert">{ outage }</p>
-            }
+            { banner }
             <ContextProvider<Mode> context={mode}>{ children.clone() }</ContextProvider<Mode>>
             <SolverCount />
             <ContextProvider<LabClient> context={client.clone()}>
@@ -71,18 +82,10 @@ pub fn ClassRoot(props: &Props) -> Html {
 
 /// Hook: the callback that sends a request. Unanswered votes are stored, and survive a reload.
 #[hook]
-fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<Request> {
-    let (dispatcher, client) = (state.dispatcher(), client.clone());
+fn use_socket(state: &UseReducerHandle<State>) -> Callback<Request> {
+    let dispatcher = state.dispatcher();
     let on_send = use_memo((), move |()| {
-        let socket = Socket::new(Callback::from(move |event| {
-            // The roster shows the refusal of a change itself.
-            if let Event::Received(request, Message::Refused { hint, reason }) = &event
-                && !matches!(request, Some(Request::Manage { .. }))
-            {
-                client.dispatch(Action::Notice(Some(render_reason(hint, reason.as_ref()).into())));
-            }
-            dispatcher.dispatch(event);
-        }));
+        let socket = Socket::new(Callback::from(move |event| dispatcher.dispatch(event)));
         Callback::from(move |request| socket.send(request))
     });
     let resend = (*on_send).clone();
@@ -91,7 +94,7 @@ fn use_socket(state: &UseReducerHandle<State>, client: &LabClient) -> Callback<R
             storage::get(UNSENT).and_then(|json| serde_json::from_str::<Vec<Vote>>(&json).ok());
         stored.into_iter().flatten().for_each(|vote| resend.emit(Request::Vote(vote)));
     });
-    use_effect_with(state.unsent(), |votes| {
+    use_effect_with(state.account.unsent(), |votes| {
         storage::set(UNSENT, &serde_json::to_string(votes).unwrap_or_default());
     });
     (*on_send).clone()

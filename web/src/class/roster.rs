@@ -17,7 +17,7 @@ pub fn RosterSheet() -> Html {
         (!row.is_stuck() && !row.is_claimed, !row.is_online, row.name.to_lowercase())
     });
     let handed_in = rows.iter().filter(|row| row.has_handed_in).count();
-    let has_titles = class.lessons.len() > 1;
+    let has_titles = class.course.len() > 1;
     let row = |row: &&RosterRow| {
         let title = row.position.as_ref().filter(|_| has_titles).map(|place| place.title.clone());
         let (is_open, number, setter) = (*open == Some(row.number), row.number, open.setter());

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use hashslot_core::lab::class::{Invitation, Lead, Message, Overview, Pace, Request, Vote};
+use hashslot_core::lab::class::{Invitation, Lead, Message, Overview, Pace, Request};
+use hashslot_lab::class::{Account, Delivery, Refusal};
 use yew::prelude::*;
 
 use super::{Mode, render_reason};
@@ -17,10 +18,9 @@ pub struct State {
     pub outage: Option<AttrValue>,
     pub lead: Lead,
     pub overview: Option<Rc<Overview>>,
-    /// This student's votes that the server counts.
-    counted: Vec<Vote>,
-    /// The latest vote that this page has sent on each question.
-    attempts: Vec<(Vote, Delivery)>,
+    pub account: Account,
+    /// The storage key of a level, and the progress in it that the server has sent.
+    pub recalled: Option<(String, AttrValue)>,
     /// The server's refusal of the teacher's last change to a student.
     pub roster_refusal: Option<AttrValue>,
     pub wants_help: bool,
@@ -42,14 +42,6 @@ pub enum Entry {
     Teacher(Rc<Invitation>),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Delivery {
-    Sending,
-    /// It is on the teacher's disk, and counts.
-    Stored,
-    Refused,
-}
-
 pub enum Event {
     Sent(Request),
     /// A reply with its request, or a push.
@@ -58,6 +50,8 @@ pub enum Event {
     Lost(Option<String>),
     Rejected(String),
     Replaced,
+    /// Shows a refusal that the page has foreseen; `None` closes the banner.
+    Refusal(Option<Refusal>),
 }
 
 impl Reducible for State {
@@ -75,6 +69,7 @@ impl Reducible for State {
                 (state.entry, state.outage) = (Entry::Rejected(hint.into()), None)
             }
             Event::Replaced => state.entry = Entry::Replaced,
+            Event::Refusal(refusal) => state.account.refusal = refusal,
         }
         Rc::new(state)
     }
@@ -89,26 +84,6 @@ impl State {
             (Entry::Student, Pace::Own) => Some(Mode::OwnPace),
             (Entry::Outside | Entry::Entering | Entry::Rejected(_) | Entry::Replaced, _) => None,
         }
-    }
-
-    pub fn counted(&self, lesson: &str, block: usize) -> Option<&Vote> {
-        self.counted.iter().find(|vote| vote.is_for(lesson, block))
-    }
-
-    pub fn attempt(&self, lesson: &str, block: usize) -> Option<&(Vote, Delivery)> {
-        self.attempts.iter().rfind(|(vote, _)| vote.is_for(lesson, block))
-    }
-
-    /// Whether the server has yet to hear of a final vote.
-    pub fn is_news(&self, vote: &Vote) -> bool {
-        let sent = self.attempt(&vote.lesson, vote.block).map(|(sent, _)| sent);
-        self.counted(&vote.lesson, vote.block) != Some(vote) && sent != Some(vote)
-    }
-
-    /// The votes that the server has not answered.
-    pub fn unsent(&self) -> Vec<Vote> {
-        let unsent = self.attempts.iter().filter(|(_, delivery)| *delivery == Delivery::Sending);
-        unsent.map(|(vote, _)| vote.clone()).collect()
     }
 
     /// Explains a lost connection for which the server gave no reason.
@@ -127,57 +102,44 @@ impl State {
     }
 
     fn on_sent(&mut self, request: Request) {
+        self.account.on_sent(&request);
         match request {
             Request::Teach { .. } | Request::Join(_) => self.entry = Entry::Entering,
-            Request::Vote(vote) => {
-                // An unanswered final vote stays beside a later one, since it is the first answer.
-                self.attempts.retain(|(old, delivery)| {
-                    let is_due = old.is_final && *old != vote && *delivery == Delivery::Sending;
-                    is_due || !old.is_for(&vote.lesson, vote.block)
-                });
-                self.attempts.push((vote, Delivery::Sending));
-            }
             Request::Help { is_wanted } => self.wants_help = is_wanted,
             Request::HandIn { .. } => self.hand_in = Some(Delivery::Sending),
             Request::Move(_) => {
                 self.hand_in = self.hand_in.filter(|delivery| *delivery == Delivery::Sending)
             }
             Request::Manage { .. } => self.roster_refusal = None,
-            Request::Solve(_) | Request::SetPace(_) | Request::Ping => {}
+            Request::Recall { .. } => self.recalled = None,
+            Request::Vote(_) | Request::Solve(_) | Request::SetPace(_) | Request::Ping => {}
         }
     }
 
     fn on_received(&mut self, request: Option<Request>, message: Message) {
+        if let Some(request) = &request {
+            self.account.on_reply(request, &message);
+        }
         let delivery = if message == Message::Done { Delivery::Stored } else { Delivery::Refused };
         match (request, message) {
             (_, Message::Teaching(invitation)) => self.enter(Entry::Teacher(invitation.into())),
-            (_, Message::Joined { votes, lead }) => {
+            (_, Message::Joined { lead, .. }) => {
                 self.enter(Entry::Student);
-                (self.lead, self.counted) = (lead, votes);
+                self.lead = lead;
             }
             (_, Message::Lead(lead)) => self.lead = lead,
             (_, Message::Overview(overview)) => {
                 self.lead = overview.lead.clone();
                 self.overview = Some(overview.into());
             }
-            (Some(Request::Vote(vote)), _) => self.on_vote_reply(vote, delivery),
+            (Some(Request::Recall { level }), Message::Recalled { lab, .. }) => {
+                self.recalled = level.zip(lab.map(AttrValue::from));
+            }
             (Some(Request::Manage { .. }), Message::Refused { hint, reason }) => {
                 self.roster_refusal = Some(render_reason(&hint, reason.as_ref()).into());
             }
             (Some(Request::HandIn { .. }), _) => self.hand_in = Some(delivery),
             _ => {}
-        }
-    }
-
-    fn on_vote_reply(&mut self, vote: Vote, delivery: Delivery) {
-        let attempts = self.attempts.iter_mut().filter(|(sent, _)| *sent == vote);
-        attempts.for_each(|(_, state)| *state = delivery);
-        // Passing a question unanswered does not withdraw an earlier answer.
-        let is_pass = vote.is_final && vote.options.is_empty();
-        let is_known = self.counted(&vote.lesson, vote.block).is_some();
-        if delivery == Delivery::Stored && !(is_pass && is_known) {
-            self.counted.retain(|old| !old.is_for(&vote.lesson, vote.block));
-            self.counted.push(vote);
         }
     }
 

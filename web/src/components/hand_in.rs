@@ -10,7 +10,7 @@ use super::sheet::SheetPanel;
 use crate::files;
 use crate::lab::LessonInfo;
 use crate::locale::{plain, t, tn};
-use crate::storage::{Progress, own_lessons};
+use crate::storage::{Progress, listed_lessons};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -23,7 +23,7 @@ pub fn HandInSheet(props: &Props) -> Html {
     let field = use_node_ref();
     let saved_as = use_state(|| None::<String>);
     let built_in = props.lessons.iter().map(|lesson| (lesson.id.clone(), lesson.title.clone()));
-    let begun = built_in.chain(own_lessons().into_iter().rev());
+    let begun = built_in.chain(listed_lessons().into_iter().rev());
     let (titles, labs): (Vec<String>, Vec<String>) =
         begun.filter_map(|(key, title)| Some((plain(&title), Progress::of(&key)?.link))).unzip();
     let onsubmit = {

@@ -25,7 +25,7 @@ use crate::locale::{course_page, plain, t};
 use crate::model::{Action, Arrival, PageMode, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::reading;
-use crate::storage::{Progress, is_finished_on_platform, own_lessons};
+use crate::storage::{Progress, is_finished_on_platform, listed_lessons};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -221,7 +221,7 @@ fn Menu(props: &MenuProps) -> Html {
         let (title, about) = (plain(&lesson.title), plain(&lesson.about));
         entry(&lesson.key, &lesson.address, &title, Some(lesson.minutes), &about)
     });
-    let own = own_lessons();
+    let own = listed_lessons();
     let own = own.iter().filter(|(key, _)| props.course.iter().all(|listed| listed.key != *key));
     let own = own.map(|(key, title)| {
         entry(key, &format!("lesson={key}"), title, None, &t!("A lesson of your own"))
@@ -335,7 +335,8 @@ fn restart_items(props: &MenuProps) -> Html {
                 <button id="edit-copy" type="button" onclick={on_copy}>
                     { t!("Edit a copy") }
                 </button>
-                { servers(lesson, &props.worlds.page) }
+                // A class is marked by the rules that its lesson names.
+                if !props.is_in_class { { servers(lesson, &props.worlds.page) } }
             }
         </li>
     }

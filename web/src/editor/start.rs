@@ -28,7 +28,7 @@ pub struct Props {
 #[component]
 pub fn StartPage(props: &Props) -> Html {
     let client = use_lab_client();
-    let course = use_course(&props.lessons);
+    let (course, _) = use_course(&props.lessons);
     let chosen = use_state(|| None::<String>);
     use_dropped_lessons(&client);
     let on_new = {

@@ -5,7 +5,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use hashslot_core::lesson::{Block, Lesson, Markdown};
+use hashslot_core::lesson::Lesson;
+use hashslot_lab::revision::{is_question, wording};
 use serde::{Deserialize, Serialize};
 
 /// The text of a lesson as students got it. It is a part of the stored journal.
@@ -93,30 +94,4 @@ impl Lessons {
         }
         self.versions.push(Version { key, name, lesson, tasks });
     }
-}
-
-/// Whether students vote on the block.
-pub fn is_question(block: &Block) -> bool {
-    matches!(block, Block::Predict(_) | Block::Quiz(_))
-}
-
-/// A task's kind, text and options. The answer key is excluded, so a teacher can correct it.
-fn wording(block: &Block) -> Option<Vec<String>> {
-    let text = |text: &Markdown| text.plain_text().split_whitespace().collect::<Vec<_>>().join(" ");
-    let (kind, task, options): (_, _, Vec<String>) = match block {
-        Block::Predict(predict) => {
-            let options = predict.options.iter().map(|option| {
-                option.output.iter().map(|line| line.text.trim()).collect::<Vec<_>>().join("\n")
-            });
-            ("predict", &predict.ask, options.chain([predict.step.to_string()]).collect())
-        }
-        Block::Quiz(quiz) => {
-            ("quiz", &quiz.question, quiz.options.iter().map(|option| text(&option.text)).collect())
-        }
-        Block::Goal(goal) => ("goal", &goal.task, Vec::new()),
-        Block::Task(task) => ("task", &task.text, Vec::new()),
-        Block::Incident(incident) => ("incident", &incident.symptom, Vec::new()),
-        Block::Prose(_) | Block::Lab(_) | Block::Look(_) => return None,
-    };
-    Some([vec![kind.to_owned(), text(task)], options].concat())
 }

@@ -16,7 +16,8 @@ use super::journal::Record;
 use crate::class_list::{self, Person};
 use answers::Voting;
 pub use answers::{Answer, Uncounted};
-pub use lessons::{LessonText, Lessons, TaskId, Version, is_question};
+pub use hashslot_lab::revision::is_question;
+pub use lessons::{LessonText, Lessons, TaskId, Version};
 pub use student::{Status, Student};
 
 #[derive(Default)]

@@ -1,5 +1,6 @@
 //! A running class: it checks each request, and turns it into records. It does no I/O.
 
+mod lesson_names;
 mod members;
 mod work;
 
@@ -11,7 +12,7 @@ use hashslot_lab::class::Refusal;
 
 use super::journal::{Identity, Record};
 use super::ledger::{Ledger, LessonText};
-use super::syllabus::{ClassLesson, Syllabus};
+use super::syllabus::Syllabus;
 use crate::class_list::Person;
 use crate::serve::http::constant_time_eq;
 
@@ -55,9 +56,10 @@ impl Room {
     ) -> Room {
         let (presence, unsaved) = Default::default();
         let mut room = Room { syllabus: syllabus.clone(), identity, ledger, presence, unsaved };
-        for taught in syllabus.lessons.iter() {
+        let names = lesson_names::assign(&syllabus.lessons, &room.ledger.lessons);
+        for (taught, name) in syllabus.lessons.iter().zip(names) {
             let (key, source) = (taught.key.clone(), taught.lesson.source.clone());
-            let text = LessonText { key, name: room.name_of(taught), source };
+            let text = LessonText { key, name, source };
             if recorded.iter().rfind(|known| known.name == text.name) != Some(&&text) {
                 room.record(Record::Lesson(text));
             }
@@ -87,7 +89,7 @@ impl Room {
         }
     }
 
-    /// Handles a later request, other than a student's `HandIn`.
+    /// Handles a later request, other than a student's `HandIn` or `Recall`.
     pub fn handle(&mut self, member: Member, request: Request, now: Instant) -> Outcome {
         match (member, request) {
             (_, Request::Ping) => {}
@@ -129,18 +131,6 @@ impl Room {
     /// Takes the records that must be on disk before anybody learns of the last requests.
     pub fn take_unsaved(&mut self) -> Vec<Record> {
         std::mem::take(&mut self.unsaved)
-    }
-
-    /// The name that links a lesson to its earlier versions: its address, or the name of a lesson
-    /// with its title whose file is gone.
-    fn name_of(&self, taught: &ClassLesson) -> String {
-        let lessons = &self.ledger.lessons;
-        let is_taught = |name: &str| self.syllabus.lessons.iter().any(|now| now.address == name);
-        let renamed = lessons.all().iter().rfind(|version| {
-            version.lesson.front.title == taught.lesson.front.title && !is_taught(&version.name)
-        });
-        let known = lessons.latest(&taught.address).or(renamed);
-        known.map_or(&taught.address, |version| &version.name).clone()
     }
 
     fn set_lead(&mut self, lead: Lead) {

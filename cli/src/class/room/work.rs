@@ -29,6 +29,14 @@ impl Room {
         vote.collect()
     }
 
+    /// The student's last solution in any version of the lesson `key`, with that version's text.
+    pub fn last_solution(&self, student: usize, key: &str) -> Option<String> {
+        let (name, versions) = (&self.ledger.lessons.find(key)?.name, self.ledger.lessons.all());
+        let mut solutions = self.ledger.students[student].solutions.iter();
+        let (version, lab) = solutions.rfind(|(version, _)| versions[*version].name == *name)?;
+        hand_in::with_lesson(lab, &versions[*version].lesson.source)
+    }
+
     /// Returns the file for a student's labs.
     pub fn work_of(&self, student: usize, labs: Vec<String>) -> Outcome<HandIn> {
         let is_lab = |lab: &String| {

@@ -6,15 +6,20 @@
 //! Between replies, the server pushes snapshots: the [`Lead`] to students, the [`Overview`] to the
 //! teacher.
 
+mod account;
 mod follow;
 mod overview;
 mod refusal;
+mod work;
 
 use serde::{Deserialize, Serialize};
 
+pub use account::{Account, Delivery};
 pub use follow::{Place, step_towards};
 pub use overview::{Invitation, Overview, Position, RosterRow, Solvers, Tally, TaskKind};
 pub use refusal::Refusal;
+pub(crate) use work::chosen_options;
+pub use work::{answers, solved_blocks};
 
 /// The URL path of the WebSocket.
 pub const SOCKET_PATH: &str = "class";
@@ -46,6 +51,9 @@ pub enum Request {
     SetPace(Pace),
     /// Tests the connection.
     Ping,
+    /// Asks for the sender's accepted votes, and for their progress in the level with this storage
+    /// key. For students only.
+    Recall { level: Option<String> },
 }
 
 /// A message of the server: a reply, or a pushed snapshot.
@@ -57,7 +65,7 @@ pub enum Message {
     Teaching(Invitation),
     /// The reply to `Join`: the student's accepted votes, and the teacher's pace and position.
     Joined { votes: Vec<Vote>, lead: Lead },
-    /// The success reply to any request but `Teach` and `Join`, sent after its changes are on disk.
+    /// The success reply to all other requests, sent after its changes are on disk.
     Done,
     /// The request is rejected, and must not be resent. `hint` says what to do, in English.
     /// `reason` is a code from which a page makes that text in its own language.
@@ -79,6 +87,8 @@ pub enum Message {
     Lead(Lead),
     /// The roster and the vote totals, pushed to the teacher.
     Overview(Overview),
+    /// The reply to `Recall`. `lab` is the last solution, in any revision of the level.
+    Recalled { votes: Vec<Vote>, lab: Option<String> },
 }
 
 /// A student's class code, token and name.

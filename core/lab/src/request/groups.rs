@@ -33,6 +33,7 @@ pub enum OpenRequest {
     Sandbox(Sandbox),
     Again,
     SkipTo { steps: usize },
+    CarryOver { lab: String },
 }
 
 /// A request about a served cluster.
@@ -167,6 +168,7 @@ impl From<RequestKind> for LabRequest {
             RequestKind::OpenSandbox(sandbox) => open(OpenRequest::Sandbox(sandbox)),
             RequestKind::Again => open(OpenRequest::Again),
             RequestKind::SkipTo { steps } => open(OpenRequest::SkipTo { steps }),
+            RequestKind::CarryOver { lab } => open(OpenRequest::CarryOver { lab }),
 
             RequestKind::Watch => served(ServedRequest::Watch),
             RequestKind::Live => served(ServedRequest::Live),

@@ -147,4 +147,7 @@ pub enum RequestKind {
     /// Plays the open lesson until `steps` of its steps are done, and shows that moment. Questions
     /// and goals on the way stay unanswered. The response is `Opened`.
     SkipTo { steps: usize },
+    /// Starts the open lesson again with the work of `lab`, a link to any revision of it. The
+    /// response is `Opened`, with a note if the learner must do a task again.
+    CarryOver { lab: String },
 }

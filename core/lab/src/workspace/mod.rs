@@ -25,6 +25,7 @@ use hashslot_view::Milestones;
 use crate::actions::ActionLog;
 use crate::request::{CursorRequest, RunRequest};
 use crate::response::{LabResult, ResponseKind, ViewState};
+use crate::revision::Pending;
 use crate::served::WatchState;
 use crate::share_link::LabSource;
 use crate::view_state::{self, ViewCursor};
@@ -43,6 +44,8 @@ pub(crate) struct Workspace {
     /// The log of each branch, if this is a sandbox.
     pub logs: Vec<sandbox::Log>,
     pub actions: ActionLog,
+    /// Work from an earlier revision of the lesson, on tasks that are still ahead.
+    pub pending: Pending,
     /// The end of the last simulated minute that had no milestone.
     pub idle_until: Option<Time>,
     /// The watch state, if this is a served cluster.
@@ -71,6 +74,7 @@ impl Workspace {
             milestones: Vec::new(),
             logs: Vec::new(),
             actions: ActionLog::default(),
+            pending: Pending::new(),
             idle_until: None,
             watch,
             queries: None,
@@ -79,15 +83,21 @@ impl Workspace {
         }
     }
 
-    /// Handles a user's request, plus any automatic steps: sandbox setup, or the wait at a goal.
+    /// Handles a user's request, plus automatic steps: sandbox setup, a goal's wait, pending work.
     pub fn respond(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
-        if self.sandbox().is_some() {
+        let mut response = if self.sandbox().is_some() {
             self.handle_in_sandbox(request, viewpoint)
         } else if self.player.is_at_goal() {
             self.handle_at_goal(request, viewpoint)
         } else {
             self.handle(request, viewpoint)
+        }?;
+        if let ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } = &mut response
+            && self.replay_pending()
+        {
+            **shown = self.view_state(viewpoint);
         }
+        Ok(response)
     }
 
     /// Handles and records `request` without adding automatic steps, as needed to replay a link.

@@ -1,0 +1,142 @@
+//! Replays a learner's work from one revision of a lesson in another.
+//!
+//! If both have the same outline, the whole action log is replayed. Otherwise the work is replayed
+//! task by task, up to the first task that is new or changed. The work on later tasks stays
+//! *pending*, also in links, and is replayed when the learner gets there.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
+
+use hashslot_lesson::RunnerRequest;
+use hashslot_lesson::format::{Block, Lesson};
+use hashslot_message::message;
+
+use super::{corresponding_tasks, wording};
+use crate::actions::{Action, ActionLog};
+use crate::class::chosen_options;
+use crate::level::LevelRequest;
+use crate::request::{LessonRequest, PlayRequest, RunRequest};
+use crate::share_link::{self, LinkError};
+use crate::{Lab, LabResult, Viewpoint, Workspace, nothing_open};
+
+/// The actions that answer or solve tasks, by block.
+pub type Pending = BTreeMap<usize, ActionLog>;
+
+impl Lab {
+    /// Starts the open lesson again with the work of the saved `lab`. An error changes nothing.
+    pub(crate) fn carry_over(&mut self, lab: &str) -> LabResult {
+        let saved = share_link::read(lab)?;
+        let requests = saved.deeds.requests().ok_or(LinkError::Damaged)?;
+        let current = &self.workspace.as_ref().ok_or_else(nothing_open)?.opened;
+        let mut new = self.reopened(current)?.0.workspace.ok_or(LinkError::Damaged)?;
+        let mut old = self.reopened(&saved.opened)?.0.workspace.ok_or(LinkError::Damaged)?;
+        let pairs = corresponding_tasks(old.player.lesson(), new.player.lesson());
+        let is_whole = if has_same_outline(old.player.lesson(), new.player.lesson(), &pairs) {
+            new.pending = saved.pending;
+            let refused = new.replay(&requests, &mut Viewpoint::default());
+            refused.ok_or(LinkError::Endless)? == 0
+        } else {
+            let work = old.replay_by_task(&saved.deeds).ok_or(LinkError::Endless)?;
+            let moved = |(block, log)| Some((*pairs.get(&block)?, log));
+            new.pending = saved.pending.into_iter().chain(work).filter_map(moved).collect();
+            new.advance_like(&old, &pairs);
+            new.player.state().verdicts.len() >= old.player.state().verdicts.len()
+        };
+        new.catch_up();
+        new.previous = None;
+        let note = message!("This lesson has changed. Your answers to unchanged tasks are kept.");
+        Ok(self.set_workspace(new, (!is_whole).then_some(note)))
+    }
+}
+
+impl Workspace {
+    /// Replays the pending work on the current task. Returns whether there was any.
+    pub(crate) fn replay_pending(&mut self) -> bool {
+        let before = self.pending.len();
+        while let Some((block, log)) = self.pending.remove_entry(&self.player.block()) {
+            let back = RunRequest::Play(PlayRequest::BackToLesson);
+            for request in [back].into_iter().chain(log.requests().unwrap_or_default()) {
+                let is_over = self.player.block() != block;
+                if is_over || self.replay(&[request], &mut Viewpoint::default()).is_none() {
+                    break;
+                }
+            }
+            self.catch_up();
+        }
+        self.pending.len() < before
+    }
+
+    /// Replays `log`, and returns the work on each task; `None` if it exceeds the limits of a link.
+    fn replay_by_task(&mut self, log: &ActionLog) -> Option<Pending> {
+        let mut work = Pending::new();
+        for action in log.iter() {
+            let goes_on = matches!(action, Action::Continue(_) | Action::ContinueWithResult);
+            if self.player.is_at_goal() && !goes_on {
+                work.entry(self.player.block()).or_default().push(action.clone());
+            }
+            self.replay(&action.requests(), &mut Viewpoint::default())?;
+        }
+        for action in self.player.actions() {
+            let lines = action.steps.iter().map(|(step, _)| step.to_string()).collect();
+            work.entry(action.block).or_default().push(Action::Level(LevelRequest::Act(lines)));
+        }
+        for (block, verdict) in self.player.state().verdicts {
+            let options = chosen_options(self.player.lesson(), &verdict).unwrap_or_default();
+            let answer = match (verdict, &options[..]) {
+                (_, []) => continue,
+                (RunnerRequest::Verdict { .. }, &[option]) => Action::Choose(option),
+                _ => Action::ChooseAll(options),
+            };
+            work.entry(block).or_default().push(answer);
+        }
+        Some(work)
+    }
+
+    /// Plays to the place of `old`, or to the first task that the learner has yet to do.
+    fn advance_like(&mut self, old: &Workspace, pairs: &BTreeMap<usize, usize>) {
+        let state = old.player.state();
+        let (from, to) = pairs.range(..=state.block).next_back().unwrap_or((&0, &0));
+        let is_over = state.ask == RunnerRequest::Done;
+        let target = if is_over { usize::MAX } else { to + state.block - from };
+        // A goal whose solution no longer works is not given up.
+        let is_passed = |(_, verdict): &(_, &RunnerRequest)| {
+            !matches!(verdict, RunnerRequest::GoalVerdict { spent: Some(_), .. })
+        };
+        let passed = state.verdicts.iter().filter(is_passed);
+        let passed: BTreeSet<_> = passed.filter_map(|(block, _)| pairs.get(block)).collect();
+        loop {
+            self.replay_pending();
+            let request = match self.player.next() {
+                RunnerRequest::Predict { block }
+                | RunnerRequest::Quiz { block }
+                | RunnerRequest::Goal { block }
+                    if !passed.contains(&block) =>
+                {
+                    return;
+                }
+                RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. } => {
+                    LessonRequest::ChooseAll(Vec::new())
+                }
+                RunnerRequest::Task { .. } | RunnerRequest::Done => return,
+                _ if self.player.block() >= target => return,
+                _ => LessonRequest::Continue,
+            };
+            let request = RunRequest::Play(PlayRequest::Lesson(request));
+            if self.handle(request, &mut Viewpoint::default()).is_err() {
+                return;
+            }
+        }
+    }
+}
+
+/// Whether every recorded action means the same in both lessons.
+fn has_same_outline(old: &Lesson, new: &Lesson, pairs: &BTreeMap<usize, usize>) -> bool {
+    let is_alike = |(index, blocks): (usize, (&Block, &Block))| match blocks {
+        (Block::Lab(old), Block::Lab(new)) => old.exchanges.len() == new.exchanges.len(),
+        (old, _) if wording(old).is_some() => pairs.get(&index) == Some(&index),
+        (old, new) => discriminant(old) == discriminant(new),
+    };
+    let mut blocks = old.blocks.iter().zip(&new.blocks).enumerate();
+    old.incident().and(new.incident()).is_some()
+        || old.blocks.len() == new.blocks.len() && blocks.all(is_alike)
+}

@@ -1,0 +1,158 @@
+//! A student's page without a browser: the web app's lab and `Account`, wired as its hooks do.
+
+use hashslot_core::base::SimRng;
+use hashslot_core::lab::class::{Lead, Message, Pace, Request, Solution, Vote};
+use hashslot_core::lab::{RequestKind, own_key};
+use hashslot_core::lesson::{Lesson, RunnerRequest};
+use hashslot_core::node::Version;
+use hashslot_lab::class::{Account, answers, solved_blocks};
+use hashslot_lab::revision::{is_revision, wording};
+use hashslot_tests::class::{ClassServer, SOLUTION, ScriptedPage};
+
+use super::follower::Follower;
+
+pub struct StudentPage {
+    pub name: String,
+    device: usize,
+    pub account: Account,
+    lab: Follower,
+    lesson: Lesson,
+    /// The storage key of the class's lesson, as of the last connection.
+    pub key: String,
+    lead: Lead,
+}
+
+impl StudentPage {
+    pub fn open(device: usize, source: &str) -> StudentPage {
+        let (name, key) = (format!("P{device}"), own_key(source));
+        let (lab, lesson) = (Follower::open(source), Lesson::parse("a.md", source).unwrap());
+        StudentPage {
+            name,
+            device,
+            account: Account::default(),
+            lab,
+            lesson,
+            key,
+            lead: Lead::default(),
+        }
+    }
+
+    /// Does something without a connection.
+    pub fn act(&mut self, rng: &mut SimRng) {
+        match rng.index(10) {
+            0 | 1 => self.reload(),
+            2 => self.revise(&self.lesson.source_for(Version::ALL[rng.index(Version::ALL.len())])),
+            3 => _ = self.lab.ask(RequestKind::Again),
+            _ if self.lead.pace == Pace::Own => self.do_next_task(rng.index(3)),
+            _ => self.tick_ballot(rng.index(3)),
+        }
+        self.queue_answers();
+    }
+
+    /// Connects to a class that teaches `source`, and comes up to date.
+    pub fn sync(&mut self, server: &ClassServer, source: &str) {
+        let socket = &mut server.connect();
+        let joined = self.ask(socket, server.join(self.device, &self.name));
+        let Message::Joined { lead, .. } = joined else { panic!("{joined:?}") };
+        self.send_votes(socket);
+        if self.lesson.source != source {
+            self.revise(source);
+        }
+        (self.lead, self.key) = (lead, own_key(source));
+        self.ask(socket, Request::Recall { level: None });
+        while let Some(step) = self.next_step() {
+            self.lab.ask(step);
+        }
+        self.queue_answers();
+        self.send_votes(socket);
+        let (lesson, blocks) = (self.key.clone(), self.solved());
+        let solution = Solution { lesson, blocks, lab: self.lab.link() };
+        assert_eq!(self.ask(socket, Request::Solve(solution)), Message::Done);
+    }
+
+    /// The answers that the lesson column shows.
+    pub fn answers(&mut self) -> Vec<Vote> {
+        answers(&own_key(&self.lesson.source), &self.lesson, &self.lab.shown().lesson)
+    }
+
+    pub fn solved(&mut self) -> Vec<usize> {
+        solved_blocks(&self.lab.shown())
+    }
+
+    /// The option that the page believes to count.
+    pub fn counted(&self, block: usize) -> Option<usize> {
+        self.account.counted(&self.key, block)?.options.first().copied()
+    }
+
+    fn reload(&mut self) {
+        self.lab = Follower::open(&self.lab.link());
+        for vote in std::mem::take(&mut self.account).unsent() {
+            self.account.on_sent(&Request::Vote(vote));
+        }
+    }
+
+    /// Moves to another text, and checks that no answer to an unchanged question is lost.
+    fn revise(&mut self, source: &str) {
+        let worded = |page: &mut StudentPage| -> Vec<_> {
+            let answers = page.answers().into_iter();
+            answers.map(|vote| (wording(&page.lesson.blocks[vote.block]), vote.options)).collect()
+        };
+        let (mut before, new) = (worded(self), Lesson::parse("a.md", source).unwrap());
+        assert!(is_revision(&self.lesson, &new));
+        before.retain(|(words, _)| new.blocks.iter().any(|block| wording(block) == *words));
+        (self.lab, self.lesson) = (self.lab.carried_to(source), new);
+        assert_eq!(worded(self), before);
+    }
+
+    fn do_next_task(&mut self, option: usize) {
+        loop {
+            let request = match self.lab.shown().lesson.ask {
+                RunnerRequest::Predict { .. } => RequestKind::Choose { option },
+                RunnerRequest::Quiz { .. } => RequestKind::ChooseAll { options: vec![option] },
+                RunnerRequest::Goal { .. } => RequestKind::Do { line: SOLUTION.to_owned() },
+                RunnerRequest::Done => return,
+                _ => RequestKind::Continue,
+            };
+            self.lab.ask(request.clone());
+            if request != RequestKind::Continue {
+                return;
+            }
+        }
+    }
+
+    fn tick_ballot(&mut self, option: usize) {
+        if let RunnerRequest::Predict { block } | RunnerRequest::Quiz { block } =
+            self.lab.shown().lesson.ask
+        {
+            let vote =
+                Vote { lesson: self.key.clone(), block, options: vec![option], is_final: false };
+            self.account.on_sent(&Request::Vote(vote));
+        }
+    }
+
+    fn next_step(&mut self) -> Option<RequestKind> {
+        let state = self.lab.shown().lesson;
+        let read_on = state.can_read_on().then_some(RequestKind::Continue);
+        read_on.or_else(|| self.account.step_towards(self.lead.followed()?, &state))
+    }
+
+    fn queue_answers(&mut self) {
+        for vote in self.answers() {
+            if vote.lesson == self.key && self.account.is_news(&vote) {
+                self.account.on_sent(&Request::Vote(vote));
+            }
+        }
+    }
+
+    fn send_votes(&mut self, socket: &mut ScriptedPage) {
+        for vote in self.account.unsent() {
+            self.ask(socket, Request::Vote(vote));
+        }
+    }
+
+    fn ask(&mut self, socket: &mut ScriptedPage, request: Request) -> Message {
+        let reply = socket.ask(&request);
+        self.account.on_reply(&request, &reply);
+        reply
+    }
+}
