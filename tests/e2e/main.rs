@@ -5,4 +5,5 @@
 
 mod browser;
 mod embedded_page;
+mod msgfmt;
 mod redis;

@@ -78,7 +78,10 @@ impl Translation {
     /// translation with the same words replaced.
     fn add_variants(&mut self, entry: &dyn MessageView) {
         let incidents = Catalogue::get().incidents.iter();
-        let sources = incidents.filter(|incident| entry.source().contains(incident.file));
+        // Tools such as `msgcat --no-location` drop the references.
+        let files = entry.source();
+        let sources =
+            incidents.filter(|incident| files.is_empty() || files.contains(incident.file));
         for front in sources.filter_map(|incident| FrontMatter::parse(incident.front)) {
             let Some((written, others)) = front.variants.split_first() else { continue };
             for row in others {

@@ -5,6 +5,7 @@ use hashslot_core::lab::BUILTIN_INCIDENTS;
 use hashslot_core::lesson::{Inline, Lesson};
 use hashslot_core_tests::translations::{Entry, Finding, Key, compare, load, merge, read};
 use hashslot_message::{Arg, message, plural};
+use hashslot_translation::po::{PoError, PoErrorKind};
 use hashslot_translation::{Domain, Language, Mismatch, Translation, key_of, po, texts_of};
 
 const CHINESE: &Language = &Language::TRANSLATED[0];
@@ -28,6 +29,25 @@ fn no_translation_differs_from_its_source_in_parameters_numbers_code_or_links() 
         }
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_syntax_error_has_its_line() {
+    for (wrong, line, kind) in [
+        ("msgstr \"提示”", 4, PoErrorKind::Unquoted),
+        ("msgstr “提示”", 4, PoErrorKind::Unquoted),
+        ("msgstr", 4, PoErrorKind::Unquoted),
+        ("msgstr \"\\\n\"\n\"", 6, PoErrorKind::Unquoted),
+        ("msgstr \"a \"b\" c\"", 4, PoErrorKind::Keyword),
+        ("msgtsr \"a\"", 4, PoErrorKind::Keyword),
+        ("msgstr \"\"\n\"C:\\data\"", 5, PoErrorKind::Escape),
+        ("", 3, PoErrorKind::Incomplete),
+        ("msgstr \"a\"\nmsgstr \"b\"", 5, PoErrorKind::Incomplete),
+        ("msgid_plural \"a\"\nmsgstr[1] \"b\"", 3, PoErrorKind::Incomplete),
+    ] {
+        let text = format!("# A note\n\nmsgid \"Wrong\"\n{wrong}\n{HEADER}");
+        assert_eq!(po::parse(&text), Err(PoError { line, kind }), "{wrong}");
+    }
 }
 
 #[test]
