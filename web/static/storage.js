@@ -1,6 +1,6 @@
 // The keys of localStorage. All sites of an origin share it, and so do all students at one
 // computer. Each key therefore has a prefix: the site's path and, on a learning platform, the
-// student. The wasm module writes the values. Build: BUILD_OF_THE_SITE.
+// student and the attempt. The wasm module writes the values. Build: BUILD_OF_THE_SITE.
 const SITE = new URL(".", import.meta.url).pathname;
 // Earlier versions used this one prefix for all sites and students.
 export const LEGACY = "hashslot ";

@@ -2,7 +2,7 @@
 //
 // The platform's record is the one that follows a student between computers. `cmi.suspend_data`
 // holds the ids of the finished lessons (see scorm.rs). Each report merges them with what this
-// browser stored for the same student, and never lowers the score or the status.
+// browser stored for the same student and attempt, and never lowers the score or the status.
 import { LEGACY, ownLessons, prefixOf, read, stateOf, write } from "./storage.js";
 
 const POLL_MS = 1000;
@@ -11,6 +11,9 @@ const POLL_MS = 1000;
 const FORMAT = "1:";
 const ID = /[0-9a-f]{8}/g;
 const SUSPEND_DATA_MAX = 4096;
+// SCORM 1.2 does not identify attempts, so the record gets a random id in this element.
+const LOCATION = "cmi.core.lesson_location";
+const ATTEMPT = /^attempt-\w+$/;
 // For each lesson: its storage `key`, its `ids`, the `titles` that only it has, and its most
 // `points`, which are 0 unless answers are scored.
 const lessons = JSON.parse(document.querySelector("meta[name=lessons]").content);
@@ -30,6 +33,25 @@ function findApi(start) {
 const api = findApi(window) ?? findApi(window.opener);
 const get = (name) => String(api.LMSGetValue(name) ?? "");
 const succeeded = (result) => String(result) !== "false";
+
+// Whether the platform has started an attempt, with an empty record.
+function isNewAttempt() {
+  const hasNoStatus = ["", "not attempted"].includes(get("cmi.core.lesson_status"));
+  return !get("cmi.suspend_data") && (hasNoStatus || get("cmi.core.entry") === "ab-initio");
+}
+
+// The id of the current attempt; empty for one that an earlier version began.
+function attemptOf(student) {
+  if (ATTEMPT.test(get(LOCATION))) return get(LOCATION);
+  const last = read("attempt", prefixOf(student)) ?? "";
+  // The record is also empty if the platform has refused every report. That attempt continues.
+  const isUnreported = last !== "" && !read("reported", prefixOf(ownerOf(student, last)));
+  if (!isNewAttempt() || isUnreported) return last;
+  return `attempt-${crypto.getRandomValues(new Uint32Array(1))[0].toString(16)}`;
+}
+
+// The name under which the browser stores the progress of an attempt.
+const ownerOf = (student, attempt) => (attempt ? `${student} ${attempt}` : student);
 
 // The storage keys of a lesson, of its variants and of its earlier texts.
 function keysOf({ key, titles }, prefix) {
@@ -83,8 +105,9 @@ function suspendData(finished) {
 }
 
 // Returns whether the platform accepted everything.
-function commit(finished) {
+function commit(finished, attempt) {
   const values = { "cmi.suspend_data": suspendData(finished), "cmi.core.exit": "suspend" };
+  if (attempt) values[LOCATION] = attempt;
   const share = possible > 0 ? sum(pointsOf) / possible : finished.length / lessons.length;
   const score = Math.round(100 * share);
   const before = get("cmi.core.score.raw");
@@ -104,7 +127,7 @@ function commit(finished) {
 let reported;
 
 // A report that fails is repeated at the next poll.
-function report(prefix) {
+function report(prefix, attempt) {
   lessons.forEach((lesson) => mergePoints(lesson, prefix));
   const doneHere = lessons.filter((lesson) => statesOf(lesson, prefix).includes("done"));
   doneHere.forEach(({ ids }) => finishedIds.add(ids[0]));
@@ -114,7 +137,9 @@ function report(prefix) {
   const finished = lessons.filter(isFinished);
   // The course page and the lab's menu show these as done.
   write("finished", finished.map(({ key }) => key).join(" "), prefix);
-  if (commit(finished)) reported = state();
+  if (!commit(finished, attempt)) return;
+  reported = state();
+  write("reported", "1", prefix);
 }
 
 const frame = document.createElement("iframe");
@@ -122,16 +147,19 @@ if (api) {
   api.LMSInitialize("");
   // Without an id, each launch is a new student to this browser.
   const student = get("cmi.core.student_id") || `unknown ${Math.random()}`;
-  const prefix = prefixOf(student);
-  frame.dataset.hashslotStudent = student;
+  const attempt = attemptOf(student);
+  write("attempt", attempt, prefixOf(student));
+  const owner = ownerOf(student, attempt);
+  const prefix = prefixOf(owner);
+  frame.dataset.hashslotStudent = owner;
   const hasLegacy = lessons.some((lesson) => statesOf(lesson, LEGACY).some(Boolean));
   document.querySelector("#earlier").hidden = !hasLegacy;
   mergePlatform();
-  report(prefix);
-  const timer = setInterval(() => report(prefix), POLL_MS);
+  report(prefix, attempt);
+  const timer = setInterval(() => report(prefix, attempt), POLL_MS);
   addEventListener("pagehide", () => {
     clearInterval(timer);
-    report(prefix);
+    report(prefix, attempt);
     api.LMSFinish("");
   });
   // The back/forward cache would restore a finished session, perhaps of another student.

@@ -16,7 +16,7 @@ const SCORE: &str = "cmi.core.score.raw";
 pub const STATUS: &str = "cmi.core.lesson_status";
 
 /// Builds a course's SCORM package and returns its files together with the mock platform's page.
-fn package(folder: &Path) -> Build {
+pub fn package(folder: &Path) -> Build {
     let path = folder.with_extension("zip");
     assert!(publish(folder, "--scorm", &path).status.success());
     unpack(&path)
@@ -158,6 +158,37 @@ async fn one_student_continues_on_a_second_computer() {
 
     launch(&page, &school, &ann).await;
     assert_eq!(leave(&page, 100).await, ann);
+}
+
+#[tokio::test]
+async fn a_new_attempt_starts_empty_on_every_computer() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let build = package(&course("attempts"));
+    let (school, home) = (BuildServer::start(&build), BuildServer::start(&build));
+    let page = blank(&browser).await;
+    // The platform saves nothing of the first launch, so the second continues its attempt.
+    page.goto(&format!("{}platform.html", school.url)).await;
+    page.evaluate(&format!("isDown = true; launch({});", new_student("ann"))).await;
+    page.wait_for_value("return refusals > 0;").await;
+    page.enter_frame("iframe").await;
+    page.enter_frame("iframe").await;
+    finish(&page, "01-begin", "SET a 1").await;
+    page.wait_for_value("return Object.values(localStorage).some((text) => /^done /.test(text));")
+        .await;
+    page.leave_frames().await;
+    launch(&page, &school, &new_student("ann")).await;
+    finish(&page, "02-the_20end", "SET b 2").await;
+    wait_for_score(&page, 100).await;
+    assert_eq!(leave(&page, 50).await[STATUS], "completed");
+
+    launch(&page, &home, &new_student("ann")).await;
+    let second = leave(&page, 0).await;
+    for record in [second, new_student("ann")] {
+        launch(&page, &school, &record).await;
+        finish(&page, "01-begin", "SET a 1").await;
+        wait_for_score(&page, 50).await;
+        assert_eq!(leave(&page, 0).await[STATUS], "incomplete");
+    }
 }
 
 #[tokio::test]

@@ -114,9 +114,14 @@ async fn points_are_read_from_the_platform_alone_and_from_the_browser_alone() {
         suspended[SUSPEND_DATA] = kept["record"][SUSPEND_DATA].clone();
         let school = restore(&page, &build, &kept, "localStorage").await;
         let home = BuildServer::start(&build);
-        for (computer, record) in [(&school, new_student("ann")), (&home, suspended)] {
+        // The platform has only the report that a package sends at its launch.
+        let mut begun = new_student("ann");
+        (begun[SUSPEND_DATA], begun[STATUS]) = (json!("1:"), json!("incomplete"));
+        for (computer, record) in [(&school, begun), (&home, suspended)] {
             launch(&page, computer, &record).await;
             assert_eq!(leave(&page, 50).await[STATUS], "completed");
         }
+        launch(&page, &school, &new_student("ann")).await;
+        assert_eq!(leave(&page, 0).await[STATUS], "incomplete", "a new attempt");
     }
 }
