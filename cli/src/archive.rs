@@ -4,7 +4,7 @@ use std::io::{Cursor, Write};
 use std::path::Path;
 
 use zip::write::SimpleFileOptions;
-use zip::{ZipArchive, ZipWriter};
+use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
 use crate::failure::Failure;
 use crate::file::{self, Mode};
@@ -12,9 +12,10 @@ use crate::file::{self, Mode};
 /// Builds a ZIP archive from `(path, contents)` pairs. Panics if a path occurs twice.
 pub fn zipped(files: &[(String, Vec<u8>)]) -> Vec<u8> {
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
+    let options = SimpleFileOptions::default().compression_method(CompressionMethod::Deflated);
     for (path, bytes) in files {
         archive
-            .start_file(path, SimpleFileOptions::default())
+            .start_file(path, options)
             .and_then(|()| Ok(archive.write_all(bytes)?))
             .expect("memory takes a few megabytes, and no path is there twice");
     }

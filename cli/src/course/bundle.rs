@@ -78,6 +78,14 @@ pub fn with_course(build: &str, texts: &[Text], originals: &[Text]) -> Vec<File>
     files
 }
 
+/// Adds HTML to the head of the lab's page.
+pub fn add_to_head(files: &mut [File], tags: &str) {
+    if let Some((_, page)) = files.iter_mut().find(|(name, _)| name == "index.html") {
+        let end = format!("{tags}</head>");
+        *page = String::from_utf8_lossy(page).replacen("</head>", &end, 1).into();
+    }
+}
+
 /// Replaces every occurrence of `old` with `new` in place. Both must have the same length.
 fn rename(bytes: &mut [u8], old: &str, new: &str) {
     assert_eq!(old.len(), new.len(), "the sections of a WebAssembly file keep their lengths");

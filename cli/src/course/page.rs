@@ -40,6 +40,13 @@ impl Course {
         writer.page(build, &(social_tags + &site.alternate_links(COURSE_PAGE)))
     }
 
+    /// Renders the social card of the lab, which crawlers get for the root and for every link with
+    /// a fragment. It has no canonical URL, which would replace such a link.
+    pub(super) fn lab_card(&self, site: &Site) -> String {
+        let writer = Writer { course: self, translation: site.translation() };
+        site.social_card(&writer.title(), &writer.summary())
+    }
+
     /// The positions of built-in lessons, by id.
     fn positions(&self, ids: &[&str]) -> Vec<usize> {
         let position = |id: &&str| self.entries.iter().position(|entry| entry.key == *id);

@@ -152,6 +152,9 @@ fn assemble(args: &SiteArgs) -> Result<(Course, Vec<File>), Failure> {
     }
     for site in &sites {
         files.push((site.language().path(COURSE_PAGE), course.published_page(&build, site).into()));
+        if site.language() == Language::ENGLISH {
+            bundle::add_to_head(&mut files, &course.lab_card(site));
+        }
     }
     files.extend(static_pages::render_all(&sites));
     Ok((course, files))

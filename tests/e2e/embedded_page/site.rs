@@ -35,3 +35,33 @@ fn a_site_is_not_written_over_other_files() {
     assert!(error.contains("name a new folder"), "{error}");
     assert_eq!(fs::read_dir(&out).unwrap().count(), 1);
 }
+
+/// Publishes a course of one lesson, and returns the working directory.
+fn published(args: &[&str]) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("mine.md"), NEW_LESSON).unwrap();
+    fs::write(folder.path().join("README.md"), "# Keys & \"slots\"\n").unwrap();
+    let output = site(folder.path(), args);
+    assert!(output.status.success(), "{output:?}");
+    folder
+}
+
+#[test]
+fn the_root_has_a_social_card_that_keeps_the_fragment_of_a_link() {
+    let folder = published(&[".", "--out", "public", "--url", "https://redis.example/learn"]);
+    let page = fs::read_to_string(folder.path().join("public/index.html")).unwrap();
+    let (head, _) = page.split_once("</head>").unwrap();
+    assert!(head.contains(r#""og:title" content="Keys &amp; &quot;slots&quot;""#), "{head}");
+    assert!(head.contains(r#""og:image" content="https://redis.example/learn/read/card.png""#));
+    assert!(folder.path().join("public/read/card.png").is_file());
+    assert!(!head.contains("og:url") && !head.contains("canonical"), "{head}");
+}
+
+#[test]
+fn a_package_has_less_than_half_the_size_of_its_files() {
+    let folder = published(&[".", "--scorm", "course.zip"]);
+    let file = fs::File::open(folder.path().join("course.zip")).unwrap();
+    let packed = u128::from(file.metadata().unwrap().len());
+    let unpacked = zip::ZipArchive::new(file).unwrap().decompressed_size().unwrap();
+    assert!(packed < unpacked / 2, "{packed} of {unpacked} bytes");
+}

@@ -25,11 +25,19 @@ impl Site {
         let Some(url) = &self.options.url else { return String::new() };
         let tags = html! {
             link rel="canonical" href={ (url) (path) };
+            meta property="og:url" content={ (url) (path) };
+        };
+        tags.into_string() + &self.social_card(title, description)
+    }
+
+    /// The Open Graph tags that name no page; empty without a URL.
+    pub fn social_card(&self, title: &str, description: &str) -> String {
+        let Some(url) = &self.options.url else { return String::new() };
+        let tags = html! {
             meta property="og:type" content="article";
             meta property="og:site_name" content=(self.name());
             meta property="og:title" content=(title);
             meta property="og:description" content=(description);
-            meta property="og:url" content={ (url) (path) };
             meta property="og:image" content={ (url) (Page::Card.path()) };
             meta name="twitter:card" content="summary";
         };
